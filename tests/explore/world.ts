@@ -71,10 +71,6 @@ export class World {
             image: scripts && imageWith(scripts),
             dns,
             env: {
-                // The least that etcd takes: a login costs a tenth of a second of CPU otherwise, and tells nothing here.
-                ETCD_BCRYPT_COST: "4",
-                ...(process.env.GOGC && { GOGC: process.env.GOGC }),
-                ...(process.env.GOMAXPROCS && { GOMAXPROCS: process.env.GOMAXPROCS }),
                 OBJECTION_SECONDS: String(OBJECTION_SECONDS),
                 ...(OF_BEFORE && { LIMIT: String(PRE_STOP_SECONDS) }),
                 ...CLOCK_ENVIRONMENT,

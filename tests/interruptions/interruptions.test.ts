@@ -1,78 +1,41 @@
 // SIGKILL at every point of the scripts. Each scenario first runs undisturbed, which tells its points; then once for each of them.
 import assert from "assert";
 import { Suite, Test } from "mocha";
+import * as os from "os";
 
+import { inParallel } from "../../tools/support/parallel";
 import "../support/scripts-environment";
+import { Lane } from "./lane";
 import { SCENARIOS, type Scenario } from "./scenarios";
-import { Records, type Verdict } from "./records";
+import { DOCS, Records, type Verdict } from "./records";
 import { sampleOf } from "./sample";
-import { World } from "./world";
 
 const whole = process.env.INTERRUPTIONS === "all";
 const chosen = new RegExp(process.env.INTERRUPTIONS_GREP ?? "");
-const records = new Records(process.env.INTERRUPTIONS_RECORDS);
+const records = new Records(whole ? DOCS : undefined);
 /** In how many runs a pod may fail to come to the point, because somebody else was quicker. */
 const ATTEMPTS = 3;
 
 /** What the summary says: of the scenarios that ran, their points, and how many of those ran now. */
 const sum = { points: 0, now: 0 };
 
-/** The cluster that the run before has left, if that one passed. */
-let shared: World | undefined;
+/** A run mostly waits, so that several clusters fit on a processor. The sample leaves the machine to the other tiers. */
+const JOBS = whole ? Number(process.env.INTERRUPTIONS_JOBS ?? 2 * os.availableParallelism()) : 1;
+const lanes = Array.from({ length: JOBS }, () => new Lane());
 
-async function worldOf({ size }: Scenario): Promise<World> {
-    if (shared?.replicas !== size) {
-        await forget();
-        shared = await World.make(size);
-    }
-    return shared;
-}
-
-async function forget(): Promise<void> {
-    const { cluster } = shared ?? {};
-    shared = undefined;
-    await cluster?.destroy();
-}
-
-/** One run of a scenario, killed at the point if one is named. Tells whether it was, and the points that were passed. */
-async function goThrough(scenario: Scenario, point?: string): Promise<{ struck: boolean; points: string[] }> {
-    const world = await worldOf(scenario);
-    const { cluster, points } = world;
-    try {
-        await scenario.prepare(world);
-        const writer = world.writer();
-        if (scenario.quiet) {
-            await cluster.waitFor("some writes", () => writer.acknowledged.size > 5);
-            await world.collect(writer);
-        }
-        const restarts = new Map(cluster.pods.map((pod) => [pod, pod.restarts]));
-        points.forget();
-        const struck = await points.strike(point ?? "", scenario.struck, () => scenario.run(world));
-        const passed = points.passed(scenario.struck);
-        await world.judge(scenario.becomes ?? scenario.size, scenario.quiet ? world.writer() : writer);
-        const again = cluster.pods.filter((pod) => pod !== struck && pod.restarts > (restarts.get(pod) ?? 0));
-        assert.deepEqual(
-            again.map(({ name }) => name),
-            [],
-            "a pod that was not killed has ended by itself",
-        );
-        return { struck: struck !== undefined, points: passed };
-    } catch (error) {
-        const report = cluster.report();
-        await forget();
-        await world.end();
-        (error as Error).message += `\n${report}`;
-        throw error;
-    }
-}
-
-async function kill(scenario: Scenario, point: string): Promise<void> {
+async function kill(lane: Lane, scenario: Scenario, point: string): Promise<void> {
     const began = Date.now();
     const answer = (verdict: Verdict, reason?: string) =>
-        records.keep({ scenario: scenario.id, point, verdict, seconds: (Date.now() - began) / 1000, reason });
+        records.keep({
+            scenario: scenario.id,
+            point,
+            verdict,
+            seconds: Math.round((Date.now() - began) / 1000),
+            reason,
+        });
     try {
         for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
-            if ((await goThrough(scenario, point)).struck) {
+            if ((await lane.goThrough(scenario, point)).struck) {
                 return answer("pass");
             }
         }
@@ -95,7 +58,7 @@ function ownPoints({ from, besides }: Scenario, points: string[]): string[] {
     return own;
 }
 
-/** Adds the tests of a scenario whose points are known. */
+/** Adds the tests of a scenario whose points are known, and begins their runs. */
 function define(scenario: Scenario, suite: Suite): void {
     const all = records.pointsOf(scenario.id)!;
     const wanted = whole ? all.filter((point) => chosen.test(`${scenario.id}: ${point}`)) : sampleOf(all);
@@ -106,14 +69,20 @@ function define(scenario: Scenario, suite: Suite): void {
     console.log(
         `    ${scenario.id}: ${open.length} of ${all.length} points run now${known ? `, ${known} have an answer from an earlier run` : ""}`,
     );
-    open.forEach((point) => suite.addTest(new Test(point, () => kill(scenario, point))));
+    // Points are begun in the order of their tests, so each has its run when the one before it has ended.
+    const runs = new Map<string, Promise<void>>();
+    void inParallel(open, JOBS, (point, job) => {
+        const run = kill(lanes[job]!, scenario, point);
+        runs.set(point, run);
+        return run.catch(() => undefined);
+    });
+    open.forEach((point) => suite.addTest(new Test(point, () => runs.get(point) ?? assert.fail("it was not begun"))));
 }
 
 const taken = SCENARIOS.filter(({ inSample }) => whole || inSample);
 
 describe(whole ? "SIGKILL at every point" : "SIGKILL at a sample of all points", () => {
-    after(forget);
-    after(() => records.write());
+    after(() => Promise.all(lanes.map((lane) => lane.forget())));
     after(() => {
         const left = SCENARIOS.filter((scenario) => !taken.includes(scenario)).map(({ id }) => id);
         const rest = left.length > 0 ? `; of ${left.join(", ")} none: npm run test:interruptions runs everything` : "";
@@ -125,7 +94,7 @@ describe(whole ? "SIGKILL at every point" : "SIGKILL at a sample of all points",
             const killed = describe("killed", () => {});
             it("goes through without a kill", async () => {
                 if (!records.pointsOf(scenario.id)) {
-                    const { points } = await goThrough(scenario);
+                    const { points } = await lanes[0]!.goThrough(scenario);
                     records.keepPoints(scenario.id, ownPoints(scenario, points));
                 }
                 define(scenario, killed);

@@ -61,12 +61,6 @@ export class Points {
         return struck;
     }
 
-    /** The clock of the scripts jumps ahead; that of etcd does not. */
-    advance(seconds: number): void {
-        const ahead = Number(fs.existsSync(this.file("clock")) && fs.readFileSync(this.file("clock"), "utf8"));
-        fs.writeFileSync(this.file("clock"), `${ahead + seconds}\n`);
-    }
-
     /** Of pods that may not be there yet. */
     private names(ordinals: number[]): string[] {
         return ordinals.map((ordinal) => `${this.cluster.set}-${ordinal}`);

@@ -1,15 +1,18 @@
-/** What is known of these very scripts: the points of each scenario and what a kill there led to, kept from the moment it is known. */
+/**
+ * What is known of these very scripts: the points of each scenario and what a kill there led to. It is written to docs/interruptions.json and .md
+ * from the moment it is known, so that a run goes on where one was stopped, also on another machine.
+ */
 import * as fs from "fs";
 import * as path from "path";
 
-import { hashOfFiles } from "../../tools/support/hash";
-import { scriptNames, SCRIPTS } from "../support/scripts-folder";
+import { commit } from "../../tools/support/commit";
+import { scriptsHash } from "../explore/scripts-hash";
+import { SCRIPTS } from "../support/scripts-folder";
 import { render } from "./report";
 import { SCENARIOS } from "./scenarios";
 
-/** What decides about points and verdicts, beside the scripts. */
-const HARNESS = ["shim.sh", "points.ts", "scenarios.ts", "world.ts"];
-const DOCUMENT = path.join(__dirname, "../../docs/interruptions.md");
+export const DOCS = path.join(__dirname, "../../docs");
+const FILE = "interruptions.json";
 
 export type Verdict = "pass" | "fail" | "not reached";
 
@@ -19,21 +22,24 @@ export interface Row {
     verdict: Verdict;
     seconds: number;
     reason?: string;
+    commit: string;
 }
 
 /** The content of the file. */
 interface Kept {
-    /** Of everything that decides about points and verdicts. */
+    /** Of the scripts that members run. */
     hash: string;
     points: Record<string, string[]>;
     rows: Row[];
 }
 
 export class Records {
-    private kept: Kept = { hash: hashOfAll(), points: {}, rows: [] };
+    private kept: Kept = { hash: scriptsHash(SCRIPTS), points: {}, rows: [] };
+    private readonly commit = commit();
 
-    /** `file`: where an earlier run has left what it knew; without it, nothing is kept and no document is written. */
-    constructor(private readonly file: string | undefined) {
+    /** `folder`: where an earlier run has left what it knew; without it, nothing is kept and no document is written. */
+    constructor(private readonly folder: string | undefined) {
+        const file = folder && path.join(folder, FILE);
         if (file && fs.existsSync(file)) {
             const found = JSON.parse(fs.readFileSync(file, "utf8")) as Kept;
             // What failed is tried again; a run in which nothing did is not gone on with.
@@ -57,24 +63,19 @@ export class Records {
         return this.kept.rows.some((row) => row.scenario === scenario && row.point === point);
     }
 
-    keep(row: Row): void {
+    keep(row: Omit<Row, "commit">): void {
         this.kept.rows = this.kept.rows.filter(
             ({ scenario, point }) => scenario !== row.scenario || point !== row.point,
         );
-        this.kept.rows.push(row);
+        this.kept.rows.push({ ...row, commit: this.commit });
         this.save();
     }
 
-    /** The document, once every point of every scenario has an answer. */
-    write(): void {
-        if (this.file && complete(this.kept)) {
-            fs.writeFileSync(DOCUMENT, render(SCENARIOS, this.kept.points, this.kept.rows));
-        }
-    }
-
     private save(): void {
-        if (this.file) {
-            fs.writeFileSync(this.file, JSON.stringify(this.kept, undefined, 1));
+        if (this.folder) {
+            const { points, rows } = this.kept;
+            fs.writeFileSync(path.join(this.folder, FILE), `${JSON.stringify(this.kept, undefined, 1)}\n`);
+            fs.writeFileSync(path.join(this.folder, "interruptions.md"), render(SCENARIOS, points, rows));
         }
     }
 }
@@ -84,6 +85,3 @@ function complete({ points, rows }: Kept): boolean {
         rows.some((row) => row.scenario === scenario && row.point === point);
     return SCENARIOS.every(({ id }) => points[id]?.every((point) => answered(id, point)));
 }
-
-/** Of everything that decides about points and verdicts. */
-const hashOfAll = () => hashOfFiles(SCRIPTS, scriptNames()) + hashOfFiles(__dirname, HARNESS);

@@ -1,7 +1,6 @@
 /** docs/interruptions.md: one row a scenario, and each point that did not pass. */
 import * as os from "os";
 
-import { commit } from "../../tools/support/commit";
 import { ETCD, KUBERNETES } from "../../tools/toolchain/pins";
 import type { Row, Verdict } from "./records";
 import type { Scenario } from "./scenarios";
@@ -28,7 +27,7 @@ A point is "not reached" when no pod came there in three runs, because it depend
 function machine(): string {
     const cpus = os.cpus();
     return (
-        `Run on ${new Date().toISOString().slice(0, 10)}: the scripts of ${commit()}, etcd ${ETCD}, the API server of ` +
+        `Run on ${new Date().toISOString().slice(0, 10)}: etcd ${ETCD}, the API server of ` +
         `Kubernetes ${KUBERNETES}; ${cpus.length} cores, Linux ${os.release()}.`
     );
 }
@@ -42,7 +41,8 @@ export function render(scenarios: Scenario[], points: Record<string, string[]>, 
         const what = besides ? `${title} (points of \`${besides}\` left out)` : title;
         const known = points[id]?.length ?? 0;
         const counts = [known, count("pass", own), count("fail", own), count("not reached", own), known - own.length];
-        return `| ${[id, what, ...counts, seconds].join(" | ")} |`;
+        const commits = [...new Set(own.map(({ commit }) => commit))].join("; ") || "has not run";
+        return `| ${[id, what, ...counts, seconds, commits].join(" | ")} |`;
     };
     const total = scenarios.reduce((sum, { id }) => sum + (points[id]?.length ?? 0), 0);
     const rest = rows.filter(({ verdict }) => verdict !== "pass");
@@ -53,8 +53,8 @@ export function render(scenarios: Scenario[], points: Record<string, string[]>, 
         `${total} points: ${count("pass")} passed, ${count("fail")} failed, ${count("not reached")} not reached, ` +
             `${total - rows.length} not run.`,
         "",
-        "| scenario | what happens | points | passed | failed | not reached | not run | seconds |",
-        "|---|---|---|---|---|---|---|---|",
+        "| scenario | what happens | points | passed | failed | not reached | not run | seconds | by |",
+        "|---|---|---|---|---|---|---|---|---|",
         ...scenarios.map(line),
         "",
         ...(rest.length > 0 ? ["Not passed:", ""] : []),

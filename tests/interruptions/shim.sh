@@ -6,7 +6,6 @@
 #   log           POD TAB POINT, for each that was passed
 #   armed-POD     the point at which that pod is to be killed
 #   claimed/pod   who came first, of those that were armed; nobody else stops
-#   clock         seconds by which the scripts' clock is ahead
 
 SHIM_SCRIPT=${1##*/}
 SHIM_SCRIPT=${SHIM_SCRIPT%.sh}
@@ -152,13 +151,6 @@ etcd() {
     esac
     if [ -n "$SHIM_EFFECT" ]; then point "between $SHIM_FORMER and $SHIM_EFFECT"; fi
     exec /usr/local/bin/etcd "$@"
-}
-
-date() {
-    local ahead=0
-    if [ "$*" != +%s ]; then command date "$@"; return; fi
-    if [ -s /points/clock ]; then read -r ahead </points/clock; fi
-    echo $(($(command date +%s) + ahead))
 }
 
 SHIM_FILE=$1

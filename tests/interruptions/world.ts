@@ -5,6 +5,9 @@ import { Writer, login, put, readPrefix } from "../support/scripts-client";
 import { Cluster } from "../support/scripts-cluster";
 import { Points, SHELL } from "./points";
 
+/** Milliseconds between two writes: the processors are for the members. */
+const PAUSE = 150;
+
 export class World {
     /** What was acknowledged since the cluster formed, by all writers. */
     private readonly acknowledged = new Map<string, string>();
@@ -58,7 +61,7 @@ export class World {
     /** A writer that goes on until the run is judged. */
     writer(): Writer {
         const urls = () => this.cluster.live().map((pod) => pod.clientUrl);
-        return (this.current = new Writer(urls, this.cluster.password, `writer/${this.writers++}/`));
+        return (this.current = new Writer(urls, this.cluster.password, `writer/${this.writers++}/`, "root", PAUSE));
     }
 
     /** Nobody writes any more. */

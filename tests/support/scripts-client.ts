@@ -86,6 +86,8 @@ export class Writer {
         private readonly password: string | undefined,
         private readonly prefix = "writer/",
         private readonly user = "root",
+        /** Milliseconds after each write. */
+        private readonly pause = 5,
     ) {
         this.loop = this.run();
     }
@@ -123,11 +125,11 @@ export class Writer {
                 await put(url, key, `value ${i}`, this.token);
                 this.acknowledged.set(key, `value ${i}`);
                 this.gap.mark();
-                await sleep(5);
+                await sleep(this.pause);
             } catch {
                 // Maybe written, maybe not: it does not count as acknowledged. The token may have outlived a change of auth.
                 this.token = undefined;
-                await sleep(20);
+                await sleep(4 * this.pause);
             }
         }
     }

@@ -58,6 +58,10 @@ export interface Member {
 /** A login costs a tenth of a second of CPU by default, which is much of what these tests take. */
 const CHEAP_LOGINS = { ETCD_BCRYPT_COST: "4" };
 
+/** What the tier has told programs in Go holds for those of the pods as well. */
+const { GOGC, GOMAXPROCS } = process.env;
+const GO = { ...(GOGC && { GOGC }), ...(GOMAXPROCS && { GOMAXPROCS }) };
+
 export class Cluster {
     readonly pods: FakePod[] = [];
     /** Pods of Jobs, ended or not. */
@@ -525,6 +529,7 @@ export class Cluster {
             POD_NAME: name,
             POD_NAMESPACE: this.namespace,
             ...CHEAP_LOGINS,
+            ...GO,
             ...this.options.env,
         };
     }

@@ -4,7 +4,8 @@ import { spawnSync } from "child_process";
 import * as fs from "fs";
 import * as path from "path";
 
-import { scriptNames, SCRIPTS } from "./scripts-folder";
+import { signalGroup } from "../../tools/support/signal";
+import { SCRIPTS } from "./scripts-folder";
 import { sandboxRoot } from "./scripts-sandbox";
 
 export interface Called {
@@ -25,12 +26,15 @@ export const learner = (ordinal: number, id = `a${ordinal}`) => voter(ordinal, i
 /** Added, and never heard of. */
 export const fresh = (ordinal: number, id = `a${ordinal}`) => `${id}, unstarted, , ${url(ordinal)}, , true`;
 
+/** After that long a shell that has not ended fails its test. */
+export const LIMIT = { seconds: 60 };
+
 let toolbox = "";
 let count = 0;
 
 function tools(): string {
     if (toolbox === "") {
-        const folder = path.join(sandboxRoot(), "functions", "toolbox");
+        const folder = path.join(sandboxRoot(), "functions-toolbox");
         fs.mkdirSync(folder, { recursive: true });
         const { status, stderr } = spawnSync("busybox", ["--install", "-s", folder], { encoding: "utf8" });
         if (status !== 0) {
@@ -41,9 +45,14 @@ function tools(): string {
     return toolbox;
 }
 
+/** Removes the folders of all shells. */
+export function cleanUp(): void {
+    fs.rmSync(path.join(sandboxRoot(), "functions"), { recursive: true, force: true });
+}
+
 /** The text of a library, or of a script after that of its libraries, without the line that runs it. */
 function sources(name: string): string[] {
-    const file = [`lib/${name}.sh`, `${name}.sh`].find((each) => scriptNames().includes(each));
+    const file = [`lib/${name}.sh`, `${name}.sh`].find((each) => fs.existsSync(path.join(SCRIPTS, each)));
     const text = fs.readFileSync(path.join(SCRIPTS, file ?? `${name}.sh`), "utf8");
     const [loop = "", libraries = ""] = /^for library in (.*); do$[^]*?^done$/m.exec(text) ?? [];
     const shared = libraries.split(" ").filter((each) => each !== "");
@@ -114,10 +123,10 @@ export class Shell {
             STS_UID=uid STS_LIVE=yes STS_REPLICAS=3 STS_PODS=3 STS_SETTLED=yes IS_LEADER=1
             KUBE_ERROR='' CTL_ERROR='' VOTER=voter SERVER_ID=a${this.ordinal} SERVER_VERSION=3.5.0
         `;
-        const { status, stdout, stderr } = spawnSync("ash", ["-s"], {
+        const { pid, error, status, stdout, stderr } = spawnSync("setsid", ["ash", "-s"], {
             input: `${parts.join("\n")}\n${given}\n${code}\n`,
             encoding: "utf8",
-            timeout: 60_000,
+            timeout: LIMIT.seconds * 1000,
             // start.sh would go on after TERM.
             killSignal: "SIGKILL",
             env: {
@@ -141,6 +150,12 @@ export class Shell {
                 ...this.env,
             },
         });
+        // What it has left in the background.
+        signalGroup(pid, "SIGKILL");
+        // One that ends early has not read all of its input.
+        if (error && (error as NodeJS.ErrnoException).code !== "EPIPE") {
+            throw new Error(`the shell did not come to its end (${error.message}): ${stderr?.slice(-500)}`);
+        }
         return { status, out: stdout.split("\n").filter((line) => line !== ""), said: stderr };
     }
 

@@ -6,6 +6,9 @@ import * as path from "path";
 
 const INIT = path.join(__dirname, "scripts-sandbox.sh");
 
+/** Where that script mounts the folder of {@link sandboxRoot}. */
+export const SANDBOX_ROOT = "/mnt";
+
 /** The folder inside the sandbox that holds everything the tests write; memory, gone with the sandbox. */
 export function sandboxRoot(): string {
     const root = process.env.SCRIPTS_SANDBOX;

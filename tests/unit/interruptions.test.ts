@@ -10,11 +10,11 @@ import { render } from "../interruptions/report";
 import { sampleOf } from "../interruptions/sample";
 import { SCENARIOS } from "../interruptions/scenarios";
 
-let file: string;
+let folder: string;
 
-beforeEach(() => void (file = path.join(fs.mkdtempSync(path.join(os.tmpdir(), "interruptions-")), "records.json")));
+beforeEach(() => void (folder = fs.mkdtempSync(path.join(os.tmpdir(), "interruptions-"))));
 
-afterEach(() => fs.rmSync(path.dirname(file), { recursive: true, force: true }));
+afterEach(() => fs.rmSync(folder, { recursive: true, force: true }));
 
 describe("a sample of the points", () => {
     it("is the same for the same list, a part of it, and never empty", () => {
@@ -40,33 +40,35 @@ describe("a sample of the points", () => {
 
 describe("the records of interruptions", () => {
     const point = "start: right after etcdctl member add";
-    const row = (verdict: "pass" | "fail") => ({ scenario: "join", point, verdict, seconds: 1 });
+    const row = (verdict: "pass" | "fail") => ({ scenario: "join", point, verdict, seconds: 1, commit: "commit a" });
 
     it("go on where a run was stopped, and try again what failed", () => {
-        const first = new Records(file);
+        const first = new Records(folder);
         first.keepPoints("join", [point]);
         first.keep(row("fail"));
-        assert.deepEqual(new Records(file).pointsOf("join"), [point]);
-        assert.equal(new Records(file).has("join", point), false);
+        assert.deepEqual(new Records(folder).pointsOf("join"), [point]);
+        assert.equal(new Records(folder).has("join", point), false);
         first.keep(row("pass"));
-        assert.equal(new Records(file).has("join", point), true);
+        assert.equal(new Records(folder).has("join", point), true);
+        assert.match(fs.readFileSync(path.join(folder, "interruptions.md"), "utf8"), /^1 points: 1 passed/m);
     });
 
     it("are forgotten when the scripts are others, or everything has passed", () => {
-        const first = new Records(file);
+        const first = new Records(folder);
         SCENARIOS.forEach(({ id }) => first.keepPoints(id, []));
-        assert.equal(new Records(file).pointsOf("join"), undefined);
+        assert.equal(new Records(folder).pointsOf("join"), undefined);
         first.keepPoints("join", [point]);
-        assert.deepEqual(new Records(file).pointsOf("join"), [point]);
+        assert.deepEqual(new Records(folder).pointsOf("join"), [point]);
+        const file = path.join(folder, "interruptions.json");
         fs.writeFileSync(file, fs.readFileSync(file, "utf8").replace(/"hash": "../, '"hash": "--'));
-        assert.equal(new Records(file).pointsOf("join"), undefined);
+        assert.equal(new Records(folder).pointsOf("join"), undefined);
     });
 
     it("become a document that names what did not pass", () => {
         const rows = [row("pass"), { ...row("fail"), point: "another", reason: "a second cluster" }];
         const text = render(SCENARIOS, { join: [point, "another", "a third"] }, rows);
         assert.match(text, /^3 points: 1 passed, 1 failed, 0 not reached, 1 not run\.$/m);
-        assert.match(text, /^\| join \| .* \| 3 \| 1 \| 1 \| 0 \| 1 \| 2 \|$/m);
+        assert.match(text, /^\| join \| .* \| 3 \| 1 \| 1 \| 0 \| 1 \| 2 \| commit a \|$/m);
         assert.match(text, /^\* join, another: fail, a second cluster$/m);
     });
 });

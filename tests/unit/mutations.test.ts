@@ -5,14 +5,14 @@ import * as fs from "fs";
 import * as os from "os";
 import * as path from "path";
 
-import { allMutants, isFinal } from "../../tools/mutations";
+import { allMutants } from "../../tools/mutations";
 import { explanations, stale } from "../../tools/mutations/explained";
 import { findGuards } from "../../tools/mutations/guards";
 import { instrument } from "../../tools/mutations/instrument";
 import { type Mutant, mutantsOf } from "../../tools/mutations/mutants";
 import { render } from "../../tools/mutations/report";
-import { testFiles } from "../../tools/mutations/tests";
-import { batches, unitsFor } from "../../tools/mutations/try";
+import { testFiles } from "../../tools/mutations/files";
+import { batches, tryMutant, unitsFor } from "../../tools/mutations/try";
 
 /** The mutants of a function body, by "NUMBER:KIND", each with the body that is left. */
 async function mutants(body: string): Promise<Record<string, string>> {
@@ -125,29 +125,41 @@ describe("mutants of the scripts", () => {
         const [mutant] = await allMutants();
         const unit = (title: string, milliseconds: number, reached: string[]) => ({
             ...{ title, milliseconds, reached },
-            ...{ suite: false, longest: milliseconds, file: "x.test.ts" },
+            ...{ suite: false, file: "x.test.ts" },
         });
         const units = [unit("dear", 9, mutant!.needs), unit("elsewhere", 1, ["x"]), unit("cheap", 5, mutant!.needs)];
         assert.deepEqual(
             unitsFor(mutant!, units).map(({ title }) => title),
             ["cheap", "dear"],
         );
-        const sizes = batches([8, 9, 10, 20, 30].map((seconds) => unit("", seconds * 1000, [])));
+        const sizes = batches([80, 90, 100, 200, 300].map((milliseconds) => unit("", milliseconds, [])));
         assert.deepEqual(
             sizes.map(({ length }) => length),
             [2, 2, 1],
         );
     });
 
-    it("meet only some test files, when asked for", () => {
-        const some = testFiles("functions-");
-        assert.ok(some.includes("functions-start.test.ts") && !some.includes("formation.test.ts"));
-        assert.ok(testFiles().includes("formation.test.ts"));
-        assert.ok(!testFiles().includes("static.test.ts"));
-        assert.throws(() => testFiles("nothing-"), /no test file/);
-        assert.equal(isFinal({ result: "caught" }, { tests: "functions-" }), true);
-        assert.equal(isFinal({ result: "survived" }, { tests: "functions-" }), false, "another may catch it");
-        assert.equal(isFinal({ result: "not covered" }, {}), true);
+    it("meet the tests of functions, but not the one that only reads the scripts", () => {
+        const names = testFiles().map((file) => path.basename(file));
+        assert.ok(names.includes("functions-start.test.ts"));
+        assert.ok(!names.includes("formation.test.ts") && !names.includes("static.test.ts"));
+    });
+
+    it("are caught only by a test that passes without them", async () => {
+        const [mutant] = await allMutants();
+        const units = [{ title: "a", suite: false, milliseconds: 1, reached: mutant!.needs, file: "x.test.ts" }];
+        const failure = { title: "a", unit: "a" };
+        const tried = (fails: (isBroken: boolean) => boolean, among = units) =>
+            tryMutant(mutant!, among, {
+                run: async (_, changed) => ({ units, ...(fails(changed !== undefined) && { failure }) }),
+            });
+        assert.deepEqual(await tried((isBroken) => isBroken), { result: "caught", by: "a", file: "x.test.ts" });
+        assert.deepEqual(await tried(() => false), { result: "survived" });
+        assert.deepEqual(await tried(() => true, []), { result: "not covered" });
+        await assert.rejects(
+            tried(() => true),
+            /"a" does not pass alone/,
+        );
     });
 
     it("are counted in the document", async () => {

@@ -1,48 +1,36 @@
-/** `npm run test:mutations`: breaks each guard of the scripts in turn, and shows that a test of the scripts tier fails. */
-import * as fs from "fs";
-import * as path from "path";
-
+/** `npm run test:mutations`: breaks each guard of the scripts in turn, and shows that a test of the functions tier fails. */
 import { inParallel } from "../support/parallel";
 import { cacheFolder } from "../support/paths";
 import { withLock } from "../support/lock";
 import { duration, say } from "../support/progress";
 import { sandboxUnavailable } from "../../tests/support/scripts-sandbox";
-import { scriptsEnvironment } from "../test-runner/tiers";
+import { functionsEnvironment } from "../test-runner/tiers";
 import { explanations, stale } from "./explained";
+import { scripts } from "./files";
 import { findGuards } from "./guards";
 import { type Mutant, mutantsOf } from "./mutants";
 import { type FileUnit, reach } from "./reach";
 import { Records } from "./records";
 import { writeReport } from "./report";
-import { scriptFiles, SCRIPTS, testFiles } from "./tests";
+import { Runner } from "./runner";
 import { type Outcome, tryMutant } from "./try";
 
 export interface Options {
     /** One mutant, or all that begin like that. */
     only?: string;
-    /** Those of one script. */
+    /** Those of one script, or of several with commas between them. */
     file?: string;
     list?: boolean;
     fresh?: boolean;
-    /** Only with test files whose name begins like that; what they do not catch gets no answer. */
-    tests?: string;
     /** How many to try at the same time. */
     jobs?: string;
 }
 
-/** What guards data first. */
-const FIRST = [
-    ...["membership", "data", "formation", "join", "request", "recovery", "snapshot", "restore"],
-    ...["start", "launch", "processes", "pre-stop", "auth", "marker", "convergence", "address", "duties"],
-];
-
 /** All mutants of all scripts. */
 export async function allMutants(): Promise<Mutant[]> {
-    const rank = (file: string) => (FIRST.indexOf(path.basename(file, ".sh")) + FIRST.length + 1) % (FIRST.length + 1);
     const mutants: Mutant[] = [];
-    for (const script of scriptFiles().sort((a, b) => rank(a) - rank(b))) {
-        const text = fs.readFileSync(path.join(SCRIPTS, script), "utf8");
-        const guards = await findGuards(script, text);
+    for (const { name, text } of scripts()) {
+        const guards = await findGuards(name, text);
         mutants.push(...guards.flatMap((guard) => mutantsOf(guard, text)));
     }
     return mutants;
@@ -51,9 +39,8 @@ export async function allMutants(): Promise<Mutant[]> {
 /** Returns the exit status: 0 when every mutant was caught or is explained. */
 export async function testMutations(options: Options): Promise<number> {
     const all = await allMutants();
-    const chosen = all.filter(
-        ({ id }) => id.startsWith(options.only ?? "") && (!options.file || `/${id}`.includes(`/${options.file}:`)),
-    );
+    const isOfFile = (id: string) => options.file?.split(",").some((file) => `/${id}`.includes(`/${file}:`)) ?? true;
+    const chosen = all.filter(({ id }) => id.startsWith(options.only ?? "") && isOfFile(id));
     if (chosen.length === 0) {
         throw new Error("there is no such mutant; --list shows all of them");
     }
@@ -73,40 +60,36 @@ export async function testMutations(options: Options): Promise<number> {
 }
 
 async function tryAll(all: Mutant[], chosen: Mutant[], options: Options): Promise<number> {
-    // What is tried has a process group of its own, which only our orderly end reaches.
+    const env = await functionsEnvironment();
+    const runners = Array.from({ length: Number(options.jobs ?? 2) }, () => new Runner(env));
+    process.once("exit", () => runners.forEach((runner) => runner.end()));
     process.once("SIGINT", () => process.exit(130)).once("SIGTERM", () => process.exit(143));
-    const env = await scriptsEnvironment();
-    const jobs = Number(options.jobs ?? 2);
-    const units = await reach(testFiles(options.tests), env, jobs);
-    const records = new Records();
-    if (options.fresh) {
-        records.clear();
-    }
+    const units = await reach(runners);
+    const records = new Records(options.fresh);
     const explained = new Set(explanations().map(({ id }) => id));
     const open = chosen.filter((mutant) => !explained.has(mutant.id) && !records.get(mutant));
     say(`${chosen.length} mutants, ${open.length} to try`);
     let done = 0;
-    await inParallel(open, jobs, async (mutant) => {
+    await inParallel(open, runners.length, async (mutant, job) => {
         const began = Date.now();
-        const outcome = await answer(mutant, units, env);
-        if (outcome && isFinal(outcome, options)) {
+        const outcome = await answer(mutant, units, runners[job]!);
+        if (outcome) {
             records.set(mutant, outcome);
         }
         const place = `${++done}/${open.length}`;
         say(`${place} ${mutant.id}: ${describe(outcome)} (${duration(Date.now() - began)})`);
     });
-    writeReport(all, records, explanations());
+    if (chosen.length === all.length) {
+        writeReport(all, records, explanations());
+    }
     return summarize(chosen, records, explained);
 }
 
-/** Whether an outcome is kept: what some of the tests miss another may catch. */
-export const isFinal = ({ result }: Outcome, { tests }: Options) => result === "caught" || !tests;
-
-/** One more try for a run that broke off: a port was taken, the machine was out of memory. */
-async function answer(mutant: Mutant, units: FileUnit[], env: NodeJS.ProcessEnv): Promise<Outcome | undefined> {
+/** One more try for a run that told nothing: the machine may have been too busy. */
+async function answer(mutant: Mutant, units: FileUnit[], runner: Runner): Promise<Outcome | undefined> {
     for (let tries = 2; tries > 0; tries--) {
         try {
-            return await tryMutant(mutant, units, env);
+            return await tryMutant(mutant, units, runner);
         } catch (error) {
             say(`${mutant.id}: ${(error as Error).message}`);
         }

@@ -5,7 +5,6 @@ import * as path from "path";
 
 import { commit } from "../support/commit";
 import { CHECKOUT } from "../support/paths";
-import { ETCD, KUBERNETES } from "../toolchain/pins";
 import type { Explanation } from "./explained";
 import type { Mutant } from "./mutants";
 import type { Outcome } from "./try";
@@ -13,7 +12,8 @@ import type { Outcome } from "./try";
 const HEAD = `# Mutations
 
 Each guard of the scripts – a condition, an operand of \`&&\` or \`||\`, an arm of a \`case\` – was broken in turn: it said yes, it said
-no, an arm was taken away or took everything. A mutant is *caught* when a test of the scripts tier fails with it. Made by
+no, an arm was taken away or took everything. A mutant is *caught* when a test of the functions tier fails with it, and passes without.
+Those tests run the shipped text in busybox ash, with answers of etcd and Kubernetes that they make up. Made by
 \`npm run test:mutations\`, which finds the guards itself; \`-- --list\` shows all mutants.
 `;
 
@@ -44,7 +44,7 @@ export function render(all: Mutant[], records: Known, explained: Map<string, str
         mutants.map((mutant) => `* \`${mutant.id}\` – \`${mutant.guard.source}\`${text(mutant)}`);
     return [
         HEAD,
-        `Run on ${new Date().toISOString().slice(0, 10)}, ${commit()}: etcd ${ETCD}, Kubernetes API ${KUBERNETES}, Linux ${os.release()}.`,
+        `Run on ${new Date().toISOString().slice(0, 10)}, ${commit()}, Linux ${os.release()}.`,
         "",
         "| script | guards | mutants | caught | survived | explained | not tried |",
         "|---|---|---|---|---|---|---|",

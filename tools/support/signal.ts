@@ -10,7 +10,7 @@ export function signal(pid: number, name: NodeJS.Signals): void {
 
 /** To all of its process group; to nobody when it was never started. */
 export function signalGroup(pid: number | undefined, name: NodeJS.Signals): void {
-    if (pid !== undefined) {
+    if (pid) {
         signal(-pid, name);
     }
 }

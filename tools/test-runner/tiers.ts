@@ -43,13 +43,16 @@ export const unit: Tier = {
     prepare: async (grep) => ({ argv: mocha(testsOf("unit", "component"), 120, grep), env: process.env }),
 };
 
+/** What tests of functions run with, also against broken scripts. */
+export const functionsEnvironment = async () => withTools(await systemTools(["busybox", "unshare", "shellcheck"]));
+
 /** Functions of the scripts, one by one, and what is told from their text alone. */
 export const functions: Tier = {
     name: "functions",
     unavailable: sandboxUnavailable,
     prepare: async (grep) => ({
         argv: sandboxCommand(mocha(functionTests(), 120, grep)),
-        env: withTools(await systemTools(["busybox", "unshare", "shellcheck"])),
+        env: await functionsEnvironment(),
     }),
 };
 
@@ -64,11 +67,9 @@ const STORE = ["rclone", "versitygw"];
 /** What the script tests run with. The last minor with the API of version 2 is one of them. */
 const SCRIPTS = [...SANDBOXED, ...STORE, "judge", otherEtcd("3.5")];
 
-/** The same as an environment; also what runs them against broken scripts. */
-export async function scriptsEnvironment(): Promise<NodeJS.ProcessEnv> {
-    const system = await systemTools(["busybox", "unshare", "shellcheck"]);
-    const made = await resolveTools(SCRIPTS);
-    return withTools({ ...system, ...made });
+/** The same as an environment. */
+async function scriptsEnvironment(): Promise<NodeJS.ProcessEnv> {
+    return withTools(await resolveTools(SCRIPTS), await functionsEnvironment());
 }
 
 export const scripts: Tier = {
@@ -97,6 +98,9 @@ export async function benchmark(
     };
 }
 
+/** Go clears up its memory less often, and one thread at a time works: long runs take all that the processors have, and leave memory free. */
+const LEAN_GO = { GOGC: "400", GOMAXPROCS: "1" };
+
 /** SIGKILL at every point of the scripts: a sample with everything else, all of it when asked for by name. */
 export const interruptions: Tier = {
     name: "interruptions",
@@ -105,19 +109,14 @@ export const interruptions: Tier = {
     prepare: async (grep, byName) => {
         const system = await systemTools(["busybox", "unshare"]);
         const made = await resolveTools(SANDBOXED);
-        const records = cacheFolder("interruptions-records.json");
-        fs.mkdirSync(path.dirname(records), { recursive: true });
-        const all = { INTERRUPTIONS: "all", INTERRUPTIONS_GREP: grep ?? "", INTERRUPTIONS_RECORDS: records };
+        const all = { INTERRUPTIONS: "all", INTERRUPTIONS_GREP: grep ?? "" };
         return {
             // The tests are known once the scripts have run without a kill: mocha itself cannot choose among them.
             argv: sandboxCommand(mocha(testsOf("interruptions"), 900, undefined)),
-            env: { ...withTools({ ...system, ...made }), ...(byName ? all : {}) },
+            env: { ...withTools({ ...system, ...made }), ...LEAN_GO, ...(byName ? all : {}) },
         };
     },
 };
-
-/** Go clears up its memory less often, and one thread at a time works: sequences take all that the processors have, and leave memory free. */
-const LEAN_GO = { GOGC: "400", GOMAXPROCS: "1" };
 
 /** Random sequences against the scripts; without settings (tests/explore/settings.ts) a few fixed ones. */
 export async function exploration(settings: NodeJS.ProcessEnv): Promise<Prepared> {
