@@ -5,7 +5,7 @@ import type { Violation } from "./violation";
 import type { Records } from "./records";
 import { BROKE_OFF, run } from "./run";
 import { print, type Sequence } from "./sequence";
-import type { Settings } from "./settings";
+import { seedsToRun, type Settings } from "./settings";
 import { shrink } from "./shrink";
 
 /** So many in a row that break off have lost what they run on, such as the API server. */
@@ -15,19 +15,19 @@ const MOST_BROKEN = 10;
 export async function explore(settings: Settings, records: Records, say: (line: string) => void): Promise<string[]> {
     const failures: string[] = [];
     const end = Date.now() + settings.minutes * 60_000;
-    let next = settings.seed;
+    const seeds = seedsToRun(settings);
     let broken = 0;
     const worker = async () => {
-        while (next < settings.seed + settings.count && Date.now() < end) {
-            const seed = next++;
+        // Who leaves this loop ends it for all.
+        for (const seed of seeds) {
             const sequence = settings.sequences?.[seed - settings.seed] ?? generate(seed, ACTIONS);
             const { failure, brokeOff } = await answer(seed, sequence, settings, records, say);
             if (failure) {
                 failures.push(failure);
             }
             broken = brokeOff ? broken + 1 : 0;
-            if (broken === MOST_BROKEN) {
-                next = Infinity;
+            if (broken === MOST_BROKEN || Date.now() >= end) {
+                break;
             }
         }
     };

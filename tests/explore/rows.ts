@@ -42,9 +42,9 @@ export function read(file = FILE): Kept {
     return fs.existsSync(file) ? (JSON.parse(fs.readFileSync(file, "utf8")) as Kept) : { sequences: [], reverted: [] };
 }
 
-/** The seed after all that have run on these scripts: there a run goes on where the last one stopped. */
-export function nextSeed(scripts: string, { sequences } = read()): number {
-    return Math.max(0, ...sequences.filter((row) => row.scripts === scripts).map(({ seed }) => seed)) + 1;
+/** The seeds that have run on these scripts. A run that was stopped leaves gaps, and of all sequences the long ones lie there. */
+export function seedsOf(scripts: string, { sequences } = read()): number[] {
+    return sequences.filter((row) => row.scripts === scripts).map(({ seed }) => seed);
 }
 
 /** One line a row, so that two runs of different seeds merge. */

@@ -6,6 +6,8 @@ import { parse, type Sequence } from "./sequence";
 export interface Settings {
     /** The first of the seeds, which are consecutive. */
     seed: number;
+    /** Those of them that are left out, because they have run. */
+    done: number[];
     /** How many, or for how many minutes. */
     count: number;
     minutes: number;
@@ -45,6 +47,7 @@ export function settingsOf(env: NodeJS.ProcessEnv): Settings {
     const sequences = file === undefined ? undefined : parse(fs.readFileSync(file, "utf8"));
     return {
         seed: number("SEED", SAMPLE.seed),
+        done: value("DONE")?.split(",").map(Number) ?? [],
         count: sequences?.length ?? number("COUNT", !asked ? SAMPLE.count : minutes < Infinity ? Infinity : 1),
         minutes,
         jobs: number("JOBS", 2),
@@ -55,4 +58,14 @@ export function settingsOf(env: NodeJS.ProcessEnv): Settings {
         reports: value("REPORTS"),
         isSample: !asked,
     };
+}
+
+/** One after the other. */
+export function* seedsToRun({ seed, count, done }: Pick<Settings, "seed" | "count" | "done">): Generator<number> {
+    for (let next = seed, left = count; left > 0; next++) {
+        if (!done.includes(next)) {
+            left--;
+            yield next;
+        }
+    }
 }

@@ -22,9 +22,9 @@ import { known } from "../explore/known";
 import { copyWithout, REVERTED } from "../explore/reverted";
 import { parse, print, type Sequence } from "../explore/sequence";
 import { render } from "../explore/report";
-import { nextSeed, read, write } from "../explore/rows";
+import { read, seedsOf, write } from "../explore/rows";
 import { scriptsHash } from "../explore/scripts-hash";
-import { SAMPLE, settingsOf } from "../explore/settings";
+import { SAMPLE, seedsToRun, settingsOf } from "../explore/settings";
 import { scriptNames, SCRIPTS } from "../support/scripts-folder";
 import { environmentOf } from "../../tools/cli/explore";
 import { shrink } from "../explore/shrink";
@@ -478,12 +478,13 @@ describe("what ran", () => {
 
     it("is gone on with where it stopped, on the same scripts", () => {
         const file = path.join(folder, "rows.json");
-        assert.equal(nextSeed("a", read(file)), 1);
+        const next = (scripts: string) => [...seedsToRun({ seed: 1, count: 3, done: seedsOf(scripts, read(file)) })];
+        assert.deepEqual(next("a"), [1, 2, 3]);
         const kept = { sequences: [3, 9, 4].map((seed) => ({ ...row, seed, scripts: "a" })), reverted: [] };
         write(kept, file);
         assert.deepEqual(read(file), kept);
-        assert.equal(nextSeed("a", read(file)), 10);
-        assert.equal(nextSeed("b", read(file)), 1);
+        assert.deepEqual(next("a"), [1, 2, 5], "gaps are filled first");
+        assert.deepEqual(next("b"), [1, 2, 3]);
     });
 
     it("is of the scripts that a member runs, whatever becomes of comments and of other scripts", () => {
@@ -506,7 +507,7 @@ describe("what ran", () => {
 describe("what a run is told", () => {
     it("is the sample without anything, and what the command says", () => {
         const defined = Object.entries(settingsOf({})).filter(([, value]) => value !== undefined);
-        const sample = { ...SAMPLE, minutes: Infinity, jobs: 2, shrinkMinutes: 0, isSample: true };
+        const sample = { ...SAMPLE, done: [], minutes: Infinity, jobs: 2, shrinkMinutes: 0, isSample: true };
         assert.deepEqual(Object.fromEntries(defined), sample);
         assert.equal(settingsOf({ EXPLORE_SEED: "7" }).count, 1);
         assert.equal(settingsOf({ EXPLORE_SEED: "7", EXPLORE_MINUTES: "5" }).count, Infinity);

@@ -1,6 +1,6 @@
 /**
- * `npm run test:explore -- --seed N --minutes M`: random sequences of faults and wishes against the scripts. Without `--seed` it goes on where
- * the last run on these scripts stopped. `--count` instead of minutes, `--jobs` side by side, `--sequence FILE` instead of what a seed makes,
+ * `npm run test:explore -- --seed N --minutes M`: random sequences of faults and wishes against the scripts. Without `--seed` it takes those
+ * that have not run on these scripts. `--count` instead of minutes, `--jobs` side by side, `--sequence FILE` instead of what a seed makes,
  * `--shrink` minutes to make each failing one shorter, `--scripts` a folder with other scripts than the shipped ones, or the commit that they
  * are of, `--reverted` the number of a fault, or `all`, to take its mending back.
  */
@@ -9,7 +9,7 @@ import * as fs from "fs";
 import * as os from "os";
 import * as path from "path";
 
-import { nextSeed } from "../../tests/explore/rows";
+import { seedsOf } from "../../tests/explore/rows";
 import { scriptsHash } from "../../tests/explore/scripts-hash";
 import { sandboxUnavailable } from "../../tests/support/scripts-sandbox";
 import { withLock } from "../support/lock";
@@ -65,7 +65,8 @@ export function environmentOf(options: Options, commit?: string): NodeJS.Process
     const name = scripts === undefined ? scriptsHash() : commit;
     const kept = sequence === undefined ? name : undefined;
     const given: NodeJS.ProcessEnv = {
-        EXPLORE_SEED: options.seed ?? String(kept === undefined ? 1 : nextSeed(kept)),
+        EXPLORE_SEED: options.seed ?? "1",
+        EXPLORE_DONE: options.seed === undefined && kept !== undefined ? seedsOf(kept).join() : undefined,
         EXPLORE_COUNT: count,
         EXPLORE_MINUTES: minutes,
         EXPLORE_JOBS: jobs,
