@@ -1,6 +1,6 @@
 /** What must hold of members and their data. */
 import type { History, ListSeen } from "./history";
-import { carriedOut, groupBy, LATE, type Violation } from "./violation";
+import { type Carried, carriedOut, groupBy, LATE, type Violation } from "./violation";
 
 /** A pod that entered the list while nothing could be written on its disk. */
 export function unprovenEntry({ lists, spans }: History): Violation[] {
@@ -92,11 +92,18 @@ export function setAsideUnproven(history: History): Violation[] {
 /** A recovery that nobody asked for. */
 export function staleRequest(history: History): Violation[] {
     return carriedOut(history)
-        .filter(({ stale }) => stale)
+        .filter((each) => each.stale && !isFormation(history, each))
         .map(({ request }) => ({
             rule: "stale request",
             what: `"${request}", left over from before a destroy, was carried out`,
         }));
+}
+
+/** A snapshot where no disk had data, and none was set aside for it: that is how a new stack comes up from a backup. */
+function isFormation(history: History, { request, at, done }: Carried): boolean {
+    const [, , file] = request.split(" ");
+    const hadData = history.disks.some(({ pod }) => history.diskAt(pod, done - 1)?.wal);
+    return file !== undefined && !hadData && !history.setAsides.some((each) => each.at >= at && each.at <= done);
 }
 
 /** A recovery that a quorum had objected to. A marker that somebody changed may have forgotten that. */

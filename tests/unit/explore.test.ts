@@ -305,6 +305,21 @@ describe("members and their data", () => {
         assert.deepEqual(rules(staleRequest(history)), ["stale request"]);
     });
 
+    it("come up from a snapshot that was left in the config, where no disk has data", () => {
+        const judged = (request: string, { wal = false, isSetAside = false } = {}) => {
+            const history = new History();
+            history.asked.push({ at: SECOND, pod: 0, request, stale: true });
+            history.disks.push({ at: 0, pod: 1, member: "", wal, life: "" });
+            history.disks.push({ at: 3 * SECOND, pod: 0, member: "", wal: true, life: request });
+            history.setAsides.push({ at: isSetAside ? 2 * SECOND : 0, pod: 0, member: "m0" });
+            return rules(staleRequest(history));
+        };
+        assert.deepEqual(judged("0 r1 snapshot.db"), []);
+        assert.deepEqual(judged("0 r1 snapshot.db", { wal: true }), ["stale request"]);
+        assert.deepEqual(judged("0 r1 snapshot.db", { isSetAside: true }), ["stale request"]);
+        assert.deepEqual(judged("0 r1"), ["stale request"]);
+    });
+
     it("recover no more once a quorum has objected, as far as the marker remembers it", () => {
         const history = seen();
         recovered(history, 40);
