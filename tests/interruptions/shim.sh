@@ -49,7 +49,7 @@ name_paths() {
     for path in "$@"; do
         case $path in
             -*) continue ;;
-            *.tmp) if [ "$SHIM_EFFECT" = mv ]; then continue; fi ;;
+            *.tmp | *."$$") if [ "$SHIM_EFFECT" = mv ]; then continue; fi ;;
         esac
         case $path in
             "$DATA_ROOT"*) path=volume${path#"$DATA_ROOT"} ;;

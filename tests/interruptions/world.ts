@@ -34,7 +34,7 @@ export class World {
         const { cluster } = this;
         await Promise.all(cluster.pods.map((pod) => pod.vanish()));
         cluster.pods.forEach((pod) => pod.wipeData());
-        await cluster.emptyMarker();
+        await cluster.remakeMarker();
         this.acknowledged.clear();
         this.identity = undefined;
         this.formed = false;

@@ -210,11 +210,10 @@ export class Cluster {
 
     async allReady(...ordinals: number[]): Promise<void> {
         const chosen = ordinals.length > 0 ? ordinals.map((ordinal) => this.pod(ordinal)) : this.pods;
-        await Promise.all(
-            chosen.map((pod) =>
-                this.waitFor(`${pod.name} to be ready`, async () => (await pod.ready()).code === 0, 300),
-            ),
-        );
+        // No probe succeeds without that file, and to look for it takes no process.
+        const isReady = async (pod: FakePod) =>
+            fs.existsSync(pod.path("state/auth-proof")) && (await pod.ready()).code === 0;
+        await Promise.all(chosen.map((pod) => this.waitFor(`${pod.name} to be ready`, () => isReady(pod), 300)));
     }
 
     waitFor<T>(what: string, condition: () => T | Promise<T>, limit = 180): Promise<NonNullable<T>> {

@@ -2,9 +2,9 @@
 import * as fs from "node:fs";
 import { parentPort } from "node:worker_threads";
 
-/** Milliseconds between two looks; more where one takes long, so that they never take more than a tenth of a core. */
+/** Milliseconds between two looks; more where one takes long, so that they never take more than that share of a core. */
 const INTERVAL = 15;
-const SHARE = 0.1;
+const SHARE = Number(process.env.LEAK_WATCH_SHARE ?? 0.1);
 let needles = [];
 
 parentPort.on("message", (message) => {

@@ -98,8 +98,11 @@ export async function benchmark(
     };
 }
 
-/** Go clears up its memory less often, and one thread at a time works: long runs take all that the processors have, and leave memory free. */
-const LEAN_GO = { GOGC: "400", GOMAXPROCS: "1" };
+/**
+ * Long runs take all that the processors have, and leave memory free. Go clears up its memory less often, and one thread at a time works. The same
+ * commands come thousands of times, so fewer looks at command lines see them all.
+ */
+const LEAN = { GOGC: "400", GOMAXPROCS: "1", LEAK_WATCH_SHARE: "0.01" };
 
 /** SIGKILL at every point of the scripts: a sample with everything else, all of it when asked for by name. */
 export const interruptions: Tier = {
@@ -113,7 +116,7 @@ export const interruptions: Tier = {
         return {
             // The tests are known once the scripts have run without a kill: mocha itself cannot choose among them.
             argv: sandboxCommand(mocha(testsOf("interruptions"), 900, undefined)),
-            env: { ...withTools({ ...system, ...made }), ...LEAN_GO, ...(byName ? all : {}) },
+            env: { ...withTools({ ...system, ...made }), ...LEAN, ...(byName ? all : {}) },
         };
     },
 };
@@ -124,7 +127,7 @@ export async function exploration(settings: NodeJS.ProcessEnv): Promise<Prepared
     const made = await resolveTools(SANDBOXED);
     return {
         argv: sandboxCommand(mocha(testsOf("explore"), 0, undefined)),
-        env: { ...withTools({ ...system, ...made }), ...LEAN_GO, ...settings },
+        env: { ...withTools({ ...system, ...made }), ...LEAN, ...settings },
     };
 }
 
