@@ -50,6 +50,14 @@ describe("the manifest of a backup", () => {
         assert.deepEqual(publishes('lsf*) works "$@"; denied ;;'), failure("denied"));
     });
 
+    it("is named, with the first reason, when the store does not let it be taken back", () => {
+        assert.deepEqual(publishes('*/back.json) echo other >"$4" ;; deletefile*) denied ;;'), {
+            status: 1,
+            verdict: `publish: the manifest of ${STEM} is not read back as it was written: it is another one. ${NO_BACKUP}. Delete ${FOLDER}/${STEM}.json, which could not be taken back: denied`,
+            stored: BOTH,
+        });
+    });
+
     it("stays when only the list for retention cannot be had, which is told", () => {
         assert.deepEqual(publishes('lsf*) if [ -e listed ]; then denied; else : >listed; works "$@"; fi ;;'), {
             status: 0,

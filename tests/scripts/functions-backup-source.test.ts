@@ -1,7 +1,7 @@
 // From which member a backup takes its snapshot, how long it waits for one, and when it gives a snapshot up.
 import assert from "assert";
 
-import { Shell, voter } from "../support/scripts-functions";
+import { learner, Shell, voter } from "../support/scripts-functions";
 import { sleepsUpTo } from "../support/scripts-sleep";
 
 /** What code prints in the first step of a backup, whose patience lasts 4 s. Of a failure: its first sentence. */
@@ -33,7 +33,7 @@ describe("the source of a snapshot", () => {
             read_list() { echo "list of $1"; case $1 in ${listless}) CTL_ERROR=away; return 1 ;; esac; }
             ask() { echo "$3 of $2" >&3; }
             if choose_source; then echo "from $SOURCE"; else echo "$CTL_ERROR"; fi`,
-            members.map((_, i) => voter(i)),
+            members.map((role, i) => (role === "learner" ? learner(i) : voter(i))),
         );
 
     it("is the last follower, after a read that makes it as new as the cluster", () => {
@@ -46,6 +46,7 @@ describe("the source of a snapshot", () => {
 
     it("is the leader only when nobody else votes", () => {
         assert.equal(chosen(["leader"]).at(-1), "from set-0");
+        assert.deepEqual(chosen(["leader", "learner"]), ["list of set-0", "get of set-0", "from set-0"]);
         assert.deepEqual(chosen(["leader", "silent", "silent"]), ["list of set-0", "no follower serves"]);
     });
 

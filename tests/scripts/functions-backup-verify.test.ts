@@ -85,6 +85,13 @@ describe("the etcd that is restored to prove a backup", () => {
         );
     });
 
+    it("has not refused that read when it gives no answer", () => {
+        assert.deepEqual(
+            verifies("anonymous() { return 143; }"),
+            refused("restore: the restored etcd does not show whether auth is on: no answer from etcd in time"),
+        );
+    });
+
     it("must tell its hash", () => {
         assert.deepEqual(
             verifies("read_revision() { CTL_ERROR=away; return 1; }"),

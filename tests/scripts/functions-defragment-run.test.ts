@@ -25,6 +25,7 @@ function runs({ sizes = [10, 10, 10], nospace, refuses, unwellUntil = 0, sticks,
         `${sleepsUpTo(12)}
         exec 3>&1
         STS_REPLICAS=${sizes.length} VOTER=set-0 ALARMS=${nospace ? "alarm:NOSPACE" : ""}
+        CTL_ERROR='of a call before'
         leads=0 calls=0 ${sizes.map((size, i) => `size${i}=${size}`).join(" ")}
         client_url_of() { echo "set-$1"; }
         tell_run() { echo "$1 $2"; }

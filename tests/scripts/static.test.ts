@@ -158,6 +158,14 @@ describe("script text", () => {
             assert.doesNotMatch(allowed ? code.replaceAll(allowed, "") : code, /\bdate\b/);
         });
 
+        it(`${name} and its libraries mean the same by each variable that has a number for a default`, () => {
+            const libraries = /^for library in (.*); do$/m.exec(text)?.[1]?.split(" ") ?? [];
+            const texts = libraries.map((library) => fs.readFileSync(path.join(SCRIPTS, `lib/${library}.sh`), "utf8"));
+            const defaults = [...new Set([text, ...texts].join("\n").match(/\$\{[A-Z_]+:-\d+\}/g))];
+            const variables = defaults.map((each) => each.slice(2, each.indexOf(":")));
+            assert.deepEqual(variables, [...new Set(variables)]);
+        });
+
         it(`${name} never evaluates text as code`, () => {
             const code = text.replaceAll(/^\s*#.*$/gm, "");
             assert.doesNotMatch(code, /\beval\b/);

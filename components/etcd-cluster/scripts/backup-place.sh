@@ -13,7 +13,7 @@ done
 : "${RECOVERY:?}"                         # the request that the file is for: ORDINAL NONCE FILE
 PATIENCE=${PATIENCE:-600}                 # seconds for the API server, the store's client and the member to be there
 OUTCOME_SECONDS=${OUTCOME_SECONDS:-300}   # longest wait for the recovery; the rollout goes on waiting
-FETCH_SECONDS=${FETCH_SECONDS:-1800}      # above what backup-fetch.sh takes at most: two lists, the manifest and the file
+CLIENT_SECONDS=${CLIENT_SECONDS:-1800}    # above what backup-fetch.sh takes at most: two lists, the manifest and the file
 STATE_DIR=$STATE_DIR/place                # two process tables, so the numbers of processes do not tell their files apart
 MEMBER=${RECOVERY%% *}
 TARGET=$SET_NAME-$MEMBER
@@ -95,8 +95,8 @@ await_backup() {
     since=$(now)
     until [ -n "$(fact fetched)" ]; do
         if [ -n "$(fact failed)" ]; then give_up "$(fact failed | cut -d : -f 1)" "$(fact failed | cut -d ' ' -f 2-)"; fi
-        if is_over "$since" "$FETCH_SECONDS"; then
-            give_up client "the client of the store was not done within $FETCH_SECONDS s, and does not say why: $(fact doing). It may have been killed for want of memory; see kubectl describe pod $POD_NAME"
+        if is_over "$since" "$CLIENT_SECONDS"; then
+            give_up client "the client of the store was not done within $CLIENT_SECONDS s, and does not say why: $(fact doing). It may have been killed for want of memory; see kubectl describe pod $POD_NAME"
         fi
         status "waiting: $(fact doing)"
         tell

@@ -36,18 +36,18 @@ publish() {
         fail publish "the manifest of $1 was not written to $(folder): $STORE_ERROR. It is no backup; backups of before are untouched"
     fi
     if ! get "$1.json" "$WORK_DIR/back.json" || ! cmp -s "$WORK_DIR/manifest.json" "$WORK_DIR/back.json"; then
-        take_back "$1"
-        fail publish "the manifest of $1 is not read back as it was written: ${STORE_ERROR:-it is another one}. It is no backup; backups of before are untouched"
+        take_back "$1" "the manifest of $1 is not read back as it was written: ${STORE_ERROR:-it is another one}"
     fi
     if ! names >"$WORK_DIR/names" || ! grep -Fqx -e "$1.db" "$WORK_DIR/names"; then
-        take_back "$1"
-        fail publish "$1.db is not in $(folder) any more: ${STORE_ERROR:-somebody deleted it}. It is no backup; backups of before are untouched"
+        take_back "$1" "$1.db is not in $(folder) any more: ${STORE_ERROR:-somebody deleted it}"
     fi
 }
 
-# take_back NAME: takes a manifest back, as far as the store lets it.
+# take_back NAME WHY: takes a manifest back, as far as the store lets it, and fails the step.
 take_back() {
-    drop "$1.json" || log "the manifest of $1 cannot be taken back: $STORE_ERROR"
+    local left=''
+    drop "$1.json" || left=". Delete $(folder)/$1.json, which could not be taken back: $STORE_ERROR"
+    fail publish "$2. It is no backup; backups of before are untouched$left"
 }
 
 # retention NAME: deletes what is too old; fails with STORE_ERROR. Somebody else may delete the same.

@@ -58,9 +58,13 @@ await_login() {
 
 # refuse_without_auth: a password opens everything where auth is off, so the login proves nothing unless a read without one is refused.
 refuse_without_auth() {
-    if bounded 15 etcdctl --endpoints="$OWN" --dial-timeout=5s --command-timeout=10s get --limit=1 --keys-only / >/dev/null 2>&1; then
+    if bounded 15 etcdctl --endpoints="$OWN" --dial-timeout=5s --command-timeout=10s get --limit=1 --keys-only / >/dev/null 2>"$STATE_DIR/ctl-error.$$"; then
         fail auth-off "auth is off in what was restored: whoever restored it would have an open cluster. $NO_BACKUP"
     fi
+    case $(ctl_error) in
+        *'user name is empty') ;;
+        *) fail restore "the restored etcd does not show whether auth is on: $(ctl_error). $NO_BACKUP" ;;
+    esac
 }
 
 # prove: compares with the living members, several times if need be: they may compact meanwhile.

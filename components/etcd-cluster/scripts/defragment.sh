@@ -61,6 +61,7 @@ forget_history() {
 # hand_over: another member leads from now on. All followers went first, so that its own database is not worth it any more.
 hand_over() {
     local id
+    CTL_ERROR=''
     id=$(members_of_this_set | awk -v leader="$CANDIDATE" '$1 != leader { id = $2 } END { print id }')
     if [ "$HANDED" -ge 3 ] || ! ask 10 "$(client_url_of "$CANDIDATE")" move-leader "$id" >/dev/null; then
         fail leader "$SET_NAME-$CANDIDATE goes on leading, so its database stays as it is: ${CTL_ERROR:-it was handed leadership again and again}"

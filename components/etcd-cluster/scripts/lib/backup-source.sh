@@ -32,16 +32,16 @@ find_source() {
 
 # choose_source: one look; fails with CTL_ERROR.
 choose_source() {
-    local i ready followers='' found=no
+    local i ready followers='' voter=''
     CTL_ERROR='no member serves'
     # shellcheck disable=SC2046 # one word an ordinal
     ready=$(serving $(ordinals "$MOST_REPLICAS"))
     for i in $ready; do
-        if [ "$found" = no ] && read_list "$(client_url_of "$i")"; then found=yes; fi
+        if [ -z "$voter" ] && read_list "$(client_url_of "$i")"; then voter=$i; fi
         if is_follower "$i"; then followers="$followers $i"; fi
     done
-    if [ "$found" = no ]; then return 1; fi
-    if [ -z "$followers" ] && [ "$(voters | wc -l)" -eq 1 ]; then followers=$ready; fi
+    if [ -z "$voter" ]; then return 1; fi
+    if [ -z "$followers" ] && [ "$(voters | wc -l)" -eq 1 ]; then followers=$voter; fi
     if [ -z "$followers" ]; then
         CTL_ERROR='no follower serves'
         return 1

@@ -34,7 +34,7 @@
 #
 # answer        | backup-source backup-compare backup-gate | backup-source backup-compare backup-gate | an answer of etcd, in JSON, or of Kubernetes
 # store-error   | backup-store                      | backup-store                      | what rclone complained of
-# ctl-error     | job-etcd backup-source            | etcd                              | what etcdctl complained of
+# ctl-error     | job-etcd backup-source backup-verify | etcd                           | what etcdctl complained of
 # snapshot-status | snapshot                        | backup-save                       | what etcdutl says of the snapshot
 # snapshot-error | backup-verify                    | backup-verify                     | what it complains of
 # event         | job-event                         | job-event                         | the event on its way to the API server
