@@ -86,6 +86,7 @@ describe("users of applications", () => {
         assert.deepEqual(tends(list, has), [...changed, "done"]);
         const kept = { ...has, rights: JSON.stringify({ perm: [...perm, { key: a, range_end: end }] }) };
         assert.deepEqual(tends(list, kept), [...changed, "done"], "of the time before this program knew");
+        assert.deepEqual(tends(list, { ...has, fails: "role revoke" }), ["again: busy"], "none is put beside it");
     });
 
     it("go when they are not declared, also after a kill between user and role; nobody else does", () => {

@@ -14,16 +14,28 @@ interface Member {
     marker?: string[];
     /** What etcdctl complains of. */
     refuses?: string;
+    /** Runs before the look. */
+    code?: string;
 }
 
 /** One look of a member, with what it asked of etcd and wrote into the marker. */
-function looks({ server, cluster, storage, leads = true, rounds = 0, marker = [], refuses = "" }: Member): string[] {
+function looks({
+    server,
+    cluster,
+    storage,
+    leads = true,
+    rounds = 0,
+    marker = [],
+    refuses = "",
+    code = "",
+}: Member): string[] {
     const versions = JSON.stringify({ etcdserver: server, etcdcluster: cluster, storage });
     const { out } = new Shell(["start"]).marker("etcd-minor 3.6", ...marker).run(
         `fetch() { case $1 in */version) echo '${versions}' ;; esac; }
         ctl() { shift; echo "etcdctl $*" >&3; CTL_ERROR='${refuses}'; [ -z "$CTL_ERROR" ]; }
         exec 3>&1
         IS_LEADER=${leads ? 1 : 0} ROUNDS=${rounds}
+        ${code}
         read_marker; tend_version`,
     );
     return out;
@@ -79,6 +91,36 @@ describe("the minor before", () => {
         assert.deepEqual(looks({ ...cluster, leads: false }), [], "the leader comes first");
         const led = looks({ ...cluster, leads: false, rounds: 11 });
         assert.deepEqual(led, ["etcdctl downgrade cancel"], "by an older one, it may be");
+    });
+
+    it("is called off once a minute at most", () => {
+        const code = "read_clock() { NOW=$at; }; at=1000; read_marker; tend_version; at=1059";
+        assert.deepEqual(looks({ server: "3.6.16", cluster: "3.5.0", code }), ["etcdctl downgrade cancel"]);
+    });
+
+    it("stays in the marker until etcd has called it off, or knows of none", () => {
+        const begun = { server: "3.6.16", cluster: "3.6.0", marker: ["downgrade 3.5"] };
+        assert.deepEqual(looks({ ...begun, refuses: "no leader" }), ["etcdctl downgrade cancel"]);
+        assert.deepEqual(looks({ ...begun, refuses: "no inflight downgrade job" }), [
+            "etcdctl downgrade cancel",
+            "marker_set downgrade ",
+        ]);
+    });
+
+    it("is not asked for where the cluster has never left it", () => {
+        assert.deepEqual(looks(brought), ["marker_set storage-0 3.6"]);
+    });
+
+    it("is not forgotten while etcd is silent, or it is not known which minor is wanted", () => {
+        for (const code of ["fetch() { return 1; }", 'sed -i /etcd-minor/d "$STATE_DIR/marker"']) {
+            assert.deepEqual(looks({ ...brought, marker: ["storage-0 3.6"], code }), [], code);
+        }
+    });
+
+    it("may hold data of the v2 API, which a member of 3.6 does not", () => {
+        const served = { cluster: "3.5.0", leads: false, marker: ["v2-0 served"] };
+        assert.deepEqual(looks({ ...served, server: "3.5.35" }), ["marker_set v2-0 unchecked"]);
+        assert.deepEqual(looks({ ...served, server: "3.6.16" }), ["marker_set v2-0 "]);
     });
 
     it("counts minors as numbers", () => {

@@ -46,6 +46,13 @@ describe("volumes that grow", () => {
         assert.equal(grows(["set-0 50Gi 5Gi no room"]).said, "large", "more was asked for once, and never came");
     });
 
+    it("are told of by the one that was just asked for, before one that is growing already", () => {
+        assert.equal(
+            grows(["set-0 5Gi 1Gi <none>", "set-1 1Gi 1Gi <none>"]).said,
+            "the volume of set-1 is being enlarged to 5Gi",
+        );
+    });
+
     it("are none when Kubernetes refuses one, or does not answer", () => {
         const rows = ["set-0 1Gi 1Gi <none>", "set-1 1Gi 1Gi <none>"];
         const refused = grows(rows, { refuses: "set-1 --type=merge --dry-run=server" });

@@ -50,6 +50,26 @@ describe("the version of a cluster that is taken over", () => {
         );
         assert.equal(close("3.6.16", "3.3.0", {}), true, "nothing is taken over");
     });
+
+    it("is not counted in minors by the first etcd of the next major", () => {
+        assert.equal(close("4.0.0", "3.7.0"), true);
+    });
+
+    it("is waited for before etcd starts on adopted data, and on no other", () => {
+        const waits = (env: Record<string, string>) =>
+            new Shell(["start"])
+                .with(env)
+                .marker("version 1")
+                .run(
+                    `minor=3
+                    etcd() { echo 'etcd Version: 3.6.16'; }
+                    fetch() { case $1 in ${client(2)}/version) printf '{"etcdcluster":"3.%s.0"}' "$minor" ;; *) return 1 ;; esac; }
+                    sleep() { echo "$(cat "$STATE_DIR/phase") at 3.$minor"; minor=$((minor + 1)); [ "$minor" -lt 7 ] || exit; }
+                    read_marker; await_close_version; echo starts`,
+                ).out;
+        assert.deepEqual(waits({ ADOPT: "yes" }), ["waiting at 3.3", "waiting at 3.4", "starts"]);
+        assert.deepEqual(waits({ JOIN_EXISTING: FOREIGN }), ["starts"]);
+    });
 });
 
 describe("a cluster that is to be joined", () => {

@@ -26,6 +26,28 @@ describe("the container beside the rollout", () => {
         assert.equal(needless(["certified"], env), false, "its image may not be there");
     });
 
+    /** Its life of seven seconds at most, when the rollout begins to run at that second. */
+    const lives = (runsAt: number, env: Record<string, string> = {}) =>
+        shell({ LONGEST: "7", ...env }).run(
+            `second=0
+            read_clock() { NOW=$second; }
+            sleep() {
+                second=$((second + $1))
+                case $second in ${runsAt}) : >"$ROLLOUT_DIR/pods" ;; 9) exit 9 ;; esac
+            }
+            look() { echo "looks at $second"; }
+            main; echo "ends at $second"`,
+        ).out;
+
+    it("looks every five seconds, and ends when its time is up", () => {
+        assert.deepEqual(lives(99), ["looks at 0", "looks at 5", "ends at 7"]);
+    });
+
+    it("looks no more once the rollout runs, and stays only for a certificate", () => {
+        assert.deepEqual(lives(2), ["looks at 0", "ends at 2"]);
+        assert.deepEqual(lives(2, { CERTIFICATES: "tls" }), ["looks at 0", "ends at 7"]);
+    });
+
     /** One look at that second, with these events; what it does to the API server. */
     const looks = (made: Shell, second: number, ...events: string[]) => {
         const { out, said } = made.has("events", events.join("\n")).run(

@@ -11,3 +11,27 @@
 - id: lib/backup-source.sh:find_source:8:true
   line: 'if [ -n "$(DESPITE_CORRUPT=yes && serving $(ordinals "$MOST_REPLICAS"))" ]; then'
   why: the guard is the assignment `DESPITE_CORRUPT=yes`, which always succeeds
+- id: lib/causes.sh:cause_within:3:true
+  line: 'REFUSED*) printf ''foreign final %s'' "$said" && return ;;'
+  why: printf writes into a command substitution, and does not fail
+- id: lib/causes.sh:cause_within:6:true
+  line: '''foreign ''*) printf ''foreign final REFUSED: its volume holds data of another cluster (identity %s); nothing was changed. kubectl describe pod %s shows what it says about that'' "$(marker_get "member-$1" | cut -d '' '' -f 2)" "$2" && return ;;'
+  why: printf writes into a command substitution, and does not fail
+- id: lib/downgrade.sh:is_older:3:true
+  line: '[ -n "$1" ] && [ -n "$2" ] && [ "$1" != "$2" ] && [ "$(printf ''%s\n%s\n'' "$1" "$2" | sort -t . -k 1,1n -k 2,2n | head -n 1)" = "$1" ]'
+  why: only saves time; an empty second minor sorts first, so the last comparison says no as well
+- id: lib/hopeless.sh:hopeless:1:false
+  line: 'if [ -z "$cause" ]; then'
+  why: only saves time; without a cause nothing is printed, and the empty kind that is noted makes the time of the next cause begin anew as well
+- id: live.sh:hangs:1:true
+  line: "pid=$(pidof etcd) || return 1"
+  why: only saves time; without a process ticks_of reads /proc//stat, whose many lines are no number, so the next guard returns the same
+- id: live.sh:main:5:true
+  line: 'if [ -e "$STATE_DIR/rebuilding" ]; then rm -f "$STATE_DIR/rebuilding"; fi'
+  why: only saves a process; rm -f of a file that is not there does nothing
+- id: members.sh:find_alarms:1:true
+  line: 'ALARMS=$(ctl "$LOCAL_CLIENT_URL" alarm list | sed -n ''s/^memberID:\([0-9]*\)  *alarm:\([A-Z]*\).*/\1 \2/p'' |'
+  why: the list ends with a plain assignment, and so succeeds anyway
+- id: members.sh:find_alarms:3:false
+  line: 'while read -r id alarm; do printf ''%s %s\n'' "$(hex "$id")" "$alarm"; done) || ALARMS='''''
+  why: never reached; without pipefail the status of the pipeline is that of its loop, whose printf does not fail
