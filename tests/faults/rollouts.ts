@@ -50,7 +50,7 @@ export async function watched(world: World, work: () => Promise<unknown>): Promi
     const watch = (async () => {
         while (running) {
             await look();
-            await sleep(100);
+            await sleep(250);
         }
         await look();
     })();

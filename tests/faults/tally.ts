@@ -73,7 +73,7 @@ export class Tally {
     }
 }
 
-/** What `fetch` itself says is always the same; why is in its cause. */
+/** What became of a connection is in the cause. */
 function reasonOf(error: unknown): string {
     const { code, message } = ((error as Error).cause ?? {}) as NodeJS.ErrnoException;
     return [String(error), code, message].filter(Boolean).join(", ");

@@ -26,6 +26,9 @@ export interface Findings extends Figures {
 const CLIENT = "load";
 const CLIENTS = { clients: { [CLIENT]: { access: APPLICATION_KEYS.map((prefix) => ({ prefix })) } } };
 
+/** Milliseconds that each client rests after an operation. Beside all other tests there is less load: the processors are for the members. */
+const PAUSE = Number(process.env.FAULTS_PAUSE ?? (process.env.FAULTS === "all" ? 15 : 60));
+
 export class World {
     load!: Load;
     private options!: LoadOptions;
@@ -78,10 +81,8 @@ export class World {
     async judged(id: string, quiet: boolean, work: Case["run"]): Promise<Findings> {
         const file = path.join(process.env.TEST_WORK!, "histories", `${id}.jsonl`);
         const targets = () => [this.view.endpoint, ...this.view.endpoints];
-        // Beside all other tests there is less load: the processors are for the members.
-        const pause = process.env.FAULTS === "all" ? undefined : 60;
         const { application } = this;
-        this.options = { targets, passwords: [this.view.password], application, file, pause };
+        this.options = { targets, passwords: [this.view.password], application, file, pause: PAUSE };
         this.load = await Load.start(this.options);
         let note: string | void;
         try {

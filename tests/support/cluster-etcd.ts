@@ -1,4 +1,5 @@
 // What a test asks of the etcd cluster that a stack made: members, identity, equal data, who leads, what pods were restarted.
+import { read } from "./cluster-api";
 import type { EtcdStack } from "./cluster-stack";
 import { call, login, Writer } from "./scripts-client";
 import { waitFor } from "./scripts-wait";
@@ -164,8 +165,8 @@ export class EtcdView {
 
     /** Pods that are not on their way out, by name. */
     async pods(): Promise<Pod[]> {
-        const selector = `app=etcd,k8s-app=${this.stack.name}`;
-        const { items } = JSON.parse(await this.stack.kubectl("get", "pods", "-l", selector, "-o", "json")) as {
+        const labelSelector = `app=etcd,k8s-app=${this.stack.name}`;
+        const { items } = (await read(`/api/v1/namespaces/${this.stack.namespace}/pods`, { labelSelector })) as {
             items: PodObject[];
         };
         return items

@@ -12,7 +12,9 @@ export function kubectl(...args: string[]): Promise<string> {
 
 /** kubectl with something on its standard input. */
 export async function kubectlWith(input: string | Buffer, ...args: string[]): Promise<string> {
-    const command = run("kubectl", [...onTestCluster(), ...args], { maxBuffer: 1 << 28 });
+    // It ends before its memory needs collecting.
+    const env = { ...process.env, GOGC: "off", GOMEMLIMIT: "256MiB" };
+    const command = run("kubectl", [...onTestCluster(), ...args], { env, maxBuffer: 1 << 28 });
     feed(command.child, input);
     return (await command).stdout.trim();
 }
@@ -31,10 +33,12 @@ export async function follow(namespace: string, pod: string): Promise<() => Prom
     return () => ended.then(() => text);
 }
 
-function onTestCluster(): string[] {
+const onTestCluster = () => ["--kubeconfig", testKubeconfig()];
+
+export function testKubeconfig(): string {
     const kubeconfig = process.env.TEST_KUBECONFIG;
     if (!kubeconfig) {
         throw new Error("TEST_KUBECONFIG must name the kubeconfig of a cluster for tests: run `npm run test:cluster`");
     }
-    return ["--kubeconfig", kubeconfig];
+    return kubeconfig;
 }

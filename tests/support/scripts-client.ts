@@ -1,5 +1,7 @@
 // Speaks to etcd as an application would, over its JSON gateway: log in, write, read, and write without pause while the
 // cluster changes underneath, keeping account of what was acknowledged.
+import { request } from "undici";
+
 import { sleep } from "./scripts-wait";
 
 export const base64 = (text: string) => Buffer.from(text).toString("base64");
@@ -28,17 +30,28 @@ export async function call(
     token?: string,
     limit = 8000,
 ): Promise<Record<string, unknown>> {
-    const response = await fetch(`${url}/v3/${method}`, {
-        method: "POST",
-        headers: token ? { Authorization: token } : {},
-        body: JSON.stringify(body),
-        signal: AbortSignal.timeout(limit),
-    });
-    const answer = (await response.json()) as Record<string, unknown>;
-    if (!response.ok) {
-        throw new Refusal(method, response.status, String(answer.message ?? answer.error));
+    const { status, text } = await post(`${url}/v3/${method}`, token ? { authorization: token } : {}, body, limit);
+    const answer = JSON.parse(text) as Record<string, unknown>;
+    if (status !== 200) {
+        throw new Refusal(method, status, String(answer.message ?? answer.error));
     }
     return answer;
+}
+
+/** Not by `fetch`, which takes more CPU for a request than etcd does. Errors: a time-out, or one whose cause is what became of the connection. */
+function post(url: string, headers: Record<string, string>, body: object, limit: number) {
+    return new Promise<{ status: number; text: string }>((resolve, reject) => {
+        const abort = new AbortController();
+        // A request that still waits for its connection does not hear the signal.
+        const timer = setTimeout(() => {
+            reject(new Error(`timed out after ${limit} ms`));
+            abort.abort();
+        }, limit);
+        request(url, { method: "POST", headers, body: JSON.stringify(body), signal: abort.signal })
+            .then(async (answer) => resolve({ status: answer.statusCode, text: await answer.body.text() }))
+            .catch((cause: Error) => reject(new Error(`no answer: ${cause.message}`, { cause })))
+            .finally(() => clearTimeout(timer));
+    });
 }
 
 export async function login(url: string, password: string, limit?: number, name = "root"): Promise<string> {

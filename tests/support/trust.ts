@@ -1,6 +1,6 @@
 // Lets this process speak TLS to clusters that made CAs of their own, by the outputs of their stacks.
 import { isIP } from "net";
-import { checkServerIdentity, rootCertificates } from "tls";
+import { checkServerIdentity, createSecureContext, rootCertificates } from "tls";
 import { Agent, setGlobalDispatcher } from "undici";
 
 import type { Identity } from "./certificates";
@@ -29,13 +29,7 @@ export function trust(cluster: string, cas: string): void {
     const checkIdentity: typeof checkServerIdentity = (host, certificate) =>
         // No certificate is made out to the address of a pod.
         isIP(host) ? undefined : checkServerIdentity(host, certificate);
-    setGlobalDispatcher(
-        new Agent({
-            connect: {
-                ca: [...rootCertificates, ...trusted.values()],
-                checkServerIdentity: checkIdentity,
-                ...identity,
-            },
-        }),
-    );
+    // Made once: else each connection, also one that is refused, reads all these certificates anew.
+    const secureContext = createSecureContext({ ca: [...rootCertificates, ...trusted.values()], ...identity });
+    setGlobalDispatcher(new Agent({ connect: { secureContext, checkServerIdentity: checkIdentity } }));
 }

@@ -51,7 +51,7 @@ export function startDaemon(
 ): void {
     const command: Command = {
         argv: [tools[name]!, ...args],
-        env: { PATH: process.env.PATH, HOME: home, ...env },
+        env: { PATH: process.env.PATH, HOME: home, GOGC: process.env.GOGC, GOMAXPROCS: process.env.GOMAXPROCS, ...env },
         ...(node?.own && { network: node.name }),
     };
     const file = commandFile(home, idOf(name, node));

@@ -33,6 +33,7 @@ export async function hammered(world: World, work: (allowed: () => number) => Pr
             for (const { name } of (await world.view.pods()).filter(({ ready }) => ready)) {
                 allowed += (await evict(world, name)) ? 1 : 0;
             }
+            await sleep(100);
         }
     })();
     await work(() => allowed).finally(() => (running = false));
