@@ -48,6 +48,19 @@ describe("a restore", () => {
         assert.equal(beside("flush() { return 1; }").made, false);
     });
 
+    it("gets its name only after its files are synced, and counts only when that name is", () => {
+        const files = beside('flush() { [ "$1" = "$DATA_ROOT" ]; }');
+        assert.deepEqual([files.made, files.restored], [false, undefined]);
+        assert.equal(beside('flush() { [ "$1" != "$DATA_ROOT" ]; }').made, false);
+    });
+
+    it("goes by the clock alone where the revision of the snapshot makes no sense", () => {
+        const shell = new Shell(["start"]).has("state/snapshot-status", "fe01cf57, 2.1 MB");
+        assert.deepEqual(shell.run("date() { echo 7; }\nsnapshot_problem() { :; }\nrevision_bump file").out, [
+            "7000000",
+        ]);
+    });
+
     const REQUEST = "1 a f";
     const asked = ["formed id", "recover-from 1 a f"];
     const NOTES = ["recovering", "forced", "joining", "unlaunched", "formed", "member-id", "cluster-id"];

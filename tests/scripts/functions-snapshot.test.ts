@@ -55,6 +55,12 @@ describe("a snapshot's file", () => {
         assert.deepEqual([looks(), reads()], ["", 2]);
     });
 
+    it("is not read again merely because time has passed", () => {
+        const { shell, given } = volume();
+        shell.run(`${given}\nread_clock() { :; }\nfor NOW in 1000 2000; do snapshot_problem f; done`);
+        assert.equal(shell.file("state/calls"), "etcdutl status");
+    });
+
     it("needs room beside the data, for which the copy that was set aside may go", () => {
         const lacks = (free: number, aside?: number) => {
             const { shell, given } = volume(WHOLE, free, aside);

@@ -53,6 +53,13 @@ describe("what is on the volume", () => {
         assert.equal(problem(full(), "head() { echo 'head: I/O error' >&2; return 1; }"), "head: I/O error");
     });
 
+    it("is told of by the first log that cannot be read, in one line", () => {
+        assert.match(
+            problem(spoil(spoil(full(), `${WAL}/0.wal`), `${WAL}/2.wal`)),
+            /^head: \S*0\.wal: No such file or directory$/,
+        );
+    });
+
     it("is waited for, and what is there is told only then", () => {
         const shell = spoil(full(), WAL);
         const mends =
@@ -88,7 +95,7 @@ describe("a volume on which etcd is to begin", () => {
         assert.deepEqual(takes(free(65536), shell), { out: "yes", said: "" });
         assert.deepEqual(fs.readdirSync(path.join(shell.folder, "data")), []);
         assert.equal(takes(free(65536), new Shell(START).has("data/write-proof/file")).out, "yes", "left by a kill");
-        assert.equal(takes(free("-")).out, "yes", "it is not known");
+        assert.deepEqual(takes(free("-")), { out: "yes", said: "" }, "it is not known");
     });
 
     it("is not one that cannot be written or synced, and says so", () => {
@@ -105,6 +112,18 @@ describe("a volume on which etcd is to begin", () => {
         const { out, said } = takes(free(65535));
         assert.equal(out, "no");
         assert.match(said, /has 63 MB free, and etcd needs 64 MB/);
+    });
+
+    it("is not one on which any single step of the proof fails", () => {
+        for (const code of [
+            'rm() { [ "$1" != -rf ]; }',
+            'mkdir() { command mkdir "$1"; return 1; }',
+            'flush() { [ -d "$1" ]; }',
+            'flush() { [ -f "$1" ]; }',
+            'rm() { [ "$1" = -rf ]; }',
+        ]) {
+            assert.equal(takes(`${free(99999)}\n${code}`).out, "no", code);
+        }
     });
 
     it("is tried again after a while", () => {

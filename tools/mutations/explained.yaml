@@ -35,3 +35,24 @@
 - id: members.sh:find_alarms:3:false
   line: 'while read -r id alarm; do printf ''%s %s\n'' "$(hex "$id")" "$alarm"; done) || ALARMS='''''
   why: never reached; without pipefail the status of the pipeline is that of its loop, whose printf does not fail
+- id: lib/duties.sh:duty_round:7:true
+  line: 'if [ -e "$STATE_DIR/recovery-since" ]; then rm -f "$STATE_DIR/recovery-since"; fi'
+  why: rm -f does nothing to a file that is not there; the test only saves a process in each round
+- id: lib/duties.sh:duty_round:9:true
+  line: 'if [ -e "$DATA_ROOT/joining" ]; then rm -f "$DATA_ROOT/joining"; fi'
+  why: rm -f does nothing to a file that is not there; the test only saves a process in each round
+- id: lib/launch.sh:order_comparison:5:true
+  line: 'if [ "$1" != new ] && [ -n "$(FETCH_SECONDS=1 && serving $(others 5))" ]; then COMPARED=true; fi'
+  why: the guard is the assignment FETCH_SECONDS=1, which always succeeds
+- id: lib/learner-slot.sh:slot_is_free:2:false
+  line: 'if [ -z "$line" ] || [ -z "$i" ] || fetch "$(metrics_url_of "$i")/metrics" >/dev/null; then'
+  why: an empty line has no ordinal, so the next operand says the same
+- id: lib/membership.sh:next_to_leave:1:false
+  line: 'if [ ! -s "$STATE_DIR/members.$$" ]; then return 1; fi'
+  why: without members the read at the end fails as well, and no caller looks at LEAVER after a failure
+- id: pre-stop.sh:leave:6:true
+  line: "if read_statefulset && ! beyond; then"
+  why: a read that fails leaves STS_LIVE and STS_REPLICAS as they were, and leave only begins, and only goes on, while those say beyond
+- id: lib/duties.sh:look:8:true
+  line: "read_objects || look_again"
+  why: only changes the status of look, which duty_round does not ask for; that runs as a condition, so without errexit

@@ -1,0 +1,13 @@
+// Shell code that takes the place of functions, for Shell.run of scripts-functions.ts.
+
+/** These only print their names. */
+export const named = (...names: string[]) => names.map((name) => `${name}() { echo ${name}; }`).join("\n");
+
+/** These fail, and say nothing. */
+export const failing = (...names: string[]) => names.map((name) => `${name}() { return 1; }`).join("\n");
+
+/** The clock stands at that second. */
+export const at = (second: number) => `read_clock() { NOW=${second}; }`;
+
+/** The API server refuses marker_swap for that reason. */
+export const unwritten = (reason: "Conflict" | "Forbidden") => `marker_swap() { KUBE_ERROR='(${reason})'; return 1; }`;
