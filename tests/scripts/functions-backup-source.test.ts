@@ -2,7 +2,7 @@
 import assert from "assert";
 
 import { learner, Shell, voter } from "../support/scripts-functions";
-import { sleepsUpTo } from "../support/scripts-sleep";
+import { sleepsUpTo } from "../support/scripts-stubs";
 
 /** What code prints in the first step of a backup, whose patience lasts 4 s. Of a failure: its first sentence. */
 function step(code: string, list: string[] = []): string[] {

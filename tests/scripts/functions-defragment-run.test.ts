@@ -2,7 +2,7 @@
 import assert from "assert";
 
 import { Shell, voter } from "../support/scripts-functions";
-import { sleepsUpTo } from "../support/scripts-sleep";
+import { sleepsUpTo } from "../support/scripts-stubs";
 
 interface Cluster {
     /** Megabytes of each database, of which 10 are in use. The first member leads. */

@@ -11,3 +11,9 @@ export const at = (second: number) => `read_clock() { NOW=${second}; }`;
 
 /** The API server refuses marker_swap for that reason. */
 export const unwritten = (reason: "Conflict" | "Forbidden") => `marker_swap() { KUBE_ERROR='(${reason})'; return 1; }`;
+
+/** A clock, CLOCK, that begins at 0 and that only `sleep` moves. A shell that still waits after `most` seconds ends with 99. */
+export const sleepsUpTo = (most: number) => `
+    CLOCK=0
+    read_clock() { NOW=$CLOCK; }
+    sleep() { CLOCK=$((CLOCK + $1)); if [ $CLOCK -gt ${most} ]; then exit 99; fi; }`;

@@ -11,7 +11,8 @@ import { findGuards } from "../../tools/mutations/guards";
 import { instrument } from "../../tools/mutations/instrument";
 import { type Mutant, mutantsOf } from "../../tools/mutations/mutants";
 import { render } from "../../tools/mutations/report";
-import { testFiles } from "../../tools/mutations/files";
+import { parse } from "../../tools/mutations/syntax";
+import { scripts, testFiles } from "../../tools/mutations/files";
 import { batches, tryMutant, unitsFor } from "../../tools/mutations/try";
 
 /** The mutants of a function body, by "NUMBER:KIND", each with the body that is left. */
@@ -104,6 +105,17 @@ describe("mutants of the scripts", () => {
         const whole = all.map(({ text }, i) => `never_${i}() {\n${text}\n}`).join("\n");
         const { status, stderr } = spawnSync("sh", ["-n"], { input: whole, encoding: "utf8" });
         assert.equal(status, 0, stderr);
+    });
+
+    it("come of trees in which no keyword was taken for a program, which would hide its guard", async () => {
+        for (const { name, text } of scripts()) {
+            const programs = (await parse(text)).descendantsOfType("command_name").map((node) => node.text);
+            assert.deepEqual(
+                programs.filter((word) => /^(if|elif|then|while|until|for|do|case)$/.test(word)),
+                [],
+                name,
+            );
+        }
     });
 
     it("that are explained are there", async () => {

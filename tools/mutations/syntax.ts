@@ -17,8 +17,14 @@ export async function parse(text: string): Promise<Node> {
     if (!root || root.hasError) {
         throw new Error("the shell text cannot be parsed");
     }
-    return root;
+    // The grammar may take a line of assignments for the environment of the next line, and an `if` there for a program. Nothing moves by a semicolon.
+    const open = root.descendantsOfType("variable_assignment").find(runsOn(text))?.endIndex;
+    return open === undefined ? root : parse(`${text.slice(0, open)};${text.slice(open + 1)}`);
 }
+
+/** Whether an assignment ends its line, and was taken for the beginning of a command all the same. */
+const runsOn = (text: string) => (node: Node) =>
+    node.parent?.type === "command" && /^( +#|\n)/.test(text.slice(node.endIndex));
 
 /** Children that matter, comments left out. */
 export const partsOf = (node: Node) => node.namedChildren.filter((child) => child.type !== "comment");
