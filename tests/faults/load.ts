@@ -27,7 +27,7 @@ export interface LoadOptions {
     /** Where the history goes. */
     file: string;
     clients?: number;
-    /** Milliseconds that a client rests after each operation. */
+    /** Milliseconds that a client rests after each operation. Above 60 the stream of writes slows down with it. */
     pause?: number;
 }
 
@@ -67,7 +67,8 @@ export class Load {
         let turn = 0;
         const anywhere = () => targets()[turn++ % Math.max(1, targets().length)];
         this.trespasser = application && new Trespasser(`x/${name}`, new Session(anywhere, application));
-        this.work = Promise.all([...loops, this.stream.run(running), this.trespasser?.run(running)]);
+        const stream = this.stream.run(Math.max(25, pause * 0.4), running);
+        this.work = Promise.all([...loops, stream, this.trespasser?.run(running)]);
     }
 
     /** Starts the clients, and waits until writes get through. */

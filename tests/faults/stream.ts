@@ -4,12 +4,6 @@ import type { Session } from "./session";
 import { clock } from "./history";
 import type { Tally } from "./tally";
 
-/**
- * Milliseconds between two writes, whatever became of those before: clients that all wait for the answer of a dead leader
- * would see a gap as long as their patience.
- */
-const EVERY_MS = 25;
-
 export class Stream {
     /** What the cluster must hold. */
     readonly acknowledged = new Map<string, string>();
@@ -22,12 +16,16 @@ export class Stream {
         private readonly tally: Tally,
     ) {}
 
-    async run(running: () => boolean): Promise<void> {
+    /**
+     * `every`: milliseconds between two writes, whatever became of those before. Clients that all wait for the answer of a dead leader would see a
+     * gap as long as their patience.
+     */
+    async run(every: number, running: () => boolean): Promise<void> {
         const pending = new Set<Promise<void>>();
         for (let n = 0; running(); n++) {
             const write = this.write(n).finally(() => pending.delete(write));
             pending.add(write);
-            await sleep(EVERY_MS);
+            await sleep(every);
         }
         await Promise.all(pending);
     }
