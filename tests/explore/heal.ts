@@ -1,5 +1,6 @@
 /** The end of every sequence: all faults are undone, and then the cluster must be well again by itself, within a time. */
 import { byDesign, wasDisturbed } from "./design";
+import { nameKnownPassword } from "./known-password";
 import { mend } from "./mend";
 import { ordinals } from "./model";
 import type { Reading } from "./oracle-writes";
@@ -39,6 +40,7 @@ export async function waitForHealth(world: World, bound: number): Promise<Health
         trouble = await troubleOf(world).catch((error: Error) => [error.message]);
         if (trouble.length > 0 && passed(began) > WAY_OUT) {
             await scaleUp(world);
+            await nameKnownPassword(world);
         }
         const said = statusesOf(world);
         if (said.some((line) => !statuses.includes(line))) {
