@@ -42,6 +42,19 @@ describe("the marker names another life", () => {
         const fresh = new Shell(LIBRARIES).marker("formed c2");
         assert.equal(fresh.succeeds("read_marker; outlived"), false);
     });
+
+    it("but not by the ID of before, while the disk that was restored has still to tell its own", () => {
+        const restored = (...marker: string[]) =>
+            member("formed c0", ...marker)
+                .has("data/life", "0 a file")
+                .has("data/unnoted", "0 a file")
+                .succeeds("read_marker; outlived");
+        assert.equal(restored("recovery-begun 0 a file"), false);
+        assert.equal(restored("recovery-begun 0 a file", "recovery-refused 0 a file"), true);
+        assert.equal(restored("recovery-begun 1 b"), true);
+        assert.equal(restored(), true);
+        assert.equal(outlived("0 a file", "formed c0", "recovery-begun 0 a file"), true, "it has only joined");
+    });
 });
 
 describe("data is overtaken", () => {

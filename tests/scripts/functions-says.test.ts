@@ -203,7 +203,7 @@ describe("the rollout looks for causes", () => {
         shell.has("state/pods", pods).marker("formed id");
         const { out } = shell.run(`read_clock() { NOW=${second}; }
             read_events() { echo looks; : >"$STATE_DIR/events"; }
-            read_objects() { echo "at $*"; : >"$STATE_DIR/objects"; }
+            read_conditions() { echo "at $*"; : >"$STATE_DIR/objects"; }
             cause_of() { echo "$1 image wait no"; }
             look_for_causes`);
         return out.join();

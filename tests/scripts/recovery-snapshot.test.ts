@@ -8,7 +8,7 @@ import { Cluster, type ClusterOptions } from "../support/scripts-cluster";
 import { call, login } from "../support/scripts-client";
 import { environment } from "../support/scripts-environment";
 import type { FakePod } from "../support/scripts-pod";
-import { etcdRuns } from "../support/scripts-points";
+import { etcdRuns, killWhen } from "../support/scripts-points";
 import { waitFor } from "../support/scripts-wait";
 
 /** The minute's wait for an objection, shortened. */
@@ -237,6 +237,22 @@ describe("recovery from a snapshot", () => {
             for (const left of ["restoring", "restored", "restored.part"]) {
                 assert.ok(!fs.existsSync(pod.path("data", left)), left);
             }
+        });
+    });
+
+    it("goes on after a restart of the restored member that could not tell the marker yet", async () => {
+        await withSnapshot({ ...OPTIONS, replicas: 2 }, async (cluster, file) => {
+            const [pod, request] = [cluster.pod(1), `1 untold ${NAME}`];
+            await loseDisks(cluster, 0, 1);
+            await place(pod, file);
+            await cluster.ask(request);
+            await killWhen(pod, "data/life", 180);
+            await pod.api.set("refused");
+            await pod.create();
+            await killWhen(pod, "data/cluster-id", 180);
+            await pod.api.set("up");
+            await pod.create();
+            await assertRestored(cluster, request);
         });
     });
 

@@ -158,12 +158,15 @@ describe("script text", () => {
             assert.doesNotMatch(allowed ? code.replaceAll(allowed, "") : code, /\bdate\b/);
         });
 
-        it(`${name} and its libraries mean the same by each variable that has a number for a default`, () => {
-            const libraries = /^for library in (.*); do$/m.exec(text)?.[1]?.split(" ") ?? [];
-            const texts = libraries.map((library) => fs.readFileSync(path.join(SCRIPTS, `lib/${library}.sh`), "utf8"));
-            const defaults = [...new Set([text, ...texts].join("\n").match(/\$\{[A-Z_]+:-\d+\}/g))];
+        const libraries = (/^for library in (.*); do$/m.exec(text)?.[1]?.split(" ") ?? [])
+            .map((library) => fs.readFileSync(path.join(SCRIPTS, `lib/${library}.sh`), "utf8"))
+            .join("\n");
+
+        it(`${name} has no two defaults for a variable, and its libraries have no two functions of a name`, () => {
+            const defaults = [...new Set((text + libraries).match(/\$\{[A-Z_]+:-\d+\}/g))];
             const variables = defaults.map((each) => each.slice(2, each.indexOf(":")));
-            assert.deepEqual(variables, [...new Set(variables)]);
+            const names = [...variables, ...functionsOf(libraries).map((each) => each.name)];
+            assert.deepEqual(names, [...new Set(names)]);
         });
 
         it(`${name} never evaluates text as code`, () => {

@@ -18,7 +18,7 @@ look_for_causes() {
     if ! is_over "$(seen_since "$STATE_DIR/unwell-since")" 3 || ! is_due; then return 0; fi
     read_events
     # shellcheck disable=SC2086 # one word an ordinal
-    read_objects $unwell
+    read_conditions $unwell
     for i in $unwell; do cause_of "$i"; done >"$STATE_DIR/causes-new"
     mv -f "$STATE_DIR/causes-new" "$STATE_DIR/causes"
 }

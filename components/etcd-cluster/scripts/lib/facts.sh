@@ -25,8 +25,8 @@ read_events() {
     fi
 }
 
-# read_objects ORDINALS...: fills the file objects with what these pods and their claims say, a line each; it is none where it may not be read.
-read_objects() {
+# read_conditions ORDINALS...: fills the file objects with what these pods and their claims say, a line each; it is none where it may not be read.
+read_conditions() {
     local template i names=''
     for i in "$@"; do names="$names pod/$SET_NAME-$i persistentvolumeclaim/datadir-$SET_NAME-$i"; done
     # shellcheck disable=SC2016 # the $ signs belong to the template

@@ -117,7 +117,7 @@
 # recovering       | recovery data                        | start launch recovery           | the request to go on alone that is being carried out
 # forced           | launch recovery data                 | recovery                        | etcd may have been started alone: there is no way back
 # life             | recovery join data restore           | life restore                    | the request that the cluster here came of, if any
-# unnoted          | recovery data                        | recovery                        | the same, until the marker says so too
+# unnoted          | recovery data                        | recovery life                   | the same, until the marker says so too
 # write-proof      | volume                               | volume                          | shows that the volume can be written; gone at once
 
 # Those of them that are notes, not folders: they are read before anything is decided.

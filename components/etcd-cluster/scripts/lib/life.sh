@@ -68,7 +68,11 @@ is_other_cluster() {
 outlived() {
     local newest
     newest=$(newest_life)
-    if [ -n "$newest" ] && [ "$newest" != "$(own_life)" ]; then return 0; fi
+    if [ -n "$newest" ]; then
+        if [ "$newest" != "$(own_life)" ]; then return 0; fi
+        # It began here, and the marker has the ID of the cluster before until this member tells it: see note_recovery.
+        if [ "$newest" = "$(read_file "$DATA_ROOT/unnoted")" ]; then return 1; fi
+    fi
     is_other_cluster
 }
 
