@@ -79,7 +79,9 @@ function define(scenario: Scenario, suite: Suite): void {
     open.forEach((point) => suite.addTest(new Test(point, () => runs.get(point) ?? assert.fail("it was not begun"))));
 }
 
-const taken = SCENARIOS.filter(({ inSample }) => whole || inSample);
+/** A pattern that begins with the name of a scenario leaves the others, and what is known of them, alone. */
+const named = SCENARIOS.find(({ id }) => new RegExp(`^\\^${id}(:|$)`).test(chosen.source));
+const taken = named ? [named] : SCENARIOS.filter(({ inSample }) => whole || inSample);
 
 describe(whole ? "SIGKILL at every point" : "SIGKILL at a sample of all points", () => {
     after(() => Promise.all(lanes.map((lane) => lane.forget())));

@@ -140,7 +140,6 @@ export const SCENARIOS: Scenario[] = [
         title: "one of two disks is lost, and the other is put aside for a snapshot by recoverSnapshot",
         size: 2,
         quiet: true,
-        besides: "recovery",
         struck: [1],
         prepare: (world) => world.healthy(2),
         run: async (world) => {

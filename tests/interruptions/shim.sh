@@ -88,7 +88,7 @@ name_call() {
             ;;
     esac
     case $words in
-        *' snapshot status'* | 'etcdctl get'* | 'etcdctl member list' | 'etcdctl user list') words='' ;;
+        *' snapshot status'* | 'etcdctl get'* | 'etcdctl member list'* | 'etcdctl user list') words='' ;;
     esac
     SHIM_EFFECT=$words
 }
@@ -110,6 +110,7 @@ name_patch() {
     value=${data#*\":\"}
     value=${value%%[!a-z]*}
     case $key in
+        epoch-*) printf 'kubectl patch epoch-ORDINAL' ;;
         member-*) printf 'kubectl patch member-ORDINAL %s' "$value" ;;
         *) printf 'kubectl patch %s' "$key" ;;
     esac

@@ -60,8 +60,17 @@ describe("the records of interruptions", () => {
         first.keepPoints("join", [point]);
         assert.deepEqual(new Records(folder).pointsOf("join"), [point]);
         const file = path.join(folder, "interruptions.json");
-        fs.writeFileSync(file, fs.readFileSync(file, "utf8").replace(/"hash": "../, '"hash": "--'));
+        fs.writeFileSync(file, fs.readFileSync(file, "utf8").replace(/"join": "../, '"join": "--'));
         assert.equal(new Records(folder).pointsOf("join"), undefined);
+    });
+
+    it("of a scenario stay until it begins anew", () => {
+        const passed = () => /(\d+) passed/.exec(fs.readFileSync(path.join(folder, "interruptions.md"), "utf8"))?.[1];
+        new Records(folder).keep(row("pass"));
+        new Records(folder).keepPoints("leave", [point]);
+        assert.equal(passed(), "1");
+        new Records(folder).keepPoints("join", [point]);
+        assert.equal(passed(), "0");
     });
 
     it("become a document that names what did not pass", () => {
