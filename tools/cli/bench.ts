@@ -1,7 +1,6 @@
 /** `npm run bench:backup`, `bench:defragment`: what it takes, and what clients notice of it, on this machine. `--size 10,100` in MB. */
 import { sandboxUnavailable } from "../../tests/support/scripts-sandbox";
-import { CHECKOUT } from "../support/paths";
-import { show } from "../support/run";
+import { runAlone } from "../test-runner/processes";
 import { benchmark } from "../test-runner/tiers";
 
 export async function bench([what = "backup"]: string[], { size }: { size?: string }): Promise<number> {
@@ -9,6 +8,5 @@ export async function bench([what = "backup"]: string[], { size }: { size?: stri
     if (reason) {
         throw new Error(reason);
     }
-    const { argv, env } = await benchmark(what, size === undefined ? {} : { BENCH_MEGABYTES: size });
-    return show(argv, { cwd: CHECKOUT, env });
+    return runAlone(await benchmark(what, size === undefined ? {} : { BENCH_MEGABYTES: size }));
 }

@@ -14,7 +14,7 @@ import { scriptsHash } from "../../tests/explore/scripts-hash";
 import { sandboxUnavailable } from "../../tests/support/scripts-sandbox";
 import { withLock } from "../support/lock";
 import { cacheFolder, CHECKOUT } from "../support/paths";
-import { show } from "../support/run";
+import { runAlone } from "../test-runner/processes";
 import { exploration } from "../test-runner/tiers";
 
 interface Options {
@@ -37,12 +37,10 @@ export async function explore(options: Options): Promise<number> {
     const isCommit = scripts !== undefined && !fs.existsSync(scripts);
     const folder = isCommit ? scriptsOf(scripts) : scripts;
     try {
-        const { argv, env } = await exploration(
+        const prepared = await exploration(
             environmentOf({ ...options, scripts: folder }, isCommit ? scripts : undefined),
         );
-        return await withLock(cacheFolder("exploration", "lock"), "the exploration", () =>
-            show(argv, { cwd: CHECKOUT, env }),
-        );
+        return await withLock(cacheFolder("exploration", "lock"), "the exploration", () => runAlone(prepared));
     } finally {
         if (isCommit) {
             fs.rmSync(folder!, { recursive: true });

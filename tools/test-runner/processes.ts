@@ -1,6 +1,7 @@
 /** The programs of a run: each with a process group of its own, so that a request to stop reaches all of it, and once. */
 import { spawn } from "child_process";
 
+import { CHECKOUT } from "../support/paths";
 import { say } from "../support/progress";
 import { signalGroup } from "../support/signal";
 
@@ -78,4 +79,10 @@ export class Stopping {
         });
         return { ended, stop };
     }
+}
+
+/** Runs one program of the checkout to its end, or until somebody wants it to stop: a sandbox hears that only with its whole group. */
+export function runAlone({ argv, env }: { argv: string[]; env: NodeJS.ProcessEnv }): Promise<number> {
+    const stopping = new Stopping();
+    return stopping.during(() => stopping.start(argv, { cwd: CHECKOUT, env }).ended);
 }
