@@ -1,10 +1,12 @@
 /** States that a person must end, by design: told from what was done to the disks and from what the pods say. */
 import type { Entry, History } from "./history";
+import { LATE } from "./violation";
 
 const DISKS_GONE = "the disks of a quorum are gone or were put back";
 const HELD_FOR_NONE = "members are held for a life that only an edited marker knew";
+const LAST_OF_TWO = "the member that stays was killed in the second in which the only other one left";
 /** The states whose way out is taken. */
-export const WAYS_OUT: readonly string[] = [DISKS_GONE, HELD_FOR_NONE];
+export const WAYS_OUT: readonly string[] = [DISKS_GONE, HELD_FOR_NONE, LAST_OF_TWO];
 
 export interface Rest {
     history: History;
@@ -37,6 +39,13 @@ export function wasDisturbed({ wanted, spans, killed, lastList }: History): bool
     );
 }
 
+/** Whether a pod was killed while two voters became one: etcd may not have on its disk then that the removal is committed. */
+function wasKilledAsLastOfTwo({ wanted, lists, killed }: History): boolean {
+    const two = lists.filter(({ members }) => members.filter(({ learner }) => !learner).length === 2).at(-1);
+    const isToBeOne = (time: number) => wanted.filter(({ at }) => at <= time).at(-1)?.replicas === 1;
+    return two !== undefined && killed.some((at) => isToBeOne(at) && Math.abs(at - two.at) <= LATE);
+}
+
 /** Why nobody could expect the cluster to be well by itself; nothing when it should. */
 export function byDesign({ history, statuses, holds }: Rest): string | undefined {
     const said = statuses.join("\n");
@@ -56,6 +65,9 @@ export function byDesign({ history, statuses, holds }: Rest): string | undefined
     // Who was scaled away may have left after the last list that was seen.
     if (statuses.length > 0 && statuses.every((line) => /HELD: the volume of \S+ went back in time/.test(line))) {
         return DISKS_GONE;
+    }
+    if (/^0: .* has no leader; .*'Quorum lost'/m.test(said) && wasKilledAsLastOfTwo(history)) {
+        return LAST_OF_TWO;
     }
     const [, life] = /lives on from another disk \(([^,]*),/.exec(said) ?? [];
     if (life && history.markerChanged && !history.disks.some((disk) => disk.life === life)) {

@@ -20,7 +20,8 @@ end everything is undone that somebody would undo, and then
 * all pods are Ready in time, without a person; their lists are the same, of exactly the wanted members, all of them voters; and a
   write through each is seen through all. But where a person must act by design: a quorum's disks are gone or were put back to an
   earlier state, a volume holds data of another cluster, or members are held for a recovery that only an edited marker knew of. Then the
-  way out that the pods print is taken, and must end well. So it is where the password was rotated twice before etcd had the first one;
+  way out that the pods print is taken, and must end well. So it is where the password was rotated twice before etcd had the first one, and
+  where the member that stays of two is killed in the second in which the other leaves ([a limit of etcd](operations.md#scale));
 * nobody entered the member list with a disk that cannot be written, no wanted member that has its data was taken out, no data was set
   aside unless another member's list was without it or its volume had been put back, and no recovery was carried out that nobody had
   asked for. A snapshot that is left in the config may form a cluster where no disk has data.

@@ -126,3 +126,17 @@ describe("preStop leaves", () => {
         });
     });
 });
+
+describe("the member that stays of two", () => {
+    // etcd itself would wait for the other's vote: it writes that the removal is committed only with its next entry.
+    it("comes back from a kill after the other has left, although no client has written since", async () => {
+        await Cluster.with({ replicas: 2 }, async (cluster) => {
+            await cluster.createPods();
+            await cluster.allReady();
+            await cluster.scale(1);
+            await cluster.pod(0).kill9();
+            await cluster.createPods(0);
+            await cluster.allReady(0);
+        });
+    });
+});

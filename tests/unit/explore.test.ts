@@ -351,6 +351,22 @@ describe("a state that a person must end", () => {
         );
     });
 
+    it("is the one that stays of two, killed in the second in which the other left", () => {
+        const alone = "0: NOT READY: member m0 has no leader; see 'Quorum lost'.";
+        const killed = (second: number, replicas = 1, status = alone) =>
+            rest([status], ["m0", "m1"], (history) => {
+                const last = history.lastList!;
+                history.wanted.push({ at: 90 * SECOND, replicas, up: 3 });
+                history.lists.push({ ...last, at: 100 * SECOND, members: last.members.slice(0, 2) });
+                history.killed.push(second * SECOND);
+            });
+        assert.match(killed(101) ?? "", /the only other one left/);
+        assert.equal(killed(95), undefined);
+        assert.equal(killed(105), undefined);
+        assert.equal(killed(101, 2), undefined);
+        assert.equal(killed(101, 1, "0: WAITING"), undefined);
+    });
+
     it("is one where all that are wanted were put back, whoever else may still be in the last list", () => {
         const held = "HELD: the volume of set-0 went back in time";
         assert.match(rest([held], ["m0", "m1", "m2"]) ?? "", /put back/);
