@@ -50,6 +50,14 @@ describe("the revision at which a backup is compared", () => {
     });
 });
 
+describe("a restored etcd that does not tell its hash", () => {
+    it("is compared with nobody", () => {
+        const { told, asked } = answered([AWAY, SAME], 'compare_hashes || echo "$CAUSE: $WHY"', [voter(0)]);
+        assert.equal(told, "restore: the restored etcd does not tell its hash: away");
+        assert.equal(asked.length, 1);
+    });
+});
+
 describe("the hash of a member", () => {
     /** What is taken for it where the restored etcd has compacted at 50, and the revisions that were asked for. */
     function read(...answers: string[]) {

@@ -12,13 +12,15 @@ interface Cluster {
     refuses?: [string, string];
     /** Until which second the cluster is not well, once anything was asked of it. */
     unwellUntil?: number;
+    /** Also before anything was. */
+    isUnwellAtFirst?: boolean;
     /** Whether leadership always comes back to the first member. */
     sticks?: boolean;
     env?: Record<string, string>;
 }
 
 /** `asked` has "SECOND MEMBER COMMAND", and events. The pause between two members is 2 s, and patience lasts 4 s. */
-function runs({ sizes = [10, 10, 10], nospace, refuses, unwellUntil = 0, sticks, env }: Cluster) {
+function runs({ sizes = [10, 10, 10], nospace, refuses, unwellUntil = 0, isUnwellAtFirst, sticks, env }: Cluster) {
     const shell = new Shell(["defragment"]);
     const [refused, error] = refuses ?? ["", ""];
     const { status, out } = shell.with({ VERDICT: `${shell.folder}/verdict`, PAUSE: "2", PATIENCE: "4", ...env }).run(
@@ -26,7 +28,7 @@ function runs({ sizes = [10, 10, 10], nospace, refuses, unwellUntil = 0, sticks,
         exec 3>&1
         STS_REPLICAS=${sizes.length} VOTER=set-0 ALARMS=${nospace ? "alarm:NOSPACE" : ""}
         CTL_ERROR='of a call before'
-        leads=0 calls=0 ${sizes.map((size, i) => `size${i}=${size}`).join(" ")}
+        leads=0 calls=${isUnwellAtFirst ? 1 : 0} ${sizes.map((size, i) => `size${i}=${size}`).join(" ")}
         client_url_of() { echo "set-$1"; }
         tell_run() { echo "$1 $2"; }
         look() {
@@ -92,6 +94,11 @@ describe("a run of defragmentation", () => {
     it("ends when that takes too long", () => {
         const why = "unwell: one is behind, for 4 s. No other member was touched; the next run looks again";
         assert.deepEqual(runs({ sizes: LARGE, unwellUntil: 5 }), failed(["0 set-2 defrag"], why));
+    });
+
+    it("touches nobody in a cluster that is not well when it begins", () => {
+        const verdict = "nothing was defragmented: one is behind. The next run looks again";
+        assert.deepEqual(runs({ sizes: LARGE, unwellUntil: 1, isUnwellAtFirst: true }), done([], verdict));
     });
 
     it("ends at the first member that fails", () => {
