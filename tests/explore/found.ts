@@ -117,4 +117,11 @@ export const FOUND: readonly Found[] = [
         on: "the scripts of commit 2be168a with seed 204, on a busy machine",
         mended: "Who comes back asks the others before its etcd starts (lib/hold.sh); a test of its own holds that (tests/scripts/lives.test.ts)",
     },
+    {
+        fault: "The member that stays of two finds no leader when it is killed in the second in which the other one is removed",
+        rule: "not well",
+        sequence: 'size 3\nscale {"to":1} 3\nlose-node {"pods":[0]} 4',
+        on: "the shipped scripts with seed 204, in one run of several; below are the two steps of it that matter",
+        mended: "It is not mended: etcd does so without any script. [Operations](operations.md#scale) has the way out",
+    },
 ];
