@@ -121,7 +121,7 @@ export const FOUND: readonly Found[] = [
         fault: "The member that stays of two finds no leader when it is killed in the second in which the other one is removed",
         rule: "not well",
         sequence: 'size 3\nscale {"to":1} 3\nlose-node {"pods":[0]} 4',
-        on: "the shipped scripts with seed 204, in one run of several; below are the two steps of it that matter",
+        on: "the shipped scripts with seed 204, in one run of two; below are the two steps of it that matter",
         mended: "It is not mended: etcd does so without any script. [Operations](operations.md#scale) has the way out",
     },
 ];
