@@ -70,7 +70,7 @@ export const POD_ACTIONS: Action[] = [
                 const { etcd } = world.pod(ordinal);
                 if (etcd) {
                     process.kill(etcd, "SIGKILL");
-                    world.history.killed.push(now());
+                    world.history.killed.push({ at: now(), pod: ordinal });
                 }
             }
         },
@@ -82,7 +82,7 @@ export const POD_ACTIONS: Action[] = [
         run: async (world, args) => {
             for (const ordinal of numbers(args, "pods").filter((each) => world.kubelet.up.includes(each))) {
                 world.pod(ordinal).crash();
-                world.history.killed.push(now());
+                world.history.killed.push({ at: now(), pod: ordinal });
             }
         },
     },

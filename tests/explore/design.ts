@@ -27,23 +27,26 @@ export function wholeVoters(history: History, holds: Rest["holds"]): { voters: E
 /** Milliseconds after which an etcd that was killed serves again. */
 const RESTART = 5000;
 
-/** Whether no majority was up when members were last told to leave, or something was done to a pod since, or just before. */
+/** Whether no majority was up when members were last told to leave, or something was done to a pod since. Who was killed just before is not up. */
 export function wasDisturbed({ wanted, spans, killed, lastList }: History): boolean {
     const fewer = wanted.filter(({ replicas }, index) => replicas < (wanted[index - 1]?.replicas ?? 0)).at(-1);
     const voters = lastList?.members.filter(({ learner }) => !learner) ?? [];
+    const wasKilled = (pod: number, since: number) => killed.some((each) => each.pod === pod && each.at >= since);
     return (
         fewer !== undefined &&
-        (fewer.up * 2 <= voters.length ||
-            killed.some((at) => at >= fewer.at - RESTART) ||
+        (fewer.up.filter((pod) => !wasKilled(pod, fewer.at - RESTART)).length * 2 <= voters.length ||
+            killed.some(({ at }) => at >= fewer.at) ||
             spans.some(({ to }) => (to ?? Infinity) >= fewer.at))
     );
 }
 
-/** Whether a pod was killed while two voters became one: etcd may not have on its disk then that the removal is committed. */
+/** Whether ordinal 0 was killed while two voters became one: etcd may not have on its disk then that the removal is committed. */
 function wasKilledAsLastOfTwo({ wanted, lists, killed }: History): boolean {
     const two = lists.filter(({ members }) => members.filter(({ learner }) => !learner).length === 2).at(-1);
     const isToBeOne = (time: number) => wanted.filter(({ at }) => at <= time).at(-1)?.replicas === 1;
-    return two !== undefined && killed.some((at) => isToBeOne(at) && Math.abs(at - two.at) <= LATE);
+    return (
+        two !== undefined && killed.some(({ at, pod }) => pod === 0 && isToBeOne(at) && Math.abs(at - two.at) <= LATE)
+    );
 }
 
 /** Why nobody could expect the cluster to be well by itself; nothing when it should. */

@@ -91,10 +91,10 @@ export class History {
     readonly spans: Span[] = [];
     readonly asked: Asked[] = [];
     readonly gone: Gone[] = [];
-    /** How many members were wanted, from when on, and how many pods were up then. */
-    readonly wanted: { at: number; replicas: number; up: number }[] = [];
+    /** How many members were wanted, from when on, and which pods were up then. */
+    readonly wanted: { at: number; replicas: number; up: number[] }[] = [];
     /** When a pod ended by force. */
-    readonly killed: number[] = [];
+    readonly killed: { at: number; pod: number }[] = [];
     readonly rolledBack: PutBack[] = [];
 
     /** Requests that the marker was seen to refuse, and when. */

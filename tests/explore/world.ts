@@ -90,7 +90,7 @@ export class World {
         world = new World(cluster, dns, kubelet, objects, clock, watch, history);
         kubelet.onGone = (ordinal) => {
             history.end(ordinal, "frozen");
-            history.killed.push(now());
+            history.killed.push({ at: now(), pod: ordinal });
         };
         world.wants(size);
         return world;
@@ -100,7 +100,7 @@ export class World {
     wants(replicas: number): void {
         const { kubelet } = this;
         kubelet.replicas = replicas;
-        const up = kubelet.up.filter((ordinal) => !kubelet.isFrozen(ordinal)).length;
+        const up = kubelet.up.filter((ordinal) => !kubelet.isFrozen(ordinal));
         this.history.wanted.push({ at: now(), replicas, up });
     }
 

@@ -258,7 +258,7 @@ describe("members and their data", () => {
             [],
         );
         assert.deepEqual(
-            gone(({ wanted }) => wanted.push({ at: 12 * SECOND, replicas: 2, up: 3 })),
+            gone(({ wanted }) => wanted.push({ at: 12 * SECOND, replicas: 2, up: [0, 1, 2] })),
             [],
         );
         assert.deepEqual(
@@ -356,9 +356,9 @@ describe("a state that a person must end", () => {
         const killed = (second: number, replicas = 1, status = alone) =>
             rest([status], ["m0", "m1"], (history) => {
                 const last = history.lastList!;
-                history.wanted.push({ at: 90 * SECOND, replicas, up: 3 });
+                history.wanted.push({ at: 90 * SECOND, replicas, up: [0, 1, 2] });
                 history.lists.push({ ...last, at: 100 * SECOND, members: last.members.slice(0, 2) });
-                history.killed.push(second * SECOND);
+                history.killed.push({ at: second * SECOND, pod: 0 });
             });
         assert.match(killed(101) ?? "", /the only other one left/);
         assert.equal(killed(95), undefined);
@@ -389,7 +389,7 @@ describe("a state that a person must end", () => {
 describe("members that are to leave", () => {
     const disturbed = (up: number, change: (history: History) => void = () => undefined) => {
         const history = seen();
-        history.wanted.push({ at: 20 * SECOND, replicas: 1, up });
+        history.wanted.push({ at: 20 * SECOND, replicas: 1, up: [0, 1, 2].slice(0, up) });
         change(history);
         return wasDisturbed(history);
     };
@@ -397,7 +397,12 @@ describe("members that are to leave", () => {
     it("manage to while a majority is up and nothing else happens", () => {
         assert.equal(disturbed(2), false);
         assert.equal(
-            disturbed(2, ({ killed }) => killed.push(14 * SECOND)),
+            disturbed(2, ({ killed }) => killed.push({ at: 18 * SECOND, pod: 2 })),
+            false,
+            "a dead leaver is no excuse",
+        );
+        assert.equal(
+            disturbed(2, ({ killed }) => killed.push({ at: 14 * SECOND, pod: 0 })),
             false,
         );
         const over = { pod: 0, how: "frozen", from: 0, to: 19 * SECOND };
@@ -415,12 +420,12 @@ describe("members that are to leave", () => {
     it("may not when there is none, or somebody is killed or cut off then", () => {
         assert.equal(disturbed(1), true);
         assert.equal(
-            disturbed(3, ({ killed }) => killed.push(19 * SECOND)),
+            disturbed(3, ({ killed }) => killed.push({ at: 19 * SECOND, pod: 0 })),
             true,
             "it has not served again by then",
         );
         assert.equal(
-            disturbed(3, ({ killed }) => killed.push(21 * SECOND)),
+            disturbed(3, ({ killed }) => killed.push({ at: 21 * SECOND, pod: 0 })),
             true,
         );
         assert.equal(
