@@ -133,7 +133,7 @@ const list = (seconds: number, pod: number, ids: string[], cluster = "c1"): List
 /** What was seen of three members that serve: m0, m1, m2. */
 function seen(): History {
     const history = new History();
-    history.wanted.push({ at: 0, replicas: 3, up: 0 });
+    history.wanted.push({ at: 0, replicas: 3, up: [0, 1, 2] });
     for (const pod of [0, 1, 2]) {
         history.disks.push({ at: 0, pod, member: `m${pod}`, wal: true, life: "" });
         history.lists.push(list(10, pod, ["m0", "m1", "m2"]));
@@ -420,7 +420,7 @@ describe("members that are to leave", () => {
     it("may not when there is none, or somebody is killed or cut off then", () => {
         assert.equal(disturbed(1), true);
         assert.equal(
-            disturbed(3, ({ killed }) => killed.push({ at: 19 * SECOND, pod: 0 })),
+            disturbed(2, ({ killed }) => killed.push({ at: 19 * SECOND, pod: 0 })),
             true,
             "it has not served again by then",
         );
