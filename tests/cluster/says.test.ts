@@ -71,24 +71,19 @@ const cases: Case[] = [
     },
 ];
 
-async function tries({ what, settings, says, before, meanwhile, speechless }: Case): Promise<void> {
+async function tries({ settings, says, before, meanwhile, speechless }: Case): Promise<void> {
     await EtcdStack.with({ replicas: 1, ...settings }, async (stack) => {
         await before?.(stack);
-        const [outcome] = await Promise.all([stack.up(), meanwhile?.(stack)]);
-        assert.ok(!outcome.ok, what);
-        assert.doesNotMatch(outcome.text, /timed out/);
-        if (speechless) {
-            const error = outcome.told.find((text) => text.startsWith("error gave up: "));
-            assert.match(error ?? "", says, outcome.told.join("\n"));
-            return;
-        }
-        const warnings = outcome.told.filter((text) => text.startsWith("warning Waiting: "));
-        const told = [...new Set(warnings.filter((text) => says.test(text)))];
+        const [{ ok, told }] = await Promise.all([stack.up(), meanwhile?.(stack)]);
+        const holds = (isSo: boolean, otherwise: string) => assert.ok(isSo, [otherwise, ...told].join("\n"));
+        const lines = (form: RegExp) => [...new Set(told.filter((text) => form.test(text) && says.test(text)))];
+        holds(!ok, "it succeeded");
+        // The plugin's own words. What it passes on from the kubelet may tell of a mount or a probe that timed out.
+        holds(!told.some((text) => /timed out waiting to be Ready/.test(text)), "the plugin had to end it");
+        // By its event or by its pod's last words: an event is lost when the API server is slow.
+        holds(lines(/gave up: .*run pulumi up again/).length > 0, "it did not say why it gave up");
         // Each time with how long it has lasted.
-        assert.ok(told.length >= 2, `${what}: ${outcome.told.join("\n")}`);
-        const last = outcome.told.find((text) => text.startsWith("warning Failed: gave up: "));
-        assert.match(last ?? "", says, outcome.told.join("\n"));
-        assert.match(last!, /run pulumi up again/);
+        holds(speechless ?? lines(/^warning Waiting: /).length >= 2, "it did not say twice what it waits for");
     });
 }
 
@@ -107,10 +102,10 @@ describe("pulumi up where etcd cannot come up", () => {
 
     it("says why, again and again, and ends by itself", async () => {
         const ended = await Promise.allSettled(cases.map(tries));
-        const failed = ended.flatMap((one) => (one.status === "rejected" ? [one.reason as Error] : []));
-        assert.deepEqual(
-            failed.map(({ message }) => message),
-            [],
+        const failed = ended.flatMap((one, index) =>
+            one.status === "rejected" ? [`${cases[index]!.what}: ${(one.reason as Error).message}`] : [],
         );
+        // No diff: it is cut short, and a run's summary has only the first line.
+        assert.ok(failed.length === 0, failed.join("\n\n"));
     });
 });
