@@ -5,6 +5,7 @@ import { endDefects, mendDisks } from "./mend";
 import { mayLose, ordinals } from "./model";
 import { now } from "./pace";
 import { putBack } from "./put-back";
+import type { Entry } from "./history";
 import type { World } from "./world";
 
 export const DISK_ACTIONS: Action[] = [
@@ -88,11 +89,27 @@ export async function loseDisk(world: World, ordinal: number): Promise<void> {
 
 /** Notes it when so many of the disks are gone that what was acknowledged may be. */
 export function noteGone(world: World, why: string): void {
-    const voters = world.history.lastList?.members.filter(({ learner }) => !learner) ?? [];
+    noteLeft(world);
+    const { voters } = world.history;
     const left = voters.filter(({ id, ordinal }) => ordinal >= 0 && world.holds(ordinal, id));
     if (voters.length > 0 && left.length <= voters.length / 2) {
         world.history.gone.push({ at: now(), why });
     }
+}
+
+/** Asked in the moment in which a disk is taken, never later: a removal after that, which costs the quorum, is a violation. */
+function noteLeft(world: World): void {
+    const { lastList, wanted, left } = world.history;
+    if (!lastList) {
+        return;
+    }
+    const wasToLeave = ({ ordinal }: Entry) => wanted.some(({ replicas }) => replicas > 0 && replicas <= ordinal);
+    const isOut = ({ id, ordinal }: Entry) => world.pod(ordinal).log.includes(`"removed-remote-peer-id":"${id}"`);
+    const leavers = lastList.members.filter((each) => wasToLeave(each) && isOut(each));
+    left.set(
+        lastList,
+        leavers.map(({ id }) => id),
+    );
 }
 
 async function spoil(world: World, args: Parameters<Action["run"]>[1]): Promise<void> {

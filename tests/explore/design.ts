@@ -17,7 +17,7 @@ export interface Rest {
 
 /** The voters of the last list, and those of them whose data is there and was not put back. */
 export function wholeVoters(history: History, holds: Rest["holds"]): { voters: Entry[]; whole: Entry[] } {
-    const voters = history.lastList?.members.filter(({ learner }) => !learner) ?? [];
+    const { voters } = history;
     const wasPutBack = ({ id, ordinal }: Entry) =>
         history.rolledBack.some(({ pod, member }) => pod === ordinal && member === id);
     const whole = voters.filter((each) => each.ordinal >= 0 && holds(each.ordinal, each.id) && !wasPutBack(each));

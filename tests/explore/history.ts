@@ -97,6 +97,9 @@ export class History {
     readonly killed: { at: number; pod: number }[] = [];
     readonly rolledBack: PutBack[] = [];
 
+    /** Members of a list that were out of it already when a disk was taken. No later list may have been seen. */
+    readonly left = new Map<ListSeen, string[]>();
+
     /** Requests that the marker was seen to refuse, and when. */
     readonly refused = new Map<string, number>();
 
@@ -126,5 +129,11 @@ export class History {
     /** The newest list of whoever gave one. */
     get lastList(): ListSeen | undefined {
         return this.lists.at(-1);
+    }
+
+    /** Its voters, without those that are known to have left. */
+    get voters(): Entry[] {
+        const list = this.lastList;
+        return list?.members.filter(({ id, learner }) => !learner && !this.left.get(list)?.includes(id)) ?? [];
     }
 }

@@ -26,7 +26,7 @@ export async function takeWayOut(world: World): Promise<Health | undefined> {
         }
     }
     const wanted = ordinals(world.kubelet.replicas);
-    const voters = world.history.lastList?.members.filter(({ learner }) => !learner) ?? [];
+    const { voters } = world.history;
     const wasPutBack = (ordinal: number) => world.history.rolledBack.some(({ pod }) => pod === ordinal);
     const survivor = voters.find(
         ({ id, ordinal }) => wanted.includes(ordinal) && world.holds(ordinal, id) && !wasPutBack(ordinal),

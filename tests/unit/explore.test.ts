@@ -340,6 +340,13 @@ describe("a state that a person must end", () => {
         return byDesign({ history, statuses, holds: (_ordinal, member) => held.includes(member) });
     };
 
+    it("is one lost disk of three only when another member had left before, unseen", () => {
+        const hasLeft = ({ left, lastList }: History) => left.set(lastList!, ["m2"]);
+        assert.equal(rest([], ["m1", "m2"]), undefined);
+        assert.match(rest([], ["m1", "m2"], hasLeft) ?? "", /disks of a quorum/);
+        assert.equal(rest([], ["m0", "m1"], hasLeft), undefined);
+    });
+
     it("is a lost quorum, or data of another cluster", () => {
         assert.match(rest(["2: REFUSED: the volume of x"], ["m0", "m1", "m2"]) ?? "", /another cluster/);
         assert.match(rest([], ["m0"]) ?? "", /disks of a quorum/);
