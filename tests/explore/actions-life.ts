@@ -13,6 +13,8 @@ const FILE = "snapshot.db";
 const NOTES = ["recovering", "unlaunched", "joining"];
 /** Those of a recovery. */
 const STEPS = ["recovering", "forced", "forced", "unnoted", "life", "restoring"];
+/** Seconds more for a recovery beside frozen members: each question runs into a time-out, which the quick clock does not shorten. */
+const BESIDE_FROZEN = 40;
 
 export const LIFE_ACTIONS: Action[] = [
     { name: "take-snapshot", weight: 1, choose: () => ({}), run: (world) => world.takeSnapshot() },
@@ -90,8 +92,20 @@ async function recover(world: World, args: Args): Promise<void> {
     if (number(args, "wait") > 0) {
         const isDone = () => world.has(pod) && world.pod(pod).file("data/life") === request;
         const isRefused = async () => (await world.objects.marker())["recovery-refused"] === request;
-        await comesTrue(async () => isDone() || (await isRefused()), number(args, "wait"), 1000);
+        const hasEnded = async () => isDone() || (await isRefused());
+        await comesTrue(hasEnded, number(args, "wait"), 1000);
+        await comesTrue(async () => !asksFrozenMembers(world, pod) || (await hasEnded()), BESIDE_FROZEN, 1000);
     }
+}
+
+/** Whether that pod works on a recovery, and waits for members that never answer. */
+function asksFrozenMembers(world: World, ordinal: number): boolean {
+    const frozen = world.ordinals.filter((each) => world.kubelet.isFrozen(each));
+    if (frozen.length === 0 || frozen.includes(ordinal) || !world.has(ordinal)) {
+        return false;
+    }
+    const pod = world.pod(ordinal);
+    return pod.running && !pod.file("state/status").includes("RECOVERY is held");
 }
 
 /** `request`: what the note is to be about, where it is about a request. */
