@@ -25,7 +25,7 @@ export const FOUND: readonly Found[] = [
         sequence: known(1),
         on: OF_BEFORE,
         mended: "Leavers and the leader take out first who does not serve (lib/membership.sh, pre-stop.sh, lib/convergence.sh)",
-        seeds: [25, 29, 54, 78, 79, 87, 89, 96, 102, 118, 124, 125, 130, 146, 151, 175, 183, 196],
+        seeds: [25, 29, 54, 78, 79, 87, 89, 96, 102, 118, 124, 125, 130, 146, 151, 175, 183, 196, 219],
     },
     {
         fault: "A pod joins with a volume that cannot be written, again and again",
@@ -41,6 +41,7 @@ export const FOUND: readonly Found[] = [
         sequence: known(5),
         on: OF_BEFORE,
         mended: "A life that a recovery has overtaken ends its etcd (lib/life.sh)",
+        seeds: [385],
     },
     {
         fault: "One line of the marker makes every member set its data aside",
@@ -48,7 +49,7 @@ export const FOUND: readonly Found[] = [
         sequence: known(6),
         on: OF_BEFORE,
         mended: "Only a member that serves in the life that the marker names makes data void (lib/life.sh)",
-        seeds: [36, 47, 161, 169, 201],
+        seeds: [36, 47, 161, 169, 201, 214],
     },
     {
         fault: "A second cluster forms beside kept disks of higher ordinals",
