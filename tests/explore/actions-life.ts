@@ -41,7 +41,7 @@ export const LIFE_ACTIONS: Action[] = [
         weight: 3,
         choose: (_random, { asked }) => (asked ? {} : undefined),
         then: (model) => void (model.asked = false),
-        run: (world) => world.objects.ask(undefined).catch(() => undefined),
+        run: (world) => world.askNoMore().catch(() => undefined),
     },
     {
         // The pod's node is lost in the moment in which it notes something.

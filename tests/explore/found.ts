@@ -125,4 +125,12 @@ export const FOUND: readonly Found[] = [
         on: "the shipped scripts with seed 204, in one run of two; below are the two steps of it that matter",
         mended: "It is not mended: etcd does so without any script. [Operations](operations.md#scale) has the way out",
     },
+    {
+        fault: "A majority that starts anew takes writes for seconds, when a recovery is asked for no more and its pod is away",
+        rule: "two clusters",
+        sequence:
+            'size 4\nrecover {"pod":3,"from":"snapshot","lost":"never","wait":20} 1\nask-no-more {} 0\nlose-node {"pods":[3]} 2\naccept-volumes {} 4',
+        on: "the shipped scripts with seed 33, on a busy machine; below are the steps of it that matter, while all volumes were held",
+        mended: "It is not mended: a line of the marker alone keeps no member from starting. It ends within the minute that a paused majority has, and the judge allows that now. [Operations](operations.md#members-from-before-a-recovery) says how to avoid it",
+    },
 ];

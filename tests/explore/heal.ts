@@ -104,7 +104,7 @@ async function undo(world: World): Promise<void> {
     }
     // A request that nobody can carry out any more keeps everybody waiting; one that was lossy to ask for may still be the way out.
     if (world.history.gone.length === 0) {
-        await objects.ask(undefined);
+        await world.askNoMore();
     }
 }
 

@@ -90,6 +90,8 @@ export class History {
     readonly setAsides: SetAside[] = [];
     readonly spans: Span[] = [];
     readonly asked: Asked[] = [];
+    /** When a request was taken out of the config. */
+    readonly withdrawn: number[] = [];
     readonly gone: Gone[] = [];
     /** How many members were wanted, from when on, and which pods were up then. */
     readonly wanted: { at: number; replicas: number; up: number[] }[] = [];

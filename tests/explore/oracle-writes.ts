@@ -32,9 +32,7 @@ function mayBeLost(history: History, recoveries: Carried[], ack: Ack): boolean {
     return (
         history.gone.some(({ at }) => ack.begin <= at) ||
         recoveries.some((each) =>
-            ack.end <= each.done + LATE
-                ? !isOnSurvivor(history, each, ack)
-                : isOvertaken(history, each, ack) && isInGrace(history, ack),
+            ack.end <= each.done + LATE ? !isOnSurvivor(history, each, ack) : cannotKnow(history, each, ack),
         )
     );
 }
@@ -48,6 +46,27 @@ function isOnSurvivor({ rolledBack, spans }: History, each: Carried, ack: Ack): 
         rolledBack.some(({ pod, at }) => pod === each.pod && at >= ack.begin) ||
         spans.some(({ pod, how, from }) => pod === each.pod && how === "wiped" && from >= ack.begin);
     return ack.pod === each.pod && ack.end < each.done - LATE && !touched;
+}
+
+/** Whether the life that took this write was overtaken, and had no proof of that yet. */
+function cannotKnow(history: History, each: Carried, ack: Ack): boolean {
+    return isOvertaken(history, each, ack) && (isInGrace(history, ack) || hasOnlyTheMarker(history, each, ack));
+}
+
+/**
+ * Whether the old life came back a moment ago, when the newest recovery was asked for no more, and its pod was dead before it had ever served.
+ * A line of the marker is all that tells of it then, and that alone keeps no member from starting.
+ */
+function hasOnlyTheMarker(history: History, each: Carried, { end }: Ack): boolean {
+    const since = history.acks.filter((ack) => ack.begin > each.done);
+    const back = since.find((ack) => isOvertaken(history, each, ack))?.end ?? -Infinity;
+    const served = since.find(({ pod }) => pod === each.pod)?.end ?? Infinity;
+    return (
+        end <= back + GRACE &&
+        !carriedOut(history).some(({ done }) => done > each.done && done < end) &&
+        history.withdrawn.some((at) => at > each.at && at < back) &&
+        history.killed.some(({ pod, at }) => pod === each.pod && at > each.done - LATE && at < Math.min(back, served))
+    );
 }
 
 /** Whether a write went to a life that a recovery had left behind. */
@@ -80,9 +99,7 @@ export function secondCluster(history: History): Violation[] {
         all.slice(0, index).flatMap((earlier) => {
             const after = earlier.acks.filter(({ begin }) => begin > later.first);
             const wrong = after.filter(
-                (ack) =>
-                    !isBack(history, ack) &&
-                    !recoveries.some((each) => isOvertaken(history, each, ack) && isInGrace(history, ack)),
+                (ack) => !isBack(history, ack) && !recoveries.some((each) => cannotKnow(history, each, ack)),
             );
             const pods = [...new Set(wrong.map(({ pod }) => pod))].join(", ");
             return wrong.length > 0

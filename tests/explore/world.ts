@@ -96,6 +96,12 @@ export class World {
         return world;
     }
 
+    /** `pulumi config rm recoverFrom`, and `up`. */
+    async askNoMore(): Promise<void> {
+        this.history.withdrawn.push(now());
+        await this.objects.ask(undefined);
+    }
+
     /** How many members are wanted from now on. */
     wants(replicas: number): void {
         const { kubelet } = this;

@@ -223,6 +223,21 @@ describe("one cluster", () => {
         assert.deepEqual(rules(secondCluster(history)), ["two clusters"]);
     });
 
+    it("may come back for a moment when nothing but the marker tells of the recovery", () => {
+        const history = seen();
+        recovered(history, 40, { snapshot: SECOND });
+        history.acks.push(ack("a", 1), ack("b", 68, { pod: 2, cluster: "c2" }), ack("c", 70));
+        history.killed.push({ at: 41 * SECOND, pod: 2 });
+        assert.deepEqual(rules(secondCluster(history)), ["two clusters"], "the request tells of it");
+        history.withdrawn.push(42 * SECOND);
+        assert.deepEqual(secondCluster(history), []);
+        const killed = history.killed.pop()!;
+        assert.deepEqual(rules(secondCluster(history)), ["two clusters"], "its pod tells of it");
+        history.killed.push(killed);
+        history.acks.push(ack("d", 102));
+        assert.deepEqual(rules(secondCluster(history)), ["two clusters"], "the moment is over");
+    });
+
     it("has one history", () => {
         const history = seen();
         history.acks.push(ack("a", 1), ack("b", 2));
