@@ -89,7 +89,7 @@ export async function loseDisk(world: World, ordinal: number): Promise<void> {
 
 /** Notes it when so many of the disks are gone that what was acknowledged may be. */
 export function noteGone(world: World, why: string): void {
-    noteLeft(world);
+    noteVoters(world);
     const { voters } = world.history;
     const left = voters.filter(({ id, ordinal }) => ordinal >= 0 && world.holds(ordinal, id));
     if (voters.length > 0 && left.length <= voters.length / 2) {
@@ -97,19 +97,21 @@ export function noteGone(world: World, why: string): void {
     }
 }
 
-/** Asked in the moment in which a disk is taken, never later: a removal after that, which costs the quorum, is a violation. */
-function noteLeft(world: World): void {
-    const { lastList, wanted, left } = world.history;
+/**
+ * Who has left since the last list, and who was promoted, by etcd's log. Asked in the moment in which a disk is taken: a change after that, which costs
+ * the quorum, is a violation.
+ */
+function noteVoters(world: World): void {
+    const { lastList, wanted, voted } = world.history;
     if (!lastList) {
         return;
     }
+    const log = world.ordinals.map((ordinal) => world.pod(ordinal).log).join("\n");
     const wasToLeave = ({ ordinal }: Entry) => wanted.some(({ replicas }) => replicas > 0 && replicas <= ordinal);
-    const isOut = ({ id, ordinal }: Entry) => world.pod(ordinal).log.includes(`"removed-remote-peer-id":"${id}"`);
-    const leavers = lastList.members.filter((each) => wasToLeave(each) && isOut(each));
-    left.set(
-        lastList,
-        leavers.map(({ id }) => id),
-    );
+    const hasLeft = (each: Entry) => wasToLeave(each) && log.includes(`"removed-remote-peer-id":"${each.id}"`);
+    const isPromoted = ({ id }: Entry) => new RegExp(`voters=\\([^)]*\\b${BigInt(`0x${id}`)}\\b`).test(log);
+    const voters = lastList.members.filter((each) => (!each.learner || isPromoted(each)) && !hasLeft(each));
+    voted.set(lastList, voters);
 }
 
 async function spoil(world: World, args: Parameters<Action["run"]>[1]): Promise<void> {

@@ -99,8 +99,8 @@ export class History {
     readonly killed: { at: number; pod: number }[] = [];
     readonly rolledBack: PutBack[] = [];
 
-    /** Members of a list that were out of it already when a disk was taken. No later list may have been seen. */
-    readonly left = new Map<ListSeen, string[]>();
+    /** Who of a list had a vote when a disk was taken. No later list may have been seen. */
+    readonly voted = new Map<ListSeen, Entry[]>();
 
     /** Requests that the marker was seen to refuse, and when. */
     readonly refused = new Map<string, number>();
@@ -133,9 +133,9 @@ export class History {
         return this.lists.at(-1);
     }
 
-    /** Its voters, without those that are known to have left. */
+    /** Its voters, with what is known to have changed since. */
     get voters(): Entry[] {
         const list = this.lastList;
-        return list?.members.filter(({ id, learner }) => !learner && !this.left.get(list)?.includes(id)) ?? [];
+        return list ? (this.voted.get(list) ?? list.members.filter(({ learner }) => !learner)) : [];
     }
 }

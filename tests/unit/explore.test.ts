@@ -356,7 +356,7 @@ describe("a state that a person must end", () => {
     };
 
     it("is one lost disk of three only when another member had left before, unseen", () => {
-        const hasLeft = ({ left, lastList }: History) => left.set(lastList!, ["m2"]);
+        const hasLeft = ({ voted, lastList }: History) => voted.set(lastList!, lastList!.members.slice(0, 2));
         assert.equal(rest([], ["m1", "m2"]), undefined);
         assert.match(rest([], ["m1", "m2"], hasLeft) ?? "", /disks of a quorum/);
         assert.equal(rest([], ["m0", "m1"], hasLeft), undefined);
