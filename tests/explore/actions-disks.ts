@@ -108,7 +108,8 @@ function noteVoters(world: World): void {
     }
     const log = world.ordinals.map((ordinal) => world.pod(ordinal).log).join("\n");
     const wasToLeave = ({ ordinal }: Entry) => wanted.some(({ replicas }) => replicas > 0 && replicas <= ordinal);
-    const hasLeft = (each: Entry) => wasToLeave(each) && log.includes(`"removed-remote-peer-id":"${each.id}"`);
+    const isRemoved = ({ id }: Entry) => new RegExp(`"removed member".*"removed-remote-peer-id":"${id}"`).test(log);
+    const hasLeft = (each: Entry) => wasToLeave(each) && isRemoved(each);
     const isPromoted = ({ id }: Entry) => new RegExp(`voters=\\([^)]*\\b${BigInt(`0x${id}`)}\\b`).test(log);
     const voters = lastList.members.filter((each) => (!each.learner || isPromoted(each)) && !hasLeft(each));
     voted.set(lastList, voters);
