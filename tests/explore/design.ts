@@ -5,8 +5,9 @@ import { LATE } from "./violation";
 const DISKS_GONE = "the disks of a quorum are gone or were put back";
 const HELD_FOR_NONE = "members are held for a life that only an edited marker knew";
 const LAST_OF_TWO = "the member that stays was killed in the second in which the only other one left";
+const REMOVAL_FORGOTTEN = "a disk was lost, and all others were killed in the second in which a member left";
 /** The states whose way out is taken. */
-export const WAYS_OUT: readonly string[] = [DISKS_GONE, HELD_FOR_NONE, LAST_OF_TWO];
+export const WAYS_OUT: readonly string[] = [DISKS_GONE, HELD_FOR_NONE, LAST_OF_TWO, REMOVAL_FORGOTTEN];
 
 export interface Rest {
     history: History;
@@ -49,6 +50,19 @@ function wasKilledAsLastOfTwo({ wanted, lists, killed }: History): boolean {
     );
 }
 
+/** The same among more: who is killed then may go on counting the leaver, and has no majority of that list when a disk is lost too. */
+function wereKilledAtRemoval({ lastList, wanted, killed }: History, whole: Entry[]): boolean {
+    const voters = lastList?.members.filter(({ learner }) => !learner) ?? [];
+    const seen = lastList?.at ?? 0;
+    const replicas = wanted.filter(({ at }) => at <= seen).at(-1)?.replicas || Infinity;
+    const leaver = Math.max(...voters.map(({ ordinal }) => ordinal));
+    const others = whole.filter(({ ordinal }) => ordinal !== leaver);
+    const wasKilled = ({ ordinal }: Entry) =>
+        killed.some(({ at, pod }) => pod === ordinal && at >= seen && at <= seen + RESTART);
+    const hasLostDisk = others.length < voters.length - 1;
+    return leaver >= replicas && hasLostDisk && others.length <= voters.length / 2 && others.every(wasKilled);
+}
+
 /** Why nobody could expect the cluster to be well by itself; nothing when it should. */
 export function byDesign({ history, statuses, holds }: Rest): string | undefined {
     const said = statuses.join("\n");
@@ -71,6 +85,9 @@ export function byDesign({ history, statuses, holds }: Rest): string | undefined
     }
     if (/^0: .* has no leader; .*'Quorum lost'/m.test(said) && wasKilledAsLastOfTwo(history)) {
         return LAST_OF_TWO;
+    }
+    if (/ has no leader; .*'Quorum lost'/.test(said) && wereKilledAtRemoval(history, whole)) {
+        return REMOVAL_FORGOTTEN;
     }
     const [, life] = /lives on from another disk \(([^,]*),/.exec(said) ?? [];
     if (life && history.markerChanged && !history.disks.some((disk) => disk.life === life)) {

@@ -133,4 +133,12 @@ export const FOUND: readonly Found[] = [
         on: "the shipped scripts with seed 33, on a busy machine; below are the steps of it that matter, while all volumes were held",
         mended: "It is not mended: a line of the marker alone keeps no member from starting. It ends within the minute that a paused majority has, and the judge allows that now. [Operations](operations.md#members-from-before-a-recovery) says how to avoid it",
     },
+    {
+        fault: "Two members of four find no leader when they are killed in the second in which the third is removed, and the fourth has lost its disk",
+        rule: "not well",
+        sequence:
+            'scale {"to":3} 4\nspoil-disk {"pod":1,"defect":"unwritable","empty":true,"restart":true} 2\nforce-delete {"pods":[0,2,3,5]} 1',
+        on: "the shipped scripts with seed 151; below are the steps of it that matter, with ordinals 0, 1, 3 and 5 as voters",
+        mended: "It is not mended: it is the limit of etcd that the last of two meets. The judge takes the way out now",
+    },
 ];

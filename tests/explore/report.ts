@@ -16,12 +16,14 @@ end everything is undone that somebody would undo, and then
 * no acknowledged write is lost, unless the sequence itself asked for a lossy recovery or took the disks of a quorum, and then only
   what that may lose;
 * no two clusters of this name acknowledge, neither under two IDs nor with two histories under one; but the life that a recovery has
-  overtaken may for half a minute after it reaches the API server: the time for objections is a fifth of the usual one here;
+  overtaken may for half a minute after it reaches the API server: the time for objections is a fifth of the usual one here. It
+  has the same time when it starts anew, and nothing but the marker tells of the recovery;
 * all pods are Ready in time, without a person; their lists are the same, of exactly the wanted members, all of them voters; and a
   write through each is seen through all. But where a person must act by design: a quorum's disks are gone or were put back to an
   earlier state, a volume holds data of another cluster, or members are held for a recovery that only an edited marker knew of. Then the
   way out that the pods print is taken, and must end well. So it is where the password was rotated twice before etcd had the first one, and
-  where the member that stays of two is killed in the second in which the other leaves ([a limit of etcd](operations.md#scale));
+  where the member that stays of two is killed in the second in which the other leaves ([a limit of etcd](operations.md#scale)), or all that
+  stay of more, beside a lost disk;
 * nobody entered the member list with a disk that cannot be written, no wanted member that has its data was taken out, no data was set
   aside unless another member's list was without it or its volume had been put back, and no recovery was carried out that nobody had
   asked for. A snapshot that is left in the config may form a cluster where no disk has data.

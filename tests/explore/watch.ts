@@ -62,7 +62,8 @@ export class Watch {
                 wal: logs.some((name) => name.endsWith(".wal")),
                 inode: fs.existsSync(data) ? fs.statSync(data).ino : 0,
                 member: pod.file("data/member-id"),
-                life: pod.file("data/life"),
+                // That is written first, and a pod may die between the two.
+                life: pod.file("data/unnoted") || pod.file("data/life"),
             };
         } catch {
             // It changes at this moment; the next look sees what it became.

@@ -389,6 +389,20 @@ describe("a state that a person must end", () => {
         assert.equal(killed(101, 1, "0: WAITING"), undefined);
     });
 
+    it("is one of four that has lost a disk, where the others are killed in the second in which one left", () => {
+        const killed = (pods: number[], { held = ["m0", "m2", "m3"], replicas = 3, second = 101 } = {}) =>
+            rest(["0: NOT READY: member m0 has no leader; see 'Quorum lost'."], held, (history) => {
+                history.wanted.push({ at: 90 * SECOND, replicas, up: [0, 1, 2, 3] });
+                history.lists.push(list(100, 0, ["m0", "m1", "m2", "m3"]));
+                history.killed.push(...pods.map((pod) => ({ at: second * SECOND, pod })));
+            });
+        assert.match(killed([0, 2]) ?? "", /all others were killed/);
+        assert.equal(killed([0]), undefined);
+        assert.equal(killed([0, 2], { second: 110 }), undefined);
+        assert.equal(killed([0, 2], { replicas: 4 }), undefined);
+        assert.equal(killed([0, 1, 2], { held: ["m0", "m1", "m2", "m3"] }), undefined);
+    });
+
     it("is one where all that are wanted were put back, whoever else may still be in the last list", () => {
         const held = "HELD: the volume of set-0 went back in time";
         assert.match(rest([held], ["m0", "m1", "m2"]) ?? "", /put back/);
