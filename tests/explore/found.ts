@@ -129,7 +129,7 @@ export const FOUND: readonly Found[] = [
         fault: "A majority that starts anew takes writes for seconds, when a recovery is asked for no more and its pod is away",
         rule: "two clusters",
         sequence:
-            'size 4\nrecover {"pod":3,"from":"snapshot","lost":"never","wait":20} 1\nask-no-more {} 0\nlose-node {"pods":[3]} 2\naccept-volumes {} 4',
+            'size 4\nrecover {"pod":3,"from":"snapshot","lost":"never","wait":20} 0\nask-no-more {} 0\nlose-node {"pods":[3]} 2\naccept-volumes {} 4',
         on: "the shipped scripts with seed 33, on a busy machine; below are the steps of it that matter, while all volumes were held",
         mended: "It is not mended: a line of the marker alone keeps no member from starting. It ends within the minute that a paused majority has, and the judge allows that now. [Operations](operations.md#members-from-before-a-recovery) says how to avoid it",
     },
@@ -137,8 +137,16 @@ export const FOUND: readonly Found[] = [
         fault: "Two members of four find no leader when they are killed in the second in which the third is removed, and the fourth has lost its disk",
         rule: "not well",
         sequence:
-            'scale {"to":3} 4\nspoil-disk {"pod":1,"defect":"unwritable","empty":true,"restart":true} 2\nforce-delete {"pods":[0,2,3,5]} 1',
+            'scale {"to":3} 1\nspoil-disk {"pod":1,"defect":"unwritable","empty":true,"restart":true} 2\nforce-delete {"pods":[0,2,3,5]} 1',
         on: "the shipped scripts with seed 151; below are the steps of it that matter, with ordinals 0, 1, 3 and 5 as voters",
         mended: "It is not mended: it is the limit of etcd that the last of two meets. The judge takes the way out now",
+    },
+    {
+        fault: "Members are Ready and hold different data, when two volumes of three are put back after a destroy",
+        rule: "divergence",
+        sequence:
+            'size 3\ndestroy-and-up {"kept":[0,1,2],"replicas":3,"size":3,"token":"same","late":[0,1,2]} 1\nroll-back-disks {"pods":[0,1]} 2',
+        on: "the shipped scripts with seed 317; below are the steps of it that matter",
+        mended: "It is not mended: without the marker nothing tells such volumes from the newest, and the judge allows that now. [Operations](operations.md#a-volume-that-went-back-in-time) warns of it",
     },
 ];

@@ -134,7 +134,7 @@ export function divergence(history: History): Violation[] {
     ];
 }
 
-/** Whether the second may be of a life that had lost the first. */
+/** Whether the second may be of a life that had lost the first, or only one of them of a disk that went back unseen. */
 function isExplained(history: History, recoveries: Carried[], a: Ack, b: Ack): boolean {
-    return mayBeLost(history, recoveries, a) || mayBeLost(history, recoveries, b);
+    return [a, b].some((ack) => mayBeLost(history, recoveries, ack)) || isBack(history, a) !== isBack(history, b);
 }

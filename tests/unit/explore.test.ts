@@ -244,6 +244,11 @@ describe("one cluster", () => {
         assert.deepEqual(divergence(history), []);
         history.acks.push(ack("c", 9, { revision: 2 }));
         assert.deepEqual(rules(divergence(history)), ["divergence"]);
+        const disk = { at: 5 * SECOND, pod: 0, member: "m0", epoch: 1 };
+        history.rolledBack.push({ ...disk, unseen: false });
+        assert.deepEqual(rules(divergence(history)), ["divergence"]);
+        history.rolledBack.push({ ...disk, unseen: true });
+        assert.deepEqual(divergence(history), [], "its disk is one from before, and nobody can see it");
     });
 });
 
