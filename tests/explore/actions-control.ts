@@ -161,7 +161,9 @@ async function editMarker(world: World, args: Parameters<Action["run"]>[1]): Pro
         const before = marker[line] ?? null;
         await changeMarker(world, () => world.objects.patchMarker({ [line]: now }));
         if (now !== before) {
-            world.edited.set(line, { now, before });
+            // What an earlier edit wrote is nothing to go back to.
+            const earlier = world.edited.get(line);
+            world.edited.set(line, { now, before: earlier?.now === before ? earlier.before : before });
         }
     }
 }

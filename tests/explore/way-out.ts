@@ -25,6 +25,7 @@ export async function takeWayOut(world: World): Promise<Health | undefined> {
             return health;
         }
     }
+    await bringUpHolders(world);
     const wanted = ordinals(world.kubelet.replicas);
     const { voters } = world.history;
     const wasPutBack = (ordinal: number) => world.history.rolledBack.some(({ pod }) => pod === ordinal);
@@ -38,6 +39,18 @@ export async function takeWayOut(world: World): Promise<Health | undefined> {
     await actionOf("recover").run(world, { pod: survivor?.ordinal ?? 0, from, lost: "never", wait: 0 });
     const health = await waitForHealth(world, BOUND);
     return (await deleteUnreported(world, health)) ? waitForHealth(world, BOUND) : health;
+}
+
+/** Scales up to the ordinals whose data the others say must come up first. */
+async function bringUpHolders(world: World): Promise<void> {
+    const told = statusesOf(world)
+        .join("\n")
+        .matchAll(/ordinal (\d+) holds data of this cluster/g);
+    const replicas = Math.max(...[...told].map(([, ordinal]) => Number(ordinal) + 1));
+    if (replicas > world.kubelet.replicas) {
+        await world.cluster.setReplicas(replicas);
+        world.wants(replicas);
+    }
 }
 
 /** A snapshot waits for the disks of pods that are not wanted: who restores one can do without them. Whether there were any. */
