@@ -18,6 +18,11 @@ export interface Found {
 
 const OF_BEFORE = "the scripts of commit 5cd124b with a sequence written by hand";
 
+/** A row is the last run of its seed, so this is told by hand too. */
+export const RUN_AGAIN = `On the scripts 0da569624a0b nine of 400 seeds were refused at first, and ran again after a change of the explorer. Seeds 33, 151 and 317 met
+limits that are told below. With 14, 66 and 167 the sequence had taken the disk of one voter of two, and the judge went by an older list. With 122 it
+had missed a recovery. With 337 and 346 the explorer had not done what the pods told it. A second run need not meet the same instant.`;
+
 export const FOUND: readonly Found[] = [
     {
         fault: "A scale-down below the old quorum while a leaver is dead leaves no quorum",

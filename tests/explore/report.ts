@@ -3,7 +3,7 @@ import * as os from "os";
 
 import { ETCD, KUBERNETES } from "../../tools/toolchain/pins";
 import { ACTIONS } from "./actions";
-import { FOUND } from "./found";
+import { FOUND, RUN_AGAIN } from "./found";
 import type { Kept, Row, TakenBack } from "./rows";
 
 const HEAD = `# Exploration
@@ -81,7 +81,7 @@ export function render({ sequences: rows, reverted }: Kept, scripts: string): st
             : []),
         ...reverted.map(takenBack),
         ...(reverted.length > 0 ? [""] : []),
-        ...(FOUND.length > 0 ? ["## What it found", "", ...FOUND.flatMap(finding)] : []),
+        ...(FOUND.length > 0 ? ["## What it found", "", RUN_AGAIN, "", ...FOUND.flatMap(finding)] : []),
     ]
         .join("\n")
         .replace(/\n*$/, "\n");
