@@ -2,12 +2,12 @@
 // test plays controllers and kubelet.
 import assert from "assert";
 import * as http from "http";
-import * as net from "net";
 
 import { Cluster } from "../support/scripts-cluster";
 import { environment } from "../support/scripts-environment";
 import type { FakePod } from "../support/scripts-pod";
 import { PodObjects } from "../support/scripts-pod-objects";
+import { Proxy } from "../support/scripts-proxy";
 
 const [OLD, NEW] = ["old", "new"];
 
@@ -91,9 +91,9 @@ describe("the rollout", () => {
             void ready.then(() => response.end(path === "/metrics" ? "etcd_server_is_leader 0\n" : "ok\n"));
         });
         const { address } = cluster.pod(2).spec;
-        const members = net.createServer((socket) => void socket.pipe(net.connect(2379, address)).pipe(socket));
+        const members = new Proxy({ host: address, port: 2379 }, impostor, 2379);
         await new Promise<void>((resolve) => server.listen(2381, impostor, resolve));
-        await new Promise<void>((resolve) => members.listen(2379, impostor, resolve));
+        await members.start();
         const { dns } = environment();
         dns.unpublish(cluster.host(2), address);
         dns.publish(cluster.host(2), impostor);
@@ -104,7 +104,7 @@ describe("the rollout", () => {
             assert.ok(!(await pods.stopping()).includes(2), job.said);
         } finally {
             server.close();
-            members.close();
+            await members.stop();
             dns.unpublish(cluster.host(2), impostor);
             dns.publish(cluster.host(2), address);
         }

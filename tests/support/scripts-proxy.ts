@@ -1,4 +1,4 @@
-// A pod's way to the API server: a TCP forwarder that a test can cut, make silent, and restore.
+// A TCP forwarder that a test can cut, make silent, and restore. A pod's way to the API server is one.
 import * as net from "net";
 
 export type Link = "up" | "refused" | "silent" | "slow";
@@ -7,20 +7,24 @@ export type Link = "up" | "refused" | "silent" | "slow";
 const SLOW = 2500;
 
 export class Proxy {
-    port = 0;
     /** How many of the next connections end before anything is said. */
     refusing = 0;
     private link: Link = "up";
     private readonly sockets = new Set<net.Socket>();
     private server = net.createServer();
 
-    constructor(private readonly target: { host: string; port: number }) {}
+    /** `host` and `port`: where it listens. Port 0 becomes a free one at the start. */
+    constructor(
+        private readonly target: { host: string; port: number },
+        private readonly host = "127.0.0.1",
+        public port = 0,
+    ) {}
 
     async start(): Promise<void> {
         this.server = net.createServer((client) => this.accept(client));
         await new Promise<void>((resolve, reject) => {
             this.server.once("error", reject);
-            this.server.listen(this.port, "127.0.0.1", resolve);
+            this.server.listen(this.port, this.host, resolve);
         });
         this.port = (this.server.address() as net.AddressInfo).port;
     }
