@@ -129,8 +129,7 @@ const HERE = `
         shift
         local applet="\${1#/toolbox/}"
         shift
-        if [ "$applet" = dd ] && [ "$(grep -c ' /toolbox/dd ' "$STATE_DIR/calls")" -le "$spoilt" ]; then set -- "$@" count=1 bs=4; fi
-        "$applet" "$@"
+        if [ "$applet" = sh ] && [ "$(grep -c ' dd of=' "$STATE_DIR/calls")" -le "$spoilt" ]; then head -c 4; else cat; fi | "$applet" "$@"
     }`;
 
 describe("a backup on its way to a member", () => {
@@ -142,7 +141,7 @@ describe("a backup on its way to a member", () => {
         assert.equal(status, 0, said);
         assert.equal(named(shell), "the backup");
         assert.equal(said.match(/not there at try \d of 3: it arrived damaged/g)?.length, 2, said);
-        assert.match(shell.file("state/place/calls")!, /^--namespace=default exec -i set-1 -c etcd -- \/toolbox\/dd /);
+        assert.match(shell.file("state/place/calls")!, /^--namespace=default exec -i set-1 -c etcd -- \/toolbox\/sh /);
         assert.equal(shell.file("data/backup-word.db.part"), undefined);
     });
 

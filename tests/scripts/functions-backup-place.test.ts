@@ -13,6 +13,7 @@ function places(code: string, facts: Record<string, string> = {}) {
         broken=''
         timeout() {
             while [ "$1" != -- ]; do shift; done
+            if [ "$2" = /toolbox/sh ]; then set -- -- "\${4%% *}"; fi
             echo "\${2##*/}" >&3
             case \${2##*/} in
                 "$broken") printf '%s\\n' "$broken: I/O error" 'command terminated with exit code 1' >&2; return 1 ;;

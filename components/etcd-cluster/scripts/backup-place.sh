@@ -142,11 +142,18 @@ place() {
     for try in 1 2 3; do
         status "waiting: putting the backup onto the volume of $TARGET"
         tell
-        if inside "$SNAPSHOT" dd "of=$FILE.part" bs=1M conv=fsync && has_arrived && inside /dev/null mv "$FILE.part" "$FILE"; then return 0; fi
+        if send && has_arrived && inside /dev/null mv "$FILE.part" "$FILE"; then return 0; fi
         log "not there at try $try of 3: $KUBE_ERROR"
         inside /dev/null rm -f "$FILE.part" || true
     done
     give_up place "the backup did not get onto the volume of $TARGET: $KUBE_ERROR"
+}
+
+# send: streams the backup into the member's container. containerd 1.6 cuts the input of a process that closes its output, as busybox's
+# `dd of=` does, and still reports success. The shell around dd keeps the output open; the final `exit` stops it from becoming dd.
+send() {
+    # shellcheck disable=SC2016 # the member's shell expands it
+    inside "$SNAPSHOT" sh -c 'dd of="$1" bs=1M conv=fsync; exit' sh "$FILE.part"
 }
 
 # has_arrived: whether the member reads what was sent.
