@@ -2,6 +2,7 @@ import prettier from "eslint-config-prettier";
 import tseslint from "typescript-eslint";
 
 export default tseslint.config(
+    // Only installed and generated code is ignored.
     { ignores: ["node_modules/", "dist/"] },
     ...tseslint.configs.recommended,
     prettier,
