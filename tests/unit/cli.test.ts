@@ -38,6 +38,13 @@ describe("the command line", () => {
         assert.throws(() => typed("up now -A"), /Unknown option '-A'/);
     });
 
+    it("refuses options of test:all that would be ignored", () => {
+        const typed = (line: string) => parseCommandLine(line.split(" "));
+        assert.equal(typed("test:all --shard 1/2").values.shard, "1/2");
+        assert.throws(() => typed("test:all 1/2"), /npm run test:all -- --shard 1\/2$/);
+        assert.throws(() => typed("test --shard 1/2"), /--shard is an option of npm run test:all/);
+    });
+
     it("destroys nothing when npm has taken the option that says which cluster is meant", () => {
         const typed = (line: string) => parseCommandLine(line.split(" "));
         assert.throws(() => typed("down mine"), /^Error: nothing was done: .* npm run down -- --context NAME$/);

@@ -7,7 +7,7 @@ import * as os from "os";
 import * as path from "path";
 
 import { runTests } from "../../tools/test-runner";
-import type { Plan, Prepared, Tier } from "../../tools/test-runner/tier";
+import type { Plan, Prepared, Session, Tier } from "../../tools/test-runner/tier";
 import { waitFor } from "../support/scripts-wait";
 
 let folder: string;
@@ -24,14 +24,9 @@ function run(status = 0, failures: string[] = [], code = ""): Prepared {
     };
 }
 
-function tier(name: string, cleaned: string[], parts: Partial<Tier> = {}): Tier {
-    return {
-        name,
-        unavailable: () => undefined,
-        prepare: async () => run(),
-        cleanUp: async () => void cleaned.push(name),
-        ...parts,
-    };
+function tier(name: string, cleaned: string[], parts: Partial<Tier & Session> = {}): Tier {
+    const { prepare = async () => run(), cleanUp = async () => void cleaned.push(name), ...rest } = parts;
+    return { name, unavailable: () => undefined, open: () => ({ prepare, cleanUp }), ...rest };
 }
 
 const running = (name: string, ...what: Parameters<typeof run>) =>
@@ -84,10 +79,24 @@ describe("the test runner", () => {
     });
 
     it("names what failed once more at the end, of every run of a tier", async () => {
-        const prepare = async () => [run(1, ["a: is wrong"]), run(1, ["b: is late", "c: is gone"])];
-        const { out, said } = await runOf(after(tier("one", [], { prepare })));
+        const runs = [run(1, ["a: is wrong"]), run(1, ["b: is late", "c: is gone"])];
+        const parts = { prepare: async () => runs.shift()!, files: () => [__filename, __dirname], processes: 2 };
+        const { out, said } = await runOf(after(tier("one", [], parts)));
         assert.equal(out, "4 passed, 3 failed\n");
         assert.match(said, /3 failed +\d+ s\n +a: is wrong\n +b: is late\n +c: is gone\n/);
+    });
+
+    it("fails for a listed file that is missing, and runs the others", async () => {
+        const files = () => [__filename, path.join(__dirname, "gone.test.ts")];
+        const { out, said } = await runOf(after(tier("one", [], { files })));
+        assert.equal(out, "2 passed, 1 failed\n");
+        assert.match(said, /test files are missing: tests\/unit\/gone\.test\.ts/);
+    });
+
+    it("fails a tier without files and does not set it up", async () => {
+        const { out, said } = await runOf(after(tier("one", [], { files: () => [], prepare: broken })));
+        assert.equal(out, "0 passed, 1 failed\n");
+        assert.match(said, /nothing ran/);
     });
 
     it("tells each tier's time, and the slowest tests of all", async () => {
@@ -175,11 +184,13 @@ describe("the test runner", () => {
             const sleeping = (name) => ({
                 name,
                 unavailable: () => undefined,
-                prepare: async () => ({
-                    argv: ["/bin/sh", "-c", 'sleep 1000 & echo $! >"$FOLDER/' + name + '"; wait'],
-                    env: process.env,
+                open: () => ({
+                    prepare: async () => ({
+                        argv: ["/bin/sh", "-c", 'sleep 1000 & echo $! >"$FOLDER/' + name + '"; wait'],
+                        env: process.env,
+                    }),
+                    cleanUp: async () => console.error(name + " is cleaned up"),
                 }),
-                cleanUp: async () => console.error(name + " is cleaned up"),
             });
             const rest = [[sleeping("one"), sleeping("never")], [sleeping("two")]];
             runTests([], undefined, { gate: [], rest }).then((status) => process.exit(status));`;

@@ -8,6 +8,7 @@ const OPTIONS = {
     only: { type: "string" },
     file: { type: "string" },
     jobs: { type: "string" },
+    shard: { type: "string" },
     list: { type: "boolean" },
     json: { type: "boolean" },
     fresh: { type: "boolean" },
@@ -27,6 +28,9 @@ const OPTIONS = {
  */
 const WORDLESS = ["up", "status", "backup", "down"];
 
+/** `npm test` and single tiers would ignore these options and run far more than was asked for. */
+const ONLY_FOR_TEST_ALL = ["shard", "jobs", "file", "fresh", "list"] as const;
+
 /**
  * The command, the words after it, and the options. What comes after the first word that `shell` is to run is not ours: its
  * options are those of the program it names. Errors: an option that does not exist, or a word where none belongs.
@@ -42,6 +46,15 @@ export function parseCommandLine(argv: string[]) {
         throw new Error(
             `nothing was done: npm run ${name} takes no "${words.join(" ")}". Options stand behind two dashes: npm run ${name} -- --context NAME`,
         );
+    }
+    if (name === "test:all" && words.length > 0) {
+        throw new Error(
+            `npm run test:all takes no "${words.join(" ")}". Put options after two dashes: npm run test:all -- --shard 1/2`,
+        );
+    }
+    const misplaced = name === "test" && ONLY_FOR_TEST_ALL.find((option) => values[option] !== undefined);
+    if (misplaced) {
+        throw new Error(`--${misplaced} is an option of npm run test:all`);
     }
     return { command: name, words: [...words, ...argv.slice(end)], values };
 }

@@ -1,12 +1,26 @@
-/** `npm run bench:backup`, `bench:defragment`: what it takes, and what clients notice of it, on this machine. `--size 10,100` in MB. */
+/** `npm run bench:NAME`: measurements on this machine. `--size 10,100` gives the database sizes in MB. */
 import { sandboxUnavailable } from "../../tests/support/scripts-sandbox";
+import { localClusterUnavailable } from "../local-cluster";
+import { runTests } from "../test-runner";
 import { runAlone } from "../test-runner/processes";
-import { benchmark } from "../test-runner/tiers";
+import { benchmark, clusterBenchmark } from "../test-runner/tiers";
 
-export async function bench([what = "backup"]: string[], { size }: { size?: string }): Promise<number> {
-    const reason = sandboxUnavailable();
-    if (reason) {
-        throw new Error(reason);
+const IN_SANDBOX = ["backup", "defragment"];
+const ON_CLUSTER = ["sizing", "restore", "dns"];
+
+export async function bench([name = "backup"]: string[], options: { size?: string; grep?: string }): Promise<number> {
+    const onCluster = ON_CLUSTER.includes(name);
+    if (!onCluster && !IN_SANDBOX.includes(name)) {
+        throw new Error(`there is no benchmark ${name}; there are ${[...IN_SANDBOX, ...ON_CLUSTER].join(", ")}`);
     }
-    return runAlone(await benchmark(what, size === undefined ? {} : { BENCH_MEGABYTES: size }));
+    const reason = onCluster ? localClusterUnavailable() : sandboxUnavailable();
+    if (reason) {
+        throw new Error(onCluster ? `the local cluster cannot run here: ${reason}` : reason);
+    }
+    const settings = options.size === undefined ? {} : { BENCH_MEGABYTES: options.size };
+    if (!onCluster) {
+        return runAlone(await benchmark(name, settings));
+    }
+    const tier = clusterBenchmark(name, settings);
+    return runTests([tier.name], options.grep, { gate: [], rest: [], apart: [tier] });
 }

@@ -1,6 +1,7 @@
 /** The commands behind `npm run …`. A failure is one message; a stack trace only with DEBUG set. */
 import { testMutations } from "../mutations";
 import { runTests } from "../test-runner";
+import { runAllTests } from "../test-runner/all";
 import { say } from "../support/progress";
 import { parseCommandLine } from "./arguments";
 import { backup } from "./backup";
@@ -17,9 +18,12 @@ const USAGE = `usage: npm run COMMAND [-- OPTIONS]
   backup  makes a backup now, and shows its steps
   shell   a shell in which pulumi, kubectl and etcdctl work on it
   down    destroys it, and the local Kubernetes
-  test    lint, type check and all tests; test:unit, test:functions, test:scripts, test:interruptions, test:tools,
-          test:plugins, test:cluster, test:faults run one tier; test:mutations breaks the scripts on purpose, test:explore
-          runs random sequences of faults against them; bench:backup and bench:defragment measure`;
+  test    lint, type check, unit tests, the end-to-end journey and the core script tests; the same on every commit
+  test:all    all other tests except the long suites; resumes where the last run stopped
+              --shard I/N, --jobs N, --file SUBSTRING[,SUBSTRING], --grep PATTERN, --fresh, --list
+  test:TIER   one tier: unit, functions, scripts, journey, cluster, plugins, tools, drills, examples, upgrade, availability
+  test:SUITE  a long suite: faults, interruptions, explore, mutations
+  bench:NAME  a benchmark: backup, defragment, sizing, restore, dns; --size MB[,MB]`;
 
 async function main(): Promise<number> {
     const { command, words, values } = parseCommandLine(process.argv.slice(2));
@@ -36,6 +40,8 @@ async function main(): Promise<number> {
             return down(values);
         case "test":
             return runTests(words, values.only ? ` ${values.only}: ` : values.grep);
+        case "test:all":
+            return runAllTests(values);
         case "explore":
             return explore(values);
         case "bench":

@@ -6,16 +6,16 @@
 import { buildMissing } from "./missing";
 import { PLAN } from "./plan";
 import { Stopping } from "./processes";
-import { NOTHING, type Result } from "./result";
+import { NOTHING, sumOf, type Result } from "./result";
 import { runTier, type Run } from "./run-tier";
 import { Screen } from "./screen";
 import { noteSeconds } from "./seconds";
 import { failedOf, summarize } from "./summary";
 import type { Lane, Plan, Tier } from "./tier";
 
-/** Runs the named tiers one after the other, or everything. Returns the exit status. */
-export async function runTests(names: string[], grep?: string, plan = PLAN): Promise<number> {
-    const tiers = [...plan.gate, ...plan.rest, plan.apart ?? []].flat();
+/** Runs the named tiers one after the other, or without names those of `npm test`. Returns the exit status. */
+export async function runTests(names: string[], grep?: string, plan: Plan = PLAN): Promise<number> {
+    const tiers = [...plan.gate, ...plan.rest, plan.extended ?? [], plan.apart ?? []].flat();
     const unknown = names.filter((name) => !tiers.some((tier) => tier.name === name));
     if (unknown.length > 0) {
         throw new Error(
@@ -33,7 +33,8 @@ export async function runTests(names: string[], grep?: string, plan = PLAN): Pro
             : runAll(plan, run),
     );
     if (grep === undefined) {
-        noteSeconds(results);
+        const passed = results.filter(({ failed }) => failed === 0);
+        noteSeconds(sumOf(passed).files);
     }
     return summarize(results, Date.now() - begun, grep !== undefined);
 }

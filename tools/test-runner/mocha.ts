@@ -1,21 +1,21 @@
 /** mocha's command line, and which test files belong to what. */
-import * as fs from "fs";
 import * as path from "path";
 
 import { CHECKOUT } from "../support/paths";
-import { secondsOfFiles } from "./seconds";
+import { sourceFiles } from "./source-files";
 
 const MOCHA = path.join(CHECKOUT, "node_modules/.bin/mocha");
 
 /** Tests that call functions of the scripts, or only read them: over in seconds, while whole clusters come and go in the others. */
 const QUICK = /^(functions-[a-z0-9-]+|static)\.test\.ts$/;
 
-/** All test files of some folders. */
-export function testsOf(...folders: string[]): string[] {
-    const below = (folder: string) =>
-        fs.readdirSync(folder, { recursive: true, encoding: "utf8" }).map((file) => path.join(folder, file));
-    const files = folders.flatMap((folder) => below(path.join(CHECKOUT, "tests", folder)));
-    return files.filter((file) => file.endsWith(".test.ts")).sort();
+/** The test files below some directories of tests/, as absolute paths. */
+export function testsOf(...directories: string[]): string[] {
+    const files = directories.flatMap((directory) => sourceFiles(CHECKOUT, path.join("tests", directory)));
+    return files
+        .filter((file) => file.endsWith(".test.ts"))
+        .map((file) => path.join(CHECKOUT, file))
+        .sort();
 }
 
 const isQuick = (file: string) => QUICK.test(path.basename(file));
@@ -25,17 +25,6 @@ export const functionTests = () => testsOf("scripts").filter(isQuick);
 
 /** The script tests that need etcd and the API server. */
 export const scriptTests = () => testsOf("scripts").filter((file) => !isQuick(file));
-
-/** Test files in so many lists that take about as long as each other: the longest first, each to the one that has the least to do. */
-export function shares(files: string[], count: number, secondsOf = secondsOfFiles()): string[][] {
-    const lists = Array.from({ length: count }, () => ({ files: [] as string[], seconds: 0 }));
-    for (const file of [...files].sort((a, b) => secondsOf(b) - secondsOf(a) || a.localeCompare(b))) {
-        const list = lists.reduce((least, each) => (each.seconds < least.seconds ? each : least));
-        list.files.push(file);
-        list.seconds += secondsOf(file);
-    }
-    return lists.map((list) => list.files.sort());
-}
 
 /** mocha over some files; a test that hangs fails after that many seconds. */
 export function mocha(files: string[], seconds: number, grep: string | undefined): string[] {

@@ -1,32 +1,35 @@
-/** The order of `npm test`: what comes first, and what runs beside what. */
+/** Which tiers `npm test` and `npm run test:all` run, and in which order. */
 import type { Plan } from "./tier";
-import {
-    cluster,
-    drills,
-    examples,
-    explore,
-    faults,
-    functions,
-    interruptions,
-    lint,
-    performance,
-    plugins,
-    scripts,
-    tools,
-    typecheck,
-    unit,
-} from "./tiers";
+import * as tiers from "./tiers";
+
+/** The files of tests/scripts that `npm test` runs on every commit. `npm run test:all` runs the others. */
+const CORE_SCRIPTS: string[] = [
+    "formation",
+    "scale",
+    "loss",
+    "restart",
+    "rollout",
+    "backup-back",
+    "auth",
+    "corruption",
+];
 
 export const PLAN: Plan = {
     gate: [
-        [lint, typecheck],
-        [functions, unit],
+        [tiers.lint, tiers.typecheck],
+        [tiers.functions, tiers.unit],
     ],
-    // As long as each other, as far as that goes. Not more at once: tests that wait for a busy machine keep it busy by looking, so that a
-    // third lane made all of it take longer.
-    rest: [
-        [cluster, faults],
-        [scripts, plugins, tools, interruptions, explore],
+    rest: [[tiers.journey], [tiers.coreScripts(CORE_SCRIPTS), tiers.interruptions, tiers.explore]],
+    extended: [
+        tiers.scripts,
+        tiers.cluster,
+        tiers.plugins,
+        tiers.tools,
+        tiers.drills,
+        tiers.examples,
+        tiers.faults,
+        tiers.upgrade,
+        tiers.availability,
     ],
-    apart: [drills, examples, performance],
+    apart: [tiers.performance],
 };

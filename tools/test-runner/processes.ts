@@ -20,7 +20,7 @@ export interface Started {
 export class Stopping {
     requested = false;
     /** Fulfilled when it is requested. */
-    readonly request: Promise<void>;
+    private readonly request: Promise<void>;
     private readonly running = new Set<() => void>();
     private announce = () => {};
     private last = 0;
@@ -47,6 +47,15 @@ export class Stopping {
         } finally {
             process.removeListener("SIGINT", onSignal).removeListener("SIGTERM", onSignal);
         }
+    }
+
+    /** The result of `work`, or an error as soon as a stop is requested. `work` itself is not cancelled. */
+    async unlessStopped<T>(work: () => Promise<T>): Promise<T> {
+        const result = this.requested ? undefined : await Promise.race([work(), this.request]);
+        if (this.requested) {
+            throw new Error("it was stopped");
+        }
+        return result as T;
     }
 
     stop(): void {

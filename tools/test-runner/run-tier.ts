@@ -5,16 +5,18 @@ import * as path from "path";
 
 import { CHECKOUT } from "../support/paths";
 import { say } from "../support/progress";
+import { balance } from "./balance";
 import type { Stopping } from "./processes";
 import { NOTHING, sumOf, type Counts, type Result } from "./result";
 import type { Screen } from "./screen";
-import type { Prepared, Tier } from "./tier";
+import { secondsOfFiles } from "./seconds";
+import type { Prepared, Session, Tier } from "./tier";
 
 export interface Run {
     screen: Screen;
     stopping: Stopping;
     grep?: string;
-    /** Whether tiers were asked for, and not just everything. */
+    /** Whether the tiers were named on the command line. */
     byName: boolean;
 }
 
@@ -28,21 +30,31 @@ export async function runTier(tier: Tier, run: Run): Promise<Result> {
     }
     const fail = (error: Error) => {
         result.failed++;
-        result.problem = error.message;
+        result.problem = [result.problem, error.message].filter(Boolean).join("; ");
     };
-    await runPrepared(tier, run)
-        .then((counts) => Object.assign(result, counts))
-        .catch(fail);
-    await tier.cleanUp?.().catch(fail);
+    const listed = tier.files?.();
+    const files = listed?.filter((file) => fs.existsSync(file));
+    const missing = listed?.filter((file) => !files!.includes(file)).map((file) => path.relative(CHECKOUT, file)) ?? [];
+    const session = tier.open({ grep: run.grep, byName: run.byName });
+    // Without files there is nothing to start a cluster for. The summary counts an empty tier as a failure.
+    if (files?.length !== 0) {
+        await runSession(tier, files, session, run)
+            .then((counts) => Object.assign(result, counts))
+            .catch(fail);
+    }
+    if (missing.length > 0) {
+        // mocha would only warn, and a renamed file would drop out of the run unnoticed.
+        fail(new Error(`test files are missing: ${missing.join(", ")}`));
+    }
+    await session.cleanUp?.().catch(fail);
     return { ...result, milliseconds: Date.now() - start };
 }
 
-async function runPrepared(tier: Tier, { screen, stopping, grep, byName }: Run): Promise<Counts> {
+async function runSession(tier: Tier, files: string[] | undefined, session: Session, run: Run): Promise<Counts> {
+    const { screen, stopping } = run;
     say(`- ${tier.name}: begins`);
-    const stopped = stopping.request.then(() => {
-        throw new Error("it was stopped");
-    });
-    const runs = [await Promise.race([tier.prepare(grep, byName), stopped])].flat();
+    const shares = files ? balance(files, Math.min(tier.processes ?? 1, files.length), secondsOfFiles()) : [[]];
+    const runs = await stopping.unlessStopped(() => Promise.all(shares.map((share) => session.prepare(share.sort()))));
     const titles = runs.map((_, index) => `${tier.name}${runs.length > 1 ? `, ${index + 1} of ${runs.length}` : ""}`);
     const counts = await Promise.all(runs.map((each, index) => runOne(titles[index]!, each, screen, stopping)));
     return sumOf(counts);
@@ -55,7 +67,7 @@ async function runOne(title: string, prepared: Prepared, screen: Screen, stoppin
     screen.opened(title, printed);
     const begun = Date.now();
     try {
-        const env = { ...prepared.env, TEST_COUNTS: file };
+        const env = { ...prepared.env, TEST_COUNTS: file, TEST_EVENTS: undefined };
         const status = await stopping.start(prepared.argv, { cwd: CHECKOUT, env, output }).ended;
         if (prepared.isOneTest) {
             return asOneTest(title, status === 0, Date.now() - begun);

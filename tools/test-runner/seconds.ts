@@ -1,35 +1,42 @@
-/** How long the tests of a file take: for shares that take as long as each other. tests/seconds.json has what was measured. */
+/** How long each test file takes, for balancing shards and lanes. tests/seconds.json holds the measurements. */
 import * as fs from "fs";
 import * as path from "path";
 
 import { CHECKOUT } from "../support/paths";
-import type { Result } from "./result";
 
 const FILE = path.join(CHECKOUT, "tests/seconds.json");
 const measured = (): Record<string, number> => JSON.parse(fs.readFileSync(FILE, "utf8")) as Record<string, number>;
 
-/** What a file is taken for in a folder of which nothing was measured. */
-const UNKNOWN = 60;
+/** Guesses for directories without any measurement, so that a first run does not start its long files last. */
+const GUESSES: Record<string, number> = {
+    "tests/faults": 900,
+    "tests/availability": 600,
+    "tests/upgrade": 600,
+    "tests/drills": 400,
+    "tests/examples": 400,
+    "tests/tools": 300,
+};
+const DEFAULT_GUESS = 60;
 
-/** Gives the seconds of a file, by its whole path; of one that nobody has measured, what others of its folder take. */
+/** Looks up seconds by absolute path. An unmeasured file gets the average of its directory. */
 export function secondsOfFiles(): (file: string) => number {
     const known = measured();
     return (file) => {
         const name = path.relative(CHECKOUT, file);
-        const others = Object.entries(known).filter(([other]) => path.dirname(other) === path.dirname(name));
+        const directory = path.dirname(name);
+        const others = Object.entries(known).filter(([other]) => path.dirname(other) === directory);
         const average = others.reduce((sum, [, seconds]) => sum + seconds, 0) / others.length;
-        return known[name] ?? Math.ceil(average || UNKNOWN);
+        return known[name] ?? Math.ceil(average || (GUESSES[directory] ?? DEFAULT_GUESS));
     };
 }
 
-/** With `TEST_SECONDS=yes` a run without failures notes what it took; files that are gone are forgotten. */
-export function noteSeconds(results: Result[]): void {
+/** With `TEST_SECONDS=yes`, stores the durations of passed files (by path in the checkout) and drops deleted files. */
+export function noteSeconds(milliseconds: Record<string, number>): void {
     if (process.env.TEST_SECONDS !== "yes") {
         return;
     }
-    const took = results.filter(({ failed }) => failed === 0).flatMap(({ files }) => Object.entries(files));
-    const seconds = took.map(([file, milliseconds]) => [file, Math.ceil(milliseconds / 1000)]);
+    const seconds = Object.entries(milliseconds).map(([file, each]) => [file, Math.ceil(each / 1000)]);
     const all = Object.entries({ ...measured(), ...(Object.fromEntries(seconds) as Record<string, number>) });
     const kept = all.filter(([file]) => fs.existsSync(path.join(CHECKOUT, file))).sort(([a], [b]) => (a < b ? -1 : 1));
-    fs.writeFileSync(FILE, `${JSON.stringify(Object.fromEntries(kept), undefined, 4)}\n`);
+    fs.writeFileSync(FILE, `${JSON.stringify(Object.fromEntries(kept), undefined, 2)}\n`);
 }

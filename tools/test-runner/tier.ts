@@ -1,34 +1,53 @@
-/** What the runner knows of a tier. */
+/** The types that describe tiers and their order. */
 
-/** A run of tests that is ready to begin. */
+/** A test process that is ready to start. */
 export interface Prepared {
     argv: string[];
     env: NodeJS.ProcessEnv;
-    /** A program that counts as one test: it passes if it ends well. Others are mocha's with our reporter. */
+    /** A program that counts as one test and passes with exit status 0. Any other is mocha with our reporter. */
     isOneTest?: boolean;
+}
+
+export interface Request {
+    grep?: string;
+    /** A tier that is run by name runs in full; otherwise the long suites run their sample. */
+    byName: boolean;
+}
+
+/** One lane's use of a tier. What the first `prepare` sets up, such as a cluster, serves later calls until `cleanUp`. */
+export interface Session {
+    prepare(files: string[]): Promise<Prepared>;
+    /** Also called when `prepare` has failed or is still in progress. */
+    cleanUp?(): Promise<void>;
 }
 
 export interface Tier {
     name: string;
     /** Programs of the toolchain that it needs. */
     tools?: string[];
+    /** Absolute paths of its test files. A tier that is a single command has none. */
+    files?(): string[];
+    /** Paths in the checkout that its results depend on, besides those that fingerprint.ts covers for every tier. */
+    inputs?: string[];
+    /** How many processes share its files when the tier runs as a whole. Default: 1. */
+    processes?: number;
+    /** Its session starts a local cluster, which is worth reusing. */
+    hasCluster?: boolean;
     /** Why this machine cannot run it, or undefined. */
     unavailable(): string | undefined;
-    /** `byName`: whether this tier was asked for, and not just everything. Several runs go side by side. */
-    prepare(grep: string | undefined, byName: boolean): Promise<Prepared | Prepared[]>;
-    /** Undoes what preparing did, also when it broke off half way. */
-    cleanUp?(): Promise<void>;
+    open(request: Request): Session;
 }
 
 /** Tiers that run one after the other. */
 export type Lane = Tier[];
 
-/** Everything, in the order in which it is told. */
 export interface Plan {
-    /** Lanes side by side that tell in little time whether the rest is worth it. */
+    /** `npm test`, first part: quick lanes that run side by side. */
     gate: Lane[];
-    /** Lanes side by side; not begun when the gate has failed. */
+    /** `npm test`, second part: lanes that run side by side if the gate has passed. */
     rest: Lane[];
-    /** Run only when they are asked for by name. */
+    /** `npm run test:all`, which leaves out the files that `npm test` runs. */
+    extended?: Tier[];
+    /** Run only by name. */
     apart?: Tier[];
 }

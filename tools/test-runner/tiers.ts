@@ -1,11 +1,9 @@
-/** The tiers: what each needs, and the command line that runs it. */
-import * as fs from "fs";
+/** The tiers: their files, what they need, and the command line that runs them. */
 import * as path from "path";
 
-import { localClusterUnavailable, startLocalCluster, stopLocalCluster } from "../local-cluster";
+import { localClusterUnavailable } from "../local-cluster";
 import { sandboxCommand, sandboxUnavailable } from "../../tests/support/scripts-sandbox";
-import { withLock } from "../support/lock";
-import { cacheFolder } from "../support/paths";
+import { CHECKOUT } from "../support/paths";
 import { say } from "../support/progress";
 import { resolveTools } from "../toolchain";
 import { azurite } from "../toolchain/azurite";
@@ -15,59 +13,70 @@ import { certManagerDefinitions, prometheusOperatorDefinitions } from "../toolch
 import { examplePrograms } from "../toolchain/example-programs";
 import { systemTools } from "../toolchain/packages";
 import { ADOPTED_ETCD, OTHER_ETCDS } from "../toolchain/pins";
-import { pulumiEnvironment } from "../toolchain/pulumi";
 import { otherEtcd } from "../toolchain/recipes";
-import { functionTests, mocha, shares, scriptTests, testsOf } from "./mocha";
-import type { Prepared, Tier } from "./tier";
-import { inTurn } from "./turns";
+import { installing, withTools } from "./environment";
+import { functionTests, mocha, scriptTests, testsOf } from "./mocha";
+import { TestCluster } from "./test-cluster";
+import type { Prepared, Request, Session, Tier } from "./tier";
 
-/** Folders of tools in front of PATH. */
-function withTools(tools: Record<string, string>, env = process.env): NodeJS.ProcessEnv {
-    const folders = [...new Set(Object.values(tools).map((file) => path.dirname(file)))];
-    return { ...env, PATH: [...folders, env.PATH].join(":") };
-}
+const testFile = (name: string): string => path.join(CHECKOUT, "tests", `${name}.test.ts`);
 
-/** A command that is one test. */
-const command = (name: string): Tier => ({
+/** An npm script that counts as one test. `programs`: what it needs from the system. */
+const command = (name: string, programs: string[] = []): Tier => ({
     name,
     unavailable: () => undefined,
-    prepare: async () => ({ argv: ["npm", "run", "--silent", name], env: process.env, isOneTest: true }),
+    open: () => ({
+        prepare: async () => {
+            await installing(() => systemTools(programs));
+            return { argv: ["npm", "run", "--silent", name], env: process.env, isOneTest: true };
+        },
+    }),
 });
 
-export const lint = command("lint");
+export const lint = command("lint", ["shellcheck"]);
 export const typecheck = command("typecheck");
 
 export const unit: Tier = {
     name: "unit",
+    files: () => testsOf("unit", "component"),
     unavailable: () => undefined,
-    prepare: async (grep) => ({ argv: mocha(testsOf("unit", "component"), 120, grep), env: process.env }),
+    open: ({ grep }) => ({ prepare: async (files) => ({ argv: mocha(files, 120, grep), env: process.env }) }),
 };
 
-/** What tests of functions run with, also against broken scripts. */
-export const functionsEnvironment = async () => withTools(await systemTools(["busybox", "unshare", "shellcheck"]));
+/** mocha in a sandbox of namespaces. */
+function inSandbox(environment: () => Promise<NodeJS.ProcessEnv>, timeoutSeconds: number, grep?: string): Session {
+    return {
+        prepare: async (files) => ({
+            argv: sandboxCommand(mocha(files, timeoutSeconds, grep)),
+            env: await installing(environment),
+        }),
+    };
+}
 
-/** Functions of the scripts, one by one, and what is told from their text alone. */
+/** The environment of the function tests, which the mutation tests use too. */
+export async function functionsEnvironment(): Promise<NodeJS.ProcessEnv> {
+    return withTools(await systemTools(["busybox", "unshare", "shellcheck"]));
+}
+
+/** Single functions of the scripts, and static checks of their text. */
 export const functions: Tier = {
     name: "functions",
+    files: functionTests,
     unavailable: sandboxUnavailable,
-    prepare: async (grep) => ({
-        argv: sandboxCommand(mocha(functionTests(), 120, grep)),
-        env: await functionsEnvironment(),
-    }),
+    open: ({ grep }) => inSandbox(functionsEnvironment, 120, grep),
 };
 
 const ETCD_AND_API = ["etcd", "etcdctl", "etcdutl", "kubernetes"];
 
-/** Where pods are played, kubectl stays in one process for all: its start costs more than what it is asked. */
+/** Simulated pods share one resident kubectl, because starting kubectl costs more than its requests do. */
 const SANDBOXED = [...ETCD_AND_API, "resident-kubectl"];
 
-/** What backups are sent with, and to. */
+/** The backup client and an S3 server. */
 const STORE = ["rclone", "versitygw"];
 
-/** What the script tests run with. The last minor with the API of version 2 is one of them. */
+/** etcd 3.5 is the last minor version with the v2 API. */
 const SCRIPTS = [...SANDBOXED, ...STORE, "judge", otherEtcd("3.5")];
 
-/** The same as an environment. */
 async function scriptsEnvironment(): Promise<NodeJS.ProcessEnv> {
     return withTools(await resolveTools(SCRIPTS), await functionsEnvironment());
 }
@@ -75,159 +84,145 @@ async function scriptsEnvironment(): Promise<NodeJS.ProcessEnv> {
 export const scripts: Tier = {
     name: "scripts",
     tools: SCRIPTS,
+    files: () => [...scriptTests(), ...testsOf("harness")],
+    processes: 2,
     unavailable: sandboxUnavailable,
-    prepare: async (grep, byName) => {
-        const env = await scriptsEnvironment();
-        const all = [...scriptTests(), ...testsOf("harness")];
-        return shares(byName ? all : inTurn("scripts", all), 2).map((files) => ({
-            argv: sandboxCommand(mocha(files, 900, grep)),
-            env,
-        }));
-    },
+    open: ({ grep }) => inSandbox(scriptsEnvironment, 900, grep),
 };
 
-/** No tier: figures of one machine, made when asked for. */
-export async function benchmark(
-    what: string,
-    settings: NodeJS.ProcessEnv,
-): Promise<{ argv: string[]; env: NodeJS.ProcessEnv }> {
-    const files = testsOf("bench").filter((file) => path.basename(file) === `${what}.test.ts`);
-    return {
-        argv: sandboxCommand(mocha(files, 0, undefined)),
-        env: { ...(await scriptsEnvironment()), ...settings },
-    };
+/** The named files of tests/scripts. They run in one process, because the journey runs beside them. */
+export function coreScripts(names: string[]): Tier {
+    const files = (): string[] => names.map((name) => testFile(`scripts/${name}`));
+    return { ...scripts, name: "core-scripts", files, processes: 1 };
+}
+
+/** A benchmark of tests/bench, in the sandbox of the script tests. */
+export function benchmark(name: string, settings: NodeJS.ProcessEnv): Promise<Prepared> {
+    const environment = async (): Promise<NodeJS.ProcessEnv> => ({ ...(await scriptsEnvironment()), ...settings });
+    return inSandbox(environment, 0).prepare([testFile(`bench/${name}`)]);
 }
 
 /**
- * Long runs take all that the processors have, and leave memory free. Go clears up its memory less often, and one thread at a time works. The same
- * commands come thousands of times, so fewer looks at command lines see them all.
+ * Long suites are short of CPU, not of memory, so Go collects garbage less often and uses one thread. The same commands
+ * run thousands of times, so sampling a few command lines for leaked passwords still covers them all.
  */
 const LEAN = { GOGC: "400", GOMAXPROCS: "1", LEAK_WATCH_SHARE: "0.01" };
 
-/** SIGKILL at every point of the scripts: a sample with everything else, all of it when asked for by name. */
+async function leanEnvironment(settings: NodeJS.ProcessEnv): Promise<NodeJS.ProcessEnv> {
+    const programs = { ...(await systemTools(["busybox", "unshare"])), ...(await resolveTools(SANDBOXED)) };
+    return { ...withTools(programs), ...LEAN, ...settings };
+}
+
+/** SIGKILL at every point of the scripts when run by name; otherwise at a sample of the points. */
 export const interruptions: Tier = {
     name: "interruptions",
     tools: SANDBOXED,
+    files: () => testsOf("interruptions"),
     unavailable: sandboxUnavailable,
-    prepare: async (grep, byName) => {
-        const system = await systemTools(["busybox", "unshare"]);
-        const made = await resolveTools(SANDBOXED);
-        const all = { INTERRUPTIONS: "all", INTERRUPTIONS_GREP: grep ?? "" };
+    open: ({ grep, byName }) => {
+        // mocha's --grep cannot select these tests: they are known only after the scripts have run once without a kill.
+        const settings = byName ? { INTERRUPTIONS: "all", INTERRUPTIONS_GREP: grep ?? "" } : {};
+        return inSandbox(() => leanEnvironment(settings), 900);
+    },
+};
+
+/** Random fault sequences against the scripts, as `settings` (tests/explore/settings.ts) describes them. */
+export function exploration(settings: NodeJS.ProcessEnv): Promise<Prepared> {
+    return inSandbox(() => leanEnvironment(settings), 0).prepare(testsOf("explore"));
+}
+
+/** Without settings, the explorer runs a fixed sample. */
+export const explore: Tier = {
+    name: "explore",
+    tools: SANDBOXED,
+    files: () => testsOf("explore"),
+    unavailable: sandboxUnavailable,
+    open: () => inSandbox(() => leanEnvironment({}), 0),
+};
+
+/** What the local cluster and every test on it need from the toolchain. */
+const KUBERNETES = [...ETCD_AND_API, "judge", "pulumi", "coredns", "volume-driver", "rclone"];
+
+/** Tests of the local cluster and its commands. The sandbox hides other lanes from their checks for leftovers. */
+export const tools: Tier = {
+    name: "tools",
+    tools: KUBERNETES,
+    files: () => testsOf("tools"),
+    unavailable: localClusterUnavailable,
+    open: ({ grep }) => {
+        const place = new TestCluster("tools-test");
         return {
-            // The tests are known once the scripts have run without a kill: mocha itself cannot choose among them.
-            argv: sandboxCommand(mocha(testsOf("interruptions"), 900, undefined)),
-            env: { ...withTools({ ...system, ...made }), ...LEAN, ...(byName ? all : {}) },
+            prepare: async (files) => ({
+                argv: sandboxCommand(mocha(files, 1800, grep)),
+                env: { ...withTools(await installing(clusterTools)), TEST_WORK: await place.workDirectory() },
+            }),
+            cleanUp: () => place.remove(),
         };
     },
 };
 
-/** Random sequences against the scripts; without settings (tests/explore/settings.ts) a few fixed ones. */
-export async function exploration(settings: NodeJS.ProcessEnv): Promise<Prepared> {
-    const system = await systemTools(["busybox", "unshare"]);
-    const made = await resolveTools(SANDBOXED);
-    return {
-        argv: sandboxCommand(mocha(testsOf("explore"), 0, undefined)),
-        env: { ...withTools({ ...system, ...made }), ...LEAN, ...settings },
-    };
-}
-
-/** The sample of them. */
-export const explore: Tier = {
-    name: "explore",
-    tools: SANDBOXED,
-    unavailable: sandboxUnavailable,
-    prepare: () => exploration({}),
-};
-
-/** What it needs of the toolchain, with what the tests on it need. */
-const KUBERNETES = [...ETCD_AND_API, "judge", "pulumi", "coredns", "local-path-provisioner"];
-
-/** What a tier keeps while it runs on a Kubernetes of its own. */
-const placeOf = (name: string) => ({ home: cacheFolder("clusters", name) });
-
-/** A Kubernetes of its own, with the engine and the plugins, for mocha's command line. `programs`: for further images. */
-async function onCluster(
-    name: string,
-    nodes: number,
-    argv: string[],
-    more: NodeJS.ProcessEnv = {},
-    programs: Record<string, string> = {},
-): Promise<Prepared> {
-    const tools = { ...(await clusterTools()), ...(await resolveTools(["judge"])), ...programs };
-    const progress = (line: string) => say(`  ${name}: ${line}`);
-    // Tests begin on a cluster without a history.
-    await removeCluster(name);
-    const work = cacheFolder(name);
-    fs.mkdirSync(work, { recursive: true });
-    const passphrase = path.join(work, "passphrase");
-    fs.writeFileSync(passphrase, "test");
-    const env = withTools(tools, await pulumiEnvironment(path.join(work, "state"), passphrase));
-    const { home } = placeOf(name);
-    // One after the other: a start wants all of a small machine, and gives up when it has too little of it.
-    const { kubeconfig, enter } = await withLock(cacheFolder("clusters", "starts"), "the start of a cluster", () =>
-        startLocalCluster({ home, tools, nodes, progress }),
-    );
-    const test = { TEST_KUBECONFIG: kubeconfig, KUBECONFIG: kubeconfig, TEST_WORK: work, TEST_CLUSTER_HOME: home };
-    return { argv: [...enter, ...argv], env: { ...env, ...test, ...more } };
-}
-
-async function removeCluster(name: string): Promise<void> {
-    await stopLocalCluster(placeOf(name));
-    fs.rmSync(cacheFolder(name), { recursive: true, force: true });
-}
-
-/**
- * The local cluster itself, and the commands that make one. In namespaces of their own, so that what these tests find on the machine
- * before and after is theirs, whatever runs beside them.
- */
-export const tools: Tier = {
-    name: "tools",
-    tools: KUBERNETES,
-    unavailable: localClusterUnavailable,
-    prepare: async (grep) => {
-        await removeTools();
-        const work = cacheFolder("tools-test");
-        fs.mkdirSync(work, { recursive: true });
-        const env = withTools(await clusterTools(), { ...process.env, TEST_WORK: work });
-        return { argv: sandboxCommand(mocha(testsOf("tools"), 1800, grep)), env };
-    },
-    cleanUp: removeTools,
-};
-
-/** The clusters that those tests make, should they not have come to their end. */
-async function removeTools(): Promise<void> {
-    const work = cacheFolder("tools-test");
-    await stopLocalCluster({ home: path.join(work, "other-cluster") });
-    await stopLocalCluster({ home: path.join(work, "cache/clusters/dev") });
-    fs.rmSync(work, { recursive: true, force: true });
-}
-
-/** What only some tests need: programs of the system, and what is found by the environment. */
-interface Others {
+interface Extras {
     programs?: Record<string, string>;
     env?: NodeJS.ProcessEnv;
 }
 
-/** The tests of one folder on a Kubernetes of one node, with what else of the toolchain they need, and of other things. */
-const onOneNode = (name: string, more: string[] = [], others: () => Promise<Others> = async () => ({})): Tier => ({
-    name,
-    tools: [...KUBERNETES, ...more],
-    unavailable: localClusterUnavailable,
-    prepare: async (grep, byName) => {
-        const all = testsOf(name);
-        const files = byName ? all : inTurn(name, all);
-        // Fetched here: inside, there is no way out.
-        const { programs, env } = await others();
-        const definitions = { TEST_CERT_MANAGER: await certManagerDefinitions() };
-        const tools = { ...(await resolveTools(more)), ...programs };
-        return onCluster(name, 1, mocha(files, 1800, grep), { ...definitions, ...env }, tools);
-    },
-    cleanUp: () => removeCluster(name),
-});
+interface ClusterOptions {
+    nodes: 1 | 3;
+    /** Programs of the toolchain, besides KUBERNETES. */
+    tools?: string[];
+    /** Fetches whatever else the tests need. They cannot do that themselves: the cluster's network has no way out. */
+    extras?(request: Request): Promise<Extras>;
+    /** mocha's timeout for one test; 0 for none. */
+    timeoutSeconds?: number;
+}
 
+/** The tests of tests/`name` on a local cluster of their own. */
+function onCluster(name: string, { nodes, tools = [], extras, timeoutSeconds = 1800 }: ClusterOptions): Tier {
+    const needed = [...new Set([...KUBERNETES, ...tools])];
+    const start = async (local: TestCluster, request: Request): Promise<Prepared> => {
+        const { programs, env } = await installing(async () => {
+            const more = await extras?.(request);
+            const common = { ...(await clusterTools()), ...(await resolveTools(needed)) };
+            return { programs: { ...common, ...more?.programs }, env: more?.env };
+        });
+        const entry = await local.start(nodes, programs);
+        return { argv: entry.argv, env: { ...entry.env, ...env } };
+    };
+    return {
+        name,
+        tools: needed,
+        files: () => testsOf(name),
+        hasCluster: true,
+        unavailable: localClusterUnavailable,
+        open: (request) => {
+            const local = new TestCluster(name);
+            let started: Promise<Prepared> | undefined;
+            return {
+                prepare: async (files) => {
+                    const { argv, env } = await (started ??= start(local, request));
+                    return { argv: [...argv, ...mocha(files, timeoutSeconds, request.grep)], env };
+                },
+                cleanUp: () => local.remove(),
+            };
+        },
+    };
+}
+
+/** The same on one node, with the definitions of cert-manager at hand. */
+function onOneNode(name: string, tools: string[] = [], more?: () => Promise<Extras>): Tier {
+    const extras = async (): Promise<Extras> => {
+        const { programs, env } = (await more?.()) ?? {};
+        return { programs, env: { TEST_CERT_MANAGER: await certManagerDefinitions(), ...env } };
+    };
+    return onCluster(name, { nodes: 1, tools, extras });
+}
+
+export const journey = onCluster("journey", { nodes: 3, tools: STORE });
+export const upgrade = onCluster("upgrade", { nodes: 3 });
+export const availability = onCluster("availability", { nodes: 3 });
 export const cluster = onOneNode("cluster", ["kube-network-policies", ...STORE]);
+export const plugins = onOneNode("plugins");
 
-/** What lasts so long that it is run when somebody asks for it. */
 export const drills = onOneNode(
     "drills",
     [...STORE, ...[ADOPTED_ETCD, ...Object.keys(OTHER_ETCDS)].map(otherEtcd)],
@@ -237,33 +232,33 @@ export const drills = onOneNode(
     }),
 );
 
-/** What the program costs, beside a StatefulSet without it: minutes of a machine that does nothing else. */
-export const performance: Tier = {
-    name: "performance",
-    tools: [...KUBERNETES, "benchmark", otherEtcd(ADOPTED_ETCD)],
-    unavailable: localClusterUnavailable,
-    prepare: async (grep) => {
-        const more = await resolveTools(["benchmark", otherEtcd(ADOPTED_ETCD)]);
-        return onCluster("performance", 3, mocha(testsOf("performance"), 0, grep), {}, more);
-    },
-    cleanUp: () => removeCluster("performance"),
+export const examples: Tier = {
+    ...onOneNode("examples", ["pulumi-yaml"], async () => ({
+        env: { TEST_EXAMPLES: await examplePrograms(), TEST_CLIENTS: await clientPrograms() },
+    })),
+    inputs: ["examples"],
 };
 
-/** Programs that use the component, or the cluster, in other languages. Also what this fetches is little else's business. */
-export const examples = onOneNode("examples", ["pulumi-yaml"], async () => ({
-    env: { TEST_EXAMPLES: await examplePrograms(), TEST_CLIENTS: await clientPrograms() },
-}));
-
-/** The stand-in plugins, on a Kubernetes of their own: they take long, and nothing of the program. */
-export const plugins = onOneNode("plugins");
-
-/** `again`: also what an earlier run has an answer for. */
-const wholeMatrix = (again: boolean) => ({
-    FAULTS: "all",
-    FAULTS_AGAIN: again ? "yes" : "",
+/** The program compared with a plain StatefulSet. It needs an otherwise idle machine. */
+export const performance = onCluster("performance", {
+    nodes: 3,
+    tools: ["benchmark", otherEtcd(ADOPTED_ETCD)],
+    timeoutSeconds: 0,
 });
 
-/** etcd in the versions that the cases of upgrades go through, if one is to run and they can be had. */
+/** A benchmark of tests/bench/cluster. */
+export function clusterBenchmark(name: string, env: NodeJS.ProcessEnv): Tier {
+    const extras = async (): Promise<Extras> => ({ env });
+    return {
+        ...onCluster("bench", { nodes: 3, tools: [...STORE, "benchmark"], extras, timeoutSeconds: 0 }),
+        files: () => [testFile(`bench/cluster/${name}`)],
+    };
+}
+
+/** The cases that upgrade etcd, as `--only` spells them. */
+const UPGRADES = [" 34: ", " 34b: "];
+
+/** The other etcd versions, if a selected case needs them and they can be built. */
 async function otherEtcds(grep: string | undefined): Promise<Record<string, string>> {
     if (grep !== undefined && !UPGRADES.some((id) => new RegExp(grep).test(id))) {
         return {};
@@ -276,20 +271,19 @@ async function otherEtcds(grep: string | undefined): Promise<Record<string, stri
     }
 }
 
-/** How `--only` asks for the cases that need them. */
-const UPGRADES = [" 34: ", " 34b: "];
+/** A case that is selected with `grep` runs even if an earlier run has recorded its result. */
+async function wholeMatrix(grep: string | undefined): Promise<Extras> {
+    const programs = await otherEtcds(grep);
+    const env = {
+        FAULTS: "all",
+        FAULTS_AGAIN: grep === undefined ? "" : "yes",
+        TEST_OTHER_ETCDS: Object.keys(programs).length > 0 ? "yes" : "",
+    };
+    return { programs, env };
+}
 
-/** The fault matrix: its core with everything else, all of it when asked for by name. */
-export const faults: Tier = {
-    name: "faults",
-    tools: KUBERNETES,
-    unavailable: localClusterUnavailable,
-    prepare: async (grep, byName) => {
-        const programs = byName ? await otherEtcds(grep) : {};
-        const others = Object.keys(programs).length > 0 ? "yes" : "";
-        const more = byName ? { ...wholeMatrix(grep !== undefined), TEST_OTHER_ETCDS: others } : {};
-        const client = byName ? await resolveTools(["rclone"]) : {};
-        return onCluster("faults", 3, mocha(testsOf("faults"), 1800, grep), more, { ...programs, ...client });
-    },
-    cleanUp: () => removeCluster("faults"),
-};
+/** The whole fault matrix when run by name; otherwise its core. */
+export const faults = onCluster("faults", {
+    nodes: 3,
+    extras: async ({ grep, byName }) => (byName ? wholeMatrix(grep) : {}),
+});
