@@ -3,19 +3,12 @@ import assert from "assert";
 
 import { progressOf, type PodOfBackup } from "../../tools/cli/backup";
 import { describeResults } from "../../tools/cli/backup-results";
+import { createBackupClaim, ON_VOLUME } from "../support/cluster-backups";
+import { seed } from "../support/cluster-data";
 import { EtcdView } from "../support/cluster-etcd";
 import { EtcdStack } from "../support/cluster-stack";
-import { kubectlWith } from "../support/cluster-kubectl";
 import { waitFor } from "../support/scripts-wait";
 
-const CLAIM = {
-    apiVersion: "v1",
-    kind: "PersistentVolumeClaim",
-    metadata: { name: "backups" },
-    spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "256Mi" } } },
-};
-// Once a year: the test asks for them.
-const BACKUP = { schedule: "0 0 1 1 *", volume: "backups" };
 /** Where nobody listens. */
 const AWAY = { schedule: "0 0 1 1 *", s3: { bucket: "away", secret: "keys", endpoint: "http://127.0.0.1:9" } };
 
@@ -37,6 +30,7 @@ describe("backups", () => {
             await stack.upped();
             const view = await EtcdView.of(stack);
             await view.settled(2);
+            await seed(view);
             assert.deepEqual(await results(stack), {});
 
             // Without a store nobody leaves.
@@ -50,9 +44,9 @@ describe("backups", () => {
             assert.deepEqual([await generation(stack), await view.pods()], before);
 
             // With one they do, and it was made before.
-            await kubectlWith(JSON.stringify(CLAIM), "--namespace", stack.namespace, "apply", "-f", "-");
+            await createBackupClaim(stack);
             await stack.unset("backup");
-            await stack.configureAll({ backup: BACKUP });
+            await stack.configureAll({ backup: ON_VOLUME });
             const scaled = await stack.upped();
             assert.ok(!scaled.steps.some(({ op, type }) => /replace|delete/.test(op) && type.endsWith("StatefulSet")));
             await view.settled(1);

@@ -1,12 +1,10 @@
-// `storageSize` rises: the real engine leaves StatefulSet and pods where they are, the real Kubernetes says whether a claim may grow. The driver is
-// played, for the provisioner of these tests cannot enlarge anything.
+// `storageSize` rises: the real engine leaves StatefulSet and pods where they are, the real Kubernetes says whether a claim may grow.
 import assert from "assert";
 
+import { PROVISIONER } from "../../tools/local-cluster/addons";
 import { kubectl, kubectlWith } from "../support/cluster-kubectl";
 import { changed, EtcdStack } from "../support/cluster-stack";
 import { firstUp } from "../support/first-up";
-import { waitFor } from "../support/scripts-wait";
-import { VolumeDriver } from "../support/volume-driver";
 
 describe("volumes", () => {
     it("grow by `pulumi up` where their class can, around running pods; where it cannot nothing is touched", async () => {
@@ -15,17 +13,18 @@ describe("volumes", () => {
             apiVersion: "storage.k8s.io/v1",
             kind: "StorageClass",
             metadata: { name: storageClass },
-            provisioner: "rancher.io/local-path",
+            provisioner: PROVISIONER,
             volumeBindingMode: "WaitForFirstConsumer",
         };
         await kubectlWith(JSON.stringify(object), "apply", "-f", "-");
         try {
-            // With a quota of its own nobody has to restart.
-            const settings = { replicas: 1, storageClass, quotaBackendBytes: "200Mi" };
+            // With a quota and a snapshot-count of its own nobody has to restart.
+            const etcdFlags = { "snapshot-count": "100" };
+            const settings = { replicas: 1, storageClass, quotaBackendBytes: "200Mi", etcdFlags };
             await EtcdStack.with(settings, async (stack) => {
                 const { view } = await firstUp(stack, 1);
-                const driver = new VolumeDriver((...args) => stack.kubectl(...args));
-                const claim = `datadir-${stack.name}-0`;
+                const sizes = () =>
+                    stack.kubectl("get", "pvc", "-o", "jsonpath={..requests.storage} {..capacity.storage}");
                 const uids = () => stack.kubectl("get", "statefulset,pod", "-o", "jsonpath={.items[*].metadata.uid}");
                 const before = (await uids()).split(" ").slice(0, 2);
 
@@ -39,15 +38,11 @@ describe("volumes", () => {
                 const refused = await stack.up();
                 assert.ok(!refused.ok);
                 assert.match(refused.told.join("\n"), /cannot be enlarged to 2Gi: .*only dynamically provisioned pvc/);
-                assert.deepEqual(await driver.asked(), { [claim]: "1Gi" });
+                assert.equal(await sizes(), "1Gi 1Gi");
 
                 await kubectl("patch", "storageclass", storageClass, "-p", '{"allowVolumeExpansion":true}');
-                const growth = waitFor(
-                    "the claim to ask for more",
-                    async () => (await driver.asked())[claim] === "2Gi",
-                    { limit: 240, interval: 1000 },
-                ).then(() => driver.enlarge());
-                const [outcome] = await Promise.all([stack.upped(), growth]);
+                const outcome = await stack.upped();
+                assert.equal(await sizes(), "2Gi 2Gi");
                 assert.deepEqual((await uids()).split(" ").slice(0, 2), before, outcome.text);
                 assert.deepEqual(changed(await stack.upped()), {});
                 await view.settled(1);

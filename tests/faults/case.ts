@@ -9,7 +9,7 @@ export interface Case {
     title: string;
     /** How it is done. */
     injected: string;
-    /** Part of `npm test`. */
+    /** Part of `npm run test:all`. */
     core?: boolean;
     /** Of the cluster; the default is three members. Cases with equal settings share a cluster, one after the other. */
     settings?: Settings;

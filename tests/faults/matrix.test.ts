@@ -1,4 +1,4 @@
-// Runs the matrix: `npm test` its core, `npm run test:faults` all of it. What each case showed goes into docs/reliability.md, and a run that was
+// Runs the matrix: `npm run test:all` its core, `npm run test:faults` all of it. What each case showed goes into docs/reliability.md, and a run that was
 // stopped goes on where it was.
 import { MATRIX } from "./matrix";
 import type { Case } from "./case";

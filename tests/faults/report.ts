@@ -25,7 +25,7 @@ export interface Row {
 const HEAD = `# Reliability
 
 What was thrown at a running cluster, and what came of it. Made by \`npm run test:faults\`; the rows in **bold** also run in every
-\`npm test\`. While each case runs, clients write unique values, read and compare-and-swap, through the client Service and pinned to
+\`npm run test:all\`. While each case runs, clients write unique values, read and compare-and-swap, through the client Service and pinned to
 single members. Half of them are an application whose role lets it use these keys alone, and one more tries other keys.
 A case passes when, once healed,
 

@@ -7,6 +7,7 @@ import * as path from "path";
 
 import { clientSecretName } from "../../components/etcd-cluster/names";
 import { secretOf } from "../support/application-secret";
+import { seed } from "../support/cluster-data";
 import { EtcdView, type Member } from "../support/cluster-etcd";
 import { EtcdStack, type Settings } from "../support/cluster-stack";
 import { sleep } from "../support/scripts-wait";
@@ -55,7 +56,12 @@ export class World {
         stack.programIs(program);
         try {
             await stack.upped();
-            return await World.around(stack, settings);
+            const world = await World.around(stack, settings);
+            // A case with a quota of its own fills the database itself.
+            if (settings.quotaBackendBytes === undefined) {
+                await seed(world.view);
+            }
+            return world;
         } catch (error) {
             const report = await stack.report();
             await stack.remove();

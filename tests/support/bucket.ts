@@ -22,7 +22,7 @@ export class Bucket {
             await bucket.start();
             await work(bucket);
         } finally {
-            await kubectl("delete", "namespace", bucket.namespace, "--ignore-not-found", "--wait=false");
+            await bucket.remove();
         }
     }
 
@@ -40,7 +40,11 @@ export class Bucket {
         await kubectlWith(JSON.stringify(object), "--namespace", namespace, "apply", "-f", "-");
     }
 
-    private async start(): Promise<void> {
+    async remove(): Promise<void> {
+        await kubectl("delete", "namespace", this.namespace, "--ignore-not-found", "--wait=false");
+    }
+
+    async start(): Promise<void> {
         await kubectl("create", "namespace", this.namespace);
         const labels = { app: "store" };
         const { id, secret } = this.keys;

@@ -1,11 +1,12 @@
 // What must hold as soon as the first `pulumi up` has ended, whatever the cluster is like.
 import assert from "assert";
 
+import { seed } from "./cluster-data";
 import { EtcdView } from "./cluster-etcd";
 import type { EtcdStack, Outcome } from "./cluster-stack";
 import { put } from "./scripts-client";
 
-/** `up`, and then: one cluster, all of it voters with the same data, auth on at every URL, nobody restarted. */
+/** `up`, and then: one cluster, all of it voters with the same data, auth on at every URL, nobody restarted. It gets data then. */
 export async function firstUp(
     stack: EtcdStack,
     replicas: number,
@@ -30,5 +31,6 @@ export async function firstUp(
     for (const url of urls) {
         await assert.rejects(put(url, "a", "b"), /user name is empty/);
     }
+    await seed(view);
     return { ...outcome, view };
 }

@@ -7,7 +7,8 @@ import * as path from "path";
 
 import { CHECKOUT } from "../../tools/support/paths";
 import { groupOf } from "../../tools/local-cluster/cgroups";
-import { cache, command, env, makeCache, npm } from "../support/commands";
+import { backupClaim, ON_VOLUME } from "../support/cluster-backups";
+import { cache, command, env, makeCache, npm, runWith } from "../support/commands";
 import { healthy } from "../support/members-table";
 import { waitFor } from "../support/scripts-wait";
 
@@ -55,6 +56,14 @@ describe("the commands", () => {
         await npm("shell", "pulumi config set replicas 4 && pulumi up --yes");
         await healthy(4, () => npm("status"));
         assert.deepEqual(checkout(), before, "the checkout was changed");
+    });
+
+    it("take a backup, without a registry to pull the image of rclone from", async () => {
+        const settings = `--plaintext 'backup.schedule=${ON_VOLUME.schedule}' --plaintext backup.volume=${ON_VOLUME.volume}`;
+        const claim = `echo '${backupClaim()}' | kubectl apply -f -`;
+        await npm("shell", `${claim} && pulumi config set-all --path ${settings} && pulumi up --yes`);
+        const { stdout, stderr } = await runWith({}, "backup");
+        assert.match(stdout + stderr, /proven: \/backup\/infra-etcd-cluster\//);
     });
 
     it("take it down, all of it", async () => {

@@ -14,14 +14,7 @@ export interface Context {
     sandbox: Sandbox;
 }
 
-const ONE_OF_EACH = [
-    "etcd",
-    "kube-apiserver",
-    "kube-controller-manager",
-    "kube-scheduler",
-    "coredns",
-    "local-path-provisioner",
-];
+const ONE_OF_EACH = ["etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler", "coredns", "volume-driver"];
 const ON_EACH_NODE = ["containerd", "kubelet", "kube-proxy"];
 
 /** All daemons of a complete cluster, sorted. */

@@ -21,7 +21,7 @@ interface Image {
 }
 
 export const PAUSE = "pause";
-export const BUSYBOX = "busybox";
+const BUSYBOX = "busybox";
 
 /** etcd, of programs whose names end like that. Those of 3.4 have no etcdutl. */
 function etcd(tag: string, end: string): Image {
@@ -77,25 +77,28 @@ const ENVIRONMENT = ["PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sb
 
 /** A node's container runtime, as far as importing goes. */
 export interface Runtime {
-    folder: string;
     socket: string;
 }
 
 /** Imports all images whose programs there are; what a node already has is left alone. */
 export async function importImages({ home, tools, sandbox }: Context, runtimes: Runtime[]): Promise<void> {
-    const doneOf = (runtime: Runtime) => path.join(runtime.folder, "containerd/images-imported");
-    const empty = runtimes.filter((runtime) => !fs.existsSync(doneOf(runtime)));
-    const there = Object.values(IMAGES).filter(({ files }) => Object.values(files).every((program) => tools[program]));
-    for (const image of empty.length > 0 ? there : []) {
+    const ctr = ({ socket }: Runtime) => [...sandbox.inside, tools.ctr!, "--address", socket, "--namespace", "k8s.io"];
+    const imported = await Promise.all(runtimes.map((runtime) => must([...ctr(runtime), "images", "list", "--quiet"])));
+    const available = Object.values(IMAGES).filter(({ files }) =>
+        Object.values(files).every((program) => tools[program]),
+    );
+    for (const image of available) {
+        const lacking = runtimes.filter((_, index) => !imported[index]!.split("\n").includes(image.name));
+        if (lacking.length === 0) {
+            continue;
+        }
         const archive = path.join(home, "image.tar");
         await writeArchive(image, tools, archive);
-        for (const { socket } of empty) {
-            const ctr = [...sandbox.inside, tools.ctr!, "--address", socket, "--namespace", "k8s.io"];
-            await must([...ctr, "images", "import", archive]);
+        for (const runtime of lacking) {
+            await must([...ctr(runtime), "images", "import", archive]);
         }
         fs.rmSync(archive);
     }
-    empty.forEach((runtime) => fs.writeFileSync(doneOf(runtime), ""));
 }
 
 /** An archive as `docker save` makes it: one layer, its configuration, a manifest. */

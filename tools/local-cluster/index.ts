@@ -11,7 +11,7 @@ import { installAddons } from "./addons";
 import { startControlPlane } from "./control-plane";
 import { importImages } from "./images";
 import { nodesOf } from "./network";
-import { folderOf, makeNetwork, socketOf, startAgents, startRuntime, startServices } from "./node";
+import { makeNetwork, socketOf, startAgents, startRuntime, startServices } from "./node";
 import { ensurePki } from "./pki";
 import { destroySandbox, ensureSandbox, findSandbox, unavailable, type Sandbox } from "./sandbox";
 import { daemonsOf, runningDaemons } from "./daemons";
@@ -69,7 +69,7 @@ export async function startLocalCluster({
             await makeNetwork(context, node, count);
             await startRuntime(context, node);
         }
-        const runtimes = nodes.map((node) => ({ folder: folderOf(home, node), socket: socketOf(node) }));
+        const runtimes = nodes.map((node) => ({ socket: socketOf(node) }));
         await importImages(context, runtimes);
         progress("Kubernetes: node, DNS, storage");
         await installAddons(context);

@@ -16,7 +16,8 @@ import {
     type Node,
 } from "./network";
 import { kubeconfigOf } from "./pki";
-import { HELPER_IMAGE, PROVISIONER_CONFIG, PROVISIONER_NAMESPACE } from "./addons";
+import { PROVISIONER } from "./addons";
+import { startDns } from "./dns";
 import { IMAGES, PAUSE } from "./images";
 import { waitUntil } from "./wait";
 
@@ -84,18 +85,14 @@ export function startAgents(context: Context, node: Node): void {
 }
 
 export function startServices(context: Context): void {
-    const { home } = context;
-    const [first] = nodesOf(1);
-    startDaemon(context, "coredns", ["-conf", write(home, first!, "Corefile", corefile(home))]);
-    startDaemon(context, "local-path-provisioner", [
-        "start",
-        ...["--config", write(home, first!, "provisioner.json", PROVISIONER_CONFIG(home))],
-        ...["--helper-pod-file", path.join(home, "helper-pod.json")],
-        ...["--namespace", PROVISIONER_NAMESPACE],
-        ...["--helper-image", HELPER_IMAGE],
-        ...["--service-account-name", "default"],
-        ...["--kubeconfig", kubeconfigOf(home, "provisioner")],
-    ]);
+    const { home, tools } = context;
+    startDns(context);
+    const volumes = path.join(home, "volumes");
+    fs.mkdirSync(volumes, { recursive: true, mode: 0o755 });
+    const folders = [tools["mkfs.xfs"]!, tools.losetup!].map((file) => path.dirname(file));
+    startDaemon(context, "volume-driver", [PROVISIONER, volumes, kubeconfigOf(home, "provisioner")], {
+        PATH: [...folders, process.env.PATH].join(":"),
+    });
 }
 
 function write(home: string, node: Node, name: string, text: string): string {
@@ -180,17 +177,4 @@ function proxyConfig(home: string, node: Node): object {
         hostnameOverride: node.name,
         conntrack: { maxPerCore: 0 },
     };
-}
-
-/** No cache, and a short life of records elsewhere: pods come and go by the second here. */
-function corefile(home: string): string {
-    return `.:53 {
-    bind ${NODE_ADDRESS}
-    errors
-    kubernetes ${CLUSTER_DOMAIN} in-addr.arpa ip6.arpa {
-        kubeconfig ${kubeconfigOf(home, "coredns")}
-        ttl 2
-    }
-}
-`;
 }

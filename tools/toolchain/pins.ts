@@ -41,7 +41,6 @@ export const VERSITYGW = "1.8.0";
 export const BENCHMARK = "3.6.14";
 /** Azure's storage, for a drill. */
 export const AZURITE = "3.37.0";
-export const LOCAL_PATH_PROVISIONER = required("addons", "github.com/rancher/local-path-provisioner");
 /** Enforces NetworkPolicies, which the network of a local cluster does not do by itself. */
 export const KUBE_NETWORK_POLICIES = required("addons", "sigs.k8s.io/kube-network-policies");
 /** cert-manager's definitions of custom resources, for tests; cert-manager itself does not run there. */

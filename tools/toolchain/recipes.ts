@@ -14,7 +14,6 @@ import {
     KUBE_NETWORK_POLICIES,
     KUBERNETES,
     LEAST_PULUMI,
-    LOCAL_PATH_PROVISIONER,
     OTHER_ETCDS,
     PULUMI,
     PULUMI_YAML,
@@ -168,12 +167,8 @@ export const RECIPES: Record<string, Recipe> = {
         programs: { benchmark: "go.etcd.io/etcd/v3/tools/benchmark" },
         modules: [`go.etcd.io/etcd/v3/tools/benchmark@v${BENCHMARK}`],
     },
-    // These two print no usable version, so one on PATH cannot be told apart.
-    "local-path-provisioner": addon(
-        LOCAL_PATH_PROVISIONER,
-        "local-path-provisioner",
-        "github.com/rancher/local-path-provisioner",
-    ),
+    "volume-driver": addon("local", "volume-driver", "addons/volume-driver"),
+    // It prints no usable version, so one on PATH cannot be told apart.
     "kube-network-policies": addon(
         KUBE_NETWORK_POLICIES,
         "kube-network-policies",

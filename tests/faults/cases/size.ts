@@ -12,7 +12,6 @@ import type { Case } from "../case";
 import { podOf, restarted } from "../pods";
 import type { World } from "../world";
 
-/** As much as the default memory limit of 1 GiB bears beside etcd's log of the last 10,000 writes, which is in memory. */
 const VALUES = 25_000;
 const BYTES = 20_000;
 const CLIENTS = 8;

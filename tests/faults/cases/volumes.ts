@@ -3,30 +3,29 @@ import assert from "assert";
 import * as fs from "fs";
 import * as path from "path";
 
-import { PROVISIONER_NAMESPACE } from "../../../tools/local-cluster/addons";
 import { must } from "../../../tools/support/run";
 import { volumeOf } from "../../support/cluster-disks";
-import { kubectl } from "../../support/cluster-kubectl";
+import { kubectlWith } from "../../support/cluster-kubectl";
 import { seconds } from "../../support/cluster-processes";
 import { listsDuring } from "../../support/member-lists";
 import { waitFor } from "../../support/scripts-wait";
 import type { Case } from "../case";
 import { away, cordoned, describes, nameOf, nodesOf, renewed, saidBy, scale, scaled, sendAway } from "../pods";
+import type { World } from "../world";
 
-const PROVISIONER = ["configmap", "local-path-config", "--namespace", PROVISIONER_NAMESPACE];
-
-/** The storage class makes its volumes with that mode while `work` lasts; they are root's. */
-async function volumesMade(mode: string, work: () => Promise<void>): Promise<void> {
-    const before = await kubectl("get", ...PROVISIONER, "-o", "jsonpath={.data.setup}");
-    const patch = (setup: string) =>
-        kubectl("patch", ...PROVISIONER, "--type=merge", "-p", JSON.stringify({ data: { setup } }));
-    assert.match(before, /-m 0777/);
-    await patch(before.replace("-m 0777", `-m ${mode}`));
-    try {
-        await work();
-    } finally {
-        await patch(before);
-    }
+/** Reserves a volume for that ordinal's next PVC that belongs to root and ignores fsGroup, as some storage drivers do. */
+async function reserveVolumeOfRoot(world: World, ordinal: number): Promise<void> {
+    const directory = fs.mkdtempSync(path.join(process.env.TEST_WORK!, "volume-"));
+    fs.chmodSync(directory, 0o755);
+    const spec = {
+        capacity: { storage: "1Gi" },
+        accessModes: ["ReadWriteOnce"],
+        storageClassName: "local-path",
+        hostPath: { path: directory },
+        claimRef: { namespace: world.stack.namespace, name: `datadir-${nameOf(world, ordinal)}` },
+    };
+    const volume = { apiVersion: "v1", kind: "PersistentVolume", metadata: { generateName: "of-root-" }, spec };
+    await kubectlWith(JSON.stringify(volume), "create", "-f", "-");
 }
 
 /** The volume's files from now on: those of that folder, as they are there. */
@@ -41,20 +40,19 @@ export const VOLUMES: Case[] = [
     {
         id: "56",
         title: "a pod joins on a volume that it cannot write",
-        injected:
-            "kubectl scale 3→4 with a storage class that makes volumes of root with mode 0755; later chmod 0777; 4→3",
+        injected: "kubectl scale 3→4 onto a volume of root with mode 0755; later chmod 0777; 4→3",
         run: async (world) => {
             await world.stack.kubectl("delete", "pvc", `datadir-${nameOf(world, 3)}`, "--ignore-not-found");
+            await reserveVolumeOfRoot(world, 3);
             const lists = await listsDuring(
                 () => world.view.members(),
-                () =>
-                    volumesMade("0755", async () => {
-                        await scale(world, 4);
-                        await waitFor("the pod's scripts to begin", async () => (await saidBy(world, 3)) !== "", {
-                            limit: 120,
-                        });
-                        await seconds(30);
-                    }),
+                async () => {
+                    await scale(world, 4);
+                    await waitFor("the pod's scripts to begin", async () => (await saidBy(world, 3)) !== "", {
+                        limit: 120,
+                    });
+                    await seconds(30);
+                },
             );
             const volume = await volumeOf(world.stack, 3);
             assert.equal(fs.statSync(volume).mode & 0o777, 0o755);
