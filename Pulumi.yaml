@@ -28,7 +28,7 @@ config:
   resources:
     type: object
     default: {}
-    description: Requests and limits of the etcd container; for a busy cluster start at 4 CPU and 4Gi. What is not set keeps its default. {} means requests 100m CPU and 256Mi memory, limit 1Gi memory. A change restarts one member at a time.
+    description: Requests and limits of the etcd container (sizing); for a busy cluster start at 4 CPU and 4Gi. What is not set keeps its default. {} means requests 100m CPU and 256Mi memory; memory limit 768Mi above the quota, at least 1Gi. A change restarts one member at a time.
   affinity:
     type: string
     default: soft
@@ -68,7 +68,7 @@ config:
   etcdFlags:
     type: object
     default: {}
-    description: Flags of etcd by name, such as heartbeat-interval (pulumi config set --path 'etcdFlags["heartbeat-interval"]' 500); those that the program owns are refused. {} means etcd's own. A change restarts one member at a time.
+    description: Flags of etcd by name, such as heartbeat-interval (pulumi config set --path 'etcdFlags["heartbeat-interval"]' 500); those that the program owns are refused. {} means etcd's own, but for snapshot-count, snapshot-catchup-entries and max-wals, which follow memory and volume. A change restarts one member at a time.
   enableV2:
     type: boolean
     default: false

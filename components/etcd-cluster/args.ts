@@ -266,7 +266,7 @@ export interface EtcdClusterArgs<Pod = EtcdPod> {
      * Requests and limits of the etcd container. The default fits a laptop; a busy cluster wants 4 CPU and 4Gi. What is not set keeps its
      * default, but no request is above a limit that is set, and no limit below a request.
      * Changing it restarts one member at a time.
-     * @default requests 100m CPU and 256Mi memory, limit 1Gi memory
+     * @default requests 100m CPU and 256Mi memory; memory limit 768Mi above the quota, at least 1Gi
      */
     resources?: EtcdResources;
     /**
@@ -337,7 +337,7 @@ export interface EtcdClusterArgs<Pod = EtcdPod> {
      * allowed, but for what the program or its scripts own, which is refused with the key that sets it. A flag that another version
      * calls by another name is refused with that name.
      * Changing it restarts one member at a time; until the last one has restarted, members differ in it.
-     * @default etcd's own
+     * @default etcd's own, but for `snapshot-count`, `snapshot-catchup-entries` and `max-wals`, which follow memory and volume
      * @see https://etcd.io/docs/latest/op-guide/configuration/
      */
     etcdFlags?: Record<string, string>;

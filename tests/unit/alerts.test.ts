@@ -74,6 +74,8 @@ const version = (ordinal: number, number: string) => of(ordinal, "etcd_server_ve
 const identity = (ordinal: number, id: string, address = ordinal) =>
     `etcd_server_id{${member(ordinal, address)}, server_id="${id}"}`;
 const backup = (metric: string) => `${metric}{namespace="data", cluster="db", job="etcd-backup-metrics"}`;
+const volume = (what: string, pod: string) =>
+    `kubelet_volume_stats_${what}_bytes{namespace="data", persistentvolumeclaim="datadir-${pod}", job="kubelet"}`;
 const REPLICAS = 'kube_statefulset_replicas{namespace="data", statefulset="db"}';
 const READY = 'kube_statefulset_status_replicas_ready{namespace="data", statefulset="db"}';
 const JOB = 'kube_job_failed{namespace="data", job_name="db-rollout", condition="true"}';
@@ -88,6 +90,10 @@ const ofMember = (ordinal: number): Series => ({
     [of(ordinal, "etcd_server_quota_backend_bytes")]: steady(QUOTA),
     [of(ordinal, "etcd_disk_defrag_inflight")]: steady(0),
     [corrupt(ordinal)]: steady(1),
+    [of(ordinal, "go_memstats_sys_bytes")]: steady(2 ** 30),
+    [of(ordinal, "go_memstats_heap_released_bytes")]: steady(0.25 * 2 ** 30),
+    [volume("capacity", `db-${ordinal}`)]: steady(100),
+    [volume("available", `db-${ordinal}`)]: steady(25),
     [version(ordinal, "3.6.16")]: steady(1),
     [handled(ordinal, "KV", "ResourceExhausted")]: steady(0),
     // An ended watch counts as a failed call, and is none.
@@ -133,6 +139,24 @@ const issued = (days: number, label = "namespace", time = "expiration") => ({
 
 const CASES: Case[] = [
     { what: "all is well", series: WELL },
+    {
+        what: "the heap of a member stays above GOMEMLIMIT",
+        series: { ...WELL, [of(1, "go_memstats_heap_released_bytes")]: from(0.25 * 2 ** 30, 0.125 * 2 ** 30) },
+        fire: ["EtcdMemoryHigh warning"],
+    },
+    {
+        what: "a volume is nearly full",
+        series: { ...WELL, [volume("available", "db-2")]: from(25, 5) },
+        fire: ["EtcdVolumeFillingUp critical", "EtcdVolumeFillingUp warning"],
+    },
+    {
+        what: "the volume of another cluster is full",
+        series: {
+            ...WELL,
+            [volume("capacity", "db-other-0")]: steady(100),
+            [volume("available", "db-other-0")]: steady(0),
+        },
+    },
     {
         what: "members were restarted one after the other, and the leader changed three times",
         closely: true,

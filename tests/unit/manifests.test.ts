@@ -139,7 +139,10 @@ describe("the StatefulSet", () => {
     it("configures etcd's container by names only", () => {
         const { env, command, ports, lifecycle, readinessProbe, livenessProbe } = etcd();
         assert.deepEqual(
-            env.map(({ name, value, valueFrom }: any) => [name, value ?? valueFrom.fieldRef.fieldPath]),
+            env.map(({ name, value, valueFrom }: any) => [
+                name,
+                value ?? valueFrom.fieldRef?.fieldPath ?? valueFrom.resourceFieldRef.resource,
+            ]),
             [
                 ["POD_NAME", "metadata.name"],
                 ["POD_NAMESPACE", "metadata.namespace"],
@@ -152,11 +155,16 @@ describe("the StatefulSet", () => {
                 ["PATH", "/toolbox:/usr/local/bin:/usr/local/sbin:/usr/bin:/usr/sbin:/bin:/sbin"],
                 ["HOME", "/state"],
                 ["TLS_DIR", "/secrets/tls"],
+                ["MEMORY_LIMIT_MIB", "limits.memory"],
                 // etcd takes variables of this kind for flags, and logs them with their values: these are meant so, and no others.
                 ["ETCD_QUOTA_BACKEND_BYTES", "268435456"],
                 ["ETCD_AUTO_COMPACTION_MODE", "periodic"],
                 ["ETCD_AUTO_COMPACTION_RETENTION", "1h"],
                 ["COMPARE_AT_START", "ETCD_FEATURE_GATES=CompactHashCheck=true,InitialCorruptCheck="],
+                ["ETCD_MAX_WALS", "2"],
+                ["ETCD_SNAPSHOT_CATCHUP_ENTRIES", "173"],
+                ["ETCD_SNAPSHOT_COUNT", "100"],
+                ["GOMEMLIMIT", "768MiB"],
             ],
         );
         const old = etcd({ enableV2: true, version: "3.5.35" }).env.map(({ name }: any) => name);

@@ -36,10 +36,9 @@ describe("options", () => {
         }
     });
 
-    it("have the quota that docs/operations.md says they have", () => {
-        const text = fs.readFileSync(path.join(__dirname, "../../docs/operations.md"), "utf8");
-        const [, table] = /by default \|\n\|---\|---\|\n((?:\|.*\n)+)/.exec(text)!;
-        const rows = [...table!.matchAll(/^\| (\d+Gi)(?: and more)? \| (\d+[MG]i)\b/gm)];
+    it("have the quota that docs/sizing.md says they have", () => {
+        const text = fs.readFileSync(path.join(__dirname, "../../docs/sizing.md"), "utf8");
+        const rows = [...text.matchAll(/^\| (\d+Gi)(?: and more|, the default)? \| (\d+[MG]i)\b/gm)];
         assert.equal(rows.length, 4);
         for (const [row, storageSize, quota] of rows) {
             assert.equal(resolve({ storageSize }).quotaBackendBytes, parseQuantity(quota!), row);

@@ -7,8 +7,9 @@
  */
 import { certificateObjects } from "./cert-manager";
 import type { EtcdOptions } from "../options";
-import { namesOf } from "../names";
+import { CLAIM, namesOf } from "../names";
 import { longestPause } from "../validation/cron";
+import { parseQuantity } from "../validation/quantity";
 
 export interface Alert {
     /** Two of one name differ in severity: Alertmanager's usual rule then mutes the warning beside what is critical. */
@@ -40,6 +41,7 @@ export function alerts(options: EtcdOptions, members: string, where: string, cer
         replaced(options.name, members, where),
         ...speed(members),
         ...database(members),
+        ...capacity(options, members, where),
         ...(options.defragmentation === "off" ? [] : [overdue(members, options.defragmentation)]),
         ...rollouts(options, members, where),
         ...certificates(options, where, certificateEnds),
@@ -76,7 +78,7 @@ function availability(name: string, members: string, where: string): Alert[] {
             for: "2m",
             summary: "etcd has no leader",
             description: "No member serves: reads and writes fail. Or Prometheus cannot reach any of them any more.",
-            runbook: "operations.md#quorum-lost",
+            runbook: "operations.md#no-leader",
         },
         {
             name: "EtcdLearnerWaits",
@@ -188,6 +190,39 @@ function database(members: string): Alert[] {
             description: "Pod {{ $labels.pod }} has answered nobody for ten minutes.",
             runbook: "operations.md#defragmentation",
         },
+    ];
+}
+
+/** Memory and volume, which end a member instead of raising an alarm. */
+function capacity({ name, resources }: EtcdOptions, members: string, where: string): Alert[] {
+    const limit = resources.limits.memory!;
+    // Not the resident size: that counts the mapped database, which the kernel takes back when memory is short.
+    const heap = `go_memstats_sys_bytes{${members}} - go_memstats_heap_released_bytes{${members}}`;
+    const claims = `{namespace="${where}", persistentvolumeclaim=~"${CLAIM}-${name}-[0-9]+"}`;
+    const used = `1 - kubelet_volume_stats_available_bytes${claims} / kubelet_volume_stats_capacity_bytes${claims}`;
+    const volume = (severity: Alert["severity"], percent: number): Alert => ({
+        name: "EtcdVolumeFillingUp",
+        severity,
+        expr: `max by (namespace, persistentvolumeclaim) (100 * (${used})) > ${percent}`,
+        for: "5m",
+        summary: `A volume of etcd is ${percent} % full`,
+        description:
+            "PVC {{ $labels.persistentvolumeclaim }} is {{ $value | humanize }} % full. A full volume stops the member. Raise storageSize.",
+        runbook: "sizing.md#memory-and-volume",
+    });
+    return [
+        {
+            name: "EtcdMemoryHigh",
+            severity: "warning",
+            // Above GOMEMLIMIT: the garbage collector cannot free enough any more.
+            expr: `100 * (${heap}) / ${parseQuantity(limit)} > 80`,
+            for: "5m",
+            summary: "A member of etcd is close to its memory limit",
+            description: `Pod {{ $labels.pod }} uses {{ $value | humanize }} % of ${limit} and may be OOM-killed. Raise resources.limits.memory.`,
+            runbook: "sizing.md#memory-and-volume",
+        },
+        volume("warning", 80),
+        volume("critical", 90),
     ];
 }
 

@@ -4,6 +4,7 @@ import type * as pulumi from "@pulumi/pulumi";
 
 import { CLIENT_PORT, CONTAINER, METRICS_PORT, PEER_PORT } from "../names";
 import type { EtcdOptions } from "../options";
+import { goMemoryLimit, sizedFlags } from "../sizing";
 import { etcdVariables } from "./comparison";
 import { CONFINED, run, scriptEnvironment } from "./pod";
 import { etcdMounts } from "./volumes";
@@ -23,11 +24,17 @@ export function etcdContainer(
         command: run("start.sh"),
         env: [
             ...scriptEnvironment(options, initialClusterToken),
+            // For the message after an OOM kill.
+            {
+                name: "MEMORY_LIMIT_MIB",
+                valueFrom: { resourceFieldRef: { resource: "limits.memory", divisor: "1Mi" } },
+            },
             // For etcd itself, which takes every flag that it is not given from a variable of that name.
             { name: "ETCD_QUOTA_BACKEND_BYTES", value: String(options.quotaBackendBytes) },
             ...compaction(options),
             ...(options.enableV2 ? [{ name: "ETCD_ENABLE_V2", value: "true" }] : []),
-            ...etcdVariables(options),
+            ...etcdVariables({ version: options.version, etcdFlags: sizedFlags(options) }),
+            { name: "GOMEMLIMIT", value: goMemoryLimit(options) },
         ],
         ports: [
             { name: "client", containerPort: CLIENT_PORT },

@@ -8,7 +8,8 @@ export const ETCD = {
         kind: "object",
         check: isFlags,
         allowed: "a map of names of etcd's flags, without dashes before them, to texts",
-        defaultText: "etcd's own",
+        defaultText:
+            "etcd's own, but for `snapshot-count`, `snapshot-catchup-entries` and `max-wals`, which follow memory and volume",
         option: ({ etcdFlags = {} }) => etcdFlags,
         description:
             "[Flags of etcd](docs/clusters.md#flags-of-etcd) by name, such as `heartbeat-interval` (`pulumi config set --path 'etcdFlags[\"heartbeat-interval\"]' 500`); those that the program owns are refused",

@@ -1,8 +1,10 @@
 /** How many members there are, what they are called, and where they run. */
-import { EtcdAffinity, type EtcdResources } from "../args";
+import { EtcdAffinity, type EtcdClusterArgs, type EtcdResources } from "../args";
 import { completed } from "../resources";
 import { isDnsLabel, isInteger, isOneOf, isResources, isServiceName } from "../validation/checks";
+import { inMebi, memoryFor } from "../validation/database-quota";
 import { QUANTITIES, REFUSED, RESTARTS, type Settings } from "./setting";
+import { quotaOf } from "./storage";
 
 /** etcd advises seven members at most; nine leave room for an exchange. */
 export const MOST_REPLICAS = 9;
@@ -15,11 +17,14 @@ const INITIAL_CLUSTER_SIZE = 3;
 /** Longest name for which `<name>-<ordinal>`, `<name>-client` and the label of a revision still fit. */
 const NAME_LIMIT = 52;
 
-/** Fits a laptop; kubectl, which the scripts run, needs some 50 MB beside etcd. */
-const RESOURCES: EtcdResources = {
-    requests: { cpu: "100m", memory: "256Mi" },
-    limits: { memory: "1Gi" },
-};
+/** The requests fit a laptop. The limit follows the quota, and is never below 1Gi. */
+function defaultResources(args: EtcdClusterArgs): EtcdResources {
+    const needed = memoryFor(quotaOf(args));
+    return {
+        requests: { cpu: "100m", memory: "256Mi" },
+        limits: { memory: needed > 2 ** 30 ? inMebi(needed) : "1Gi" },
+    };
+}
 
 export const MEMBERS = {
     replicas: {
@@ -64,10 +69,10 @@ export const MEMBERS = {
         kind: "object",
         check: isResources,
         allowed: QUANTITIES,
-        defaultText: "requests 100m CPU and 256Mi memory, limit 1Gi memory",
-        option: ({ resources }) => completed(RESOURCES, resources),
+        defaultText: "requests 100m CPU and 256Mi memory; memory limit 768Mi above the quota, at least 1Gi",
+        option: (args) => completed(defaultResources(args), args.resources),
         description:
-            "Requests and limits of the etcd container; for a busy cluster start at 4 CPU and 4Gi. What is not set keeps its default",
+            "Requests and limits of the etcd container ([sizing](docs/sizing.md)); for a busy cluster start at 4 CPU and 4Gi. What is not set keeps its default",
         change: RESTARTS,
     },
     affinity: {

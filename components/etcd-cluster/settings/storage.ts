@@ -1,4 +1,5 @@
 /** The members' volumes, and how large etcd's database on them may become. */
+import type { EtcdClusterArgs } from "../args";
 import { isCompaction, isLabels, isObjectName, isQuota, isStorageSize } from "../validation/checks";
 import { CRON_SCHEDULE, isCronSchedule } from "../validation/cron";
 import { defaultQuota } from "../validation/database-quota";
@@ -6,6 +7,10 @@ import { parseQuantity } from "../validation/quantity";
 import { LABELS, REFUSED, RESTARTS, type Settings } from "./setting";
 
 const STORAGE_SIZE = "1Gi";
+
+/** In bytes, as etcd takes it. */
+export const quotaOf = ({ quotaBackendBytes, storageSize = STORAGE_SIZE }: EtcdClusterArgs): number =>
+    quotaBackendBytes ? Math.floor(parseQuantity(quotaBackendBytes)!) : defaultQuota(parseQuantity(storageSize)!);
 
 const VOLUMES_STAY = "Kubernetes cannot change the volumes of a StatefulSet";
 
@@ -34,11 +39,7 @@ export const STORAGE = {
         check: isQuota,
         allowed: "a Kubernetes quantity such as 2Gi, at least 16Mi and less than `storageSize`",
         defaultText: "what the volume has room for: 256Mi of 1Gi, at most 2Gi",
-        // In bytes, as etcd takes it.
-        option: ({ quotaBackendBytes, storageSize = STORAGE_SIZE }) =>
-            quotaBackendBytes
-                ? Math.floor(parseQuantity(quotaBackendBytes)!)
-                : defaultQuota(parseQuantity(storageSize)!),
+        option: quotaOf,
         description:
             "Size of the database at which [etcd stops writes](docs/operations.md#the-database-is-full), 16Mi or more and less than `storageSize`",
         change: RESTARTS,

@@ -9,11 +9,7 @@ export const MOST_ADVISED_QUOTA = 8 * GIBI;
 /** "8" is eight bytes: a forgotten unit is the mistake that this is for. */
 export const LEAST_QUOTA = 16 * MEBI;
 
-/**
- * What lies beside the database: etcd keeps five files of its write-ahead log and allocates the next one, 64 MB each. It deletes
- * older ones twice a minute, so there may be more for a while. That, its small snapshot files and what the file system itself takes
- * is the rest of this.
- */
+/** What lies beside the database: the WAL files, which sizing.ts keeps within this, and the file system's own overhead. */
 const BESIDE = 512 * MEBI;
 
 /**
@@ -29,6 +25,9 @@ export const roomFor = (quota: number) => 2 * quota + BESIDE;
 export function defaultQuota(storage: number): number {
     return Math.floor(Math.min(USUAL_QUOTA, Math.max((storage - BESIDE) / 2, storage / 4)));
 }
+
+/** The memory limit that holds a full database: etcd maps all of it, and needs the rest for the raft log and the key index. */
+export const memoryFor = (quota: number): number => Math.ceil(quota / MEBI + 768) * MEBI;
 
 /** For people; rounded down, so that what it says is not too much, or up, so that it is not too little. */
 export const inMebi = (bytes: number, round = Math.floor) => `${round(bytes / MEBI)}Mi`;

@@ -4,6 +4,7 @@
  */
 import type { EtcdClusterArgs } from "../args";
 import type { EtcdOptions } from "../options";
+import { sizingWarnings } from "../sizing";
 import { isIssuedTo } from "../tls/issuer-reference";
 import { isNarrow } from "./balancer";
 import { defaultQuota, inMebi, MOST_ADVISED_QUOTA, roomFor } from "./database-quota";
@@ -17,6 +18,7 @@ export function warningsOf(options: EtcdOptions, args: EtcdClusterArgs): string[
         ...versionWarnings(options),
         ...affinityWarnings(options),
         ...storageWarnings(options, args),
+        ...sizingWarnings(options),
         ...certificateWarnings(options),
         ...clientWarnings(options),
         ...balancerWarnings(options),

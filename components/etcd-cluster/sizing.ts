@@ -1,0 +1,98 @@
+/**
+ * Makes the database quota the first limit that a cluster hits, before memory and before the volume: only NOSPACE is recoverable online.
+ * etcd bounds its raft log by a number of entries, not by bytes, so the numbers here assume that every entry is as large as a request may be.
+ * Pure; all sizes are in bytes.
+ */
+import type { EtcdOptions } from "./options";
+import { inMebi, memoryFor } from "./validation/database-quota";
+import { parseQuantity } from "./validation/quantity";
+
+const MEBI = 2 ** 20;
+
+/** etcd's own defaults. Nothing is ever raised above them. */
+const ETCD_DEFAULTS = { requestBytes: 1.5 * MEBI, snapshotCount: 10_000, catchUpEntries: 5000 };
+/** Fewer would make snapshots more frequent without saving a WAL file. From 3.6 on, etcd also trims its log in memory at this interval. */
+const LEAST_ENTRIES = 100;
+
+/** Shares of the memory limit: for the raft log, and for the whole Go heap. The rest is for kubectl, etcdctl and the page cache. */
+const LOG_SHARE = 0.4;
+const HEAP_SHARE = 0.75;
+
+export type Sized = Pick<EtcdOptions, "version" | "etcdFlags" | "resources" | "storageSize" | "quotaBackendBytes">;
+
+const memoryLimit = ({ resources }: Sized): number => parseQuantity(resources.limits.memory!)!;
+const entryBytes = ({ etcdFlags }: Sized): number =>
+    Number(etcdFlags["max-request-bytes"] ?? ETCD_DEFAULTS.requestBytes);
+const minorOf = ({ version }: Sized): string => /\d+\.\d+/.exec(version)![0];
+
+/** How many entries fit in memory. A restart reads all since the last snapshot, so this bounds snapshot-count too. */
+const entriesInMemory = (options: Sized): number =>
+    Math.floor((LOG_SHARE * memoryLimit(options)) / entryBytes(options));
+
+/**
+ * How many entries fit on the volume beside the file system, two copies of the database, and the WAL files being written and preallocated.
+ * Half of that space stays free for what is written until etcd next deletes old WAL files, which it does every 30 s.
+ */
+function entriesOnVolume(options: Sized): number {
+    const usable = 0.97 * parseQuantity(options.storageSize)! - 72 * MEBI;
+    return Math.floor((usable - 2 * options.quotaBackendBytes - 128 * MEBI) / 2 / entryBytes(options));
+}
+
+const entries = (fitting: number): number => Math.max(LEAST_ENTRIES, Math.floor(fitting));
+
+/** The largest values that fit. Before 3.6 the log in memory is trimmed only at a snapshot, so the two share that memory. */
+function fittingEntries(options: Sized): { snapshotCount: number; catchUpEntries: number } {
+    const inMemory = entriesInMemory(options);
+    const shared = ["3.4", "3.5"].includes(minorOf(options));
+    const snapshotCount = entries(Math.min(entriesOnVolume(options), shared ? inMemory / 2 : inMemory));
+    return { snapshotCount, catchUpEntries: entries(inMemory - (shared ? snapshotCount : LEAST_ENTRIES)) };
+}
+
+/** The flag for catch-up entries: under the name that the user chose, else that of the version. 3.4 has none. */
+function catchUpFlag(options: Sized): string | undefined {
+    const [current, experimental] = ["snapshot-catchup-entries", "experimental-snapshot-catchup-entries"];
+    if (minorOf(options) === "3.4") {
+        return undefined;
+    }
+    return minorOf(options) === "3.5" || experimental in options.etcdFlags ? experimental : current;
+}
+
+/** The user's flags, and the derived ones where the user set none. */
+export function sizedFlags(options: Sized): Record<string, string> {
+    const { snapshotCount, catchUpEntries } = fittingEntries(options);
+    const catchUp = catchUpFlag(options);
+    return {
+        "snapshot-count": String(Math.min(snapshotCount, ETCD_DEFAULTS.snapshotCount)),
+        ...(catchUp && { [catchUp]: String(Math.min(catchUpEntries, ETCD_DEFAULTS.catchUpEntries)) }),
+        // etcd keeps the files that it needs anyway; its default of five would hold 320 MB for good.
+        "max-wals": "2",
+        ...options.etcdFlags,
+    };
+}
+
+/** Without it Go lets the heap grow to twice what is in use, whatever the container's limit is. */
+export const goMemoryLimit = (options: Sized): string => `${Math.floor((HEAP_SHARE * memoryLimit(options)) / MEBI)}MiB`;
+
+/** One sentence for each value of the user's that cannot hold the quota. */
+export function sizingWarnings(options: Sized): string[] {
+    const { quotaBackendBytes: quota, resources, etcdFlags } = options;
+    const warnings: string[] = [];
+    if (memoryLimit(options) < memoryFor(quota)) {
+        warnings.push(
+            `resources.limits.memory is ${resources.limits.memory}: members may be OOM-killed before the database reaches its quota of ${inMebi(quota)}. Raise the limit to ${inMebi(memoryFor(quota))}, or lower quotaBackendBytes. See docs/sizing.md, 'Memory and volume'.`,
+        );
+    }
+    const { snapshotCount, catchUpEntries } = fittingEntries(options);
+    const limits: [flag: string | undefined, most: number, outcome: string][] = [
+        ["snapshot-count", snapshotCount, "fill the volume or the memory"],
+        [catchUpFlag(options), catchUpEntries, "fill the memory"],
+    ];
+    for (const [flag, most, outcome] of limits) {
+        if (flag !== undefined && Number(etcdFlags[flag]) > most) {
+            warnings.push(
+                `etcdFlags.${flag} is ${etcdFlags[flag]}: with large values that many raft entries ${outcome} before the quota stops writes. Set it to at most ${most}, unset it, or lower max-request-bytes. See docs/sizing.md, 'Memory and volume'.`,
+            );
+        }
+    }
+    return warnings;
+}

@@ -1,0 +1,129 @@
+// Whether the quota is the first limit with default settings, and what the derived flags cost: `npm run bench:sizing`. Figures for
+// docs/sizing.md. Outcomes are asserted, times are not.
+import assert from "assert";
+import * as fs from "fs";
+import * as path from "path";
+
+import { resolve } from "../../../components/etcd-cluster/options";
+import { must } from "../../../tools/support/run";
+import { seed } from "../../support/cluster-data";
+import { volumeOf } from "../../support/cluster-disks";
+import { EtcdView } from "../../support/cluster-etcd";
+import { etcdOf, frozen } from "../../support/cluster-processes";
+import { EtcdStack, type Settings } from "../../support/cluster-stack";
+import { call, login } from "../../support/scripts-client";
+import { waitFor } from "../../support/scripts-wait";
+
+const OVERWRITE = { seconds: 120, bytesPerSecond: 10e6, mostPerSecond: 1000 };
+
+/** A new cluster, and etcd's own load generator for it. */
+async function start(stack: EtcdStack) {
+    await stack.upped();
+    const view = await EtcdView.of(stack);
+    const ca = path.join(process.env.TEST_WORK!, "ca.crt");
+    fs.writeFileSync(ca, String((await stack.outputs()).caCert));
+    const put = (options: Record<string, string | number | boolean>, urls = view.endpoints) =>
+        must([
+            ...["benchmark", `--endpoints=${urls.join()}`, `--cacert=${ca}`, `--user=root:${view.password}`, "put"],
+            ...Object.entries(options).map(([name, value]) => `--${name}=${value}`),
+        ]);
+    return { view, put };
+}
+
+const metricsOf = async ({ address }: { address: string }) => (await fetch(`http://${address}:2381/metrics`)).text();
+const metric = (text: string, name: string) => Number(new RegExp(`^${name}(?:{.*})? (.*)$`, "m").exec(text)?.[1] ?? 0);
+
+/** Runs `work`, asserts that no member crashed, and prints the peaks. Returns the alarms. */
+async function observed(what: string, stack: EtcdStack, view: EtcdView, work: () => Promise<unknown>) {
+    const pods = await view.pods();
+    const pids = pods.map(({ containerId }) => etcdOf(containerId));
+    const volumes = await Promise.all(pods.map((_, ordinal) => volumeOf(stack, ordinal)));
+    let [memory, used] = [0, 0];
+    const timer = setInterval(() => {
+        const statuses = pids.map((pid) => `/proc/${pid}/status`).filter((file) => fs.existsSync(file));
+        const heaps = statuses.map((file) => Number(/RssAnon:\s+(\d+)/.exec(fs.readFileSync(file, "utf8"))?.[1] ?? 0));
+        memory = Math.max(memory, ...heaps);
+        used = Math.max(
+            used,
+            ...volumes.map((each) => fs.statfsSync(each)).map(({ bavail, blocks }) => 1 - bavail / blocks),
+        );
+    }, 500);
+    const begun = performance.now();
+    await work().finally(() => clearInterval(timer));
+    const seconds = Math.round((performance.now() - begun) / 1000);
+    console.log(
+        `      ${what}: ${seconds} s, peak memory ${memory >> 10} MiB, peak volume use ${Math.round(100 * used)} %`,
+    );
+    assert.deepEqual(
+        (await view.pods()).map(({ containerId }) => etcdOf(containerId)),
+        pids,
+        "an etcd has crashed",
+    );
+    const token = await waitFor("a login", () => login(view.endpoint, view.password));
+    const { alarms = [] } = await call(view.endpoint, "maintenance/alarm", {}, token);
+    return [...new Set((alarms as { alarm: string }[]).map(({ alarm }) => alarm))];
+}
+
+describe("with default settings", () => {
+    for (const [storageSize, bytes] of [
+        ["1Gi", 1e3],
+        ["1Gi", 1e5],
+        ["1Gi", 1e6],
+        ["5Gi", 1e6],
+    ] as const) {
+        it(`values of ${bytes / 1000} kB on ${storageSize} reach a steady state when overwritten, and NOSPACE when added`, () =>
+            EtcdStack.with({ storageSize }, async (stack) => {
+                const { view, put } = await start(stack);
+                const load = { "val-size": bytes, conns: 3, clients: bytes < 1e5 ? 100 : 6 };
+                const rate = Math.min(OVERWRITE.mostPerSecond, OVERWRITE.bytesPerSecond / bytes);
+                const compacting = { "compact-interval": "5s", "compact-index-delta": 1 };
+                const overwrite = () => put({ ...load, ...compacting, rate, total: rate * OVERWRITE.seconds });
+                assert.deepEqual(await observed(`one key, ${rate} times a second`, stack, view, overwrite), []);
+
+                const total = Math.ceil((1.1 * resolve({ storageSize }).quotaBackendBytes) / bytes);
+                const fill = () => put({ ...load, total, "sequential-keys": true, "key-space-size": total });
+                assert.deepEqual(await observed(`${total} keys at full speed`, stack, view, fill), ["NOSPACE"]);
+            }));
+    }
+});
+
+describe("the cost of the derived flags", () => {
+    const ETCD_DEFAULTS = { "snapshot-count": "10000", "snapshot-catchup-entries": "5000", "max-wals": "5" };
+    const small = { "val-size": 256, conns: 3, clients: 100, "key-space-size": 1000 };
+
+    async function measure(stack: EtcdStack) {
+        const { view, put } = await start(stack);
+        const writes = Number(/Requests\/sec:\s+([\d.]+)/.exec(await put({ ...small, total: 40_000 }))![1]);
+        await seed(view, 200);
+        const [pods, leader] = [await view.pods(), await view.leader()];
+        const follower = pods[(leader + 1) % 3]!;
+        // A container that is frozen and then killed keeps its address, and loses what was on its way to it.
+        const pid = etcdOf(follower.containerId);
+        await frozen([pid], async () => {
+            await put({ ...small, total: 2000 }, [view.endpoints[leader]!]);
+            process.kill(pid, "SIGKILL");
+        });
+        const begun = performance.now();
+        const applied = async (pod: { address: string }) =>
+            metric(await metricsOf(pod), "etcd_server_proposals_applied_total");
+        const target = await applied(pods[leader]!);
+        await waitFor("the follower to catch up", async () => (await applied(follower)) >= target);
+        const seconds = (performance.now() - begun) / 1000;
+        const whole = metric(await metricsOf(follower), "etcd_network_snapshot_receive_success") > 0;
+        console.log(
+            `      ${Math.round(writes)} writes/s; catch-up ${seconds.toFixed(1)} s, from ${whole ? "a snapshot" : "the log"}`,
+        );
+        return { writes, seconds };
+    }
+
+    it("for values of 256 bytes, and for a member of a 200 MB cluster that missed 2,000 writes", async () => {
+        const results: { writes: number; seconds: number }[] = [];
+        for (const settings of [{ etcdFlags: ETCD_DEFAULTS }, {}] as Settings[]) {
+            await EtcdStack.with(settings, async (stack) => void results.push(await measure(stack)));
+        }
+        const ratio = (figure: "writes" | "seconds") => (results[1]![figure] / results[0]![figure]).toFixed(2);
+        console.log(
+            `      derived flags against etcd's defaults: writes ${ratio("writes")}, catch-up time ${ratio("seconds")}`,
+        );
+    });
+});
