@@ -2,11 +2,13 @@
 import { EtcdCluster } from "./components";
 import { onClusterOfStack } from "./stacks/cluster-of-stack";
 import { clusterArgs } from "./stacks/config";
+import { warnIfUnhealthy } from "./stacks/health";
 import { watchRollout } from "./stacks/refused-rollout";
 
 // A constant: were it the configured name, a new name would be a second cluster instead of an error.
 const cluster = onClusterOfStack((opts) => new EtcdCluster("etcd", clusterArgs(), opts));
 watchRollout(cluster);
+warnIfUnhealthy(cluster);
 
 export const endpoint = cluster.endpoint;
 export const endpoints = cluster.endpoints;

@@ -97,6 +97,7 @@ export class EtcdCluster extends pulumi.ComponentResource {
         const claims = size.grown.apply(claimVerbs);
 
         const scripts = readScripts();
+        const request = new k8s.core.v1.ConfigMap(`${name}-recovery`, recoveryRequest(options, recovery), children);
         const needs = [
             new k8s.core.v1.Service(`${name}-headless`, headlessService(options), children),
             ...(secrets.rootPassword
@@ -134,7 +135,7 @@ export class EtcdCluster extends pulumi.ComponentResource {
                         ...markerOptions(last !== undefined && last.marker !== MARKER_LAYOUT),
                     }),
             ),
-            new k8s.core.v1.ConfigMap(`${name}-recovery`, recoveryRequest(options, recovery), children),
+            request,
             ...account(name, memberAccess(options, claims), children),
             new k8s.networking.v1.NetworkPolicy(name, networkPolicy(options), children),
             ...(options.egress === "restricted"
@@ -182,7 +183,15 @@ export class EtcdCluster extends pulumi.ComponentResource {
         const { generation } = set.metadata;
         const { rotation } = secrets;
         const { clients: users } = options;
-        const occasion = { generation, recovery, acceptVolumes, storageSize: size.grown, rotation, clients: users };
+        const occasion = {
+            generation,
+            request: request.metadata.resourceVersion,
+            recovery,
+            acceptVolumes,
+            storageSize: size.grown,
+            rotation,
+            clients: users,
+        };
         const applications = clients(name, options, this, certificates, this);
         const job = new k8s.batch.v1.Job(
             `${name}-rollout`,

@@ -369,8 +369,8 @@ describe("EtcdCluster", () => {
         assert.equal(before.filter((name) => name === "etcd").length, 5);
         // The rollout waits for the StatefulSet, its account and its rights.
         const rollout = of("Job")[0]!.dependsOn;
-        const others = ["etcd-cluster-token", "etcd-rollout", "etcd-rollout", "etcd-rollout", "etcd-storage-size"];
-        assert.deepEqual(rollout, ["etcd", ...others]);
+        const access = ["etcd-rollout", "etcd-rollout", "etcd-rollout"];
+        assert.deepEqual(rollout, ["etcd", "etcd-cluster-token", "etcd-recovery", ...access, "etcd-storage-size"]);
     });
 
     it("has a policy of what pods connect to where egress is restricted, made before the pods", async () => {

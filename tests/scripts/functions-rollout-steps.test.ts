@@ -102,9 +102,10 @@ describe("a step of the rollout", () => {
         assert.equal(many(9).out, "again");
     });
 
-    it("is the last when there is nothing to restart", () => {
+    it("fails when there are no members to apply a change to", () => {
         const none = steps("survey() { STS_REPLICAS=0; }", []);
-        assert.deepEqual([none.out, none.says], ["done", "set is scaled to 0; there is nothing to restart"]);
+        assert.equal(none.status, 1);
+        assert.match(none.verdict ?? "", /scaled to 0, so nothing was changed in etcd.*pulumi up --refresh/);
         const gone = steps('survey() { KUBE_ERROR="Error (NotFound): no such set"; return 1; }');
         assert.deepEqual([gone.status, gone.out], [1, ""]);
         assert.match(gone.verdict ?? "", /^there is nothing to roll out: .*NotFound/);

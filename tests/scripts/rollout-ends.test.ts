@@ -46,7 +46,7 @@ describe("the rollout ends at once", () => {
         await cluster.setReplicas(0);
         await cluster.controllerHasSeen();
         await begin();
-        await ends(0, /scaled to 0; there is nothing to restart/);
+        await ends(1, /scaled to 0, so nothing was changed in etcd/);
     });
 
     it("when there is no StatefulSet", async () => {

@@ -17,6 +17,7 @@ import { problemsLater } from "../validation/validate";
 import { caRefusals } from "./ca-exchange";
 import { firstTry } from "./first-try";
 import { hookName } from "./hook-name";
+import { rotationRefusals } from "./password-rotation";
 import { versionRefusals } from "./upgrade";
 import { SIZE_LAYOUT, sizeRefusals, sizeWarning } from "./volume-growth";
 
@@ -169,6 +170,7 @@ export function refuseFrozenChanges(
                 }),
                 ...caRefusals({ before: before.tlsCaGenerations, settled, wanted: after.tlsCaGenerations }),
                 ...sizeRefusals(sizes),
+                ...rotationRefusals(before, after, settled),
             ];
             const anew = () => firstTry(String(before.name), String(before.namespace), urn);
             if (refused.length > 0) {

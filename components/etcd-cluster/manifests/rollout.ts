@@ -33,6 +33,8 @@ const DEADLINE_SECONDS = 4 * 3600;
 export interface Occasion {
     /** Of the object itself: Kubernetes counts every change of its spec. */
     generation: pulumi.Input<number>;
+    /** Version of the ConfigMap with the request. It changes when a request is unset, also one whose restore failed before any rollout ran. */
+    request?: pulumi.Input<string>;
     recovery?: pulumi.Output<string>;
     acceptVolumes?: string;
     storageSize?: pulumi.Output<string | undefined>;

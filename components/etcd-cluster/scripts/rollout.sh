@@ -78,8 +78,7 @@ step() {
         return 1
     fi
     if [ "$STS_REPLICAS" -eq 0 ]; then
-        status "$SET_NAME is scaled to 0; there is nothing to restart"
-        return 0
+        give_up "StatefulSet $SET_NAME is scaled to 0, so nothing was changed in etcd: its passwords and clients are what they were. Keep the settings as they are and run pulumi up --refresh, which starts the members and applies them"
     fi
     if ! read_marker; then
         status "waiting: $KUBE_ERROR"

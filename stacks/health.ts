@@ -1,0 +1,63 @@
+/**
+ * A `pulumi up` that changes nothing runs no rollout, and so would succeed in silence on a cluster that is down. So every update ends with
+ * one look at the pods.
+ */
+import type { V1Pod } from "@kubernetes/client-node";
+import * as pulumi from "@pulumi/pulumi";
+
+import { labelsOf } from "../components/etcd-cluster/names";
+import { answered, apiServerOf } from "./api-server";
+import { providerSettings, type ProviderSettings } from "./kubeconfig";
+
+type Cluster = Record<"namespace" | "statefulSet" | "version", pulumi.Output<string>>;
+
+/** Warns when members are not Ready after the update. Without an answer from the API server it says nothing. */
+export function warnIfUnhealthy(cluster: Cluster): void {
+    if (pulumi.runtime.isDryRun()) {
+        return;
+    }
+    const settings = providerSettings();
+    // The version resolves when the rollout has ended, or was not needed.
+    pulumi.all([cluster.namespace, cluster.statefulSet, cluster.version]).apply(async ([namespace, name]) => {
+        const pods = await answered(membersOf(settings, namespace, name));
+        const warning = pods && healthWarning(namespace, name, pods);
+        if (warning !== undefined) {
+            await pulumi.log.warn(warning);
+        }
+    });
+}
+
+async function membersOf(settings: ProviderSettings, namespace: string, name: string): Promise<V1Pod[]> {
+    const { core } = await apiServerOf(settings);
+    const labelSelector = Object.entries(labelsOf(name))
+        .map((label) => label.join("="))
+        .join();
+    return (await core.listNamespacedPod({ namespace, labelSelector })).items;
+}
+
+/** What is wrong with these pods of the StatefulSet, or undefined. Pods that a scale-down is stopping do not count. */
+export function healthWarning(namespace: string, name: string, pods: V1Pod[]): string | undefined {
+    const members = pods.filter(({ metadata }) => !metadata?.deletionTimestamp);
+    if (members.length === 0) {
+        return `etcd is down: StatefulSet ${name} has no pods. If it was scaled to 0, pulumi up --refresh starts the members again.`;
+    }
+    const unready = members.filter(
+        ({ status }) => !status?.conditions?.some((each) => each.type === "Ready" && each.status === "True"),
+    );
+    if (unready.length === 0) {
+        return undefined;
+    }
+    const state = unready.length === members.length ? "etcd is down" : "etcd is degraded";
+    return [
+        `${state}: ${unready.length} of ${members.length} pods are not Ready. To see why: kubectl -n ${namespace} describe pod ${unready[0]!.metadata?.name}`,
+        ...unready.flatMap(lastCrash),
+    ].join("\n");
+}
+
+/** scripts/lib/crash.sh leaves the cause as the container's termination message; with cgroup v2 an OOM kill leaves only its reason. */
+function lastCrash({ metadata, status }: V1Pod): string[] {
+    const container = status?.containerStatuses?.find(({ name }) => name === "etcd");
+    const { message, reason } = container?.state?.terminated ?? container?.lastState?.terminated ?? {};
+    const cause = message?.trim() || (reason === "OOMKilled" ? "out of memory. Raise resources.limits.memory." : "");
+    return cause === "" ? [] : [`  ${metadata?.name} last ended with: ${cause}`];
+}
