@@ -1,71 +1,53 @@
-// The disaster that backups are for, by the lines of docs/backups.md: all volumes gone, and nothing left but a bucket; then the same bucket
-// and a new stack in a new namespace.
+// Restores from S3 by the lines of docs/backups.md, beyond the one of the journey.
 import assert from "assert";
 
 import { Bucket } from "../support/bucket";
+import { backUp, loseAllVolumes, restoreIntoNewStack, unsetRestore } from "../support/cluster-backups";
+import { hashOfData, seed } from "../support/cluster-data";
 import { EtcdView } from "../support/cluster-etcd";
 import { EtcdStack } from "../support/cluster-stack";
 import { runbook, typed } from "../support/runbook";
-import { login, put, readPrefix } from "../support/scripts-client";
+import { login, put } from "../support/scripts-client";
 
-const DOCUMENT = "docs/backups.md";
 const MEMBERS = 2;
-
-/** What the cluster says to whoever has that password. */
-async function kept({ endpoint }: EtcdView, password: string): Promise<string | undefined> {
-    return (await readPrefix(endpoint, "kept", await login(endpoint, password))).get("kept");
-}
-
-/** A backup that is not waited for until its schedule. */
-async function backUp(stack: EtcdStack, job: string): Promise<void> {
-    await stack.kubectl("create", "job", job, `--from=cronjob/${stack.name}-backup`);
-    await stack.kubectl("wait", "--for=condition=complete", "--timeout=300s", `job/${job}`);
-}
-
-/** All members and all their volumes, at once. */
-async function loseEverything(stack: EtcdStack): Promise<void> {
-    const all = ["--selector", `app=etcd,k8s-app=${stack.name}`];
-    await stack.kubectl("delete", "pvc", ...all, "--wait=false");
-    await stack.kubectl("delete", "pod", ...all, "--grace-period=0", "--force");
-}
+/** More than the first size of the volumes has room to restore. */
+const MEGABYTES = 60;
 
 describe("a restore", () => {
-    it("by one setting: of a cluster whose volumes are all gone, of one that serves spoiled data, and into a new stack in a new namespace", async function () {
-        // Six times `pulumi up`, and three times a minute for objections.
+    it("goes back in time onto volumes that have grown, into a new stack, and says when it leaves the cluster down", async function () {
         this.timeout(2_400_000);
         await Bucket.with(async (bucket) => {
-            await EtcdStack.with({ replicas: MEMBERS }, async (stack) => {
+            // With a quota and a snapshot-count of its own no member restarts for the larger volumes.
+            const etcdFlags = { "snapshot-count": "100" };
+            const small = { replicas: MEMBERS, storageSize: "300Mi", quotaBackendBytes: "200Mi", etcdFlags };
+            await EtcdStack.with(small, async (stack) => {
                 await bucket.giveKeysTo(stack.namespace);
-                await stack.configureAll({ backup: bucket.backup });
                 await stack.upped();
-                const before = await EtcdView.of(stack);
-                await put(before.endpoint, "kept", "yes", await login(before.endpoint, before.password));
+                await stack.configureAll({ backup: bucket.backup, storageSize: "1Gi" });
+                await stack.upped();
+                const view = await EtcdView.of(stack);
+                const hash = await seed(view, MEGABYTES);
                 await backUp(stack, "first");
 
-                await loseEverything(stack);
-                await isRefused(stack);
-                const [ask] = runbook("Restore", DOCUMENT) as [string];
-                const begun = performance.now();
-                await typed(stack, ask);
-                // For docs/backups.md; nothing here asserts it.
-                console.log(`      asked for it until all serve: ${Math.round((performance.now() - begun) / 1000)} s`);
+                await goesBack(stack, view, hash);
                 const told = ["get", "events", "--field-selector=reason=Restoring,type=Warning", "-o", "yaml"];
                 assert.match(
                     await stack.kubectl(...told),
                     /restoring backup infra-etcd-cluster\/[0-9a-f]+\/\d{8}T\d{6}Z-/,
                 );
-                const view = await EtcdView.of(stack);
-                await view.complete(MEMBERS);
-                assert.equal(await kept(view, view.password), "yes");
                 const exec = ["exec", `${stack.name}-0`, "-c", "etcd", "--", "/toolbox/ls", "/var/run/etcd"];
                 assert.doesNotMatch(await stack.kubectl(...exec), /backup-/, "the file was not deleted");
                 const log = await stack.kubectl("logs", `job/${stack.name}-restore`, "--all-containers");
                 for (const text of [log, await stack.exported()]) {
                     assert.ok(!text.includes(bucket.keys.secret), "a key of the store shows");
                 }
+                await unsetRestore(stack);
 
-                await EtcdStack.with({ replicas: 1 }, (other) => isRestoredInto(other, bucket, view.password));
-                await goesBack(stack, view);
+                await loseAllVolumes(stack);
+                await Promise.all([
+                    isRefused(stack).then(() => staysDown(stack)),
+                    EtcdStack.with({ replicas: 1 }, (other) => isRestoredInto(other, bucket, view.password, hash)),
+                ]);
             });
         });
     });
@@ -85,31 +67,32 @@ async function isRefused(stack: EtcdStack): Promise<void> {
     assert.match(await stack.kubectl("get", "configmap", `${stack.name}-formation`, "-o", "yaml"), /formed: /);
 }
 
+/** Unsetting the request of a failed restore changes no member, and must not pass for success. */
+async function staysDown(stack: EtcdStack): Promise<void> {
+    await stack.unset("recoverFrom");
+    await stack.unset("recoverSnapshot");
+    const { ok, text } = await stack.up();
+    assert.equal(ok, false, text);
+    assert.match(text, /the cluster is down: no member has data, and no restore is requested/);
+}
+
 /** As documented for a cluster that serves, and whose data was spoiled. */
-async function goesBack(stack: EtcdStack, { endpoint, password }: EtcdView): Promise<void> {
-    await backUp(stack, "second");
-    await put(endpoint, "kept", "spoiled", await login(endpoint, password));
-    const [, takeOut] = runbook("Restore", DOCUMENT) as [string, string];
-    await typed(stack, takeOut);
-    const [lines] = runbook("Back to an earlier time", DOCUMENT) as [string];
+async function goesBack(stack: EtcdStack, view: EtcdView, hash: string): Promise<void> {
+    await put(view.endpoint, "seed/000000", "spoiled", await login(view.endpoint, view.password));
+    const [lines] = runbook("Back to an earlier time", "docs/backups.md") as [string];
     await typed(stack, lines.replace(/backup:\S+/, "backup:latest"));
-    const view = await EtcdView.of(stack);
     await view.complete(MEMBERS);
-    assert.equal(await kept(view, view.password), "yes");
+    assert.equal(await hashOfData(view), hash);
 }
 
 /** As documented for a new stack; what the old password opened, the new stack's does now. */
-async function isRestoredInto(stack: EtcdStack, bucket: Bucket, old: string): Promise<void> {
+async function isRestoredInto(stack: EtcdStack, bucket: Bucket, old: string, hash: string): Promise<void> {
     await bucket.giveKeysTo(stack.namespace);
     await stack.configureAll({ backup: bucket.backup });
-    const [lines] = runbook("Into a new stack", DOCUMENT) as [string];
-    // This one asks a person.
-    const [asks] = /^pulumi config set --secret previousRootPassword.*\n/m.exec(lines)!;
-    await stack.configureSecret("previousRootPassword", old);
-    await typed(stack, lines.replace(asks, ""));
+    await restoreIntoNewStack(stack, old);
     const view = await EtcdView.of(stack);
     await view.complete(1);
     assert.notEqual(view.password, old);
-    assert.equal(await kept(view, view.password), "yes");
+    assert.equal(await hashOfData(view), hash);
     await assert.rejects(login(view.endpoint, old), /authentication failed/);
 }

@@ -137,7 +137,7 @@ describe("a backup on its way to a member", () => {
 
     it("gets its name on the volume once the member reads what was sent", () => {
         const shell = placing();
-        const { status, said } = shell.run(`${HERE}\nspoilt=2; place`);
+        const { status, said } = shell.run(`${HERE}\nmember_runs() { :; }; spoilt=2; place`);
         assert.equal(status, 0, said);
         assert.equal(named(shell), "the backup");
         assert.equal(said.match(/not there at try \d of 3: it arrived damaged/g)?.length, 2, said);
@@ -147,7 +147,7 @@ describe("a backup on its way to a member", () => {
 
     it("is not there at all when it does not arrive, and pulumi up hears why", () => {
         const shell = placing();
-        const { status, out } = shell.run(`${HERE}\nspoilt=3; place`);
+        const { status, out } = shell.run(`${HERE}\nmember_runs() { :; }; spoilt=3; place`);
         assert.equal(status, 1);
         assert.equal(named(shell), undefined);
         assert.equal(shell.file("data/backup-word.db.part"), undefined);

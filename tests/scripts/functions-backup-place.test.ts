@@ -104,6 +104,11 @@ describe("the Job that brings a backup to a member", () => {
         });
     }
 
+    it("has the member's volume enlarged before it sends anything", () => {
+        const enlarges = 'enlarge() { echo "enlarge $1" >&3; GROWTH=growing; [ "${slept:-0}" = 1 ]; }';
+        assert.equal(places(`${clock(1)}\n${enlarges}\nplace`).out, "enlarge 1, sleep, enlarge 1, dd, sha256sum, mv");
+    });
+
     const leftThere = { status: 0, out: "sleep, sleep", verdict: undefined };
 
     it("does not take the file away for the hold of another request", () => {

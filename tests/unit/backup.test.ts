@@ -48,20 +48,26 @@ describe("the Job that brings a backup back", () => {
         assert.ok(!JSON.stringify(spec.volumes).includes("root-password"));
     });
 
-    it("may run programs in the one member that is named, and delete its pod, and nothing else", () => {
+    it("may run programs in the one member that is named, delete its pod and enlarge its volume, and nothing else", () => {
         const { rules } = restoreAccess(options, 2).role as any;
         const own = rules.filter(
-            ({ resources, verbs }: any) => resources.includes("pods/exec") || verbs.includes("delete"),
+            ({ resources, verbs }: any) =>
+                resources.includes("pods/exec") || verbs.includes("delete") || verbs.includes("patch"),
         );
         assert.deepEqual(
             own.map(({ resources, resourceNames }: any) => [...resources, ...resourceNames]),
-            ["pods/exec", "pods"].map((kind) => [kind, "infra-etcd-cluster-2"]),
+            [
+                ["pods/exec", "infra-etcd-cluster-2"],
+                ["pods", "infra-etcd-cluster-2"],
+                ["persistentvolumeclaims", "datadir-infra-etcd-cluster-2"],
+            ],
         );
         assert.deepEqual([...new Set(rules.flatMap(({ verbs }: any) => verbs))].sort(), [
             "create",
             "delete",
             "get",
             "list",
+            "patch",
             "update",
         ]);
         const writes = rules.filter(({ verbs }: any) => verbs.includes("create"));

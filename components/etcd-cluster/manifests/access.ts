@@ -107,7 +107,7 @@ export function backupAccess(options: EtcdOptions): Access {
 
 /**
  * Of the Job that brings a backup back: what the rollout reads, so that it can say why the member does not run; to run a program in that one
- * member, by which the file gets onto its volume; and to have its pod made anew when that is outdated and does not start.
+ * member, by which the file gets onto its volume; to enlarge that volume; and to have its pod made anew when that is outdated and does not start.
  */
 export function restoreAccess(options: EtcdOptions, recoverFrom: number): Access {
     const { statefulSet, marker, restore } = namesOf(options.name);
@@ -123,6 +123,12 @@ export function restoreAccess(options: EtcdOptions, recoverFrom: number): Access
         // kubectl asks by GET, and by POST where that is not taken.
         { apiGroups: [""], resources: ["pods/exec"], resourceNames: target, verbs: ["get", "create"] },
         { apiGroups: [""], resources: ["pods"], resourceNames: target, verbs: ["delete"] },
+        {
+            apiGroups: [""],
+            resources: ["persistentvolumeclaims"],
+            resourceNames: [`${CLAIM}-${target[0]}`],
+            verbs: ["patch"],
+        },
     ]);
 }
 

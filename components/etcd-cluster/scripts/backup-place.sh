@@ -5,7 +5,7 @@
 set -eu
 
 SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
-for library in common files kube etcd membership request names verdicts facts causes hopeless events rollout-look backup-report job-event backup-steps; do
+for library in common files kube etcd membership growth request names verdicts facts causes hopeless events rollout-look backup-report job-event backup-steps; do
     # shellcheck source=/dev/null
     . "$SCRIPTS_DIR/lib/$library.sh"
 done
@@ -41,7 +41,6 @@ main() {
         return
     fi
     await_backup
-    await "$TARGET runs" member_runs
     place
     say Warning Restoring "restoring backup $(fact backup). User root has the password of that time; where this stack has another one, set previousRootPassword to it (docs/operations.md, 'Wrong root password')"
     await_outcome
@@ -135,17 +134,31 @@ member_runs() {
     return 1
 }
 
+# has_its_size: whether the member's volume is as large as storageSize. A new PVC gets the size of the claim template, which never changes,
+# and the rollout that would enlarge it runs after the restore.
+has_its_size() {
+    if enlarge "$MEMBER"; then return 0; fi
+    status "waiting: $GROWTH"
+    return 1
+}
+
 # place: the file gets its name when its hash is right, so that the member never sees a part of it. A stream through the API server may
 # end early without an error.
 place() {
     local try
     for try in 1 2 3; do
+        # Again for each try: the container of a member that crashes is restarted a few times.
+        await "$TARGET runs" member_runs
+        await "the volume of $TARGET has its size" has_its_size
         status "waiting: putting the backup onto the volume of $TARGET"
         tell
         if send && has_arrived && inside /dev/null mv "$FILE.part" "$FILE"; then return 0; fi
         log "not there at try $try of 3: $KUBE_ERROR"
         inside /dev/null rm -f "$FILE.part" || true
     done
+    case $KUBE_ERROR in
+        *'No space left'*) KUBE_ERROR="$KUBE_ERROR. $MAKE_ROOM" ;;
+    esac
     give_up place "the backup did not get onto the volume of $TARGET: $KUBE_ERROR"
 }
 

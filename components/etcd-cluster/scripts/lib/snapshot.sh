@@ -48,7 +48,7 @@ snapshot_problem() {
     if [ -n "$(read_file "$STATE_DIR/snapshot-problem")" ]; then
         read_file "$STATE_DIR/snapshot-problem"
     elif [ "$(room_for "$file")" -lt 0 ]; then
-        printf 'the volume lacks %s MB to restore %s beside the data that is there, which is not deleted before' $((1 - $(room_for "$file") / 1024)) "$file"
+        printf 'the volume lacks %s MB to restore %s beside the data that is there, which is not deleted before. %s' $((1 - $(room_for "$file") / 1024)) "$file" "$MAKE_ROOM"
     fi
 }
 
