@@ -45,7 +45,7 @@ describe("a round of duties", () => {
                 look_for_a_way_out() { echo looks; }
                 look() { MARKER_SEEN=yes; }
                 tend_version() { :; }
-                LEADERLESS=${leaderless}
+                REACHABLE=yes LEADERLESS=${leaderless}
                 ${code}
                 if duty_round; then echo settled; else echo again; fi
                 echo "leaderless $LEADERLESS"`,
@@ -78,6 +78,7 @@ describe("a round of duties", () => {
 
     it("ends where something is not done yet", () => {
         assert.equal(round("read_metrics() { return 1; }"), "again leaderless 0");
+        assert.doesNotMatch(round("is_reachable() { return 1; }"), /prove_auth|settled/);
         for (const [name, before] of [
             ["finish_recovery", "remember_id"],
             ["mark_formed", "remember_id finish_recovery"],
@@ -172,9 +173,9 @@ describe("a round of duties", () => {
         const down = says("STS_REPLICAS=1", peers("a1", "a2"));
         assert.match(down, /3 of the cluster's members may vote, and StatefulSet set asks for 1/);
         assert.match(down, /Nothing is lost\. Scale up again.*--replicas=3/);
-        assert.doesNotMatch(down, /Quorum lost/);
+        assert.doesNotMatch(down, /No leader/);
         assert.match(says("STS_REPLICAS=1", peers("a0", "a1", "a2")), /--replicas=3/, "some versions count themselves");
-        const lost = /fewer than a quorum.*Quorum lost/;
+        const lost = /fewer than a quorum.*No leader/;
         assert.match(says("STS_REPLICAS=3", peers("a1", "a2")), lost);
         assert.match(
             says("STS_REPLICAS=2", `${peers("a1", "a2").replace(/1$/, "0")}`),

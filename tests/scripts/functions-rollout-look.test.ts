@@ -127,12 +127,10 @@ describe("the rollout waits", () => {
         assert.equal(lives({ 0: three, 1: three, 2: three }, restored), "set-1 and set-0 are of two clusters;");
     });
 
-    it("and says all of it", () => {
-        const all = trouble([voter(0), voter(1), voter(3)], "", ["0 u0 new Going", "1 u1 old True"]);
-        assert.equal(
-            all,
-            "pod set-0 is being stopped; pod set-2 does not exist (reason 2); set-2 is no started voter in the member list; member a3 of set-3 has not left yet;",
-        );
+    it("and looks up no name of a pod that is not Ready: DNS would cache that it does not exist", () => {
+        const asks = 'serving() { echo "$*"; echo "asked $*" >&3; }; ask_others() { echo asked all; }; exec 3>&1';
+        const all = trouble([], asks, ["0 u0 new Going", "1 u1 old True"]);
+        assert.match(all, /^asked 1\W*pod set-0 is being stopped; pod set-2 does not exist \(reason 2\);$/);
     });
 
     const reason = (...causes: string[]) =>
@@ -143,7 +141,7 @@ describe("the rollout waits", () => {
             reason("1 image final no", "2 scheduling wait 0/3 nodes are available"),
             "0/3 nodes are available",
         );
-        assert.equal(reason(`2 member wait ${"x".repeat(400)}`).length, 300);
+        assert.equal(reason(`2 member wait ${"x".repeat(500)}`).length, 450);
         assert.equal(reason("12 image final no"), "see kubectl describe pod set-2");
         assert.equal(new Shell(ROLLOUT).run("reason_of 2").out.join(), "see kubectl describe pod set-2");
     });

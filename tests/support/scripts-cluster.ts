@@ -445,10 +445,8 @@ export class Cluster {
             ordinal: -1,
             address: "",
             hosts: [],
-            // The kubelet's file for a container's last words; /dev is the machine's own here.
             env: {
                 ...this.environmentOf(name),
-                VERDICT: "/state/verdict",
                 MOST_REPLICAS: "9",
                 ...jobOf(account, name),
                 ...env,
@@ -528,6 +526,10 @@ export class Cluster {
             POD_NAME: name,
             POD_NAMESPACE: this.namespace,
             ...CHEAP_LOGINS,
+            // Pods keep their addresses here, so no peer dials an old one.
+            CONFIRM_SECONDS: "0",
+            // /dev is the machine's own.
+            VERDICT: "/state/verdict",
             ...GO,
             ...this.options.env,
         };

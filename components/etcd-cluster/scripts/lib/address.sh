@@ -1,5 +1,32 @@
 #!/bin/sh
-# The peer URL under which the member list knows this pod. A duty of a running etcd. Sourced, never run.
+# The peer URL under which the member list knows this pod, and whether the others reach it there. Duties of a running etcd. Sourced, never
+# run.
+
+CONFIRM_SECONDS=${CONFIRM_SECONDS:-3}     # longer than a peer's dial takes to time out
+REACHABLE=no CHECKING_SINCE='' REACHED_SINCE=''
+
+# is_reachable: whether every peer that answers has connected to this member by its name; asked until that is so once. A new pod has a new
+# address, and DNS caches keep the old one for up to 30 s. Meanwhile the member works over the connections that it opened itself, but two
+# such members cannot talk to each other, so it must not be Ready yet. A peer that still fails after 45 s has another problem than a cache.
+is_reachable() {
+    if [ "$REACHABLE" = yes ]; then return 0; fi
+    if [ -n "$(others "${STS_REPLICAS:-5}" | lines_that cannot_reach_us)" ]; then
+        REACHED_SINCE=''
+        status "NOT READY: waiting until the other members reach $POD_NAME by its name. DNS caches keep the previous address for up to 30 s; nothing needs to be done."
+    else
+        REACHED_SINCE=${REACHED_SINCE:-$(now)}
+    fi
+    CHECKING_SINCE=${CHECKING_SINCE:-$(now)}
+    if is_over "$REACHED_SINCE" "$CONFIRM_SECONDS" || is_over "$CHECKING_SINCE" 45; then REACHABLE=yes; else return 1; fi
+}
+
+# cannot_reach_us ORDINAL: whether that member answers and does not count us among its active peers. etcd drops a peer from those whenever
+# dialing it fails, even while that peer is connected to it.
+cannot_reach_us() {
+    fetch "$(metrics_url_of "$1")/metrics" | awk -v us="Remote=\"$SERVER_ID\"} 1" '
+        /^etcd_network_active_peers[{]/ && index($0, us) { active = 1 }
+        END { exit NR == 0 || active }'
+}
 
 # mend_url: once per start, our entry gets the URL under which we are found now (another cluster domain, a take-over).
 # One voter at a time: whoever has the lowest ordinal with an outdated entry goes first, and needs every peer started.

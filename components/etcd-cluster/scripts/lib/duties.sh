@@ -45,7 +45,7 @@ duty_round() {
     look
     # Before auth is proven: what has a quorum may object whatever its password is.
     if [ "$MARKER_SEEN" = yes ]; then tend_marker; fi
-    if ! prove_auth; then
+    if ! is_reachable || ! prove_auth; then
         tend_epoch
         return 1
     fi
@@ -131,7 +131,7 @@ tell_leaderless() {
         status "NOT READY: member $SERVER_ID has no leader: $PEERS of the cluster's members may vote, and StatefulSet $SET_NAME asks for $STS_REPLICAS; those that were to leave could not. Nothing is lost. Scale up again, to $PEERS or to the number of before: kubectl scale statefulset $SET_NAME --replicas=$PEERS (or pulumi config set replicas $PEERS and pulumi up). Once all are Ready, scale down again."
         return
     fi
-    status "NOT READY: member $SERVER_ID has no leader; fewer than a quorum of the members are up. The data is safe. The pod becomes Ready by itself when they return; if they are gone for good see docs/operations.md, 'Quorum lost'.$(used_request)"
+    status "NOT READY: member $SERVER_ID has no leader; fewer than a quorum of the members are up. The data is safe. Find out why the other pods are down; this one becomes Ready when they return. See docs/operations.md, 'No leader'.$(used_request)"
 }
 
 # used_request: more to say where recoverFrom is still set from another time: the same request again asks for nothing. But for a snapshot, which would

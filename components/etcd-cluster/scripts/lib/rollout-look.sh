@@ -62,10 +62,12 @@ without_container() {
 
 # trouble: prints why no healthy pod may be restarted now; nothing when all is well.
 trouble() {
-    local i entry serving
+    local i entry serving ready
     : >"$STATE_DIR/silent"
-    # shellcheck disable=SC2046 # one word an ordinal
-    serving=" $(serving $(ordinals "$STS_REPLICAS") | tr '\n' ' ')"
+    # Only Ready pods are asked: DNS would cache for 30 s that the name of a pod without an address does not exist.
+    ready=$(awk '$4 == "True" { print $1 }' "$STATE_DIR/pods")
+    # shellcheck disable=SC2086 # one word an ordinal
+    serving=" $(serving $ready | tr '\n' ' ')"
     for i in $(ordinals "$STS_REPLICAS"); do
         case $(pod_field "$i" 4) in
             True)
@@ -82,6 +84,7 @@ trouble() {
             *) printf 'pod %s-%s is not Ready (%s); ' "$SET_NAME" "$i" "$(reason_of "$i")" ;;
         esac
     done
+    if [ "$(printf '%s' "$ready" | grep -c .)" -lt "$STS_REPLICAS" ]; then return 0; fi
     if ! ask_others "$STS_REPLICAS"; then
         printf 'no member answers: %s; ' "$CTL_ERROR"
         return
@@ -117,7 +120,7 @@ strangers() {
 
 # known_cause ORDINAL: prints what is known of why that pod is missing or not Ready, or nothing; see causes.sh.
 known_cause() {
-    awk -v ordinal="$1" '$1 == ordinal' "$STATE_DIR/causes" 2>/dev/null | cut -d ' ' -f 4- | cut -c 1-300 || true
+    awk -v ordinal="$1" '$1 == ordinal' "$STATE_DIR/causes" 2>/dev/null | cut -d ' ' -f 4- | cut -c 1-450 || true
 }
 
 # reason_of ORDINAL: that, or else where to look.

@@ -1,0 +1,58 @@
+// What a DNS cache costs: `npm run bench:dns`. Figures for docs/performance.md; nothing here asserts one.
+import { setDnsCache } from "../../../tools/local-cluster/dns";
+import { seed } from "../../support/cluster-data";
+import { EtcdView } from "../../support/cluster-etcd";
+import { home } from "../../support/cluster-processes";
+import { EtcdStack } from "../../support/cluster-stack";
+import { drainAllNodes, restartLoop } from "../../support/planned-restarts";
+import { call, base64, Gap, login } from "../../support/scripts-client";
+
+/** Starts a write every 50 ms, to these URLs in turn, whether or not earlier ones have returned. Returns how to stop and get the longest gap. */
+function watchGap(urls: string[], token: string): () => number {
+    const gap = new Gap();
+    let turn = 0;
+    const timer = setInterval(() => {
+        call(urls[turn++ % urls.length]!, "kv/put", { key: base64("gap"), value: "eA==" }, token, 2000).then(
+            () => gap.mark(),
+            () => {},
+        );
+    }, 50);
+    return () => {
+        clearInterval(timer);
+        gap.mark();
+        return gap.longest / 1000;
+    };
+}
+
+describe("planned changes", () => {
+    const uncached = new Map<string, number>();
+
+    for (const cached of [false, true]) {
+        it(cached ? "with a DNS cache of 30 s" : "without a DNS cache", async () => {
+            await setDnsCache(home(), cached);
+            await EtcdStack.with({ affinity: "hard" }, async (stack) => {
+                const measure = async (what: string, work: () => Promise<unknown>, view?: EtcdView) => {
+                    const token = view && (await login(view.endpoint, view.password));
+                    const gaps = view ? [[view.endpoint], view.endpoints].map((urls) => watchGap(urls, token!)) : [];
+                    const begun = performance.now();
+                    await work();
+                    const seconds = (performance.now() - begun) / 1000;
+                    const ratio = uncached.has(what)
+                        ? `, ${(seconds / uncached.get(what)!).toFixed(2)} times as long`
+                        : "";
+                    uncached.set(what, seconds);
+                    const [service, members] = gaps.map((stop) => stop().toFixed(2));
+                    const writes = view ? `; longest write gap ${service} s (endpoint), ${members} s (endpoints)` : "";
+                    console.log(`      ${what}: ${Math.round(seconds)} s${ratio}${writes}`);
+                };
+                await measure("first pulumi up", () => stack.upped());
+                const view = await EtcdView.of(stack);
+                await seed(view);
+                await stack.configure({ autoCompaction: "2h" });
+                await measure("rolling change", () => stack.upped(), view);
+                await measure("restart loop", () => restartLoop(stack), view);
+                await measure("draining all nodes", () => drainAllNodes(stack, view), view);
+            });
+        });
+    }
+});

@@ -1,0 +1,34 @@
+// Whether a pod that turns Ready can be reached by its name, through the cluster's caching DNS.
+import assert from "assert";
+import { lookup } from "dns/promises";
+
+import type { EtcdView } from "./cluster-etcd";
+import { sleep } from "./scripts-wait";
+
+/** Runs `work`, and asserts that each new pod's name leads to it when it is first seen Ready. Returns how many new pods there were. */
+export async function readyMeansReachable(view: EtcdView, work: () => Promise<unknown>): Promise<number> {
+    const seen = new Set((await view.pods()).map(({ uid }) => uid));
+    const [before, stale] = [seen.size, [] as string[]];
+    const look = async () => {
+        for (const { name, address, uid } of (await view.pods()).filter((pod) => pod.ready && !seen.has(pod.uid))) {
+            seen.add(uid);
+            const { hostname } = new URL(view.endpoints[Number(name.split("-").pop())]!);
+            const found = await lookup(hostname).catch(({ code }: NodeJS.ErrnoException) => ({ address: code }));
+            if (found.address !== address) {
+                stale.push(`${name} is Ready at ${address}, and its name gives ${found.address}`);
+            }
+        }
+    };
+    let running = true;
+    const done = work().finally(() => (running = false));
+    const watch = async () => {
+        while (running) {
+            await look();
+            await sleep(500);
+        }
+        await look();
+    };
+    await Promise.all([done, watch()]);
+    assert.deepEqual(stale, []);
+    return seen.size - before;
+}
