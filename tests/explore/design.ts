@@ -83,10 +83,10 @@ export function byDesign({ history, statuses, holds }: Rest): string | undefined
     if (statuses.length > 0 && statuses.every((line) => /HELD: the volume of \S+ went back in time/.test(line))) {
         return DISKS_GONE;
     }
-    if (/^0: .* has no leader; .*'Quorum lost'/m.test(said) && wasKilledAsLastOfTwo(history)) {
+    if (/^0: .* has no leader; .*'No leader'/m.test(said) && wasKilledAsLastOfTwo(history)) {
         return LAST_OF_TWO;
     }
-    if (/ has no leader; .*'Quorum lost'/.test(said) && wereKilledAtRemoval(history, whole)) {
+    if (/ has no leader; .*'No leader'/.test(said) && wereKilledAtRemoval(history, whole)) {
         return REMOVAL_FORGOTTEN;
     }
     const [, life] = /lives on from another disk \(([^,]*),/.exec(said) ?? [];

@@ -33,7 +33,9 @@ export const HARMLESS = new Set(
 );
 
 /** Each is a function in shim.sh, or reaches the scripts' effects through `timeout`, which is. */
-export const POINTS = new Set("etcd etcdctl etcdutl find kill kubectl mkdir mv nc rm sync timeout wget".split(" "));
+export const POINTS = new Set(
+    "etcd etcdctl etcdutl find kill kubectl mkdir mkfifo mv nc rm sync timeout wget".split(" "),
+);
 
 const POSITION = String.raw`(?:^|[;&|({!]|\b(?:then|do|else|if|while|until|timeout \d+)\s)\s*(?:\w+=\S*\s+)*`;
 

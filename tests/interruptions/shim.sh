@@ -120,6 +120,7 @@ mv() { name_paths mv "$@"; effect mv "$@"; }
 rm() { name_paths rm "$@"; effect rm "$@"; }
 sync() { name_paths sync "$@"; effect sync "$@"; }
 mkdir() { name_paths mkdir "$@"; effect mkdir "$@"; }
+mkfifo() { name_paths mkfifo "$@"; effect mkfifo "$@"; }
 
 timeout() {
     local limit="$1"

@@ -407,7 +407,7 @@ describe("a backup", () => {
         const [one, two] = [cluster.pod(1), cluster.pod(2)];
         await Promise.all([one.vanish(), two.vanish()]);
         const backup = await Backup.make(cluster, store, { PATIENCE: "10" });
-        await assertFails(backup, "save", /^no-source: .*Without a quorum nobody can log in.*Quorum lost/);
+        await assertFails(backup, "save", /^no-source: .*Without a quorum nobody can log in.*No leader/);
         await Promise.all([one.create(), two.create()]);
         await cluster.allReady();
     });

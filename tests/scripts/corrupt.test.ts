@@ -47,7 +47,7 @@ describe("a member with other data than the rest", () => {
             const wrong = cluster.pod(2);
             const write = await differ(cluster, wrong);
             await wrong.create();
-            await cluster.saysUnready(wrong, /^etcd ended by itself .*'found data inconsistency with peers'.*CORRUPT'/);
+            await cluster.saysUnready(wrong, /^CRASHED: etcd found data inconsistency with peers.*'Alarm CORRUPT'/);
             await write("other", "value");
             assert.match(wrong.log, /found data inconsistency with peers/);
 

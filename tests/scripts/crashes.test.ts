@@ -44,7 +44,7 @@ describe("after a crash", () => {
         assert.match(pod.said, new RegExp(`setting aside the data of member ${first}`));
         const members = await cluster.settledAt(2);
         assert.ok(!members.some(({ id }) => id === first), `${first} is back`);
-        assert.equal(pod.restarts, 0);
+        assert.equal(pod.restarts, 3);
     });
 
     it("a voter keeps its data, though it still has the note of a learner that died three times", async () => {

@@ -199,19 +199,6 @@ describe("start.sh runs etcd", () => {
         assert.deepEqual(shell.file("state/asked")?.split("\n").sort(), ["1 1", "2 1", "3 1", "4 1"]);
     });
 
-    it("and says where to look when that may be why it does not start", () => {
-        const said = (phase: string, code: string) => {
-            const shell = new Shell(START).has("state/phase", phase);
-            judges(1, 1, 1, shell, `phase() { :; }\n${code}`);
-            return shell.file("state/status") ?? "";
-        };
-        assert.match(said("starting", "COMPARED=true"), /in 1 s\. If its log says 'found data .*'Alarm CORRUPT'$/);
-        assert.match(said("running", "COMPARED=true"), /in 1 s$/);
-        assert.match(said("starting", "COMPARED=false"), /in 1 s$/);
-        const full = said("starting", "COMPARED=true; write_proof() { return 1; }");
-        assert.match(full, /in 1 s\. The volume takes no data: .*'A volume that cannot be read or written'$/);
-    });
-
     const judges = (status: number, seconds: number, pause: number, shell = new Shell(START), code = "") => {
         const { out } = shell.run(
             `rest() { echo rests; exit; }

@@ -102,7 +102,7 @@ describe("recovery from a snapshot", () => {
 
             // The request still stands and the file still lies there; it was for one time only.
             await loseDisks(cluster, 1, 2);
-            await cluster.saysUnready(cluster.pod(0), /no leader.*Quorum lost/);
+            await cluster.saysUnready(cluster.pod(0), /no leader.*No leader/);
             await assert.rejects(cluster.saysUnready(cluster.pod(0), /RECOVERY/, 20));
         });
     });
@@ -112,7 +112,7 @@ describe("recovery from a snapshot", () => {
             const [away, alive] = [cluster.pod(1), cluster.pod(2)];
             const old = away.file("data/member-id");
             await Promise.all([cluster.pod(0).vanish(), away.vanish()]);
-            await cluster.saysUnready(alive, /no leader.*Quorum lost/);
+            await cluster.saysUnready(alive, /no leader.*No leader/);
             await place(alive, file);
             await cluster.ask(`2 second ${NAME}`);
             await cluster.allReady(2);
@@ -215,7 +215,7 @@ describe("recovery from a snapshot", () => {
             const old = pod.file("data/member-id");
             await loseDisks(cluster, 0);
             await cluster.pod(2).vanish();
-            await cluster.saysUnready(pod, /no leader.*Quorum lost/);
+            await cluster.saysUnready(pod, /no leader.*No leader/);
             await place(pod, file);
             await cluster.ask(`1 sixth ${NAME}`);
             for (const point of ["restoring", "restored.part", "restored", "life"]) {
@@ -281,7 +281,9 @@ describe("recovery from a snapshot", () => {
             const database = pod.path("data/default.etcd/member/snap/db");
             fs.writeFileSync(database, Buffer.alloc(fs.statSync(database).size));
             await pod.create();
-            await cluster.saysUnready(pod, /etcd ended by itself/);
+            await cluster.waitFor("the container to stay running", () => /^4 /.test(pod.file("state/crashes")));
+            await cluster.saysUnready(pod, /^CRASHED: .* is corrupt/);
+            pod.restarts = 0;
             await place(pod, file);
             await cluster.ask(`0 eighth ${NAME}`);
             await assertRestored(cluster, `0 eighth ${NAME}`);

@@ -21,7 +21,7 @@ describe("recovery", () => {
             await Promise.all(lost.map((pod) => pod.vanish()));
             lost.forEach((pod) => pod.wipeData());
             await cluster.createPods(0, 2);
-            await cluster.saysUnready(survivor, /no leader.*Quorum lost/);
+            await cluster.saysUnready(survivor, /no leader.*No leader/);
 
             await cluster.ask("1 first");
             await cluster.waitFor("the recovery", () => /RECOVERY from the data of/.test(survivor.said));
@@ -39,7 +39,7 @@ describe("recovery", () => {
             }
             // The request still stands, and a quorum is lost once more: it was for one time only.
             await Promise.all([cluster.pod(0).vanish(), cluster.pod(2).vanish()]);
-            await cluster.saysUnready(survivor, /no leader.*Quorum lost/);
+            await cluster.saysUnready(survivor, /no leader.*No leader/);
             await assert.rejects(cluster.saysUnready(survivor, /RECOVERY/, 20));
         });
     });

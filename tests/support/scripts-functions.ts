@@ -145,6 +145,7 @@ export class Shell {
                 SCRIPTS_DIR: SCRIPTS,
                 // What preStop writes to instead, where it can.
                 CONSOLE: path.join(this.folder, "nowhere", "console"),
+                VERDICT: path.join(this.folder, "state/verdict"),
                 SECRETS_DIR: path.join(this.folder, "secrets"),
                 LIST: list.join("\n"),
                 ...this.env,

@@ -379,7 +379,7 @@ describe("a state that a person must end", () => {
     });
 
     it("is the one that stays of two, killed in the second in which the other left", () => {
-        const alone = "0: NOT READY: member m0 has no leader; see 'Quorum lost'.";
+        const alone = "0: NOT READY: member m0 has no leader; see 'No leader'.";
         const killed = (second: number, replicas = 1, status = alone) =>
             rest([status], ["m0", "m1"], (history) => {
                 const last = history.lastList!;
@@ -396,7 +396,7 @@ describe("a state that a person must end", () => {
 
     it("is one of four that has lost a disk, where the others are killed in the second in which one left", () => {
         const killed = (pods: number[], { held = ["m0", "m2", "m3"], replicas = 3, second = 101 } = {}) =>
-            rest(["0: NOT READY: member m0 has no leader; see 'Quorum lost'."], held, (history) => {
+            rest(["0: NOT READY: member m0 has no leader; see 'No leader'."], held, (history) => {
                 history.wanted.push({ at: 90 * SECOND, replicas, up: [0, 1, 2, 3] });
                 history.lists.push(list(100, 0, ["m0", "m1", "m2", "m3"]));
                 history.killed.push(...pods.map((pod) => ({ at: second * SECOND, pod })));

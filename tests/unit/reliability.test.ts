@@ -36,7 +36,7 @@ describe("the record of the fault matrix", () => {
         records.failed(first, 1000, new Error("lost\nmore"));
         const next = new Records(true, folder);
         assert.deepEqual([next.has(first), next.has(second), next.has(third)], [false, true, false]);
-        assert.ok(!new Records(false, folder).has(second), "npm test runs its core whatever was on record");
+        assert.ok(!new Records(false, folder).has(second), "test:all runs its core whatever was on record");
         next.notRun(second, "no such kernel");
         assert.equal(read()[1]!.verdict, "pass");
         assert.equal(read()[0]!.reason, "lost");

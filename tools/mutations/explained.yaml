@@ -11,10 +11,10 @@
 - id: lib/backup-source.sh:find_source:8:true
   line: 'if [ -n "$(DESPITE_CORRUPT=yes && serving $(ordinals "$MOST_REPLICAS"))" ]; then'
   why: the guard is the assignment `DESPITE_CORRUPT=yes`, which always succeeds
-- id: lib/causes.sh:cause_within:3:true
+- id: lib/causes.sh:cause_within:2:true
   line: 'REFUSED*) printf ''foreign final %s'' "$said" && return ;;'
   why: printf writes into a command substitution, and does not fail
-- id: lib/causes.sh:cause_within:6:true
+- id: lib/causes.sh:cause_within:5:true
   line: '''foreign ''*) printf ''foreign final REFUSED: its volume holds data of another cluster (identity %s); nothing was changed. kubectl describe pod %s shows what it says about that'' "$(marker_get "member-$1" | cut -d '' '' -f 2)" "$2" && return ;;'
   why: printf writes into a command substitution, and does not fail
 - id: lib/downgrade.sh:is_older:3:true
@@ -42,7 +42,7 @@
   line: 'if [ -e "$DATA_ROOT/joining" ]; then rm -f "$DATA_ROOT/joining"; fi'
   why: rm -f does nothing to a file that is not there; the test only saves a process in each round
 - id: lib/launch.sh:order_comparison:5:true
-  line: 'if [ "$1" != new ] && [ -n "$(FETCH_SECONDS=1 && serving $(others 5))" ]; then COMPARED=true; fi'
+  line: 'if [ "$1" != new ] && [ -n "$(FETCH_SECONDS=1 && serving $(others 5))" ]; then compared=true; fi'
   why: the guard is the assignment FETCH_SECONDS=1, which always succeeds
 - id: lib/learner-slot.sh:slot_is_free:2:false
   line: 'if [ -z "$line" ] || [ -z "$i" ] || fetch "$(metrics_url_of "$i")/metrics" >/dev/null; then'

@@ -16,8 +16,8 @@
 #   6  a WAL that counts no more, and a quorum that       set it aside, and go on as without one
 #      says so now: its own ID is absent from the list
 #      of its own cluster; a life that it was not part
-#      of serves; the disk went back in time; or the
-#      join failed
+#      of serves; the disk went back in time; the
+#      join failed; or etcd found the data corrupt
 #   7  none, and the marker is unreadable                 wait
 #   8  none, and a snapshot is to be restored             restore it if it is here, else wait
 #   9  none, never formed, all disks empty                start `new`
@@ -34,7 +34,7 @@
 set -eu
 
 SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
-for library in processes common files trust kube etcd membership growth volume data life hold epoch identity reports formation learner-slot takeover join auth v2 request recovery snapshot restore marker address downgrade convergence duties launch; do
+for library in processes common files trust kube etcd membership growth volume data life hold epoch identity reports formation learner-slot takeover join auth v2 request recovery snapshot restore marker address downgrade convergence duties crash launch; do
     # shellcheck source=/dev/null
     . "$SCRIPTS_DIR/lib/$library.sh"
 done
@@ -155,7 +155,7 @@ is_planned() {
     [ -s "$STATE_DIR/plan" ]
 }
 
-# judge STATUS SECONDS: etcd has ended after that long. Returns when it is to be started again.
+# judge STATUS SECONDS: etcd has ended after that long. Returns when it is to be started again in this container.
 judge() {
     rm -f "$STATE_DIR/auth-proof"
     if [ "$TERMINATING" = yes ]; then
@@ -167,21 +167,12 @@ judge() {
     count_failed_join "$1"
     if [ "$2" -ge 60 ]; then PAUSE=1; fi
     keep_room || true
-    status "etcd ended by itself with status $1 after $2 s; starting it again in $PAUSE s$(where_to_look)"
     phase waiting
+    status "etcd ended by itself with status $1 after $2 s"
+    if is_crash "$1"; then report_crash "$1" "$2"; fi
     sleep "$PAUSE" &
     run_child $! || true
     if [ "$PAUSE" -lt 15 ]; then PAUSE=$((PAUSE * 2)); fi
-}
-
-# where_to_look: more to say about an etcd that ended: on a volume that takes nothing, or before it answered anybody, when it was to compare its data
-# with that of the others.
-where_to_look() {
-    if ! write_proof 2>/dev/null; then
-        printf "%s" ". The volume takes no data: is it full, or read-only? See docs/operations.md, 'A volume that cannot be read or written'"
-    elif [ "${COMPARED:-false}" = true ] && [ "$(read_file "$STATE_DIR/phase")" = starting ]; then
-        printf "%s" ". If its log says 'found data inconsistency with peers', a member holds other data than the rest: see docs/operations.md, 'Alarm CORRUPT'"
-    fi
 }
 
 # note_orderly_stop: a copy of the volume from before this moment is older than what the member acknowledged.

@@ -57,7 +57,7 @@ export const DISKS: Case[] = [
     {
         id: "13",
         title: "the database of a member is wrecked",
-        injected: "member/snap/db overwritten with zeros, SIGKILL; healed by the documented way, a new disk",
+        injected: "member/snap/db overwritten with zeros, SIGKILL",
         run: async (world) => {
             const ordinal = ((await world.view.leader()) + 1) % 3;
             const { containerId } = await podOf(world, ordinal);
@@ -65,8 +65,7 @@ export const DISKS: Case[] = [
             killContainer(containerId);
             const { size } = fs.statSync(database);
             fs.writeFileSync(database, Buffer.alloc(size));
-            await describes(world, ordinal, /etcd ended by itself/);
-            await loseDisk(world, ordinal);
+            await describes(world, ordinal, /CRASHED: the WAL or database on this volume is corrupt/);
             await renewed(world, [ordinal]);
         },
     },

@@ -2,13 +2,13 @@
 import assert from "assert";
 import * as fs from "fs";
 
-import { fill, onSmallDisk, smallDiskUnavailable, volumeOf } from "../../support/cluster-disks";
+import { fill, volumeOf } from "../../support/cluster-disks";
 import { slowDisk, slowDiskUnavailable } from "../../support/cluster-limits";
 import { etcdOf, seconds } from "../../support/cluster-processes";
 import { login, put } from "../../support/scripts-client";
 import { waitFor } from "../../support/scripts-wait";
 import type { Case } from "../case";
-import { deletePod, podOf, renewed, saidBy } from "../pods";
+import { describes, podOf } from "../pods";
 import type { World } from "../world";
 
 const follower = async (world: World) => ((await world.view.leader()) + 1) % world.replicas;
@@ -21,7 +21,7 @@ async function exhausted(world: World, ordinal: number): Promise<void> {
         `etcd of ordinal ${ordinal} to end`,
         async () => {
             await put(world.view.endpoint, `room/${n++}`, "x".repeat(200_000), token);
-            return /etcd ended by itself/.test(await saidBy(world, ordinal));
+            return (await podOf(world, ordinal)).restarts > 0;
         },
         { limit: 120 },
     );
@@ -71,26 +71,18 @@ export const FULL_AND_SLOW: Case[] = [
     {
         id: "18",
         title: "the disk of a member is full, and has room again",
-        injected: "a volume of 300 MiB (joined anew on it), filled to its last block until etcd gives up; then emptied",
+        injected: "its volume filled to the last block until etcd gives up; then emptied",
         alone: true,
-        unavailable: smallDiskUnavailable,
         run: async (world) => {
             const ordinal = await follower(world);
-            await onSmallDisk(await volumeOf(world.stack, ordinal), 300, async (folder) => {
-                await deletePod(world, ordinal, "--grace-period=0", "--force");
-                await renewed(world, [ordinal]);
-                const members = await world.view.settled(world.replicas);
-                const { restarts } = await podOf(world, ordinal);
-                const ballast = fill(folder);
-                await exhausted(world, ordinal);
-                // Nothing but room brings it back.
-                await seconds(20);
-                assert.equal((await podOf(world, ordinal)).ready, false);
-                fs.rmSync(ballast);
-                assert.deepEqual(await world.view.settled(world.replicas), members, "it came back as another member");
-                assert.equal((await podOf(world, ordinal)).restarts, restarts, "the container was restarted");
-                await world.healed();
-            });
+            const ballast = fill(await volumeOf(world.stack, ordinal));
+            await exhausted(world, ordinal);
+            await describes(world, ordinal, /CRASHED: the volume is full.*raise storageSize/);
+            // Nothing but free space brings it back.
+            await seconds(20);
+            assert.equal((await podOf(world, ordinal)).ready, false);
+            fs.rmSync(ballast);
+            await world.kept();
         },
     },
 ];

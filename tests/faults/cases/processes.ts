@@ -54,16 +54,14 @@ export const PROCESSES: Case[] = [
     },
     {
         id: "4b",
-        title: "only the leader's etcd is killed, its script lives",
+        title: "only the leader's etcd is killed, and its script ends the container",
         injected: "SIGKILL to etcd",
         run: async (world) => {
             const leader = await world.view.leader();
             const { containerId, restarts } = await podOf(world, leader);
-            const pid = etcdOf(containerId);
-            process.kill(pid, "SIGKILL");
-            await waitFor("etcd to run again", () => etcdOf(containerId) !== pid, { limit: 60 });
+            process.kill(etcdOf(containerId), "SIGKILL");
+            await restarted(world, leader, restarts);
             await world.kept();
-            assert.equal((await podOf(world, leader)).restarts, restarts, "the container was restarted");
         },
     },
     {

@@ -24,7 +24,7 @@ find_source() {
             if [ -n "$(DESPITE_CORRUPT=yes && serving $(ordinals "$MOST_REPLICAS"))" ]; then
                 fail corrupt "members serve, and alarm CORRUPT is on: the data of one of them may be wrong. Nothing was saved; backups of before are untouched. See docs/operations.md, 'Alarm CORRUPT'"
             fi
-            fail no-source "no snapshot can be taken: $CTL_ERROR. Without a quorum nobody can log in. Nothing was saved; backups of before are untouched. See docs/operations.md, 'Quorum lost', if the members do not come back by themselves"
+            fail no-source "no snapshot can be taken: $CTL_ERROR. Without a quorum nobody can log in. Nothing was saved; backups of before are untouched. See docs/operations.md, 'No leader'"
         fi
         sleep 2
     done

@@ -20,6 +20,9 @@ look_for_causes() {
     # shellcheck disable=SC2086 # one word an ordinal
     read_conditions $unwell
     for i in $unwell; do cause_of "$i"; done >"$STATE_DIR/causes-new"
+    if [ "$(grep -c 'WAITING to join: no voter' "$STATE_DIR/causes-new")" = "$STS_REPLICAS" ] && [ -z "$(pending_request)" ]; then
+        echo "- data final the cluster is down: no member has data, and no restore is requested. Restore a backup, see docs/backups.md, 'Restore'" >>"$STATE_DIR/causes-new"
+    fi
     mv -f "$STATE_DIR/causes-new" "$STATE_DIR/causes"
 }
 
@@ -34,6 +37,7 @@ cause_of() {
     elif [ "$(pod_field "$1" 4)" != Going ]; then
         why=$(cause_of_image "$1" "$pod" "$uid")
         if [ -z "$why" ]; then why=$(cause_of_no_node "$pod"); fi
+        if [ -z "$why" ]; then why=$(cause_of_crash "$1" "$pod" "$uid"); fi
         if [ -z "$why" ] && [ "$(pod_field "$1" 5)" = yes ]; then why=$(cause_within "$1" "$pod" "$uid"); fi
         if [ -z "$why" ]; then why=$(cause_of_start "$pod" "$uid"); fi
     fi
@@ -89,12 +93,38 @@ cause_of_no_node() {
     printf 'scheduling wait it has no node: %s' "$(text_of 3 "$unscheduled")"
 }
 
+# cause_of_crash ORDINAL POD UID: why its etcd has died, unless it runs again. The container's last state says so too, because the kubelet drops events when
+# a pod has had many, and cgroup v2 kills the scripts together with etcd.
+cause_of_crash() {
+    local ended said verdict=final
+    ended=$(awk -v pod="$2" '$1 == "ended" && $2 == pod' "$STATE_DIR/objects")
+    said=$(probe_output "$2" "$3")
+    case $said in
+        CRASHED*) ;;
+        # It has crashed in the past, and waits for something else now.
+        WAITING* | HELD* | REFUSED* | RECOVERY*) return 0 ;;
+        *) said=$(text_of 4 "$ended") ;;
+    esac
+    if [ -z "$said" ] && [ "$(field_of 3 "$ended")" = OOMKilled ]; then
+        said="CRASHED: the container was killed, out of memory. The data is safe. Raise resources.limits.memory and run pulumi up. See docs/operations.md, 'etcd keeps crashing'."
+    fi
+    if [ "${said%%:*}" != CRASHED ] || fetch "$(metrics_url_of "$1")/metrics" >/dev/null; then return 0; fi
+    if is_outdated "$1"; then verdict='wait'; fi
+    printf 'crash %s %s' "$verdict" "${said%% }"
+}
+
+# probe_output POD UID: what a probe of that pod printed last.
+probe_output() {
+    local said
+    said=$(last_event Pod "$1" "$2" Unhealthy 'Readiness probe failed: ')
+    if [ -z "$said" ]; then said=$(last_event Pod "$1" "$2" Unhealthy 'Startup probe failed: '); fi
+    printf '%s' "${said#*probe failed: }"
+}
+
 # cause_within ORDINAL POD UID: what a pod that runs says itself.
 cause_within() {
     local said why
-    said=$(last_event Pod "$2" "$3" Unhealthy 'Readiness probe failed: ')
-    if [ -z "$said" ]; then said=$(last_event Pod "$2" "$3" Unhealthy 'Startup probe failed: '); fi
-    said=${said#*probe failed: }
+    said=$(probe_output "$2" "$3")
     case $said in
         REFUSED*) printf 'foreign final %s' "$said" && return ;;
     esac

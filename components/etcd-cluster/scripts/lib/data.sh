@@ -2,7 +2,8 @@
 # The data on this pod's disk: whether there is any, whether it still counts, and what becomes of it when it does not. Sourced, never
 # run. Silence, a name, a URL or a line of the marker never makes data void. It takes a quorum that answers at that moment: of the same
 # cluster, whose list lacks its ID; of a life that this disk was not part of (life.sh); or, where the disk went back in time (epoch.sh) or
-# its recovery was refused (recovery.sh), of those that kept what it may have forgotten. Or a join that never came to a vote.
+# its recovery was refused (recovery.sh), of those that kept what it may have forgotten. Or a join that never came to a vote,
+# or data that etcd found corrupt (crash.sh).
 
 # has_wal: whether etcd has ever started on this disk. This, not the folder, is what etcd itself means by "initialised". Waits while
 # that cannot be told.
@@ -17,7 +18,7 @@ has_wal() {
 
 # is_void: whether the data counts no more.
 is_void() {
-    removed_for_good || join_failed || [ -e "$STATE_DIR/overtaken" ]
+    removed_for_good || join_failed || [ -e "$STATE_DIR/overtaken" ] || claim_repair
 }
 
 # note_overtaken WHY: a quorum that has just answered goes on without the data here.

@@ -34,6 +34,7 @@ read_conditions() {
         template='{{range .items}}{{$n := .metadata.name}}{{if eq .kind "PersistentVolumeClaim"}}claim {{$n}} {{.status.phase}} {{printf "%q" .spec.storageClassName}}{{"\n"}}{{else}}'
         template=$template'{{range .status.initContainerStatuses}}{{$c := .name}}{{with .state.waiting}}waiting {{$n}} {{$c}} {{.reason}} {{printf "%q" .message}}{{"\n"}}{{end}}{{end}}'
         template=$template'{{range .status.containerStatuses}}{{$c := .name}}{{with .state.waiting}}waiting {{$n}} {{$c}} {{.reason}} {{printf "%q" .message}}{{"\n"}}{{end}}{{end}}'
+        template=$template'{{range .status.containerStatuses}}{{if eq .name "etcd"}}{{with .lastState.terminated}}ended {{$n}} {{.reason}} {{printf "%q" .message}}{{"\n"}}{{end}}{{end}}{{end}}'
         template=$template'{{range .status.conditions}}{{if eq .status "False"}}{{if eq .type "PodScheduled" "Ready"}}{{.type}} {{$n}} {{printf "%q" .message}}{{"\n"}}{{end}}{{end}}{{end}}'
         template=$template'{{end}}{{end}}'
     }

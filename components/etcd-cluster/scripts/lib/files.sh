@@ -5,10 +5,13 @@
 # In memory (STATE_DIR), gone with the pod, but not with its container. Moments are those of `now`:
 #
 # file             | set or taken away by                 | read by                         | what it means
-# status           | common                               | ready started rollout rollout-ends events watch | what the pod does or waits for, in a line for people
-# phase            | common                               | live pre-stop start             | waiting, starting, or running: etcd has answered and must go on to
+# status           | common                               | ready started crash rollout rollout-ends events watch | what the pod does or waits for, in a line for people
+# phase            | common                               | live pre-stop                   | waiting, starting, or running: etcd has answered and must go on to
 # plan             | launch start                         | launch start                    | how etcd is to be started, and with which list; empty until that is decided
-# exited           | start launch data                    | start data                      | etcd ended by itself, with that status; until it is started again
+# exited           | start launch data                    | start data crash                | etcd ended by itself, with that status; until it is started again
+# log              | launch                               | launch                          | the pipe through which etcd logs
+# fatal            | crash launch                         | crash                           | the lines of that log that say why etcd died
+# crashes          | crash                                | crash                           | how many there were, and the causes of the last two
 # marker-seen      | marker launch                        | marker                          | since etcd was started the marker has been seen to say that the cluster has formed
 # auth-proof       | auth start launch                    | ready auth marker started       | the hash of the password with which auth was proven since etcd was started; `open` where it is left off
 # url-mended       | address launch                       | address                         | since etcd was started its entry was seen to have the right peer URL
@@ -99,7 +102,7 @@
 # same volume, so none of these names ever changes its meaning:
 #
 # file             | set or taken away by                 | read by                         | what it means
-# default.etcd     | launch data formation join restore   | common v2                       | what etcd keeps (DATA_DIR)
+# default.etcd     | launch data formation join restore   | common v2 crash                 | what etcd keeps (DATA_DIR)
 # identity         | identity                             | identity launch                 | of which cluster the data is
 # ordinal          | identity                             | identity launch                 | of which pod of it
 # member-id        | formation duties data                | duties data life epoch recovery pre-stop | the ID that the data carries
@@ -110,11 +113,12 @@
 # formation-nonce  | reports                              | reports                         | the number that tells this disk from any other
 # formed           | join marker restore                  | marker                          | the cluster has formed, and the marker knows it
 # unlaunched       | join launch restore                  | join                            | the ID that this disk added and under which no etcd ran yet
-# joining          | join start duties data restore       | start data request              | how often etcd crashed as a learner; gone once it is a voter
+# joining          | join start duties data restore       | start data request crash        | how often etcd crashed as a learner; gone once it is a voter
+# repairs          | crash                                | crash                           | how often the member was rebuilt because its data was corrupt
 # set-aside        | data restore                         | data snapshot                   | one copy of data that counts no more
 # restoring        | recovery restore                     | start restore                   | the request for a snapshot that is being carried out
 # restored         | restore                              | restore recovery                | new data, complete, that only needs its place; `restored.part`: not complete
-# recovering       | recovery data                        | start launch recovery           | the request to go on alone that is being carried out
+# recovering       | recovery data                        | start launch recovery crash     | the request to go on alone that is being carried out
 # forced           | launch recovery data                 | recovery                        | etcd may have been started alone: there is no way back
 # life             | recovery join data restore           | life restore                    | the request that the cluster here came of, if any
 # unnoted          | recovery data                        | recovery life                   | the same, until the marker says so too
@@ -122,7 +126,7 @@
 
 # Those of them that are notes, not folders: they are read before anything is decided.
 # shellcheck disable=SC2034 # by volume.sh
-NOTES='identity ordinal member-id cluster-id epoch held newer-life formation-nonce formed unlaunched joining restoring recovering forced life unnoted'
+NOTES='identity ordinal member-id cluster-id epoch held newer-life formation-nonce formed unlaunched joining repairs restoring recovering forced life unnoted'
 
 # read_file PATH: prints the file's content, or nothing when there is none.
 read_file() {

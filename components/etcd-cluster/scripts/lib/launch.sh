@@ -10,7 +10,8 @@ plan() {
 
 # launch: runs etcd as planned, with the duties beside it, until it ends; its status is the result.
 launch() {
-    local state members token alone='' result=0
+    local state members token relay alone='' result=0
+    rm -f "$STATE_DIR/fatal" "$STATE_DIR/log"
     { read -r state && read -r members && read -r token; } <"$STATE_DIR/plan"
     if [ "$state" = restart ]; then state=existing; fi
     if [ -e "$DATA_ROOT/recovering" ]; then
@@ -22,35 +23,42 @@ launch() {
     if [ ! -e "$DATA_ROOT/identity" ] || [ ! -e "$DATA_ROOT/ordinal" ]; then note_owner; fi
     order_comparison "$state"
     phase starting
+    # Not a pipeline: that would hide etcd's process ID and exit status.
+    mkfifo "$STATE_DIR/log"
+    relay_log <"$STATE_DIR/log" &
+    relay=$!
     # shellcheck disable=SC2046 # one flag a word, and no path has a space
     set -- $(tls_flags)
-    etcd --name="$POD_NAME" --data-dir="$DATA_DIR" \
-        --listen-peer-urls="$SCHEME://$LISTEN_ADDRESS:$PEER_PORT" \
-        --listen-client-urls="$SCHEME://$LISTEN_ADDRESS:$CLIENT_PORT${TLS_DIR:+,$LOCAL_CLIENT_URL}" \
-        --listen-metrics-urls="http://$LISTEN_ADDRESS:$METRICS_PORT" \
-        --initial-advertise-peer-urls="$(peer_url_of "$ORDINAL")" \
-        --advertise-client-urls="$(client_url_of "$ORDINAL")" \
-        --initial-cluster-token="$token" \
-        --initial-cluster-state="$state" --initial-cluster="$members" \
-        --pre-vote=true ${alone:+--force-new-cluster} "$@" \
-        --auth-token="jwt,sign-method=HS256,priv-key=$SECRETS_DIR/jwt-key/jwt-key,ttl=10m" &
+    {
+        etcd --name="$POD_NAME" --data-dir="$DATA_DIR" \
+            --listen-peer-urls="$SCHEME://$LISTEN_ADDRESS:$PEER_PORT" \
+            --listen-client-urls="$SCHEME://$LISTEN_ADDRESS:$CLIENT_PORT${TLS_DIR:+,$LOCAL_CLIENT_URL}" \
+            --listen-metrics-urls="http://$LISTEN_ADDRESS:$METRICS_PORT" \
+            --initial-advertise-peer-urls="$(peer_url_of "$ORDINAL")" \
+            --advertise-client-urls="$(client_url_of "$ORDINAL")" \
+            --initial-cluster-token="$token" \
+            --initial-cluster-state="$state" --initial-cluster="$members" \
+            --pre-vote=true ${alone:+--force-new-cluster} "$@" \
+            --auth-token="jwt,sign-method=HS256,priv-key=$SECRETS_DIR/jwt-key/jwt-key,ttl=10m" &
+    } 2>"$STATE_DIR/log"
     ETCD=$!
     duties &
     DUTIES=$!
     run_child "$ETCD" || result=$?
     end_duties
+    wait_for "$relay" || true
     return "$result"
 }
 
-# order_comparison STATE: whether etcd is to compare its data with that of the others before it serves: COMPARED, and at the end of the variable that
+# order_comparison STATE: whether etcd is to compare its data with that of the others before it serves: at the end of the variable that
 # the pod template has for it. For each member that does not answer it would wait seven seconds, so that all that start at once
 # would wait for each other: it does so only while a quorum serves without this member. Of any quorum one has an ordinal below 5.
 order_comparison() {
-    COMPARED=false
+    local compared=false
     if [ -z "${COMPARE_AT_START:-}" ]; then return 0; fi
     # shellcheck disable=SC2046 # one word an ordinal
-    if [ "$1" != new ] && [ -n "$(FETCH_SECONDS=1 && serving $(others 5))" ]; then COMPARED=true; fi
-    export "$COMPARE_AT_START$COMPARED"
+    if [ "$1" != new ] && [ -n "$(FETCH_SECONDS=1 && serving $(others 5))" ]; then compared=true; fi
+    export "$COMPARE_AT_START$compared"
 }
 
 # forget_last_start: what was only about the etcd before this one, and why there was none. The entry that this disk added is used from now on.

@@ -4,7 +4,7 @@
 # anything else, never run.
 #
 # Process 1 only waits. Beside it run one child, CHILD (the decision how to start, then etcd, then the pause before it is started
-# again), and next to etcd the DUTIES. The kubelet tells process 1 and nobody else:
+# again), and next to etcd the DUTIES and the relay of its log. The kubelet tells process 1 and nobody else:
 #
 #   when                         who        signal   to whom                what for
 #   preStop is over              kubelet    TERM     process 1              on_term: from now on TERMINATING is yes

@@ -28,7 +28,7 @@ give_up_if_hopeless() {
     if [ -z "$cause" ]; then return 0; fi
     pod=''
     if [ "${cause%% *}" != - ]; then pod="pod $SET_NAME-${cause%% *}: "; fi
-    give_up "gave up: $pod$(printf '%s' "$cause" | cut -d ' ' -f 4-). $(untouched)Mend that, and run pulumi up again."
+    give_up "gave up: $pod$(printf '%s' "${cause%.}" | cut -d ' ' -f 4-). $(untouched)Fix that, and run pulumi up again."
 }
 
 # volumes_are_large: has volumes grown that are smaller than they are to be, before anybody restarts for a quota that needs the room. Fails, with a

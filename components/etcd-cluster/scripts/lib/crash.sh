@@ -1,0 +1,107 @@
+#!/bin/sh
+# Why etcd crashed, and the repair of a member whose data is corrupt. Sourced by start.sh, never run.
+
+VISIBLE_CRASHES=${VISIBLE_CRASHES:-3}     # so many end the container; after that CrashLoopBackOff would delay a repair or a restore by minutes
+MOST_REPAIRS=3                            # per volume: a disk that keeps corrupting data must be replaced
+VERDICT=${VERDICT:-/dev/termination-log}  # shown by `kubectl describe pod`, and read by the rollout
+
+# relay_log: copies etcd's log to the container's, and keeps the first lines that say why it died: fatal entries in each of its log
+# formats, Go's panics, and a frame of bbolt in the goroutine that panicked. All are anchored, so that no key or value can pass for one.
+relay_log() {
+    awk -v kept="$STATE_DIR/fatal" '
+        { print; fflush() }
+        /^goroutine / { stacks++ }
+        /^([{]"level":"(fatal|panic)"|[0-9TZ:.+-]+\t(fatal|panic)\t|[0-9 :.-]+ C [|] |panic: |fatal error: )/ ||
+        /^([{]"level":"warn"[^[]*"msg":"|[0-9TZ:.+-]+\twarn\t[^\t]*\t)failed to verify flags/ || (stacks == 1 && /^go.etcd.io\/bbolt/) {
+            if (lines++ < 4) print substr($0, 1, 600) >kept
+        }' >&2
+}
+
+# is_crash STATUS: whether etcd failed. With 0 it was removed from the cluster, and with 143 a duty stopped it.
+is_crash() {
+    case $1 in
+        '' | 0 | 143) return 1 ;;
+    esac
+}
+
+# crash_cause STATUS: prints memory, disk, flag, version, inconsistent, corrupt or unknown. Causes outside the data come first, because
+# only `corrupt` may cost the member its data.
+crash_cause() {
+    case $1:$(write_proof 2>/dev/null || echo 'cannot write:')$(read_file "$STATE_DIR/fatal") in
+        137:* | *'out of memory'* | *'cannot allocate memory'*) echo memory ;;
+        *':cannot write:'* | *'no space left'* | *'quota exceeded'* | *'read-only file system'* | *'input/output error'* | *'permission denied'*) echo disk ;;
+        *'verify flags'* | *'environment variable'* | *'cipher suite'* | *'unrecognized level'*) echo flag ;;
+        *downgrade* | *schema* | *'is not supported'* | *incompatible*) echo version ;;
+        *'data inconsistency with peers'*) echo inconsistent ;;
+        *'crc mismatch'* | *'wal: '* | *'proto: '* | *'failed to read WAL'* | *'failed to repair WAL'* | *'cannot use none as id'*) echo corrupt ;;
+        *'raft log corrupted'* | *'state.commit'*'out of range'* | *"snapshot file doesn't exist"* | *'of the backend is missing'*) echo corrupt ;;
+        *'invalid database'* | *'checksum error'* | *'file size too small'* | *'failed to unmarshal mvccpb'* | *go.etcd.io/bbolt*) echo corrupt ;;
+        *) echo unknown ;;
+    esac
+}
+
+# crash_message CAUSE STATUS: prints what happened, whether data is safe, and what to do. It does not change from crash to crash, so
+# that Kubernetes counts one event instead of dropping many.
+crash_message() {
+    local error text
+    error=$(read_file "$STATE_DIR/fatal" | sed 's/^.*"msg":"//; s/","stacktrace.*//; s/",.*"error":"/: /; s/"}$//; s/\\"/"/g; q' | cut -c 1-160)
+    if [ -n "$error" ]; then error=" ($error)"; fi
+    case $1 in
+        memory) text="etcd was killed (exit $2), probably out of memory: the limit is ${MEMORY_LIMIT_MIB:-?}Mi. The data is safe. Raise resources.limits.memory and run pulumi up" ;;
+        disk) text="the volume is full or cannot be written$error. The data is safe. If it is full, raise storageSize and run pulumi up" ;;
+        flag) text="etcd rejects a flag$error. The data is safe. Correct etcdFlags and run pulumi up" ;;
+        version) text="this etcd version does not fit the data or the other members$error. The data is safe. Set version back and run pulumi up" ;;
+        inconsistent) text="etcd found data inconsistency with peers: one member holds other data than the rest. Nothing was changed. Find it as in docs/operations.md, 'Alarm CORRUPT'" ;;
+        corrupt) text="the WAL or database on this volume is corrupt$error. $(repair_outlook)" ;;
+        *) text="etcd exited with status $2$error. Nothing was changed. Read kubectl logs $POD_NAME -c etcd" ;;
+    esac
+    printf '%s' "CRASHED: $text. See docs/operations.md, 'etcd keeps crashing'."
+}
+
+# repair_outlook: prints what will become of corrupt data.
+repair_outlook() {
+    if [ "$(repairs_done)" -lt "$MOST_REPAIRS" ]; then
+        printf 'The member is rebuilt from the others as soon as they have a quorum; until then its data is left alone'
+    else
+        printf 'It was rebuilt %s times already, so the disk is suspect: delete PVC datadir-%s and the pod' "$MOST_REPAIRS" "$POD_NAME"
+    fi
+}
+
+# repairs_done: prints how often the member on this volume was rebuilt because of corruption.
+repairs_done() {
+    first_line "$DATA_ROOT/repairs"
+    if is_number "$LINE"; then echo "$LINE"; else echo 0; fi
+}
+
+# report_crash STATUS SECONDS: etcd has failed after that long. Ends the container for the first few crashes, so that the kubelet counts
+# them. Like the kubelet, it starts counting again after ten good minutes.
+report_crash() {
+    local cause count=0 previous='' earlier
+    cause=$(crash_cause "$1")
+    # A join that lost a race against another is retried, and is no fault.
+    if [ "$cause" = unknown ] && [ ! -d "$DATA_DIR/member/wal" ]; then return 0; fi
+    # shellcheck disable=SC2034 # the cause before the previous one drops out
+    if [ "$2" -lt 600 ] && [ -e "$STATE_DIR/crashes" ]; then read -r count previous earlier <"$STATE_DIR/crashes"; fi
+    write_file "$STATE_DIR/crashes" "$((count + 1)) $cause $previous"
+    status "$(crash_message "$cause" "$1")"
+    if [ "$count" -ge "$VISIBLE_CRASHES" ]; then return 0; fi
+    read_file "$STATE_DIR/status" >"$VERDICT" || true
+    exit "$1"
+}
+
+# claim_repair: succeeds when the data here is to be quarantined as corrupt: etcd said so at two crashes in a row, a quorum serves without
+# it, and the member that claimed the last repair serves again. A learner's crashes are for join_failed.
+claim_repair() {
+    local count causes last
+    if ! is_crash "$(read_file "$STATE_DIR/exited")" || [ ! -e "$STATE_DIR/crashes" ] || [ -e "$DATA_ROOT/joining" ] || [ -e "$DATA_ROOT/recovering" ]; then return 1; fi
+    read -r count causes <"$STATE_DIR/crashes"
+    if [ "$causes" != 'corrupt corrupt' ] || [ "$(repairs_done)" -ge "$MOST_REPAIRS" ] || ! ask_cluster; then return 1; fi
+    last=$(marker_get repair)
+    if is_number "$last" && [ "$last" != "$ORDINAL" ] && [ "$last" -lt "$STS_REPLICAS" ] && ! serves "$last"; then
+        log "the repair of $POD_NAME waits until $SET_NAME-$last, which was repaired last, serves"
+        return 1
+    fi
+    marker_set repair "$ORDINAL" "$(marker_get version)" && write_durable "$DATA_ROOT/repairs" $(($(repairs_done) + 1)) || return 1
+    write_file "$STATE_DIR/crashes" "$count"
+    log "the data of $POD_NAME is corrupt and the others have a quorum: quarantining it to rejoin as a learner"
+}
