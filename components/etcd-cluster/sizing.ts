@@ -4,7 +4,7 @@
  * Pure; all sizes are in bytes.
  */
 import type { EtcdOptions } from "./options";
-import { inMebi, memoryFor } from "./validation/database-quota";
+import { inMebi, memoryFor, roomFor } from "./validation/database-quota";
 import { parseQuantity } from "./validation/quantity";
 
 const MEBI = 2 ** 20;
@@ -60,7 +60,9 @@ function catchUpFlag(options: Sized): string | undefined {
 /** The user's flags, and the derived ones where the user set none. */
 export function sizedFlags(options: Sized): Record<string, string> {
     const { snapshotCount, catchUpEntries } = fittingEntries(options);
-    const catchUp = catchUpFlag(options);
+    // With fewer entries a member that restarts is sent a second copy of the database. Where that may not fit, the volume is the greater risk.
+    const holdsTwoCopies = roomFor(options.quotaBackendBytes) <= parseQuantity(options.storageSize)!;
+    const catchUp = holdsTwoCopies ? catchUpFlag(options) : undefined;
     return {
         "snapshot-count": String(Math.min(snapshotCount, ETCD_DEFAULTS.snapshotCount)),
         ...(catchUp && { [catchUp]: String(Math.min(catchUpEntries, ETCD_DEFAULTS.catchUpEntries)) }),

@@ -23,8 +23,12 @@ describe("members that keep crashing", () => {
                 await stack.configureAt('etcdFlags["snapshot-catchup-entries"]', "5000");
                 const { view, text } = await firstUp(stack, 1);
                 assert.match(text, /resources\.limits\.memory is 256Mi: members may be OOM-killed/);
-                await assert.rejects(seed(view, 600));
-                await restarted(view, 1);
+                // Close to the limit etcd slows down, and writes time out before the kernel kills it.
+                const isKilled = async () => {
+                    await seed(view, 100).catch(() => {});
+                    return (await view.pods())[0]!.restarts > 0;
+                };
+                await waitFor("an OOM kill", isKilled, { limit: 400 });
                 assert.match(await stack.kubectl("describe", "pod", `${stack.name}-0`), /out of memory|OOMKilled/);
 
                 await stack.unset("resources");

@@ -29,7 +29,8 @@ describe("with the StatefulSet scaled to 0", () => {
             assertFails(await stack.up(), notApplied);
             await stack.unset("previousRootPassword");
             const refused = await stack.up();
-            assertFails(refused, /previousRootPassword cannot be removed yet/);
+            assertFails(refused, /previousRootPassword cannot be removed or replaced yet/);
+            assert.doesNotMatch(refused.text, /pulumi destroy/);
 
             await typed(stack, /^ *(kubectl .*previousRootPassword)$/m.exec(refused.text)![1]!);
             await stack.upped("--refresh");

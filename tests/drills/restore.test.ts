@@ -17,8 +17,8 @@ describe("a restore", () => {
     it("goes back in time onto volumes that have grown, into a new stack, and says when it leaves the cluster down", async function () {
         this.timeout(2_400_000);
         await Bucket.with(async (bucket) => {
-            // With a quota and a snapshot-count of its own no member restarts for the larger volumes.
-            const etcdFlags = { "snapshot-count": "100" };
+            // With a quota and flags of its own no member restarts for the larger volumes.
+            const etcdFlags = { "snapshot-count": "100", "snapshot-catchup-entries": "100" };
             const small = { replicas: MEMBERS, storageSize: "300Mi", quotaBackendBytes: "200Mi", etcdFlags };
             await EtcdStack.with(small, async (stack) => {
                 await bucket.giveKeysTo(stack.namespace);
@@ -35,7 +35,7 @@ describe("a restore", () => {
                     await stack.kubectl(...told),
                     /restoring backup infra-etcd-cluster\/[0-9a-f]+\/\d{8}T\d{6}Z-/,
                 );
-                const exec = ["exec", `${stack.name}-0`, "-c", "etcd", "--", "/toolbox/ls", "/var/run/etcd"];
+                const exec = ["exec", `${stack.name}-1`, "-c", "etcd", "--", "/toolbox/ls", "/var/run/etcd"];
                 assert.doesNotMatch(await stack.kubectl(...exec), /backup-/, "the file was not deleted");
                 const log = await stack.kubectl("logs", `job/${stack.name}-restore`, "--all-containers");
                 for (const text of [log, await stack.exported()]) {
@@ -73,7 +73,7 @@ async function staysDown(stack: EtcdStack): Promise<void> {
     await stack.unset("recoverSnapshot");
     const { ok, text } = await stack.up();
     assert.equal(ok, false, text);
-    assert.match(text, /the cluster is down: no member has data, and no restore is requested/);
+    assert.match(text, /the cluster is down: no pod has data, no other member answers/);
 }
 
 /** As documented for a cluster that serves, and whose data was spoiled. */

@@ -109,6 +109,11 @@ describe("the Job that brings a backup to a member", () => {
         assert.equal(places(`${clock(1)}\n${enlarges}\nplace`).out, "enlarge 1, sleep, enlarge 1, dd, sha256sum, mv");
     });
 
+    it("sends it anyway when the volume does not grow while it is in use", () => {
+        const never = "enlarge() { GROWTH=growing; return 1; }";
+        assert.equal(places(`${clock(90)}\n${never}\nplace`).out, "sleep, sleep, dd, sha256sum, mv");
+    });
+
     const leftThere = { status: 0, out: "sleep, sleep", verdict: undefined };
 
     it("does not take the file away for the hold of another request", () => {

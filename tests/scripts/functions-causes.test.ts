@@ -65,14 +65,14 @@ describe("a cause that only a person can mend", () => {
     it("ends the rollout, which names the pod and says how far it has come", () => {
         assert.deepEqual(ends("1 storage final no class", 2), [
             1,
-            "gave up: pod set-1: no class. No further member was restarted: 1 of 2 still run the revision before, and serve as they did. Fix that, and run pulumi up again.",
+            "gave up: pod set-1: no class. No further member was restarted: 1 of 2 still run the revision before, and serve as they did. Fix the cause, and run pulumi up again.",
         ]);
     });
 
     it("ends it without a word of pods when it has not seen any yet", () => {
         assert.deepEqual(ends("- issuer final no issuer", 0), [
             1,
-            "gave up: no issuer. Fix that, and run pulumi up again.",
+            "gave up: no issuer. Fix the cause, and run pulumi up again.",
         ]);
     });
 });

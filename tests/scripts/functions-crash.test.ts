@@ -19,6 +19,8 @@ describe("the cause of a crash", () => {
         ["unknown", `fatal error: concurrent map writes\n\ngoroutine 1 [running]:\nmain.f()\n\ngoroutine 2:\n${BBOLT}`],
         ["unknown", JSON.stringify({ level: "warn", msg: "apply request took too long", request: CRC })],
         ["unknown", fatal("failed to open database", "timeout")],
+        ["unknown", fatal("failed to open WAL", "open /var/run/etcd/default.etcd/member/wal: too many open files")],
+        ["corrupt", JSON.stringify({ level: "panic", caller: "schema/auth_users.go:60", msg: "failed to unmarshal" })],
         ["memory", `fatal error: runtime: out of memory\n\ngoroutine 1 [running]:\n${BBOLT}`],
         ["disk", fatal("failed to repair WAL", "write 0.wal.broken: no space left on device")],
         ["disk", fatal("failed to read WAL, cannot be repaired", "read 0.wal: input/output error")],
@@ -78,6 +80,11 @@ describe("corrupt data", () => {
         assert.equal(claims(corrupt().has("data/repairs", "3")), false);
         assert.equal(claims(corrupt().has("data/joining", "0")), false);
         assert.equal(claims(corrupt().has("data/recovering")), false);
+    });
+
+    it("no longer keeps others waiting once its member is up", () => {
+        const released = (last: number) => corrupt().marker(`repair "${last}"`).run("read_marker; release_repair").out;
+        assert.deepEqual([released(1), released(2)], [["marker_set repair "], []]);
     });
 
     it("is repaired on one member at a time", () => {

@@ -45,7 +45,7 @@ describe("a round of duties", () => {
                 look_for_a_way_out() { echo looks; }
                 look() { MARKER_SEEN=yes; }
                 tend_version() { :; }
-                REACHABLE=yes LEADERLESS=${leaderless}
+                LEADERLESS=${leaderless}
                 ${code}
                 if duty_round; then echo settled; else echo again; fi
                 echo "leaderless $LEADERLESS"`,
@@ -78,7 +78,6 @@ describe("a round of duties", () => {
 
     it("ends where something is not done yet", () => {
         assert.equal(round("read_metrics() { return 1; }"), "again leaderless 0");
-        assert.doesNotMatch(round("is_reachable() { return 1; }"), /prove_auth|settled/);
         for (const [name, before] of [
             ["finish_recovery", "remember_id"],
             ["mark_formed", "remember_id finish_recovery"],

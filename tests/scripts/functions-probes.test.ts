@@ -268,3 +268,16 @@ describe("the member table", () => {
         assert.deepEqual(table([voter(0)], unknown).status, 1, "it is not known how many others there are");
     });
 });
+
+describe("an etcd that does not answer", () => {
+    it("is blamed on memory only when it is close to the limit", () => {
+        // A process that holds 5 MB stands in for etcd.
+        const hint = (limit: number) =>
+            new Shell(["live"])
+                .with({ MEMORY_LIMIT_MIB: String(limit) })
+                .run(`ballast=$(head -c 5000000 /dev/zero | tr '\\0' x)\npidof() { echo $$; }\nmemory_hint`)
+                .out.join();
+        assert.match(hint(5), /almost out of memory, the limit is 5Mi.*Raise resources\.limits\.memory/);
+        assert.equal(hint(1024), "");
+    });
+});

@@ -8,7 +8,7 @@ const active = (value: number, id = "a0") => `etcd_network_active_peers{Local="b
 /** The second in which ordinal 0 counts as reachable. `metrics`: shell code that prints what set-2 says at $NOW. */
 function reachableAt(metrics: string): number {
     const { out } = new Shell(["start"]).run(`
-        second=0
+        second=0 REACHABLE=no
         read_clock() { NOW=$second; }
         fetch() { read_clock; case $1 in *set-2.*) ${metrics} ;; *) echo '${active(1)}' ;; esac; }
         until is_reachable; do second=$((second + 1)); done
@@ -33,5 +33,24 @@ describe("a member counts as reachable", () => {
 
     it("after 45 s although a peer never connects", () => {
         assert.equal(reachableAt(`echo '${active(1, "a01")}'`), 45);
+    });
+});
+
+describe("a member that is not reachable yet", () => {
+    const proves = (code: string) => {
+        const shell = new Shell(["start"]).has("secrets/root-password/password");
+        const { out } = shell.run(`
+            is_reachable() { return 1; }
+            anonymous_read() { if [ -e "$STATE_DIR/on" ]; then echo refused; else echo allowed; fi; }
+            enable_auth() { echo enabled | tee "$STATE_DIR/on"; }
+            ctl() { :; }
+            ${code}
+            prove_auth || echo unready`);
+        return [...out, shell.file("state/auth-proof")];
+    };
+
+    it("turns auth on at once, and is not Ready; nor is it while auth stays off", () => {
+        assert.deepEqual(proves(""), ["enabled", "unready", undefined]);
+        assert.deepEqual(proves("stays_open() { :; }"), ["unready", undefined]);
     });
 });

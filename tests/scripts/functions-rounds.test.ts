@@ -16,7 +16,7 @@ describe("the duties of a member with a leader", () => {
             duty_round`).out;
 
     it("act on the marker only in a round that has read it", () => {
-        assert.deepEqual(round("read_marker() { :; }; REACHABLE=yes"), ["tend_marker", "tend_version"]);
+        assert.deepEqual(round("read_marker() { :; }"), ["tend_marker", "tend_version"]);
         assert.deepEqual(round(failing("read_marker")), []);
     });
 

@@ -75,13 +75,13 @@ describe("restart", () => {
         await unchanged();
     });
 
-    it("starts etcd again by itself when only etcd dies", async () => {
+    it("comes back in a new container when only etcd dies", async () => {
         const pod = await cluster.leader();
-        const died = pod.etcd;
+        const [died, restarts] = [pod.etcd, pod.restarts];
         pod.signalEtcd("SIGKILL");
         await cluster.waitFor("etcd to run again", () => ![undefined, died].includes(pod.etcd));
         await unchanged();
-        assert.equal(pod.restarts, 0);
+        assert.equal(pod.restarts, restarts + 1);
     });
 
     it("comes back when all pods are killed at once, without the API server", async () => {

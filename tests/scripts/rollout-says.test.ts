@@ -137,7 +137,7 @@ describe("the rollout says what it waits for", () => {
             await cluster.waitFor("the rollout to end", () => job.exit);
             assert.match(
                 job.file("state/verdict"),
-                /^gave up after 8 s .*waiting: pod \S+-0 does not exist; no member/,
+                /^gave up after 8 s .*waiting: pod \S+-0 does not exist\. No further/,
             );
             assert.equal(job.said.match(/no event was written: .*forbidden/gi)?.length, 1, job.said);
             assert.deepEqual(await said(), []);

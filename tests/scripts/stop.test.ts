@@ -84,7 +84,7 @@ describe("stopping", () => {
     });
 
     it("ends a pod between two starts of etcd", async () => {
-        await Cluster.with({ replicas: 1 }, async (cluster) => {
+        await Cluster.with({ replicas: 1, env: { VISIBLE_CRASHES: "0" } }, async (cluster) => {
             const pod = cluster.pod(0);
             await cluster.createPods();
             await cluster.allReady();
@@ -94,7 +94,7 @@ describe("stopping", () => {
                 died = await cluster.waitFor("etcd to run", runs);
                 pod.signalEtcd("SIGKILL");
             }
-            await cluster.waitFor("the pause", () => /in 2 s/.test(pod.said));
+            await cluster.waitFor("the pause", () => pod.said.match(/ended by itself/g)?.length === 2);
             assert.equal(etcdRuns(pod), false);
             await endsAtOnce(pod);
         });

@@ -36,46 +36,28 @@ const runIn = (group: string, command: string) =>
 const memoryLimit = () => (isV2() ? "memory.max" : "memory.limit_in_bytes");
 const memoryUsage = () => (isV2() ? "memory.current" : "memory.usage_in_bytes");
 
-/** How many processes of the group the kernel has killed for want of memory. */
-function killsIn(group: string): number {
-    const text = fs.readFileSync(path.join(group, isV2() ? "memory.events" : "memory.oom_control"), "utf8");
-    return Number(/^oom_kill (\d+)$/m.exec(text)![1]);
-}
-
 /** As little memory as the kernel grants without killing at once; version 1 refuses less than what cannot be given up. */
 function squeeze(group: string): void {
-    for (const bytes of [16 << 20, Number(fs.readFileSync(path.join(group, memoryUsage()), "utf8"))]) {
+    for (const bytes of [() => String(16 << 20), () => fs.readFileSync(path.join(group, memoryUsage()))]) {
         try {
-            fs.writeFileSync(path.join(group, memoryLimit()), String(bytes));
+            fs.writeFileSync(path.join(group, memoryLimit()), bytes());
             return;
         } catch {
-            // Busy.
+            // Busy, or gone.
         }
     }
 }
 
-/** Takes memory away from a process's group until the kernel has killed that process; `use` makes it ask for more. */
+/** Takes memory away from a process's group until that process is gone; `use` makes it ask for more. The group goes with its container. */
 export async function outOfMemory(pid: number, use: () => Promise<unknown>): Promise<void> {
     const group = groupOf(pid, "memory");
-    const file = path.join(group, memoryLimit());
-    const before = fs.readFileSync(file, "utf8");
-    const kills = killsIn(group);
     const end = Date.now() + 120_000;
-    try {
-        while (fs.existsSync(`/proc/${pid}`)) {
-            if (Date.now() > end) {
-                throw new Error(`process ${pid} lives, with ${fs.readFileSync(file, "utf8").trim()} bytes of memory`);
-            }
-            squeeze(group);
-            await use();
+    while (fs.existsSync(`/proc/${pid}`)) {
+        if (Date.now() > end) {
+            throw new Error(`process ${pid} was not killed`);
         }
-        if (killsIn(group) === kills) {
-            throw new Error(`process ${pid} ended, and it was not the kernel that killed it`);
-        }
-    } finally {
-        if (fs.existsSync(file)) {
-            fs.writeFileSync(file, before);
-        }
+        squeeze(group);
+        await use();
     }
 }
 

@@ -119,7 +119,7 @@ export class Shell {
             marker_set() { echo "marker_set $*"; }
             marker_swap() { echo "marker_swap $*"; }
             cluster_id() { echo id; }
-            MARKER_SEEN=yes STS_SEEN=yes
+            MARKER_SEEN=yes STS_SEEN=yes REACHABLE=yes
             STS_UID=uid STS_LIVE=yes STS_REPLICAS=3 STS_PODS=3 STS_SETTLED=yes IS_LEADER=1
             KUBE_ERROR='' CTL_ERROR='' VOTER=voter SERVER_ID=a${this.ordinal} SERVER_VERSION=3.5.0
         `;

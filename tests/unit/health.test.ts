@@ -46,10 +46,17 @@ describe("previousRootPassword", () => {
 
     it("may be removed only after a pulumi up that succeeded", () => {
         const [refusal] = rotationRefusals(rotating, {}, false);
-        assert.match(refusal!, /cannot be removed yet[^]*kubectl -n data get secret db-root-password/);
+        assert.match(refusal!, /cannot be removed or replaced yet[^]*kubectl -n data get secret db-root-password/);
         assert.doesNotMatch(refusal!, /old-password/);
         assert.deepEqual(rotationRefusals(rotating, {}, true), []);
         assert.deepEqual(rotationRefusals(rotating, { previousRootPassword: "corrected" }, false), []);
         assert.deepEqual(rotationRefusals({}, {}, false), []);
+    });
+
+    it("may not give way to a second rotation while the first has failed, unless that goes back to it", () => {
+        const first = { ...rotating, rootPassword: "second" };
+        const then = (rootPassword: string) =>
+            rotationRefusals(first, { previousRootPassword: "second", rootPassword }, false);
+        assert.deepEqual([then("third").length, then("old-password").length], [1, 0]);
     });
 });

@@ -37,6 +37,10 @@ describe("sizing", () => {
         }
     });
 
+    it("leaves the catch-up entries to etcd where a snapshot from the leader may not fit on the volume", () => {
+        assert.equal(sized({ quotaBackendBytes: "700Mi" }), "1468Mi 1101MiB 100 ");
+    });
+
     it("keeps what the user set, also under the flag's other name", () => {
         const etcdFlags = { "snapshot-count": "9", "experimental-snapshot-catchup-entries": "8", "max-wals": "5" };
         assert.deepEqual(sizedFlags(resolve({ etcdFlags })), etcdFlags);

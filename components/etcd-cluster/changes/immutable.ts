@@ -170,13 +170,18 @@ export function refuseFrozenChanges(
                 }),
                 ...caRefusals({ before: before.tlsCaGenerations, settled, wanted: after.tlsCaGenerations }),
                 ...sizeRefusals(sizes),
-                ...rotationRefusals(before, after, settled),
             ];
             const anew = () => firstTry(String(before.name), String(before.namespace), urn);
-            if (refused.length > 0) {
+            const rotation = rotationRefusals(before, after, settled);
+            if (refused.length + rotation.length > 0) {
                 // No version is noted when the last `pulumi up` failed, and none was before the first that ended well.
                 throw new Error(
-                    ["refused, nothing was changed:", ...refused, ...(!settled ? [anew()] : [])].join("\n"),
+                    [
+                        "refused, nothing was changed:",
+                        ...rotation,
+                        ...refused,
+                        ...(!settled && refused.length > 0 ? [anew()] : []),
+                    ].join("\n"),
                 );
             }
             const warning = sizeWarning(sizes, anew);

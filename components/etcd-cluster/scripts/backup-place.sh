@@ -61,7 +61,7 @@ await() {
 
 # give_up CAUSE TEXT: ends the Job, and with it `pulumi up`.
 give_up() {
-    say Warning Failed "not restored: ${2%.}. $UNTOUCHED. Mend that, or ask for something else by recoverSnapshot, and run pulumi up again"
+    say Warning Failed "not restored: ${2%.}. $UNTOUCHED. Fix that, or ask for something else by recoverSnapshot, and run pulumi up again"
     fail "$1" "${2%.}. $UNTOUCHED"
 }
 
@@ -134,10 +134,13 @@ member_runs() {
     return 1
 }
 
-# has_its_size: whether the member's volume is as large as storageSize. A new PVC gets the size of the claim template, which never changes,
-# and the rollout that would enlarge it runs after the restore.
-has_its_size() {
-    if enlarge "$MEMBER"; then return 0; fi
+# has_had_time_to_grow: whether the member's volume is as large as storageSize, or had three minutes for it: some drivers expand only volumes
+# that no pod uses, and the backup may fit anyway. A new PVC gets the size of the claim template, and the rollout that would enlarge it
+# runs after the restore.
+has_had_time_to_grow() {
+    # Why the pod did not run is over.
+    rm -f "$STATE_DIR/causes"
+    if enlarge "$MEMBER" || is_over "$(seen_since "$STATE_DIR/growing")" 180; then return 0; fi
     status "waiting: $GROWTH"
     return 1
 }
@@ -149,7 +152,7 @@ place() {
     for try in 1 2 3; do
         # Again for each try: the container of a member that crashes is restarted a few times.
         await "$TARGET runs" member_runs
-        await "the volume of $TARGET has its size" has_its_size
+        await "the volume of $TARGET has its size" has_had_time_to_grow
         status "waiting: putting the backup onto the volume of $TARGET"
         tell
         if send && has_arrived && inside /dev/null mv "$FILE.part" "$FILE"; then return 0; fi

@@ -42,6 +42,15 @@ rebuilds() {
     if is_over "$(seen_since "$STATE_DIR/rebuilding")" 600; then return 1; fi
 }
 
+# memory_hint: prints a cause if etcd is close to its memory limit. There it may stall for minutes before the kernel kills it.
+memory_hint() {
+    local pid
+    pid=$(pidof etcd) || return 0
+    awk -v limit="${MEMORY_LIMIT_MIB:-}" '$1 == "RssAnon:" && limit > 0 && $2 / 1024 > 0.8 * limit {
+        printf ": it is almost out of memory, the limit is %sMi. The data is safe. Raise resources.limits.memory and run pulumi up.", limit
+    }' "/proc/${pid%% *}/status" 2>/dev/null || true
+}
+
 # main: exits 0 when alive.
 main() {
     case $(read_file "$STATE_DIR/phase") in
@@ -55,7 +64,7 @@ main() {
             if timeout 4 wget -q -O /dev/null "$LOCAL_METRICS_URL/livez" 2>/dev/null; then
                 if [ -e "$STATE_DIR/rebuilding" ]; then rm -f "$STATE_DIR/rebuilding"; fi
             elif ! rebuilds; then
-                echo "etcd's /livez does not answer"
+                echo "etcd's /livez does not answer$(memory_hint)"
                 exit 1
             fi
             ;;

@@ -1,5 +1,6 @@
 #!/bin/sh
-# Readiness: etcd serves linearizable reads, is a voter, and auth has been proven since it started. Cheap, needs no
+# Readiness: etcd serves linearizable reads, is a voter, its peers reach it by name, and auth has been proven since it started.
+# Cheap, needs no
 # password. When it fails, `kubectl describe pod` shows the line that it prints.
 set -eu
 

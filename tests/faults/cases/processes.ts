@@ -7,7 +7,7 @@ import { etcdOf, frozen, seconds } from "../../support/cluster-processes";
 import { put, login } from "../../support/scripts-client";
 import { waitFor } from "../../support/scripts-wait";
 import type { Case } from "../case";
-import { deletePod, podOf, restarted } from "../pods";
+import { describes, deletePod, podOf, restarted } from "../pods";
 import type { World } from "../world";
 
 const follower = async (world: World) => ((await world.view.leader()) + 1) % world.replicas;
@@ -152,6 +152,7 @@ export const PROCESSES: Case[] = [
             // A write of a megabyte: what it is asked to keep while it has no memory. It may well fail.
             const use = () => put(url, "memory", "x".repeat(1 << 20), token).catch(() => undefined);
             await outOfMemory(etcdOf(containerId), use);
+            await describes(world, leader, /OOMKilled/);
             await world.kept();
             assert.equal((await podOf(world, leader)).uid, uid, "the pod was replaced");
         },

@@ -12,12 +12,16 @@ is_reachable() {
     if [ "$REACHABLE" = yes ]; then return 0; fi
     if [ -n "$(others "${STS_REPLICAS:-5}" | lines_that cannot_reach_us)" ]; then
         REACHED_SINCE=''
-        status "NOT READY: waiting until the other members reach $POD_NAME by its name. DNS caches keep the previous address for up to 30 s; nothing needs to be done."
+        status "NOT READY: waiting until the other members reach $POD_NAME by its name. Behind a DNS cache that takes up to 30 s."
     else
         REACHED_SINCE=${REACHED_SINCE:-$(now)}
     fi
     CHECKING_SINCE=${CHECKING_SINCE:-$(now)}
-    if is_over "$REACHED_SINCE" "$CONFIRM_SECONDS" || is_over "$CHECKING_SINCE" 45; then REACHABLE=yes; else return 1; fi
+    if ! is_over "$REACHED_SINCE" "$CONFIRM_SECONDS"; then
+        if ! is_over "$CHECKING_SINCE" 45; then return 1; fi
+        log "a member still does not reach $POD_NAME by its name; not waiting any longer. Check DNS, and NetworkPolicies for port $PEER_PORT."
+    fi
+    REACHABLE=yes
 }
 
 # cannot_reach_us ORDINAL: whether that member answers and does not count us among its active peers. etcd drops a peer from those whenever

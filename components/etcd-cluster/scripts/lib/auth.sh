@@ -21,8 +21,8 @@ prove_auth() {
     case $(anonymous_read) in
         allowed)
             if stays_open; then
-                write_file "$STATE_DIR/auth-proof" open
-                return 0
+                is_reachable && write_file "$STATE_DIR/auth-proof" open
+                return
             fi
             if ! is_my_turn || ! enable_auth || [ "$(anonymous_read)" != refused ]; then return 1; fi
             ;;
@@ -32,6 +32,8 @@ prove_auth() {
             return 1
             ;;
     esac
+    # The proof makes the pod Ready, so it waits for that. Turning auth on must not.
+    if ! is_reachable; then return 1; fi
     if ! ctl "$LOCAL_CLIENT_URL" get --limit=1 --keys-only / >/dev/null; then
         case $CTL_ERROR in
             *'authentication failed'*) ;;

@@ -21,7 +21,7 @@ look_for_causes() {
     read_conditions $unwell
     for i in $unwell; do cause_of "$i"; done >"$STATE_DIR/causes-new"
     if [ "$(grep -c 'WAITING to join: no voter' "$STATE_DIR/causes-new")" = "$STS_REPLICAS" ] && [ -z "$(pending_request)" ]; then
-        echo "- data final the cluster is down: no member has data, and no restore is requested. Restore a backup, see docs/backups.md, 'Restore'" >>"$STATE_DIR/causes-new"
+        echo "- data final the cluster is down: no pod has data, no other member answers, and no restore is requested. See docs/operations.md, 'No leader'" >>"$STATE_DIR/causes-new"
     fi
     mv -f "$STATE_DIR/causes-new" "$STATE_DIR/causes"
 }

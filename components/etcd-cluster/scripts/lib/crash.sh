@@ -31,11 +31,13 @@ crash_cause() {
         137:* | *'out of memory'* | *'cannot allocate memory'*) echo memory ;;
         *':cannot write:'* | *'no space left'* | *'quota exceeded'* | *'read-only file system'* | *'input/output error'* | *'permission denied'*) echo disk ;;
         *'verify flags'* | *'environment variable'* | *'cipher suite'* | *'unrecognized level'*) echo flag ;;
-        *downgrade* | *schema* | *'is not supported'* | *incompatible*) echo version ;;
+        *downgrade* | *'validate schema'* | *'migration plan'* | *'is not supported'* | *incompatible*) echo version ;;
         *'data inconsistency with peers'*) echo inconsistent ;;
+        # A path that ends in wal is not an error of the WAL.
+        *'/wal: '* | *'.wal: '* | *'too many open files'*) echo unknown ;;
         *'crc mismatch'* | *'wal: '* | *'proto: '* | *'failed to read WAL'* | *'failed to repair WAL'* | *'cannot use none as id'*) echo corrupt ;;
         *'raft log corrupted'* | *'state.commit'*'out of range'* | *"snapshot file doesn't exist"* | *'of the backend is missing'*) echo corrupt ;;
-        *'invalid database'* | *'checksum error'* | *'file size too small'* | *'failed to unmarshal mvccpb'* | *go.etcd.io/bbolt*) echo corrupt ;;
+        *'invalid database'* | *'checksum error'* | *'file size too small'* | *'failed to unmarshal'* | *go.etcd.io/bbolt*) echo corrupt ;;
         *) echo unknown ;;
     esac
 }
@@ -61,7 +63,7 @@ crash_message() {
 # repair_outlook: prints what will become of corrupt data.
 repair_outlook() {
     if [ "$(repairs_done)" -lt "$MOST_REPAIRS" ]; then
-        printf 'The member is rebuilt from the others as soon as they have a quorum; until then its data is left alone'
+        printf 'Once the other members have a quorum, which takes a cluster of three, corrupt ones are rebuilt one at a time; until then its data is left alone'
     else
         printf 'It was rebuilt %s times already, so the disk is suspect: delete PVC datadir-%s and the pod' "$MOST_REPAIRS" "$POD_NAME"
     fi
@@ -90,7 +92,7 @@ report_crash() {
 }
 
 # claim_repair: succeeds when the data here is to be quarantined as corrupt: etcd said so at two crashes in a row, a quorum serves without
-# it, and the member that claimed the last repair serves again. A learner's crashes are for join_failed.
+# it, and no other member is being repaired. A learner's crashes are for join_failed.
 claim_repair() {
     local count causes last
     if ! is_crash "$(read_file "$STATE_DIR/exited")" || [ ! -e "$STATE_DIR/crashes" ] || [ -e "$DATA_ROOT/joining" ] || [ -e "$DATA_ROOT/recovering" ]; then return 1; fi
@@ -98,10 +100,15 @@ claim_repair() {
     if [ "$causes" != 'corrupt corrupt' ] || [ "$(repairs_done)" -ge "$MOST_REPAIRS" ] || ! ask_cluster; then return 1; fi
     last=$(marker_get repair)
     if is_number "$last" && [ "$last" != "$ORDINAL" ] && [ "$last" -lt "$STS_REPLICAS" ] && ! serves "$last"; then
-        log "the repair of $POD_NAME waits until $SET_NAME-$last, which was repaired last, serves"
+        log "the repair of $POD_NAME waits until $SET_NAME-$last, which is being repaired, serves"
         return 1
     fi
     marker_set repair "$ORDINAL" "$(marker_get version)" && write_durable "$DATA_ROOT/repairs" $(($(repairs_done) + 1)) || return 1
     write_file "$STATE_DIR/crashes" "$count"
     log "the data of $POD_NAME is corrupt and the others have a quorum: quarantining it to rejoin as a learner"
+}
+
+# release_repair: a duty of a voter, with a marker just read: its own repair is over.
+release_repair() {
+    if [ "$(marker_get repair)" = "$ORDINAL" ]; then marker_set repair '' || true; fi
 }

@@ -45,12 +45,15 @@ duty_round() {
     look
     # Before auth is proven: what has a quorum may object whatever its password is.
     if [ "$MARKER_SEEN" = yes ]; then tend_marker; fi
-    if ! is_reachable || ! prove_auth; then
+    if ! prove_auth; then
         tend_epoch
         return 1
     fi
     tend_epoch
-    if [ "$MARKER_SEEN" = yes ]; then tend_version; fi
+    if [ "$MARKER_SEEN" = yes ]; then
+        tend_version
+        release_repair
+    fi
     # preStop says what a leaver waits for.
     if [ ! -e "$STATE_DIR/leaving" ]; then status "member $SERVER_ID is up"; fi
     mend_url || return 1

@@ -34,7 +34,7 @@
 # converged        | convergence start                    | convergence                     | when nobody was beyond the replicas, and how many these were
 # adopted-by       | kube                                 | kube                            | since when the StatefulSet is another one, and its UID
 # volume-error     | volume                               | volume                          | why the volume cannot be read or written
-# growing          | join                                 | join                            | since when this pod's own volume is too small
+# growing          | join backup-place                    | join backup-place               | since when this pod's own volume is too small
 # silent-learner   | learner-slot                         | learner-slot                    | since when a learner that others wait for is silent, and its ID
 # begun            | started start                        | started                         | since when the startup probe is asked
 # starting         | live start                           | live                            | since when an etcd at its start has used no processor time

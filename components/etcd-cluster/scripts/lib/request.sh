@@ -12,7 +12,7 @@ OBJECTION_SECONDS=${OBJECTION_SECONDS:-60}
 # What gives the request another nonce. To take it out and set it again takes an `up` between that succeeds, and so a quorum.
 ASK_ANEW="pulumi up --replace '**:RandomString::*-recovery'"
 # What to do when a snapshot does not fit on the volume.
-MAKE_ROOM="Raise storageSize, or give up the old data of this member: see docs/backups.md, 'The backup does not fit'"
+MAKE_ROOM="Raise storageSize, or restore onto an empty volume: see docs/backups.md, 'The backup does not fit'"
 
 # is_open: whether any pod has written into the marker just read what belongs there first; see open_marker.
 is_open() {

@@ -28,7 +28,7 @@ give_up_if_hopeless() {
     if [ -z "$cause" ]; then return 0; fi
     pod=''
     if [ "${cause%% *}" != - ]; then pod="pod $SET_NAME-${cause%% *}: "; fi
-    give_up "gave up: $pod$(printf '%s' "${cause%.}" | cut -d ' ' -f 4-). $(untouched)Fix that, and run pulumi up again."
+    give_up "gave up: $pod$(printf '%s' "${cause%.}" | cut -d ' ' -f 4-). $(untouched)Fix the cause, and run pulumi up again."
 }
 
 # volumes_are_large: has volumes grown that are smaller than they are to be, before anybody restarts for a quota that needs the room. Fails, with a
@@ -92,11 +92,15 @@ give_up() {
 held() {
     local why
     why=$(read_file "$STATE_DIR/status")
-    printf '%s' "gave up after $PATIENCE s in which nothing got better: ${why%.}. $(untouched)kubectl describe pod shows what a pod itself says. Mend the cause, or take the change back, and run pulumi up again."
+    printf '%s' "gave up after $PATIENCE s in which nothing got better: ${why%.}. $(untouched)kubectl describe pod shows what a pod itself says. Fix the cause, or take the change back, and run pulumi up again."
 }
 
 # untouched: what has become of the members.
 untouched() {
     if [ "$STS_REPLICAS" -eq 0 ]; then return 0; fi
+    if [ -z "$(outdated)" ]; then
+        printf 'No further member was restarted. '
+        return
+    fi
     printf '%s' "No further member was restarted: $(outdated | wc -l) of $STS_REPLICAS still run the revision before, and serve as they did. "
 }
