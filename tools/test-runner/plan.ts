@@ -3,16 +3,7 @@ import type { Plan } from "./tier";
 import * as tiers from "./tiers";
 
 /** The files of tests/scripts that `npm test` runs on every commit. `npm run test:all` runs the others. */
-const CORE_SCRIPTS: string[] = [
-    "formation",
-    "scale",
-    "loss",
-    "restart",
-    "rollout",
-    "backup-back",
-    "auth",
-    "corruption",
-];
+const CORE_SCRIPTS: string[] = ["formation", "loss", "backup-back", "corruption"];
 
 export const PLAN: Plan = {
     gate: [

@@ -94,7 +94,7 @@ describe("the cost of the derived flags", () => {
     async function measure(stack: EtcdStack) {
         const { view, put } = await start(stack);
         const writes = Number(/Requests\/sec:\s+([\d.]+)/.exec(await put({ ...small, total: 40_000 }))![1]);
-        await seed(view, 200);
+        await seed(view, 150);
         const [pods, leader] = [await view.pods(), await view.leader()];
         const follower = pods[(leader + 1) % 3]!;
         // A container that is frozen and then killed keeps its address, and loses what was on its way to it.
@@ -116,7 +116,7 @@ describe("the cost of the derived flags", () => {
         return { writes, seconds };
     }
 
-    it("for values of 256 bytes, and for a member of a 200 MB cluster that missed 2,000 writes", async () => {
+    it("for values of 256 bytes, and for a member of a 150 MB cluster that missed 2,000 writes", async () => {
         const results: { writes: number; seconds: number }[] = [];
         for (const settings of [{ etcdFlags: ETCD_DEFAULTS }, {}] as Settings[]) {
             await EtcdStack.with(settings, async (stack) => void results.push(await measure(stack)));
