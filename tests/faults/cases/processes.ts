@@ -5,7 +5,6 @@ import { killContainer } from "../../support/cluster-faults";
 import { outOfMemory, outOfMemoryUnavailable } from "../../support/cluster-limits";
 import { etcdOf, frozen, seconds } from "../../support/cluster-processes";
 import { put, login } from "../../support/scripts-client";
-import { waitFor } from "../../support/scripts-wait";
 import type { Case } from "../case";
 import { describes, deletePod, podOf, restarted } from "../pods";
 import type { World } from "../world";
