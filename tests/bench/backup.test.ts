@@ -3,12 +3,12 @@ import { randomBytes } from "crypto";
 import * as fs from "fs";
 import * as path from "path";
 
-import { login, put } from "../support/scripts-client";
-import { Backup, Store } from "../support/scripts-backup";
-import { Cluster } from "../support/scripts-cluster";
-import { environment } from "../support/scripts-environment";
-import { sleep } from "../support/scripts-wait";
-import { shown, writesDuring } from "../support/write-gaps";
+import { login, put } from "../support/shell/client";
+import { Backup, Store } from "../support/shell/backup";
+import { Cluster } from "../support/shell/cluster";
+import { environment } from "../support/shell/environment";
+import { sleep } from "../support/shell/wait";
+import { shown, writesDuring } from "../support/e2e/write-gaps";
 
 const MEGABYTES = (process.env.BENCH_MEGABYTES ?? "10,100,1000").split(",").map(Number);
 const VALUE = 100_000;

@@ -2,9 +2,9 @@
 // `npm run bench:defragment`. Figures for docs/operations.md; nothing here asserts one.
 import { randomBytes } from "crypto";
 
-import { call, login, put } from "../support/scripts-client";
-import { Cluster } from "../support/scripts-cluster";
-import { shown, writesDuring, type Writes } from "../support/write-gaps";
+import { call, login, put } from "../support/shell/client";
+import { Cluster } from "../support/shell/cluster";
+import { shown, writesDuring, type Writes } from "../support/e2e/write-gaps";
 
 /** What is left in each database; as much again and a little more is taken out before, so that it is worth it. */
 const MEGABYTES = (process.env.BENCH_MEGABYTES ?? "100,1000").split(",").map(Number);

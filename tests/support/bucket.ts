@@ -3,8 +3,8 @@ import { randomBytes } from "crypto";
 
 import type { EtcdBackup } from "../../components";
 import { VERSITYGW } from "../../tools/toolchain/pins";
-import { kubectl, kubectlWith } from "./cluster-kubectl";
-import { waitFor } from "./scripts-wait";
+import { kubectl, kubectlWith } from "./e2e/kubectl";
+import { waitFor } from "./shell/wait";
 
 const PORT = 7070;
 const BUCKET = "backups";

@@ -2,8 +2,8 @@
 import assert from "assert";
 import { lookup } from "dns/promises";
 
-import type { EtcdView } from "./cluster-etcd";
-import { sleep } from "./scripts-wait";
+import type { EtcdView } from "./e2e/etcd";
+import { sleep } from "./shell/wait";
 
 /** Runs `work`, and asserts that each new pod's name leads to it when it is first seen Ready. Returns how many new pods there were. */
 export async function readyMeansReachable(view: EtcdView, work: () => Promise<unknown>): Promise<number> {

@@ -4,7 +4,7 @@ import * as fs from "fs";
 import * as path from "path";
 import { promisify } from "util";
 
-import type { EtcdStack } from "./cluster-stack";
+import type { EtcdStack } from "./e2e/stack";
 
 const run = promisify(execFile);
 const CHECKOUT = path.join(__dirname, "../..");

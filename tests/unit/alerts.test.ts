@@ -1,5 +1,5 @@
 // Each alert fires when it should, and none does while all is well: judged by Prometheus' own promtool. What etcd's metrics are called is
-// seen on a real cluster (tests/drills/monitoring.test.ts).
+// seen on a real cluster (tests/e2e/drills/monitoring.test.ts).
 import assert from "assert";
 import { spawnSync } from "child_process";
 import * as fs from "fs";

@@ -7,7 +7,7 @@ import { apiServerOf, answered } from "../../stacks/api-server";
 import { refuseMissingNamespace } from "../../stacks/namespace";
 import { hasNoPod, refusalOf } from "../../stacks/refused-rollout";
 import { ADMISSION } from "../support/admission-texts";
-import { mockEngine } from "../component/mocks";
+import { mockEngine } from "./component/mocks";
 
 describe("a namespace that does not exist", () => {
     /** What `pulumi up` or a preview makes of it; `missing`: the API server's answers, one after the other. */

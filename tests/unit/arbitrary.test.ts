@@ -1,4 +1,4 @@
-// Whatever somebody writes: either one error that lists what is wrong, or objects. tests/scripts/objects.test.ts asks a real API
+// Whatever somebody writes: either one error that lists what is wrong, or objects. tests/integration/objects.test.ts asks a real API
 // server what it thinks of those.
 import assert from "assert";
 
@@ -19,7 +19,7 @@ import { resolve } from "../../components/etcd-cluster/options";
 import { KEYS } from "../../components/etcd-cluster/settings";
 import { validated } from "../../components/etcd-cluster/validation/validate";
 import { warningsOf } from "../../components/etcd-cluster/validation/warnings";
-import { arbitraryArgs, SEED } from "../support/arbitrary-args";
+import { arbitraryArgs, SEED } from "../support/unit/arbitrary-args";
 
 const RUNS = 1000;
 const scripts = readScripts();

@@ -1,4 +1,4 @@
-// What cert-manager is asked for. That its definitions take it is seen on a real API server (tests/cluster/cert-manager.test.ts).
+// What cert-manager is asked for. That its definitions take it is seen on a real API server (tests/e2e/cluster/cert-manager.test.ts).
 import assert from "assert";
 
 import type { EtcdClusterArgs } from "../../components";

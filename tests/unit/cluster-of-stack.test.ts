@@ -9,7 +9,7 @@ import { stringify } from "yaml";
 
 import { moved, onClusterOfStack, unnamed, warning } from "../../stacks/cluster-of-stack";
 import { targetOf } from "../../stacks/kubeconfig";
-import { mockEngine, settled } from "../component/mocks";
+import { mockEngine, settled } from "./component/mocks";
 
 let folder: string;
 beforeEach(() => void (folder = fs.mkdtempSync(path.join(os.tmpdir(), "kubeconfig-"))));

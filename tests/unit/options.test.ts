@@ -12,7 +12,7 @@ import {
     isSupportedVersion,
     versionOfImage,
 } from "../../components/etcd-cluster/validation/supported-versions";
-import { DEFAULTS } from "../support/argument-cases";
+import { DEFAULTS } from "../support/unit/argument-cases";
 
 describe("options", () => {
     it("have these defaults", () => {

@@ -7,7 +7,7 @@ import * as fc from "fast-check";
 import type { EtcdClusterArgs } from "../../components";
 import { KEYS, SETTINGS } from "../../components/etcd-cluster/settings";
 import { problemsOf, validated, problemsLater } from "../../components/etcd-cluster/validation/validate";
-import { CASES, HOSTILE } from "../support/argument-cases";
+import { CASES, HOSTILE } from "../support/unit/argument-cases";
 
 /** Fine by itself; a member's whole name has 253 characters at most. */
 const LONG_DOMAIN = `${"d".repeat(60)}.${"e".repeat(60)}.local`;

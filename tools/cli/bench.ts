@@ -1,6 +1,6 @@
 /** `npm run bench:NAME`: measurements on this machine. `--size 10,100` gives the database sizes in MB. */
-import { sandboxUnavailable } from "../../tests/support/scripts-sandbox";
-import { localClusterUnavailable } from "../local-cluster";
+import { sandboxUnavailable } from "../../tests/support/shell/sandbox";
+import { localClusterUnavailable } from "../dev-cluster/kubernetes";
 import { runTests } from "../test-runner";
 import { runAlone } from "../test-runner/processes";
 import { benchmark, clusterBenchmark } from "../test-runner/tiers";

@@ -2,7 +2,7 @@
 import * as fs from "fs";
 import * as path from "path";
 
-import { localClusterStatus, stopLocalCluster } from "../local-cluster";
+import { localClusterStatus, stopLocalCluster } from "../dev-cluster/kubernetes";
 import { withLock } from "../support/lock";
 import { say } from "../support/progress";
 import { prepareStack } from "./prepare";

@@ -9,9 +9,9 @@ import * as fs from "fs";
 import * as os from "os";
 import * as path from "path";
 
-import { seedsOf } from "../../tests/explore/rows";
-import { scriptsHash } from "../../tests/explore/scripts-hash";
-import { sandboxUnavailable } from "../../tests/support/scripts-sandbox";
+import { seedsOf } from "../../tests/chaos/explore/rows";
+import { scriptsHash } from "../../tests/chaos/explore/scripts-hash";
+import { sandboxUnavailable } from "../../tests/support/shell/sandbox";
 import { withLock } from "../support/lock";
 import { cacheFolder, CHECKOUT } from "../support/paths";
 import { runAlone } from "../test-runner/processes";
@@ -57,7 +57,7 @@ function scriptsOf(commit: string): string {
     return folder;
 }
 
-/** What tests/explore/settings.ts reads. `commit`: that the scripts are of, if they are not ours; what others come to is no record. */
+/** What tests/chaos/explore/settings.ts reads. `commit`: that the scripts are of, if they are not ours; what others come to is no record. */
 export function environmentOf(options: Options, commit?: string): NodeJS.ProcessEnv {
     const { scripts, sequence, count, minutes, jobs, shrink, reverted } = options;
     const name = scripts === undefined ? scriptsHash() : commit;

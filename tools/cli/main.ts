@@ -1,5 +1,5 @@
 /** The commands behind `npm run …`. A failure is one message; a stack trace only with DEBUG set. */
-import { testMutations } from "../mutations";
+import { testMutations } from "../test-runner/mutations";
 import { runTests } from "../test-runner";
 import { runAllTests } from "../test-runner/all";
 import { say } from "../support/progress";

@@ -1,7 +1,7 @@
 /** What all commands begin with: the target, its Kubernetes, its stack. */
 import * as path from "path";
 
-import { localClusterStatus, startLocalCluster, type LocalCluster } from "../local-cluster";
+import { localClusterStatus, startLocalCluster, type LocalCluster } from "../dev-cluster/kubernetes";
 import { withLock } from "../support/lock";
 import { say } from "../support/progress";
 import { resolveTools } from "../toolchain";

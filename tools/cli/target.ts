@@ -9,7 +9,7 @@ import * as path from "path";
 
 import { KubeConfig } from "@kubernetes/client-node";
 
-import { localClusterUnavailable } from "../local-cluster";
+import { localClusterUnavailable } from "../dev-cluster/kubernetes";
 import { cacheFolder } from "../support/paths";
 
 export interface Choice {

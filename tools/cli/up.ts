@@ -1,5 +1,5 @@
 /** `npm run up`: a Kubernetes if none was named, then the real `pulumi up`, then what came of it. */
-import { CONTEXT } from "../local-cluster/pki";
+import { CONTEXT } from "../dev-cluster/kubernetes/pki";
 import { duration, say } from "../support/progress";
 import { memberTable } from "./members";
 import { prepareStack } from "./prepare";

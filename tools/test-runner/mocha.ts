@@ -6,9 +6,6 @@ import { sourceFiles } from "./source-files";
 
 const MOCHA = path.join(CHECKOUT, "node_modules/.bin/mocha");
 
-/** Tests that call functions of the scripts, or only read them: over in seconds, while whole clusters come and go in the others. */
-const QUICK = /^(functions-[a-z0-9-]+|static)\.test\.ts$/;
-
 /** The test files below some directories of tests/, as absolute paths. */
 export function testsOf(...directories: string[]): string[] {
     const files = directories.flatMap((directory) => sourceFiles(CHECKOUT, path.join("tests", directory)));
@@ -18,13 +15,11 @@ export function testsOf(...directories: string[]): string[] {
         .sort();
 }
 
-const isQuick = (file: string) => QUICK.test(path.basename(file));
-
 /** The script tests that need no etcd and no API server: busybox, shellcheck and a sandbox are enough. */
-export const functionTests = () => testsOf("scripts").filter(isQuick);
+export const functionTests = () => testsOf("shell");
 
 /** The script tests that need etcd and the API server. */
-export const scriptTests = () => testsOf("scripts").filter((file) => !isQuick(file));
+export const scriptTests = () => testsOf("integration");
 
 /** mocha over some files; a test that hangs fails after that many seconds. */
 export function mocha(files: string[], seconds: number, grep: string | undefined): string[] {

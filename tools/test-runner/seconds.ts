@@ -9,12 +9,12 @@ const measured = (): Record<string, number> => JSON.parse(fs.readFileSync(FILE, 
 
 /** Guesses for directories without any measurement, so that a first run does not start its long files last. */
 const GUESSES: Record<string, number> = {
-    "tests/faults": 900,
-    "tests/availability": 600,
-    "tests/upgrade": 600,
-    "tests/drills": 400,
-    "tests/examples": 400,
-    "tests/tools": 300,
+    "tests/chaos/faults": 900,
+    "tests/e2e/availability": 600,
+    "tests/e2e/upgrade": 600,
+    "tests/e2e/drills": 400,
+    "tests/e2e/examples": 400,
+    "tests/tooling/dev-cluster": 300,
 };
 const DEFAULT_GUESS = 60;
 

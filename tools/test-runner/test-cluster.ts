@@ -2,7 +2,7 @@
 import * as fs from "fs";
 import * as path from "path";
 
-import { startLocalCluster, stopLocalCluster } from "../local-cluster";
+import { startLocalCluster, stopLocalCluster } from "../dev-cluster/kubernetes";
 import { withLock } from "../support/lock";
 import { cacheFolder } from "../support/paths";
 import { say } from "../support/progress";
@@ -14,7 +14,7 @@ import type { Prepared } from "./tier";
 const homeOf = (name: string): string => cacheFolder("clusters", name);
 const workOf = (name: string): string => cacheFolder(name);
 
-/** The clusters that tests/tools creates in its work directory, and leaves running if it is interrupted. */
+/** The clusters that tests/tooling/dev-cluster creates in its work directory, and leaves running if it is interrupted. */
 const NESTED_CLUSTERS = ["other-cluster", "cache/clusters/dev"];
 
 async function removeCluster(name: string): Promise<void> {

@@ -1,8 +1,8 @@
 /** The tiers: their files, what they need, and the command line that runs them. */
 import * as path from "path";
 
-import { localClusterUnavailable } from "../local-cluster";
-import { sandboxCommand, sandboxUnavailable } from "../../tests/support/scripts-sandbox";
+import { localClusterUnavailable } from "../dev-cluster/kubernetes";
+import { sandboxCommand, sandboxUnavailable } from "../../tests/support/shell/sandbox";
 import { CHECKOUT } from "../support/paths";
 import { say } from "../support/progress";
 import { resolveTools } from "../toolchain";
@@ -38,7 +38,7 @@ export const typecheck = command("typecheck");
 
 export const unit: Tier = {
     name: "unit",
-    files: () => testsOf("unit", "component"),
+    files: () => testsOf("unit", "tooling/unit"),
     unavailable: () => undefined,
     open: ({ grep }) => ({ prepare: async (files) => ({ argv: mocha(files, 120, grep), env: process.env }) }),
 };
@@ -84,15 +84,15 @@ async function scriptsEnvironment(): Promise<NodeJS.ProcessEnv> {
 export const scripts: Tier = {
     name: "scripts",
     tools: SCRIPTS,
-    files: () => [...scriptTests(), ...testsOf("harness")],
+    files: () => [...scriptTests(), ...testsOf("tooling/harness")],
     processes: 2,
     unavailable: sandboxUnavailable,
     open: ({ grep }) => inSandbox(scriptsEnvironment, 900, grep),
 };
 
-/** The named files of tests/scripts. They run in one process, because the journey runs beside them. */
+/** The named files of tests/integration. They run in one process, because the journey runs beside them. */
 export function coreScripts(names: string[]): Tier {
-    const files = (): string[] => names.map((name) => testFile(`scripts/${name}`));
+    const files = (): string[] => names.map((name) => testFile(`integration/${name}`));
     return { ...scripts, name: "core-scripts", files, processes: 1 };
 }
 
@@ -117,7 +117,7 @@ async function leanEnvironment(settings: NodeJS.ProcessEnv): Promise<NodeJS.Proc
 export const interruptions: Tier = {
     name: "interruptions",
     tools: SANDBOXED,
-    files: () => testsOf("interruptions"),
+    files: () => testsOf("chaos/interruptions"),
     unavailable: sandboxUnavailable,
     open: ({ grep, byName }) => {
         // mocha's --grep cannot select these tests: they are known only after the scripts have run once without a kill.
@@ -126,16 +126,16 @@ export const interruptions: Tier = {
     },
 };
 
-/** Random fault sequences against the scripts, as `settings` (tests/explore/settings.ts) describes them. */
+/** Random fault sequences against the scripts, as `settings` (tests/chaos/explore/settings.ts) describes them. */
 export function exploration(settings: NodeJS.ProcessEnv): Promise<Prepared> {
-    return inSandbox(() => leanEnvironment(settings), 0).prepare(testsOf("explore"));
+    return inSandbox(() => leanEnvironment(settings), 0).prepare(testsOf("chaos/explore"));
 }
 
 /** Without settings, the explorer runs a fixed sample. */
 export const explore: Tier = {
     name: "explore",
     tools: SANDBOXED,
-    files: () => testsOf("explore"),
+    files: () => testsOf("chaos/explore"),
     unavailable: sandboxUnavailable,
     open: () => inSandbox(() => leanEnvironment({}), 0),
 };
@@ -147,7 +147,7 @@ const KUBERNETES = [...ETCD_AND_API, "judge", "pulumi", "coredns", "volume-drive
 export const tools: Tier = {
     name: "tools",
     tools: KUBERNETES,
-    files: () => testsOf("tools"),
+    files: () => testsOf("tooling/dev-cluster"),
     unavailable: localClusterUnavailable,
     open: ({ grep }) => {
         const place = new TestCluster("tools-test");
@@ -176,7 +176,14 @@ interface ClusterOptions {
     timeoutSeconds?: number;
 }
 
-/** The tests of tests/`name` on a local cluster of their own. */
+/** The cluster tiers whose tests are not in tests/e2e/NAME. */
+const DIRECTORIES: Record<string, string> = {
+    plugins: "tooling/providers",
+    faults: "chaos/faults",
+    performance: "bench/performance",
+};
+
+/** A tier that runs on a local cluster of its own. */
 function onCluster(name: string, { nodes, tools = [], extras, timeoutSeconds = 1800 }: ClusterOptions): Tier {
     const needed = [...new Set([...KUBERNETES, ...tools])];
     const start = async (local: TestCluster, request: Request): Promise<Prepared> => {
@@ -191,7 +198,7 @@ function onCluster(name: string, { nodes, tools = [], extras, timeoutSeconds = 1
     return {
         name,
         tools: needed,
-        files: () => testsOf(name),
+        files: () => testsOf(DIRECTORIES[name] ?? `e2e/${name}`),
         hasCluster: true,
         unavailable: localClusterUnavailable,
         open: (request) => {

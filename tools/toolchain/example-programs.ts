@@ -2,7 +2,7 @@
 import * as fs from "fs";
 import * as path from "path";
 
-import { npmPackage } from "../package/npm-package";
+import { npmPackage } from "../codegen/package/npm-package";
 import { step } from "../support/progress";
 import { cacheFolder, CHECKOUT } from "../support/paths";
 import { must } from "../support/run";
@@ -25,7 +25,7 @@ export async function examplePrograms(): Promise<string> {
     SHARED.forEach((name) => fs.symlinkSync(path.join(CHECKOUT, name), path.join(folder, name)));
     const at = (...parts: string[]) => path.join(folder, "examples", ...parts);
     for (const [language, driver] of Object.entries(DRIVERS)) {
-        fs.copyFileSync(path.join(CHECKOUT, "tests/examples", driver), at(language, driver));
+        fs.copyFileSync(path.join(CHECKOUT, "tests/e2e/examples", driver), at(language, driver));
         // What `pulumi install` does.
         const schema = path.join(CHECKOUT, "components/schema.json");
         await must([generator!, schema, language, at(language, "sdks/etcd-cluster")]);

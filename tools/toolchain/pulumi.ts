@@ -1,6 +1,6 @@
 /**
  * The environment in which `pulumi` runs: the CLI, a language host and the plugins on PATH. Official ones wherever they can be
- * had; the stand-ins of tools/plugins only where they cannot, and then it is said.
+ * had; the stand-ins of tools/dev-cluster/providers only where they cannot, and then it is said.
  */
 import * as fs from "fs";
 import * as path from "path";
@@ -52,7 +52,9 @@ let told = "";
 function tellOnce(programs: string[]): void {
     if (told !== programs.join()) {
         told = programs.join();
-        say(`- stand-ins of tools/plugins take the place of what cannot be had here: ${programs.join(", ")}`);
+        say(
+            `- stand-ins of tools/dev-cluster/providers take the place of what cannot be had here: ${programs.join(", ")}`,
+        );
     }
 }
 

@@ -50,7 +50,7 @@ export function atLeast(a: string, b: string): boolean {
 const says = (version: string) => (printed: string) =>
     new RegExp(`(^|[^0-9.])v?${version.replace(/\./g, "\\.")}([^0-9.]|$)`, "m").test(printed);
 
-const JUDGE = path.join(CHECKOUT, "tests/faults/judge");
+const JUDGE = path.join(CHECKOUT, "tests/chaos/faults/judge");
 /** Its own main package takes in seventy kinds of stores, and minutes to build; ours has the parts that backups use. */
 const RCLONE_SOURCE = path.join(__dirname, "rclone");
 /** Parts of a cluster, in one module so that they are compiled with one version of Kubernetes' client. */

@@ -1,5 +1,5 @@
 /**
- * The stand-ins of tools/plugins as programs: one file each, bundled once and kept in the cache. The engine starts four of them for
+ * The stand-ins of tools/dev-cluster/providers as programs: one file each, bundled once and kept in the cache. The engine starts four of them for
  * every command, and each would translate and look up hundreds of modules anew. A bundle is found by what it was made from, so it
  * is never out of date; the ones before stay, for an engine or a shell that still has them on its PATH.
  */
@@ -19,7 +19,7 @@ export const STAND_INS = [
     "pulumi-resource-tls",
 ];
 
-const SOURCES = path.join(CHECKOUT, "tools/plugins");
+const SOURCES = path.join(CHECKOUT, "tools/dev-cluster/providers");
 
 /** What a bundle depends on beside its sources: the packages, the bundler among them, and how it is asked. */
 const INGREDIENTS = ["package-lock.json", "tsconfig.json", "tools/toolchain/stand-ins.ts"];

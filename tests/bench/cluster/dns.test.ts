@@ -1,11 +1,11 @@
 // What a DNS cache costs: `npm run bench:dns`. Figures for docs/performance.md; nothing here asserts one.
-import { setDnsCache } from "../../../tools/local-cluster/dns";
-import { seed } from "../../support/cluster-data";
-import { EtcdView } from "../../support/cluster-etcd";
-import { home } from "../../support/cluster-processes";
-import { EtcdStack } from "../../support/cluster-stack";
-import { drainAllNodes, restartLoop } from "../../support/planned-restarts";
-import { call, base64, Gap, login } from "../../support/scripts-client";
+import { setDnsCache } from "../../../tools/dev-cluster/kubernetes/dns";
+import { seed } from "../../support/e2e/data";
+import { EtcdView } from "../../support/e2e/etcd";
+import { home } from "../../support/e2e/processes";
+import { EtcdStack } from "../../support/e2e/stack";
+import { drainAllNodes, restartLoop } from "../../support/e2e/planned-restarts";
+import { call, base64, Gap, login } from "../../support/shell/client";
 
 /** Starts a write every 50 ms, to these URLs in turn, whether or not earlier ones have returned. Returns how to stop and get the longest gap. */
 function watchGap(urls: string[], token: string): () => number {

@@ -2,10 +2,10 @@
 import assert from "assert";
 
 import { Bucket } from "../../support/bucket";
-import { backUp, loseAllVolumes, restoreLatest } from "../../support/cluster-backups";
-import { hashOfData, seed } from "../../support/cluster-data";
-import { EtcdView } from "../../support/cluster-etcd";
-import { EtcdStack } from "../../support/cluster-stack";
+import { backUp, loseAllVolumes, restoreLatest } from "../../support/e2e/backups";
+import { hashOfData, seed } from "../../support/e2e/data";
+import { EtcdView } from "../../support/e2e/etcd";
+import { EtcdStack } from "../../support/e2e/stack";
 
 const MEGABYTES = (process.env.BENCH_MEGABYTES ?? "1000").split(",").map(Number);
 /** What the quota of the default volume holds. */

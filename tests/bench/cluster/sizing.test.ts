@@ -6,13 +6,13 @@ import * as path from "path";
 
 import { resolve } from "../../../components/etcd-cluster/options";
 import { must } from "../../../tools/support/run";
-import { seed } from "../../support/cluster-data";
-import { volumeOf } from "../../support/cluster-disks";
-import { EtcdView } from "../../support/cluster-etcd";
-import { etcdOf, frozen } from "../../support/cluster-processes";
-import { EtcdStack, type Settings } from "../../support/cluster-stack";
-import { call, login } from "../../support/scripts-client";
-import { waitFor } from "../../support/scripts-wait";
+import { seed } from "../../support/e2e/data";
+import { volumeOf } from "../../support/e2e/disks";
+import { EtcdView } from "../../support/e2e/etcd";
+import { etcdOf, frozen } from "../../support/e2e/processes";
+import { EtcdStack, type Settings } from "../../support/e2e/stack";
+import { call, login } from "../../support/shell/client";
+import { waitFor } from "../../support/shell/wait";
 
 const OVERWRITE = { seconds: 120, bytesPerSecond: 10e6, mostPerSecond: 1000 };
 

@@ -40,7 +40,9 @@ function withHelpers(root: string, file: string): string[] {
     // The loop also visits the files that it adds.
     for (const each of files) {
         for (const [, target] of fs.readFileSync(path.join(root, each), "utf8").matchAll(/from "(\.\.\/[^"]+)"/g)) {
-            const directory = /^tests\/[^/]+/.exec(path.join(path.dirname(each), target!))?.[0];
+            const directory = /^tests\/(?:support|[^/]+(?:\/[^/]+(?=\/))?)/.exec(
+                path.join(path.dirname(each), target!),
+            )?.[0];
             if (directory && !seen.has(directory)) {
                 seen.add(directory);
                 helpersIn(directory).forEach((helper) => files.add(helper));

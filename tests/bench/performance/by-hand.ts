@@ -1,0 +1,56 @@
+// What the StatefulSet that people wrote by hand takes for the same: see support/by-hand.ts.
+import { byHand } from "../../support/e2e/plain-yaml";
+import { kubectl, kubectlWith } from "../../support/e2e/kubectl";
+import { waitFor } from "../../support/shell/wait";
+import type { Figures } from "./report";
+
+const NAMESPACE = "etcd-by-hand";
+const NAME = "etcd";
+const PORT = 32379;
+/** Later members come after a minute of sleep. */
+const PATIENCE = { limit: 600, interval: 200 };
+
+const inside = (...args: string[]) => kubectl("--namespace", NAMESPACE, ...args);
+
+/** Waits until so many members are in the list, and serve. */
+const serving = (replicas: number) =>
+    waitFor(
+        `${replicas} members`,
+        async () => {
+            const list = await inside("exec", `${NAME}-0`, "--", "sh", "-c", "ETCDCTL_API=3 etcdctl member list");
+            const started = list.split("\n").filter((line) => line.includes(", started,")).length;
+            const urls = Array.from(
+                { length: replicas },
+                (_, i) => `http://${NAME}-${i}.${NAME}.${NAMESPACE}.svc.cluster.local:2379`,
+            );
+            const healthy = await Promise.all(urls.map(async (url) => (await fetch(`${url}/health`)).ok));
+            return started === replicas && healthy.every(Boolean);
+        },
+        PATIENCE,
+    );
+
+/** The same names of figures as for this program, so that they stand beside each other. */
+export async function measureByHand(
+    figures: Figures,
+    names: { made: string; up: string; down: string },
+): Promise<void> {
+    await kubectl("create", "namespace", NAMESPACE);
+    try {
+        const list = { apiVersion: "v1", kind: "List", items: byHand(NAME, NAMESPACE, PORT) };
+        await figures.seconds(names.made, "byHand", async () => {
+            await kubectlWith(JSON.stringify(list), "apply", "-f", "-");
+            await serving(3);
+        });
+        for (const [what, replicas] of [
+            [names.up, 5],
+            [names.down, 3],
+        ] as const) {
+            await figures.seconds(what, "byHand", async () => {
+                await inside("scale", "statefulset", NAME, `--replicas=${replicas}`);
+                await serving(replicas);
+            });
+        }
+    } finally {
+        await kubectl("delete", "namespace", NAMESPACE, "--wait=false");
+    }
+}

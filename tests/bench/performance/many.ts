@@ -1,0 +1,47 @@
+// How the engine's work grows with the number of clusters in one program.
+import * as fs from "fs";
+import * as path from "path";
+
+import { EtcdStack } from "../../support/e2e/stack";
+import type { Figures } from "./report";
+
+const CHECKOUT = path.join(__dirname, "../../..");
+/** As many as are only previewed, and as this machine can run. */
+const PREVIEWED = [1, 10, 50];
+const RUN = [1, 10];
+
+/** A program of so many clusters of one member each. */
+function programOf(count: number, namespace: string): string {
+    const folder = fs.mkdtempSync(path.join(process.env.TEST_WORK!, "many-"));
+    // The same packages, so that the engine's own module is there once.
+    fs.symlinkSync(path.join(CHECKOUT, "node_modules"), path.join(folder, "node_modules"));
+    fs.writeFileSync(path.join(folder, "package.json"), JSON.stringify({ main: "index.js" }));
+    const [project] = /^name: .*$/m.exec(fs.readFileSync(path.join(CHECKOUT, "Pulumi.yaml"), "utf8"))!;
+    fs.writeFileSync(path.join(folder, "Pulumi.yaml"), `${project}\nruntime: nodejs\n`);
+    fs.writeFileSync(
+        path.join(folder, "index.js"),
+        `require("tsx/cjs");
+const { EtcdCluster } = require(${JSON.stringify(path.join(CHECKOUT, "components"))});
+for (let i = 0; i < ${count}; i++) {
+    const args = { name: "etcd-" + i, namespace: ${JSON.stringify(namespace)}, replicas: 1 };
+    new EtcdCluster(args.name, { ...args, etcdFlags: { "bcrypt-cost": "4" } });
+}
+`,
+    );
+    return folder;
+}
+
+export async function measureMany(figures: Figures): Promise<void> {
+    const clusters = (count: number) => `${count} cluster${count === 1 ? "" : "s"} of one member`;
+    await EtcdStack.with({}, async (stack) => {
+        for (const count of PREVIEWED) {
+            stack.programIs(programOf(count, stack.namespace));
+            await figures.seconds(`\`pulumi preview\` of ${clusters(count)}, all new`, "ours", () => stack.preview());
+        }
+        for (const count of RUN) {
+            stack.programIs(programOf(count, stack.namespace));
+            await figures.seconds(`\`pulumi up\` to ${clusters(count)}`, "ours", () => stack.upped());
+            await figures.seconds(`\`pulumi up\` of ${clusters(count)}, nothing to do`, "ours", () => stack.upped());
+        }
+    });
+}

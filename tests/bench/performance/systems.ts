@@ -1,0 +1,124 @@
+// What is compared: the members of this program, and the same etcd with the same flags, certificates, volumes and images in a StatefulSet whose
+// whole script is one line. Both take turns under the same names, so that nothing else differs.
+import { AppsV1Api, KubeConfig } from "@kubernetes/client-node";
+
+import { loseDiskOf } from "../../support/e2e/disks";
+import { kubectlWith } from "../../support/e2e/kubectl";
+import type { EtcdStack } from "../../support/e2e/stack";
+import { call, login } from "../../support/shell/client";
+import { sleep, waitFor } from "../../support/shell/wait";
+
+/* eslint-disable @typescript-eslint/no-explicit-any -- objects as kubectl prints them */
+
+/** What of an object somebody else can make it of. */
+function template({ apiVersion, kind, metadata, spec, data }: any): any {
+    const { name, namespace, labels } = metadata;
+    return { apiVersion, kind, metadata: { name, namespace, labels }, ...(spec && { spec }), ...(data && { data }) };
+}
+
+export class Systems {
+    private constructor(
+        private readonly stack: EtcdStack,
+        private readonly set: any,
+        private readonly flags: string[],
+        private readonly api: AppsV1Api,
+    ) {}
+
+    /** Of a stack that is up. */
+    static async of(stack: EtcdStack): Promise<Systems> {
+        const set = template(JSON.parse(await stack.kubectl("get", "statefulset", stack.name, "-o", "json")));
+        // What etcd was started with says more than any list of ours.
+        const read = "tr '\\0' '\\n' </proc/$(pidof etcd)/cmdline";
+        const line = await stack.kubectl("exec", `${stack.name}-0`, "-c", "etcd", "--", "/toolbox/sh", "-c", read);
+        const config = new KubeConfig();
+        config.loadFromFile(process.env.TEST_KUBECONFIG!);
+        return new Systems(stack, set, line.split("\n").slice(1), config.makeApiClient(AppsV1Api));
+    }
+
+    /** Makes our cluster anew, with empty volumes; seconds until all are Ready. */
+    async ours(): Promise<number> {
+        await this.clear();
+        return this.create(this.set);
+    }
+
+    /** The same without scripts, probes but for etcd's own, and guards. */
+    async plain(password: string, url: string): Promise<number> {
+        await this.clear();
+        const set = structuredClone(this.set);
+        const [etcd] = set.spec.template.spec.containers;
+        const own = `${this.stack.name}-0`;
+        const flags = this.flags.map((flag) =>
+            /^--initial-cluster=/.test(flag) ? flag : flag.replaceAll(own, "$(POD_NAME)"),
+        );
+        etcd.command = ["etcd", ...flags];
+        for (const key of ["lifecycle", "startupProbe", "livenessProbe"]) {
+            delete etcd[key];
+        }
+        etcd.readinessProbe = { httpGet: { path: "/readyz", port: 2381 }, periodSeconds: 1 };
+        const seconds = await this.create(set);
+        await waitFor("auth", () => authOn(url, password));
+        return seconds;
+    }
+
+    /** Deletes the disk of a member, and waits until its next pod has started etcd, or what is to start it. */
+    async loseDisk(ordinal: number): Promise<void> {
+        const look = ["get", "pod", `${this.stack.name}-${ordinal}`, "--ignore-not-found", "-o"];
+        // Plain etcd ends at once on an empty disk: who looks for one that runs may look for minutes.
+        const starts = ["state.running", "state.terminated", "lastState.terminated"]
+            .map((state) => `{.status.containerStatuses[?(@.name=='etcd')].${state}.startedAt}`)
+            .join("");
+        const fields = `jsonpath={.metadata.uid} ${starts}`;
+        const [before] = (await this.stack.kubectl(...look, fields)).split(" ");
+        await loseDiskOf(this.stack, ordinal);
+        await waitFor(
+            "a new pod that runs",
+            async () => {
+                const [uid, since] = (await this.stack.kubectl(...look, fields)).split(" ");
+                return uid !== before && Boolean(since);
+            },
+            { limit: 300, interval: 100 },
+        );
+    }
+
+    /** Takes pods, volumes and the marker's memory of them away. */
+    private async clear(): Promise<void> {
+        const { stack } = this;
+        const marker = template(
+            JSON.parse(await stack.kubectl("get", "configmap", `${stack.name}-formation`, "-o", "json")),
+        );
+        await stack.kubectl("delete", "statefulset", stack.name, "--cascade=foreground", "--wait=true");
+        await stack.kubectl("delete", "pvc", "--all", "--wait=true");
+        await stack.kubectl("delete", "configmap", marker.metadata.name);
+        await kubectlWith(JSON.stringify({ ...marker, data: undefined }), "create", "-f", "-");
+        await sleep(3000);
+    }
+
+    private async create(set: object): Promise<number> {
+        const begun = performance.now();
+        await kubectlWith(JSON.stringify(set), "create", "-f", "-");
+        await this.ready(3);
+        return (performance.now() - begun) / 1000;
+    }
+
+    /** Waits for so many Ready pods, and no others. */
+    async ready(replicas: number): Promise<void> {
+        const { name, namespace } = this.stack;
+        await waitFor(
+            `${replicas} Ready members`,
+            async () => {
+                const { status } = await this.api.readNamespacedStatefulSetStatus({ name, namespace });
+                return status?.readyReplicas === replicas && status.replicas === replicas;
+            },
+            { limit: 300, interval: 100 },
+        );
+    }
+}
+
+/** As the scripts leave it, by the steps that a person takes. */
+async function authOn(url: string, password: string): Promise<boolean> {
+    await call(url, "auth/user/add", { name: "root", password }).catch(() => undefined);
+    await call(url, "auth/role/add", { name: "root" }).catch(() => undefined);
+    await call(url, "auth/user/grant", { user: "root", role: "root" }).catch(() => undefined);
+    await call(url, "auth/enable", {}).catch(() => undefined);
+    return (await login(url, password)) !== "";
+}

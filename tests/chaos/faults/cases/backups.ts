@@ -1,0 +1,75 @@
+/** Backups while things break: neither a backup nor its failure ever touches a member. */
+import assert from "assert";
+
+import { killContainer } from "../../../support/e2e/faults";
+import { kubectlWith } from "../../../support/e2e/kubectl";
+import { waitFor } from "../../../support/shell/wait";
+import type { Case } from "../case";
+import { podOf, restarted } from "../pods";
+import type { World } from "../world";
+
+const CLAIM = {
+    apiVersion: "v1",
+    kind: "PersistentVolumeClaim",
+    metadata: { name: "backups" },
+    spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } },
+};
+
+const SETTINGS = { replicas: 3, backup: { schedule: "0 0 1 1 *", volume: "backups" } };
+
+interface PodObject {
+    metadata: { name: string };
+    status: { initContainerStatuses?: { name: string; containerID?: string; state?: { running?: object } }[] };
+}
+
+/** Has a backup made, breaks something as soon as one of its steps runs, and waits until it is proven all the same. */
+async function backedUp(world: World, job: string, step: string, fault: (pod: PodObject) => Promise<void>) {
+    const { stack } = world;
+    await kubectlWith(JSON.stringify(CLAIM), "--namespace", stack.namespace, "apply", "-f", "-");
+    await stack.kubectl("create", "job", job, `--from=cronjob/${stack.name}-backup`);
+    const pod = await waitFor(
+        `the step ${step}`,
+        async () => {
+            const json = await stack.kubectl("get", "pods", `--selector=job-name=${job}`, "-o", "json");
+            const { items } = JSON.parse(json) as { items: PodObject[] };
+            const runs = (each: PodObject) =>
+                each.status.initContainerStatuses?.some(({ name, state }) => name === step && state?.running);
+            return items.find(runs);
+        },
+        { limit: 120 },
+    );
+    await fault(pod);
+    await stack.kubectl("wait", `job/${job}`, "--for=condition=Complete", "--timeout=600s");
+    const uid = await stack.kubectl("get", "job", job, "-o", "jsonpath={.metadata.uid}");
+    const made = await stack.kubectl("get", "configmap", `${stack.name}-backup`, "-o", "jsonpath={.data.proven-run}");
+    assert.equal(made, uid, "the newest proven backup is another one");
+    await world.kept();
+}
+
+export const BACKUPS: Case[] = [
+    {
+        id: "70",
+        title: "the leader is killed while a backup is made",
+        injected: "kubectl create job --from=cronjob; SIGKILL to all processes of the leader's container",
+        settings: SETTINGS,
+        run: (world) =>
+            backedUp(world, "leader", "save", async () => {
+                const leader = await world.view.leader();
+                const { containerId, restarts } = await podOf(world, leader);
+                killContainer(containerId);
+                await restarted(world, leader, restarts);
+            }),
+    },
+    {
+        id: "70b",
+        title: "the pod that makes a backup is lost half way",
+        injected: "SIGKILL to its processes while it compares, and the pod force-deleted, as with its node",
+        settings: SETTINGS,
+        run: (world) =>
+            backedUp(world, "lost", "verify", async ({ metadata, status }) => {
+                const { containerID } = status.initContainerStatuses!.find(({ name }) => name === "verify")!;
+                killContainer(containerID!.replace(/^.*:\/\//, ""));
+                await world.stack.kubectl("delete", "pod", metadata.name, "--grace-period=0", "--force");
+            }),
+    },
+];

@@ -1,0 +1,106 @@
+// SIGKILL at every point of the scripts. Each scenario first runs undisturbed, which tells its points; then once for each of them.
+import assert from "assert";
+import { Suite, Test } from "mocha";
+import * as os from "os";
+
+import { inParallel } from "../../../tools/support/parallel";
+import "../../support/shell/environment";
+import { Lane } from "./lane";
+import { SCENARIOS, type Scenario } from "./scenarios";
+import { DOCS, Records, type Verdict } from "./records";
+import { sampleOf } from "./sample";
+
+const whole = process.env.INTERRUPTIONS === "all";
+const chosen = new RegExp(process.env.INTERRUPTIONS_GREP ?? "");
+const records = new Records(whole ? DOCS : undefined);
+/** In how many runs a pod may fail to come to the point, because somebody else was quicker. */
+const ATTEMPTS = 3;
+
+/** What the summary says: of the scenarios that ran, their points, and how many of those ran now. */
+const sum = { points: 0, now: 0 };
+
+/** A run mostly waits, so that several clusters fit on a processor. The sample leaves the machine to the other tiers. */
+const JOBS = whole ? Number(process.env.INTERRUPTIONS_JOBS ?? 2 * os.availableParallelism()) : 1;
+const lanes = Array.from({ length: JOBS }, () => new Lane());
+
+async function kill(lane: Lane, scenario: Scenario, point: string): Promise<void> {
+    const began = Date.now();
+    const answer = (verdict: Verdict, reason?: string) =>
+        records.keep({
+            scenario: scenario.id,
+            point,
+            verdict,
+            seconds: Math.round((Date.now() - began) / 1000),
+            reason,
+        });
+    try {
+        for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
+            if ((await lane.goThrough(scenario, point)).struck) {
+                return answer("pass");
+            }
+        }
+    } catch (error) {
+        answer("fail", (error as Error).message.split("\n")[0]);
+        throw error;
+    }
+    // The sample is of scenarios in which nobody else can be quicker; there it is a point that was not tried.
+    assert.ok(whole, `in ${ATTEMPTS} runs nobody came to "${point}"`);
+    answer("not reached");
+    console.log(`      NOT REACHED: in ${ATTEMPTS} runs nobody came to "${point}"`);
+}
+
+/** Those of the points passed that this scenario is there for. */
+function ownPoints({ from, besides }: Scenario, points: string[]): string[] {
+    const elsewhere = new Set(besides && records.pointsOf(besides));
+    const begin = from ? points.findIndex((point) => from.test(point)) : 0;
+    const own = points.slice(begin).filter((point) => !elsewhere.has(point));
+    assert.ok(begin >= 0 && own.length > 0, "the scenario has no points");
+    return own;
+}
+
+/** Adds the tests of a scenario whose points are known, and begins their runs. */
+function define(scenario: Scenario, suite: Suite): void {
+    const all = records.pointsOf(scenario.id)!;
+    const wanted = whole ? all.filter((point) => chosen.test(`${scenario.id}: ${point}`)) : sampleOf(all);
+    const open = wanted.filter((point) => !whole || !records.has(scenario.id, point));
+    sum.points += all.length;
+    sum.now += open.length;
+    const known = wanted.length - open.length;
+    console.log(
+        `    ${scenario.id}: ${open.length} of ${all.length} points run now${known ? `, ${known} have an answer from an earlier run` : ""}`,
+    );
+    // Points are begun in the order of their tests, so each has its run when the one before it has ended.
+    const runs = new Map<string, Promise<void>>();
+    void inParallel(open, JOBS, (point, job) => {
+        const run = kill(lanes[job]!, scenario, point);
+        runs.set(point, run);
+        return run.catch(() => undefined);
+    });
+    open.forEach((point) => suite.addTest(new Test(point, () => runs.get(point) ?? assert.fail("it was not begun"))));
+}
+
+/** A pattern that begins with the name of a scenario leaves the others, and what is known of them, alone. */
+const named = SCENARIOS.find(({ id }) => new RegExp(`^\\^${id}(:|$)`).test(chosen.source));
+const taken = named ? [named] : SCENARIOS.filter(({ inSample }) => whole || inSample);
+
+describe(whole ? "SIGKILL at every point" : "SIGKILL at a sample of all points", () => {
+    after(() => Promise.all(lanes.map((lane) => lane.forget())));
+    after(() => {
+        const left = SCENARIOS.filter((scenario) => !taken.includes(scenario)).map(({ id }) => id);
+        const rest = left.length > 0 ? `; of ${left.join(", ")} none: npm run test:interruptions runs everything` : "";
+        console.log(`    ${sum.now} of ${sum.points} points of ${taken.map(({ id }) => id).join(", ")} ran${rest}`);
+    });
+
+    for (const scenario of taken) {
+        describe(`${scenario.id}: ${scenario.title}`, () => {
+            const killed = describe("killed", () => {});
+            it("goes through without a kill", async () => {
+                if (!records.pointsOf(scenario.id)) {
+                    const { points } = await lanes[0]!.goThrough(scenario);
+                    records.keepPoints(scenario.id, ownPoints(scenario, points));
+                }
+                define(scenario, killed);
+            });
+        });
+    }
+});

@@ -1,0 +1,93 @@
+// Backups by real Jobs, as a user asks for them: by hand, and by a change that wants one first.
+import assert from "assert";
+
+import { progressOf, type PodOfBackup } from "../../../tools/cli/backup";
+import { describeResults } from "../../../tools/cli/backup-results";
+import { createBackupClaim, ON_VOLUME } from "../../support/e2e/backups";
+import { seed } from "../../support/e2e/data";
+import { EtcdView } from "../../support/e2e/etcd";
+import { EtcdStack } from "../../support/e2e/stack";
+import { waitFor } from "../../support/shell/wait";
+
+/** Where nobody listens. */
+const AWAY = { schedule: "0 0 1 1 *", s3: { bucket: "away", secret: "keys", endpoint: "http://127.0.0.1:9" } };
+
+/** What their pods have noted. */
+async function results(stack: EtcdStack): Promise<Record<string, string>> {
+    const json = await stack.kubectl("get", "configmap", `${stack.name}-backup`, "-o", "json");
+    return (JSON.parse(json) as { data?: Record<string, string> }).data ?? {};
+}
+
+/** What a change must not touch when it is refused: the StatefulSet's spec, and its pods. */
+const generation = (stack: EtcdStack) =>
+    stack.kubectl("get", "statefulset", stack.name, "-o", "jsonpath={.metadata.uid} {.metadata.generation}");
+
+describe("backups", () => {
+    it("are made before members leave, and by hand, onto a volume: restored, compared, and proven", async () => {
+        // A first start waits for no backup, and neither its store nor its volume has to be there.
+        await EtcdStack.with({ replicas: 2 }, async (stack) => {
+            await stack.configureAll({ backup: AWAY });
+            await stack.upped();
+            const view = await EtcdView.of(stack);
+            await view.settled(2);
+            await seed(view);
+            assert.deepEqual(await results(stack), {});
+
+            // Without a store nobody leaves.
+            const before = [await generation(stack), await view.pods()];
+            const keys = ["access-key-id", "secret-access-key"].map((key) => `--from-literal=${key}=x`);
+            await stack.kubectl("create", "secret", "generic", "keys", ...keys);
+            await stack.configure({ replicas: 1 });
+            const held = await stack.up();
+            assert.ok(!held.ok, held.text);
+            assert.match(held.text, /nothing was changed, and no member was touched: .*upload: /, held.text);
+            assert.deepEqual([await generation(stack), await view.pods()], before);
+
+            // With one they do, and it was made before.
+            await createBackupClaim(stack);
+            await stack.unset("backup");
+            await stack.configureAll({ backup: ON_VOLUME });
+            const scaled = await stack.upped();
+            assert.ok(!scaled.steps.some(({ op, type }) => /replace|delete/.test(op) && type.endsWith("StatefulSet")));
+            await view.settled(1);
+            const [id, made] = [BigInt(await view.clusterId()).toString(16), await results(stack)];
+            assert.match(
+                made.proven!,
+                new RegExp(`^/backup/${stack.name}/${id}/[0-9]{8}T[0-9]{6}Z-[0-9]+-[0-9a-f-]{36}[.]db$`),
+            );
+            assert.match(
+                describeResults(made),
+                /^newest proven backup: .* taken \d+ (s|min) ago$/,
+                "and no failure since",
+            );
+            await byHand(stack, made.proven!);
+        });
+    });
+});
+
+/** As `npm run backup` does it; `before`: the newest one so far. */
+async function byHand(stack: EtcdStack, before: string): Promise<void> {
+    await stack.kubectl("create", "job", "now", `--from=cronjob/${stack.name}-backup`);
+    const said = await waitFor(
+        "the backup",
+        async () => {
+            const json = await stack.kubectl("get", "pods", "--selector=job-name=now", "-o", "json");
+            const lines = progressOf((JSON.parse(json) as { items: PodOfBackup[] }).items);
+            return lines.find((line) => /FAILED|; proven: /.test(line));
+        },
+        { limit: 240, interval: 1000 },
+    );
+    const [, name] = /; proven: (\S+)$/.exec(said) ?? [];
+    assert.ok(name && name !== before, said);
+    const log = await stack.kubectl("logs", "job/now", "--all-containers");
+    assert.match(log, /proven: revision \d+, hash \d+; 1 of 1 members/);
+    assert.ok(!log.includes(String((await stack.outputs()).rootPassword)));
+    // The kubelet brings them within a minute or two.
+    const metrics = async () => {
+        const get = ["get", "pods", "--selector=app=etcd-backup-metrics", "-o", "jsonpath={.items[0].status.podIP}"];
+        const text = await (await fetch(`http://${await stack.kubectl(...get)}:2381/metrics`)).text();
+        return /^etcd_backup_last_success_timestamp_seconds\{.*\} [1-9]/m.test(text);
+    };
+    await waitFor("the metrics", metrics, { limit: 240, interval: 2000 });
+    await stack.kubectl("delete", "job", "now");
+}

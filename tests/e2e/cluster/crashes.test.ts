@@ -1,0 +1,84 @@
+// Members that keep crashing, with the real kubelet and kernel: what kubectl and `pulumi up` say, and the way out.
+import assert from "assert";
+
+import { backUp, createBackupClaim, ON_VOLUME, restoreIntoNewStack, restoreLatest } from "../../support/e2e/backups";
+import { hashOfData, seed } from "../../support/e2e/data";
+import { volumeOf } from "../../support/e2e/disks";
+import { EtcdView } from "../../support/e2e/etcd";
+import { killContainer } from "../../support/e2e/faults";
+import { EtcdStack } from "../../support/e2e/stack";
+import { DAMAGE, hashOfWal } from "../../support/corruption";
+import { firstUp } from "../../support/e2e/first-up";
+import { waitFor } from "../../support/shell/wait";
+
+const restarted = (view: EtcdView, times: number) =>
+    waitFor(`${times} restarts of all`, async () => (await view.pods()).every(({ restarts }) => restarts >= times));
+
+describe("members that keep crashing", () => {
+    it("out of memory show restarts and the limit to raise, and come back with a larger one", () => {
+        const tight = { resources: { limits: { memory: "256Mi" } }, etcdFlags: { "snapshot-count": "10000" } };
+        return EtcdStack.with(
+            { replicas: 1, quotaBackendBytes: "700Mi", storageSize: "2Gi", ...tight },
+            async (stack) => {
+                await stack.configureAt('etcdFlags["snapshot-catchup-entries"]', "5000");
+                const { view, text } = await firstUp(stack, 1);
+                assert.match(text, /resources\.limits\.memory is 256Mi: members may be OOM-killed/);
+                // Close to the limit etcd slows down, and writes time out before the kernel kills it.
+                const isKilled = async () => {
+                    await seed(view, 100).catch(() => {});
+                    return (await view.pods())[0]!.restarts > 0;
+                };
+                await waitFor("an OOM kill", isKilled, { limit: 400 });
+                assert.match(await stack.kubectl("describe", "pod", `${stack.name}-0`), /out of memory|OOMKilled/);
+
+                await stack.unset("resources");
+                await stack.upped();
+                await view.complete(1);
+            },
+        );
+    });
+
+    it("with all three WALs corrupt touch nothing, say so, and are restored from a volume; so is a new stack", () =>
+        EtcdStack.with({ backup: ON_VOLUME }, async (stack) => {
+            await createBackupClaim(stack);
+            await stack.upped();
+            const view = await EtcdView.of(stack);
+            const hash = await seed(view);
+            await backUp(stack, "first");
+
+            const volumes = await Promise.all([0, 1, 2].map((ordinal) => volumeOf(stack, ordinal)));
+            const pods = await view.pods();
+            volumes.forEach(DAMAGE["a damaged WAL"]);
+            pods.forEach(({ containerId }) => killContainer(containerId));
+            await restarted(view, 1);
+            const damaged = volumes.map(hashOfWal);
+            await restarted(view, 4);
+
+            const unchanged = await stack.up();
+            assert.match(unchanged.text, /etcd is down: 3 of 3 pods are not Ready[^]*CRASHED: the WAL or database/);
+            // Any change that runs the rollout.
+            await stack.configure({ initialClusterSize: 1 });
+            const failed = await stack.up();
+            assert.equal(failed.ok, false);
+            assert.match(failed.text, /gave up: pod \S+: CRASHED: the WAL or database on this volume is corrupt/);
+            assert.doesNotMatch(await stack.kubectl("describe", "pods", "--selector=app=etcd"), /Quorum lost/);
+            assert.deepEqual(volumes.map(hashOfWal), damaged);
+            assert.deepEqual(
+                (await view.pods()).map(({ restarts }) => restarts),
+                [4, 4, 4],
+            );
+
+            await restoreLatest(stack);
+            await view.complete(3);
+            assert.equal(await hashOfData(view), hash);
+
+            assert.ok((await stack.destroy()).ok);
+            await stack.kubectl("delete", "pvc", "--selector=app=etcd");
+            const other = await stack.sibling(stack.name, { replicas: 1, backup: ON_VOLUME });
+            await restoreIntoNewStack(other, view.password)
+                .then(async () => {
+                    assert.equal(await hashOfData(await EtcdView.of(other)), hash);
+                })
+                .finally(() => other.remove());
+        }));
+});

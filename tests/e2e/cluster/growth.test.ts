@@ -1,0 +1,57 @@
+// `storageSize` rises: the real engine leaves StatefulSet and pods where they are, the real Kubernetes says whether a claim may grow.
+import assert from "assert";
+
+import { PROVISIONER } from "../../../tools/dev-cluster/kubernetes/addons";
+import { kubectl, kubectlWith } from "../../support/e2e/kubectl";
+import { changed, EtcdStack } from "../../support/e2e/stack";
+import { firstUp } from "../../support/e2e/first-up";
+
+describe("volumes", () => {
+    it("grow by `pulumi up` where their class can, around running pods; where it cannot nothing is touched", async () => {
+        const storageClass = `grows-${process.pid}`;
+        const object = {
+            apiVersion: "storage.k8s.io/v1",
+            kind: "StorageClass",
+            metadata: { name: storageClass },
+            provisioner: PROVISIONER,
+            volumeBindingMode: "WaitForFirstConsumer",
+        };
+        await kubectlWith(JSON.stringify(object), "apply", "-f", "-");
+        try {
+            // With a quota and a snapshot-count of its own nobody has to restart.
+            const etcdFlags = { "snapshot-count": "100" };
+            const settings = { replicas: 1, storageClass, quotaBackendBytes: "200Mi", etcdFlags };
+            await EtcdStack.with(settings, async (stack) => {
+                const { view } = await firstUp(stack, 1);
+                const sizes = () =>
+                    stack.kubectl("get", "pvc", "-o", "jsonpath={..requests.storage} {..capacity.storage}");
+                const uids = () => stack.kubectl("get", "statefulset,pod", "-o", "jsonpath={.items[*].metadata.uid}");
+                const before = (await uids()).split(" ").slice(0, 2);
+
+                await stack.configure({ storageSize: "2Gi" });
+                const preview = await stack.preview();
+                assert.ok(preview.ok, preview.text);
+                assert.ok(
+                    !preview.steps.some(({ op, type }) => /replace|delete/.test(op) && !/:Job$/.test(type)),
+                    preview.text,
+                );
+                const refused = await stack.up();
+                assert.ok(!refused.ok);
+                assert.match(refused.told.join("\n"), /cannot be enlarged to 2Gi: .*only dynamically provisioned pvc/);
+                assert.equal(await sizes(), "1Gi 1Gi");
+
+                await kubectl("patch", "storageclass", storageClass, "-p", '{"allowVolumeExpansion":true}');
+                const outcome = await stack.upped();
+                assert.equal(await sizes(), "2Gi 2Gi");
+                assert.deepEqual((await uids()).split(" ").slice(0, 2), before, outcome.text);
+                assert.deepEqual(changed(await stack.upped()), {});
+                await view.settled(1);
+
+                await stack.configure({ storageSize: "1Gi" });
+                assert.match((await stack.preview()).text, /storageSize cannot .*: a volume cannot become smaller/);
+            });
+        } finally {
+            await kubectl("delete", "storageclass", storageClass, "--wait=false");
+        }
+    });
+});

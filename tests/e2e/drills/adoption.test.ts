@@ -1,0 +1,149 @@
+// A StatefulSet that somebody wrote by hand for etcd 3.3 is taken over while clients write, by the lines of docs/coming-from-the-yaml.md.
+import assert from "assert";
+import * as fs from "fs";
+import * as path from "path";
+
+import { IMAGES, otherTag } from "../../../tools/dev-cluster/kubernetes/images";
+import { OTHER_ETCDS } from "../../../tools/toolchain/pins";
+import { byHand } from "../../support/e2e/plain-yaml";
+import { EtcdView } from "../../support/e2e/etcd";
+import { kubectlWith } from "../../support/e2e/kubectl";
+import { EtcdStack } from "../../support/e2e/stack";
+import { runbook, typedIn } from "../../support/runbook";
+import { Gap } from "../../support/shell/client";
+import { sleep, waitFor } from "../../support/shell/wait";
+
+const DOCUMENT = "docs/coming-from-the-yaml.md";
+
+const base64 = (text: string) => Buffer.from(text).toString("base64");
+
+/** Writes without a password, by the API that 3.3 and 3.4 have in common, to whichever member takes it. */
+class Client {
+    readonly acknowledged: string[] = [];
+    gap = new Gap();
+    private running = true;
+    private readonly loop: Promise<void>;
+
+    constructor(private readonly urls: string[]) {
+        this.loop = this.run();
+    }
+
+    private async run(): Promise<void> {
+        for (let i = 0; this.running; i++) {
+            const key = `before/${String(i).padStart(6, "0")}`;
+            const body = JSON.stringify({ key: base64(key), value: base64("x") });
+            const url = `${this.urls[i % this.urls.length]}/v3beta/kv/put`;
+            const signal = AbortSignal.timeout(2000);
+            const answer = await fetch(url, { method: "POST", body, signal }).catch(() => undefined);
+            if (answer?.ok) {
+                this.acknowledged.push(key);
+                this.gap.mark();
+            }
+            await sleep(20);
+        }
+    }
+
+    async stop(): Promise<void> {
+        this.running = false;
+        await this.loop;
+    }
+}
+
+/** All keys below that prefix, by the API that 3.3 and 3.4 have in common. */
+async function keysOf(url: string): Promise<Set<string>> {
+    const range = { key: base64("before/"), range_end: base64("before0"), keys_only: true };
+    const answer = await fetch(`${url}/v3beta/kv/range`, { method: "POST", body: JSON.stringify(range) });
+    const text = await answer.text();
+    assert.ok(answer.ok, text);
+    const { kvs = [] } = JSON.parse(text) as { kvs?: { key: string }[] };
+    return new Set(kvs.map(({ key }) => Buffer.from(key, "base64").toString()));
+}
+
+/** One that people run, with a client that writes, and a stack that could take it over. */
+interface Old {
+    stack: EtcdStack;
+    /** What people keep it in. */
+    objects: string;
+    urls: string[];
+    client: Client;
+    /** Types commands into a shell, in a folder of the person's. */
+    type: (...blocks: string[]) => Promise<string>;
+}
+
+async function withOld(port: number, work: (old: Old) => Promise<void>): Promise<void> {
+    const oldest = Object.keys(OTHER_ETCDS).sort()[0]!;
+    // None of 3.4 that is supported is published as a module.
+    const settings = { replicas: 3, image: IMAGES[otherTag(oldest)]!.name, clientServiceType: "NodePort" };
+    await EtcdStack.with({ ...settings, nodePort: port, externalHost: "node.example" }, async (stack) => {
+        const { namespace, name } = stack;
+        // It runs as root.
+        await stack.kubectl("label", "namespace", namespace, "pod-security.kubernetes.io/enforce-", "--overwrite");
+        const objects = JSON.stringify({ apiVersion: "v1", kind: "List", items: byHand(name, namespace, port) });
+        await kubectlWith(objects, "apply", "-f", "-");
+        const urls = [0, 1, 2].map((i) => `http://${name}-${i}.${name}.${namespace}.svc.cluster.local:2379`);
+        await waitFor("the cluster made by hand", async () =>
+            (await Promise.all(urls.map((url) => fetch(`${url}/health`)))).every(({ ok }) => ok),
+        );
+        const folder = fs.mkdtempSync(path.join(process.env.TEST_WORK!, "adoption-"));
+        const client = new Client(urls);
+        try {
+            await work({ stack, objects, urls, client, type: (...blocks) => typedIn(folder, stack, ...blocks) });
+        } finally {
+            await client.stop();
+        }
+    });
+}
+
+/** Begins to take it over; whoever does it is interrupted when the first member is another one. Gives what was still to be typed. */
+async function takenHalfWay({ stack, type }: Old): Promise<string> {
+    const [snapshot, configure, take] = runbook("Take over", DOCUMENT);
+    assert.match(await type(snapshot!), /complete/);
+    await type(configure!);
+    const [objects, up] = take!.split(/(?=^pulumi up$)/m);
+    await type(objects!);
+    const pods = () => stack.kubectl("get", "pods", "-l", "app=etcd", "-o", "jsonpath={.items[*].metadata.uid}");
+    const before = await pods();
+    await stack.upStoppedAt(() => waitFor("another pod", async () => (await pods()) !== before, { limit: 300 }));
+    return up!;
+}
+
+/** Whatever a client was told is written is there. */
+async function keptAll({ client }: Old, url: string): Promise<void> {
+    await client.stop();
+    const there = await keysOf(url);
+    assert.deepEqual(
+        client.acknowledged.filter((key) => !there.has(key)),
+        [],
+    );
+    const gap = (client.gap.longest / 1000).toFixed(1);
+    console.log(`      ${client.acknowledged.length} writes, the longest time without one ${gap} s`);
+}
+
+describe("a StatefulSet made by hand", function () {
+    this.timeout(1_800_000);
+
+    it("is taken over with its data while clients write, and gets a password last", () =>
+        withOld(30379, async (old) => {
+            const { stack, type } = old;
+            const up = await takenHalfWay(old);
+            await stack.takenUp();
+            await type(up);
+            const view = await EtcdView.of(stack);
+            await keptAll(old, view.endpoint);
+            const [on] = runbook("Turn auth on", DOCUMENT);
+            await type(on!);
+            await assert.rejects(keysOf(view.endpoint), /user name is empty/);
+            await view.complete(3);
+        }));
+
+    it("is taken back half way, with all that was written", () =>
+        withOld(30380, async (old) => {
+            await takenHalfWay(old);
+            const [back] = runbook("The way back", DOCUMENT);
+            await old.type(`cat >etcd.yaml <<'end'\n${old.objects}\nend\n`, back!);
+            for (const url of old.urls) {
+                assert.match(await (await fetch(`${url}/version`)).text(), /"etcdserver":"3\.3\./);
+            }
+            await keptAll(old, old.urls[0]!);
+        }));
+});

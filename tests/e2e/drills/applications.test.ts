@@ -1,0 +1,101 @@
+// An application that never stops: members begin to ask for certificates, and its login is exchanged, in the order that docs/clients.md gives.
+import assert from "assert";
+import * as fs from "fs";
+import * as path from "path";
+
+import { collect } from "../../../tools/support/run";
+import { mountSecret } from "../../support/e2e/application-secret";
+import { EtcdStack } from "../../support/e2e/stack";
+import { sleep } from "../../support/shell/wait";
+
+const CLIENT = "orders";
+
+/** Writes with etcdctl as a pod would that mounts the Secret, one key after the other. */
+class Application {
+    written = 0;
+    readonly failures: string[] = [];
+    private running = true;
+    private readonly loop = this.run();
+
+    constructor(private readonly folder: string) {}
+
+    async stop(): Promise<void> {
+        this.running = false;
+        await this.loop;
+    }
+
+    /** What etcdctl says to one write; `shows`: whether it shows its certificate. */
+    async write(shows = true): Promise<string> {
+        const file = (name: string) => path.join(this.folder, name);
+        const text = (name: string) => fs.readFileSync(file(name), "utf8");
+        const env = {
+            PATH: process.env.PATH,
+            ETCDCTL_ENDPOINTS: text("endpoints"),
+            ETCDCTL_USER: text("username"),
+            ETCDCTL_PASSWORD: text("password"),
+            ETCDCTL_CACERT: file("ca.crt"),
+            ...(shows && { ETCDCTL_CERT: file("tls.crt"), ETCDCTL_KEY: file("tls.key") }),
+        };
+        const { stdout, stderr } = await collect(["etcdctl", "put", "/orders/1", String(this.written)], { env });
+        return (stdout + stderr).trim();
+    }
+
+    private async run(): Promise<void> {
+        await Promise.resolve();
+        while (this.running) {
+            const answer = await this.write();
+            if (answer === "OK") {
+                this.written++;
+            } else {
+                this.failures.push(answer);
+            }
+            await sleep(200);
+        }
+    }
+}
+
+describe("an application", () => {
+    it("goes on while members begin to ask for certificates, and while it gets another login", async function () {
+        this.timeout(1_800_000);
+        const clients = { [CLIENT]: { access: [{ prefix: "/orders/" }] } };
+        await EtcdStack.with({ replicas: 3, clients }, async (stack) => {
+            await stack.upped();
+            const folder = fs.mkdtempSync(path.join(process.env.TEST_WORK!, "application-"));
+            const mount = () => mountSecret(stack, CLIENT, folder);
+            await mount();
+            const application = new Application(folder);
+            const goesOn = async (what: string, step: () => Promise<unknown>) => {
+                const { written } = application;
+                await step();
+                assert.equal(application.failures.join("\n"), "", what);
+                assert.ok(application.written > written + 5, `nothing was written: ${what}`);
+            };
+            try {
+                assert.equal(await application.write(false), "OK");
+                await goesOn("members ask for certificates", async () => {
+                    await stack.configure({ tlsClientAuth: "true" });
+                    await stack.upped();
+                });
+                assert.notEqual(await application.write(false), "OK", "nobody asks for a certificate");
+
+                const before = fs.readFileSync(path.join(folder, "username"), "utf8");
+                const generations =
+                    (...numbers: number[]) =>
+                    async () => {
+                        await stack.unsetAt(`clients.${CLIENT}.generations`).catch(() => undefined);
+                        await stack.configureAll({ clients: { [CLIENT]: { generations: numbers } } });
+                        await stack.upped();
+                    };
+                await goesOn("a second login beside the first", generations(2, 1));
+                await goesOn("the application takes it up", async () => {
+                    await mount();
+                    await sleep(3000);
+                });
+                assert.notEqual(fs.readFileSync(path.join(folder, "username"), "utf8"), before);
+                await goesOn("the first one goes", generations(2));
+            } finally {
+                await application.stop();
+            }
+        });
+    });
+});

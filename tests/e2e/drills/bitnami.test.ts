@@ -1,0 +1,186 @@
+// From a cluster as Bitnami's chart lays it out into a new stack, by the lines of docs/coming-from-bitnami.md.
+import assert from "assert";
+import * as fs from "fs";
+import * as path from "path";
+
+import { kubectlWith } from "../../support/e2e/kubectl";
+import { EtcdView } from "../../support/e2e/etcd";
+import { EtcdStack } from "../../support/e2e/stack";
+import { runbook, typedIn } from "../../support/runbook";
+import { login, readPrefix, Writer } from "../../support/shell/client";
+import { waitFor } from "../../support/shell/wait";
+
+const DOCUMENT = "docs/coming-from-bitnami.md";
+const ROOT = "password-of-the-chart";
+/** As many as a transaction may have. */
+const KEYS = 100;
+
+/** Names, URLs, data folder and environment are the chart's; the image is etcd's own, which gets a shell from busybox. */
+function chart(namespace: string): object[] {
+    const labels = { "app.kubernetes.io/name": "etcd" };
+    const domain = `etcd-headless.${namespace}.svc.cluster.local`;
+    const members = [0, 1, 2].map((ordinal) => `etcd-${ordinal}=http://etcd-${ordinal}.${domain}:2380`).join();
+    const run = `exec etcd --name="$MY_POD_NAME" --data-dir=/bitnami/etcd/data --initial-cluster=${members} --initial-cluster-token=etcd-cluster-k8s \
+--initial-advertise-peer-urls="http://$MY_POD_NAME.${domain}:2380" --listen-peer-urls=http://0.0.0.0:2380 \
+--advertise-client-urls="http://$MY_POD_NAME.${domain}:2379" --listen-client-urls=http://0.0.0.0:2379`;
+    const securityContext = {
+        allowPrivilegeEscalation: false,
+        capabilities: { drop: ["ALL"] },
+        runAsNonRoot: true,
+        runAsUser: 1001,
+        seccompProfile: { type: "RuntimeDefault" },
+    };
+    const shell = { name: "shell", mountPath: "/bin" };
+    return [
+        {
+            apiVersion: "v1",
+            kind: "Service",
+            metadata: { name: "etcd-headless", namespace },
+            spec: {
+                clusterIP: "None",
+                publishNotReadyAddresses: true,
+                selector: labels,
+                ports: [{ name: "client", port: 2379 }],
+            },
+        },
+        {
+            apiVersion: "apps/v1",
+            kind: "StatefulSet",
+            metadata: { name: "etcd", namespace },
+            spec: {
+                replicas: 3,
+                serviceName: "etcd-headless",
+                podManagementPolicy: "Parallel",
+                selector: { matchLabels: labels },
+                template: {
+                    metadata: { labels },
+                    spec: {
+                        initContainers: [
+                            {
+                                name: "shell",
+                                image: "docker.io/library/busybox:1.37.0-musl",
+                                command: [
+                                    "/bin/busybox",
+                                    "sh",
+                                    "-c",
+                                    "cp /bin/busybox /to/ && /to/busybox --install /to",
+                                ],
+                                volumeMounts: [{ ...shell, mountPath: "/to" }],
+                                securityContext,
+                            },
+                        ],
+                        containers: [
+                            {
+                                name: "etcd",
+                                image: "gcr.io/etcd-development/etcd:v3.6.16",
+                                command: ["/bin/busybox", "sh", "-c", run],
+                                env: [
+                                    { name: "MY_POD_NAME", valueFrom: { fieldRef: { fieldPath: "metadata.name" } } },
+                                    { name: "ETCD_ROOT_PASSWORD", value: ROOT },
+                                    { name: "PATH", value: "/usr/local/bin:/bin" },
+                                ],
+                                volumeMounts: [shell, { name: "data", mountPath: "/bitnami/etcd" }],
+                                securityContext,
+                            },
+                        ],
+                        volumes: ["shell", "data"].map((name) => ({ name, emptyDir: {} })),
+                    },
+                },
+            },
+        },
+    ];
+}
+
+/** Runs commands in one of its pods, once it serves. */
+async function inside(stack: EtcdStack, ...commands: string[]): Promise<void> {
+    const exec = ["exec", "etcd-0", "-c", "etcd", "--", "sh", "-euc"];
+    await waitFor("the chart's cluster to serve", () => stack.kubectl(...exec, "etcdctl endpoint health --cluster"));
+    await stack.kubectl(...exec, commands.join("\n"));
+}
+
+// Compares nothing, puts them all, and does nothing else.
+const FILLED = `{ echo; for n in $(seq ${KEYS}); do echo "put /orders/$n paid"; done; echo; echo; } | etcdctl txn >/dev/null`;
+
+/** Users as the chart makes them, and one of an application. */
+const CLOSED = [
+    `etcdctl user add root:${ROOT}`,
+    "etcdctl user grant-role root root",
+    "etcdctl role add orders",
+    "etcdctl role grant-permission orders --prefix=true readwrite /orders/",
+    "etcdctl user add orders:password-of-orders",
+    "etcdctl user grant-role orders orders",
+    "etcdctl auth enable",
+];
+
+/** Has a chart's cluster, with some keys, in the namespace of a new stack. `type`: into a shell, in a folder of the person's. */
+async function withChart(
+    setUp: string[],
+    work: (stack: EtcdStack, type: (block: string) => Promise<string>) => Promise<void>,
+): Promise<void> {
+    await EtcdStack.with({ replicas: 3 }, async (stack) => {
+        const items = chart(stack.namespace);
+        await kubectlWith(JSON.stringify({ apiVersion: "v1", kind: "List", items }), "apply", "-f", "-");
+        await inside(stack, FILLED, ...setUp);
+        const folder = fs.mkdtempSync(path.join(process.env.TEST_WORK!, "bitnami-"));
+        await work(stack, (block) => typedIn(folder, stack, `OLD=${stack.namespace}\n`, block));
+    });
+}
+
+/** Ours join it, clients write all the while, and theirs leave. */
+async function goOver(stack: EtcdStack, type: (block: string) => Promise<string>, password?: string) {
+    const theirs = [0, 1, 2].map((i) => `http://etcd-${i}.etcd-headless.${stack.namespace}.svc.cluster.local:2379`);
+    const before = new Writer(() => theirs, password);
+    const [join, leave] = runbook("Without a stop", DOCUMENT) as [string, string];
+    // Where there is none, nobody can hand it over.
+    await type(password ? join : join.replace(/^kubectl .* rootPassword\n/m, ""));
+    const view = await EtcdView.of(stack);
+    const after = new Writer(() => view.endpoints, password, "after/");
+    await before.stop();
+    await type(leave);
+    await after.stop();
+    await view.complete(3);
+    for (const writer of [before, after]) {
+        assert.ok(writer.acknowledged.size > 20);
+        assert.deepEqual(await writer.lost(view.endpoint, view.password), []);
+        const gap = (writer.longestGap / 1000).toFixed(1);
+        console.log(`      ${writer.acknowledged.size} writes, the longest time without one ${gap} s`);
+    }
+    return view;
+}
+
+describe("a cluster of Bitnami's chart", function () {
+    this.timeout(1_800_000);
+
+    it("moves into a new stack with its keys and users, as documented", () =>
+        withChart(CLOSED, async (stack, type) => {
+            const blocks = runbook("Move", DOCUMENT);
+            assert.equal(blocks.length, 3);
+            for (const block of blocks.slice(0, 2)) {
+                const begun = performance.now();
+                await type(block);
+                console.log(`      ${Math.round((performance.now() - begun) / 1000)} s`);
+            }
+            const view = await EtcdView.of(stack);
+            await view.complete(3);
+            const orders = await login(view.endpoint, "password-of-orders", undefined, "orders");
+            assert.equal((await readPrefix(view.endpoint, "/orders/", orders)).size, KEYS);
+            await assert.rejects(login(view.endpoint, ROOT), /authentication failed/);
+            await type(blocks[2]!);
+            await view.complete(3);
+        }));
+
+    it("goes over without a stop, with its keys and users", () =>
+        withChart(CLOSED, async (stack, type) => {
+            const view = await goOver(stack, type, ROOT);
+            const orders = await login(view.endpoint, "password-of-orders", undefined, "orders");
+            assert.equal((await readPrefix(view.endpoint, "/orders/", orders)).size, KEYS);
+        }));
+
+    it("goes over without a stop when it has no auth, and gets a password last", () =>
+        withChart([], async (stack, type) => {
+            const view = await goOver(stack, type);
+            await assert.rejects(readPrefix(view.endpoint, "/orders/"), /user name is empty/);
+            const root = await login(view.endpoint, view.password);
+            assert.equal((await readPrefix(view.endpoint, "/orders/", root)).size, KEYS);
+        }));
+});

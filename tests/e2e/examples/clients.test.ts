@@ -1,0 +1,29 @@
+// The programs of docs/clients.md, word for word, with the libraries that they name: each writes a key of its application and reads it again.
+import assert from "assert";
+import * as path from "path";
+
+import { COMMANDS } from "../../../tools/toolchain/client-programs";
+import { must } from "../../../tools/support/run";
+import { mountSecret } from "../../support/e2e/application-secret";
+import { EtcdStack } from "../../support/e2e/stack";
+
+describe("clients as docs/clients.md has them", () => {
+    it("log in with their Secret, by name and password over TLS", async function () {
+        this.timeout(900_000);
+        const cwd = process.env.TEST_CLIENTS!;
+        const clients = { orders: { access: [{ prefix: "/orders/" }] } };
+        await EtcdStack.with({ replicas: 3, clients }, async (stack) => {
+            await stack.upped();
+            await mountSecret(stack, "orders", path.join(cwd, "etcd"));
+            const failures: string[] = [];
+            for (const [language, command] of Object.entries(COMMANDS)) {
+                const printed = await must(command, { cwd, timeout: 60_000 }).catch((error: Error) => error.message);
+                const last = printed.trim().split("\n").pop();
+                if (last !== "paid") {
+                    failures.push(`${language}: ${last}`);
+                }
+            }
+            assert.deepEqual(failures, []);
+        });
+    });
+});

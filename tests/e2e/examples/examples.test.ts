@@ -1,0 +1,76 @@
+// The programs of examples/ bring a cluster up, each in its language, and an application logs in.
+import assert from "assert";
+import { execFile } from "child_process";
+import * as fs from "fs";
+import * as path from "path";
+import { promisify } from "util";
+
+import { must } from "../../../tools/support/run";
+import { secretOf } from "../../support/e2e/application-secret";
+import { kubectl } from "../../support/e2e/kubectl";
+import { login, put } from "../../support/shell/client";
+import { trust } from "../../support/trust";
+
+const run = promisify(execFile);
+const STACK = "test";
+
+const UP = ["pulumi", "up", "--yes", "--skip-preview", "--non-interactive"];
+
+/** How each is brought up: by the CLI where there is a host for its language, else within its own process. */
+const HOW: Record<string, string[]> = {
+    "several-clusters": UP,
+    typescript: UP,
+    yaml: UP,
+    python: ["venv/bin/python", "run_inline.py", "up", STACK, "etcd-from-python"],
+    go: ["./inline", "-test.v"],
+};
+/** The clusters that it makes, and the application of each. */
+const MADE: Record<string, Record<string, string>> = {
+    "several-clusters": { "etcd-orders": "orders", "etcd-sessions": "sessions" },
+};
+const ONE = { "infra-etcd-cluster": "orders" };
+
+/** The Secret of an application opens its keys, and no others. */
+async function assertOpens(namespace: string, cluster: string, application: string): Promise<void> {
+    const secret = await secretOf({ namespace, name: cluster }, application);
+    const { endpoint, username, password } = secret;
+    trust(`${namespace}/${cluster}`, secret["ca.crt"]);
+    const token = await login(endpoint, password, undefined, username);
+    await put(endpoint, `/${application}/1`, "paid", token);
+    await assert.rejects(put(endpoint, "/other", "paid", token), /permission denied/);
+}
+
+describe("examples", function () {
+    this.timeout(900_000);
+    const folder = process.env.TEST_EXAMPLES!;
+
+    for (const [name, command] of Object.entries(HOW)) {
+        it(`${name} brings up what it says`, async () => {
+            const namespace = `examples-${name}`;
+            const cwd = path.join(folder, name);
+            const project = /^name: (.*)$/m.exec(fs.readFileSync(path.join(cwd, "Pulumi.yaml"), "utf8"))![1]!;
+            const state = path.join(folder, "state");
+            fs.mkdirSync(state, { recursive: true });
+            const env = {
+                ...process.env,
+                PULUMI_BACKEND_URL: `file://${state}`,
+                PULUMI_CONFIG_PASSPHRASE: "test",
+                STACK,
+                PROJECT: project,
+            };
+            const pulumi = (...args: string[]) => run("pulumi", [...args, "--non-interactive"], { cwd, env });
+            await kubectl("create", "namespace", namespace);
+            try {
+                await pulumi("stack", "init", STACK);
+                await pulumi("config", "set", "namespace", namespace);
+                await pulumi("config", "set", "replicas", "1");
+                await must(command, { cwd, env, timeout: 600_000 });
+                for (const [cluster, application] of Object.entries(MADE[name] ?? ONE)) {
+                    await assertOpens(namespace, cluster, application);
+                }
+            } finally {
+                await kubectl("delete", "namespace", namespace, "--wait=false");
+            }
+        });
+    }
+});

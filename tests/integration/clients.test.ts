@@ -1,0 +1,179 @@
+// Users of applications, as the rollout makes them in a real etcd from the program's own list: they can do what was declared and nothing else, and
+// whoever is none of ours stays as he is.
+import assert from "assert";
+
+import * as pulumi from "@pulumi/pulumi";
+
+import type { EtcdClient } from "../../components";
+import { clientsSecret } from "../../components/etcd-cluster/manifests/clients";
+import { resolve } from "../../components/etcd-cluster/options";
+import { valueOf } from "../unit/component/mocks";
+import { base64, call, login, put, readPrefix } from "../support/shell/client";
+import { Cluster } from "../support/shell/cluster";
+import type { FakePod } from "../support/shell/pod";
+import { PodObjects } from "../support/shell/pod-objects";
+
+const PASSWORD = "password-of-an-application";
+
+/** The file that the rollout's pod mounts. Users are called like their clients here. */
+async function listOf(clients: Record<string, EtcdClient>): Promise<string> {
+    const options = resolve({ clients });
+    const logins = options.clients.map((client) => ({
+        client,
+        logins: [
+            {
+                user: pulumi.output(client.name),
+                ...(client.login === "password" && { password: pulumi.output(PASSWORD) }),
+            },
+        ],
+    }));
+    const { data } = clientsSecret(options, logins) as { data: Record<string, pulumi.Output<string>> };
+    return Buffer.from(await valueOf(data.list!), "base64").toString();
+}
+
+/** One rollout to its end, with nothing to restart. */
+async function rollOut(cluster: Cluster, clients: Record<string, EtcdClient>): Promise<FakePod> {
+    const job = await cluster.addRollout({});
+    if (Object.keys(clients).length > 0) {
+        job.mountSecrets({ "clients/list": await listOf(clients) });
+    }
+    await job.create();
+    await cluster.waitFor("the rollout to end", () => job.exit);
+    assert.equal(job.exit!.code, 0, job.said);
+    return job;
+}
+
+async function withOneMember(options: object, work: (cluster: Cluster) => Promise<void>): Promise<void> {
+    await Cluster.with({ replicas: 1, ...options }, async (cluster) => {
+        await cluster.createPods();
+        await cluster.allReady();
+        const pods = new PodObjects(cluster);
+        await pods.newest("new");
+        await pods.add(0, "new");
+        await work(cluster);
+    });
+}
+
+/** What etcd says to somebody who wants to watch those keys: that the watch has begun, or why not. */
+async function watched(url: string, range: object, token: string): Promise<string> {
+    const ended = new AbortController();
+    const { body } = await fetch(`${url}/v3/watch`, {
+        method: "POST",
+        headers: { Authorization: token },
+        body: JSON.stringify({ create_request: range }),
+        signal: ended.signal,
+    });
+    // The first line of an answer without an end.
+    const { value } = await body!.getReader().read();
+    ended.abort();
+    const { result } = JSON.parse(Buffer.from(value!).toString().split("\n")[0]!) as {
+        result: { canceled?: boolean; cancel_reason?: string };
+    };
+    return result.canceled ? String(result.cancel_reason) : "begun";
+}
+
+describe("users of applications", () => {
+    it("may do what is declared, from the rollout that makes them to the one that takes them away", () =>
+        withOneMember({}, async (cluster) => {
+            const pod = cluster.pod(0);
+            const url = pod.clientUrl;
+            const as = (name: string) => login(url, PASSWORD, undefined, name);
+            const denied = /permission denied/;
+            await cluster.etcdctl(pod, ["user", "add", "somebody", "--no-password"]);
+            await cluster.etcdctl(pod, ["role", "add", "somebody"]);
+
+            const access = [{ prefix: "/orders/" }, { key: "/shared", rights: "read" as const }];
+            await rollOut(cluster, { orders: { access }, boss: { admin: true }, all: { access: [{ prefix: "" }] } });
+            const orders = await as("orders");
+            await put(url, "/orders/1", "a", orders);
+            await put(url, "/shared", "b", await as("boss"));
+            await put(url, "\u0001first", "c", await as("all"));
+            assert.deepEqual([...(await readPrefix(url, "/orders/", orders)).values()], ["a"]);
+            for (const key of ["/shared", "/orders", "/orders0"]) {
+                await assert.rejects(put(url, key, "c", orders), denied);
+            }
+            assert.equal((await cluster.etcdctl(pod, ["user", "get", "boss"])).match(/root/g)?.length, 1);
+
+            const other = [
+                { prefix: "/orders/", rights: "read" as const },
+                { key: "/a", rangeEnd: "/c" },
+            ];
+            await rollOut(cluster, { orders: { access: other }, boss: { access: [{ key: "--odd" }] } });
+            // Any change of users or roles ends all tokens there are.
+            await assert.rejects(put(url, "/orders/2", "a", orders), /revision of auth store is old/);
+            const again = await as("orders");
+            await assert.rejects(put(url, "/orders/2", "a", again), denied);
+            assert.deepEqual([...(await readPrefix(url, "/orders/", again)).values()], ["a"]);
+            await put(url, "/b", "a", again);
+            await assert.rejects(readPrefix(url, "/shared", again), denied);
+            const boss = await as("boss");
+            await put(url, "--odd", "a", boss);
+            await assert.rejects(put(url, "/shared", "a", boss), denied);
+            await assert.rejects(as("all"), /authentication failed/);
+
+            const last = await rollOut(cluster, {});
+            assert.match(last.said, /user orders is declared no more, and gone/);
+            assert.deepEqual((await cluster.etcdctl(pod, ["user", "list"])).split("\n").sort(), ["root", "somebody"]);
+            assert.deepEqual((await cluster.etcdctl(pod, ["role", "list"])).split("\n").sort(), ["root", "somebody"]);
+        }));
+
+    it("see and change nothing else by watches, transactions and leases either, as several versions of etcd let them", () =>
+        withOneMember({}, async (cluster) => {
+            const pod = cluster.pod(0);
+            const url = pod.clientUrl;
+            const access = [{ prefix: "/orders/" }, { key: "/shared", rights: "read" as const }];
+            const write = [{ key: "/inbox", rights: "write" as const }];
+            await rollOut(cluster, { orders: { access: [...access, ...write] }, boss: { admin: true } });
+            const [orders, boss] = [
+                await login(url, PASSWORD, undefined, "orders"),
+                await login(url, PASSWORD, undefined, "boss"),
+            ];
+            await put(url, "/secret", "of another", boss);
+            await put(url, "/inbox", "of another", boss);
+            const { ID: lease } = await call(url, "lease/grant", { TTL: "600" }, boss);
+            await call(url, "kv/put", { key: base64("/secret2"), value: "", lease }, boss);
+
+            const key = (name: string, end?: string) => ({ key: base64(name), ...(end && { range_end: base64(end) }) });
+            const asks = (...each: object[]) => call(url, "kv/txn", { success: each }, orders);
+            const mine = { request_put: { ...key("/orders/1"), value: base64("a") } };
+            await asks(mine, { request_range: key("/shared") }, { request_put: { ...key("/inbox"), value: "" } });
+            const denied = /permission denied/;
+            const other = { request_range: key("/secret") };
+            const refused: Record<string, object[]> = {
+                "another key": [mine, other],
+                "a transaction within": [{ request_txn: { success: [{ request_txn: { failure: [other] } }] } }],
+                "what was there before": [{ request_put: { ...key("/inbox"), value: "", prev_kv: true } }],
+                "a deletion": [{ request_delete_range: key("/shared") }],
+                "a lease with keys of others": [{ request_put: { ...key("/orders/1"), value: "", lease } }],
+            };
+            for (const [what, requests] of Object.entries(refused)) {
+                await assert.rejects(asks(...requests), denied, what);
+            }
+            const compare = [{ ...key("/secret"), target: "VALUE", value: base64("of another") }];
+            await assert.rejects(call(url, "kv/txn", { compare, success: [mine] }, orders), denied, "a comparison");
+            await assert.rejects(call(url, "lease/revoke", { ID: lease }, orders), denied);
+            await assert.rejects(call(url, "lease/timetolive", { ID: lease, keys: true }, orders), denied);
+
+            assert.equal(await watched(url, key("/orders/", "/orders0"), orders), "begun");
+            assert.equal(await watched(url, key("/shared"), orders), "begun");
+            for (const range of [key("/secret"), key("/shared", "\0"), key("/orders/", "\0"), key("\0", "\0")]) {
+                assert.match(await watched(url, range, orders), denied, JSON.stringify(range));
+            }
+        }));
+
+    it("log in by a certificate that is made out to them, and by no other", () =>
+        withOneMember({ tls: true, tlsClientAuth: true }, async (cluster) => {
+            await rollOut(cluster, { registry: { login: "certificate", access: [{ prefix: "/registry/" }] } });
+            const pod = cluster.pod(0);
+            const asked = async (commonName: string, key: string) => {
+                const files = await cluster.ca.issue(cluster.programsOptions, { commonName });
+                pod.mountSecrets({ "app/tls.crt": files["tls.crt"], "app/tls.key": files["tls.key"] });
+                const identity = "--cacert=/secrets/tls/ca.crt --cert=/secrets/app/tls.crt --key=/secrets/app/tls.key";
+                const command = `etcdctl ${identity} --endpoints=https://${cluster.host(0)}:2379 put ${key} a`;
+                return (await pod.exec(["/toolbox/sh", "-c", command], 20)).output;
+            };
+            assert.match(await asked("registry", "/registry/a"), /^OK/);
+            assert.match(await asked("registry", "/other"), /permission denied/);
+            assert.match(await asked("registry2", "/registry/a"), /permission denied|user name/);
+        }));
+});

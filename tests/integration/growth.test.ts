@@ -1,0 +1,112 @@
+// Volumes that are to be larger: the rollout and a pod with a new volume ask a real API server for them, which refuses what a class cannot. The
+// driver is played.
+import assert from "assert";
+
+import { claimVerbs, memberAccess, rolloutAccess } from "../../components/etcd-cluster/manifests/access";
+import { Cluster } from "../support/shell/cluster";
+import { environment } from "../support/shell/environment";
+import type { FakePod } from "../support/shell/pod";
+import { PodObjects } from "../support/shell/pod-objects";
+import { VolumeDriver } from "../support/e2e/volume-driver";
+
+describe("larger volumes", () => {
+    let cluster: Cluster;
+    let driver: VolumeDriver;
+    let classes: string[];
+    const apply = (object: object) => environment().api.kubectl(["apply", "-f", "-"], JSON.stringify(object));
+    const claim = (ordinal: number) => `datadir-${cluster.set}-${ordinal}`;
+
+    /** A volume of the first size, as provisioner and binder leave it. */
+    async function makeClaim(ordinal: number, storageClassName: string): Promise<void> {
+        const name = claim(ordinal);
+        await apply({
+            apiVersion: "v1",
+            kind: "PersistentVolumeClaim",
+            metadata: { name, namespace: cluster.namespace },
+            spec: {
+                accessModes: ["ReadWriteOnce"],
+                storageClassName,
+                volumeName: `volume-${ordinal}`,
+                resources: { requests: { storage: "1Gi" } },
+            },
+        });
+        // Nobody here would take it away when the claim is deleted.
+        await cluster.kubectl("patch", "pvc", name, "--type=merge", "-p", '{"metadata":{"finalizers":null}}');
+        await driver.tell(name, { phase: "Bound", capacity: { storage: "1Gi" } });
+    }
+
+    async function rollOut(env: Record<string, string> = {}): Promise<FakePod> {
+        const job = await cluster.addRollout(env);
+        await job.create();
+        return job;
+    }
+
+    const said = (job: FakePod, pattern: RegExp) =>
+        cluster.waitFor(`the rollout to say ${pattern}`, () => pattern.test(job.said));
+
+    before(async () => {
+        const { cluster: made, pods } = await PodObjects.ofThree("new");
+        cluster = made;
+        driver = new VolumeDriver((...args) => cluster.kubectl(...args));
+        await pods.reset("new", "new", "new");
+        classes = ["fixed", "grows"].map((kind) => `${kind}-${cluster.set}`);
+        for (const [n, name] of classes.entries()) {
+            await apply({
+                apiVersion: "storage.k8s.io/v1",
+                kind: "StorageClass",
+                metadata: { name },
+                provisioner: "example.org/played",
+                allowVolumeExpansion: n === 1,
+            });
+        }
+        // What `pulumi up` with a larger storageSize does.
+        await cluster.kubectl("annotate", "statefulset", cluster.set, "etcd-cluster/storage-size=5Gi");
+        for (const { role } of [memberAccess, rolloutAccess].map((of) =>
+            of(cluster.programsOptions, claimVerbs("5Gi")),
+        )) {
+            await apply({ apiVersion: "rbac.authorization.k8s.io/v1", kind: "Role", ...role });
+        }
+    });
+
+    after(async () => {
+        await environment().api.kubectl(["delete", "storageclass", ...classes]);
+        await cluster.destroy();
+    });
+
+    it("are refused where the class cannot, before any volume has changed", async () => {
+        await Promise.all([makeClaim(0, classes[1]!), makeClaim(1, classes[1]!), makeClaim(2, classes[0]!)]);
+        const job = await rollOut({ SICK_PATIENCE: "3" });
+        await cluster.waitFor("the rollout to end", () => job.exit);
+        assert.equal(job.exit!.code, 1, job.said);
+        assert.match(
+            job.file("state/verdict"),
+            /^gave up: PersistentVolumeClaim datadir-.*-2 cannot be enlarged to 5Gi: .*only dynamically provisioned pvc/,
+        );
+        assert.deepEqual(Object.values(await driver.asked()), ["1Gi", "1Gi", "1Gi"]);
+    });
+
+    it("are asked for, and waited for", async () => {
+        await cluster.kubectl("delete", "pvc", claim(2));
+        await makeClaim(2, classes[1]!);
+        const job = await rollOut();
+        await said(job, /waiting: the volume of datadir-.*-0 is being enlarged to 5Gi/);
+        assert.deepEqual(Object.values(await driver.asked()), ["5Gi", "5Gi", "5Gi"]);
+        await driver.enlarge();
+        await cluster.waitFor("the rollout to end", () => job.exit);
+        assert.equal(job.exit!.code, 0, job.said);
+        assert.match(job.file("state/verdict"), /^all 3 members run revision new/);
+    });
+
+    it("are what a member asks for whose volume was made anew, before it joins", async () => {
+        const lost = cluster.pod(2);
+        await lost.vanish();
+        lost.wipeData();
+        await cluster.kubectl("delete", "pvc", claim(2));
+        await makeClaim(2, classes[1]!);
+        await lost.create();
+        await cluster.saysUnready(lost, /^WAITING to join: the volume of datadir-.*-2 is being enlarged to 5Gi/);
+        await driver.enlarge();
+        await cluster.allReady(2);
+        await cluster.settledAt(3);
+    });
+});

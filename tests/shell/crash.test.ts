@@ -1,0 +1,126 @@
+// What a crash is blamed on, and when corrupt data may be quarantined. The log lines are etcd's own, shortened.
+import assert from "assert";
+
+import { Shell } from "../support/shell/functions";
+
+const fatal = (msg: string, error: string) => JSON.stringify({ level: "fatal", msg, error, stacktrace: "main" });
+const CRC = fatal("discovery failed", "walpb: crc mismatch: expected: eece3ba9 computed: c1871d31");
+const BBOLT = "go.etcd.io/bbolt.(*Tx).page(...)";
+
+describe("the cause of a crash", () => {
+    const causeOf = (log: string, status = 1, code = "") =>
+        new Shell(["start"]).has("log", log).run(`relay_log <"$STATE_DIR/../log"\n${code}\ncrash_cause ${status}`);
+
+    for (const [cause, log] of [
+        ["corrupt", CRC],
+        ["corrupt", '2026-01-01T00:00:00.000Z\tfatal\tetcd.go:183\tdiscovery failed\t{"error": "walpb: crc mismatch"}'],
+        ["corrupt", "2026-01-01 00:00:00.000000 C | etcdmain: walpb: crc mismatch"],
+        ["corrupt", `fatal error: fault\n\ngoroutine 1 [running]:\n${BBOLT}`],
+        ["unknown", `fatal error: concurrent map writes\n\ngoroutine 1 [running]:\nmain.f()\n\ngoroutine 2:\n${BBOLT}`],
+        ["unknown", JSON.stringify({ level: "warn", msg: "apply request took too long", request: CRC })],
+        ["unknown", fatal("failed to open database", "timeout")],
+        ["unknown", fatal("failed to open WAL", "open /var/run/etcd/default.etcd/member/wal: too many open files")],
+        ["corrupt", JSON.stringify({ level: "panic", caller: "schema/auth_users.go:60", msg: "failed to unmarshal" })],
+        ["memory", `fatal error: runtime: out of memory\n\ngoroutine 1 [running]:\n${BBOLT}`],
+        ["disk", fatal("failed to repair WAL", "write 0.wal.broken: no space left on device")],
+        ["disk", fatal("failed to read WAL, cannot be repaired", "read 0.wal: input/output error")],
+        ["flag", JSON.stringify({ level: "warn", msg: "failed to verify flags", error: "invalid value" })],
+        ["version", fatal("discovery failed", 'cannot create migration plan: version "3.7.0" is not supported')],
+        ["version", fatal("invalid downgrade; server version is lower than determined cluster version", "")],
+        ["inconsistent", fatal("discovery failed", "a0 found data inconsistency with peers")],
+    ] as const) {
+        it(`is ${cause} for ${log.replaceAll(/\s+/g, " ").slice(0, 110)}`, () => {
+            const { out, said } = causeOf(log);
+            assert.deepEqual(out, [cause]);
+            assert.equal(said, `${log}\n`, "the container's log is not etcd's");
+        });
+    }
+
+    it("is never corruption after a kill or on a volume that takes no data", () => {
+        assert.deepEqual(causeOf(CRC, 137).out, ["memory"]);
+        assert.deepEqual(causeOf(CRC, 1, "write_proof() { return 1; }").out, ["disk"]);
+    });
+});
+
+describe("a crash", () => {
+    const report = (shell: Shell, seconds = 1) => shell.run(`report_crash 2 ${seconds}`).status;
+    const member = (crashes: string) =>
+        new Shell(["start"]).has("data/default.etcd/member/wal/0.wal").has("state/crashes", crashes);
+
+    it("ends the container up to the third, and again after ten good minutes", () => {
+        assert.deepEqual([report(member("2")), report(member("3")), report(member("9"), 600)], [2, 0, 2]);
+    });
+
+    it("is not counted when a join merely has to be retried", () => {
+        const shell = new Shell(["start"]);
+        assert.deepEqual([report(shell), shell.file("state/crashes")], [0, undefined]);
+    });
+});
+
+describe("corrupt data", () => {
+    const corrupt = (causes = "corrupt corrupt") =>
+        new Shell(["start"], 1).has("state/exited", "1").has("state/crashes", `2 ${causes}`).marker("version 7");
+    const claims = (shell: Shell, code = "") => shell.succeeds(`ask_cluster() { read_marker; }\n${code}\nclaim_repair`);
+
+    it("is quarantined once per two crashes that say so, and the volume counts it", () => {
+        const shell = corrupt().has("data/repairs", "2");
+        assert.deepEqual([claims(shell), shell.file("data/repairs"), shell.file("state/crashes")], [true, "3", "2"]);
+        assert.deepEqual(
+            ["corrupt", "corrupt memory", "disk corrupt"].map((causes) => claims(corrupt(causes))),
+            [false, false, false],
+        );
+    });
+
+    it("stays when etcd has run on it since, and was stopped", () => {
+        assert.equal(claims(corrupt().has("state/exited", "143")), false);
+    });
+
+    it("stays without a quorum, at the retry limit, and during a join or a recovery", () => {
+        assert.equal(claims(corrupt(), "ask_cluster() { return 1; }"), false);
+        assert.equal(claims(corrupt().has("data/repairs", "3")), false);
+        assert.equal(claims(corrupt().has("data/joining", "0")), false);
+        assert.equal(claims(corrupt().has("data/recovering")), false);
+    });
+
+    it("no longer keeps others waiting once its member is up", () => {
+        const released = (last: number) => corrupt().marker(`repair "${last}"`).run("read_marker; release_repair").out;
+        assert.deepEqual([released(1), released(2)], [["marker_set repair "], []]);
+    });
+
+    it("is repaired on one member at a time", () => {
+        const after = (last: number, code = "serves() { return 1; }") =>
+            claims(corrupt().marker("version 7", `repair "${last}"`), code);
+        assert.equal(after(2), false);
+        assert.equal(after(2, "serves() { :; }"), true);
+        assert.equal(after(1), true, "its own claim");
+        assert.equal(after(3), true, "that member was scaled away");
+        assert.equal(claims(corrupt(), "marker_set() { return 1; }"), false, "another member claimed first");
+    });
+});
+
+describe("the rollout", () => {
+    const ENDED = 'ended set-0 Error "CRASHED: the volume is full.\\n"';
+    const cause = (pod: string, objects: string, probe = "", code = "") =>
+        new Shell(["rollout"])
+            .has("state/pods", `0 u0 ${pod}`)
+            .has("state/objects", objects)
+            .has("state/events", probe && `5 Pod set-0 u0 Unhealthy "Readiness probe failed: ${probe}"`)
+            .marker("formed id")
+            .run(`REVISION=new; read_marker; timeout() { return 1; }\n${code}\ncause_of 0`)
+            .out.join();
+
+    it("names a crash by the probe, the termination message, or the kubelet's reason", () => {
+        assert.equal(cause("new False yes", ENDED, "CRASHED: newer"), "0 crash final CRASHED: newer");
+        assert.equal(cause("new False no", ENDED, "NOT READY"), "0 crash final CRASHED: the volume is full.");
+        assert.match(
+            cause("new False no", "ended set-0 OOMKilled %!q(<nil>)"),
+            /final .*Raise resources\.limits\.memory/,
+        );
+    });
+
+    it("does not give up over a crash that the new revision may fix, or that is over", () => {
+        assert.match(cause("old False no", ENDED), /^0 crash wait /);
+        assert.equal(cause("new False yes", ENDED, "no leader", "fetch() { :; }"), "0 member wait no leader");
+        assert.equal(cause("new False yes", ENDED, "WAITING to join"), "0 member wait WAITING to join");
+    });
+});

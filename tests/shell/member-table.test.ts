@@ -1,0 +1,23 @@
+// What the table of members shows people of a cluster that is not well.
+import assert from "assert";
+
+import { Shell, voter } from "../support/shell/functions";
+
+describe("the member table of a cluster whose certificate has ended", () => {
+    it("calls a voter that does not serve unhealthy, and names the cause below", () => {
+        const { status, out } = new Shell(["members"]).run(
+            `read_list() { :; }; ctl() { :; }; has_ended() { :; }
+            fetch() { case $1 in */metrics) echo 'etcd_server_is_learner 0' ;; *) return 1 ;; esac; }
+            main`,
+            [voter(0)],
+        );
+        assert.equal(status, 0);
+        assert.deepEqual(
+            out.slice(1).map((row) => row.replaceAll(/ +/g, " ")),
+            [
+                "set-0 a0 follower - 0.0MB unhealthy",
+                "alarm CERTIFICATE: it has ended: new connections fail, and so does a member that restarts. See docs/operations.md, 'Expired certificates'.",
+            ],
+        );
+    });
+});

@@ -1,0 +1,86 @@
+// What a pod with an empty disk writes into the marker before a cluster forms, and what it does when others write as well.
+import assert from "assert";
+
+import { Shell } from "../support/shell/functions";
+import { failing, named, unwritten } from "../support/shell/stubs";
+
+const START = ["start"];
+
+describe("an empty disk beside a marker that is new", () => {
+    const starts = (code: string) =>
+        new Shell(START)
+            .has("data/formation-nonce", "n")
+            .marker("size-at-formation 3")
+            .run(`volume_takes_data() { :; }\nAGAIN=no\n${code}\nstart_without_data || echo "again $AGAIN"`);
+
+    it("is reported with the first write, and the pod looks again at once", () => {
+        assert.match(
+            starts("").out.join(" "),
+            /^marker_swap "initialClusterSize":"3","formation":"\w{16}","member-0":"empty n" again yes$/,
+        );
+    });
+
+    it("is not reported by a pod that is to join a foreign cluster", () => {
+        assert.match(
+            starts("JOIN_EXISTING=url").out.join(" "),
+            /^marker_swap "initialClusterSize":"3","formation":"\w{16}" again yes$/,
+        );
+    });
+
+    it("has no complaint when another pod came first", () => {
+        assert.deepEqual(starts(unwritten("Conflict")), { status: 0, out: ["again yes"], said: "" });
+    });
+
+    it("waits, and says why, when the marker cannot be written or read", () => {
+        const refused = starts(unwritten("Forbidden"));
+        assert.deepEqual(refused.out, ["again no"]);
+        assert.match(refused.said, /WAITING: cannot note the size of the cluster in ConfigMap marker: \(Forbidden\)/);
+        const unread = starts('read_marker\nrm "$STATE_DIR/marker"');
+        assert.deepEqual(unread.out, ["again no"]);
+        assert.match(unread.said, /WAITING: cannot read ConfigMap marker: unreadable/);
+    });
+});
+
+describe("the report that etcd is started for the first time", () => {
+    const EMPTY = ["member-0 empty n", "member-1 empty o", "member-2 empty p"];
+    // The first write meets a conflict, and `meanwhile` is what has happened by then.
+    const forms = (meanwhile: string) =>
+        new Shell(START).marker(...EMPTY).run(`kube() { :; }
+            marker_set() { marker_set() { echo "$1 $2"; }; ${meanwhile}; KUBE_ERROR='(Conflict)'; return 1; }
+            ${named("plan_first_start")}
+            read_marker
+            form_when_all_are_empty 3 n || echo waits`).out;
+
+    it("is written again when somebody else wrote first", () => {
+        assert.deepEqual(forms(":"), ["member-0 started n", "plan_first_start"]);
+    });
+
+    it("is not written when that was about data, or cannot be read", () => {
+        for (const line of ["formed c1", "recovery-begun 1 a f", "member-3 data x"]) {
+            assert.deepEqual(forms(`echo ${line} >>"$STATE_DIR/marker"`), ["waits"], line);
+        }
+        assert.deepEqual(forms('rm "$STATE_DIR/marker"'), ["waits"]);
+    });
+
+    it("waits for an ordinal that has not reported, and names it without asking for the StatefulSet", () => {
+        const { said } = new Shell(START)
+            .marker(...EMPTY.slice(0, 2))
+            .run(`${failing("read_statefulset")}\nread_marker\nform_when_all_are_empty 3 n`);
+        assert.match(said, /WAITING to form a cluster of 3: ordinal 2 has not reported\./);
+    });
+
+    it("waits for no claims where there can be no higher ordinal: without names kubectl would list all", () => {
+        const called = new Shell(START)
+            .marker()
+            .run(`${named("kube")}\nSTS_REPLICAS=9\nread_marker\nunreported_claims`);
+        assert.deepEqual(called, { status: 0, out: [], said: "" });
+    });
+
+    it("is never taken back by a later disk that is empty", () => {
+        assert.deepEqual(new Shell(START).marker("member-0 started other").run("read_marker\nreport_empty"), {
+            status: 0,
+            out: [],
+            said: "",
+        });
+    });
+});

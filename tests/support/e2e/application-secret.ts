@@ -1,0 +1,30 @@
+// What an application finds in the Secret that the program makes for it.
+import * as fs from "fs";
+import * as path from "path";
+
+import { clientSecretName } from "../../../components/etcd-cluster/names";
+import { kubectl } from "./kubectl";
+import { decode } from "../shell/client";
+
+interface Place {
+    namespace: string;
+    /** Of the cluster. */
+    name: string;
+}
+
+/** Of one that logs in by password, with `tls: generated`. */
+export type ApplicationSecret = Record<"username" | "password" | "endpoint" | "endpoints" | "ca.crt", string>;
+
+export async function secretOf({ namespace, name }: Place, client: string): Promise<ApplicationSecret> {
+    const json = await kubectl("-n", namespace, "get", "secret", clientSecretName(name, client), "-o", "json");
+    const { data } = JSON.parse(json) as { data: Record<string, string> };
+    return Object.fromEntries(Object.entries(data).map(([key, text]) => [key, decode(text)])) as ApplicationSecret;
+}
+
+/** As files, as a pod would mount it. */
+export async function mountSecret(place: Place, client: string, folder: string): Promise<void> {
+    fs.mkdirSync(folder, { recursive: true });
+    for (const [key, text] of Object.entries(await secretOf(place, client))) {
+        fs.writeFileSync(path.join(folder, key), text, { mode: 0o600 });
+    }
+}

@@ -1,0 +1,53 @@
+// Backups and restores on the local cluster, as docs/backups.md has them.
+import { kubectlWith } from "./kubectl";
+import type { EtcdStack } from "./stack";
+import { runbook, typed } from "../runbook";
+import { waitFor } from "../shell/wait";
+
+/** Once a year: tests ask for their backups. */
+export const ON_VOLUME = { schedule: "0 0 1 1 *", volume: "backups" };
+
+/** The manifest of the PVC that {@link ON_VOLUME} names. */
+export const backupClaim = (storage = "1Gi") =>
+    JSON.stringify({
+        apiVersion: "v1",
+        kind: "PersistentVolumeClaim",
+        metadata: { name: ON_VOLUME.volume },
+        spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage } } },
+    });
+
+export async function createBackupClaim({ namespace }: EtcdStack, storage?: string): Promise<void> {
+    await kubectlWith(backupClaim(storage), "--namespace", namespace, "apply", "-f", "-");
+}
+
+/** Takes a backup now. Errors: it was not verified. */
+export async function backUp(stack: EtcdStack, job: string): Promise<void> {
+    await stack.kubectl("create", "job", job, `--from=cronjob/${stack.name}-backup`);
+    const conditions = () => stack.kubectl("get", "job", job, "-o", "jsonpath={.status.conditions[*].type}");
+    const outcome = await waitFor("the backup", conditions, { limit: 1800, interval: 2000 });
+    if (/Fail/.test(outcome)) {
+        throw new Error(await stack.kubectl("get", "configmap", `${stack.name}-backup`, "-o", "jsonpath={.data}"));
+    }
+}
+
+/** Deletes all members and all their volumes at once. */
+export async function loseAllVolumes(stack: EtcdStack): Promise<void> {
+    const all = ["--selector", `app=etcd,k8s-app=${stack.name}`];
+    await stack.kubectl("delete", "pvc", ...all, "--wait=false");
+    await stack.kubectl("delete", "pod", ...all, "--grace-period=0", "--force");
+}
+
+/** Types the commands that restore the latest backup. */
+export const restoreLatest = (stack: EtcdStack) => typed(stack, runbook("Restore", "docs/backups.md")[0]!);
+
+/** Types the commands that unset the request afterwards. */
+export const unsetRestore = (stack: EtcdStack) => typed(stack, runbook("Restore", "docs/backups.md")[1]!);
+
+/** Types the commands for a new stack. `password`: that of root when the backup was taken. */
+export async function restoreIntoNewStack(stack: EtcdStack, password: string): Promise<void> {
+    const [lines] = runbook("Into a new stack", "docs/backups.md") as [string];
+    // This one prompts.
+    const [prompt] = /^pulumi config set --secret previousRootPassword.*\n/m.exec(lines)!;
+    await stack.configureSecret("previousRootPassword", password);
+    await typed(stack, lines.replace(prompt, ""));
+}

@@ -1,0 +1,45 @@
+// Volumes of the local test cluster: where they are, and how they are lost or filled.
+import { spawnSync } from "child_process";
+import * as fs from "fs";
+import * as path from "path";
+
+import { findSandbox } from "../../../tools/dev-cluster/kubernetes/sandbox";
+import { home } from "./processes";
+import type { EtcdStack } from "./stack";
+
+/** The root of a member's volume. It is mounted in the cluster's own namespace, and reached through that one's first process. */
+export async function volumeOf(stack: EtcdStack, ordinal: number): Promise<string> {
+    const claim = `datadir-${stack.name}-${ordinal}`;
+    const volume = await stack.kubectl("get", "pvc", claim, "-o", "jsonpath={.spec.volumeName}");
+    const place = await stack.kubectl("get", "pv", volume, "-o", "jsonpath={.spec.hostPath.path}{.spec.local.path}");
+    return path.join(`/proc/${findSandbox(home())!.pid}/root`, place);
+}
+
+/** Deletes the volume of a member with its pod, whose successor begins with an empty one. */
+export async function loseDiskOf(stack: EtcdStack, ordinal: number): Promise<void> {
+    const pod = `${stack.name}-${ordinal}`;
+    await stack.kubectl("delete", "pvc", `datadir-${pod}`, "--wait=false");
+    await stack.kubectl("delete", "pod", pod, "--grace-period=0", "--force");
+}
+
+/** The folder in which a node has mounted a ConfigMap for a pod. */
+export function mountedIn(node: string, uid: string, volume: string): string {
+    return path.join(home(), node, "kubelet/pods", uid, "volumes/kubernetes.io~configmap", volume);
+}
+
+/** Fills a disk to its last byte; gives the file that does. */
+export function fill(disk: string): string {
+    const file = path.join(disk, "ballast");
+    // XFS releases reserved blocks when it runs out, so a smaller request may succeed after a larger one has failed.
+    for (let size = 2 ** 30; size >= 4096; size /= 2) {
+        const grow = () => [
+            "--offset",
+            String(fs.existsSync(file) ? fs.statSync(file).size : 0),
+            "--length",
+            String(size),
+            file,
+        ];
+        while (spawnSync("fallocate", grow()).status === 0);
+    }
+    return file;
+}

@@ -1,0 +1,160 @@
+// What all script tests share: the API server, the name server, the watch for leaked passwords and the root file system
+// of the pods. Importing this file starts them before the first test and ends them after the last.
+import { execFileSync } from "child_process";
+import * as fs from "fs";
+import * as path from "path";
+
+import { ApiServer } from "./api";
+import { DnsServer } from "./dns";
+import { scriptNames, SCRIPTS } from "./directory";
+import { ResidentKubectl } from "./kubectl";
+import { LeakWatch } from "./leaks";
+import { sandboxRoot } from "./sandbox";
+
+export interface Environment {
+    root: string;
+    image: string;
+    api: ApiServer;
+    dns: DnsServer;
+    leaks: LeakWatch;
+}
+
+let current: Environment | undefined;
+
+export function environment(): Environment {
+    if (!current) {
+        throw new Error("the environment of the script tests is not started yet");
+    }
+    return current;
+}
+
+before("API server and name server", async function () {
+    this.timeout(150_000);
+    const root = sandboxRoot();
+    const resident = isThere("resident-kubectl") ? new ResidentKubectl() : undefined;
+    const api = new ApiServer(path.join(root, "api"), undefined, resident);
+    const dns = new DnsServer();
+    current = { root, image: buildImage(root), api, dns, leaks: new LeakWatch() };
+    await dns.start();
+    await api.start();
+});
+
+afterEach("no password on any command line", async () => {
+    const leaks = await environment().leaks.take();
+    if (leaks.length > 0) {
+        throw new Error(`the password was on a command line: ${leaks.join("\n")}`);
+    }
+});
+
+after("API server and name server", async () => {
+    current?.api.stop();
+    current?.dns.stop();
+    await current?.leaks.stop();
+});
+
+/** The root of every container: the toolbox, etcd, kubectl, the scripts, and nothing else. */
+function buildImage(root: string): string {
+    const image = path.join(root, "image");
+    const folders = [
+        "toolbox",
+        "scripts/lib",
+        "points",
+        "work",
+        "backup",
+        "usr/local/bin",
+        "var/run/etcd",
+        "state",
+        "secrets",
+        "proc",
+        "dev",
+        "etc",
+        "tmp",
+    ];
+    for (const folder of [...folders, "var/run/secrets/kubernetes.io/serviceaccount"]) {
+        fs.mkdirSync(path.join(image, folder), { recursive: true });
+    }
+    fs.writeFileSync(path.join(image, "etc/resolv.conf"), "");
+    for (const [tool, place] of [
+        ["busybox", "toolbox/busybox"],
+        ...(isThere("resident-kubectl")
+            ? ([
+                  ["ask-kubectl", "toolbox/kubectl"],
+                  ["kubectl", "toolbox/kubectl-itself"],
+              ] as const)
+            : ([["kubectl", "toolbox/kubectl"]] as const)),
+        ["etcd", "usr/local/bin/etcd"],
+        ["etcdctl", "usr/local/bin/etcdctl"],
+        ["etcdutl", "usr/local/bin/etcdutl"],
+        ["rclone", "usr/local/bin/rclone"],
+    ] as const) {
+        // Only the tests of backups need it.
+        if (tool === "rclone" && !isThere(tool)) {
+            continue;
+        }
+        fs.copyFileSync(which(tool), path.join(image, place));
+        fs.chmodSync(path.join(image, place), 0o755);
+    }
+    for (const applet of execFileSync("busybox", ["--list"], { encoding: "utf8" }).trim().split("\n")) {
+        const place = path.join(image, "toolbox", applet);
+        if (!fs.existsSync(place)) {
+            fs.symlinkSync("busybox", place);
+        }
+    }
+    addScripts(image, SCRIPTS);
+    return image;
+}
+
+function addScripts(image: string, folder: string): void {
+    for (const script of scriptNames(folder)) {
+        fs.mkdirSync(path.dirname(path.join(image, "scripts", script)), { recursive: true });
+        fs.copyFileSync(path.join(folder, script), path.join(image, "scripts", script));
+    }
+}
+
+/** The same root, to be changed for the pods of one cluster. */
+function copyOfImage(): string {
+    const { root, image } = environment();
+    const other = fs.mkdtempSync(path.join(root, "image-"));
+    // Large programs, so that they are linked and not copied.
+    execFileSync("cp", ["-al", `${image}/.`, other]);
+    fs.chmodSync(other, 0o755);
+    return other;
+}
+
+/** With the scripts of that folder. */
+export function imageWith(folder: string): string {
+    const other = copyOfImage();
+    fs.rmSync(path.join(other, "scripts"), { recursive: true });
+    addScripts(other, folder);
+    return other;
+}
+
+/** With etcd in that version, whose programs the toolchain calls `etcd-VERSION` and so on. */
+export function imageOf(version: string): string {
+    const other = copyOfImage();
+    for (const program of ["etcd", "etcdctl", "etcdutl"]) {
+        const place = path.join(other, "usr/local/bin", program);
+        fs.rmSync(place);
+        if (isThere(`${program}-${version}`)) {
+            fs.copyFileSync(which(`${program}-${version}`), place);
+            fs.chmodSync(place, 0o755);
+        }
+    }
+    return other;
+}
+
+const placeOf = (tool: string) =>
+    (process.env.PATH ?? "")
+        .split(":")
+        .map((folder) => path.join(folder, tool))
+        .find((file) => fs.existsSync(file));
+
+const isThere = (tool: string) => placeOf(tool) !== undefined;
+
+function which(tool: string): string {
+    const found = placeOf(tool);
+    if (!found) {
+        throw new Error(`${tool} is not on PATH`);
+    }
+    return fs.realpathSync(found);
+}

@@ -1,0 +1,164 @@
+// `npm run test:all` on a made-up checkout, with real mocha processes and tiers that only log their sessions.
+import assert from "assert";
+import { spawn } from "child_process";
+import * as fs from "fs";
+import * as os from "os";
+import * as path from "path";
+
+import { CHECKOUT } from "../../../tools/support/paths";
+import { fingerprinter } from "../../../tools/test-runner/all/fingerprint";
+import type { Flags } from "../../../tools/test-runner/all/options";
+import { releaseName, reserveName } from "../../../tools/test-runner/cluster-names";
+import type { Tier } from "../../../tools/test-runner/tier";
+import { waitFor } from "../../support/shell/wait";
+
+const PROGRAM = `
+    const { runAllTests } = require("./tools/test-runner/all");
+    const { mocha } = require("./tools/test-runner/mocha");
+    const { sourceFiles } = require("./tools/test-runner/source-files");
+    const [root, flags] = JSON.parse(process.env.ARGUMENTS);
+    const tier = {
+        name: "fake",
+        hasCluster: true,
+        files: () => sourceFiles(root, "tests/fake").map((file) => root + "/" + file),
+        unavailable: () => undefined,
+        open: ({ grep }) => ({
+            prepare: async (files) => ({ argv: mocha(files, 60, grep), env: process.env }),
+            cleanUp: async () => console.error("session closed"),
+        }),
+    };
+    runAllTests(flags, { gate: [], rest: [], extended: [tier] }, root).then((status) => process.exit(status));`;
+
+const PASSES = 'describe("suite", () => it("passes", () => {}));';
+const SHARED = '// from "../../support/e2e/shared-stack"\n';
+
+interface Running {
+    output: { stdout: string; stderr: string };
+    status: Promise<number | null>;
+    stop(): void;
+}
+
+describe("test:all", function () {
+    this.timeout(120_000);
+    let root: string;
+    const cache = process.env.PULUMI_ETCD_CACHE;
+
+    beforeEach(() => {
+        root = fs.mkdtempSync(path.join(os.tmpdir(), "test-all-"));
+        process.env.PULUMI_ETCD_CACHE = path.join(root, "cache");
+    });
+
+    afterEach(() => {
+        fs.rmSync(root, { recursive: true, force: true });
+        delete process.env.PULUMI_ETCD_CACHE;
+        Object.assign(process.env, cache && { PULUMI_ETCD_CACHE: cache });
+    });
+
+    function write(name: string, text: string): void {
+        fs.mkdirSync(path.dirname(path.join(root, name)), { recursive: true });
+        fs.writeFileSync(path.join(root, name), text);
+    }
+
+    const writeTest = (name: string, text: string): void => write(`tests/fake/${name}.test.ts`, text);
+
+    function start(flags: Flags): Running {
+        const child = spawn(process.execPath, ["--require", "tsx/cjs", "--eval", PROGRAM], {
+            cwd: CHECKOUT,
+            env: { ...process.env, ARGUMENTS: JSON.stringify([root, flags]), CI: "", TEST_SECONDS: "" },
+        });
+        const output = { stdout: "", stderr: "" };
+        child.stdout.on("data", (data: Buffer) => (output.stdout += data));
+        child.stderr.on("data", (data: Buffer) => (output.stderr += data));
+        return { output, status: new Promise((resolve) => child.once("close", resolve)), stop: () => child.kill() };
+    }
+
+    async function run(flags: Flags = {}): Promise<{ status: number | null; last: string; stderr: string }> {
+        const running = start(flags);
+        const status = await running.status;
+        return { status, last: running.output.stdout.trimEnd().split("\n").pop()!, stderr: running.output.stderr };
+    }
+
+    it("skips only files that passed completely, until --fresh", async () => {
+        writeTest("good", PASSES);
+        writeTest("bad", 'it("fails", () => { throw new Error("no") });');
+        writeTest("partial", `${PASSES} it("is pending");`);
+        const first = await run();
+        assert.deepEqual([first.status, first.last], [1, "2 passed, 1 failed"]);
+        assert.match(first.stderr, /passed +tests\/fake\/good.test.ts \(\d+ s/);
+        const second = await run();
+        assert.deepEqual([second.status, second.last], [1, "2 passed, 1 failed"]);
+        assert.deepEqual(second.stderr.match(/skipped +\S+/g), ["skipped tests/fake/good.test.ts"]);
+        assert.match((await run({ fresh: true, file: "good" })).stderr, /passed +tests\/fake\/good/);
+    });
+
+    it("does not record a file of which --grep ran a part", async () => {
+        writeTest("two", `${PASSES} it("other", () => {});`);
+        assert.equal((await run({ grep: "other" })).last, "1 passed, 0 failed");
+        assert.equal((await run()).last, "2 passed, 0 failed");
+    });
+
+    it("records files and prints failures while their shared process is still running", async () => {
+        writeTest("a", `${SHARED} describe("a", () => it("shares", () => { globalThis.stack = 1 }));`);
+        const fails = 'it("fails", () => { throw new Error("one\\nstack is " + globalThis.stack) })';
+        writeTest("b", `${SHARED} describe("b", () => { ${fails}; it("hangs", () => new Promise(() => {})) });`);
+        const running = start({});
+        try {
+            await waitFor("the failure", () => running.output.stderr.includes("stack is"));
+            assert.match(running.output.stderr, /stack is 1/);
+            assert.equal(fs.readdirSync(path.join(root, "cache/test-records")).length, 1);
+        } finally {
+            running.stop();
+        }
+        assert.equal(await running.status, 1);
+        assert.match(running.output.stderr, /session closed/);
+        writeTest("b", SHARED + PASSES);
+        const resumed = await run();
+        assert.deepEqual([resumed.status, resumed.last], [0, "2 passed, 0 failed"]);
+        assert.match(resumed.stderr, /skipped +tests\/fake\/a.test.ts/);
+    });
+
+    it("fails files that do not load, have no tests or fail a root hook, and replaces the session after a failure", async () => {
+        writeTest("a-broken", 'throw new Error("cannot load");');
+        writeTest("b-empty", "");
+        writeTest("c-good", PASSES);
+        writeTest("d-hook", `${PASSES} after(() => { throw new Error("leak") });`);
+        const { status, last, stderr } = await run({ jobs: "1" });
+        assert.deepEqual([status, last], [1, "2 passed, 3 failed"]);
+        assert.match(stderr, /cannot load/);
+        const steps = stderr.match(/(?<=\] )\w+|session closed/g);
+        assert.deepEqual(steps, ["FAILED", "session closed", "FAILED", "passed", "FAILED", "session closed"]);
+        assert.equal(fs.readdirSync(path.join(root, "cache/test-records")).length, 1);
+    });
+
+    it("invalidates a record when an input changes, and only then", () => {
+        writeTest("a", 'import "x"; import { load } from "../../chaos/faults/load";');
+        const tier = { inputs: ["examples"] } as Tier;
+        const now = (env: NodeJS.ProcessEnv = {}): string =>
+            fingerprinter(root, env)(path.join(root, "tests/fake/a.test.ts"), tier);
+        const invalidates = (name: string): boolean => {
+            const before = now();
+            write(name, "changed");
+            return now() !== before;
+        };
+        const inputs = [
+            ...["components/a/b.sh", "stacks/a.ts", "index.ts", "Pulumi.yaml", "package-lock.json", "tools/a.ts"],
+            ...["examples/a.go", "tests/support/a.ts", "tests/chaos/faults/load.ts", "tests/fake/helper.ts"],
+            "tests/fake/a.test.ts",
+        ];
+        const others = ["README.md", "tests/seconds.json", "tests/fake/b.test.ts", "tools/x/node_modules/a.js"];
+        assert.deepEqual([...inputs, ...others].filter(invalidates), inputs);
+        assert.notEqual(now({ TEST_TLS: "off" }), now());
+        assert.equal(now({ TEST_SECONDS: "yes" }), now());
+    });
+
+    it("gives each lane its own cluster name, and removes only the clusters of dead runs", async () => {
+        const removed: string[] = [];
+        const reserve = (): Promise<string> => reserveName("cluster", async (name) => void removed.push(name));
+        // Our process ID with another start time identifies a process that no longer exists.
+        write("cache/test-cluster-names/drills", `${process.pid} 0`);
+        assert.deepEqual([await reserve(), await reserve()], ["cluster", "cluster-2"]);
+        releaseName("cluster");
+        assert.equal(await reserve(), "cluster");
+        assert.deepEqual(removed, ["drills"]);
+    });
+});

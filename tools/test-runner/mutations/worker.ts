@@ -1,0 +1,36 @@
+/**
+ * A program of its own, in a sandbox: runs tests whenever it is asked to, and answers with those that failed. It stays, because the start of
+ * Node.js and mocha takes ten times as long as the tests of most mutants.
+ */
+import Mocha from "mocha";
+import * as path from "path";
+
+import { cleanUp, LIMIT } from "../../../tests/support/shell/functions";
+import { Units } from "./units";
+import type { Answer, Failure, Question } from "./runner";
+
+async function answer({ files, grep, seconds, notes }: Question): Promise<Answer> {
+    LIMIT.seconds = seconds;
+    const mocha = new Mocha({ bail: true, timeout: 0, reporter: Mocha.reporters.Base, grep: new RegExp(grep ?? "") });
+    files.forEach((file) => mocha.addFile(path.resolve(file)));
+    const units = new Units(notes);
+    let failure: Failure | undefined;
+    await new Promise((ended) => {
+        mocha
+            .run(ended)
+            .on("test end", (test) => units.note(test))
+            .on("fail", (test) => (failure ??= { title: test.fullTitle(), unit: Units.of(test).title }));
+    });
+    mocha.dispose();
+    cleanUp();
+    return { failure, units: units.all };
+}
+
+/** mocha has taken over what nobody catches. */
+function breakOff(error: Error): never {
+    console.error(error);
+    process.exit(1);
+}
+
+process.on("message", (question: Question) => void answer(question).then((told) => process.send!(told), breakOff));
+process.on("disconnect", () => process.exit());
