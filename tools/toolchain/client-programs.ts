@@ -1,4 +1,4 @@
-/** The programs of docs/clients.md, each with the library that it names, ready to run where there is no way out. */
+/** Builds the programs in examples/clients/ with their libraries, so that a test can run them without internet access. */
 import * as fs from "fs";
 import * as path from "path";
 
@@ -7,39 +7,40 @@ import { cacheFolder, CHECKOUT } from "../support/paths";
 import { must } from "../support/run";
 import { fill } from "./build";
 
-const DOCUMENT = "docs/clients.md";
-/** Where the programs expect the Secret of their application; a part of no longer path. */
+const EXAMPLES = "examples/clients";
+const PROGRAMS = ["orders.sh", "orders.go", "orders.cjs", "Orders.java", "orders.py"];
+/** The mount path of the client Secret. The lookbehind skips import paths such as go.etcd.io/etcd/client. */
 const MOUNTED = /(?<![\w.])\/etcd\//g;
 
 const LIBRARIES = { go: "go.etcd.io/etcd/client/v3@v3.6.16", js: "etcd3@1.1.2", python: "requests==2.32.5" };
 const JAVA = { group: "io.etcd", artifact: "jetcd-core", version: "0.8.7" };
 
-/** By language, what starts a program in the folder of all of them. */
+/** The command that runs each language's program, from the directory that {@link clientPrograms} returns. */
 export const COMMANDS: Record<string, string[]> = {
     sh: ["sh", "-eu", "orders.sh"],
     go: ["./orders"],
-    js: ["node", "orders.js"],
+    js: ["node", "orders.cjs"],
     java: ["java", "-cp", "java/*", "Orders.java"],
     python: ["env", "PYTHONPATH=python", "python3", "orders.py"],
 };
 
-/** A folder with all of them; `etcd` below it is to have the files of the Secret. Errors: what a package manager said. */
+/**
+ * Returns a cached directory with the built programs. They read the client Secret from its `etcd` subdirectory, which the caller fills.
+ * Throws with the package manager's output if a library cannot be installed.
+ */
 export async function clientPrograms(): Promise<string> {
-    const sources = ["tools/toolchain/client-programs.ts", DOCUMENT];
+    const sources = [path.relative(CHECKOUT, __filename), ...PROGRAMS.map((name) => `${EXAMPLES}/${name}`)];
     const folder = cacheFolder("tools", `client-programs-${hashOfFiles(CHECKOUT, sources).slice(0, 12)}`);
     if (!fs.existsSync(folder)) {
-        await fill(folder, `fetching the libraries of ${DOCUMENT}`, (work) => make(work, `${folder}/etcd/`));
+        await fill(folder, `fetching the libraries of ${EXAMPLES}`, (work) => build(work, `${folder}/etcd/`));
     }
     return folder;
 }
 
-async function make(work: string, secret: string): Promise<void> {
-    const text = fs.readFileSync(path.join(CHECKOUT, DOCUMENT), "utf8");
-    const [, section] = text.split(/^## Connect$/m);
+async function build(work: string, secretPath: string): Promise<void> {
     const write = (name: string, content: string) => fs.writeFileSync(path.join(work, name), content);
-    for (const [language, ending] of Object.entries({ sh: "sh", go: "go", js: "js", java: "java", python: "py" })) {
-        const [, program] = new RegExp(`^\`\`\`${language}\n(.*?)^\`\`\`$`, "ms").exec(section!)!;
-        write(language === "java" ? "Orders.java" : `orders.${ending}`, program!.replace(MOUNTED, secret));
+    for (const name of PROGRAMS) {
+        write(name, fs.readFileSync(path.join(CHECKOUT, EXAMPLES, name), "utf8").replace(MOUNTED, secretPath));
     }
     const run = (...argv: string[]) => must(argv, { cwd: work });
     await run("npm", "install", "--no-audit", "--no-fund", "--silent", "--prefix", ".", LIBRARIES.js);

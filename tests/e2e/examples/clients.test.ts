@@ -1,4 +1,4 @@
-// The programs of docs/clients.md, word for word, with the libraries that they name: each writes a key of its application and reads it again.
+// Runs the programs in examples/clients/ against a cluster. Each writes a key as its application's user and reads it back.
 import assert from "assert";
 import * as path from "path";
 
@@ -7,8 +7,8 @@ import { must } from "../../../tools/support/run";
 import { mountSecret } from "../../support/e2e/application-secret";
 import { EtcdStack } from "../../support/e2e/stack";
 
-describe("clients as docs/clients.md has them", () => {
-    it("log in with their Secret, by name and password over TLS", async function () {
+describe("the example clients", () => {
+    it("log in over TLS with the username and password from their Secret", async function () {
         this.timeout(900_000);
         const cwd = process.env.TEST_CLIENTS!;
         const clients = { orders: { access: [{ prefix: "/orders/" }] } };
