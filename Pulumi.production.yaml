@@ -1,41 +1,41 @@
-# What a serious cluster wants, and why. Nobody reads this file unless a stack is called production; copy what you need.
-# To have it checked by the rules for production as well: pulumi preview --policy-pack stacks/policy
+# Example settings for production; see docs/production.md. Pulumi reads this file only for a stack named "production".
+# To check a stack against the production rules: pulumi preview --policy-pack stacks/policy
 config:
-  # Survives the loss of one member. Five survive two, and every write waits for three of them.
+  # Three members tolerate one failure. Five tolerate two, but every write then waits for three members.
   etcd:replicas: 3
-  # One node a member, or the loss of one node may be the loss of two members. Needs as many nodes as there are members.
+  # One member per node, so that a node failure takes down at most one member. Needs as many nodes as members.
   etcd:affinity: hard
-  # Different zones as well: any of three may be lost. Only where nodes have the label topology.kubernetes.io/zone; no pod finds a node otherwise.
+  # With three zones, the cluster survives the loss of any one. Pods stay Pending unless nodes have the label topology.kubernetes.io/zone.
   # etcd:topologySpread: hard
-  # etcd is as quick as its slowest disk: take a class of local or provisioned SSDs. It cannot be changed later.
+  # Disk latency limits etcd's speed, so use local or provisioned SSDs. The class cannot be changed later.
   # etcd:storageClass: fast-ssd
-  # Room for twice the quota, and for the log. It can be made larger later, never smaller.
+  # Holds two copies of the database plus the WAL. Volumes can grow later, but not shrink.
   etcd:storageSize: 5Gi
-  # The most that etcd holds before it stops writes; 2Gi is its own usual limit.
+  # etcd rejects writes when the database reaches this size. 2Gi is etcd's own default.
   etcd:quotaBackendBytes: 2Gi
-  # What etcd's documentation starts with. No CPU limit: it would throttle heartbeats, and elections would follow.
+  # A starting point from etcd's documentation. There is no CPU limit, because throttling delays heartbeats and causes elections.
   etcd:resources:
     requests:
       cpu: "4"
       memory: 4Gi
     limits:
       memory: 4Gi
-  # Evicted last, and others make room for it. The class exists in every cluster; some allow it in kube-system alone.
+  # Members are evicted last and can preempt other pods. This class always exists, but some clusters allow it only in kube-system.
   # etcd:priorityClassName: system-cluster-critical
-  # From a CA of the cluster's own. The first `pulumi up` after a year renews the certificate: run it once a year at least.
-  # With cert-manager nobody has to.
+  # Only `pulumi up` renews generated certificates, so run it at least once a year. `tls: cert-manager` renews them automatically.
   etcd:tls: generated
-  # Only those who need it may connect; every other namespace is closed out, where the network enforces policies.
+  # Only these namespaces can reach the client port, provided that the network enforces NetworkPolicies.
   etcd:clientNamespaces:
     - apps
-  # Who reads the metrics. Alerts are worth more than all above; they need the Prometheus operator.
+  # The namespace that Prometheus runs in.
   etcd:monitoringNamespace: monitoring
-  # The one thing that helps when all volumes are lost, also by a mistake. It needs a bucket, or a volume elsewhere: docs/backups.md.
+  # Only a backup helps if all volumes are lost or deleted by mistake. It needs a bucket or a separate volume; see docs/backups.md.
   # etcd:backup:
   #   schedule: "0 * * * *"
   #   s3:
   #     bucket: BUCKET
   #     region: eu-central-1
   #     secret: etcd-store
+  # Alerts and a dashboard. Needs the Prometheus operator.
   etcd:monitoring:
     enabled: true

@@ -1,6 +1,6 @@
-# Runs `pulumi up` once a month, so that what only it renews does not end: the certificates of `tls: generated`. For GitHub Actions: copy this
-# to .github/workflows/ of your repository, and set the stack, its backend and how it reaches the Kubernetes cluster. The job fails, and
-# GitHub writes to you, when the rollout does not end well. It rolls out whatever the branch holds, as your own `pulumi up` would.
+# A GitHub Actions workflow that runs `pulumi up` monthly, because nothing else renews the certificates of `tls: generated`.
+# Copy it to .github/workflows/ and set the stack, its backend and the kubeconfig.
+# Like any `pulumi up`, it deploys everything on the branch. If the rollout fails, the job fails and GitHub notifies you.
 name: pulumi up, monthly
 on:
   schedule:
@@ -20,7 +20,7 @@ jobs:
       - uses: actions/setup-node@v5
         with:
           node-version-file: .node-version
-      - uses: pulumi/actions@v6 # without a command it installs the CLI
+      - uses: pulumi/actions@v6 # without a command, this only installs the CLI
       - run: npm ci
       - run: install -m 600 -D /dev/stdin ~/.kube/config <<<"$KUBECONFIG_CONTENT"
         env:

@@ -1,5 +1,5 @@
 name: etcd-from-go
-description: An etcd cluster, and a user for an application.
+description: An etcd cluster with one application user.
 runtime: go
 packages:
   etcd-cluster: ../../components

@@ -1,4 +1,4 @@
-// An etcd cluster, and a user for an application.
+// An etcd cluster with one application user.
 package main
 
 import (

@@ -1,5 +1,5 @@
 name: etcd-from-python
-description: An etcd cluster, and a user for an application.
+description: An etcd cluster with one application user.
 runtime:
   name: python
   options:

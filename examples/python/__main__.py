@@ -1,4 +1,4 @@
-"""An etcd cluster, and a user for an application."""
+"""An etcd cluster with one application user."""
 
 import pulumi
 import pulumi_etcd_cluster as etcd

@@ -1,5 +1,5 @@
 name: several-clusters
-description: Two etcd clusters in one program, each with an application of its own.
+description: Two etcd clusters in one program, each with its own application user.
 runtime:
   name: nodejs
   options:

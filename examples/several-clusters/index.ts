@@ -1,4 +1,4 @@
-// Two clusters in one program. `name` tells their objects apart, so they may share a namespace.
+// Two clusters in one program. They can share a namespace because `name` prefixes each cluster's objects.
 import * as pulumi from "@pulumi/pulumi";
 
 import { EtcdCluster } from "../../components";

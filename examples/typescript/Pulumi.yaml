@@ -1,3 +1,3 @@
 name: etcd-from-npm
-description: An etcd cluster by the npm package of the component.
+description: An etcd cluster created with the component's npm package.
 runtime: nodejs

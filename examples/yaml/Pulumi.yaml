@@ -1,5 +1,5 @@
 name: etcd-from-yaml
-description: An etcd cluster, and a user for an application.
+description: An etcd cluster with one application user.
 runtime: yaml
 packages:
   etcd-cluster: ../../components
