@@ -4,7 +4,7 @@ import * as fs from "fs";
 import * as path from "path";
 import { promisify } from "util";
 
-import { cacheFolder, CHECKOUT } from "../../tools/support/paths";
+import { cacheDirectory, CHECKOUT } from "../../tools/support/paths";
 
 const run = promisify(execFile);
 
@@ -35,10 +35,10 @@ export const runWith = (changes: NodeJS.ProcessEnv, ...args: string[]) =>
 export const npm = async (...args: string[]) => (await runWith({}, ...args)).stdout;
 
 /** Makes the cache. */
-export function makeCache(): void {
+export function createCache(): void {
     fs.mkdirSync(cache, { recursive: true });
     for (const shared of ["tools", "unreachable", "pulumi-home"]) {
-        const [from, to] = [cacheFolder(shared), path.join(cache, shared)];
+        const [from, to] = [cacheDirectory(shared), path.join(cache, shared)];
         if (fs.existsSync(from) && !fs.existsSync(to)) {
             fs.symlinkSync(from, to);
         }

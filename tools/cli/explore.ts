@@ -13,7 +13,7 @@ import { seedsOf } from "../../tests/chaos/explore/rows";
 import { scriptsHash } from "../../tests/chaos/explore/scripts-hash";
 import { sandboxUnavailable } from "../../tests/support/shell/sandbox";
 import { withLock } from "../support/lock";
-import { cacheFolder, CHECKOUT } from "../support/paths";
+import { cacheDirectory, CHECKOUT } from "../support/paths";
 import { runAlone } from "../test-runner/processes";
 import { exploration } from "../test-runner/tiers";
 
@@ -40,7 +40,7 @@ export async function explore(options: Options): Promise<number> {
         const prepared = await exploration(
             environmentOf({ ...options, scripts: folder }, isCommit ? scripts : undefined),
         );
-        return await withLock(cacheFolder("exploration", "lock"), "the exploration", () => runAlone(prepared));
+        return await withLock(cacheDirectory("exploration", "lock"), "the exploration", () => runAlone(prepared));
     } finally {
         if (isCommit) {
             fs.rmSync(folder!, { recursive: true });
@@ -72,7 +72,7 @@ export function environmentOf(options: Options, commit?: string): NodeJS.Process
         EXPLORE_SEQUENCE: sequence && path.resolve(sequence),
         EXPLORE_REVERTED: reverted,
         EXPLORE_KEPT: kept,
-        EXPLORE_REPORTS: cacheFolder("exploration", name ?? "others"),
+        EXPLORE_REPORTS: cacheDirectory("exploration", name ?? "others"),
         SCRIPTS_UNDER_TEST: scripts && path.resolve(scripts),
     };
     return Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined));

@@ -10,7 +10,7 @@ import { parse } from "yaml";
 
 import { identityOf } from "../support/lock";
 import { collect, must, show, type Outcome } from "../support/run";
-import { cacheFolder, CHECKOUT } from "../support/paths";
+import { cacheDirectory, CHECKOUT } from "../support/paths";
 import { find } from "../toolchain/packages";
 import { pulumiEnvironment } from "../toolchain/pulumi";
 
@@ -52,7 +52,7 @@ export async function openStack(
         PULUMI_STACK: STACK,
         PULUMI_OPTION_CONFIG_FILE: settings,
         // A stack that is selected in the user's own Pulumi home stays selected there.
-        PULUMI_HOME: cacheFolder("pulumi-home"),
+        PULUMI_HOME: cacheDirectory("pulumi-home"),
     };
     const kubectl = find("kubectl", env.PATH);
     const argv = (args: string[]) => [...enter, "pulumi", ...args];

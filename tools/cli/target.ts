@@ -10,7 +10,7 @@ import * as path from "path";
 import { KubeConfig } from "@kubernetes/client-node";
 
 import { localClusterUnavailable } from "../dev-cluster/kubernetes";
-import { cacheFolder } from "../support/paths";
+import { cacheDirectory } from "../support/paths";
 
 export interface Choice {
     context?: string;
@@ -25,7 +25,7 @@ export interface Target {
 }
 
 /** The local cluster that `npm run up` makes. */
-export const LOCAL = { home: cacheFolder("clusters", "dev") };
+export const LOCAL = { home: cacheDirectory("clusters", "dev") };
 
 /** Set in the shell of the local cluster, whose KUBECONFIG is not a choice of the user's. */
 export const INSIDE = "PULUMI_ETCD_INSIDE";
@@ -43,11 +43,11 @@ export function targetOf({ context }: Choice): Target {
                 `the local cluster cannot run here: ${reason} To use a cluster of yours: npm run up -- --context NAME`,
             );
         }
-        return { folder: cacheFolder("stacks", "local") };
+        return { folder: cacheDirectory("stacks", "local") };
     }
     const own = ownCluster(context);
     const key = crypto.createHash("sha256").update(`${own.context}\n${own.server}`).digest("hex").slice(0, 12);
-    return { folder: cacheFolder("stacks", key), own };
+    return { folder: cacheDirectory("stacks", key), own };
 }
 
 /** On a cluster of the user's a person decides, where one is there to be asked and has not decided before. */

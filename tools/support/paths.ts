@@ -5,7 +5,7 @@ import * as path from "path";
 export const CHECKOUT = path.join(__dirname, "../..");
 
 /** Tools, states of the local stacks and local clusters. `PULUMI_ETCD_CACHE` moves it. */
-export function cacheFolder(...parts: string[]): string {
+export function cacheDirectory(...parts: string[]): string {
     const base = process.env.XDG_CACHE_HOME || path.join(os.homedir(), ".cache");
     return path.join(process.env.PULUMI_ETCD_CACHE || path.join(base, "pulumi-etcd"), ...parts);
 }

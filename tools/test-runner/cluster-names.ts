@@ -3,10 +3,10 @@ import * as fs from "fs";
 import * as path from "path";
 
 import { identityOf, isAlive, withLock } from "../support/lock";
-import { cacheFolder } from "../support/paths";
+import { cacheDirectory } from "../support/paths";
 
 /** Each file here is a reserved name and identifies the process that holds it. */
-const directory = (): string => cacheFolder("test-cluster-names");
+const directory = (): string => cacheDirectory("test-cluster-names");
 
 /**
  * Reserves the first free name of `base`, `base-2`, `base-3` and so on. Before that, it calls `remove` for every name

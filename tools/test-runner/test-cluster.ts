@@ -4,15 +4,15 @@ import * as path from "path";
 
 import { startLocalCluster, stopLocalCluster } from "../dev-cluster/kubernetes";
 import { withLock } from "../support/lock";
-import { cacheFolder } from "../support/paths";
+import { cacheDirectory } from "../support/paths";
 import { say } from "../support/progress";
 import { pulumiEnvironment } from "../toolchain/pulumi";
 import { releaseName, reserveName } from "./cluster-names";
 import { withTools } from "./environment";
 import type { Prepared } from "./tier";
 
-const homeOf = (name: string): string => cacheFolder("clusters", name);
-const workOf = (name: string): string => cacheFolder(name);
+const homeOf = (name: string): string => cacheDirectory("clusters", name);
+const workOf = (name: string): string => cacheDirectory(name);
 
 /** The clusters that tests/tooling/dev-cluster creates in its work directory, and leaves running if it is interrupted. */
 const NESTED_CLUSTERS = ["other-cluster", "cache/clusters/dev"];

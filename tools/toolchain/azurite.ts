@@ -3,13 +3,13 @@ import * as fs from "fs";
 import * as path from "path";
 
 import { must } from "../support/run";
-import { cacheFolder } from "../support/paths";
+import { cacheDirectory } from "../support/paths";
 import { fill } from "./build";
 import { AZURITE } from "./pins";
 
 /** The program that serves blobs. */
 export async function azurite(): Promise<string> {
-    const folder = cacheFolder("tools", `azurite-${AZURITE}`);
+    const folder = cacheDirectory("tools", `azurite-${AZURITE}`);
     if (!fs.existsSync(folder)) {
         const options = ["--ignore-scripts", "--no-audit", "--no-fund", "--silent"];
         await fill(folder, `fetching azurite ${AZURITE}`, (work) =>

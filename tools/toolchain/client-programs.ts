@@ -3,7 +3,7 @@ import * as fs from "fs";
 import * as path from "path";
 
 import { hashOfFiles } from "../support/hash";
-import { cacheFolder, CHECKOUT } from "../support/paths";
+import { cacheDirectory, CHECKOUT } from "../support/paths";
 import { must } from "../support/run";
 import { fill } from "./build";
 
@@ -30,7 +30,7 @@ export const COMMANDS: Record<string, string[]> = {
  */
 export async function clientPrograms(): Promise<string> {
     const sources = [path.relative(CHECKOUT, __filename), ...PROGRAMS.map((name) => `${EXAMPLES}/${name}`)];
-    const folder = cacheFolder("tools", `client-programs-${hashOfFiles(CHECKOUT, sources).slice(0, 12)}`);
+    const folder = cacheDirectory("tools", `client-programs-${hashOfFiles(CHECKOUT, sources).slice(0, 12)}`);
     if (!fs.existsSync(folder)) {
         await fill(folder, `fetching the libraries of ${EXAMPLES}`, (work) => build(work, `${folder}/etcd/`));
     }

@@ -1,7 +1,7 @@
 /** What the API server must know before it takes objects of others' kinds: their definitions, from published Go modules. */
 import * as fs from "fs";
 
-import { cacheFolder } from "../support/paths";
+import { cacheDirectory } from "../support/paths";
 import { extract } from "./build";
 import { CERT_MANAGER, PROMETHEUS_OPERATOR } from "./pins";
 
@@ -19,7 +19,7 @@ export const prometheusOperatorDefinitions = () =>
     );
 
 async function definitions(name: string, version: string, module: string, part: string): Promise<string> {
-    const folder = cacheFolder("tools", `${name}-definitions-${version}`);
+    const folder = cacheDirectory("tools", `${name}-definitions-${version}`);
     if (!fs.existsSync(folder)) {
         await extract(`${module}@v${version}`, part, folder);
     }

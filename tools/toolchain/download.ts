@@ -7,7 +7,7 @@ import * as fs from "fs";
 import * as path from "path";
 
 import { must } from "../support/run";
-import { cacheFolder } from "../support/paths";
+import { cacheDirectory } from "../support/paths";
 import { step } from "../support/progress";
 
 const PATIENCE_MS = 8_000;
@@ -15,14 +15,14 @@ const REMEMBER_MS = 6 * 3600_000;
 
 /** Whether `site` was found unreachable a short while ago. */
 export function isKnownUnreachable(site: string): boolean {
-    const note = cacheFolder("unreachable", site);
+    const note = cacheDirectory("unreachable", site);
     return fs.existsSync(note) && Date.now() - fs.statSync(note).mtimeMs < REMEMBER_MS;
 }
 
 /** Notes that `site` cannot be reached. */
 export function rememberUnreachable(site: string): void {
-    fs.mkdirSync(cacheFolder("unreachable"), { recursive: true });
-    fs.writeFileSync(cacheFolder("unreachable", site), "");
+    fs.mkdirSync(cacheDirectory("unreachable"), { recursive: true });
+    fs.writeFileSync(cacheDirectory("unreachable", site), "");
 }
 
 /** Where Pulumi publishes its CLI, and the checksums of each release. */

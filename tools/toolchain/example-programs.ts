@@ -4,7 +4,7 @@ import * as path from "path";
 
 import { npmPackage } from "../codegen/package/npm-package";
 import { step } from "../support/progress";
-import { cacheFolder, CHECKOUT } from "../support/paths";
+import { cacheDirectory, CHECKOUT } from "../support/paths";
 import { must } from "../support/run";
 import { resolveTools } from "./index";
 
@@ -15,7 +15,7 @@ const DRIVERS = { python: "run_inline.py", go: "inline_test.go" };
 
 /** Errors: what a package manager or a compiler said. */
 export async function examplePrograms(): Promise<string> {
-    const folder = cacheFolder("examples-programs");
+    const folder = cacheDirectory("examples-programs");
     const { "package-sdk": generator } = await resolveTools(["package-sdk"]);
     fs.rmSync(folder, { recursive: true, force: true });
     fs.cpSync(path.join(CHECKOUT, "examples"), path.join(folder, "examples"), {

@@ -8,7 +8,7 @@ import * as path from "path";
 
 import { collect } from "../support/run";
 import { withLock } from "../support/lock";
-import { cacheFolder } from "../support/paths";
+import { cacheDirectory } from "../support/paths";
 import { say } from "../support/progress";
 import { build } from "./build";
 import { downloadPulumi } from "./download";
@@ -28,7 +28,7 @@ export async function resolveTools(names: string[]): Promise<Record<string, stri
     }
     if (missing.length > 0) {
         say(`- to be made, once: ${missing.join(", ")}`);
-        await withLock(cacheFolder("tools", "lock"), "the builds", async () => {
+        await withLock(cacheDirectory("tools", "lock"), "the builds", async () => {
             for (const name of missing) {
                 Object.assign(tools, inCache(name) ?? (await make(name)));
             }
@@ -37,7 +37,7 @@ export async function resolveTools(names: string[]): Promise<Record<string, stri
     return tools;
 }
 
-const folderOf = (name: string) => cacheFolder("tools", `${name}-${RECIPES[name]!.version}`);
+const folderOf = (name: string) => cacheDirectory("tools", `${name}-${RECIPES[name]!.version}`);
 
 /** All programs of a recipe from the cache, or undefined. */
 function inCache(name: string): Record<string, string> | undefined {

@@ -7,7 +7,7 @@ import * as path from "path";
 
 import { collect } from "../support/run";
 import { withLock } from "../support/lock";
-import { cacheFolder, CHECKOUT } from "../support/paths";
+import { cacheDirectory, CHECKOUT } from "../support/paths";
 import { say, step } from "../support/progress";
 import { isKnownUnreachable, rememberUnreachable } from "./download";
 import { resolveTools } from "./index";
@@ -21,7 +21,7 @@ const PLUGIN_SITE = "plugins.pulumi";
 /** PATH and settings for the CLI. `backend` is the folder that holds the state of the stacks. */
 export async function pulumiEnvironment(backend: string, passphraseFile: string): Promise<NodeJS.ProcessEnv> {
     const { pulumi } = await resolveTools(["pulumi"]);
-    const home = cacheFolder("pulumi-home");
+    const home = cacheDirectory("pulumi-home");
     fs.mkdirSync(home, { recursive: true });
     fs.mkdirSync(backend, { recursive: true });
     const base: NodeJS.ProcessEnv = {
@@ -62,7 +62,7 @@ function tellOnce(programs: string[]): void {
 async function missing(pulumi: string, home: string, env: NodeJS.ProcessEnv): Promise<string[]> {
     const programs: string[] = [];
     // In a shell of ours they are on PATH already, as they were when it began.
-    const isOurs = (folder: string) => path.dirname(folder) === cacheFolder("stand-ins");
+    const isOurs = (folder: string) => path.dirname(folder) === cacheDirectory("stand-ins");
     const folders = (process.env.PATH ?? "").split(":").filter((folder) => !isOurs(folder));
     const onPath = (program: string) => find(program, folders.join(":"));
     const host = "pulumi-language-nodejs";
@@ -92,7 +92,7 @@ async function install(pulumi: string, plugin: string, version: string, env: Nod
         return false;
     }
     const argv = [pulumi, "plugin", "install", "resource", plugin, `v${version}`, "--non-interactive"];
-    return withLock(cacheFolder("pulumi-home.lock"), "the plugin download", async () => {
+    return withLock(cacheDirectory("pulumi-home.lock"), "the plugin download", async () => {
         const fetching = () => collect(argv, { env, timeout: 120_000 });
         const { status, stderr } = await step(`fetching the official plugin ${plugin} ${version}`, fetching);
         if (status !== 0) {

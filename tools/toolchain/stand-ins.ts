@@ -9,7 +9,7 @@ import * as path from "path";
 import { buildSync } from "esbuild";
 
 import { hashOfFiles } from "../support/hash";
-import { cacheFolder, CHECKOUT } from "../support/paths";
+import { cacheDirectory, CHECKOUT } from "../support/paths";
 
 /** The names under which the engine looks for them on PATH. */
 export const STAND_INS = [
@@ -28,7 +28,7 @@ const INGREDIENTS = ["package-lock.json", "tsconfig.json", "tools/toolchain/stan
 export function standIns(programs: string[], sources = SOURCES): string {
     const made = [hashOfSources(sources), hashOfFiles(CHECKOUT, INGREDIENTS)].map((hash) => hash.slice(0, 12));
     const kinds = programs.map((program) => program.replace(/^pulumi-(language-|resource-)/, ""));
-    const folder = cacheFolder("stand-ins", [...made, ...kinds].join("-"));
+    const folder = cacheDirectory("stand-ins", [...made, ...kinds].join("-"));
     if (!fs.existsSync(folder)) {
         appearAtOnce(folder, (draft) => bundle(programs, sources, draft));
     }

@@ -6,7 +6,7 @@ import * as path from "path";
 import { KubeConfig } from "@kubernetes/client-node";
 
 import { kubectl } from "../../support/e2e/kubectl";
-import { cache, makeCache, runWith } from "../../support/commands";
+import { cache, createCache, runWith } from "../../support/commands";
 import { healthy } from "../../support/e2e/members-table";
 
 const on =
@@ -15,7 +15,7 @@ const on =
         runWith(changes, ...args);
 
 describe("the commands on a cluster of the user's", () => {
-    before(makeCache);
+    before(createCache);
 
     it("use the cluster that KUBECONFIG names, and keep its volumes", async () => {
         const KUBECONFIG = process.env.TEST_KUBECONFIG!;

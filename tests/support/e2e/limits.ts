@@ -4,7 +4,7 @@ import { spawnSync } from "child_process";
 import * as fs from "fs";
 import * as path from "path";
 
-import { groupFolders } from "../../../tools/dev-cluster/kubernetes/cgroups";
+import { groupDirectories } from "../../../tools/dev-cluster/kubernetes/cgroups";
 import { home } from "./processes";
 
 const MOUNT = "/sys/fs/cgroup";
@@ -23,7 +23,9 @@ function groupOf(pid: number, controller: string): string {
 
 /** A group beside those of the daemons and pods, for trying; it goes with the cluster. */
 function trialGroup(controller: string): string {
-    const [cluster] = groupFolders(home()).filter((folder) => isV2() || folder.startsWith(`${MOUNT}/${controller}/`));
+    const [cluster] = groupDirectories(home()).filter(
+        (folder) => isV2() || folder.startsWith(`${MOUNT}/${controller}/`),
+    );
     const folder = path.join(cluster!, "trial");
     fs.mkdirSync(folder, { recursive: true });
     return folder;

@@ -6,7 +6,7 @@ import * as path from "path";
 
 import { groupProcesses } from "../../../tools/dev-cluster/kubernetes/cgroups";
 import { restartDaemon } from "../../../tools/dev-cluster/kubernetes/daemons";
-import { MOST_NODES, nodesOf } from "../../../tools/dev-cluster/kubernetes/network";
+import { MAX_NODES, nodesOf } from "../../../tools/dev-cluster/kubernetes/network";
 import { findSandbox } from "../../../tools/dev-cluster/kubernetes/sandbox";
 import { signal } from "../../../tools/support/signal";
 import { sleep } from "../shell/wait";
@@ -78,7 +78,7 @@ export function daemons(name: string, nodes?: string[]): number[] {
 
 /** Ends a daemon of a node with a signal, and starts it again. */
 export async function restartOn(node: string, daemon: "kubelet" | "containerd", signal: NodeJS.Signals): Promise<void> {
-    const where = nodesOf(MOST_NODES).find(({ name }) => name === node);
+    const where = nodesOf(MAX_NODES).find(({ name }) => name === node);
     await restartDaemon(findSandbox(home())!, daemon, where!, signal);
 }
 

@@ -8,7 +8,7 @@ import * as path from "path";
 import { CHECKOUT } from "../../../tools/support/paths";
 import { groupOf } from "../../../tools/dev-cluster/kubernetes/cgroups";
 import { backupClaim, ON_VOLUME } from "../../support/e2e/backups";
-import { cache, command, env, makeCache, npm, runWith } from "../../support/commands";
+import { cache, command, env, createCache, npm, runWith } from "../../support/commands";
 import { healthy } from "../../support/e2e/members-table";
 import { waitFor } from "../../support/shell/wait";
 
@@ -29,7 +29,7 @@ function checkout(): Record<string, string> {
 }
 
 describe("the commands", () => {
-    before(makeCache);
+    before(createCache);
 
     after(() => npm("down"));
 

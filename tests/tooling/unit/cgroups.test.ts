@@ -4,7 +4,7 @@ import * as fs from "fs";
 import * as os from "os";
 import * as path from "path";
 
-import { groupFolders, groupOf, removeGroups } from "../../../tools/dev-cluster/kubernetes/cgroups";
+import { groupDirectories, groupOf, removeGroups } from "../../../tools/dev-cluster/kubernetes/cgroups";
 
 describe("control groups", () => {
     const home = "/somewhere/dev";
@@ -28,7 +28,7 @@ describe("control groups", () => {
         hierarchy("unified", ...mine.slice(1), ...theirs);
         fs.mkdirSync(path.join(mount, "no-hierarchy", group), { recursive: true });
         removeGroups(home, mount);
-        assert.deepEqual(groupFolders(home, mount), []);
+        assert.deepEqual(groupDirectories(home, mount), []);
         for (const each of ["pids", "unified"]) {
             assert.deepEqual(fs.readdirSync(path.join(mount, each)).sort(), ["cgroup.procs", ...theirs].sort());
         }

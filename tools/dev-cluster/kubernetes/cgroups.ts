@@ -102,7 +102,7 @@ function tryWrite(file: string, text: string): void {
 /** Process IDs of everything in the cluster's groups: daemons, shims, containers. */
 export function groupProcesses(home: string): number[] {
     const pids = new Set<number>();
-    for (const folder of groupFolders(home)) {
+    for (const folder of groupDirectories(home)) {
         try {
             const text = fs.readFileSync(path.join(folder, "cgroup.procs"), "utf8");
             text.split("\n")
@@ -117,7 +117,7 @@ export function groupProcesses(home: string): number[] {
 
 /** Removes the groups; they must be empty of processes. */
 export function removeGroups(home: string, mount = MOUNT): void {
-    for (const folder of groupFolders(home, mount).reverse()) {
+    for (const folder of groupDirectories(home, mount).reverse()) {
         try {
             fs.rmdirSync(folder);
         } catch {
@@ -127,7 +127,7 @@ export function removeGroups(home: string, mount = MOUNT): void {
 }
 
 /** All folders of the cluster's groups, parents first, whoever made them. */
-export function groupFolders(home: string, mount = MOUNT): string[] {
+export function groupDirectories(home: string, mount = MOUNT): string[] {
     const below = (folder: string): string[] => {
         if (!fs.existsSync(folder)) {
             return [];

@@ -22,7 +22,7 @@ export const CLUSTER_DOMAIN = "cluster.local";
 export const API_SERVER = `https://${IPV6 ? `[${NODE_ADDRESS}]` : NODE_ADDRESS}:6443`;
 
 /** As many nodes as have credentials. */
-export const MOST_NODES = 3;
+export const MAX_NODES = 3;
 
 export interface Node {
     name: string;

@@ -7,7 +7,7 @@ import * as fs from "fs";
 import * as path from "path";
 
 import { signal } from "../../support/signal";
-import { cgroupsUnavailable, groupFolders, groupProcesses, joinGroups, makeGroups, removeGroups } from "./cgroups";
+import { cgroupsUnavailable, groupDirectories, groupProcesses, joinGroups, makeGroups, removeGroups } from "./cgroups";
 import { NODE_ADDRESS, NODE_PREFIX } from "./network";
 import { waitUntil } from "./wait";
 
@@ -111,7 +111,7 @@ export async function destroySandbox(home: string): Promise<void> {
     const gone = async () => {
         groupProcesses(home).forEach((pid) => signal(pid, "SIGKILL"));
         removeGroups(home);
-        return groupFolders(home).length === 0;
+        return groupDirectories(home).length === 0;
     };
     await waitUntil("all processes of the local cluster to end", gone, { limit: 60 });
     fs.rmSync(path.join(home, "sandbox-ready"), { force: true });

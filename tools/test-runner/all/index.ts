@@ -2,7 +2,7 @@
 import * as crypto from "crypto";
 import * as path from "path";
 
-import { cacheFolder, CHECKOUT } from "../../support/paths";
+import { cacheDirectory, CHECKOUT } from "../../support/paths";
 import { say } from "../../support/progress";
 import { PLAN } from "../plan";
 import { Stopping } from "../processes";
@@ -30,7 +30,7 @@ export async function runAllTests(flags: Flags, plan: Plan = PLAN, root: string 
     const queue = stillToRun(batches, root, options, report);
     const lanes = Math.min(options.jobs, queue.length);
     // One directory per checkout, so that concurrent runs from different copies keep their logs apart.
-    const logs = cacheFolder("test-logs", crypto.createHash("sha256").update(root).digest("hex").slice(0, 8));
+    const logs = cacheDirectory("test-logs", crypto.createHash("sha256").update(root).digest("hex").slice(0, 8));
     if (lanes > 0) {
         say(`- logs are in ${logs}`);
     }

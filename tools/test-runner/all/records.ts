@@ -2,9 +2,9 @@
 import * as fs from "fs";
 import * as path from "path";
 
-import { cacheFolder } from "../../support/paths";
+import { cacheDirectory } from "../../support/paths";
 
-const fileOf = (fingerprint: string): string => cacheFolder("test-records", fingerprint);
+const fileOf = (fingerprint: string): string => cacheDirectory("test-records", fingerprint);
 
 /** The number of tests that passed, or undefined if there is no record or a kill left it empty. */
 export function readRecord(fingerprint: string): number | undefined {

@@ -1,6 +1,6 @@
 /** `npm run test:mutations`: breaks each guard of the scripts in turn, and shows that a test of the functions tier fails. */
 import { inParallel } from "../../support/parallel";
-import { cacheFolder } from "../../support/paths";
+import { cacheDirectory } from "../../support/paths";
 import { withLock } from "../../support/lock";
 import { duration, say } from "../../support/progress";
 import { sandboxUnavailable } from "../../../tests/support/shell/sandbox";
@@ -56,7 +56,7 @@ export async function testMutations(options: Options): Promise<number> {
     if (reason) {
         throw new Error(reason);
     }
-    return withLock(cacheFolder("mutations", "lock"), "the mutations", () => tryAll(all, chosen, options));
+    return withLock(cacheDirectory("mutations", "lock"), "the mutations", () => tryAll(all, chosen, options));
 }
 
 async function tryAll(all: Mutant[], chosen: Mutant[], options: Options): Promise<number> {

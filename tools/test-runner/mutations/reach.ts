@@ -4,7 +4,7 @@ import * as path from "path";
 
 import { SANDBOX_ROOT } from "../../../tests/support/shell/sandbox";
 import { inParallel } from "../../support/parallel";
-import { cacheFolder } from "../../support/paths";
+import { cacheDirectory } from "../../support/paths";
 import { say } from "../../support/progress";
 import { hashOf, hashOfScripts, scripts, testFiles } from "./files";
 import { findGuards } from "./guards";
@@ -23,7 +23,7 @@ const SECONDS = 120;
 /** The units of all test files. Errors: a test fails without any mutant, so that it could only tell lies about them. */
 export async function reach(runners: Runner[]): Promise<FileUnit[]> {
     const units: FileUnit[] = [];
-    const folder = cacheFolder("mutations", `reach-${hashOfScripts()}`);
+    const folder = cacheDirectory("mutations", `reach-${hashOfScripts()}`);
     fs.mkdirSync(folder, { recursive: true });
     let noting: Promise<Record<string, string>> | undefined;
     await inParallel(testFiles(), runners.length, async (file, job) => {

@@ -2,7 +2,7 @@
 import * as crypto from "crypto";
 import * as fs from "fs";
 
-import { cacheFolder } from "../../support/paths";
+import { cacheDirectory } from "../../support/paths";
 import { hashOf, hashOfScripts, testFiles } from "./files";
 import type { Mutant } from "./mutants";
 import type { Outcome } from "./try";
@@ -13,7 +13,7 @@ interface Entry extends Outcome {
 }
 
 /** An entry a line; the last one of a mutant counts. */
-const FILE = cacheFolder("mutations", "records.jsonl");
+const FILE = cacheDirectory("mutations", "records.jsonl");
 
 export class Records {
     private readonly tests = new Map(testFiles().map((file) => [file, hashOf(file)]));
