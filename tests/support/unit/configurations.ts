@@ -1,0 +1,38 @@
+// Configurations that together register every kind of resource that EtcdCluster has.
+import type { EtcdClusterArgs } from "../../../components";
+
+export const CONFIGURATIONS = {
+    default: {},
+    everything: {
+        replicas: 2,
+        allowDowngrade: true,
+        storageClass: "fast",
+        storageSelector: { disk: "ssd" },
+        storageSize: "5Gi",
+        defragmentation: "@hourly",
+        memberServices: { type: "NodePort" },
+        egress: "restricted",
+        rootPassword: "new-password",
+        previousRootPassword: "old-password",
+        jwtKeyGeneration: 7,
+        tlsClientAuth: true,
+        tlsCaGenerations: [2, 1],
+        clients: {
+            orders: { access: [{ prefix: "/orders/" }, { key: "a", rights: "read" }], generations: [2, 1] },
+            admin: { admin: true, login: "certificate", namespace: "ops" },
+        },
+        recoverFrom: 1,
+        recoverSnapshot: "backup:latest",
+        acceptVolumes: "accepted",
+        backup: {
+            schedule: "@daily",
+            beforeChange: "try",
+            s3: { bucket: "backups", secret: "store-keys", region: "eu-west-1" },
+        },
+        monitoring: { enabled: true },
+        monitoringNamespace: "monitoring",
+    },
+    "cert-manager": { tls: "cert-manager", clients: { orders: { admin: true } }, rootPasswordSecret: "mine" },
+    adopt: { tls: "off", adopt: true, initialClusterToken: "token", version: "3.5.40", enableV2: true },
+    join: { tls: "off", joinExisting: ["http://old-0.example:2379"], rootPassword: "old-password" },
+} satisfies Record<string, EtcdClusterArgs>;
