@@ -7,7 +7,7 @@ runtime:
     # Does without the type check, which takes half of the time of a preview: editors and `npm test` make it.
     tsconfig: tsconfig.pulumi.json
 # Bad values are refused at preview, all of them in one message. "", 0, {} and [] mean "not set" where that is the default.
-# The block is made by `npm run generate` from components/etcd-cluster/settings/.
+# The block is made by `npm run generate` from components/etcd-cluster/config/settings/.
 config:
   replicas:
     type: integer

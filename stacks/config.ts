@@ -5,8 +5,8 @@
 import * as pulumi from "@pulumi/pulumi";
 
 import type { EtcdClusterArgs } from "../components";
-import { EACH_SETTING } from "../components/etcd-cluster/settings";
-import type { AnySetting } from "../components/etcd-cluster/settings/setting";
+import { EACH_SETTING } from "../components/etcd-cluster/config/settings";
+import type { AnySetting } from "../components/etcd-cluster/config/settings/setting";
 
 /** The arguments of EtcdCluster as the stack's configuration has them. */
 export function clusterArgs(config = new pulumi.Config()): EtcdClusterArgs {

@@ -2,7 +2,7 @@
 import type { ResourceValidationArgs, ResourceValidationPolicy, StackValidationPolicy } from "@pulumi/policy";
 import * as pulumi from "@pulumi/pulumi";
 
-import { isNarrow } from "../../components/etcd-cluster/validation/balancer";
+import { isNarrow } from "../../components/etcd-cluster/config/validation/balancer";
 import {
     containersOf,
     covers,

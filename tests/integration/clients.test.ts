@@ -5,9 +5,9 @@ import assert from "assert";
 import * as pulumi from "@pulumi/pulumi";
 
 import type { EtcdClient } from "../../components";
-import { clientsSecret } from "../../components/etcd-cluster/manifests/clients";
-import { resolve } from "../../components/etcd-cluster/options";
-import { valueOf } from "../unit/component/mocks";
+import { clientsSecret } from "../../components/etcd-cluster/clients/secrets";
+import { resolve } from "../../components/etcd-cluster/config/options";
+import { valueOf } from "../support/unit/mocks";
 import { base64, call, login, put, readPrefix } from "../support/shell/client";
 import { Cluster } from "../support/shell/cluster";
 import type { FakePod } from "../support/shell/pod";

@@ -1,8 +1,8 @@
 // etcd takes what the program says about history from the variables that the pod template has, and compacts by itself.
 import assert from "assert";
 
-import { etcdContainer } from "../../components/etcd-cluster/manifests/containers";
-import { resolve } from "../../components/etcd-cluster/options";
+import { etcdContainer } from "../../components/etcd-cluster/members/etcd-container";
+import { resolve } from "../../components/etcd-cluster/config/options";
 import { base64, call, decode, login, put, type KeyValue } from "../support/shell/client";
 import { Cluster } from "../support/shell/cluster";
 import type { FakePod } from "../support/shell/pod";

@@ -2,8 +2,8 @@
 // TLS and without. On Kubernetes, under load: cases 19 and 19b of the fault matrix.
 import assert from "assert";
 
-import { etcdContainer } from "../../components/etcd-cluster/manifests/containers";
-import { resolve } from "../../components/etcd-cluster/options";
+import { etcdContainer } from "../../components/etcd-cluster/members/etcd-container";
+import { resolve } from "../../components/etcd-cluster/config/options";
 import { runbook } from "../support/runbook";
 import { login, put, readPrefix } from "../support/shell/client";
 import { Cluster } from "../support/shell/cluster";

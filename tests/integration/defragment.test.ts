@@ -1,8 +1,8 @@
 // Databases are defragmented one after the other, never that of a leader, and a full one takes writes again when it was full of history.
 import assert from "assert";
 
-import { etcdContainer } from "../../components/etcd-cluster/manifests/containers";
-import { resolve } from "../../components/etcd-cluster/options";
+import { etcdContainer } from "../../components/etcd-cluster/members/etcd-container";
+import { resolve } from "../../components/etcd-cluster/config/options";
 import { login, put, readPrefix } from "../support/shell/client";
 import { Cluster } from "../support/shell/cluster";
 import type { FakePod } from "../support/shell/pod";

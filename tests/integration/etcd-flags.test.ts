@@ -6,8 +6,8 @@ import * as fs from "fs";
 import * as os from "os";
 import * as path from "path";
 
-import { flagVariables } from "../../components/etcd-cluster/manifests/etcd-flags";
-import { flagConflicts, flagProblem, FREE_FLAGS } from "../../components/etcd-cluster/validation/etcd-flags";
+import { flagVariables } from "../../components/etcd-cluster/members/etcd-flags";
+import { flagConflicts, flagProblem, FREE_FLAGS } from "../../components/etcd-cluster/config/validation/etcd-flags";
 import { waitFor } from "../support/shell/wait";
 
 const [, VERSION] = /etcd Version: (\S+)/.exec(execFileSync("etcd", ["--version"], { encoding: "utf8" }))!;

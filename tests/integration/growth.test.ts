@@ -2,7 +2,7 @@
 // driver is played.
 import assert from "assert";
 
-import { claimVerbs, memberAccess, rolloutAccess } from "../../components/etcd-cluster/manifests/access";
+import { claimVerbs, memberAccess, rolloutAccess } from "../../components/etcd-cluster/shared/rbac";
 import { Cluster } from "../support/shell/cluster";
 import { environment } from "../support/shell/environment";
 import type { FakePod } from "../support/shell/pod";

@@ -2,7 +2,7 @@
 import * as pulumi from "@pulumi/pulumi";
 
 import { EtcdCluster, type EtcdClusterArgs } from "../../components";
-import { mockEngine, settled } from "../unit/component/mocks";
+import { mockEngine, settled } from "./unit/mocks";
 
 /* eslint-disable @typescript-eslint/no-explicit-any -- plain objects, read at any depth */
 type KubernetesObject = Record<string, any>;

@@ -6,9 +6,9 @@ import * as path from "path";
 
 import { parse } from "yaml";
 
-import { prometheusRule } from "../../components/etcd-cluster/manifests/prometheus";
-import { resolve } from "../../components/etcd-cluster/options";
-import { isCronSchedule } from "../../components/etcd-cluster/validation/cron";
+import { prometheusRule } from "../../components/etcd-cluster/monitoring/prometheus";
+import { resolve } from "../../components/etcd-cluster/config/options";
+import { isCronSchedule } from "../../components/etcd-cluster/config/validation/cron";
 
 const CHECKOUT = path.join(__dirname, "../..");
 const OPERATIONS = "docs/operations.md";

@@ -5,17 +5,17 @@ import * as fs from "fs";
 import * as path from "path";
 
 import type { EtcdClusterArgs } from "../../components";
-import { memberAccess, rolloutAccess } from "../../components/etcd-cluster/manifests/access";
-import { disruptionBudget } from "../../components/etcd-cluster/manifests/disruption-budget";
-import { marker } from "../../components/etcd-cluster/manifests/marker";
-import { recoveryRequest } from "../../components/etcd-cluster/manifests/recovery-request";
-import { egressPolicy, networkPolicy } from "../../components/etcd-cluster/manifests/network-policy";
-import { rollout } from "../../components/etcd-cluster/manifests/rollout";
-import { hashOf, readScripts, scriptsConfigMap } from "../../components/etcd-cluster/manifests/scripts";
-import { clientService, headlessService, memberService } from "../../components/etcd-cluster/manifests/services";
-import { podTemplate, statefulSet } from "../../components/etcd-cluster/manifests/stateful-set";
-import { resolve } from "../../components/etcd-cluster/options";
-import { problemsOf } from "../../components/etcd-cluster/validation/validate";
+import { memberAccess, rolloutAccess } from "../../components/etcd-cluster/shared/rbac";
+import { disruptionBudget } from "../../components/etcd-cluster/members/disruption-budget";
+import { marker } from "../../components/etcd-cluster/members/cluster-state";
+import { recoveryRequest } from "../../components/etcd-cluster/members/request";
+import { egressPolicy, networkPolicy } from "../../components/etcd-cluster/members/network-policy";
+import { rollout } from "../../components/etcd-cluster/rollout/job";
+import { hashOf, readScripts, scriptsConfigMap } from "../../components/etcd-cluster/shared/scripts";
+import { clientService, headlessService, memberService } from "../../components/etcd-cluster/members/services";
+import { podTemplate, statefulSet } from "../../components/etcd-cluster/members/stateful-set";
+import { resolve } from "../../components/etcd-cluster/config/options";
+import { problemsOf } from "../../components/etcd-cluster/config/validation/validate";
 
 const LABELS = { "k8s-app": "infra-etcd-cluster", app: "etcd" };
 const SCRIPTS = path.join(__dirname, "../../components/etcd-cluster/scripts");

@@ -4,7 +4,7 @@ import assert from "assert";
 
 import { EtcdCluster, type EtcdClusterArgs } from "../../components";
 import { CONFIGURATIONS } from "../support/unit/configurations";
-import { mockEngine, settled, type Registered } from "./component/mocks";
+import { mockEngine, settled, type Registered } from "../support/unit/mocks";
 import STORED from "./stored-names.json";
 
 const COMPONENT = "etcd:index:EtcdCluster";

@@ -7,7 +7,7 @@ import * as pulumi from "@pulumi/pulumi";
 import * as tls from "@pulumi/tls";
 
 import { caName } from "../names";
-import type { EtcdOptions } from "../options";
+import type { EtcdOptions } from "../config/options";
 import { certificateNames } from "./subject-alternative-names";
 
 export interface Certificates {

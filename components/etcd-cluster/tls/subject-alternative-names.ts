@@ -5,10 +5,10 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { isIP } from "net";
 
-import { derive } from "../later";
+import { derive } from "../util/unresolved";
 import { namesOf } from "../names";
-import type { EtcdOptions } from "../options";
-import { hostsOfMembers } from "../settings/member-service-options";
+import type { EtcdOptions } from "../config/options";
+import { hostsOfMembers } from "../config/settings/member-service-options";
 
 export interface CertificateNames {
     dns: pulumi.Input<string[]>;

@@ -4,7 +4,7 @@ import assert from "assert";
 import * as fs from "fs";
 import * as path from "path";
 
-import { resolve } from "../../../components/etcd-cluster/options";
+import { resolve } from "../../../components/etcd-cluster/config/options";
 import { must } from "../../../tools/support/run";
 import { seed } from "../../support/e2e/data";
 import { volumeOf } from "../../support/e2e/disks";

@@ -1,5 +1,5 @@
 /** Kubernetes objects as Pulumi makes, deletes and changes them; for scripts of before as well, whose request and size lay elsewhere. */
-import { ACCEPT_VOLUMES, RECOVER_FROM } from "../../../components/etcd-cluster/manifests/recovery-request";
+import { ACCEPT_VOLUMES, RECOVER_FROM } from "../../../components/etcd-cluster/members/request";
 import { namesOf } from "../../../components/etcd-cluster/names";
 import type { Cluster } from "../../support/shell/cluster";
 import { environment } from "../../support/shell/environment";

@@ -13,9 +13,9 @@ import {
     clientCertificate,
     memberCertificate,
     selfSignedIssuer,
-} from "../../../components/etcd-cluster/manifests/cert-manager";
-import { resolve } from "../../../components/etcd-cluster/options";
-import { problemsOf } from "../../../components/etcd-cluster/validation/validate";
+} from "../../../components/etcd-cluster/tls/cert-manager";
+import { resolve } from "../../../components/etcd-cluster/config/options";
+import { problemsOf } from "../../../components/etcd-cluster/config/validation/validate";
 import { plausibleArgs, SEED } from "../../support/unit/arbitrary-args";
 import { installDefinitions, PlayedCertManager, removeDefinitions } from "../../support/e2e/cert-manager";
 import { servedTo } from "../../support/certificates";

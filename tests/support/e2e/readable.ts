@@ -1,7 +1,7 @@
 // What a person has to read: the objects of a cluster show themselves, and not the scripts that they run.
 import assert from "assert";
 
-import { readScripts } from "../../../components/etcd-cluster/manifests/scripts";
+import { readScripts } from "../../../components/etcd-cluster/shared/scripts";
 import type { EtcdStack } from "./stack";
 
 /** Every kind of which the program, or a controller on its behalf, makes one. */

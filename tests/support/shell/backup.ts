@@ -9,7 +9,7 @@ import * as path from "path";
 import { promisify } from "util";
 
 import type { EtcdBackupS3 } from "../../../components";
-import { storeEnvironment } from "../../../components/etcd-cluster/manifests/backup-store";
+import { storeEnvironment } from "../../../components/etcd-cluster/backup/store";
 import type { Cluster } from "./cluster";
 import { environment } from "./environment";
 import { TestCa } from "./tls";

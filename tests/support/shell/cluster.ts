@@ -5,10 +5,10 @@ import * as fs from "fs";
 import * as path from "path";
 import { promisify } from "util";
 
-import { scriptEnvironment } from "../../../components/etcd-cluster/manifests/pod";
-import { ACCEPT_VOLUMES, ETCD_MINOR, RECOVER_FROM } from "../../../components/etcd-cluster/manifests/recovery-request";
+import { scriptEnvironment } from "../../../components/etcd-cluster/shared/pod";
+import { ACCEPT_VOLUMES, ETCD_MINOR, RECOVER_FROM } from "../../../components/etcd-cluster/members/request";
 import { namesOf } from "../../../components/etcd-cluster/names";
-import { resolve, type EtcdOptions } from "../../../components/etcd-cluster/options";
+import { resolve, type EtcdOptions } from "../../../components/etcd-cluster/config/options";
 import { Writer } from "./client";
 import { environment } from "./environment";
 import type { DnsServer } from "./dns";

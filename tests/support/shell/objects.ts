@@ -4,13 +4,13 @@ import {
     defragmentationAccess,
     memberAccess,
     rolloutAccess,
-} from "../../../components/etcd-cluster/manifests/access";
-import { backupResults } from "../../../components/etcd-cluster/manifests/backup-results";
-import { disruptionBudget } from "../../../components/etcd-cluster/manifests/disruption-budget";
-import { marker } from "../../../components/etcd-cluster/manifests/marker";
-import { recoveryRequest } from "../../../components/etcd-cluster/manifests/recovery-request";
+} from "../../../components/etcd-cluster/shared/rbac";
+import { backupResults } from "../../../components/etcd-cluster/backup/results";
+import { disruptionBudget } from "../../../components/etcd-cluster/members/disruption-budget";
+import { marker } from "../../../components/etcd-cluster/members/cluster-state";
+import { recoveryRequest } from "../../../components/etcd-cluster/members/request";
 import { namesOf } from "../../../components/etcd-cluster/names";
-import { resolve } from "../../../components/etcd-cluster/options";
+import { resolve } from "../../../components/etcd-cluster/config/options";
 
 export interface Names {
     set: string;

@@ -1,5 +1,5 @@
 // Certificates for the script tests, made out to the names that the program uses.
-import type { EtcdOptions } from "../../../components/etcd-cluster/options";
+import type { EtcdOptions } from "../../../components/etcd-cluster/config/options";
 import { certificateNames } from "../../../components/etcd-cluster/tls/subject-alternative-names";
 import { reveal } from "../../../tools/dev-cluster/providers/shared/values";
 import { makeLocallySigned, makeRequest, makeSelfSigned } from "../../../tools/dev-cluster/providers/tls/certificates";

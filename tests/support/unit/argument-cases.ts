@@ -1,7 +1,7 @@
 // For each argument of EtcdCluster: values that are fine, values that are not, and what it comes to when it is not set. An argument
 // without an entry is an error of the type check, and of the tests that read this.
 import type { EtcdClusterArgs } from "../../../components";
-import type { EtcdOptions } from "../../../components/etcd-cluster/options";
+import type { EtcdOptions } from "../../../components/etcd-cluster/config/options";
 
 /** For each argument: values that are fine, of a wrong type, out of range, and where a hostile text would go. */
 export interface Cases {

@@ -2,8 +2,8 @@
 import * as prettier from "prettier";
 import { parseDocument } from "yaml";
 
-import { EACH_SETTING } from "../../../components/etcd-cluster/settings";
-import type { AnySetting } from "../../../components/etcd-cluster/settings/setting";
+import { EACH_SETTING } from "../../../components/etcd-cluster/config/settings";
+import type { AnySetting } from "../../../components/etcd-cluster/config/settings/setting";
 
 /** Marks in the README between which the table is. */
 const BEGIN = "<!-- Made by `npm run generate` from components/etcd-cluster/settings/. -->";

@@ -1,0 +1,51 @@
+// The component can be used from other languages and from YAML: what the Pulumi SDK itself makes of the arguments' types and comments.
+// components/schema.json is that; `npm run lint` fails where it would change.
+import assert from "assert";
+import * as fs from "fs";
+import * as path from "path";
+
+import { EACH_SETTING, KEYS } from "../../../components/etcd-cluster/config/settings";
+
+interface Property {
+    description?: string;
+    plain?: true;
+}
+interface Schema {
+    resources: Record<
+        string,
+        { inputProperties: Record<string, Property>; requiredInputs: string[]; properties: object }
+    >;
+    types: Record<string, { enum?: { value: string }[] }>;
+}
+
+const schema = JSON.parse(fs.readFileSync(path.join(__dirname, "../../../components/schema.json"), "utf8")) as Schema;
+
+describe("the schema that Pulumi infers", () => {
+    const component = schema.resources["etcd-cluster:index:EtcdCluster"]!;
+
+    it("has every argument, with its description and what a change does", () => {
+        const { inputProperties: inputs, requiredInputs, properties } = component;
+        assert.deepEqual(Object.keys(inputs), KEYS, "in the order of settings/");
+        assert.deepEqual(requiredInputs, []);
+        for (const [key, { description = "" }] of Object.entries(inputs)) {
+            assert.match(description, /(^|\s)Changing it /, key);
+            assert.doesNotMatch(description, /@|\[object/, key);
+        }
+        // A part of a pod is of any form there; what is in it may be known later.
+        for (const [key, { later }] of EACH_SETTING.filter(([key]) => key !== "pod")) {
+            assert.equal(
+                inputs[key]?.plain,
+                later ? undefined : true,
+                `${key} may be an output of something else, or not`,
+            );
+        }
+        assert.ok(Object.values(properties).length >= 10);
+    });
+
+    it("has the texts that are allowed where there are few", () => {
+        const values = (name: string) => schema.types[`etcd-cluster:index:${name}`]!.enum?.map(({ value }) => value);
+        assert.deepEqual(values("EtcdAffinity"), ["soft", "hard", "none"]);
+        assert.deepEqual(values("ClientServiceType"), ["ClusterIP", "NodePort", "LoadBalancer"]);
+        assert.deepEqual(values("EtcdTls"), ["off", "generated", "secret", "cert-manager"]);
+    });
+});

@@ -1,0 +1,64 @@
+import assert from "assert";
+
+import type { EtcdClusterArgs } from "../../../components";
+import { resolve } from "../../../components/etcd-cluster/config/options";
+import { goMemoryLimit, sizedFlags, sizingWarnings } from "../../../components/etcd-cluster/config/sizing";
+import { flagProblem } from "../../../components/etcd-cluster/config/validation/etcd-flags";
+
+/** Memory limit, GOMEMLIMIT, snapshot-count, catch-up entries. */
+function sized(args: EtcdClusterArgs): string {
+    const options = resolve(args);
+    const flags = sizedFlags(options);
+    const catchUp = flags["snapshot-catchup-entries"] ?? flags["experimental-snapshot-catchup-entries"];
+    return [options.resources.limits.memory, goMemoryLimit(options), flags["snapshot-count"], catchUp].join(" ");
+}
+
+describe("sizing", () => {
+    it("follows the quota and the volume, as in docs/sizing.md", () => {
+        assert.equal(sized({}), "1Gi 768MiB 100 173");
+        assert.equal(sized({ storageSize: "2Gi" }), "1536Mi 1152MiB 100 309");
+        assert.equal(sized({ storageSize: "5Gi" }), "2816Mi 2112MiB 223 650");
+        assert.equal(sized({ storageSize: "10Gi" }), "2816Mi 2112MiB 750 650");
+        assert.equal(sized({ storageSize: "20Gi", quotaBackendBytes: "8Gi" }), "8960Mi 6720MiB 1093 2289");
+    });
+
+    it("allows more entries when requests are smaller, and never more than etcd does", () => {
+        const etcdFlags = { "max-request-bytes": "65536" };
+        assert.equal(sized({ etcdFlags }), "1Gi 768MiB 2250 5000");
+        assert.equal(sized({ etcdFlags, storageSize: "10Gi" }), "2816Mi 2112MiB 10000 5000");
+    });
+
+    it("splits the memory between both numbers with etcd 3.5, and uses only flags that each version has", () => {
+        assert.equal(sized({ storageSize: "10Gi", version: "3.5.35" }), "2816Mi 2112MiB 375 375");
+        for (const version of ["3.4.42", "3.5.35", "3.6.16", "3.7.3"]) {
+            for (const [name, value] of Object.entries(sizedFlags(resolve({ version })))) {
+                assert.equal(flagProblem(name, value, version), undefined, `${name} in ${version}`);
+            }
+        }
+    });
+
+    it("leaves the catch-up entries to etcd where a snapshot from the leader may not fit on the volume", () => {
+        assert.equal(sized({ quotaBackendBytes: "700Mi" }), "1468Mi 1101MiB 100 ");
+    });
+
+    it("keeps what the user set, also under the flag's other name", () => {
+        const etcdFlags = { "snapshot-count": "9", "experimental-snapshot-catchup-entries": "8", "max-wals": "5" };
+        assert.deepEqual(sizedFlags(resolve({ etcdFlags })), etcdFlags);
+        assert.equal(sized({ storageSize: "5Gi", resources: { limits: { memory: "1Gi" } } }), "1Gi 768MiB 223 173");
+    });
+
+    it("warns of values that cannot hold the quota, and of no default", () => {
+        const warnings = (args: EtcdClusterArgs) => sizingWarnings(resolve(args)).join("\n");
+        assert.equal(
+            ["256Mi", "1Gi", "1500M", "5Gi", "1Ti"].map((storageSize) => warnings({ storageSize })).join(""),
+            "",
+        );
+        const small = warnings({ storageSize: "5Gi", resources: { limits: { memory: "1Gi" } } });
+        assert.match(small, /^resources\.limits\.memory is 1Gi: .*quota of 2048Mi\. Raise the limit to 2816Mi/);
+        assert.match(
+            warnings({ etcdFlags: { "snapshot-count": "101" } }),
+            /^etcdFlags\.snapshot-count is 101: .*at most 100,/,
+        );
+        assert.match(warnings({ etcdFlags: { "snapshot-catchup-entries": "5000" } }), /fill the memory .*at most 173,/);
+    });
+});

@@ -1,0 +1,62 @@
+import assert from "assert";
+
+import type { V1Pod } from "@kubernetes/client-node";
+
+import { rotationRefusals } from "../../../components/etcd-cluster/config/guards/password-rotation";
+import { healthWarning } from "../../../stacks/health";
+
+const pod = (name: string, ready: boolean, terminated?: object, deletionTimestamp?: Date) =>
+    ({
+        metadata: { name, deletionTimestamp },
+        status: {
+            conditions: [{ type: "Ready", status: ready ? "True" : "False" }],
+            containerStatuses: [{ name: "etcd", lastState: { terminated } }],
+        },
+    }) as V1Pod;
+
+describe("the last look of pulumi up", () => {
+    const warning = (...pods: V1Pod[]) => healthWarning("data", "db", pods);
+
+    it("is silent about Ready pods, whatever happened to them before, and about pods that leave", () => {
+        assert.equal(
+            warning(pod("db-0", true, { reason: "OOMKilled" }), pod("db-1", false, {}, new Date())),
+            undefined,
+        );
+    });
+
+    it("names the pods that are down, and their last crash", () => {
+        assert.match(warning()!, /^etcd is down: StatefulSet db has no pods.*pulumi up --refresh/);
+        assert.equal(
+            warning(
+                pod("db-0", true),
+                pod("db-1", false, { message: "CRASHED: full\n" }),
+                pod("db-2", false, { reason: "OOMKilled" }),
+            ),
+            [
+                "etcd is degraded: 2 of 3 pods are not Ready. To see why: kubectl -n data describe pod db-1",
+                "  db-1 last ended with: CRASHED: full",
+                "  db-2 last ended with: out of memory. Raise resources.limits.memory.",
+            ].join("\n"),
+        );
+    });
+});
+
+describe("previousRootPassword", () => {
+    const rotating = { name: "db", namespace: "data", previousRootPassword: "old-password" };
+
+    it("may be removed only after a pulumi up that succeeded", () => {
+        const [refusal] = rotationRefusals(rotating, {}, false);
+        assert.match(refusal!, /cannot be removed or replaced yet[^]*kubectl -n data get secret db-root-password/);
+        assert.doesNotMatch(refusal!, /old-password/);
+        assert.deepEqual(rotationRefusals(rotating, {}, true), []);
+        assert.deepEqual(rotationRefusals(rotating, { previousRootPassword: "corrected" }, false), []);
+        assert.deepEqual(rotationRefusals({}, {}, false), []);
+    });
+
+    it("may not give way to a second rotation while the first has failed, unless that goes back to it", () => {
+        const first = { ...rotating, rootPassword: "second" };
+        const then = (rootPassword: string) =>
+            rotationRefusals(first, { previousRootPassword: "second", rootPassword }, false);
+        assert.deepEqual([then("third").length, then("old-password").length], [1, 0]);
+    });
+});
