@@ -1,4 +1,4 @@
-// What a backup takes, and what clients notice of it: `npm run bench:backup`. Figures for docs/backups.md; nothing here asserts one.
+// What a backup takes, and what clients notice of it: `npm run bench:backup`. Figures for docs/performance.md; nothing here asserts one.
 import { randomBytes } from "crypto";
 import * as fs from "fs";
 import * as path from "path";

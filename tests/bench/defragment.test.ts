@@ -1,5 +1,5 @@
 // What clients notice while databases are defragmented, and how that would be in place, member by member as `etcdctl defrag --cluster` goes:
-// `npm run bench:defragment`. Figures for docs/operations.md; nothing here asserts one.
+// `npm run bench:defragment`. Figures for docs/performance.md; nothing here asserts one.
 import { randomBytes } from "crypto";
 
 import { call, login, put } from "../support/shell/client";

@@ -1,15 +1,21 @@
 /**
- * `npm run test:explore -- --seed N --minutes M`: random sequences of faults and wishes against the scripts. Without `--seed` it takes those
- * that have not run on these scripts. `--count` instead of minutes, `--jobs` side by side, `--sequence FILE` instead of what a seed makes,
- * `--shrink` minutes to make each failing one shorter, `--scripts` a folder with other scripts than the shipped ones, or the commit that they
- * are of, `--reverted` the number of a fault, or `all`, to take its mending back.
+ * `npm run test:explore`: runs random fault sequences against the scripts.
+ *
+ *     --seed N               the first seed; without it, the run takes the seeds that have not run on these scripts yet
+ *     --minutes M            how long to run
+ *     --count N              how many sequences to run
+ *     --jobs N               how many sequences run in parallel
+ *     --sequence FILE        runs the sequences in a file instead of generated ones
+ *     --shrink MINUTES       the time limit for shortening each failing sequence
+ *     --scripts DIR|COMMIT   tests other scripts than the shipped ones
+ *     --reverted N|all       reverts the fix of a known bug, and expects the checker to detect it
  */
 import { execFileSync } from "child_process";
 import * as fs from "fs";
 import * as os from "os";
 import * as path from "path";
 
-import { seedsOf } from "../../tests/chaos/explore/rows";
+import { finishedSeeds } from "../../tests/chaos/explore/records";
 import { scriptsHash } from "../../tests/chaos/explore/scripts-hash";
 import { sandboxUnavailable } from "../../tests/support/shell/sandbox";
 import { withLock } from "../support/lock";
@@ -37,6 +43,10 @@ export async function explore(options: Options): Promise<number> {
     const isCommit = scripts !== undefined && !fs.existsSync(scripts);
     const folder = isCommit ? scriptsOf(scripts) : scripts;
     try {
+        // Format 1 reads recovery requests and the initial size from other places, so its results would be meaningless.
+        if (folder !== undefined && !fs.existsSync(path.join(folder, "lib"))) {
+            throw new Error(`--scripts: ${scripts} has no lib/ directory. The explorer cannot run format 1 scripts.`);
+        }
         const prepared = await exploration(
             environmentOf({ ...options, scripts: folder }, isCommit ? scripts : undefined),
         );
@@ -48,7 +58,7 @@ export async function explore(options: Options): Promise<number> {
     }
 }
 
-/** The scripts of a commit, in a folder of their own. */
+/** Extracts the scripts of a commit into a temporary directory. */
 function scriptsOf(commit: string): string {
     const folder = fs.mkdtempSync(path.join(os.tmpdir(), "etcd-scripts-"));
     const place = `${commit}:components/etcd-cluster/scripts`;
@@ -57,22 +67,26 @@ function scriptsOf(commit: string): string {
     return folder;
 }
 
-/** What tests/chaos/explore/settings.ts reads. `commit`: that the scripts are of, if they are not ours; what others come to is no record. */
+/**
+ * The variables that tests/chaos/explore/settings.ts reads. `commit` is where `options.scripts` was extracted from. Only
+ * generated sequences on the shipped scripts or on those of a commit are resumable: a directory may change unnoticed.
+ */
 export function environmentOf(options: Options, commit?: string): NodeJS.ProcessEnv {
     const { scripts, sequence, count, minutes, jobs, shrink, reverted } = options;
     const name = scripts === undefined ? scriptsHash() : commit;
-    const kept = sequence === undefined ? name : undefined;
+    const directory = cacheDirectory("exploration", name ?? "others");
+    const isResumable = sequence === undefined && name !== undefined;
     const given: NodeJS.ProcessEnv = {
         EXPLORE_SEED: options.seed ?? "1",
-        EXPLORE_DONE: options.seed === undefined && kept !== undefined ? seedsOf(kept).join() : undefined,
+        EXPLORE_DONE: options.seed === undefined && isResumable ? finishedSeeds(directory).join() : undefined,
         EXPLORE_COUNT: count,
         EXPLORE_MINUTES: minutes,
         EXPLORE_JOBS: jobs,
         EXPLORE_SHRINK: shrink,
         EXPLORE_SEQUENCE: sequence && path.resolve(sequence),
         EXPLORE_REVERTED: reverted,
-        EXPLORE_KEPT: kept,
-        EXPLORE_REPORTS: cacheDirectory("exploration", name ?? "others"),
+        EXPLORE_RESUMABLE: isResumable ? "yes" : undefined,
+        EXPLORE_DIRECTORY: directory,
         SCRIPTS_UNDER_TEST: scripts && path.resolve(scripts),
     };
     return Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined));

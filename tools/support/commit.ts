@@ -1,4 +1,4 @@
-/** At which commit a record was made. */
+/** Identifies a checkout by its commit. */
 import { execFileSync } from "child_process";
 
 /** The commit of a checkout, this one if none is named, and whether anything in it differs but documents; one without git has none to name. */

@@ -1,5 +1,5 @@
 // Whether the quota is the first limit with default settings, and what the derived flags cost: `npm run bench:sizing`. Figures for
-// docs/sizing.md. Outcomes are asserted, times are not.
+// docs/performance.md. Outcomes are asserted, times are not.
 import assert from "assert";
 import * as fs from "fs";
 import * as path from "path";

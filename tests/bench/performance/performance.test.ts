@@ -1,4 +1,4 @@
-// What the program costs: `npm run bench`. Figures for docs/performance.md; nothing here asserts one.
+// `npm run bench` measures the overhead of this program and prints a table for docs/performance.md. It asserts nothing.
 import * as fs from "fs";
 import * as path from "path";
 
@@ -87,6 +87,5 @@ describe("the program beside a plain StatefulSet", function () {
 
     it("with many clusters in one program", () => measureMany(figures));
 
-    // After each part, so that one that is cut short takes none of the others with it.
-    afterEach("the page", () => figures.write(ROUNDS));
+    after(() => figures.table(ROUNDS).forEach((line) => console.log(`    ${line}`)));
 });

@@ -32,6 +32,7 @@ export async function explore(settings: Settings, records: Records, say: (line: 
         }
     };
     await Promise.all(Array.from({ length: settings.jobs }, worker));
+    records.summary().forEach((line) => say(line));
     return failures;
 }
 
@@ -52,17 +53,16 @@ async function answer(
     const outcome = await run(sequence);
     const { violations, excused, seconds, acknowledged, steps, report } = outcome;
     say(
-        `seed ${seed}: ${seconds.toFixed(0)} s, ${acknowledged} writes, ${verdictOf(violations)}${excused ? ` (a person must act: ${excused})` : ""}`,
+        `seed ${seed}: ${seconds.toFixed(0)} s, ${acknowledged} writes, ${verdictOf(violations)}${excused ? ` (manual remediation: ${excused})` : ""}`,
     );
-    const row = { seed, size: sequence.size, seconds, acknowledged, excused, violations };
-    const actions = sequence.steps.slice(0, steps).map(({ action }) => action);
+    const row = { seed, actions: steps, acknowledged, excused, violations };
     records.keepReport(String(seed), `${print(sequence)}\n\n${report}`);
     if (violations.length === 0) {
-        records.keep({ ...row, actions });
+        records.keep(row);
         return {};
     }
     const shortest = await shorten(seed, sequence, violations, settings, say);
-    records.keep({ ...row, actions, shortest: shortest && print(shortest) });
+    records.keep({ ...row, shortest: shortest && print(shortest) });
     const again = settings.sequences ? "--sequence FILE" : `--seed ${seed} --count 1`;
     const lines = violations.map(({ rule, what }) => `  ${rule}: ${what}`);
     const shown = shortest ? `the shortest that still fails:\n${print(shortest)}` : `the sequence:\n${print(sequence)}`;

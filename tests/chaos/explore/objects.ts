@@ -1,10 +1,9 @@
-/** Kubernetes objects as Pulumi makes, deletes and changes them; for scripts of before as well, whose request and size lay elsewhere. */
+/** Creates, changes and deletes Kubernetes objects the way Pulumi does. */
 import { ACCEPT_VOLUMES, RECOVER_FROM } from "../../../components/etcd-cluster/members/request";
 import { namesOf } from "../../../components/etcd-cluster/names";
 import type { Cluster } from "../../support/shell/cluster";
 import { environment } from "../../support/shell/environment";
 import { clusterObjects } from "../../support/shell/objects";
-import { OF_BEFORE } from "./of-before";
 
 export type Data = Record<string, string>;
 
@@ -19,12 +18,8 @@ export class Objects {
 
     /** `pulumi up`: what is missing is made. */
     async up(replicas: number): Promise<void> {
-        const had = await this.marker().catch(() => undefined);
         const objects = clusterObjects(this.cluster.names, replicas, this.size);
         await environment().api.apply(objects);
-        if (OF_BEFORE && !had) {
-            await this.patchMarker({ initialClusterSize: String(this.size) });
-        }
         await this.ask(this.request);
     }
 
@@ -68,17 +63,15 @@ export class Objects {
     /** `recoverFrom` and `recoverSnapshot` in the config, or out of it. */
     async ask(request: string | undefined): Promise<void> {
         this.request = request;
-        const holder = OF_BEFORE ? this.cluster.marker : namesOf(this.cluster.set).recoveryRequest;
+        const holder = namesOf(this.cluster.set).recoveryRequest;
         const change = request === undefined ? `${RECOVER_FROM}-` : `${RECOVER_FROM}=${request}`;
         await this.cluster.kubectl("annotate", "--overwrite", "configmap", holder, change);
     }
 
-    /** `acceptVolumes` in the config; scripts of before know of no such thing. */
+    /** Sets `acceptVolumes` in the config. */
     async accept(word: string): Promise<void> {
         const holder = namesOf(this.cluster.set).recoveryRequest;
-        if (!OF_BEFORE) {
-            await this.cluster.kubectl("annotate", "--overwrite", "configmap", holder, `${ACCEPT_VOLUMES}=${word}`);
-        }
+        await this.cluster.kubectl("annotate", "--overwrite", "configmap", holder, `${ACCEPT_VOLUMES}=${word}`);
     }
 
     /** The lines of the marker; fails when there is none. */

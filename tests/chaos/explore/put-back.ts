@@ -1,7 +1,6 @@
 /** Disks that are put back to an earlier state, and whether anybody can see it. */
 import type { History, PutBack } from "./history";
 import type { Data } from "./objects";
-import { OF_BEFORE } from "./of-before";
 import { now } from "./pace";
 import type { World } from "./world";
 
@@ -27,7 +26,7 @@ async function letTimePass({ objects, history }: World, disk: PutBack): Promise<
     const marker = await objects.marker().catch(() => undefined);
     const told = lineOf(marker, pod);
     const isEarlier = epoch > 0 && told.epoch <= epoch;
-    if (!OF_BEFORE && marker?.["formed"] && isEarlier && !isOfAnother(told, disk, history)) {
+    if (marker?.["formed"] && isEarlier && !isOfAnother(told, disk, history)) {
         await objects.patchMarker({ [`epoch-${pod}`]: `${disk.member} ${epoch + 1}` });
     }
 }
@@ -60,7 +59,7 @@ export async function changeMarker(world: World, change: () => Promise<unknown>)
 async function excuse({ objects, history }: World, disk: PutBack): Promise<void> {
     const told = lineOf(await objects.marker().catch(() => undefined), disk.pod);
     const isLater = disk.epoch > 0 && told.epoch > disk.epoch;
-    if (!OF_BEFORE && !isLater && !isOfAnother(told, disk, history)) {
+    if (!isLater && !isOfAnother(told, disk, history)) {
         disk.unseen = true;
         history.gone.push({ at: now(), why: "a disk was put back, and nobody can see it" });
     }

@@ -1,59 +1,58 @@
-/** Keeps what came of each sequence from the moment it is known, and makes docs/exploration.md of it. */
+/** The explorer's resume state and its report on each sequence. Both are saved in the cache directory as soon as they are known. */
 import * as fs from "fs";
 import * as path from "path";
 
-import { commit } from "../../../tools/support/commit";
-import { render } from "./report";
-import { DOCS, read, write, type Kept, type Row, type TakenBack } from "./rows";
-import { scriptsHash } from "./scripts-hash";
+import { summarize, type Row } from "./report";
 import type { Settings } from "./settings";
 
-/** What there is to say of a sequence itself. */
-export type Result = Omit<Row, "scripts" | "commit">;
+/** One row per line. The last row of a seed counts. Each version of the scripts has a directory of its own. */
+const FILE = "records.jsonl";
+
+function readRows(directory: string): Row[] {
+    const file = path.join(directory, FILE);
+    const lines = fs.existsSync(file) ? fs.readFileSync(file, "utf8").split("\n").slice(0, -1) : [];
+    return lines.map((line) => JSON.parse(line) as Row);
+}
+
+/** The seeds that have already run. Sequences run in parallel, so a stopped run leaves gaps where the long ones were. */
+export function finishedSeeds(directory: string): number[] {
+    return [...new Set(readRows(directory).map(({ seed }) => seed))];
+}
 
 export class Records {
-    private readonly made: Pick<Row, "scripts" | "commit"> | undefined;
-    private readonly reports: string | undefined;
+    private readonly rows: Map<number, Row>;
+    private readonly directory: string | undefined;
+    private readonly isResumable: boolean;
 
-    constructor({ kept, reports }: Pick<Settings, "kept" | "reports">) {
-        // The checkout as it is when the run begins.
-        this.made = kept === undefined ? undefined : { scripts: kept, commit: commit() };
-        this.reports = reports;
+    constructor({ directory, isResumable }: Pick<Settings, "directory" | "isResumable">) {
+        this.directory = directory;
+        this.isResumable = isResumable;
+        const saved = isResumable && directory ? readRows(directory) : [];
+        this.rows = new Map(saved.map((row) => [row.seed, row]));
     }
 
-    keep(result: Result): void {
-        if (!this.made) {
-            return;
-        }
-        const row = { ...result, seconds: Math.round(result.seconds), ...this.made };
-        const kept = read();
-        const isSame = ({ seed, scripts }: Row) => seed === row.seed && scripts === row.scripts;
-        const sequences = [...kept.sequences.filter((each) => !isSame(each)), row];
-        // Scripts in the order in which they came.
-        const came = [...new Set([...kept.sequences, row].map(({ scripts }) => scripts))];
-        sequences.sort((a, b) => came.indexOf(a.scripts) - came.indexOf(b.scripts) || a.seed - b.seed);
-        this.write({ ...kept, sequences });
-    }
-
-    keepTakenBack(result: Omit<TakenBack, "scripts" | "commit">): void {
-        if (this.made) {
-            const kept = read();
-            const others = kept.reverted.filter(({ fault }) => fault !== result.fault);
-            const reverted = [...others, { ...result, ...this.made }].sort((a, b) => a.fault - b.fault);
-            this.write({ ...kept, reverted });
+    keep(row: Row): void {
+        this.rows.set(row.seed, row);
+        if (this.isResumable) {
+            this.write(FILE, JSON.stringify(row), "a");
         }
     }
 
-    /** All that is known of a sequence. */
+    /** Saves everything that is known about one sequence, for debugging. */
     keepReport(name: string, report: string): void {
-        if (this.reports !== undefined) {
-            fs.mkdirSync(this.reports, { recursive: true });
-            fs.writeFileSync(path.join(this.reports, `${name}.txt`), `${report}\n`);
-        }
+        this.write(`${name}.txt`, report, "w");
     }
 
-    private write(kept: Kept): void {
-        write(kept);
-        fs.writeFileSync(path.join(DOCS, "exploration.md"), render(kept, scriptsHash()));
+    /** The totals, including the results of earlier runs on the same scripts if this run is resumable. */
+    summary(): string[] {
+        const reports = this.directory ? [`reports: ${this.directory}`] : [];
+        return [...summarize([...this.rows.values()]), ...reports];
+    }
+
+    private write(name: string, text: string, flag: "a" | "w"): void {
+        if (this.directory) {
+            fs.mkdirSync(this.directory, { recursive: true });
+            fs.writeFileSync(path.join(this.directory, name), `${text}\n`, { flag });
+        }
     }
 }

@@ -19,10 +19,10 @@ export interface Settings {
     sequences?: Sequence[];
     /** The number of a fault, or `all`: mendings to take back, instead of what seeds make. */
     reverted?: string;
-    /** What the records call the scripts that run; without it nothing is recorded. */
-    kept?: string;
-    /** A folder for all that is known of each sequence. */
-    reports?: string;
+    /** Where the report on each sequence and the resume state are saved. Without it, nothing is saved. */
+    directory?: string;
+    /** Whether the results count towards later runs on the same scripts. */
+    isResumable: boolean;
     isSample: boolean;
 }
 
@@ -54,8 +54,8 @@ export function settingsOf(env: NodeJS.ProcessEnv): Settings {
         shrinkMinutes: number("SHRINK", asked ? 10 : 0),
         sequences,
         reverted: value("REVERTED"),
-        kept: value("KEPT"),
-        reports: value("REPORTS"),
+        directory: value("DIRECTORY"),
+        isResumable: value("RESUMABLE") === "yes",
         isSample: !asked,
     };
 }

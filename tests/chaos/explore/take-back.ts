@@ -1,4 +1,4 @@
-/** Takes mendings back, one at a time, and runs the sequence of each fault: the judge must find it again. */
+/** Tests the checker: reverts one fix at a time and runs the regression sequence of that bug, which must then fail. */
 import * as fs from "fs";
 import * as os from "os";
 import * as path from "path";
@@ -11,38 +11,38 @@ import { BROKE_OFF, run } from "./run";
 import { parse } from "./sequence";
 import type { Settings } from "./settings";
 
-/** Chance plays a part: a sequence meets its fault in most runs, not in all. */
+/** A sequence depends on timing, so it triggers its bug in most runs but not in all. */
 const TRIES = 3;
 
-/** Those that were not found, a line each. */
+/** Returns a line for each reverted fix that the checker missed. */
 export async function takeBack(settings: Settings, records: Records, say: (line: string) => void): Promise<string[]> {
-    const left = REVERTED.filter(({ fault }) => settings.reverted === "all" || settings.reverted === String(fault));
-    if (left.length === 0) {
-        throw new Error(`no mending of fault ${settings.reverted} can be taken back`);
+    const chosen = REVERTED.filter(({ fault }) => settings.reverted === "all" || settings.reverted === String(fault));
+    if (chosen.length === 0) {
+        throw new Error(`reverted.ts has no fix for fault ${settings.reverted}`);
     }
-    const unseen: string[] = [];
-    await inParallel(left, settings.jobs, async (each) => {
-        if (!(await isSeen(each, records, say))) {
-            unseen.push(`fault ${each.fault} is not seen: ${each.again}`);
+    const missed: string[] = [];
+    await inParallel(chosen, settings.jobs, async (each) => {
+        if (!(await isDetected(each, records, say))) {
+            missed.push(`fault ${each.fault} was not detected: ${each.again}`);
         }
     });
-    return unseen;
+    say(`${chosen.length} reverted fixes: ${chosen.length - missed.length} detected, ${missed.length} missed`);
+    return missed;
 }
 
-async function isSeen(each: Reverted, records: Records, say: (line: string) => void): Promise<boolean> {
-    const { fault, again } = each;
+async function isDetected(each: Reverted, records: Records, say: (line: string) => void): Promise<boolean> {
+    const { fault } = each;
     const scripts = fs.mkdtempSync(path.join(os.tmpdir(), "etcd-reverted-"));
     try {
         copyWithout(each, scripts);
         for (let tries = 1; tries <= TRIES; tries++) {
             const { violations: all, report, seconds } = await run(parse(known(fault))[0]!, scripts);
             const violations = all.filter(({ rule }) => rule !== BROKE_OFF);
-            const said = violations.map(({ rule, what }) => `${rule} (${what})`).join("; ");
-            say(`fault ${fault}, ${seconds.toFixed(0)} s: ${said || (all.length > 0 ? BROKE_OFF : "nothing")}`);
+            const found = violations.map(({ rule, what }) => `${rule} (${what})`).join("; ");
+            say(`fault ${fault}, ${seconds.toFixed(0)} s: ${found || (all.length > 0 ? BROKE_OFF : "no violation")}`);
             records.keepReport(`fault-${fault}`, report);
-            if (violations.length > 0 || tries === TRIES) {
-                records.keepTakenBack({ fault, again, violations });
-                return violations.length > 0;
+            if (violations.length > 0) {
+                return true;
             }
         }
         return false;

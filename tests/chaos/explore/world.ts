@@ -13,7 +13,6 @@ import { History } from "./history";
 import { Kubelet } from "./kubelet";
 import { ordinals } from "./model";
 import { Objects, type Data } from "./objects";
-import { OF_BEFORE } from "./of-before";
 import { Watch } from "./watch";
 import { now, sleep } from "./pace";
 
@@ -21,8 +20,6 @@ let count = 0;
 
 /** Real seconds, in those of the scripts. */
 const OBJECTION_SECONDS = 12 * SPEED;
-/** Of scripts of before, which give their calls time by that same clock. */
-const PRE_STOP_SECONDS = 24 * SPEED;
 
 /** Seconds that a pod has to stop: those of Kubernetes, on a machine on which time passes slowly. */
 const GRACE = 900;
@@ -72,7 +69,6 @@ export class World {
             dns,
             env: {
                 OBJECTION_SECONDS: String(OBJECTION_SECONDS),
-                ...(OF_BEFORE && { LIMIT: String(PRE_STOP_SECONDS) }),
                 ...CLOCK_ENVIRONMENT,
             },
         });

@@ -1,16 +1,16 @@
-// Runs the matrix: `npm run test:all` its core, `npm run test:faults` all of it. What each case showed goes into docs/reliability.md, and a run that was
-// stopped goes on where it was.
+// The fault matrix. `npm run test:all` runs the core cases. `npm run test:faults` runs all cases, and resumes a stopped run.
 import { MATRIX } from "./matrix";
 import type { Case } from "./case";
 import { Records } from "./records";
+import { describeFindings } from "./report";
 import { World } from "./world";
 
 const whole = process.env.FAULTS === "all";
-/** What was asked for by name runs, whatever an earlier run had for an answer. */
+/** A case that is selected by name runs even if it has passed before. */
 const again = process.env.FAULTS_AGAIN === "yes";
 const records = new Records(whole);
 
-/** The cluster that the case before left behind, if that one passed. */
+/** The cluster of the previous case, if that case passed. */
 let shared: World | undefined;
 
 async function worldOf({ settings = { replicas: 3 }, alone, program }: Case): Promise<World> {
@@ -28,16 +28,16 @@ async function forget(): Promise<void> {
 }
 
 async function run(each: Case): Promise<void> {
-    const begin = Date.now();
     try {
         const world = await worldOf(each);
         const findings = await world.judged(each.id, each.quiet ?? false, each.run);
-        records.passed(each, Date.now() - begin, findings);
+        records.passed(each, findings);
+        console.log(`      ${describeFindings(each, findings)}`);
         if (each.alone) {
             await forget();
         }
     } catch (error) {
-        records.failed(each, Date.now() - begin, error as Error);
+        records.failed(each, error as Error);
         const report = await shared?.stack.report();
         await forget();
         throw new Error(`${(error as Error).stack}\n${report}`);
@@ -45,13 +45,13 @@ async function run(each: Case): Promise<void> {
 }
 
 describe(whole ? "the fault matrix" : "the core of the fault matrix", () => {
+    const cases = MATRIX.filter(({ core }) => whole || core);
+
+    after(() => records.summary(cases).forEach((line) => console.log(`    ${line}`)));
     after(forget);
 
-    for (const each of MATRIX.filter(({ core }) => whole || core)) {
-        const reason = each.unavailable?.();
-        if (reason) {
-            records.notRun(each, reason);
-        } else if (again || !records.has(each)) {
+    for (const each of cases) {
+        if (!each.unavailable?.() && (again || !records.has(each))) {
             it(`${each.id}: ${each.title}`, () => run(each));
         }
     }

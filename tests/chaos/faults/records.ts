@@ -1,78 +1,72 @@
 /**
- * What each case showed, written to docs/reliability.json and .md from the moment it is known. The whole matrix takes hours: a run goes on where one
- * before it was stopped, also on another day, and each row says at which commit it was made.
+ * The resume state of the fault matrix. The whole matrix takes hours, so each result is saved in the cache directory as
+ * soon as it is known, and the next run continues from there.
  */
 import * as fs from "fs";
 import * as path from "path";
 
-import { commit } from "../../../tools/support/commit";
 import { hashOfFiles } from "../../../tools/support/hash";
+import { cacheDirectory } from "../../../tools/support/paths";
 import { scriptNames, SHIPPED } from "../../support/shell/directory";
 import type { Case } from "./case";
 import { MATRIX } from "./matrix";
-import { render, type Row } from "./report";
+import { summarize, type Row } from "./report";
 import type { Findings } from "./world";
 
-const DOCS = path.join(__dirname, "../../../docs");
+/** Not in `faults/`: that is the tier's work directory, which every run deletes. */
+const FILE = cacheDirectory("fault-matrix", "records.json");
 
-/** Rows hold as long as the scripts are the same. */
-function scriptsNow(): string {
-    return hashOfFiles(SHIPPED, scriptNames(SHIPPED)).slice(0, 12);
+interface State {
+    /** A hash of the scripts that the rows were measured on. */
+    scripts: string;
+    rows: Row[];
 }
 
 export class Records {
-    private readonly rows: Map<string, Row>;
-    private readonly scripts = scriptsNow();
-    private readonly commit = commit().replace(/^commit /, "");
-    private readonly isOver: boolean;
+    private readonly scripts = hashOfFiles(SHIPPED, scriptNames(SHIPPED)).slice(0, 12);
+    private readonly rows = new Map<string, Row>();
+    private readonly wasComplete: boolean;
 
-    /** `isKept`: of the whole matrix, which is reported. */
+    /** Only a run of the whole matrix reads and writes `file`. A run of the core cases always starts from nothing. */
     constructor(
-        private readonly isKept: boolean,
-        private readonly folder = DOCS,
+        private readonly isWhole: boolean,
+        private readonly file = FILE,
     ) {
-        const rows = JSON.parse(fs.readFileSync(path.join(folder, "reliability.json"), "utf8")) as Row[];
-        this.rows = new Map(rows.map((row) => [row.id, row]));
-        this.isOver = MATRIX.every((each) => this.passes(each) || each.unavailable?.() !== undefined);
+        const saved = isWhole && fs.existsSync(file) ? (JSON.parse(fs.readFileSync(file, "utf8")) as State) : undefined;
+        if (saved?.scripts === this.scripts) {
+            saved.rows.forEach((row) => this.rows.set(row.id, row));
+        }
+        this.wasComplete = MATRIX.every((each) => this.hasPassed(each) || each.unavailable?.() !== undefined);
     }
 
-    /** Whether it passed with these scripts already, in a run of the whole matrix that did not come to its end. */
+    /** Whether the case can be skipped, because it passed on these scripts in a run that did not finish. */
     has(each: Case): boolean {
-        return this.isKept && !this.isOver && this.passes(each);
+        return !this.wasComplete && this.hasPassed(each);
     }
 
-    private passes({ id }: Case): boolean {
-        const row = this.rows.get(id);
-        return row?.verdict === "pass" && row.scripts === this.scripts;
+    passed({ id }: Case, { operations }: Pick<Findings, "operations">): void {
+        this.save({ id, verdict: "pass", operations });
     }
 
-    passed(each: Case, milliseconds: number, findings: Findings): void {
-        const { operations, acknowledged, failed, maybe, gap, note } = findings;
-        const figures = { operations, acknowledged, failed, maybe, gap: each.quiet ? undefined : gap, note };
-        this.note(each, { verdict: "pass", seconds: milliseconds / 1000, ...figures });
+    failed({ id }: Case, error: Error): void {
+        this.save({ id, verdict: "fail", reason: error.message.split("\n")[0] });
     }
 
-    failed(each: Case, milliseconds: number, error: Error): void {
-        const [reason] = error.message.split("\n");
-        this.note(each, { verdict: "fail", seconds: milliseconds / 1000, reason });
+    /** The totals of `cases`, including the results of earlier runs on the same scripts. */
+    summary(cases: Case[]): string[] {
+        return summarize(cases, this.rows);
     }
 
-    /** What it showed elsewhere, or before, is worth more. */
-    notRun(each: Case, reason: string): void {
-        if (this.rows.get(each.id)?.verdict !== "pass") {
-            this.note(each, { verdict: "not run", reason });
+    private hasPassed({ id }: Case): boolean {
+        return this.rows.get(id)?.verdict === "pass";
+    }
+
+    private save(row: Row): void {
+        this.rows.set(row.id, row);
+        if (this.isWhole) {
+            const state: State = { scripts: this.scripts, rows: [...this.rows.values()] };
+            fs.mkdirSync(path.dirname(this.file), { recursive: true });
+            fs.writeFileSync(this.file, JSON.stringify(state));
         }
-    }
-
-    private note({ id, title, injected, core = false }: Case, came: Pick<Row, "verdict"> & Partial<Row>): void {
-        if (!this.isKept) {
-            return;
-        }
-        const { commit, scripts } = this;
-        this.rows.set(id, { id, title, injected, core, ...came, commit, scripts });
-        const rows = MATRIX.flatMap((each) => this.rows.get(each.id) ?? []);
-        const write = (name: string, text: string) => fs.writeFileSync(path.join(this.folder, name), text);
-        write("reliability.json", `${JSON.stringify(rows, undefined, 4)}\n`);
-        write("reliability.md", render(rows, MATRIX.length));
     }
 }

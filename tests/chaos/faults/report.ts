@@ -1,73 +1,35 @@
-/** docs/reliability.md: one row a case. */
+/** What the fault matrix prints: a line after each case, and the totals at the end. */
+import type { Case } from "./case";
+import type { Findings } from "./world";
+
 export interface Row {
     id: string;
-    title: string;
-    injected: string;
-    core: boolean;
-    verdict: "pass" | "fail" | "not run";
-    seconds?: number;
-    /** Longest time without an acknowledged write, milliseconds. */
-    gap?: number;
-    /** Operations that the judge looked at. */
+    verdict: "pass" | "fail";
+    /** How many operations the linearizability checker read. */
     operations?: number;
-    acknowledged?: number;
-    failed?: number;
-    maybe?: number;
-    /** What the case itself has to say when it passed. */
-    note?: string;
-    /** Why it failed or was not run. */
+    /** Why the case failed. */
     reason?: string;
-    /** At which it ran, and a hash of the scripts then. */
-    commit: string;
-    scripts?: string;
 }
 
-const HEAD = `# Reliability
-
-What was thrown at a running cluster, and what came of it. Made by \`npm run test:faults\`; the rows in **bold** also run in every
-\`npm run test:all\`. While each case runs, clients write unique values, read and compare-and-swap, through the client Service and pinned to
-single members. Half of them are an application whose role lets it use these keys alone, and one more tries other keys.
-A case passes when, once healed,
-
-* [porcupine](https://github.com/anishathalye/porcupine) finds the history of all operations linearizable (a write without an
-  answer counts as "maybe"), and every acknowledged write is there;
-* all members hold the same data (\`hashkv\` at one revision), the member list is exactly the wanted ordinals, all of them started
-  voters, and the cluster ID is what it was;
-* the application was never denied what its role says, and never got through with anything else;
-* all pods are Ready, and what the case itself asserts holds (mostly: every member kept its ID).
-
-Clients of their own kind: [a kube-apiserver](kube-apiserver.md).
-
-"Gap" is the longest time without any acknowledged write of any client, joins and restarts of the whole case included.
-`;
-
-/** The versions of everything are those that the commit of a row pins. */
-const MACHINE = "Three nodes of a Kubernetes cluster on one machine of two cores.";
-
-function line(row: Row): string {
-    const bold = (text: string) => (row.core ? `**${text}**` : text);
-    const remark = row.reason ?? row.note;
-    const cells = [
-        bold(row.id),
-        bold(row.title),
-        row.injected,
-        row.gap === undefined ? "" : `${(row.gap / 1000).toFixed(1)} s`,
-        row.operations === undefined ? "" : `${row.operations} (${row.failed} failed)`,
-        row.verdict + (remark ? `: ${remark.replace(/\|/g, "\\|").slice(0, 200)}` : ""),
-        row.seconds === undefined ? "" : row.seconds.toFixed(0),
-        row.commit,
-    ];
-    return `| ${cells.join(" | ")} |`;
+/** A quiet case stops its clients before the fault, so it has no meaningful write gap. */
+export function describeFindings({ injected, quiet }: Case, { operations, failed, gap, note }: Findings): string {
+    const longestGap = quiet ? "" : `, longest write gap ${(gap / 1000).toFixed(1)} s`;
+    return `${injected}: ${operations} operations checked, ${failed} failed${longestGap}${note ? `; ${note}` : ""}`;
 }
 
-/** The document. `all`: how many cases there are. */
-export function render(rows: Row[], all: number): string {
-    const count = (verdict: Row["verdict"]) => rows.filter((row) => row.verdict === verdict).length;
-    const summary = `${count("pass")} passed, ${count("fail")} failed, ${count("not run") + all - rows.length} not run.`;
-    const table = [
-        "| case | what happens | injected | gap | operations judged | verdict | seconds | commit |",
-        "|---|---|---|---|---|---|---|---|",
-        ...rows.map(line),
+/** The totals, then a line for each case that failed or cannot run on this machine. */
+export function summarize(cases: Case[], results: ReadonlyMap<string, Row>): string[] {
+    const rows = cases.flatMap(({ id }) => results.get(id) ?? []);
+    const failed = rows.filter(({ verdict }) => verdict === "fail");
+    const operations = rows.reduce((sum, row) => sum + (row.operations ?? 0), 0);
+    const unavailable = cases.flatMap((each) => {
+        const reason = results.has(each.id) ? undefined : each.unavailable?.();
+        return reason ? [`case ${each.id} cannot run: ${reason}`] : [];
+    });
+    return [
+        `${cases.length} cases: ${rows.length - failed.length} passed, ${failed.length} failed, ` +
+            `${cases.length - rows.length} not run; ${operations} operations checked`,
+        ...failed.map(({ id, reason }) => `case ${id} failed: ${reason}`),
+        ...unavailable,
     ];
-    return [HEAD, MACHINE, "", summary, "", ...table, ""].join("\n");
 }

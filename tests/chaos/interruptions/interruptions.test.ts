@@ -7,12 +7,13 @@ import { inParallel } from "../../../tools/support/parallel";
 import "../../support/shell/environment";
 import { Lane } from "./lane";
 import { SCENARIOS, type Scenario } from "./scenarios";
-import { DOCS, Records, type Verdict } from "./records";
+import { Records, RECORDS_FILE } from "./records";
+import type { Verdict } from "./report";
 import { sampleOf } from "./sample";
 
 const whole = process.env.INTERRUPTIONS === "all";
 const chosen = new RegExp(process.env.INTERRUPTIONS_GREP ?? "");
-const records = new Records(whole ? DOCS : undefined);
+const records = new Records(whole ? RECORDS_FILE : undefined);
 /** In how many runs a pod may fail to come to the point, because somebody else was quicker. */
 const ATTEMPTS = 3;
 
@@ -24,15 +25,8 @@ const JOBS = whole ? Number(process.env.INTERRUPTIONS_JOBS ?? 2 * os.availablePa
 const lanes = Array.from({ length: JOBS }, () => new Lane());
 
 async function kill(lane: Lane, scenario: Scenario, point: string): Promise<void> {
-    const began = Date.now();
     const answer = (verdict: Verdict, reason?: string) =>
-        records.keep({
-            scenario: scenario.id,
-            point,
-            verdict,
-            seconds: Math.round((Date.now() - began) / 1000),
-            reason,
-        });
+        records.keep({ scenario: scenario.id, point, verdict, reason });
     try {
         for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
             if ((await lane.goThrough(scenario, point)).struck) {
@@ -89,6 +83,9 @@ describe(whole ? "SIGKILL at every point" : "SIGKILL at a sample of all points",
         const left = SCENARIOS.filter((scenario) => !taken.includes(scenario)).map(({ id }) => id);
         const rest = left.length > 0 ? `; of ${left.join(", ")} none: npm run test:interruptions runs everything` : "";
         console.log(`    ${sum.now} of ${sum.points} points of ${taken.map(({ id }) => id).join(", ")} ran${rest}`);
+        if (whole) {
+            records.summary().forEach((line) => console.log(`    ${line}`));
+        }
     });
 
     for (const scenario of taken) {

@@ -1,90 +1,77 @@
 /**
- * What is known: the points of each scenario and what a kill there led to. It is written to docs/interruptions.json and .md
- * from the moment it is known, so that a run goes on where one was stopped, also on another machine.
+ * The resume state of the interruption suite: the kill points of each scenario and the result at each point. It is
+ * saved after every result, so that the next run continues from there.
  */
 import * as fs from "fs";
 import * as path from "path";
 
-import { commit } from "../../../tools/support/commit";
+import { cacheDirectory } from "../../../tools/support/paths";
 import { scriptsHash } from "../explore/scripts-hash";
 import { SCRIPTS } from "../../support/shell/directory";
-import { render } from "./report";
+import { summarize, type Row } from "./report";
 import { SCENARIOS } from "./scenarios";
 
-export const DOCS = path.join(__dirname, "../../../docs");
-const FILE = "interruptions.json";
+/** Delete this file after changing the shim or the scenarios: only a change to the scripts invalidates it. */
+export const RECORDS_FILE = cacheDirectory("interruptions", "records.json");
 
-export type Verdict = "pass" | "fail" | "not reached";
-
-export interface Row {
-    scenario: string;
-    point: string;
-    verdict: Verdict;
-    seconds: number;
-    reason?: string;
-    commit: string;
-}
-
-/** The content of the file. */
-interface Kept {
-    /** By scenario: the hash of the members' scripts that it ran on. What it showed stays until it runs on others. */
-    scripts: Record<string, string>;
+interface State {
+    /** A hash of the members' scripts that the rest was measured on. */
+    scripts: string;
+    /** By scenario. */
     points: Record<string, string[]>;
     rows: Row[];
 }
 
-export class Records {
-    private readonly kept: Kept = { scripts: {}, points: {}, rows: [] };
-    private readonly scripts = scriptsHash(SCRIPTS);
-    /** The scenarios that are gone on with, or were begun in this run. */
-    private readonly begun = new Set<string>();
-    private readonly commit = commit();
+/** A point that failed has no result yet, so it is tried again. */
+const hasResult = ({ rows }: State, scenario: string, point: string) =>
+    rows.some((row) => row.scenario === scenario && row.point === point && row.verdict !== "fail");
 
-    /** `folder`: where an earlier run has left what it knew; without it, nothing is kept and no document is written. */
-    constructor(private readonly folder: string | undefined) {
-        const file = folder && path.join(folder, FILE);
-        if (file && fs.existsSync(file)) {
-            this.kept = JSON.parse(fs.readFileSync(file, "utf8")) as Kept;
-        }
-        const same = SCENARIOS.map(({ id }) => id).filter((id) => this.kept.scripts[id] === this.scripts);
-        const isDone = (id: string) => same.includes(id) && this.kept.points[id]!.every((point) => this.has(id, point));
-        // A run that has come to its end is not gone on with.
-        if (!SCENARIOS.every(({ id }) => isDone(id))) {
-            same.forEach((id) => this.begun.add(id));
+const isComplete = (state: State) =>
+    SCENARIOS.every(({ id }) => state.points[id]?.every((point) => hasResult(state, id, point)));
+
+export class Records {
+    private readonly state: State = { scripts: scriptsHash(SCRIPTS), points: {}, rows: [] };
+
+    /** Without `file`, nothing is read or saved. A run that finished, or that ran on other scripts, is not resumed. */
+    constructor(private readonly file: string | undefined) {
+        const saved = file && fs.existsSync(file) ? (JSON.parse(fs.readFileSync(file, "utf8")) as State) : undefined;
+        if (saved?.scripts === this.state.scripts && !isComplete(saved)) {
+            this.state = saved;
         }
     }
 
     pointsOf(scenario: string): string[] | undefined {
-        return this.begun.has(scenario) ? this.kept.points[scenario] : undefined;
+        return this.state.points[scenario];
     }
 
-    /** The scenario begins anew. */
+    /** Starts the scenario over. */
     keepPoints(scenario: string, points: string[]): void {
-        this.begun.add(scenario);
-        this.kept.scripts[scenario] = this.scripts;
-        this.kept.points[scenario] = points;
-        this.kept.rows = this.kept.rows.filter((row) => row.scenario !== scenario);
+        this.state.points[scenario] = points;
+        this.state.rows = this.state.rows.filter((row) => row.scenario !== scenario);
         this.save();
     }
 
-    /** What failed is tried again. */
     has(scenario: string, point: string): boolean {
-        return this.kept.rows.some((row) => row.scenario === scenario && row.point === point && row.verdict !== "fail");
+        return hasResult(this.state, scenario, point);
     }
 
-    keep(row: Omit<Row, "commit">): void {
-        this.kept.rows = this.kept.rows.filter(
+    keep(row: Row): void {
+        const others = this.state.rows.filter(
             ({ scenario, point }) => scenario !== row.scenario || point !== row.point,
         );
-        this.kept.rows.push({ ...row, commit: this.commit });
+        this.state.rows = [...others, row];
         this.save();
+    }
+
+    /** The totals, including the results of the run that this one resumed. */
+    summary(): string[] {
+        return summarize(this.state.points, this.state.rows);
     }
 
     private save(): void {
-        if (this.folder) {
-            const { points, rows } = this.kept;
-            fs.writeFileSync(path.join(this.folder, FILE), `${JSON.stringify(this.kept, undefined, 1)}\n`);
-            fs.writeFileSync(path.join(this.folder, "interruptions.md"), render(SCENARIOS, points, rows));
+        if (this.file) {
+            fs.mkdirSync(path.dirname(this.file), { recursive: true });
+            fs.writeFileSync(this.file, JSON.stringify(this.state));
         }
     }
 }

@@ -1,12 +1,11 @@
-// The commonest client of etcd: a kube-apiserver keeps its objects in a cluster of this program, by certificate, and makes more of them while
-// that cluster grows, loses a disk, shrinks, gets new certificates and another minor of etcd.
+// A kube-apiserver stores its objects in the cluster and logs in with a client certificate. It keeps creating objects
+// while the cluster scales, loses a disk, renews its certificates and upgrades etcd.
 import assert from "assert";
 import * as fs from "fs";
 import * as path from "path";
 
 import { CoreV1Api, KubeConfig } from "@kubernetes/client-node";
 
-import { commit } from "../../../tools/support/commit";
 import { ETCD, NEWEST_ETCD } from "../../../tools/toolchain/pins";
 import { mountSecret } from "../../support/e2e/application-secret";
 import { endingTomorrow } from "../../support/certificates";
@@ -22,7 +21,7 @@ import { trustAs } from "../../support/trust";
 const CLIENT = "kubernetes";
 const NAMESPACE = "default";
 
-/** What docs/clients.md says that a kube-apiserver needs. */
+/** The settings that docs/clients.md gives for a kube-apiserver. */
 const SETTINGS = {
     replicas: 3,
     tlsClientAuth: "true",
@@ -31,7 +30,7 @@ const SETTINGS = {
     },
 };
 
-/** What a kube-apiserver is told of its Secret. */
+/** Mounts the client's Secret, and returns the etcd options for a kube-apiserver. */
 async function mounted(stack: EtcdStack, folder: string): Promise<Store> {
     await mountSecret(stack, CLIENT, folder);
     const file = (name: string) => path.join(folder, name);
@@ -46,8 +45,8 @@ interface Key {
 }
 
 /**
- * Members ask this process for a certificate as well. Not for the application's: etcd answers JSON to nobody whose certificate has a common name. The
- * key of the CA is in the stack's state.
+ * Gives this process a client certificate, signed with the CA key from the stack's state. It cannot use the application's
+ * certificate, because etcd's JSON gateway rejects certificates that have a common name.
  */
 async function trustAsNobody(stack: EtcdStack, ca: string): Promise<void> {
     const state = JSON.parse(await stack.exported("--show-secrets")) as { deployment: { resources: Key[] } };
@@ -59,7 +58,7 @@ async function trustAsNobody(stack: EtcdStack, ca: string): Promise<void> {
     trustAs({ cert: files["tls.crt"], key: files["tls.key"] }, `${stack.namespace}/${stack.name}`, ca);
 }
 
-/** Makes objects, one after the other, until it is stopped. */
+/** Creates ConfigMaps one at a time until it is stopped. */
 class Load {
     readonly made: string[] = [];
     readonly failures: string[] = [];
@@ -90,33 +89,8 @@ class Load {
     }
 }
 
-const RECORD = path.join(__dirname, "../../../docs/kube-apiserver.md");
-
-/** What happened to the cluster, and what came of the objects meanwhile. */
-interface Row {
-    what: string;
-    made: number;
-    failed: number;
-    /** Of the whole step. */
-    seconds: number;
-    /** The longest time without a new object. */
-    gap: number;
-}
-
-const render = (rows: Row[], reasons: string[]) => `# A kube-apiserver as a client
-
-A kube-apiserver keeps its objects in a cluster of three members, and logs in by certificate, as [docs/clients.md](clients.md#certificates-instead-of-passwords) says. One client makes
-ConfigMaps through it, one after the other. At the end all that were made are there. Made by \`npm run test:drills -- --grep kube-apiserver\` on ${new Date().toISOString().slice(0, 10)}, ${commit()}.
-
-| what happens to the cluster | seconds | objects made | not made | longest time without one |
-|---|---|---|---|---|
-${rows.map(({ what, made, failed, seconds, gap }) => `| ${what} | ${seconds.toFixed(0)} | ${made} | ${failed} | ${gap.toFixed(1)} s |`).join("\n")}
-
-${reasons.length > 0 ? `Those that were not made: ${reasons.join("; ")}.` : "None failed."}
-`;
-
 describe("a kube-apiserver", () => {
-    it("keeps its objects in the cluster, whatever happens to members meanwhile", async function () {
+    it("loses no object while members are added, replaced and restarted", async function () {
         this.timeout(2_400_000);
         await EtcdStack.with(SETTINGS, async (stack) => {
             await stack.upped();
@@ -133,11 +107,11 @@ describe("a kube-apiserver", () => {
                 const api = config.makeApiClient(CoreV1Api);
                 const load = new Load(api);
                 const steps: [string, () => Promise<unknown>][] = [
-                    ["it grows from 3 to 5 members", () => stack.configure({ replicas: 5 }).then(() => stack.upped())],
-                    ["a member loses its disk", () => loseDiskOf(stack, 1).then(() => view.settled(5))],
-                    ["it shrinks from 5 to 3", () => stack.configure({ replicas: 3 }).then(() => stack.upped())],
+                    ["scale from 3 to 5", () => stack.configure({ replicas: 5 }).then(() => stack.upped())],
+                    ["replace a lost disk", () => loseDiskOf(stack, 1).then(() => view.settled(5))],
+                    ["scale from 5 to 3", () => stack.configure({ replicas: 3 }).then(() => stack.upped())],
                     [
-                        "it gets new certificates",
+                        "renew the certificates",
                         async () => {
                             await stack.imported(endingTomorrow(await stack.exported()));
                             await stack.upped();
@@ -145,25 +119,28 @@ describe("a kube-apiserver", () => {
                         },
                     ],
                     [
-                        `etcd ${ETCD} becomes ${NEWEST_ETCD}`,
+                        `upgrade etcd ${ETCD} to ${NEWEST_ETCD}`,
                         () => stack.configure({ version: NEWEST_ETCD }).then(() => stack.upped()),
                     ],
                 ];
-                const rows: Row[] = [];
                 for (const [what, step] of steps) {
                     const [made, failed] = [load.made.length, load.failures.length];
                     load.gap = new Gap();
                     const begin = performance.now();
                     await step();
                     load.gap.mark();
-                    const row = { what, made: load.made.length - made, failed: load.failures.length - failed };
-                    const seconds = (performance.now() - begin) / 1000;
-                    rows.push({ ...row, seconds, gap: load.gap.longest / 1000 });
-                    assert.ok(row.made > 0, `nothing was made during: ${what}`);
+                    const seconds = ((performance.now() - begin) / 1000).toFixed(0);
+                    const created = load.made.length - made;
+                    console.log(
+                        `      ${what}: ${seconds} s, ${created} objects created, ${load.failures.length - failed} failed, ` +
+                            `longest gap ${(load.gap.longest / 1000).toFixed(1)} s`,
+                    );
+                    assert.ok(created > 0, `no object was created during this step: ${what}`);
                 }
                 await load.stop();
+                new Set(load.failures).forEach((reason) => console.log(`      a create failed: ${reason}`));
                 const { items } = await api.listNamespacedConfigMap({ namespace: NAMESPACE });
-                // Out of what it has watched, not read anew.
+                // Resource version 0 is served from the kube-apiserver's watch cache, not from etcd.
                 const watched = await api.listNamespacedConfigMap({ namespace: NAMESPACE, resourceVersion: "0" });
                 for (const list of [items, watched.items]) {
                     const names = new Set(list.map(({ metadata }) => metadata!.name));
@@ -172,7 +149,6 @@ describe("a kube-apiserver", () => {
                         [],
                     );
                 }
-                fs.writeFileSync(RECORD, render(rows, [...new Set(load.failures)]));
             } finally {
                 server.stop();
             }

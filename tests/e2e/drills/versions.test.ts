@@ -1,28 +1,24 @@
-// Each minor of etcd that the settings allow, from the first member to the last: what the scripts ask of etcd is not the same in all of them. Upgrades
-// and the way back are cases 34 and 34b of the fault matrix. Writes docs/versions.md when all have passed.
+// Takes each supported etcd minor version through the same steps, because the scripts use etcd differently in each.
+// Upgrades and downgrades are cases 34 and 34b of the fault matrix.
 import assert from "assert";
-import * as fs from "fs";
-import * as path from "path";
 
 import { IMAGES, otherTag } from "../../../tools/dev-cluster/kubernetes/images";
-import { commit } from "../../../tools/support/commit";
-import { ETCD, KUBERNETES, OTHER_ETCDS } from "../../../tools/toolchain/pins";
+import { ETCD, OTHER_ETCDS } from "../../../tools/toolchain/pins";
 import { loseDiskOf } from "../../support/e2e/disks";
 import { EtcdView } from "../../support/e2e/etcd";
 import { EtcdStack, type Settings } from "../../support/e2e/stack";
 import { login } from "../../support/shell/client";
 
-const PAGE = path.join(__dirname, "../../../docs/versions.md");
 const VERSIONS = [...Object.keys(OTHER_ETCDS), ETCD].sort();
-const STEPS = ["three members, TLS", "to five", "back to three", "a lost disk", "another password"];
+const STEPS = ["create 3 members", "scale to 5", "scale to 3", "replace a lost disk", "rotate the password"];
 
-/** The oldest is published as a module only in a patch that is older than any that users may run. */
+/** The program refuses the only 3.4 patch that is available as a Go module, so that image is declared as an allowed patch. */
 const settingsOf = (version: string): Settings =>
     version.startsWith("3.4.")
         ? { version: "3.4.42", allowVulnerableVersion: "true", image: IMAGES[otherTag(version)]!.name }
         : { version };
 
-/** The hash of each member's data at that revision. etcd 3.4 tells it to etcdctl alone. */
+/** The hash of each member's data at a revision. etcd 3.4 reports it only through etcdctl. */
 const hashes = (stack: EtcdStack, revision: number) =>
     Promise.all(
         [0, 1, 2].map(async (ordinal) => {
@@ -33,10 +29,8 @@ const hashes = (stack: EtcdStack, revision: number) =>
     );
 
 describe("etcd", () => {
-    const rows: string[] = [];
-
     for (const version of VERSIONS) {
-        it(`${version} forms a cluster, grows, shrinks, heals and changes its password`, async () => {
+        it(`${version} bootstraps, scales, replaces a lost disk and rotates the root password`, async () => {
             await EtcdStack.with({ replicas: 3, tls: "generated", ...settingsOf(version) }, async (stack) => {
                 const took: string[] = [];
                 const step = async (work: () => Promise<unknown>) => {
@@ -63,7 +57,7 @@ describe("etcd", () => {
                     await loseDiskOf(stack, 1);
                     await stack.kubectl("wait", "--for=create", `pod/${stack.name}-1`, "--timeout=120s");
                     await stack.kubectl("wait", "--for=condition=Ready", `pod/${stack.name}-1`, "--timeout=300s");
-                    assert.notDeepEqual(await view.complete(3), before, "another member has taken its place");
+                    assert.notDeepEqual(await view.complete(3), before, "a new member has replaced the old one");
                 });
                 await writer.stop();
                 assert.deepEqual(await writer.lost(view.endpoint), []);
@@ -75,28 +69,8 @@ describe("etcd", () => {
                 });
                 await login(view.endpoint, "another-password");
                 await assert.rejects(login(view.endpoint, view.password), /authentication failed/);
-                rows.push(`| ${version} | ${took.join(" | ")} |`);
+                console.log(`      etcd ${version}: ${STEPS.map((name, i) => `${name} ${took[i]}`).join(", ")}`);
             });
         });
     }
-
-    after("the page", () => {
-        if (rows.length === VERSIONS.length) {
-            fs.writeFileSync(PAGE, text(rows));
-        }
-    });
 });
-
-const text = (rows: string[]) => `# Versions of etcd
-
-Each minor that [\`version\`](../README.md#configuration) allows was taken through the same steps on a real Kubernetes, with clients that wrote all the time. No acknowledged write was lost, and
-all members had the same data at the end. The seconds are those of the whole \`pulumi up\`, or until the pod was Ready.
-
-Made by \`npm run test:drills -- --grep 'etcd 3'\` on ${new Date().toISOString().slice(0, 10)}, ${commit()}, with Kubernetes ${KUBERNETES}.
-
-| etcd | ${STEPS.join(" | ")} |
-|---|${STEPS.map(() => "---|").join("")}
-${rows.join("\n")}
-
-Upgrades from the oldest to the newest under load, and the way back, are cases 34 and 34b of [the fault matrix](reliability.md), which says when each ran last.
-`;

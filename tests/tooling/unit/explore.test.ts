@@ -7,7 +7,6 @@ import * as path from "path";
 
 import { ACTIONS } from "../../chaos/explore/actions";
 import { byDesign, wasDisturbed } from "../../chaos/explore/design";
-import { FOUND } from "../../chaos/explore/found";
 import { generate } from "../../chaos/explore/generate";
 import { History, type Ack, type ListSeen } from "../../chaos/explore/history";
 import {
@@ -21,12 +20,12 @@ import { divergence, lostWrites, secondCluster } from "../../chaos/explore/oracl
 import { known } from "../../chaos/explore/known";
 import { copyWithout, REVERTED } from "../../chaos/explore/reverted";
 import { parse, print, type Sequence } from "../../chaos/explore/sequence";
-import { render } from "../../chaos/explore/report";
-import { read, seedsOf, write } from "../../chaos/explore/rows";
+import { finishedSeeds, Records } from "../../chaos/explore/records";
 import { scriptsHash } from "../../chaos/explore/scripts-hash";
 import { SAMPLE, seedsToRun, settingsOf } from "../../chaos/explore/settings";
 import { scriptNames, SCRIPTS } from "../../support/shell/directory";
 import { environmentOf } from "../../../tools/cli/explore";
+import { cacheDirectory } from "../../../tools/support/paths";
 import { shrink } from "../../chaos/explore/shrink";
 import type { Violation } from "../../chaos/explore/violation";
 
@@ -487,49 +486,6 @@ describe("what is known", () => {
         const names = new Set(ACTIONS.map(({ name }) => name));
         known.forEach(({ steps }) => steps.forEach(({ action }) => assert.ok(names.has(action), action)));
     });
-
-    it("becomes a document: what ran where, what failed, what was found", () => {
-        const actions = ["scale", "scale"];
-        const row = { seed: 1, scripts: "new", commit: "commit b", size: 3, actions, seconds: 10, acknowledged: 5 };
-        const violations = [{ rule: "lost writes", what: "one" }];
-        const shortest = "size 3\nscale {} 0";
-        const rows = [
-            { ...row, scripts: "old", commit: "commit a", violations },
-            { ...row, violations: [] },
-            { ...row, seed: 2, violations, shortest },
-            { ...row, seed: 4, violations: [] },
-            { ...row, seed: 5, commit: "commit c", violations: [] },
-        ];
-        const reverted = [{ fault: 9, again: "mixes", scripts: "new", commit: "commit b", violations }];
-        const text = render({ sequences: rows, reverted }, "new");
-        assert.match(text, /\| old \| commit a \| 1 \| 1 \| 1 \| 2 \| 5 \| 10 \|/);
-        assert.match(text, /\| new, those of now \| commit b \| 1-2, 4 \| 3 \| 1 \| 6 \| 15 \| 30 \|/);
-        assert.match(text, /\| new, those of now \| commit c \| 5 \| 1 \| 0 \| 2 \| 5 \| 10 \|/);
-        assert.match(text, /\| scale \| 8 \| 4 \|/);
-        assert.equal(text.match(/^Seed \d+ failed/gm)?.length, 1);
-        assert.match(text, /Seed 2 failed: lost writes: one\n\n```\nsize 3\nscale \{\} 0\n```/);
-        assert.match(text, /\| 9 \| mixes \| lost writes \| commit b \|/);
-        assert.match(text, /## What it found/);
-        const changed = render({ sequences: rows, reverted }, "newer");
-        assert.match(changed, /No sequence has run on the scripts of now yet/);
-        assert.doesNotMatch(changed, /\| scale \|/);
-    });
-});
-
-describe("what the generator met by itself", () => {
-    it("is a fault of the scripts of before, whose sequence failed on them", () => {
-        const failed = new Set(
-            read()
-                .sequences.filter(({ scripts, violations }) => scripts === "5cd124b" && violations.length > 0)
-                .map(({ seed }) => seed),
-        );
-        const seeds = FOUND.flatMap((each) => each.seeds ?? []);
-        assert.ok(seeds.length > 0);
-        assert.deepEqual(
-            seeds.filter((seed) => !failed.has(seed)),
-            [],
-        );
-    });
 });
 
 describe("a mending", () => {
@@ -549,19 +505,36 @@ describe("a mending", () => {
 });
 
 describe("what ran", () => {
-    const row = { commit: "c", size: 3, actions: [], seconds: 1, acknowledged: 1, violations: [] };
+    const row = { actions: 2, acknowledged: 5, violations: [] };
     const folder = fs.mkdtempSync(path.join(os.tmpdir(), "explore-"));
     after(() => fs.rmSync(folder, { recursive: true }));
 
-    it("is gone on with where it stopped, on the same scripts", () => {
-        const file = path.join(folder, "rows.json");
-        const next = (scripts: string) => [...seedsToRun({ seed: 1, count: 3, done: seedsOf(scripts, read(file)) })];
-        assert.deepEqual(next("a"), [1, 2, 3]);
-        const kept = { sequences: [3, 9, 4].map((seed) => ({ ...row, seed, scripts: "a" })), reverted: [] };
-        write(kept, file);
-        assert.deepEqual(read(file), kept);
-        assert.deepEqual(next("a"), [1, 2, 5], "gaps are filled first");
-        assert.deepEqual(next("b"), [1, 2, 3]);
+    it("is skipped by the next run, which fills the gaps first", () => {
+        const directory = path.join(folder, "resumed");
+        const next = () => [...seedsToRun({ seed: 1, count: 3, done: finishedSeeds(directory) })];
+        assert.deepEqual(next(), [1, 2, 3]);
+        const records = new Records({ directory, isResumable: true });
+        [3, 9, 4].forEach((seed) => records.keep({ ...row, seed }));
+        new Records({ directory, isResumable: false }).keep({ ...row, seed: 1 });
+        assert.deepEqual(next(), [1, 2, 5]);
+    });
+
+    it("is summed up over all runs, with the last result of each seed", () => {
+        const directory = path.join(folder, "summed");
+        const open = (isResumable = true) => new Records({ directory, isResumable });
+        const violations = ["one", "two"].map((what) => ({ rule: "lost writes", what }));
+        open().keep({ ...row, seed: 1, violations });
+        open().keep({ ...row, seed: 2, violations });
+        open().keep({ ...row, seed: 1, excused: "no quorum" });
+        const last = open();
+        last.keep({ ...row, seed: 3, excused: "no quorum" });
+        assert.deepEqual(last.summary(), [
+            "3 sequences: 2 passed, 1 failed; 6 actions, 15 acknowledged writes",
+            "2 needed a manual remediation: no quorum",
+            "seed 2 failed: lost writes",
+            `reports: ${directory}`,
+        ]);
+        assert.match(open(false).summary()[0]!, /^0 sequences/);
     });
 
     it("is of the scripts that a member runs, whatever becomes of comments and of other scripts", () => {
@@ -584,25 +557,35 @@ describe("what ran", () => {
 describe("what a run is told", () => {
     it("is the sample without anything, and what the command says", () => {
         const defined = Object.entries(settingsOf({})).filter(([, value]) => value !== undefined);
-        const sample = { ...SAMPLE, done: [], minutes: Infinity, jobs: 2, shrinkMinutes: 0, isSample: true };
+        const sample = {
+            ...SAMPLE,
+            done: [],
+            minutes: Infinity,
+            jobs: 2,
+            shrinkMinutes: 0,
+            isResumable: false,
+            isSample: true,
+        };
         assert.deepEqual(Object.fromEntries(defined), sample);
         assert.equal(settingsOf({ EXPLORE_SEED: "7" }).count, 1);
         assert.equal(settingsOf({ EXPLORE_SEED: "7", EXPLORE_MINUTES: "5" }).count, Infinity);
         assert.throws(() => settingsOf({ EXPLORE_MINUTES: "soon" }), /minutes: a number is wanted, not "soon"/);
-        const told = (options: Parameters<typeof environmentOf>[0], commit?: string) => {
-            const { EXPLORE_REPORTS, ...rest } = environmentOf(options, commit);
-            assert.ok(EXPLORE_REPORTS);
-            return rest;
-        };
-        const given = { EXPLORE_SEED: "1", EXPLORE_COUNT: "2", SCRIPTS_UNDER_TEST: "/x" };
-        assert.deepEqual(told({ scripts: "/x", count: "2" }), given);
-        // What came of a folder of scripts that nobody else has is no record; of a commit's it is one.
-        assert.deepEqual(told({ scripts: "/x", count: "2", seed: "5" }, "abc"), {
-            ...given,
-            EXPLORE_SEED: "5",
-            EXPLORE_KEPT: "abc",
+        assert.deepEqual(environmentOf({ scripts: "/x", count: "2" }), {
+            EXPLORE_SEED: "1",
+            EXPLORE_COUNT: "2",
+            EXPLORE_DIRECTORY: cacheDirectory("exploration", "others"),
+            SCRIPTS_UNDER_TEST: "/x",
         });
-        assert.equal(told({ seed: "5" }).EXPLORE_KEPT, scriptsHash());
-        assert.equal(told({ sequence: "known.txt" }).EXPLORE_KEPT, undefined);
+    });
+
+    it("is resumable for generated sequences on the shipped scripts or on those of a commit", () => {
+        const saved = (...args: Parameters<typeof environmentOf>) => {
+            const { directory, isResumable } = settingsOf({ ...environmentOf(...args), EXPLORE_SEQUENCE: undefined });
+            return [path.relative(cacheDirectory("exploration"), directory!), isResumable];
+        };
+        assert.deepEqual(saved({ seed: "5" }), [scriptsHash(), true]);
+        assert.deepEqual(saved({ scripts: "/x", seed: "5" }, "abc"), ["abc", true]);
+        assert.deepEqual(saved({ scripts: "/x" }), ["others", false]);
+        assert.deepEqual(saved({ sequence: "known.txt" }), [scriptsHash(), false]);
     });
 });

@@ -1,4 +1,4 @@
-// The parts of the interruptions that need no cluster: which points are a sample, what is known from an earlier run, the document.
+// The parts of the interruption suite that need no cluster: the sample, the resume state and the summary.
 import assert from "assert";
 import * as fc from "fast-check";
 import * as fs from "fs";
@@ -6,15 +6,8 @@ import * as os from "os";
 import * as path from "path";
 
 import { Records } from "../../chaos/interruptions/records";
-import { render } from "../../chaos/interruptions/report";
 import { sampleOf } from "../../chaos/interruptions/sample";
 import { SCENARIOS } from "../../chaos/interruptions/scenarios";
-
-let folder: string;
-
-beforeEach(() => void (folder = fs.mkdtempSync(path.join(os.tmpdir(), "interruptions-"))));
-
-afterEach(() => fs.rmSync(folder, { recursive: true, force: true }));
 
 describe("a sample of the points", () => {
     it("is the same for the same list, a part of it, and never empty", () => {
@@ -38,46 +31,57 @@ describe("a sample of the points", () => {
     });
 });
 
-describe("the records of interruptions", () => {
+describe("the records of the interruption suite", () => {
     const point = "start: right after etcdctl member add";
-    const row = (verdict: "pass" | "fail") => ({ scenario: "join", point, verdict, seconds: 1, commit: "commit a" });
+    const row = (verdict: "pass" | "fail") => ({ scenario: "join", point, verdict });
+    let directory: string;
+    let file: string;
 
-    it("go on where a run was stopped, and try again what failed", () => {
-        const first = new Records(folder);
+    beforeEach(() => {
+        directory = fs.mkdtempSync(path.join(os.tmpdir(), "interruptions-"));
+        file = path.join(directory, "not-created-yet", "records.json");
+    });
+    afterEach(() => fs.rmSync(directory, { recursive: true }));
+
+    it("resume a stopped run, and retry the points that failed", () => {
+        const first = new Records(file);
         first.keepPoints("join", [point]);
         first.keep(row("fail"));
-        assert.deepEqual(new Records(folder).pointsOf("join"), [point]);
-        assert.equal(new Records(folder).has("join", point), false);
+        assert.deepEqual(new Records(file).pointsOf("join"), [point]);
+        assert.equal(new Records(file).has("join", point), false);
         first.keep(row("pass"));
-        assert.equal(new Records(folder).has("join", point), true);
-        assert.match(fs.readFileSync(path.join(folder, "interruptions.md"), "utf8"), /^1 points: 1 passed/m);
+        assert.equal(new Records(file).has("join", point), true);
+        assert.deepEqual(new Records(file).summary(), ["1 points: 1 passed, 0 failed, 0 not reached, 0 not run"]);
     });
 
-    it("are forgotten when the scripts are others, or everything has passed", () => {
-        const first = new Records(folder);
+    it("start over after a complete run, or when the scripts have changed", () => {
+        const first = new Records(file);
         SCENARIOS.forEach(({ id }) => first.keepPoints(id, []));
-        assert.equal(new Records(folder).pointsOf("join"), undefined);
+        assert.equal(new Records(file).pointsOf("join"), undefined);
         first.keepPoints("join", [point]);
-        assert.deepEqual(new Records(folder).pointsOf("join"), [point]);
-        const file = path.join(folder, "interruptions.json");
-        fs.writeFileSync(file, fs.readFileSync(file, "utf8").replace(/"join": "../, '"join": "--'));
-        assert.equal(new Records(folder).pointsOf("join"), undefined);
+        assert.deepEqual(new Records(file).pointsOf("join"), [point]);
+        fs.writeFileSync(file, fs.readFileSync(file, "utf8").replace(/"scripts":"../, '"scripts":"--'));
+        assert.equal(new Records(file).pointsOf("join"), undefined);
     });
 
-    it("of a scenario stay until it begins anew", () => {
-        const passed = () => /(\d+) passed/.exec(fs.readFileSync(path.join(folder, "interruptions.md"), "utf8"))?.[1];
-        new Records(folder).keep(row("pass"));
-        new Records(folder).keepPoints("leave", [point]);
-        assert.equal(passed(), "1");
-        new Records(folder).keepPoints("join", [point]);
-        assert.equal(passed(), "0");
+    it("keep the results of a scenario until that scenario starts over", () => {
+        new Records(file).keep(row("pass"));
+        new Records(file).keepPoints("leave", [point]);
+        assert.equal(new Records(file).has("join", point), true);
+        new Records(file).keepPoints("join", [point]);
+        assert.equal(new Records(file).has("join", point), false);
     });
 
-    it("become a document that names what did not pass", () => {
-        const rows = [row("pass"), { ...row("fail"), point: "another", reason: "a second cluster" }];
-        const text = render(SCENARIOS, { join: [point, "another", "a third"] }, rows);
-        assert.match(text, /^3 points: 1 passed, 1 failed, 0 not reached, 1 not run\.$/m);
-        assert.match(text, /^\| join \| .* \| 3 \| 1 \| 1 \| 0 \| 1 \| 2 \| commit a \|$/m);
-        assert.match(text, /^\* join, another: fail, a second cluster$/m);
+    it("name the points that did not pass in the summary", () => {
+        const records = new Records(undefined);
+        records.keepPoints("join", [point, "second", "third", "fourth"]);
+        records.keep(row("pass"));
+        records.keep({ ...row("fail"), point: "second", reason: "a second cluster" });
+        records.keep({ scenario: "join", point: "third", verdict: "not reached" });
+        assert.deepEqual(records.summary(), [
+            "4 points: 1 passed, 1 failed, 1 not reached, 1 not run",
+            "join, second: fail, a second cluster",
+            "join, third: not reached",
+        ]);
     });
 });

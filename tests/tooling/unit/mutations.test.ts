@@ -10,7 +10,7 @@ import { explanations, stale } from "../../../tools/test-runner/mutations/explai
 import { findGuards } from "../../../tools/test-runner/mutations/guards";
 import { instrument } from "../../../tools/test-runner/mutations/instrument";
 import { type Mutant, mutantsOf } from "../../../tools/test-runner/mutations/mutants";
-import { render } from "../../../tools/test-runner/mutations/report";
+import { summarize } from "../../../tools/test-runner/mutations/report";
 import { parse } from "../../../tools/test-runner/mutations/syntax";
 import { scripts, testFiles } from "../../../tools/test-runner/mutations/files";
 import { batches, tryMutant, unitsFor } from "../../../tools/test-runner/mutations/try";
@@ -174,18 +174,20 @@ describe("mutants of the scripts", () => {
         );
     });
 
-    it("are counted in the document", async () => {
-        const mutants = (await allMutants()).filter(({ guard }) => guard.file === "lib/common.sh").slice(0, 4);
-        const [caught, explained, survivor] = mutants;
-        const answers = new Map([
+    it("are counted in the summary, where one without a result is a survivor", async () => {
+        const mutants = (await allMutants()).slice(0, 4);
+        const [caught, explained, survivor, untried] = mutants;
+        const outcomes = new Map([
             [caught, { result: "caught" as const }],
             [survivor, { result: "survived" as const }],
         ]);
-        const known = { get: (mutant: Mutant) => answers.get(mutant) };
-        const document = render(mutants, known, new Map([[explained!.id, "it only saves time"]]));
-        assert.match(document, /^\| all \| \d \| 4 \| 1 \| 1 \| 1 \| 1 \|$/m);
-        assert.match(document, new RegExp(`## Survived\n\n\\* .${survivor!.id}`));
-        assert.match(document, /it only saves time/);
+        const records = { get: (mutant: Mutant) => outcomes.get(mutant) };
+        const { survivors, totals } = summarize(mutants, records, new Set([explained!.id]));
+        assert.equal(totals, "4 mutants, 1 caught, 2 survived, 1 explained");
+        assert.deepEqual(
+            survivors.map((line) => line.split("  line ")[0]),
+            [`survived: ${survivor!.id}`, `no answer: ${untried!.id}`],
+        );
     });
 });
 

@@ -11,7 +11,7 @@ import { findGuards } from "./guards";
 import { type Mutant, mutantsOf } from "./mutants";
 import { type FileUnit, reach } from "./reach";
 import { Records } from "./records";
-import { writeReport } from "./report";
+import { summarize } from "./report";
 import { Runner } from "./runner";
 import { type Outcome, tryMutant } from "./try";
 
@@ -56,10 +56,10 @@ export async function testMutations(options: Options): Promise<number> {
     if (reason) {
         throw new Error(reason);
     }
-    return withLock(cacheDirectory("mutations", "lock"), "the mutations", () => tryAll(all, chosen, options));
+    return withLock(cacheDirectory("mutations", "lock"), "the mutations", () => tryAll(chosen, options));
 }
 
-async function tryAll(all: Mutant[], chosen: Mutant[], options: Options): Promise<number> {
+async function tryAll(chosen: Mutant[], options: Options): Promise<number> {
     const env = await functionsEnvironment();
     const runners = Array.from({ length: Number(options.jobs ?? 2) }, () => new Runner(env));
     process.once("exit", () => runners.forEach((runner) => runner.end()));
@@ -79,10 +79,10 @@ async function tryAll(all: Mutant[], chosen: Mutant[], options: Options): Promis
         const place = `${++done}/${open.length}`;
         say(`${place} ${mutant.id}: ${describe(outcome)} (${duration(Date.now() - began)})`);
     });
-    if (chosen.length === all.length) {
-        writeReport(all, records, explanations());
-    }
-    return summarize(chosen, records, explained);
+    const { survivors, totals } = summarize(chosen, records, explained);
+    survivors.forEach((line) => say(line));
+    process.stdout.write(`${totals}\n`);
+    return survivors.length === 0 ? 0 : 1;
 }
 
 /** One more try for a run that told nothing: the machine may have been too busy. */
@@ -99,16 +99,3 @@ async function answer(mutant: Mutant, units: FileUnit[], runner: Runner): Promis
 
 const describe = (outcome: Outcome | undefined) =>
     !outcome ? "NO ANSWER" : outcome.result === "caught" ? `caught by "${outcome.by}"` : outcome.result.toUpperCase();
-
-function summarize(chosen: Mutant[], records: Records, explained: Set<string>): number {
-    const rest = chosen.filter(({ id }) => !explained.has(id));
-    const caught = rest.filter((mutant) => records.get(mutant)?.result === "caught");
-    const survivors = rest.filter((mutant) => !caught.includes(mutant));
-    for (const mutant of survivors) {
-        const { guard, id } = mutant;
-        say(`${records.get(mutant)?.result ?? "no answer"}: ${id}  line ${guard.line}: ${guard.source}`);
-    }
-    const numbers = [`${chosen.length} mutants`, `${caught.length} caught`, `${survivors.length} survived`];
-    process.stdout.write(`${numbers.join(", ")}, ${chosen.length - rest.length} explained\n`);
-    return survivors.length === 0 ? 0 : 1;
-}
