@@ -1,5 +1,5 @@
 /** All programs that a local Kubernetes is made of. */
-import { resolveTools } from ".";
+import { resolveTools } from "./index";
 import { systemTools } from "./packages";
 
 const SYSTEM = ["containerd", "ctr", "containerd-shim-runc-v2", "runc", "bridge", "busybox", "catatonit"];

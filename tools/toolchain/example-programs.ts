@@ -6,7 +6,7 @@ import { npmPackage } from "../codegen/package/npm-package";
 import { step } from "../support/progress";
 import { cacheDirectory, CHECKOUT } from "../support/paths";
 import { must } from "../support/run";
-import { resolveTools } from ".";
+import { resolveTools } from "./index";
 
 /** What they find above themselves, as in the checkout. */
 const SHARED = ["components", "node_modules", "tsconfig.json", "tsconfig.pulumi.json"];

@@ -10,7 +10,7 @@ import { withLock } from "../support/lock";
 import { cacheDirectory, CHECKOUT } from "../support/paths";
 import { say, step } from "../support/progress";
 import { isKnownUnreachable, rememberUnreachable } from "./download";
-import { resolveTools } from ".";
+import { resolveTools } from "./index";
 import { find } from "./packages";
 import { standIns } from "./stand-ins";
 
