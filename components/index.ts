@@ -2,7 +2,7 @@
 import type { ComponentResourceOptions } from "@pulumi/pulumi";
 
 import type { EtcdClusterArgs } from "./etcd-cluster/args";
-import { EtcdCluster as Component } from "./etcd-cluster/cluster";
+import { EtcdCluster as Component } from "./etcd-cluster";
 
 export * from "./etcd-cluster/args";
 

@@ -15,18 +15,20 @@ const read = (file: string) => fs.readFileSync(path.join(ROOT, file), "utf8");
 
 /** What stands behind `@default` above each argument. */
 function documentedDefaults(): Map<string, string> {
-    const file = ts.createSourceFile(
-        "args.ts",
-        read("components/etcd-cluster/args/index.ts"),
-        ts.ScriptTarget.Latest,
-        true,
-    );
-    const args = file.statements.filter(ts.isInterfaceDeclaration).find(({ name }) => name.text === "EtcdClusterArgs")!;
+    const directory = "components/etcd-cluster/args";
+    const interfaces = fs.readdirSync(path.join(ROOT, directory)).flatMap((name) => {
+        const file = ts.createSourceFile(name, read(`${directory}/${name}`), ts.ScriptTarget.Latest, true);
+        return file.statements.filter(ts.isInterfaceDeclaration);
+    });
+    const declarationOf = (wanted: string) => interfaces.find(({ name }) => name.text === wanted)!;
+    const topics = declarationOf("EtcdClusterArgs").heritageClauses![0]!.types;
     return new Map(
-        args.members.map((member) => {
-            const tag = ts.getJSDocTags(member).find(({ tagName }) => tagName.text === "default");
-            return [(member.name as ts.Identifier).text, ts.getTextOfJSDocComment(tag?.comment) ?? ""];
-        }),
+        topics
+            .flatMap(({ expression }) => [...declarationOf(expression.getText()).members])
+            .map((member) => {
+                const tag = ts.getJSDocTags(member).find(({ tagName }) => tagName.text === "default");
+                return [(member.name as ts.Identifier).text, ts.getTextOfJSDocComment(tag?.comment) ?? ""];
+            }),
     );
 }
 

@@ -1,0 +1,79 @@
+// For each argument of EtcdCluster: values that are fine, values that are not, and what it comes to when it is not set. An argument
+// without an entry is an error of the type check, and of the tests that read this.
+import type { EtcdClusterArgs } from "../../../../components";
+import type { EtcdOptions } from "../../../../components/etcd-cluster/config/options";
+import { ACCESS } from "./access";
+import type { Cases } from "./cases";
+import { MEMBERS } from "./members";
+import { NETWORK } from "./network";
+import { PODS } from "./pods";
+import { STORAGE } from "./storage";
+
+export { HOSTILE, type Cases } from "./cases";
+
+export const CASES: Record<keyof EtcdClusterArgs, Cases> = { ...MEMBERS, ...PODS, ...STORAGE, ...NETWORK, ...ACCESS };
+
+/** Every default, pinned: a change here is a change for every stack that does not set the key. */
+export const DEFAULTS: EtcdOptions = {
+    replicas: 3,
+    name: "infra-etcd-cluster",
+    namespace: "default",
+    version: "3.6.16",
+    allowVulnerableVersion: false,
+    allowDowngrade: false,
+    image: "gcr.io/etcd-development/etcd:v3.6.16",
+    toolboxImage: "docker.io/library/busybox:1.37.0-musl",
+    kubectlImage: "registry.k8s.io/kubectl:v1.34.4",
+    imagePullPolicy: "IfNotPresent",
+    imageRegistry: undefined,
+    etcdFlags: {},
+    enableV2: false,
+    imagePullSecrets: [],
+    tolerations: [],
+    nodeSelector: {},
+    priorityClassName: undefined,
+    topologySpread: "soft",
+    podLabels: {},
+    podAnnotations: {},
+    commonLabels: {},
+    helperResources: {},
+    podSecurity: "fixed",
+    pod: {},
+    serviceAnnotations: {},
+    loadBalancerSourceRanges: [],
+    loadBalancerClass: undefined,
+    memberServices: undefined,
+    initialClusterSize: 3,
+    storageClass: undefined,
+    storageSize: "1Gi",
+    quotaBackendBytes: 2 ** 28,
+    autoCompaction: "1h",
+    defragmentation: "off",
+    storageSelector: {},
+    resources: { requests: { cpu: "100m", memory: "256Mi" }, limits: { memory: "1Gi" } },
+    affinity: "soft",
+    clientServiceType: "ClusterIP",
+    nodePort: undefined,
+    clientNamespaces: [],
+    monitoringNamespace: undefined,
+    egress: "open",
+    apiServerCidrs: [],
+    initialClusterToken: undefined,
+    recoverFrom: undefined,
+    recoverSnapshot: undefined,
+    acceptVolumes: undefined,
+    adopt: false,
+    joinExisting: [],
+    backup: undefined,
+    monitoring: undefined,
+    tls: "generated",
+    tlsSecret: undefined,
+    tlsIssuer: undefined,
+    tlsClientAuth: false,
+    tlsCaGenerations: [1],
+    externalHost: undefined,
+    rootPasswordSecret: undefined,
+    clients: [],
+    jwtKeyGeneration: 0,
+    clusterDomain: "cluster.local",
+};
