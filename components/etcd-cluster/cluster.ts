@@ -7,13 +7,14 @@ import type { EtcdClusterArgs } from "./args";
 import { backupLocation, backups, broughtBack } from "./backup";
 import { frozenInputs, refuseFrozenChanges, refuseProblems } from "./config/guards/immutable";
 import { rolledOut } from "./rollout/running-version";
+import { format1ClusterStateOptions } from "./compat/format-1";
 import { clients } from "./clients";
 import { credentials, recoveryAsked } from "./members/credentials";
 import { externalEndpoint, memberEndpoints } from "./members/endpoints";
 import { hasLater } from "./util/unresolved";
 import { claimVerbs, memberAccess, rolloutAccess } from "./shared/rbac";
 import { disruptionBudget } from "./members/disruption-budget";
-import { marker, MARKER_LAYOUT, markerOptions } from "./members/cluster-state";
+import { marker, WRITTEN_BY_PODS } from "./members/cluster-state";
 import { egressPolicy, networkPolicy } from "./members/network-policy";
 import { recoveryRequest } from "./members/request";
 import { rollout } from "./rollout/job";
@@ -132,7 +133,8 @@ export class EtcdCluster extends pulumi.ComponentResource {
                 (last) =>
                     new k8s.core.v1.ConfigMap(`${name}-formation`, marker(options), {
                         ...children,
-                        ...markerOptions(last !== undefined && last.marker !== MARKER_LAYOUT),
+                        ...WRITTEN_BY_PODS,
+                        ...format1ClusterStateOptions(last),
                     }),
             ),
             request,

@@ -8,7 +8,7 @@ import { backupCronJob } from "./cron-job";
 import { backupGate, beforeChangeJob } from "./gate";
 import { backupMetrics } from "./metrics";
 import { backupResults } from "./results";
-import { markerOptions } from "../members/cluster-state";
+import { WRITTEN_BY_PODS } from "../members/cluster-state";
 import { backupMetricsPolicy } from "../members/network-policy";
 import { restore } from "./restore";
 import { readJobScripts } from "../shared/scripts";
@@ -49,7 +49,7 @@ export function backups(
     const alone = { parent: children.parent };
     const needs = [
         ...account(`${name}-backup`, backupAccess(options), alone),
-        new k8s.core.v1.ConfigMap(`${name}-backup`, backupResults(options), { ...alone, ...markerOptions(false) }),
+        new k8s.core.v1.ConfigMap(`${name}-backup`, backupResults(options), { ...alone, ...WRITTEN_BY_PODS }),
     ];
     const after = (...more: pulumi.Resource[]) => ({
         ...children,

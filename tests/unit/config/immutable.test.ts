@@ -172,7 +172,7 @@ describe("the hook", () => {
         );
         await assert.rejects(
             async () => told(sized("1Gi"), sized("5Gi", layout), well),
-            /storageSize cannot .* together with the program: .* Run pulumi up with "1Gi" first/,
+            /storageSize cannot .* yet: .* cannot resize volumes. Run pulumi up with "1Gi" first/,
         );
     });
 

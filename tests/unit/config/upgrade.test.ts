@@ -42,7 +42,7 @@ describe("a change of version", () => {
         for (const versions of [from("3.7.1", "3.6.16"), from("3.6.16", "3.5.33")]) {
             assert.match(versionRefusals(versions).join(), /set allowDowngrade to true/);
             const allowed = { ...versions, allowDowngrade: true };
-            assert.match(versionRefusals(allowed).join(), /scripts that do not know the way back. Run pulumi up with/);
+            assert.match(versionRefusals(allowed).join(), /scripts that cannot downgrade etcd. Run pulumi up with/);
             assert.deepEqual(versionRefusals({ ...allowed, knownDowngrade: true }), []);
         }
     });

@@ -6,7 +6,7 @@
 import * as pulumi from "@pulumi/pulumi";
 
 import type { EtcdClusterArgs } from "../../args";
-import { MARKER_LAYOUT } from "../../members/cluster-state";
+import { FORMAT_2_INPUTS } from "../../compat/format-1";
 import { hasLater, settled } from "../../util/unresolved";
 import type { EtcdOptions } from "../options";
 import { EACH_SETTING } from "../settings";
@@ -19,7 +19,7 @@ import { firstTry } from "./failed-first-update";
 import { hookName } from "../../util/hook-name";
 import { rotationRefusals } from "./password-rotation";
 import { versionRefusals } from "./upgrade";
-import { SIZE_LAYOUT, sizeRefusals, sizeWarning } from "./volume-resize";
+import { sizeRefusals, sizeWarning } from "./volume-resize";
 
 /** What cannot change. */
 const FROZEN = EACH_SETTING.filter(([, { wayOut }]) => wayOut !== undefined);
@@ -32,7 +32,7 @@ const WITH_TLS: Key[] = ["tls", "tlsSecret", "tlsIssuer", "clusterDomain"];
  * `marker`, `claims` and `knownDowngrade` are only looked at. `problems` are those of arguments that are known only later, for the other hook: the component, and with it
  * all its children, waits for them, and where there are none nothing is noted.
  */
-type FrozenInputs = Partial<Record<Key | "marker" | "claims" | "problems" | "knownDowngrade", unknown>>;
+type FrozenInputs = Partial<Record<Key | keyof typeof FORMAT_2_INPUTS | "problems", unknown>>;
 
 export function frozenInputs(args: EtcdClusterArgs, options: EtcdOptions): FrozenInputs {
     const always = FROZEN.filter(([key, { secret }]) => !secret && !WITH_TLS.includes(key));
@@ -47,10 +47,8 @@ export function frozenInputs(args: EtcdClusterArgs, options: EtcdOptions): Froze
         previousRootPassword: previousRootPassword && pulumi.secret(previousRootPassword),
         version: options.version,
         ...(options.allowDowngrade && { allowDowngrade: true }),
-        knownDowngrade: true,
         storageSize: options.storageSize,
-        claims: SIZE_LAYOUT,
-        marker: MARKER_LAYOUT,
+        ...FORMAT_2_INPUTS,
         ...frozenByTls(options),
     };
 }

@@ -2,6 +2,7 @@
  * Which change of version etcd allows: one minor up at a time, and down within a minor, while an upgrade has not reached every member, or,
  * from 3.6 on, by one minor when somebody wants that. etcd itself refuses the rest, but only when the first member has already been restarted with it.
  */
+import { format1DowngradeRefusal } from "../../compat/format-1";
 
 /** Versions as the hook of immutable.ts sees them; unknown for a stack that was made before they were noted. */
 export interface Versions {
@@ -37,10 +38,9 @@ export function versionRefusals(versions: Versions): string[] {
               ];
     }
     if (to === from - 1 && from >= stepsOf(DOWNGRADES_FROM)!) {
-        if (allowDowngrade === true && knownDowngrade !== true) {
-            return [
-                `  version cannot be changed from ${running} to ${wanted} yet: members run scripts that do not know the way back. Run pulumi up with version ${running} first.`,
-            ];
+        const format1Refusal = format1DowngradeRefusal(knownDowngrade, running, wanted);
+        if (allowDowngrade === true && format1Refusal !== undefined) {
+            return [format1Refusal];
         }
         return allowDowngrade === true
             ? []

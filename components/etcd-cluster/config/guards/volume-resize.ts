@@ -1,11 +1,6 @@
 /** Which change of the volumes' size can be made: they grow in place, and never shrink. */
+import { format1ResizeRefusal } from "../../compat/format-1";
 import { parseQuantity } from "../validation/quantity";
-
-/**
- * Noted in the component's inputs by a program that remembers the size of the claim template (volume-size.ts). Never change it: another text
- * would count as a stack from before.
- */
-export const SIZE_LAYOUT = "of the claim template is remembered";
 
 export interface Sizes {
     /** What the last `pulumi up` was for. */
@@ -44,10 +39,9 @@ export function sizeRefusals(sizes: Sizes): string[] {
         return [];
     }
     const change = `  storageSize cannot be changed from ${JSON.stringify(before)} to ${JSON.stringify(wanted)}`;
-    if (layout !== SIZE_LAYOUT) {
-        return [
-            `${change} together with the program: this stack was made by a version of it that could not do so. Run pulumi up with ${JSON.stringify(before)} first.`,
-        ];
+    const format1Refusal = format1ResizeRefusal(layout, before, wanted);
+    if (format1Refusal !== undefined) {
+        return [format1Refusal];
     }
     // After a failure it may be that nothing grew, because the storage class cannot; volumes that did are larger than need be.
     return direction === "grow" || !settled
