@@ -54,7 +54,7 @@ export function healthWarning(namespace: string, name: string, pods: V1Pod[]): s
     ].join("\n");
 }
 
-/** scripts/lib/crash.sh leaves the cause as the container's termination message; with cgroup v2 an OOM kill leaves only its reason. */
+/** scripts/member/crash.sh leaves the cause as the container's termination message; with cgroup v2 an OOM kill leaves only its reason. */
 function lastCrash({ metadata, status }: V1Pod): string[] {
     const container = status?.containerStatuses?.find(({ name }) => name === "etcd");
     const { message, reason } = container?.state?.terminated ?? container?.lastState?.terminated ?? {};

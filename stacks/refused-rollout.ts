@@ -19,7 +19,7 @@ const HOPELESS_SECONDS = 30;
 /** What may heal by itself: others give a quota back, a webhook comes back, an account is about to be made. */
 const MAY_HEAL =
     /(exceeded|unknown for|insufficient) quota|call(ing)? webhook|error looking up service account|not yet ready to handle|being (terminated|deleted)/;
-/** Kept in step with admission_verdict in scripts/lib/verdicts.sh: a test gives both the same texts. */
+/** Kept in step with admission_verdict in scripts/job/classify.sh: a test gives both the same texts. */
 export const isFinalRefusal = (text: string) =>
     !MAY_HEAL.test(text) && /is forbidden|denied (the )?request|is invalid/.test(text);
 
@@ -89,7 +89,7 @@ async function endRefused({ core, batch }: ApiServer, namespace: string, name: s
     const fieldSelector = `involvedObject.uid=${uid},type=Warning`;
     const refusal = refusalOf((await core.listNamespacedEvent({ namespace, fieldSelector })).items);
     if (refusal !== undefined) {
-        // As watch.sh ends it.
+        // As rollout/watch.sh ends it.
         const body = [{ op: "add", path: "/spec/activeDeadlineSeconds", value: 1 }];
         await batch.patchNamespacedJob({ name, namespace, body });
     }

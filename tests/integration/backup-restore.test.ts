@@ -26,7 +26,7 @@ const THEIRS = {
 /** Pulumi's request. In a new stack it is there before the pods: they would form a cluster otherwise. */
 const ask = (cluster: Cluster, ordinal: number) => cluster.ask(`${ordinal} word ${FILE}`);
 
-/** That, and what backup-place.sh does. */
+/** That, and what backup/place.sh does. */
 async function restoreInto(cluster: Cluster, ordinal: number, file: string): Promise<void> {
     await ask(cluster, ordinal);
     const { code, output } = await cluster

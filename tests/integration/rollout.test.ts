@@ -1,4 +1,4 @@
-// Which pod the rollout ends, and when: rollout.sh in a pod like its Job's, members with a real etcd, and Pod objects on which the
+// Which pod the rollout ends, and when: rollout/rollout.sh in a pod like its Job's, members with a real etcd, and Pod objects on which the
 // test plays controllers and kubelet.
 import assert from "assert";
 import * as http from "http";

@@ -1,4 +1,4 @@
-// A snapshot on its way to the store and back: backup-copy.sh, with a store that is made up.
+// A snapshot on its way to the store and back: backup/copy.sh, with a store that is made up.
 import assert from "assert";
 
 import { CONTENT, FOLDER, rclone, SAVED, sha256Of, STEM, stemOf, step, stored } from "../support/shell/backup-step";

@@ -1,4 +1,4 @@
-// A backup is read from the store for a recovery: backup-fetch.sh, and what the container beside it hears of that.
+// A backup is read from the store for a recovery: backup/fetch.sh, and what the container beside it hears of that.
 import assert from "assert";
 
 import { clock, CONTENT, FOLDER, rclone, SAVED, STEM, stemOf, step } from "../support/shell/backup-step";

@@ -1,4 +1,4 @@
-// The backup before a change, where the API server does not answer, or what it tells is of another run: backup-gate.sh.
+// The backup before a change, where the API server does not answer, or what it tells is of another run: backup/gate.sh.
 import assert from "assert";
 
 import { clock, step } from "../support/shell/backup-step";

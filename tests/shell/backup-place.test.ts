@@ -1,4 +1,4 @@
-// What backup-place.sh waits for, for how long, and what it makes of a member that cannot be reached.
+// What backup/place.sh waits for, for how long, and what it makes of a member that cannot be reached.
 import assert from "assert";
 
 import { clock, SAVED, step } from "../support/shell/backup-step";

@@ -1,4 +1,4 @@
-// The manifest, which makes a file a backup: backup-publish.sh, with a store that is made up.
+// The manifest, which makes a file a backup: backup/publish.sh, with a store that is made up.
 import assert from "assert";
 
 import { FOLDER, rclone, SAVED, STEM, step, stored } from "../support/shell/backup-step";

@@ -106,7 +106,7 @@ describe("the backups that are looked at", () => {
 
 const REQUEST = "1 word backup-word.db";
 
-/** backup-place.sh for member 1, whose volume is a folder; `kubectl exec` runs the program right here. */
+/** backup/place.sh for member 1, whose volume is a folder; `kubectl exec` runs the program right here. */
 function placing(): Shell {
     const shell = new Shell(["backup-place"], 7).has("work/snapshot.db", "the backup");
     return shell.with({

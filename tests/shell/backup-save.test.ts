@@ -1,4 +1,4 @@
-// What backup-save.sh makes of the snapshot that a member sends, or does not.
+// What backup/save.sh makes of the snapshot that a member sends, or does not.
 import assert from "assert";
 import { createHash } from "crypto";
 import * as fs from "fs";

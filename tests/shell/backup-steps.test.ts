@@ -63,7 +63,7 @@ describe("the results of a backup", () => {
         assert.match(said, /^httpd: bad port .*none/m);
         assert.equal(
             shell.file("state/www/cgi-bin/index.cgi"),
-            "#!/toolbox/sh\nexec /toolbox/sh /scripts/backup-serve.sh",
+            "#!/toolbox/sh\nexec /toolbox/sh /scripts/backup/serve.sh",
         );
     });
 });

@@ -1,4 +1,4 @@
-// The proof of a backup: backup-verify.sh, with a restored etcd and members that are made up.
+// The proof of a backup: backup/verify.sh, with a restored etcd and members that are made up.
 import assert from "assert";
 
 import { clock, SAVED, STEM, step } from "../support/shell/backup-step";

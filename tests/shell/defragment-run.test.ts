@@ -1,4 +1,4 @@
-// Whole runs of defragment.sh against a cluster that is made up: what is asked of whom and when, and where a run ends.
+// Whole runs of defrag/defragment.sh against a cluster that is made up: what is asked of whom and when, and where a run ends.
 import assert from "assert";
 
 import { Shell, voter } from "../support/shell/functions";

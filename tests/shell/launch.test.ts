@@ -1,4 +1,4 @@
-// The last steps before etcd runs: when start.sh decides anew, and what must be on the volume by then.
+// The last steps before etcd runs: when member/start.sh decides anew, and what must be on the volume by then.
 import assert from "assert";
 
 import { Shell } from "../support/shell/functions";
@@ -7,7 +7,7 @@ import { failing, named } from "../support/shell/stubs";
 const START = ["start"];
 const WAL = "data/default.etcd/member/wal/0.wal";
 
-describe("start.sh begins anew with its table", () => {
+describe("member/start.sh begins anew with its table", () => {
     const decides = (confirms: string) =>
         new Shell(START).has(WAL).has("data/recovering").run(`snapshot_is_the_way_out() { echo looks; return 1; }
                 confirm_recovery() { ${confirms}; }

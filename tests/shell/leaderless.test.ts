@@ -1,4 +1,4 @@
-// start.sh and a request for a snapshot: who restores it, when, and who waits for that.
+// member/start.sh and a request for a snapshot: who restores it, when, and who waits for that.
 import assert from "assert";
 
 import { Shell } from "../support/shell/functions";
@@ -31,7 +31,7 @@ describe("data whose etcd cannot even start", () => {
     });
 });
 
-describe("start.sh decides on a restore", () => {
+describe("member/start.sh decides on a restore", () => {
     const decides = (code: string, ...files: string[]) => {
         const shell = new Shell(START, 1).marker("formed id", REQUEST);
         files.forEach((file) => shell.has(file));

@@ -129,7 +129,7 @@ describe("TERM", () => {
     });
 });
 
-describe("start.sh goes on", () => {
+describe("member/start.sh goes on", () => {
     const mains = (code: string) =>
         new Shell(START).run(
             `decide() { echo new >"$STATE_DIR/plan"; }

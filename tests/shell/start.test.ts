@@ -1,4 +1,4 @@
-// How start.sh decides, and what it does when etcd has ended; how pre-stop.sh decides to leave, and whom it leaves to.
+// How member/start.sh decides, and what it does when etcd has ended; how member/pre-stop.sh decides to leave, and whom it leaves to.
 import assert from "assert";
 
 import { fresh, learner, Shell, voter } from "../support/shell/functions";
@@ -68,7 +68,7 @@ describe("data on the disk", () => {
     });
 });
 
-describe("start.sh decides", () => {
+describe("member/start.sh decides", () => {
     const decides = (code: string, shell = new Shell(START, 1)) => {
         const { out } = shell.run(
             `foreign_data() { return 1; }
@@ -145,7 +145,7 @@ describe("start.sh decides", () => {
     });
 });
 
-describe("start.sh runs etcd", () => {
+describe("member/start.sh runs etcd", () => {
     const launches = (shell: Shell, code = "") => {
         const { out } = shell.run(
             `etcd() { echo "$*" >"$STATE_DIR/etcd"; return 7; }
@@ -278,7 +278,7 @@ describe("start.sh runs etcd", () => {
     });
 });
 
-describe("pre-stop.sh", () => {
+describe("member/pre-stop.sh", () => {
     const leaves = (code: string, ordinal = 3, uid = "uid") =>
         new Shell(STOP, ordinal)
             .has("state/statefulset-uid", uid)

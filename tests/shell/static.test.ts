@@ -40,15 +40,15 @@ function localsOf(body: string): string[] {
     return lists.flatMap((list) => list.split(/\s+/).map((each) => each.replace(/=.*/, "")));
 }
 
-/** A row of a table in lib/files.sh: which scripts have to do with that file. */
+/** A row of a table in lib/file.sh: which scripts have to do with that file. */
 interface Row {
     file: string;
     scripts: string[];
 }
 
-/** What lib/files.sh says, and two others of the pods of Jobs. All may have to do with a file of the same name. */
+/** What lib/file.sh says, and two others of the pods of Jobs. All may have to do with a file of the same name. */
 function rowsOfTables(): Row[] {
-    const text = ["lib/files.sh", "lib/backup-steps.sh", "lib/defragment-look.sh"]
+    const text = ["lib/file.sh", "backup/lib/step.sh", "defrag/databases.sh"]
         .map((file) => fs.readFileSync(path.join(SCRIPTS, file), "utf8"))
         .join("\n");
     const rows = [...text.matchAll(/^# ([\w.-]+) *\|([^|]*)\|([^|]*)\|/gm)].filter(([, file]) => file !== "file");
@@ -78,7 +78,7 @@ function filesNamed(script: string): string[] {
 }
 
 describe("the files that scripts remember things in", () => {
-    it("are those of the tables in lib/files.sh, and so are the scripts that have to do with each", () => {
+    it("are those of the tables in lib/file.sh, and so are the scripts that have to do with each", () => {
         const scripts = new Map<string, Set<string>>();
         for (const script of files) {
             const name = path.basename(script, ".sh");
@@ -93,7 +93,7 @@ describe("the files that scripts remember things in", () => {
 
 describe("the notes on the volume", () => {
     it("are those of the table, without the folders", () => {
-        const text = fs.readFileSync(path.join(SCRIPTS, "lib/files.sh"), "utf8");
+        const text = fs.readFileSync(path.join(SCRIPTS, "lib/file.sh"), "utf8");
         const volume = text.slice(text.indexOf("# On the volume"));
         const found = [...volume.matchAll(/^# ([\w.-]+) *\|/gm)].map(([, file]) => file!);
         const folders = ["file", "default.etcd", "set-aside", "restored", "write-proof"];
@@ -105,13 +105,13 @@ describe("the notes on the volume", () => {
 describe("script text", () => {
     it("is there", () => {
         for (const name of [
-            "start.sh",
-            "pre-stop.sh",
-            "ready.sh",
-            "live.sh",
-            "rollout.sh",
+            "member/start.sh",
+            "member/pre-stop.sh",
+            "member/probes/ready.sh",
+            "member/probes/live.sh",
+            "rollout/rollout.sh",
             "members.sh",
-            "lib/common.sh",
+            "lib/env.sh",
         ]) {
             assert.ok(files.includes(name), `${name} is missing in ${SCRIPTS}`);
         }

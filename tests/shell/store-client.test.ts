@@ -1,4 +1,4 @@
-// Which keys the store's client gets from the Secret, and when a file counts as sent: lib/backup-store.sh.
+// Which keys the store's client gets from the Secret, and when a file counts as sent: backup/lib/store.sh.
 import assert from "assert";
 
 import { SAVED, STEM, step } from "../support/shell/backup-step";

@@ -114,7 +114,7 @@ describe("the StatefulSet", () => {
         const files = fs
             .readdirSync(SCRIPTS, { recursive: true, encoding: "utf8" })
             .filter((file) => /\.sh$/.test(file) && !/(^|\/)(backup-|defragment|job-)/.test(file));
-        assert.ok(files.includes("start.sh"));
+        assert.ok(files.includes("member/start.sh"));
         assert.equal(immutable, true);
         const { configMap } = pod().volumes.find(({ name }: { name: string }) => name === "scripts");
         assert.deepEqual([configMap.name, configMap.defaultMode], [metadata.name, 0o555]);
@@ -132,7 +132,7 @@ describe("the StatefulSet", () => {
         const scripts = readScripts();
         assert.match((scriptsConfigMap(resolve({}), scripts) as any).metadata.name, /-scripts-[0-9a-f]{10}$/);
         assert.equal(hashOf({ ...scripts }), hashOf(scripts));
-        assert.notEqual(hashOf({ ...scripts, "start.sh": `${scripts["start.sh"]}\n` }), hashOf(scripts));
+        assert.notEqual(hashOf({ ...scripts, "member/start.sh": `${scripts["member/start.sh"]}\n` }), hashOf(scripts));
         assert.notEqual(hashOf({ "a.sh": "x" }), hashOf({ "b.sh": "x" }));
     });
 
@@ -169,11 +169,11 @@ describe("the StatefulSet", () => {
         );
         const old = etcd({ enableV2: true, version: "3.5.35" }).env.map(({ name }: any) => name);
         assert.ok(old.includes("ETCD_ENABLE_V2"));
-        assert.deepEqual(command, ["/toolbox/sh", "/scripts/start.sh"]);
-        assert.deepEqual(lifecycle.preStop.exec.command, ["/toolbox/sh", "/scripts/pre-stop.sh"]);
-        assert.deepEqual(readinessProbe.exec.command, ["/toolbox/sh", "/scripts/ready.sh"]);
-        assert.deepEqual(livenessProbe.exec.command, ["/toolbox/sh", "/scripts/live.sh"]);
-        assert.deepEqual(etcd().startupProbe.exec.command, ["/toolbox/sh", "/scripts/started.sh"]);
+        assert.deepEqual(command, ["/toolbox/sh", "/scripts/member/start.sh"]);
+        assert.deepEqual(lifecycle.preStop.exec.command, ["/toolbox/sh", "/scripts/member/pre-stop.sh"]);
+        assert.deepEqual(readinessProbe.exec.command, ["/toolbox/sh", "/scripts/member/probes/ready.sh"]);
+        assert.deepEqual(livenessProbe.exec.command, ["/toolbox/sh", "/scripts/member/probes/live.sh"]);
+        assert.deepEqual(etcd().startupProbe.exec.command, ["/toolbox/sh", "/scripts/member/probes/started.sh"]);
         assert.equal(pod().terminationGracePeriodSeconds, 180);
         // Nobody leaves by a restart: what hangs is not waited for that long.
         assert.equal(livenessProbe.terminationGracePeriodSeconds, 60);
@@ -543,7 +543,7 @@ describe("the rollout", () => {
             }
         }
         const [, watch] = job().spec.template.spec.containers;
-        assert.deepEqual(watch.command, ["/toolbox/sh", "/scripts/watch.sh"]);
+        assert.deepEqual(watch.command, ["/toolbox/sh", "/scripts/rollout/watch.sh"]);
         assert.ok(!JSON.stringify(watch.volumeMounts).includes("secrets"), "it asks no member");
     });
 

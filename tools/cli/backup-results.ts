@@ -1,4 +1,4 @@
-/** What came of backups, as their pods note it in a ConfigMap: see components/etcd-cluster/scripts/lib/backup-report.sh. */
+/** What came of backups, as their pods note it in a ConfigMap: see components/etcd-cluster/scripts/backup/lib/results.sh. */
 export type Results = Record<string, string>;
 
 /** One line, or two. `results`: undefined where no backups are made. `now`: in milliseconds. */

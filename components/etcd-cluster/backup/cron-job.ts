@@ -1,5 +1,5 @@
 /**
- * The CronJob that makes backups. Its pod has four steps, one container after the other, which scripts/lib/backup-steps.sh tells. No
+ * The CronJob that makes backups. Its pod has four steps, one container after the other, which scripts/backup/lib/step.sh tells. No
  * member knows of it: it has a template and scripts of its own, so that no change of it restarts anybody, and the keys of the store are
  * mounted where they are needed, in the two containers that speak to it.
  */
@@ -80,7 +80,7 @@ export function backupPod(
         env: Variables,
         more: Partial<Container>,
     ) =>
-        scriptContainer(options, `backup-${name}.sh`, {
+        scriptContainer(options, `backup/${name}.sh`, {
             name,
             image,
             env: [...scriptEnvironment(options, initialClusterToken), ...told, ...env],

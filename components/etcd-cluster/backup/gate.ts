@@ -1,6 +1,6 @@
 /**
  * A backup before a change: two Jobs that are made before Pulumi touches the StatefulSet. One makes the backup, and is suspended until it is
- * wanted. The other one, the gate, is what Pulumi waits for: scripts/backup-gate.sh asks the StatefulSet what the change would do to it, and
+ * wanted. The other one, the gate, is what Pulumi waits for: scripts/backup/gate.sh asks the StatefulSet what the change would do to it, and
  * resumes the first if members are to leave or to run another image. So nobody needs the right to create Jobs, which would be one to every
  * Secret of the namespace; and a change that needs no backup does not even pull the images that one takes.
  */
@@ -74,7 +74,7 @@ export function backupGate(
             template: jobPod(options, "backup", backupLabelsOf(options.name), {
                 serviceAccountName: names.backup,
                 containers: [
-                    scriptContainer(options, "backup-gate.sh", {
+                    scriptContainer(options, "backup/gate.sh", {
                         name: "gate",
                         image: options.toolboxImage,
                         env: [

@@ -52,7 +52,7 @@ export function backupMetrics(
                             name: "serve",
                             image: options.toolboxImage,
                             imagePullPolicy: options.imagePullPolicy,
-                            command: run("backup-serve.sh"),
+                            command: run("backup/serve.sh"),
                             env: [
                                 ...scriptEnvironment(options, initialClusterToken),
                                 { name: "SCHEDULE_SECONDS", value: String(longestPause(backup.schedule)) },

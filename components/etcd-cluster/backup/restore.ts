@@ -52,14 +52,14 @@ export function restore(
                 // Only `place` gets one.
                 automountServiceAccountToken: false,
                 containers: [
-                    scriptContainer(options, "backup-fetch.sh", {
+                    scriptContainer(options, "backup/fetch.sh", {
                         name: "fetch",
                         image: backup.image,
                         env: [...env, ...store.env, { name: "WANTED", value: wanted }],
                         resources: completed(RESOURCES, options.helperResources),
                         volumeMounts: [...mounts, store.mount],
                     }),
-                    scriptContainer(options, "backup-place.sh", {
+                    scriptContainer(options, "backup/place.sh", {
                         name: "place",
                         image: options.toolboxImage,
                         env: [...env, ...jobEnvironment(), { name: "RECOVERY", value: request }],

@@ -1,5 +1,5 @@
 /**
- * The ConfigMap in which the pods of backups note what came of them; scripts/lib/backup-report.sh tells what is in it. Like the marker it is
+ * The ConfigMap in which the pods of backups note what came of them; scripts/backup/lib/results.sh tells what is in it. Like the marker it is
  * made empty by Pulumi, which never touches it again.
  */
 import type * as k8s from "@pulumi/kubernetes";

@@ -1,5 +1,5 @@
 /**
- * Where backups are kept, as rclone is told of it: by the environment, but for the keys, which scripts/lib/backup-store.sh takes from files.
+ * Where backups are kept, as rclone is told of it: by the environment, but for the keys, which scripts/backup/lib/store.sh takes from files.
  * Nothing here is a secret.
  */
 import type * as k8s from "@pulumi/kubernetes";

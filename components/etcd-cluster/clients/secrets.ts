@@ -28,7 +28,7 @@ export const clientsListName = (clients: EtcdOptions["clients"], name: string) =
 /** One more than in programs that called the resource otherwise: the engine makes the new list before it deletes the old one. */
 const LENGTH = 11;
 
-/** A line each, as scripts/lib/clients.sh reads them: `user NAME PASSWORD|-`, `admin NAME`, `grant NAME RIGHTS KEY END|-`; keys in base64. */
+/** A line each, as scripts/rollout/clients.sh reads them: `user NAME PASSWORD|-`, `admin NAME`, `grant NAME RIGHTS KEY END|-`; keys in base64. */
 export function clientsSecret(
     options: EtcdOptions,
     clients: { client: Client; logins: Login[] }[],

@@ -33,5 +33,5 @@ export const OUR_PATHS = [
 
 export const OUR_PORTS = [CLIENT_PORT, PEER_PORT, METRICS_PORT];
 
-/** Longest stop of a member that leaves: preStop 145 s (scripts/pre-stop.sh), and etcd at least 30 s. Others take a few seconds. */
+/** Longest stop of a member that leaves: preStop 145 s (scripts/member/pre-stop.sh), and etcd at least 30 s. Others take a few seconds. */
 export const GRACE_SECONDS = 180;

@@ -1,5 +1,5 @@
 /**
- * The CronJob that gives back to the volumes what the members' databases do not use any more; scripts/defragment.sh tells in which order, and
+ * The CronJob that gives back to the volumes what the members' databases do not use any more; scripts/defrag/defragment.sh tells in which order, and
  * when not. Like that of backups it has a template and scripts of its own, so that no change of it restarts a member.
  */
 import type * as k8s from "@pulumi/kubernetes";
@@ -47,7 +47,7 @@ export function defragmentation(
                     template: jobPod(options, "defragmentation", labels, {
                         serviceAccountName: name,
                         containers: [
-                            scriptContainer(options, "defragment.sh", {
+                            scriptContainer(options, "defrag/defragment.sh", {
                                 name: "defragment",
                                 image: options.image,
                                 env: [

@@ -1,4 +1,4 @@
-/** Registers what looks after the databases of the members; what it does is in scripts/defragment.sh. */
+/** Registers what looks after the databases of the members; what it does is in scripts/defrag/defragment.sh. */
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 

@@ -21,7 +21,7 @@ export function etcdContainer(
         name: CONTAINER,
         image: options.image,
         imagePullPolicy: options.imagePullPolicy,
-        command: run("start.sh"),
+        command: run("member/start.sh"),
         env: [
             ...scriptEnvironment(options, initialClusterToken),
             // For the message after an OOM kill.
@@ -44,23 +44,23 @@ export function etcdContainer(
         resources: { ...options.resources },
         securityContext: CONFINED,
         volumeMounts: etcdMounts(options),
-        lifecycle: { preStop: { exec: { command: run("pre-stop.sh") } } },
+        lifecycle: { preStop: { exec: { command: run("member/pre-stop.sh") } } },
         startupProbe: {
-            exec: { command: run("started.sh") },
+            exec: { command: run("member/probes/started.sh") },
             periodSeconds: 1,
             timeoutSeconds: 10,
             // As good as never.
             failureThreshold: 1_000_000,
         },
         readinessProbe: {
-            exec: { command: run("ready.sh") },
+            exec: { command: run("member/probes/ready.sh") },
             // To start a program in a container takes more CPU than all that it asks.
             periodSeconds: 10,
             timeoutSeconds: 8,
             failureThreshold: 2,
         },
         livenessProbe: {
-            exec: { command: run("live.sh") },
+            exec: { command: run("member/probes/live.sh") },
             periodSeconds: 20,
             timeoutSeconds: 8,
             failureThreshold: 4,

@@ -1,7 +1,7 @@
 /**
  * How large the members' volumes are to be. Kubernetes never changes the claim template of a StatefulSet, and the engine would delete the
  * StatefulSet with all pods to make another one. So the template keeps the size that it was made with, which the stack's state remembers, and what
- * is wanted beyond that is an annotation: by it scripts/lib/growth.sh enlarges the claims.
+ * is wanted beyond that is an annotation: by it scripts/lib/pvc.sh enlarges the claims.
  */
 import * as pulumi from "@pulumi/pulumi";
 

@@ -226,7 +226,7 @@ function capacity({ name, resources }: EtcdOptions, members: string, where: stri
     ];
 }
 
-/** What the schedule would have changed: a database that is worth it, by the measure of scripts/lib/defragment-look.sh, for two runs and more. */
+/** What the schedule would have changed: a database that is worth it, by the measure of scripts/defrag/databases.sh, for two runs and more. */
 function overdue(members: string, schedule: string): Alert {
     const size = `etcd_mvcc_db_total_size_in_bytes{${members}}`;
     const free = `(${size} - etcd_mvcc_db_total_size_in_use_in_bytes{${members}})`;

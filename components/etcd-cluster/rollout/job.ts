@@ -1,7 +1,7 @@
 /**
  * The Job that brings the members to a new revision, one at a time, and waits until the wanted members are all there. A
  * StatefulSet's own rolling update looks at the pod that it has just replaced and at no other; with OnDelete it replaces nothing,
- * and scripts/rollout.sh decides. A Job goes on when `pulumi up` is killed, and its failure is that of `pulumi up`.
+ * and scripts/rollout/rollout.sh decides. A Job goes on when `pulumi up` is killed, and its failure is that of `pulumi up`.
  */
 import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
@@ -23,7 +23,7 @@ import { jobMounts, podVolumes, scriptMounts } from "../shared/volumes";
 
 const RESOURCES = { requests: { cpu: "10m", memory: "64Mi" }, limits: { memory: "256Mi" } };
 
-/** A net below the patience of rollout.sh, ten minutes in which nothing gets better: nine members that each take all of it, and more. */
+/** A net below the patience of rollout/rollout.sh, ten minutes in which nothing gets better: nine members that each take all of it, and more. */
 const DEADLINE_SECONDS = 4 * 3600;
 
 /**
@@ -67,7 +67,7 @@ export function rollout(
             template: jobPod(options, "rollout", rolloutLabelsOf(options.name), {
                 serviceAccountName: names.rollout,
                 containers: [
-                    scriptContainer(options, "rollout.sh", {
+                    scriptContainer(options, "rollout/rollout.sh", {
                         name: "rollout",
                         image: options.image,
                         env: [...env, { name: "OCCASION", value: pulumi.output(occasion).apply(hash) }],
@@ -75,7 +75,7 @@ export function rollout(
                         volumeMounts: jobMounts(options),
                     }),
                     // In the image that the toolbox comes from: when that of etcd cannot be pulled, nobody else would end the Job.
-                    scriptContainer(options, "watch.sh", {
+                    scriptContainer(options, "rollout/watch.sh", {
                         name: "watch",
                         image: options.toolboxImage,
                         env: [...env, POD_UID],

@@ -3,9 +3,9 @@
 set -eu
 
 SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
-for library in common files trust kube etcd membership; do
+for library in lib/env lib/file member/expiry lib/kube lib/etcd lib/membership; do
     # shellcheck source=/dev/null
-    . "$SCRIPTS_DIR/lib/$library.sh"
+    . "$SCRIPTS_DIR/$library.sh"
 done
 
 # any_list: LIST from the local member, or from whichever voter answers.

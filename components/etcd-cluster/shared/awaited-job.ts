@@ -1,6 +1,6 @@
 /**
  * What Jobs have in common that `pulumi up` waits for: their failure is that of `pulumi up`, and what they say while they work is shown there
- * (scripts/lib/events.sh).
+ * (scripts/job/event.sh).
  */
 import type * as k8s from "@pulumi/kubernetes";
 

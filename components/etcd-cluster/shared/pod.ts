@@ -69,7 +69,7 @@ const fromField = (name: string, fieldPath: string): k8s.types.input.core.v1.Env
 /** Tells the pod from any other, also of its name. */
 export const POD_UID = fromField("POD_UID", "metadata.uid");
 
-/** What scripts/lib/common.sh asks for. Nothing depends on the number of members, and nothing starts with ETCD_: etcd would read it, or log it. */
+/** What scripts/lib/env.sh asks for. Nothing depends on the number of members, and nothing starts with ETCD_: etcd would read it, or log it. */
 export function scriptEnvironment(
     options: EtcdOptions,
     initialClusterToken: pulumi.Input<string>,
@@ -93,7 +93,7 @@ export function scriptEnvironment(
     ];
 }
 
-/** What scripts/lib/events.sh asks for: of which Job the pod is. The labels are older than those with a prefix, and stay beside them. */
+/** What scripts/job/event.sh asks for: of which Job the pod is. The labels are older than those with a prefix, and stay beside them. */
 export function jobEnvironment(): k8s.types.input.core.v1.EnvVar[] {
     return [
         fromField("JOB_NAME", "metadata.labels['job-name']"),

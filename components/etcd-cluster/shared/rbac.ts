@@ -62,7 +62,7 @@ export function memberAccess(options: EtcdOptions, claims: pulumi.Input<string[]
     return access(options, serviceAccount, [
         ...readables(options),
         { apiGroups: [""], resources: ["configmaps"], resourceNames: [marker], verbs: ["get", "patch"] },
-        // Whether there are volumes of more members than there are pods: before a cluster forms, see scripts/lib/reports.sh.
+        // Whether there are volumes of more members than there are pods: before a cluster forms, see scripts/member/bootstrap/report.sh.
         {
             apiGroups: [""],
             resources: ["persistentvolumeclaims"],

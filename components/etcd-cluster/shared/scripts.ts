@@ -17,19 +17,28 @@ const FOLDER = path.join(__dirname, "../scripts");
 /** Content by path, sorted so that nothing depends on the order of a folder. */
 export type Scripts = Record<string, string>;
 
-function scriptsThat(belongs: (file: string) => boolean): Scripts {
-    const files = fs.readdirSync(FOLDER, { recursive: true, encoding: "utf8" }).filter((file) => file.endsWith(".sh"));
-    const wanted = files.filter(belongs).sort();
-    return Object.fromEntries(wanted.map((file) => [file, fs.readFileSync(path.join(FOLDER, file), "utf8")]));
+export type Workload = "member" | "rollout" | "backup" | "defrag";
+
+/** The directories that each workload mounts. "." holds the commands that users run in a member's pod. */
+const DIRECTORIES: Record<Workload, string[]> = {
+    member: [".", "lib", "member"],
+    rollout: ["lib", "job", "rollout"],
+    backup: ["lib", "job", "backup"],
+    defrag: ["lib", "job", "defrag"],
+};
+
+/** The scripts of one workload. A change to another workload's scripts leaves them, and so its pods, unchanged. */
+export function scriptsFor(workload: Workload): Scripts {
+    const files = fs
+        .readdirSync(FOLDER, { recursive: true, encoding: "utf8" })
+        .filter((file) => file.endsWith(".sh") && DIRECTORIES[workload].includes(path.dirname(file).split("/")[0]!))
+        .sort();
+    return Object.fromEntries(files.map((file) => [file, fs.readFileSync(path.join(FOLDER, file), "utf8")]));
 }
 
-const isOfJobs = (file: string) => /^(lib\/)?(backup|defragment|job)[-.]/.test(file);
+export const readScripts = (): Scripts => ({ ...scriptsFor("member"), ...scriptsFor("rollout") });
 
-/** What members and the rollout run. The scripts of scheduled Jobs are not among them: no change of those shall restart a member. */
-export const readScripts = () => scriptsThat((file) => !isOfJobs(file));
-
-/** What scheduled Jobs run, backups and defragmentation, and all that they may share with members. */
-export const readJobScripts = () => scriptsThat((file) => isOfJobs(file) || file.startsWith("lib/"));
+export const readJobScripts = (): Scripts => ({ ...scriptsFor("backup"), ...scriptsFor("defrag") });
 
 /** Tells these scripts from any others. */
 export const hashOf = (scripts: Scripts) =>

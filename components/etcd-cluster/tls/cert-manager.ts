@@ -33,7 +33,7 @@ function object(options: EtcdOptions, kind: CertManagerObject["kind"], name: str
     return {
         apiVersion: `${CERT_MANAGER_GROUP}/v1`,
         kind,
-        // The plugin waits for none of them, for it could not say why there is no certificate: the rollout does, see scripts/lib/certificate.sh.
+        // The plugin waits for none of them, for it could not say why there is no certificate: the rollout does, see scripts/rollout/certificate.sh.
         metadata: metadata(options, name),
         spec,
     };

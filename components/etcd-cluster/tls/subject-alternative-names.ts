@@ -24,7 +24,7 @@ type Parts = {
 
 /**
  * What etcd itself asks for, beside what clients connect to: the name of a member for those who dial it (the wildcard), and the
- * bare name of the members' Service, by which a member that dials is told from a client (scripts/start.sh), and whose addresses,
+ * bare name of the members' Service, by which a member that dials is told from a client (scripts/member/start.sh), and whose addresses,
  * those of all pods, must have the one that it dials from.
  */
 export function certificateNames(options: EtcdOptions): CertificateNames {

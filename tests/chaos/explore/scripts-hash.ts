@@ -6,7 +6,7 @@ import * as path from "path";
 import { SHIPPED } from "../../support/shell/directory";
 
 /** What the played kubelets run. The rollout is a model: its script is no part of any sequence. */
-const RUN = ["start.sh", "pre-stop.sh", "ready.sh"];
+const RUN = ["member/start.sh", "member/pre-stop.sh", "member/probes/ready.sh"];
 
 /** Those, and the libraries that they source. */
 export function scriptsOf(folder: string): string[] {

@@ -95,8 +95,8 @@ export class Revisions {
         const [now, revision] = (await stack.kubectl("get", "pod", name, "-o", label)).split(" ");
         assert.equal(now, uid, `${name} was replaced meanwhile`);
         const { node } = await podOf(this.world, ordinal);
-        const there = fs.readFileSync(path.join(mountedIn(node, uid, "scripts"), "lib/common.sh"), "utf8");
-        const shipped = this.scripts.get(revision!)!["lib.common.sh"]!;
+        const there = fs.readFileSync(path.join(mountedIn(node, uid, "scripts"), "lib/env.sh"), "utf8");
+        const shipped = this.scripts.get(revision!)!["lib.env.sh"]!;
         assert.equal(there, shipped, `${name} runs other scripts than those of its revision ${revision}`);
     }
 
@@ -110,7 +110,7 @@ export class Revisions {
 let programs = 0;
 
 /** A program that is this checkout's but for its scripts: one of them has another comment, or what `edit` makes of it. */
-export function otherScripts(script = "lib/common.sh", edit = (text: string) => `${text}# ${programs}\n`): string {
+export function otherScripts(script = "lib/env.sh", edit = (text: string) => `${text}# ${programs}\n`): string {
     const folder = path.join(process.env.TEST_WORK!, `program-${++programs}`);
     const parts = ["components", "stacks", "index.ts", "package.json", "Pulumi.yaml"];
     for (const part of [...parts, "tsconfig.json", "tsconfig.pulumi.json"]) {

@@ -9,20 +9,20 @@ const isOfJobs = (name: string) => /^(lib\/)?(backup-|defragment|job-)/.test(nam
 
 /** Scripts that never run in a member's container. */
 const ELSEWHERE = [
-    "rollout.sh",
+    "rollout/rollout.sh",
     "members.sh",
     "etcdctl.sh",
-    "lib/rollout-look.sh",
-    "lib/rollout-choice.sh",
-    "lib/rollout-ends.sh",
-    "watch.sh",
-    "lib/causes.sh",
-    "lib/facts.sh",
-    "lib/names.sh",
-    "lib/verdicts.sh",
-    "lib/hopeless.sh",
-    "lib/certificate.sh",
-    "lib/events.sh",
+    "rollout/health.sh",
+    "rollout/restart.sh",
+    "rollout/abort.sh",
+    "rollout/watch.sh",
+    "job/cause.sh",
+    "job/observe.sh",
+    "job/dns.sh",
+    "job/classify.sh",
+    "job/terminal.sh",
+    "rollout/certificate.sh",
+    "job/event.sh",
 ];
 
 /** They only read, or write what they print: into a variable, or a file that counts once `mv` has moved it. */

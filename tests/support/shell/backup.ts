@@ -209,7 +209,7 @@ export class Backup {
 
     /** Starts one container. */
     async begin(step: Step): Promise<void> {
-        this.pod.spec.script = `backup-${step}.sh`;
+        this.pod.spec.script = `backup/${step}.sh`;
         fs.rmSync(this.pod.path("work/verdict"), { force: true });
         await this.pod.create();
     }
@@ -234,7 +234,7 @@ export class Backup {
     }
 
     /**
-     * The first container of the Job that brings a backup back, run to its end. `life`: what backup-place.sh, which runs beside it, would say
+     * The first container of the Job that brings a backup back, run to its end. `life`: what backup/place.sh, which runs beside it, would say
      * of the cluster. Gives what was read, or undefined.
      */
     static async fetch(cluster: Cluster, store: Store, wanted: string, life = "none"): Promise<Fetched> {

@@ -37,7 +37,7 @@ export interface ClusterOptions {
     env?: Record<string, string>;
     /** Its own name server, instead of the one that all clusters share. */
     dns?: DnsServer;
-    /** What runs start.sh and pre-stop.sh, when it is not the toolbox's shell alone. */
+    /** What runs member/start.sh and member/pre-stop.sh, when it is not the toolbox's shell alone. */
     shell?: string[];
     /** Seconds that the kubelet gives a pod to stop, when they are not those of the program. */
     grace?: number;
@@ -411,7 +411,7 @@ export class Cluster {
         const pod = await this.makePod({
             ...this.commonSpec(name, this.serviceAccountToken),
             kind: "member",
-            script: "start.sh",
+            script: "member/start.sh",
             ordinal,
             address,
             hosts: [this.host(ordinal), this.service],
@@ -428,12 +428,12 @@ export class Cluster {
 
     /** The pod of the Job that rolls out a revision, not started yet: `create` starts it. */
     addRollout(env: Record<string, string>): Promise<FakePod> {
-        return this.addJob(namesOf(this.set).rollout, "rollout.sh", env);
+        return this.addJob(namesOf(this.set).rollout, "rollout/rollout.sh", env);
     }
 
     /** Likewise of the Job that defragments databases. */
     addDefragmentation(env: Record<string, string>): Promise<FakePod> {
-        return this.addJob(namesOf(this.set).defragmentation, "defragment.sh", env);
+        return this.addJob(namesOf(this.set).defragmentation, "defrag/defragment.sh", env);
     }
 
     private async addJob(account: string, script: string, env: Record<string, string>): Promise<FakePod> {
@@ -465,7 +465,7 @@ export class Cluster {
         const pod = await this.makePod({
             ...this.commonSpec(name, await this.tokenOf(account)),
             kind: "job",
-            script: "backup-save.sh",
+            script: "backup/save.sh",
             ordinal: -1,
             address: "",
             hosts: [],

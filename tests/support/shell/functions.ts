@@ -127,7 +127,7 @@ export class Shell {
             input: `${parts.join("\n")}\n${given}\n${code}\n`,
             encoding: "utf8",
             timeout: LIMIT.seconds * 1000,
-            // start.sh would go on after TERM.
+            // member/start.sh would go on after TERM.
             killSignal: "SIGKILL",
             env: {
                 PATH: tools(),

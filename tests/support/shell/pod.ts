@@ -31,7 +31,7 @@ export interface PodSpec {
     script: string;
     /** A member, whose container is always started again and which has a volume; or a Job's pod, which has neither. */
     kind: "member" | "job";
-    /** What runs its script, and pre-stop.sh; the toolbox's shell. */
+    /** What runs its script, and member/pre-stop.sh; the toolbox's shell. */
     shell: string[];
     /** Seconds that it has to stop, preStop included. */
     grace?: number;
@@ -187,15 +187,15 @@ export class FakePod {
     }
 
     preStop(): Promise<Result> {
-        return this.exec([...this.spec.shell, "/scripts/pre-stop.sh"], this.grace);
+        return this.exec([...this.spec.shell, "/scripts/member/pre-stop.sh"], this.grace);
     }
 
     ready(): Promise<Result> {
-        return this.script("ready.sh", PROBE_LIMIT);
+        return this.script("member/probes/ready.sh", PROBE_LIMIT);
     }
 
     live(): Promise<Result> {
-        return this.script("live.sh", PROBE_LIMIT);
+        return this.script("member/probes/live.sh", PROBE_LIMIT);
     }
 
     members(): Promise<Result> {

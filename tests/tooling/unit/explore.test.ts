@@ -547,10 +547,10 @@ describe("what ran", () => {
             return scriptsHash(copy);
         };
         const before = scriptsHash(copy);
-        assert.equal(change("lib/backup-store.sh", /\n/, "\necho other\n"), before);
-        assert.equal(change("rollout.sh", /^set -eu$/m, "set -u"), before);
-        assert.equal(change("lib/join.sh", /^# join: .*\n/m, "# something else\n\n"), before);
-        assert.notEqual(change("lib/takeover.sh", /echo --learner/, ""), before);
+        assert.equal(change("backup/lib/store.sh", /\n/, "\necho other\n"), before);
+        assert.equal(change("rollout/rollout.sh", /^set -eu$/m, "set -u"), before);
+        assert.equal(change("member/bootstrap/join.sh", /^# join: .*\n/m, "# something else\n\n"), before);
+        assert.notEqual(change("member/bootstrap/adoption.sh", /echo --learner/, ""), before);
     });
 });
 

@@ -183,7 +183,7 @@ describe("the backups", () => {
         const template = (args: EtcdClusterArgs) => JSON.stringify(podTemplate(resolve(args), readScripts(), "token"));
         assert.equal(template(INTO_S3), template({}));
         assert.ok(Object.keys(readScripts()).every((file) => !file.includes("backup")));
-        assert.ok(Object.keys(readJobScripts()).includes("backup-save.sh"));
+        assert.ok(Object.keys(readJobScripts()).includes("backup/save.sh"));
         assert.notEqual(hashOf(readScripts()), hashOf(readJobScripts()));
     });
 

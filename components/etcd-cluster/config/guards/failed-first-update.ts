@@ -5,7 +5,7 @@
  */
 import { CLAIM, labelsOf, namesOf } from "../../names";
 
-/** What is proven, for the marker and every claim: see scripts/lib/reports.sh for what they say. */
+/** What is proven, for the marker and every claim: see scripts/member/bootstrap/report.sh for what they say. */
 const PROOF = [
     `unformed() {`,
     `  said=$(k get configmap MARKER --output 'jsonpath={.data}')`,

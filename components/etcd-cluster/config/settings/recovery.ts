@@ -12,7 +12,7 @@ const UTC = /^(\d{4})-([01]\d)-([0-3]\d)T([0-2]\d):([0-5]\d)(?::([0-5]\d))?Z$/;
 const isFileName = isText(/^[A-Za-z0-9][A-Za-z0-9._-]*$/, 128);
 
 /**
- * Which backup `recoverSnapshot` asks for, as scripts/backup-fetch.sh has it: `latest`, a time like those in names of backups, or such a
+ * Which backup `recoverSnapshot` asks for, as scripts/backup/fetch.sh has it: `latest`, a time like those in names of backups, or such a
  * name without its ending. Undefined when it names a file, or nothing that is known.
  */
 export function backupWanted(recoverSnapshot: string | undefined): string | undefined {

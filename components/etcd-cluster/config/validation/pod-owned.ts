@@ -2,7 +2,7 @@
 
 const NAMES = "members are known by the names that the StatefulSet gives them";
 const ACCOUNTS = "the scripts' rights belong to their own accounts";
-const PROCESSES = "start.sh is process 1 of its container, and looks after the processes there";
+const PROCESSES = "member/start.sh is process 1 of its container, and looks after the processes there";
 
 /** Fields of the pod that are ours. */
 export const POD: Record<string, string> = {

@@ -152,7 +152,7 @@ export const ROLLING: Case[] = [
             const before = await world.view.pods();
             await world.stack.configureAt("resources.requests.cpu", "1000");
             world.stack.programIs(
-                otherScripts("rollout.sh", (text) =>
+                otherScripts("rollout/rollout.sh", (text) =>
                     text.replace("PATIENCE=${PATIENCE:-600}", "PATIENCE=${PATIENCE:-60}"),
                 ),
             );

@@ -5,9 +5,9 @@
 set -eu
 
 SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
-for library in common files trust; do
+for library in lib/env lib/file member/expiry; do
     # shellcheck source=/dev/null
-    . "$SCRIPTS_DIR/lib/$library.sh"
+    . "$SCRIPTS_DIR/$library.sh"
 done
 
 # answers SECONDS PATH: whether the etcd of this pod says yes there, within that time.

@@ -4,9 +4,9 @@
 set -eu
 
 SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
-for library in common files kube events backup-report job-etcd job-event backup-steps backup-store backup-choice; do
+for library in lib/env lib/file lib/kube job/event backup/lib/results job/query job/result backup/lib/step backup/lib/store backup/lib/choice; do
     # shellcheck source=/dev/null
-    . "$SCRIPTS_DIR/lib/$library.sh"
+    . "$SCRIPTS_DIR/$library.sh"
 done
 
 : "${WANTED:?}"                           # latest, a time as in the names of backups, or such a name

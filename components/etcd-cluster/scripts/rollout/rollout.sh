@@ -16,9 +16,9 @@
 set -eu
 
 SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
-for library in common files kube etcd membership growth request names verdicts facts causes certificate hopeless events downgrade v2 rollout-look rollout-choice rollout-ends clients; do
+for library in lib/env lib/file lib/kube lib/etcd lib/membership lib/pvc lib/request job/dns job/classify job/observe job/cause rollout/certificate job/terminal job/event lib/downgrade lib/v2 job/pods rollout/restart rollout/abort rollout/clients; do
     # shellcheck source=/dev/null
-    . "$SCRIPTS_DIR/lib/$library.sh"
+    . "$SCRIPTS_DIR/$library.sh"
 done
 
 PATIENCE=${PATIENCE:-600}                 # seconds in which nothing gets better after which a hold is a failure

@@ -4,9 +4,9 @@
 set -eu
 
 SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
-for library in common files kube events backup-report job-event backup-steps backup-store backup-retention; do
+for library in lib/env lib/file lib/kube job/event backup/lib/results job/result backup/lib/step backup/lib/store backup/lib/retention; do
     # shellcheck source=/dev/null
-    . "$SCRIPTS_DIR/lib/$library.sh"
+    . "$SCRIPTS_DIR/$library.sh"
 done
 
 # main: publish, then retention.

@@ -13,9 +13,9 @@
 set -eu
 
 SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
-for library in common files kube facts events; do
+for library in lib/env lib/file lib/kube job/observe job/event; do
     # shellcheck source=/dev/null
-    . "$SCRIPTS_DIR/lib/$library.sh"
+    . "$SCRIPTS_DIR/$library.sh"
 done
 
 : "${BACKUP_JOB:?}" "${BEFORE_CHANGE:?}" "${RESULTS_NAME:?}" "${WANTED_REPLICAS:?}" "${WANTED_IMAGE:?}"

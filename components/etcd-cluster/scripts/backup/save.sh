@@ -4,9 +4,9 @@
 set -eu
 
 SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
-for library in common files kube events backup-report etcd snapshot job-etcd job-event backup-steps backup-source; do
+for library in lib/env lib/file lib/kube job/event backup/lib/results lib/etcd lib/snapshot job/query job/result backup/lib/step backup/lib/source; do
     # shellcheck source=/dev/null
-    . "$SCRIPTS_DIR/lib/$library.sh"
+    . "$SCRIPTS_DIR/$library.sh"
 done
 
 : "${POD_UID:?}"

@@ -16,7 +16,7 @@
 
 # step_name: which of the steps this script is.
 step_name() {
-    local name="${0##*/backup-}"
+    local name="${0##*/}"
     printf '%s' "${name%.sh}"
 }
 

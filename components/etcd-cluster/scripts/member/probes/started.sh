@@ -4,9 +4,9 @@
 set -eu
 
 SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
-for library in common files; do
+for library in lib/env lib/file; do
     # shellcheck source=/dev/null
-    . "$SCRIPTS_DIR/lib/$library.sh"
+    . "$SCRIPTS_DIR/$library.sh"
 done
 
 # main: exits 0 when this is over.

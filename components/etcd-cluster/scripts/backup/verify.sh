@@ -4,9 +4,9 @@
 set -eu
 
 SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
-for library in common files kube events backup-report etcd snapshot job-etcd job-event backup-steps backup-compare; do
+for library in lib/env lib/file lib/kube job/event backup/lib/results lib/etcd lib/snapshot job/query job/result backup/lib/step backup/lib/compare; do
     # shellcheck source=/dev/null
-    . "$SCRIPTS_DIR/lib/$library.sh"
+    . "$SCRIPTS_DIR/$library.sh"
 done
 
 START_SECONDS=${START_SECONDS:-300}       # for the restored etcd to answer

@@ -5,9 +5,9 @@
 set -eu
 
 SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
-for library in common files; do
+for library in lib/env lib/file; do
     # shellcheck source=/dev/null
-    . "$SCRIPTS_DIR/lib/$library.sh"
+    . "$SCRIPTS_DIR/$library.sh"
 done
 
 RESULTS_DIR=${RESULTS_DIR:-/results}
@@ -22,7 +22,7 @@ main() {
     fi
     # A folder without an index is answered by this one program.
     mkdir -p "$WWW/metrics" "$WWW/cgi-bin"
-    printf '#!/toolbox/sh\nexec /toolbox/sh %s/backup-serve.sh\n' "$SCRIPTS_DIR" >"$WWW/cgi-bin/index.cgi"
+    printf '#!/toolbox/sh\nexec /toolbox/sh %s/backup/serve.sh\n' "$SCRIPTS_DIR" >"$WWW/cgi-bin/index.cgi"
     chmod 755 "$WWW/cgi-bin/index.cgi"
     STARTED=$(date -u +%s)
     export STARTED

@@ -5,9 +5,9 @@
 set -eu
 
 SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
-for library in common files kube verdicts facts hopeless events; do
+for library in lib/env lib/file lib/kube job/classify job/observe job/terminal job/event; do
     # shellcheck source=/dev/null
-    . "$SCRIPTS_DIR/lib/$library.sh"
+    . "$SCRIPTS_DIR/$library.sh"
 done
 
 LONGEST=${LONGEST:-1200}                  # seconds after which it ends in any case: the pod ends when all its containers have

@@ -12,9 +12,9 @@
 set -eu
 
 SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
-for library in common files kube events etcd membership job-etcd job-event defragment-look; do
+for library in lib/env lib/file lib/kube job/event lib/etcd lib/membership job/query job/result defrag/databases; do
     # shellcheck source=/dev/null
-    . "$SCRIPTS_DIR/lib/$library.sh"
+    . "$SCRIPTS_DIR/$library.sh"
 done
 
 LONGEST=${LONGEST:-600}                   # seconds that one database may take; live.sh is as patient

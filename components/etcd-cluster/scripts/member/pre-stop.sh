@@ -9,9 +9,9 @@
 set -eu
 
 SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
-for library in common files kube etcd membership; do
+for library in lib/env lib/file lib/kube lib/etcd lib/membership; do
     # shellcheck source=/dev/null
-    . "$SCRIPTS_DIR/lib/$library.sh"
+    . "$SCRIPTS_DIR/$library.sh"
 done
 # What a hook prints is shown nowhere; the container's own log is.
 CONSOLE=${CONSOLE:-/proc/1/fd/2}

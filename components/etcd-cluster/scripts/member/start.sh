@@ -34,9 +34,9 @@
 set -eu
 
 SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
-for library in processes common files trust kube etcd membership growth volume data life hold epoch identity reports formation learner-slot takeover join auth v2 request recovery snapshot restore marker address downgrade convergence duties crash launch; do
+for library in member/process lib/env lib/file member/expiry lib/kube lib/etcd lib/membership lib/pvc member/volume member/data member/recovery/generation member/recovery/fence member/recovery/epoch member/identity member/bootstrap/report member/bootstrap/bootstrap member/bootstrap/learner member/bootstrap/adoption member/bootstrap/join member/reconcile/auth lib/v2 lib/request member/recovery/recovery lib/snapshot member/recovery/restore member/reconcile/publish member/reconcile/address lib/downgrade member/reconcile/surplus member/reconcile/reconcile member/crash member/launch; do
     # shellcheck source=/dev/null
-    . "$SCRIPTS_DIR/lib/$library.sh"
+    . "$SCRIPTS_DIR/$library.sh"
 done
 
 # main: decide, launch, judge, for ever.

@@ -5,9 +5,9 @@
 set -eu
 
 SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
-for library in common files kube etcd membership growth request names verdicts facts causes hopeless events rollout-look backup-report job-event backup-steps; do
+for library in lib/env lib/file lib/kube lib/etcd lib/membership lib/pvc lib/request job/dns job/classify job/observe job/cause job/terminal job/event job/pods backup/lib/results job/result backup/lib/step; do
     # shellcheck source=/dev/null
-    . "$SCRIPTS_DIR/lib/$library.sh"
+    . "$SCRIPTS_DIR/$library.sh"
 done
 
 : "${RECOVERY:?}"                         # the request that the file is for: ORDINAL NONCE FILE
