@@ -152,7 +152,7 @@ describe("auth", () => {
             for (const { clientUrl } of pods) {
                 assert.deepEqual(await Promise.all([cluster.password, password].map(opens(clientUrl))), [false, true]);
             }
-            const proofs = () => pods.map((pod) => pod.file("state/auth-proof").split(" ")[0]);
+            const proofs = () => pods.map((pod) => pod.file("state/auth-verified").split(" ")[0]);
             const hash = createHash("sha256").update(password).digest("hex");
             await cluster.waitFor("the proofs", () => proofs().every((proof) => proof === hash));
             assert.equal(pods[0]!.restarts, 0);

@@ -10,7 +10,7 @@ import { Cluster, type ClusterOptions } from "../support/shell/cluster";
 import { environment } from "../support/shell/environment";
 
 /** A password that is rotated to has no space. */
-const OPTIONS: ClusterOptions = { replicas: 2, password: "its-own-$'x", env: { OBJECTION_SECONDS: "2" } };
+const OPTIONS: ClusterOptions = { replicas: 2, password: "its-own-$'x", env: { VETO_SECONDS: "2" } };
 const FILE = "backup-word.db";
 
 /**

@@ -31,10 +31,10 @@ describe("notes on a full volume", () => {
         execFileSync("umount", [volume]);
     });
 
-    for (const write of ["write_file", "write_durable"]) {
+    for (const write of ["file_write", "file_write_durable"]) {
         it(`${write} fails and leaves the note as it was, also where errexit does not hold`, () => {
             const env = Object.fromEntries(["INITIAL_CLUSTER_TOKEN", ...SETTINGS].map((name) => [name, "test-0"]));
-            const call = `. ./lib/common.sh; . ./lib/files.sh; if ${write} "$1" after; then exit 0; else exit 3; fi`;
+            const call = `. ./lib/env.sh; . ./lib/file.sh; if ${write} "$1" after; then exit 0; else exit 3; fi`;
             const { status } = spawnSync("busybox", ["sh", "-c", call, "sh", path.join(volume, "note")], {
                 cwd: SCRIPTS,
                 env: { PATH: process.env.PATH, ...env },

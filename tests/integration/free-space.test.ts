@@ -18,7 +18,7 @@ describe("a copy of old data", () => {
             fs.mkdirSync(volume, { recursive: true });
             execFileSync("busybox", ["mount", "-t", "tmpfs", "-o", `size=${MEGABYTES}m`, "volume", volume]);
             /** The first look after a start; the next one is a minute later. */
-            const looked = () => cluster.waitFor("a look at the volume", () => pod.file("state/last-keep-room"));
+            const looked = () => cluster.waitFor("a look at the volume", () => pod.file("state/last-prune-quarantine"));
             try {
                 fs.mkdirSync(pod.path("data/set-aside"));
                 await pod.create();

@@ -8,7 +8,7 @@ import { Cluster } from "../support/shell/cluster";
 import { environment } from "../support/shell/environment";
 import type { FakePod } from "../support/shell/pod";
 
-const ENV = { OBJECTION_SECONDS: "12" };
+const ENV = { VETO_SECONDS: "12" };
 
 const signalAll = (pod: FakePod, name: NodeJS.Signals) => pod.processes().forEach(({ pid }) => signal(pid, name));
 
@@ -142,8 +142,8 @@ describe("two lives of a cluster", () => {
             const data = Object.fromEntries([...keys, "own"].map((key) => [key, "0 x"]));
             const patch = ["--type=merge", "-p", JSON.stringify({ data })];
             await cluster.kubectl("patch", "configmap", cluster.marker, ...patch);
-            const libraries = ["common", "files", "kube"].map((name) => `. /scripts/lib/${name}.sh`).join("; ");
-            const script = `${libraries}; read_objects || true; cat "$STATE_DIR/marker.$$"`;
+            const libraries = ["env", "text", "kube", "cluster-state"].map((name) => `. /scripts/lib/${name}.sh`).join("; ");
+            const script = `${libraries}; cluster_state_read_with_statefulset || true; cat "$STATE_DIR/cluster-state.$$"`;
             const { output } = await cluster.pod(0).exec(["/toolbox/sh", "-c", script], 30);
             const said = output.split("\n").filter((line) => line.includes('"0 x"'));
             assert.deepEqual(said, ['own "0 x"'], output);

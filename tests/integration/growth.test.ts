@@ -75,7 +75,7 @@ describe("larger volumes", () => {
 
     it("are refused where the class cannot, before any volume has changed", async () => {
         await Promise.all([makeClaim(0, classes[1]!), makeClaim(1, classes[1]!), makeClaim(2, classes[0]!)]);
-        const job = await rollOut({ SICK_PATIENCE: "3" });
+        const job = await rollOut({ UNREADY_SECONDS: "3" });
         await cluster.waitFor("the rollout to end", () => job.exit);
         assert.equal(job.exit!.code, 1, job.said);
         assert.match(

@@ -12,9 +12,9 @@ import { etcdRuns, killWhen } from "../support/shell/points";
 import { waitFor } from "../support/shell/wait";
 
 /** The minute's wait for an objection, shortened. */
-const OPTIONS = { replicas: 3, env: { OBJECTION_SECONDS: "12" } };
+const OPTIONS = { replicas: 3, env: { VETO_SECONDS: "12" } };
 /** The leader looks every ten seconds for something to object to, and may be slow. */
-const LONGER = { OBJECTION_SECONDS: "25" };
+const LONGER = { VETO_SECONDS: "25" };
 const NAME = "snapshot.db";
 /** What the restored revisions begin above. */
 const BUMP = 1_000_000_000;
@@ -201,7 +201,7 @@ describe("recovery from a snapshot", () => {
             // As good as a small volume: df tells of the file system, which all pods of this test share.
             await place(pod, file);
             await pod.vanish();
-            pod.spec.env = { ...pod.spec.env, ROOM_KB: String(2 ** 40) };
+            pod.spec.env = { ...pod.spec.env, RESTORE_OVERHEAD_KB: String(2 ** 40) };
             await pod.create();
             await cluster.ask(`0 fifth ${NAME}`);
             await cluster.saysUnready(pod, /RECOVERY from ordinal \d is held: the volume lacks \d+ MB/);

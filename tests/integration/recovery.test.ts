@@ -6,7 +6,7 @@ import { login, put } from "../support/shell/client";
 import { environment } from "../support/shell/environment";
 
 /** The minute's wait for an objection, shortened. */
-const OPTIONS = { replicas: 3, env: { OBJECTION_SECONDS: "12" } };
+const OPTIONS = { replicas: 3, env: { VETO_SECONDS: "12" } };
 
 describe("recovery", () => {
     it("goes on from the named ordinal, and the others join it with empty disks", async () => {
@@ -46,7 +46,7 @@ describe("recovery", () => {
 
     it("is refused while a quorum lives, also when the named member cannot see it", async () => {
         // The leader looks every ten seconds for something to object to, and may be slow.
-        await Cluster.with({ ...OPTIONS, env: { OBJECTION_SECONDS: "25" } }, async (cluster) => {
+        await Cluster.with({ ...OPTIONS, env: { VETO_SECONDS: "25" } }, async (cluster) => {
             await cluster.createPods();
             await cluster.allReady();
             const before = await cluster.settledAt(3);

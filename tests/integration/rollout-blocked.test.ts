@@ -107,7 +107,7 @@ describe("the rollout is held up", () => {
         await Promise.all([0, 1, 2].map((ordinal) => pods.condition(ordinal, "False")));
         cluster.pod(2).signalEtcd("SIGSTOP");
         assert.match(
-            await verdict({ PATIENCE: "12", SICK_PATIENCE: "2" }),
+            await verdict({ PATIENCE: "12", UNREADY_SECONDS: "2" }),
             /: waiting: pod \S+-0 is not Ready .*No further/,
         );
         cluster.pod(2).signalEtcd("SIGCONT");
@@ -121,7 +121,7 @@ describe("the rollout is held up", () => {
         cluster.pod(0).signalEtcd("SIGSTOP");
         await Promise.all([0, 1].map((ordinal) => pods.condition(ordinal, "False", "no leader")));
         try {
-            assert.match(await verdict({ PATIENCE: "20", SICK_PATIENCE: "2" }), /: waiting: pod \S+-0 is not Ready/);
+            assert.match(await verdict({ PATIENCE: "20", UNREADY_SECONDS: "2" }), /: waiting: pod \S+-0 is not Ready/);
         } finally {
             cluster.pod(0).signalEtcd("SIGCONT");
             await cluster.pod(2).create();

@@ -7,7 +7,7 @@ import { environment } from "../support/shell/environment";
 import type { FakePod } from "../support/shell/pod";
 import { PodObjects } from "../support/shell/pod-objects";
 
-const QUICK = { HOPELESS_SECONDS: "6", QUIET_SECONDS: "2", REPEAT_SECONDS: "4" };
+const QUICK = { TERMINAL_SECONDS: "6", QUIET_SECONDS: "2", REPEAT_SECONDS: "4" };
 const REFUSED = 'pods "x" is forbidden: violates PodSecurity "restricted:latest": hostPort';
 
 interface Written {

@@ -113,7 +113,7 @@ describe("the rollout", () => {
     it("replaces outdated pods that stay unready first, and gives each of the others its time anew", async () => {
         await pods.condition(0, "False", "the reason of 0");
         await pods.condition(1, "False", "the reason of 1");
-        await begin({ SICK_PATIENCE: "6" });
+        await begin({ UNREADY_SECONDS: "6" });
         await says(/waiting: pod .*-0 is not Ready \( *the reason of 0/);
         assert.deepEqual(await pods.stopping(), []);
         await says(/replacing .*-1, which is outdated and not Ready: *the reason of 1/);
@@ -131,7 +131,7 @@ describe("the rollout", () => {
     it("lets an outdated pod be that becomes Ready again in time", async () => {
         await pods.allow(0);
         await pods.condition(1, "False");
-        await begin({ SICK_PATIENCE: "20" });
+        await begin({ UNREADY_SECONDS: "20" });
         await says(/waiting: pod .*-1 is not Ready/);
         await pods.condition(1, "True");
         await says(/waiting to restart/);

@@ -110,7 +110,7 @@ describe("a volume that went back in time", () => {
     });
 
     it("is gone on from, held as it is, when a person asks for its ordinal", async () => {
-        await Cluster.with({ replicas: 3, env: { OBJECTION_SECONDS: "12" } }, async (cluster) => {
+        await Cluster.with({ replicas: 3, env: { VETO_SECONDS: "12" } }, async (cluster) => {
             await cluster.createPods();
             await cluster.allReady();
             const before = await cluster.settledAt(3);

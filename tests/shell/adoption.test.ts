@@ -8,7 +8,7 @@ const theirs = (name: string) => `f1, started, ${name}, http://${name}.old:2380,
 
 describe("a member that was made by hand", () => {
     const serves = (answers: string, env: Record<string, string> = { ADOPT: "yes" }) =>
-        new Shell(["start"]).with(env).succeeds(`fetch() { case $1 in ${answers} *) return 1 ;; esac; }; serves 1`);
+        new Shell(["member/start"]).with(env).succeeds(`etcd_http_get() { case $1 in ${answers} *) return 1 ;; esac; }; etcd_serves 1`);
 
     it("serves when its client port says so, but only while it is adopted", () => {
         const healthy = `${client(1)}/health) echo '{"health":"true"}' ;;`;
@@ -20,9 +20,9 @@ describe("a member that was made by hand", () => {
 
     it("knows no learners before 3.4, so whoever joins beside it has a vote at once", () => {
         const flag = (cluster: string, env: Record<string, string> = { ADOPT: "yes" }) =>
-            new Shell(["start"])
+            new Shell(["member/start"])
                 .with(env)
-                .run(`fetch() { echo '{"etcdserver":"3.4.42","etcdcluster":"${cluster}"}'; }; learner_flag`)
+                .run(`etcd_http_get() { echo '{"etcdserver":"3.4.42","etcdcluster":"${cluster}"}'; }; adoption_learner_flag`)
                 .out.join();
         assert.equal(flag("3.3.0"), "");
         assert.equal(flag("3.4.0"), "--learner");
@@ -33,10 +33,10 @@ describe("a member that was made by hand", () => {
 
 describe("the version of a cluster that is taken over", () => {
     const close = (own: string, theirs: string, env: Record<string, string> = { ADOPT: "yes" }) =>
-        new Shell(["start"])
+        new Shell(["member/start"])
             .with(env)
             .succeeds(
-                `etcd() { echo 'etcd Version: ${own}'; }; fetch() { echo '{"etcdcluster":"${theirs}"}'; }; is_close http://any`,
+                `etcd() { echo 'etcd Version: ${own}'; }; etcd_http_get() { echo '{"etcdcluster":"${theirs}"}'; }; adoption_is_compatible http://any`,
             );
 
     it("is that of this etcd, or the minor before: members of older ones would end for good", () => {
@@ -57,15 +57,15 @@ describe("the version of a cluster that is taken over", () => {
 
     it("is waited for before etcd starts on adopted data, and on no other", () => {
         const waits = (env: Record<string, string>) =>
-            new Shell(["start"])
+            new Shell(["member/start"])
                 .with(env)
                 .marker("version 1")
                 .run(
                     `minor=3
                     etcd() { echo 'etcd Version: 3.6.16'; }
-                    fetch() { case $1 in ${client(2)}/version) printf '{"etcdcluster":"3.%s.0"}' "$minor" ;; *) return 1 ;; esac; }
+                    etcd_http_get() { case $1 in ${client(2)}/version) printf '{"etcdcluster":"3.%s.0"}' "$minor" ;; *) return 1 ;; esac; }
                     sleep() { echo "$(cat "$STATE_DIR/phase") at 3.$minor"; minor=$((minor + 1)); [ "$minor" -lt 7 ] || exit; }
-                    read_marker; await_close_version; echo starts`,
+                    cluster_state_read; adoption_await_compatible_version; echo starts`,
                 ).out;
         assert.deepEqual(waits({ ADOPT: "yes" }), ["waiting at 3.3", "waiting at 3.4", "starts"]);
         assert.deepEqual(waits({ JOIN_EXISTING: FOREIGN }), ["starts"]);
@@ -74,15 +74,15 @@ describe("the version of a cluster that is taken over", () => {
 
 describe("a cluster that is to be joined", () => {
     const joins = (list: string[], answers = true, marker = "version 1") =>
-        new Shell(["start"], 1)
+        new Shell(["member/start"], 1)
             .with({ JOIN_EXISTING: FOREIGN })
             .marker(marker)
             .run(
-                `serves() { return 1; }
-                volume_takes_data() { :; }; is_open() { :; }; enlarge() { :; }
-                read_list() { if [ "$1" != ${FOREIGN} ]; then return 1; fi; CLUSTER=c1; CTL_ERROR=nobody; ${answers}; }
-                add_learner() { echo "joins $VOTER"; }
-                replace_entry() { echo "replaces $1"; }
+                `etcd_serves() { return 1; }
+                volume_is_writable() { :; }; cluster_state_is_initialized() { :; }; pvc_expand() { :; }
+                etcd_read_members() { if [ "$1" != ${FOREIGN} ]; then return 1; fi; CLUSTER=c1; CTL_ERROR=nobody; ${answers}; }
+                join_add_learner() { echo "joins $VOTER"; }
+                join_replace_member() { echo "replaces $1"; }
                 if start_without_data; then :; fi; cat "$STATE_DIR/status" 2>/dev/null`,
                 list,
             )
@@ -106,11 +106,11 @@ describe("a cluster that is to be joined", () => {
 
 describe("auth of a cluster that is taken over", () => {
     const proves = (reads: string, env: Record<string, string>) => {
-        const shell = new Shell(["start"]).has("secrets/root-password/password", "secret").with(env);
+        const shell = new Shell(["member/start"]).has("secrets/root-password/password", "secret").with(env);
         const { status } = shell.run(
-            `anonymous_read() { echo ${reads}; }; enable_auth() { log turned on; }; ctl() { :; }; prove_auth`,
+            `auth_anonymous_read() { echo ${reads}; }; auth_enable() { log turned on; }; etcd_ctl() { :; }; auth_verify`,
         );
-        return { ready: status === 0, proof: shell.file("state/auth-proof") };
+        return { ready: status === 0, proof: shell.file("state/auth-verified") };
     };
 
     it("stays off until the setting is taken out, and the pod is Ready all the same", () => {
@@ -123,12 +123,12 @@ describe("auth of a cluster that is taken over", () => {
 
     it("is looked at again and again, for somebody may turn it on", () => {
         const again = (code: string) =>
-            new Shell(["start"])
+            new Shell(["member/start"])
                 .has("secrets/root-password/password", "secret")
-                .has("state/auth-proof", "open")
+                .has("state/auth-verified", "open")
                 .with({ ADOPT: "yes" })
                 .run(
-                    `every() { ${code}; }; anonymous_read() { echo refused; }; ctl() { :; }; prove_auth; cat "$STATE_DIR/auth-proof"`,
+                    `clock_every() { ${code}; }; auth_anonymous_read() { echo refused; }; etcd_ctl() { :; }; auth_verify; cat "$STATE_DIR/auth-verified"`,
                 )
                 .out.join();
         assert.equal(again("return 1"), "open");
@@ -137,10 +137,10 @@ describe("auth of a cluster that is taken over", () => {
 
     it("is turned on beside users of applications that the program has made already", () => {
         const foreign = (...users: string[]) =>
-            new Shell(["start"])
+            new Shell(["member/start"])
                 .run(
-                    `ctl() { case $4 in orders*) echo "User: $4"; echo 'Roles: root client:orders' ;; *) echo 'Roles: client:orders' ;; esac; }
-                    printf '%s\\n' ${users.map((user) => `'${user}'`).join(" ")} | foreign_user`,
+                    `etcd_ctl() { case $4 in orders*) echo "User: $4"; echo 'Roles: root client:orders' ;; *) echo 'Roles: client:orders' ;; esac; }
+                    printf '%s\\n' ${users.map((user) => `'${user}'`).join(" ")} | auth_unknown_user`,
                 )
                 .out.join();
         assert.equal(foreign("root", "orders"), "");

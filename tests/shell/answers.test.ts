@@ -4,7 +4,7 @@ import { createHash } from "crypto";
 
 import { Shell } from "../support/shell/functions";
 
-const LIBRARIES = ["start"];
+const LIBRARIES = ["member/start"];
 
 describe("an answer", () => {
     const calls = (call: string, error: string, status: number, ...output: string[]) =>
@@ -35,13 +35,13 @@ describe("an answer", () => {
     });
 
     // The functions themselves, which are replaced elsewhere.
-    const REAL_READ = '. "$REAL_KUBE"';
+    const REAL_READ = '. "$SCRIPTS_DIR/lib/kube.sh"; . "$SCRIPTS_DIR/lib/cluster-state.sh"';
     const VARIABLES = '"$STS_UID $STS_REPLICAS $STS_PODS $STS_LIVE $STS_SETTLED$STS_SIZE"';
     const about = (answer: string, status = 0) =>
         new Shell(LIBRARIES).run(
             `${REAL_READ}
             kube() { KUBE_ERROR=refused; echo '${answer}'; return ${status}; }
-            if read_statefulset; then echo ${VARIABLES}; else echo "$KUBE_ERROR"; fi`,
+            if kube_read_statefulset; then echo ${VARIABLES}; else echo "$KUBE_ERROR"; fi`,
         ).out[0];
     it("about the StatefulSet is understood, or is none", () => {
         assert.equal(about("uid 3 7 g7 p3 d s"), "uid 3 3 yes yes");
@@ -55,7 +55,7 @@ describe("an answer", () => {
 
     it("about the StatefulSet's identity is kept from the first one on", () => {
         const shell = new Shell(LIBRARIES);
-        shell.run("STS_UID=first; remember_statefulset; STS_UID=second; remember_statefulset");
+        shell.run("STS_UID=first; kube_remember_statefulset; STS_UID=second; kube_remember_statefulset");
         assert.equal(shell.file("state/statefulset-uid"), "first");
     });
 
@@ -69,7 +69,7 @@ describe("an answer", () => {
                     printf '${answer}'
                     [ -z "$KUBE_ERROR" ]
                 }
-                if read_marker; then marker_get formed; echo; marker_get recover-from; else echo "$KUBE_ERROR"; fi`,
+                if cluster_state_read; then cluster_state_get formed; echo; cluster_state_get recover-from; else echo "$KUBE_ERROR"; fi`,
             );
             return out.join();
         };
@@ -92,7 +92,7 @@ describe("an answer", () => {
             new Shell(LIBRARIES).run(
                 `${REAL_READ}
                 kube() { printf '${answer}'; : >"$STATE_DIR/kube-error.$$"; }
-                if read_objects; then echo ${VARIABLES}; else echo "$KUBE_ERROR"; fi`,
+                if cluster_state_read_with_statefulset; then echo ${VARIABLES}; else echo "$KUBE_ERROR"; fi`,
             ).out[0];
         const [marker, set] = ["version 7\\n", "statefulset uid 3 7 g7 p3 d s\\n"];
         assert.equal(reads(marker + set), "uid 3 3 yes yes");
@@ -112,18 +112,18 @@ describe("an answer", () => {
 
     it("into the marker is written under the version that was read, when one was", () => {
         const writes = (args: string) =>
-            new Shell(LIBRARIES).run(`${REAL_READ}\nkube() { echo "$*" >&3; }\nmarker_set ${args} 3>&1`).out.join();
+            new Shell(LIBRARIES).run(`${REAL_READ}\nkube() { echo "$*" >&3; }\ncluster_state_set ${args} 3>&1`).out.join();
         assert.match(writes("key value 7"), /-p \{"metadata":\{"resourceVersion":"7"\},"data":\{"key":"value"\}\}$/);
         assert.match(writes("key value"), /-p \{"data":\{"key":"value"\}\}$/);
     });
 });
 
 describe("a script", () => {
-    const lib = () => new Shell(["common", "files", "data"]);
+    const lib = () => new Shell(["member/data"]);
 
     it("says what it waits for once", () => {
         const shell = lib();
-        const { said } = shell.run("status one; status one; status two; status one");
+        const { said } = shell.run("log_status one; log_status one; log_status two; log_status one");
         assert.deepEqual(
             said
                 .trim()
@@ -134,21 +134,21 @@ describe("a script", () => {
     });
 
     it("reads a file that is there, and nothing of one that is not", () => {
-        assert.deepEqual(lib().has("state/x", "text").run('read_file "$STATE_DIR/x"').out, ["text"]);
-        const missing = lib().run('read_file "$STATE_DIR/x"; read_file "$STATE_DIR"');
+        assert.deepEqual(lib().has("state/x", "text").run('file_read "$STATE_DIR/x"').out, ["text"]);
+        const missing = lib().run('file_read "$STATE_DIR/x"; file_read "$STATE_DIR"');
         assert.deepEqual(missing, { status: 0, out: [], said: "" });
     });
 
     it("counts ordinals, and knows numbers and data", () => {
-        assert.deepEqual(lib().run("ordinals 3").out, ["0", "1", "2"]);
-        assert.deepEqual(lib().run("ordinals 0"), { status: 0, out: [], said: "" });
+        assert.deepEqual(lib().run("pod_ordinals 3").out, ["0", "1", "2"]);
+        assert.deepEqual(lib().run("pod_ordinals 0"), { status: 0, out: [], said: "" });
         assert.deepEqual(
-            ["0", "17", "''", "x", "1x", "-1"].map((text) => lib().succeeds(`is_number ${text}`)),
+            ["0", "17", "''", "x", "1x", "-1"].map((text) => lib().succeeds(`text_is_number ${text}`)),
             [true, true, false, false, false, false],
         );
-        assert.equal(lib().succeeds("has_wal"), false);
-        assert.equal(lib().has("data/default.etcd/member/wal/0.wal").succeeds("has_wal"), true);
-        assert.equal(lib().has("data/default.etcd/member/snap/db").succeeds("has_wal"), false);
+        assert.equal(lib().succeeds("disk_has_wal"), false);
+        assert.equal(lib().has("data/default.etcd/member/wal/0.wal").succeeds("disk_has_wal"), true);
+        assert.equal(lib().has("data/default.etcd/member/snap/db").succeeds("disk_has_wal"), false);
     });
 });
 
@@ -158,20 +158,20 @@ describe("auth, step by step", () => {
     const pod = () => new Shell(LIBRARIES).has("secrets/root-password/password", "secret");
     const proves = (code: string, shell = pod()) => {
         const { out, said } = shell.run(
-            `anonymous_read() { echo refused; }
-            ctl() { echo login; }
-            ctl_error() { echo unreachable; }
-            enable_auth() { echo enables; }
+            `auth_anonymous_read() { echo refused; }
+            etcd_ctl() { echo login; }
+            etcd_ctl_error() { echo unreachable; }
+            auth_enable() { echo enables; }
             ${code}
-            if prove_auth; then echo proven; else echo not; fi`,
+            if auth_verify; then echo proven; else echo not; fi`,
         );
-        return { out: out.join(" "), said, proof: shell.file("state/auth-proof")?.split(" ")[0] };
+        return { out: out.join(" "), said, proof: shell.file("state/auth-verified")?.split(" ")[0] };
     };
 
     it("is proven once for each password", () => {
         const shell = pod();
         assert.deepEqual({ ...proves("", shell), said: "" }, { out: "proven", said: "", proof: HASH });
-        const asked = "anonymous_read() { echo asked >&2; echo refused; }";
+        const asked = "auth_anonymous_read() { echo asked >&2; echo refused; }";
         assert.deepEqual(proves(asked, shell), { out: "proven", said: "", proof: HASH });
         const other = proves(asked, shell.has("secrets/root-password/password", "other"));
         assert.equal(other.out, "proven");
@@ -186,47 +186,47 @@ describe("auth, step by step", () => {
     });
 
     it("stays proven while the Secret holds another password that etcd does not accept, which is tried every few seconds", () => {
-        const wrong = "read_clock() { NOW=100; }\nctl() { CTL_ERROR='Error: authentication failed, x'; return 1; }";
-        const shell = pod().has("state/auth-proof", "of before");
+        const wrong = "clock_read() { NOW=100; }\netcd_ctl() { CTL_ERROR='Error: authentication failed, x'; return 1; }";
+        const shell = pod().has("state/auth-verified", "of before");
         const first = proves(wrong, shell);
         assert.deepEqual([first.out, first.proof], ["not", "of"]);
         assert.match(first.said, /does not accept the password in Secret/);
-        const next = proves(`${wrong}\nanonymous_read() { echo asked >&2; echo refused; }`, shell);
+        const next = proves(`${wrong}\nauth_anonymous_read() { echo asked >&2; echo refused; }`, shell);
         assert.deepEqual([next.out, next.said, next.proof], ["not", "", "of"]);
     });
 
     const rotates = (password: string, previous?: string, code?: string) => rotation(password, previous, code).out;
-    const rotation = (password: string, previous?: string, code = "ctl() { :; }") => {
+    const rotation = (password: string, previous?: string, code = "etcd_ctl() { :; }") => {
         const shell = pod().has("secrets/root-password/password", password);
         if (previous !== undefined) {
             shell.has("secrets/root-password/previous", previous);
         }
         return shell.run(
             `${code}
-            if rotate_password; then echo done; else echo not; fi; cat "$PASSWORD_FILE"`,
+            if auth_rotate_password; then echo done; else echo not; fi; cat "$PASSWORD_FILE"`,
         );
     };
 
     it("is kept by whoever may log in with the password before", () => {
         const passwd = "user passwd root --interactive=false as old, to new";
-        const tells = `ctl() { shift; echo "$* as $(cat "$PASSWORD_FILE"), to $(cat)" >&2; }`;
+        const tells = `etcd_ctl() { shift; echo "$* as $(cat "$PASSWORD_FILE"), to $(cat)" >&2; }`;
         const { out, said } = rotation("new", "old", tells);
         assert.deepEqual(out, ["done", "new"]);
         assert.ok(said.startsWith(`${passwd}\n`), said);
-        assert.deepEqual(rotates("new", "old", "ctl() { return 1; }"), ["not", "new"]);
+        assert.deepEqual(rotates("new", "old", "etcd_ctl() { return 1; }"), ["not", "new"]);
         assert.deepEqual(rotates("new", undefined), ["not", "new"]);
         // Only the part before the space would become the password.
         assert.deepEqual(rotates("new one", "old"), ["not", "new one"]);
     });
 
     it("is no cause for alarm while the password changes, and proven by another look", () => {
-        const refused = "ctl() { CTL_ERROR='Error: authentication failed, x'; return 1; }";
-        const rotated = proves(`${refused}; rotate_password() { :; }`);
+        const refused = "etcd_ctl() { CTL_ERROR='Error: authentication failed, x'; return 1; }";
+        const rotated = proves(`${refused}; auth_rotate_password() { :; }`);
         assert.deepEqual(rotated, { out: "not", said: "", proof: undefined });
     });
 
     it("is turned on where it is off, and proven by another look", () => {
-        assert.deepEqual(proves("anonymous_read() { echo allowed; }"), {
+        assert.deepEqual(proves("auth_anonymous_read() { echo allowed; }"), {
             out: "enables not",
             said: "",
             proof: undefined,
@@ -234,13 +234,13 @@ describe("auth, step by step", () => {
     });
 
     it("is not proven while nobody can tell", () => {
-        const unknown = proves("anonymous_read() { echo unknown; }");
+        const unknown = proves("auth_anonymous_read() { echo unknown; }");
         assert.deepEqual([unknown.out, unknown.proof], ["not", undefined]);
         assert.match(unknown.said, /cannot tell yet whether auth is on: unreachable/);
-        const slow = proves("ctl() { CTL_ERROR='no answer'; return 1; }");
+        const slow = proves("etcd_ctl() { CTL_ERROR='no answer'; return 1; }");
         assert.deepEqual([slow.out, slow.proof], ["not", undefined]);
         assert.match(slow.said, /cannot tell yet whether user root accepts its password: no answer/);
-        const wrong = proves("ctl() { CTL_ERROR='Error: authentication failed, x'; return 1; }");
+        const wrong = proves("etcd_ctl() { CTL_ERROR='Error: authentication failed, x'; return 1; }");
         assert.deepEqual([wrong.out, wrong.proof], ["not", undefined]);
         assert.match(wrong.said, /does not accept the password in Secret/);
         assert.doesNotMatch(wrong.said, /cannot tell/);
@@ -248,7 +248,7 @@ describe("auth, step by step", () => {
 
     it("is refused to whoever has no login, and only that counts as refusal", () => {
         const reads = (error: string, status: number) =>
-            new Shell(LIBRARIES).run(`timeout() { echo '${error}' >&2; return ${status}; }\nanonymous_read`).out.join();
+            new Shell(LIBRARIES).run(`timeout() { echo '${error}' >&2; return ${status}; }\nauth_anonymous_read`).out.join();
         assert.equal(reads("", 0), "allowed");
         assert.equal(reads("Error: etcdserver: user name is empty", 1), "refused");
         assert.equal(reads("Error: context deadline exceeded", 1), "unknown");
@@ -256,24 +256,24 @@ describe("auth, step by step", () => {
 
     const enables = (users: string, marker: string[], code = "") => {
         const { out, said } = new Shell(LIBRARIES).marker(...marker).run(
-            `ctl() { shift; case $* in 'user list') printf '${users}' ;; *) echo "$*" >&3 ;; esac; }
-            marker_set() { echo "marker_set $*" >&3; }
-            set_password() { echo "password $1" >&3; }
+            `etcd_ctl() { shift; case $* in 'user list') printf '${users}' ;; *) echo "$*" >&3 ;; esac; }
+            cluster_state_set() { echo "cluster_state_set $*" >&3; }
+            auth_set_password() { echo "password $1" >&3; }
             ${code}
-            if enable_auth 3>&1; then echo on; else echo off; fi`,
+            if auth_enable 3>&1; then echo on; else echo off; fi`,
         );
         return { out: out.join("; "), said };
     };
     const REST = "role add root; user grant-role root root; auth enable; on";
 
     it("makes user root, after the marker says so", () => {
-        assert.equal(enables("", ["version 7"]).out, `marker_set root made 7; password add; ${REST}`);
+        assert.equal(enables("", ["version 7"]).out, `cluster_state_set root made 7; password add; ${REST}`);
         assert.equal(enables("", ["root made"]).out, `password add; ${REST}`);
         assert.equal(enables("root\\n", ["root made"]).out, `password changepw; ${REST}`);
     });
 
     it("goes on over steps that another pod has done", () => {
-        const done = 'ctl() { shift; CTL_ERROR=exists; echo "$*" >&3; [ "$*" = \'user list\' ]; }';
+        const done = 'etcd_ctl() { shift; CTL_ERROR=exists; echo "$*" >&3; [ "$*" = \'user list\' ]; }';
         const { out, said } = enables("", ["root made"], done);
         assert.equal(out, `user list; password add; ${REST}`);
         assert.match(said, /role root: exists[^]*grant role root: exists[^]*auth enable: exists/);
@@ -286,12 +286,12 @@ describe("auth, step by step", () => {
         const root = enables("root\\n", ["version 7"]);
         assert.equal(root.out, "off");
         assert.match(root.said, /a user 'root' that this program did not make/);
-        const blind = enables("", [], "read_marker() { KUBE_ERROR=refused; return 1; }");
+        const blind = enables("", [], "cluster_state_read() { KUBE_ERROR=refused; return 1; }");
         assert.equal(blind.out, "off");
         assert.match(blind.said, /cannot be read: refused/);
-        assert.equal(enables("", [], "ctl() { return 1; }").out, "off");
-        assert.equal(enables("", ["version 7"], "marker_set() { return 1; }").out, "off");
-        assert.equal(enables("", ["root made"], "set_password() { return 1; }").out, "off");
+        assert.equal(enables("", [], "etcd_ctl() { return 1; }").out, "off");
+        assert.equal(enables("", ["version 7"], "cluster_state_set() { return 1; }").out, "off");
+        assert.equal(enables("", ["root made"], "auth_set_password() { return 1; }").out, "off");
     });
 
     it("sets the password from a file that is gone afterwards", () => {
@@ -299,7 +299,7 @@ describe("auth, step by step", () => {
         const sets = (status: number) =>
             shell.run(
                 `timeout() { cat "$STATE_DIR/password.json"; echo; echo refused >&2; return ${status}; }
-                if set_password add; then echo set; else echo not; fi`,
+                if auth_set_password add; then echo set; else echo not; fi`,
             ).out;
         assert.deepEqual(sets(0), ['{"name":"root","password":"a\\"b\\\\c"}', "set"]);
         assert.deepEqual(sets(1), ['{"name":"root","password":"a\\"b\\\\c"}', "not"]);

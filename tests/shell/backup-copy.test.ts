@@ -7,7 +7,7 @@ const NAME = `${STEM}.db`;
 const NO_BACKUP = "It is no backup, and has no manifest; backups of before are untouched";
 
 function copies(troubles = "", before: string[] = []) {
-    const shell = step("backup-copy", SAVED).has("work/snapshot.db", CONTENT);
+    const shell = step("backup/copy", SAVED).has("work/snapshot.db", CONTENT);
     before.forEach((name) => shell.has(`data/${FOLDER}/${name}`));
     const { status } = shell.run(`${rclone(troubles)}\nmain`);
     return { status, verdict: shell.file("verdict"), stored: stored(shell) };

@@ -8,7 +8,7 @@ const CHOSEN = `set/a1/${STEM}`;
 const [FILE, MANIFEST] = [`data/${FOLDER}/${STEM}.db`, `data/${FOLDER}/${STEM}.json`];
 
 const fetching = (life = "a1") =>
-    step("backup-fetch", { life })
+    step("backup/fetch", { life })
         .with({ WANTED: "latest" })
         .has(FILE, CONTENT)
         .has(MANIFEST, JSON.stringify({ sha256: SAVED.sha256, size: 11, revision: 27, keys: 5 }));

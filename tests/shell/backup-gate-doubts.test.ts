@@ -4,7 +4,7 @@ import assert from "assert";
 import { clock, step } from "../support/shell/backup-step";
 
 const gate = () =>
-    step("backup-gate").with({
+    step("backup/gate").with({
         BACKUP_JOB: "job",
         RESULTS_NAME: "results",
         BEFORE_CHANGE: "require",
@@ -17,7 +17,7 @@ function upgrade(troubles: string, secondsALook = 60) {
     const shell = gate();
     const { status, out } = shell.run(`${clock(secondsALook)}
         away() { KUBE_ERROR=away; return 1; }
-        read_statefulset() { kube get replicas; }
+        kube_read_statefulset() { kube get replicas; }
         resumed=no
         kube() {
             case "$*" in
@@ -72,9 +72,9 @@ describe("what the gate hears of other runs", () => {
 
     it("is no complaint of this one's pod; it asks for new ones every five seconds", () => {
         const { out, said } = gate().has("state/events-before", "7").run(`
-            read_clock() { NOW=$at; }
+            clock_read() { NOW=$at; }
             kube() { echo "$events"; }
-            look() { at=$1 events=$2; pod_complaint; echo; }
+            look() { at=$1 events=$2; pod_problem; echo; }
             look 100 ''
             look 105 '7 Pod job-x u Failed "old"'
             look 109 '8 Pod job-y u Failed "new"'

@@ -31,7 +31,7 @@ function gate(
     env: Record<string, string> = {},
     looks: Look[] = [],
 ) {
-    const shell = new Shell(["backup-gate"]).with({
+    const shell = new Shell(["backup/gate"]).with({
         ...{ BACKUP_JOB: JOB, RESULTS_NAME: "set-backup", BEFORE_CHANGE: "require", JOB_NAME: "gate", JOB_UID: "g" },
         ...{ WANTED_REPLICAS: "3", WANTED_IMAGE: IMAGE, ...env },
     });
@@ -45,15 +45,15 @@ function gate(
         VERDICT=$STATE_DIR/verdict
         # Each look takes ten seconds of this clock.
         echo 0 >"$DATA_ROOT/look"; echo 1000 >"$DATA_ROOT/clock"
-        read_clock() { NOW=$(cat "$DATA_ROOT/clock"); }
-        sleep() { echo $(($(now) + 10)) >"$DATA_ROOT/clock"; }
+        clock_read() { NOW=$(cat "$DATA_ROOT/clock"); }
+        sleep() { echo $(($(clock_now) + 10)) >"$DATA_ROOT/clock"; }
         look() { cat "$DATA_ROOT/$1-$(cat "$DATA_ROOT/look")"; }
-        read_statefulset() {
+        kube_read_statefulset() {
             if [ ${replicas} = 0 ]; then KUBE_ERROR='Error from server (NotFound): no such thing'; return 1; fi
             STS_REPLICAS=${replicas}
         }
-        read_events() { look events >"$STATE_DIR/events"; write_file "$STATE_DIR/events-before" 5; }
-        say() { echo "say $1 $2 $3"; }
+        observe_events() { look events >"$STATE_DIR/events"; file_write "$STATE_DIR/events-before" 5; }
+        event_emit() { echo "say $1 $2 $3"; }
         kube() {
             case "$1 $2" in
                 'get statefulset') if [ "$5${ready}" = 'jsonpath={.status.readyReplicas}unknown' ]; then return 1; fi; if [ "$5" = 'jsonpath={.status.readyReplicas}' ]; then echo ${ready}; else echo ${image}; fi ;;
@@ -205,7 +205,7 @@ describe("the backup before a change", () => {
 
 describe("the metrics of backups", () => {
     const served = (results: Record<string, string>) => {
-        const shell = new Shell(["backup-serve"]).with({ SCHEDULE_SECONDS: "3600", STARTED: "5" });
+        const shell = new Shell(["backup/serve"]).with({ SCHEDULE_SECONDS: "3600", STARTED: "5" });
         Object.entries(results).forEach(([key, value]) => shell.has(`data/results/${key}`, value));
         const { out, status, said } = shell.run(`RESULTS_DIR=$DATA_ROOT/results; REQUEST_METHOD=GET; main`);
         assert.equal(status, 0, said);

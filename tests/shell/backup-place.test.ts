@@ -7,7 +7,7 @@ const REQUEST = "1 word b.db";
 
 /** `out` has the sleeps, and each program that is run in the member's container; that named in $broken fails. */
 function places(code: string, facts: Record<string, string> = {}) {
-    const shell = step("backup-place", { sha256: SAVED.sha256, ...facts }).with({ RECOVERY: REQUEST });
+    const shell = step("backup/place", { sha256: SAVED.sha256, ...facts }).with({ RECOVERY: REQUEST });
     const { status, out } = shell.has("work/snapshot.db").has("state/place/marker", 'formed "a1"').run(`
         exec 3>&1
         broken=''
@@ -20,10 +20,10 @@ function places(code: string, facts: Record<string, string> = {}) {
                 sha256sum) echo ${SAVED.sha256} ;;
             esac
         }
-        recovered() { echo 'recovered "${REQUEST}"' >"$STATE_DIR/marker"; }
-        serving() { :; }
-        survey() { echo '1 u new False yes' >"$STATE_DIR/pods"; }
-        look_for_causes() { :; }
+        recovered() { echo 'recovered "${REQUEST}"' >"$STATE_DIR/cluster-state"; }
+        etcd_serving() { :; }
+        pods_read() { echo '1 u new False yes' >"$STATE_DIR/pods"; }
+        cause_refresh() { :; }
         kube() { echo "$*" >&3; }
         ${code}`);
     return { status, out: out.join(", "), verdict: shell.file("verdict") };
@@ -32,7 +32,7 @@ const givenUp = (why: string, out = "sleep, sleep") => ({ status: 1, out, verdic
 
 describe("the Job that brings a backup to a member", () => {
     it("waits for the file, puts it there, and takes it away only when the member has gone on from it", () => {
-        const meanwhile = 'if [ "$slept" = 1 ]; then note fetched yes; else recovered; fi';
+        const meanwhile = 'if [ "$slept" = 1 ]; then facts_set fetched yes; else recovered; fi';
         assert.deepEqual(places(`${clock(1, meanwhile)}\nmain`, { begun: "yes", backup: "b" }), {
             status: 0,
             out: "sleep, dd, sha256sum, mv, sleep, rm",
@@ -50,7 +50,7 @@ describe("the Job that brings a backup to a member", () => {
 
     it("gives up after ten minutes without the marker", () => {
         assert.deepEqual(
-            places(`${clock(300)}\nrm "$STATE_DIR/marker"; main`),
+            places(`${clock(300)}\nrm "$STATE_DIR/cluster-state"; main`),
             givenUp("patience: gave up after 600 s before the marker is read: waiting: unreadable"),
         );
     });
@@ -75,15 +75,15 @@ describe("the Job that brings a backup to a member", () => {
     });
 
     it("does not go by an earlier look at the pods when it cannot look now", () => {
-        const { out } = places(`survey
-            survey() { KUBE_ERROR=away; return 1; }
+        const { out } = places(`pods_read
+            pods_read() { KUBE_ERROR=away; return 1; }
             member_runs || cat "$STATE_DIR/status"`);
         assert.equal(out, "waiting: away");
     });
 
     it("gives an outdated pod half a minute to run before it has it replaced", () => {
         const { out } = places(`${clock(15)}
-            survey() { REVISION=new; echo '1 u old False no' >"$STATE_DIR/pods"; }
+            pods_read() { REVISION=new; echo '1 u old False no' >"$STATE_DIR/pods"; }
             for look in 1 2 3; do member_runs || sleep 1; done`);
         assert.equal(out, "sleep, sleep, delete pod set-1 --wait=false, sleep");
     });
@@ -105,24 +105,24 @@ describe("the Job that brings a backup to a member", () => {
     }
 
     it("has the member's volume enlarged before it sends anything", () => {
-        const enlarges = 'enlarge() { echo "enlarge $1" >&3; GROWTH=growing; [ "${slept:-0}" = 1 ]; }';
+        const enlarges = 'pvc_expand() { echo "enlarge $1" >&3; GROWTH=growing; [ "${slept:-0}" = 1 ]; }';
         assert.equal(places(`${clock(1)}\n${enlarges}\nplace`).out, "enlarge 1, sleep, enlarge 1, dd, sha256sum, mv");
     });
 
     it("sends it anyway when the volume does not grow while it is in use", () => {
-        const never = "enlarge() { GROWTH=growing; return 1; }";
+        const never = "pvc_expand() { GROWTH=growing; return 1; }";
         assert.equal(places(`${clock(90)}\n${never}\nplace`).out, "sleep, sleep, dd, sha256sum, mv");
     });
 
     const leftThere = { status: 0, out: "sleep, sleep", verdict: undefined };
 
     it("does not take the file away for the hold of another request", () => {
-        const hold = `echo 'recovery-hold "1 earlier a.db: it is damaged"' >"$STATE_DIR/marker"`;
+        const hold = `echo 'recovery-hold "1 earlier a.db: it is damaged"' >"$STATE_DIR/cluster-state"`;
         assert.deepEqual(places(`${clock(150)}\n${hold}\nawait_outcome`), leftThere);
     });
 
     it("does not take the file away by a marker whose reading failed", () => {
-        const fails = 'read_marker() { cp "$STATE_DIR/marker" "$STATE_DIR/marker.$$"; return 1; }';
+        const fails = 'cluster_state_read() { cp "$STATE_DIR/cluster-state" "$STATE_DIR/cluster-state.$$"; return 1; }';
         assert.deepEqual(places(`${clock(150)}\n${fails}\nrecovered; await_outcome`), leftThere);
     });
 });

@@ -7,7 +7,7 @@ const NO_BACKUP = "It is no backup; backups of before are untouched";
 const BOTH = [`${STEM}.db`, `${STEM}.json`];
 
 function publishes(troubles = "", facts: Record<string, string> = {}) {
-    const shell = step("backup-publish", { ...SAVED, proven: SAVED.sha256, ...facts });
+    const shell = step("backup/publish", { ...SAVED, proven: SAVED.sha256, ...facts });
     const { status } = shell
         .has("work/manifest.json", "{}")
         .has(`data/${FOLDER}/${STEM}.db`)

@@ -10,10 +10,10 @@ const both = (stem: string) => [`${stem}.db`, `${stem}.json`];
 
 /** What is chosen of these paths, or why nothing is. */
 function chosen(wanted: string, cluster: string, paths: string[]): string {
-    const shell = new Shell(["backup-choice"]).has("state/names", paths.join("\n"));
+    const shell = new Shell(["backup/lib/choice"]).has("state/names", paths.join("\n"));
     const { out, said } = shell.run(`
-        proven <"$STATE_DIR/names" >"$STATE_DIR/proven"
-        if choose ${wanted} ${cluster} "$STATE_DIR/proven"; then echo "$CHOSEN"; else echo "none: $WHY"; fi`);
+        choice_verified_backups <"$STATE_DIR/names" >"$STATE_DIR/proven"
+        if choice_resolve ${wanted} ${cluster} "$STATE_DIR/proven"; then echo "$CHOSEN"; else echo "none: $WHY"; fi`);
     assert.equal(out.length, 1, said);
     return out[0]!;
 }
@@ -87,20 +87,20 @@ describe("the backups that are looked at", () => {
         const ours = backup("set/a1", "20261127T030000Z", 1);
         const lists = both(ours).join(" ");
         const found = (code: string) => {
-            const shell = new Shell(["backup-fetch"]);
+            const shell = new Shell(["backup/fetch"]);
             const env = { WANTED: "latest", DESTINATION: "/backup", POD_UID: "uid", VERDICT: "/dev/null" };
             const { out } = shell.with({ ...env, WORK_DIR: shell.folder }).run(
-                `note() { :; }; fact() { echo a1; }; fail() { echo "$1: $2"; exit 1; }
-                ours() { return 1; }; everything() { STORE_ERROR=denied; return 1; }
+                `facts_set() { :; }; facts_get() { echo a1; }; step_fail() { echo "$1: $2"; exit 1; }
+                store_list_by_name() { return 1; }; store_list_all() { STORE_ERROR=denied; return 1; }
                 ${code}
                 find_backup; echo "$CHOSEN"`,
             );
             return out.join();
         };
-        assert.equal(found(`ours() { printf '%s\\n' ${lists}; }`), ours);
-        assert.equal(found(`everything() { printf '%s\\n' ${lists}; }`), ours);
+        assert.equal(found(`store_list_by_name() { printf '%s\\n' ${lists}; }`), ours);
+        assert.equal(found(`store_list_all() { printf '%s\\n' ${lists}; }`), ours);
         assert.equal(found(""), "store: the store cannot be read: denied");
-        assert.equal(found("ours() { :; }"), "choice: there is no proven backup of set (/backup)");
+        assert.equal(found("store_list_by_name() { :; }"), "choice: there is no proven backup of set (/backup)");
     });
 });
 
@@ -108,7 +108,7 @@ const REQUEST = "1 word backup-word.db";
 
 /** backup/place.sh for member 1, whose volume is a folder; `kubectl exec` runs the program right here. */
 function placing(): Shell {
-    const shell = new Shell(["backup-place"], 7).has("work/snapshot.db", "the backup");
+    const shell = new Shell(["backup/place"], 7).has("work/snapshot.db", "the backup");
     return shell.with({
         RECOVERY: REQUEST,
         POD_UID: "uid",
@@ -119,8 +119,8 @@ function placing(): Shell {
 
 const HERE = `
     mkdir -p "$STATE_DIR"
-    say() { echo "say $*"; }
-    note sha256 "$(sha256sum "$SNAPSHOT" | cut -c 1-64)"
+    event_emit() { echo "say $*"; }
+    facts_set sha256 "$(sha256sum "$SNAPSHOT" | cut -c 1-64)"
     timeout() { shift 3; "$@"; }
     spoilt=0
     kubectl() {
@@ -161,7 +161,7 @@ describe("a backup on its way to a member", () => {
     it("is not asked for when that was done or refused before, or a quorum lives", () => {
         const lifeOf = (marker: string[], serving = "") => {
             const shell = placing().has("state/place/marker", marker.join("\n"));
-            const { out, said } = shell.run(`${HERE}\nserving() { printf '${serving}'; }\nfind_life; fact life`);
+            const { out, said } = shell.run(`${HERE}\netcd_serving() { printf '${serving}'; }\nread_cluster_id; fact life`);
             assert.equal(out.length, 1, said);
             return out[0];
         };
@@ -175,7 +175,7 @@ describe("a backup on its way to a member", () => {
 
     it("is taken away by the next pod when one was ended half way, and the request was done or refused meanwhile", () => {
         const shell = placing().has("data/backup-word.db").has("data/backup-word.db.part");
-        const { status, said } = shell.run(`${HERE}\nbegin() { :; }\nawait() { note life needless; }\nmain`);
+        const { status, said } = shell.run(`${HERE}\nstep_begin() { :; }\nawait() { facts_set life needless; }\nmain`);
         assert.equal(status, 0, said);
         assert.deepEqual([named(shell), shell.file("data/backup-word.db.part")], [undefined, undefined]);
     });
@@ -183,7 +183,7 @@ describe("a backup on its way to a member", () => {
     it("is taken away once it was restored, refused or held, and only the last is a failure", () => {
         const ends = (marker: string, limit = 30) => {
             const shell = placing().has("data/backup-word.db").has("state/place/marker", marker);
-            const { status, out } = shell.run(`${HERE}\nis_over() { [ "$2" = ${limit} ]; }\nawait_outcome`);
+            const { status, out } = shell.run(`${HERE}\nclock_elapsed() { [ "$2" = ${limit} ]; }\nawait_outcome`);
             return { status, said: out.join(), isThere: named(shell) !== undefined };
         };
         for (const marker of [`recovered "${REQUEST}"`, `recovery-refused "${REQUEST}"`]) {
@@ -198,9 +198,9 @@ describe("a backup on its way to a member", () => {
     it("ends when the client of the store was killed, and could not say so", () => {
         const shell = placing();
         const { status, out } = shell.run(`${HERE}
-            note begun yes
-            note doing 'reading it'
-            is_over() { [ "$2" = 1800 ]; }
+            facts_set begun yes
+            facts_set doing 'reading it'
+            clock_elapsed() { [ "$2" = 1800 ]; }
             await_backup`);
         assert.equal(status, 1);
         assert.match(
@@ -212,8 +212,8 @@ describe("a backup on its way to a member", () => {
     it("that cannot be read from the store ends the Job with the reason", () => {
         const shell = placing();
         const { status, out } = shell.run(`${HERE}
-            note begun yes
-            note failed 'choice: there is no proven backup of set (store:bucket)'
+            facts_set begun yes
+            facts_set failed 'choice: there is no proven backup of set (store:bucket)'
             await_backup`);
         assert.equal(status, 1);
         assert.match(
@@ -227,10 +227,10 @@ describe("a backup on its way to a member", () => {
             const shell = placing();
             const { out } = shell.run(
                 `${HERE}
-                survey() { REVISION=new STS_REPLICAS=3; echo '${pod}' >"$STATE_DIR/pods"; }
-                look_for_causes() { :; }
+                pods_read() { REVISION=new STS_REPLICAS=3; echo '${pod}' >"$STATE_DIR/pods"; }
+                cause_refresh() { :; }
                 kube() { echo "$*" >"$DATA_ROOT/calls"; }
-                is_over() { :; }
+                clock_elapsed() { :; }
                 if member_runs; then echo runs; fi`,
             );
             return shell.file("data/calls") ?? out.join();
@@ -245,11 +245,11 @@ describe("a backup on its way to a member", () => {
     it("waits for a member that does not run, and says why; it does not when only a person can mend that", () => {
         const shell = placing();
         const { status, out } = shell.run(`${HERE}
-            tell() { :; }
-            survey() { : >"$STATE_DIR/pods"; }
-            look_for_causes() { echo '1 storage final there is no class' >"$STATE_DIR/causes"; }
+            event_report_status() { :; }
+            pods_read() { : >"$STATE_DIR/pods"; }
+            cause_refresh() { echo '1 storage final there is no class' >"$STATE_DIR/causes"; }
             looks=0
-            is_over() { looks=$((looks + 1)); [ "$looks" -gt 4 ] && [ "$2" = "$HOPELESS_SECONDS" ]; }
+            clock_elapsed() { looks=$((looks + 1)); [ "$looks" -gt 4 ] && [ "$2" = "$TERMINAL_SECONDS" ]; }
             await 'it runs' member_runs`);
         assert.equal(status, 1);
         assert.match(out.at(-1)!, /not restored: set-1: there is no class\. Nothing was changed/);

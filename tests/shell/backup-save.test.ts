@@ -11,14 +11,14 @@ const DATABASE = Buffer.alloc(512, "x");
 const WHOLE = Buffer.concat([DATABASE, sha256(DATABASE)]);
 
 function saves(sent?: Buffer) {
-    const shell = step("backup-save");
+    const shell = step("backup/save");
     if (sent) {
         fs.writeFileSync(path.join(shell.folder, "data/sent"), sent);
     }
     const { status } = shell.run(`
-        find_source() { SOURCE=follower CLUSTER=a1; }
-        refuse_without_room() { :; }
-        save_snapshot() { CTL_ERROR=refused; cp "$DATA_ROOT/sent" "$SNAPSHOT"; }
+        source_await() { SOURCE=follower CLUSTER=a1; }
+        source_check_free_space() { :; }
+        source_save_snapshot() { CTL_ERROR=refused; cp "$DATA_ROOT/sent" "$SNAPSHOT"; }
         etcdutl() { echo 'f00d, 27, 5, 544 B'; }
         main`);
     const facts = shell

@@ -6,11 +6,11 @@ import { sleepsUpTo } from "../support/shell/stubs";
 
 /** What code prints in the first step of a backup, whose patience lasts 4 s. Of a failure: its first sentence. */
 function step(code: string, list: string[] = []): string[] {
-    const shell = new Shell(["backup-save"]).has("secrets/root-password/password");
+    const shell = new Shell(["backup/save"]).has("secrets/root-password/password");
     return shell.with({ WORK_DIR: shell.folder, POD_UID: "uid", PATIENCE: "4", STALL_SECONDS: "3" }).run(
         `${sleepsUpTo(20)}
         exec 3>&1
-        complain() { echo "$1 at $CLOCK: \${2%%. *}"; }
+        step_report_failure() { echo "$1 at $CLOCK: \${2%%. *}"; }
         ${code}`,
         list,
     ).out;
@@ -23,16 +23,16 @@ describe("the source of a snapshot", () => {
     /** `listless`: a pattern of the members that do not tell the list. */
     const chosen = (members: (keyof typeof METRICS)[], listless = "none") =>
         step(
-            `serving() { ordinals ${members.length}; }
-            client_url_of() { echo "set-$1"; }
-            metrics_url_of() { echo "$1"; }
-            read_metrics() {
+            `etcd_serving() { pod_ordinals ${members.length}; }
+            pod_client_url() { echo "set-$1"; }
+            pod_metrics_url() { echo "$1"; }
+            etcd_read_metrics() {
                 case $1 in ${members.map((role, i) => `${i}) set -- ${METRICS[role]} ;;`).join(" ")} esac
                 [ $# = 3 ] && HAS_LEADER=$1 IS_LEADER=$2 IS_LEARNER=$3
             }
-            read_list() { echo "list of $1"; case $1 in ${listless}) CTL_ERROR=away; return 1 ;; esac; }
-            ask() { echo "$3 of $2" >&3; }
-            if choose_source; then echo "from $SOURCE"; else echo "$CTL_ERROR"; fi`,
+            etcd_read_members() { echo "list of $1"; case $1 in ${listless}) CTL_ERROR=away; return 1 ;; esac; }
+            query_etcd() { echo "$3 of $2" >&3; }
+            if source_choose; then echo "from $SOURCE"; else echo "$CTL_ERROR"; fi`,
             members.map((role, i) => (role === "learner" ? learner(i) : voter(i))),
         );
 
@@ -52,9 +52,9 @@ describe("the source of a snapshot", () => {
 
     it("is a follower that was promoted after the list was read", () => {
         const out = step(
-            `serving() { ordinals 2; }; client_url_of() { echo "set-$1"; }
-            read_list() { :; }; ask() { :; }; is_follower() { [ "$1" = 1 ]; }
-            choose_source; echo "$SOURCE"`,
+            `etcd_serving() { pod_ordinals 2; }; pod_client_url() { echo "set-$1"; }
+            etcd_read_members() { :; }; query_etcd() { :; }; source_is_follower() { [ "$1" = 1 ]; }
+            source_choose; echo "$SOURCE"`,
             [voter(0)],
         );
         assert.deepEqual(out, ["set-1"]);
@@ -70,10 +70,10 @@ describe("the source of a snapshot", () => {
 
 describe("a backup without a source", () => {
     const waits = (error: string, until: number, code = "") =>
-        step(`serving() { :; }
-            choose_source() { CTL_ERROR='${error}'; [ $CLOCK -ge ${until} ]; }
+        step(`etcd_serving() { :; }
+            source_choose() { CTL_ERROR='${error}'; [ $CLOCK -ge ${until} ]; }
             ${code}
-            find_source
+            source_await
             echo "found at $CLOCK"`).join();
     const WRONG = "etcdserver: authentication failed, invalid user ID or password";
     const REFUSED = `user root does not accept the password in Secret set-root-password (${WRONG})`;
@@ -96,10 +96,10 @@ describe("a backup without a source", () => {
 
 describe("a snapshot is not begun", () => {
     const room = (kilobytes: number, answer = `echo '[{"Status":{"dbSize":${100 * 2 ** 20}}}]'`) =>
-        step(`SOURCE=url ROOM_KB=10240
-            ask() { ${answer}; }
+        step(`SOURCE=url RESTORE_OVERHEAD_KB=10240
+            query_etcd() { ${answer}; }
             df() { echo heading; echo disk 0 0 ${kilobytes}; }
-            refuse_without_room
+            source_check_free_space
             echo begun`).join();
 
     it("without room for two copies and what lies beside them", () => {
@@ -122,7 +122,7 @@ describe("a snapshot on its way", () => {
             timeout() { ${etcdctl}; }
             kill() { if [ "$1" = -0 ]; then [ $CLOCK -lt ${lasts} ]; elif [ "$1" = $! ]; then echo "ended at $CLOCK"; fi; }
             stat() { echo $((CLOCK < ${grows} ? CLOCK : ${grows})); }
-            if save_snapshot; then echo "saved at $CLOCK"; else echo "failed: $CTL_ERROR"; fi
+            if source_save_snapshot; then echo "saved at $CLOCK"; else echo "failed: $CTL_ERROR"; fi
             ls "$WORK_DIR" | grep snapshot`);
     const WRITES = 'echo data >"$SNAPSHOT"';
 

@@ -5,8 +5,8 @@ import { step } from "../support/shell/backup-step";
 
 describe("a note of a backup's step", () => {
     it("is nothing before the first one, and then what was noted last", () => {
-        const called = step("backup-copy").run(
-            "fact doing; note doing this; note doing 'that one'; note size 1; fact doing",
+        const called = step("backup/copy").run(
+            "facts_get doing; facts_set doing this; facts_set doing 'that one'; facts_set size 1; facts_get doing",
         );
         assert.deepEqual(called, { status: 0, out: ["that one"], said: "" });
     });
@@ -15,14 +15,14 @@ describe("a note of a backup's step", () => {
 describe("the command that a backup's step waits for when it is stopped", () => {
     /** Process 42 outlasts whatever is begun in the background. */
     const ends = (code: string) =>
-        step("backup-copy").run(`
+        step("backup/copy").run(`
             exec 3>&1
             CHILD=42 killed=0 slept=0
             kill() { echo "kill $*" >&3; return "$killed"; }
             sleep() { echo "sleep $*" >&3; return "$slept"; }
             wait() { command wait; echo "wait $*"; }
             ${code}
-            end_child`).out;
+            step_stop_child`).out;
 
     it("is asked to end, and killed after ten seconds but no sooner", () => {
         assert.deepEqual(ends(""), ["kill 42", "sleep 10", "kill -9 42", "wait 42"]);
@@ -37,10 +37,10 @@ describe("the command that a backup's step waits for when it is stopped", () => 
 
 describe("the results of a backup", () => {
     const notes = (name: string, status = 0) =>
-        step("backup-copy").with({ RESULTS_NAME: name }).run(`
+        step("backup/copy").with({ RESULTS_NAME: name }).run(`
             exec 3>&1
             kube() { echo "$*" >&3; KUBE_ERROR=forbidden; return ${status}; }
-            note_results '"running":"uid copy"'`);
+            results_write '"running":"uid copy"'`);
 
     it("are merged into their ConfigMap, where there is one", () => {
         const patch =
@@ -56,7 +56,7 @@ describe("the results of a backup", () => {
     });
 
     it("are served by a web server that runs the script again for each request", () => {
-        const shell = step("backup-serve");
+        const shell = step("backup/serve");
         // Nothing can stand in for what is run by `exec`: the real one ends at a port that is none.
         const { out, said } = shell.run("SCRIPTS_DIR=/scripts METRICS_PORT=127.0.0.1:none; main");
         assert.deepEqual(out, []);

@@ -5,7 +5,7 @@ import { clock, SAVED, STEM, step } from "../support/shell/backup-step";
 
 /** All is well, but for what `code` replaces. `login` and `anonymous` are reads of the restored etcd. */
 function verifies(code = "") {
-    const shell = step("backup-verify", { ...SAVED, keys: "5" }).has("secrets/root-password/password");
+    const shell = step("backup/verify", { ...SAVED, keys: "5" }).has("secrets/root-password/password");
     const { status, out } = shell.run(`${clock(150)}
         timeout() { shift 3; "$@"; }
         no() { echo "$1" >&2; return 1; }
@@ -15,9 +15,9 @@ function verifies(code = "") {
         etcdctl() { if [ -n "\${ETCDCTL_USER:-}" ]; then login; else anonymous; fi; }
         login() { :; }
         anonymous() { no 'user name is empty'; }
-        read_revision() { REVISION=27; }
-        serving() { echo 0 1; }
-        read_list() { CLUSTER=a1; }
+        compare_read_revision() { REVISION=27; }
+        etcd_serving() { echo 0 1; }
+        etcd_read_members() { CLUSTER=a1; }
         agree() { HASH=77 COMPACTED=0 AGREED=2 ANSWERED=3; }
         compare_hashes() { agree; }
         ${code}
@@ -94,7 +94,7 @@ describe("the etcd that is restored to prove a backup", () => {
 
     it("must tell its hash", () => {
         assert.deepEqual(
-            verifies("read_revision() { CTL_ERROR=away; return 1; }"),
+            verifies("compare_read_revision() { CTL_ERROR=away; return 1; }"),
             refused("restore: the restored etcd does not tell its hash: away"),
         );
     });
@@ -109,20 +109,20 @@ describe("the members that a backup is compared with", () => {
     });
 
     it("are those of the first member that tells its list", () => {
-        assert.deepEqual(verifies('read_list() { [ "$1" = "$(client_url_of 1)" ] && CLUSTER=a1; }'), proven());
+        assert.deepEqual(verifies('etcd_read_members() { [ "$1" = "$(pod_client_url 1)" ] && CLUSTER=a1; }'), proven());
     });
 
     it("prove nothing when none serves, or none tells the list", () => {
-        assert.deepEqual(verifies("serving() { :; }"), refused("no-quorum: no member serves", 2));
+        assert.deepEqual(verifies("etcd_serving() { :; }"), refused("no-quorum: no member serves", 2));
         assert.deepEqual(
-            verifies("read_list() { CTL_ERROR=away; return 1; }"),
+            verifies("etcd_read_members() { CTL_ERROR=away; return 1; }"),
             refused("no-quorum: set-1 does not tell the member list: away", 2),
         );
     });
 
     it("prove nothing when they are another cluster by now", () => {
         assert.deepEqual(
-            verifies("read_list() { CLUSTER=b2; }"),
+            verifies("etcd_read_members() { CLUSTER=b2; }"),
             refused("hash: the members are of cluster b2 by now, and this is of a1", 2),
         );
     });

@@ -22,12 +22,12 @@ interface Keep {
 
 /** What is to be deleted of these names once `made` is there. */
 function tooOld(names: string[], made: string, keep?: Keep): string[] {
-    const shell = new Shell(["backup-retention"]).has("data/names", names.join("\n"));
+    const shell = new Shell(["backup/lib/retention"]).has("data/names", names.join("\n"));
     if (keep) {
         const env = Object.entries(keep).map(([span, count]) => [`KEEP_${span.toUpperCase()}`, String(count)]);
         shell.with(Object.fromEntries(env) as Record<string, string>);
     }
-    const { out, status, said } = shell.run(`too_old ${made} <"$DATA_ROOT/names"`);
+    const { out, status, said } = shell.run(`retention_expired ${made} <"$DATA_ROOT/names"`);
     assert.equal(status, 0, said);
     return out;
 }
@@ -114,8 +114,8 @@ describe("retention", () => {
         const aged = (seconds: number, pod: number) => stemOf(START + DAY - seconds, 5, pod);
         const [proven, old, young] = [aged(DAY, 1), aged(3 * HOUR + 1, 2), aged(3 * HOUR, 3)];
         const names = [...both(proven), `${old}.db`, `${young}.db`, `${aged(DAY, 4)}.json`, "20260101T000000Z-1-a.db"];
-        const shell = new Shell(["backup-retention"]).has("data/names", names.join("\n"));
-        assert.deepEqual(shell.run(`unfinished ${now}.db <"$DATA_ROOT/names"`).out, [`${old}.db`]);
+        const shell = new Shell(["backup/lib/retention"]).has("data/names", names.join("\n"));
+        assert.deepEqual(shell.run(`retention_abandoned ${now}.db <"$DATA_ROOT/names"`).out, [`${old}.db`]);
     });
 
     it("keeps the newest, whether a clock that is wrong or the revision tells which that is, and the one just made", () => {
@@ -150,13 +150,13 @@ describe("retention", () => {
 
 describe("the last step of a backup", () => {
     it("does not fail when the store lets nothing be deleted, for another try would only make another backup", () => {
-        const shell = new Shell(["backup-publish"]);
+        const shell = new Shell(["backup/publish"]);
         const env = { WORK_DIR: shell.folder, DESTINATION: "/backup", VERDICT: `${shell.folder}/verdict` };
         const { status, out } = shell.with(env).run(`
-            begin() { :; }; open_store() { :; }; publish() { :; }; tell_proven() { echo proven; }
-            fact() { echo same; }
-            retention() { STORE_ERROR=denied; return 1; }
-            tell_failure() { echo "$1: $2"; }
+            step_begin() { :; }; store_open() { :; }; write_manifest() { :; }; results_record_success() { echo proven; }
+            facts_get() { echo same; }
+            apply_retention() { STORE_ERROR=denied; return 1; }
+            results_record_failure() { echo "$1: $2"; }
             main`);
         assert.equal(status, 0);
         assert.equal(out[0], "proven");
@@ -166,36 +166,36 @@ describe("the last step of a backup", () => {
     });
 
     it("tells when what is too old may still be there, because the store does not answer", () => {
-        const shell = new Shell(["backup-publish"]);
+        const shell = new Shell(["backup/publish"]);
         const retains = (code: string) =>
             shell.with({ WORK_DIR: shell.folder, DESTINATION: "/backup", VERDICT: `${shell.folder}/verdict` }).run(`
             looks=0
-            names() { looks=$((looks + 1)); echo old.db; }
-            too_old() { echo old.db; }
-            drop() { return 1; }
+            store_list() { looks=$((looks + 1)); echo old.db; }
+            retention_expired() { echo old.db; }
+            store_delete() { return 1; }
             ${code}
-            if retention new; then echo done; else echo told; fi`).out;
-        assert.deepEqual(retains("drop() { :; }"), ["done"]);
+            if apply_retention new; then echo done; else echo told; fi`).out;
+        assert.deepEqual(retains("store_delete() { :; }"), ["done"]);
         assert.deepEqual(retains(""), ["told"]);
-        assert.deepEqual(retains("names() { looks=$((looks + 1)); [ $looks = 1 ]; }"), ["told"]);
-        assert.deepEqual(retains("names() { :; }"), ["done"], "somebody else deleted it");
+        assert.deepEqual(retains("store_list() { looks=$((looks + 1)); [ $looks = 1 ]; }"), ["told"]);
+        assert.deepEqual(retains("store_list() { :; }"), ["done"], "somebody else deleted it");
     });
 });
 
 describe("the first step of a backup", () => {
     const saves = (code: string) => {
-        const shell = new Shell(["backup-save"]);
+        const shell = new Shell(["backup/save"]);
         const env = { WORK_DIR: shell.folder, VERDICT: `${shell.folder}/verdict`, POD_UID: "uid" };
-        return shell.with(env).run(`mkdir -p "$STATE_DIR"\ntell_failure() { echo "$1: $2"; }\n${code}`).out.join();
+        return shell.with(env).run(`mkdir -p "$STATE_DIR"\nresults_record_failure() { echo "$1: $2"; }\n${code}`).out.join();
     };
 
     it("says so when members serve and one of them may hold wrong data: that is no lost quorum", () => {
         const found = (serving: string) =>
-            saves(`choose_source() { CTL_ERROR=nobody; return 1; }
-                is_wrong_password() { return 1; }
-                is_over() { :; }
-                serving() { ${serving}; }
-                find_source`);
+            saves(`source_choose() { CTL_ERROR=nobody; return 1; }
+                query_is_wrong_password() { return 1; }
+                clock_elapsed() { :; }
+                etcd_serving() { ${serving}; }
+                source_await`);
         assert.match(
             found('if [ "${DESPITE_CORRUPT:-no}" = yes ]; then echo 0; fi'),
             /^corrupt: members serve, and alarm/,
@@ -205,22 +205,22 @@ describe("the first step of a backup", () => {
 
     it("notes the version of the member, which is not that of the image while an upgrade waits", () => {
         const answer = '[{"Status":{"version":"3.5.33","dbSize":4096,"storageVersion":"3.5.0"}}]';
-        assert.equal(saves(`ask() { echo '${answer}'; }\nSOURCE=url\nrefuse_without_room\nfact version`), "3.5.33");
+        assert.equal(saves(`query_etcd() { echo '${answer}'; }\nSOURCE=url\nsource_check_free_space\nfact version`), "3.5.33");
     });
 });
 
 describe("a step of a backup that is ended from outside", () => {
     it("lets the store's client take back what it was sending", () => {
-        const shell = new Shell(["backup-save"]);
+        const shell = new Shell(["backup/save"]);
         const env = { WORK_DIR: shell.folder, VERDICT: `${shell.folder}/verdict`, POD_UID: "uid" };
         const { out } = shell.with(env).run(`
             mkdir -p "$STATE_DIR"
-            tell_failure() { echo "$1"; }
+            results_record_failure() { echo "$1"; }
             sleep() { command sleep "$@"; }
-            trap stopped TERM
+            trap step_on_term TERM
             client='trap "echo taken back; exit 0" TERM; : >"$0"; while :; do sleep 0.1; done'
             (until [ -e "$STATE_DIR/runs" ]; do command sleep 0.1; done; kill $$) &
-            bounded 30 sh -c "$client" "$STATE_DIR/runs"`);
+            step_run_bounded 30 sh -c "$client" "$STATE_DIR/runs"`);
         assert.deepEqual(out, ["taken back", "stopped"]);
     });
 });

@@ -4,7 +4,7 @@ import { createHash } from "crypto";
 
 import { Shell, url, voter } from "../support/shell/functions";
 
-const LIBRARIES = ["start"];
+const LIBRARIES = ["member/start"];
 const IDENTITY = "3c469e9d6c5875d37a43f353d4f88e61fcf812c66eee3457465a40b0da4153e0";
 
 describe("formation, step by step", () => {
@@ -15,16 +15,16 @@ describe("formation, step by step", () => {
     const empty = ["member-0 empty a", "member-1 empty nonce", "member-2 empty c"];
     const forms = (shell: Shell, code = "") => {
         const { out, said } = shell.run(
-            `plan() { echo "plan $1 $3"; }\nunreported_claims() { :; }\nread_marker\n${code}\nif form; then echo may start; else echo waits; fi`,
+            `plan_write() { echo "plan $1 $3"; }\nreport_unreported_pvcs() { :; }\ncluster_state_read\n${code}\nif bootstrap_step; then echo may start; else echo waits; fi`,
         );
         return { out: out.join("; "), said };
     };
-    const STARTS = "marker_set member-1 started nonce 7; plan new token; may start";
+    const STARTS = "cluster_state_set member-1 started nonce 7; plan_write new token; may start";
 
     it("reports an empty disk first, and looks again", () => {
-        assert.equal(forms(pod()).out, "marker_set member-1 empty nonce; waits");
-        assert.equal(forms(pod("member-1 empty other")).out, "marker_set member-1 empty nonce; waits", "another disk");
-        const lost = forms(pod(), "marker_set() { KUBE_ERROR=lost; return 1; }");
+        assert.equal(forms(pod()).out, "cluster_state_set member-1 empty nonce; waits");
+        assert.equal(forms(pod("member-1 empty other")).out, "cluster_state_set member-1 empty nonce; waits", "another disk");
+        const lost = forms(pod(), "cluster_state_set() { KUBE_ERROR=lost; return 1; }");
         assert.equal(lost.out, "waits");
         assert.match(lost.said, /cannot report to ConfigMap marker: lost/);
         assert.doesNotMatch(forms(pod()).said, /cannot report/);
@@ -36,7 +36,7 @@ describe("formation, step by step", () => {
     });
 
     it("does not start when somebody wrote meanwhile", () => {
-        assert.equal(forms(pod(...empty), "marker_set() { return 1; }").out, "waits");
+        assert.equal(forms(pod(...empty), "cluster_state_set() { return 1; }").out, "waits");
     });
 
     it("does not start beside a snapshot that is being restored, though it is asked for no more", () => {
@@ -44,11 +44,11 @@ describe("formation, step by step", () => {
         assert.equal(begun.out, "waits");
         assert.match(begun.said, /until ordinal 2 has ended, or taken back, the recovery/);
         const knowsNothing = forms(pod("recovery-begun 1 a file", ...empty));
-        assert.equal(knowsNothing.out, 'marker_swap "recovery-begun":null; waits');
+        assert.equal(knowsNothing.out, 'cluster_state_compare_and_set "recovery-begun":null; waits');
     });
 
     it("starts again on the disk that it was started on, and on no other", () => {
-        assert.equal(forms(pod("member-1 started nonce")).out, "plan new token; may start");
+        assert.equal(forms(pod("member-1 started nonce")).out, "plan_write new token; may start");
         const replaced = forms(pod("member-1 started other"));
         assert.equal(replaced.out, "waits");
         assert.match(replaced.said, /was replaced after formation had begun/);
@@ -75,7 +75,7 @@ describe("formation, step by step", () => {
     });
 
     it("does nothing without a StatefulSet or a writable disk", () => {
-        const refused = forms(pod(...empty), "read_statefulset() { KUBE_ERROR=refused; return 1; }");
+        const refused = forms(pod(...empty), "kube_read_statefulset() { KUBE_ERROR=refused; return 1; }");
         assert.equal(refused.out, "waits");
         assert.match(refused.said, /cannot read StatefulSet set: refused/);
         const full = forms(pod(...empty), "disk_nonce() { return 1; }");
@@ -87,13 +87,13 @@ describe("formation, step by step", () => {
         const opens = (...marker: string[]) => {
             const { out, said } = new Shell(LIBRARIES, 1)
                 .marker("version 7", ...marker)
-                .run("head() { echo random; }\nread_marker\nopen_marker || echo not");
+                .run("head() { echo random; }\ncluster_state_read\nbootstrap_init_cluster_state || echo not");
             return { out: out.join(), said };
         };
         it("the size, and a number that makes the IDs of this formation its own", () => {
             assert.match(
                 opens("size-at-formation 3").out,
-                /^marker_swap "initialClusterSize":"3","formation":"[0-9a-f]{16}"$/,
+                /^cluster_state_compare_and_set "initialClusterSize":"3","formation":"[0-9a-f]{16}"$/,
             );
             const unsized = opens();
             assert.equal(unsized.out, "not");
@@ -109,7 +109,7 @@ describe("formation, step by step", () => {
         });
 
         it("and nothing is pending before that", () => {
-            const { out } = new Shell(LIBRARIES).marker("recover-from 1 a").run("read_marker; pending_request");
+            const { out } = new Shell(LIBRARIES).marker("recover-from 1 a").run("cluster_state_read; request_pending");
             assert.deepEqual(out, []);
         });
     });
@@ -118,7 +118,7 @@ describe("formation, step by step", () => {
         const id = (...marker: string[]) =>
             new Shell(LIBRARIES, 1)
                 .marker(...marker)
-                .run("read_marker; first_member_id")
+                .run("cluster_state_read; bootstrap_member_id")
                 .out.join();
         const digest = (token: string) =>
             createHash("sha1")
@@ -134,7 +134,7 @@ describe("formation, step by step", () => {
         const claims = (code: string, ...marker: string[]) =>
             new Shell(LIBRARIES, 1)
                 .marker("initialClusterSize 3", ...marker)
-                .run(`${code}\nread_marker\nunreported_claims`)
+                .run(`${code}\ncluster_state_read\nreport_unreported_pvcs`)
                 .out.join();
         const there =
             "kube() { for each in $*; do case $each in datadir-set-3|datadir-set-8) echo persistentvolumeclaim/$each ;; esac; done; }";
@@ -143,7 +143,7 @@ describe("formation, step by step", () => {
         assert.equal(claims('kube() { case " $* " in *"datadir-set-2 "*) echo x/y ;; esac; }'), "", "it has a pod");
         assert.equal(claims("kube() { KUBE_ERROR='Error (Forbidden): no'; return 1; }"), "", "rights from before");
         assert.match(claims("kube() { KUBE_ERROR=slow; return 1; }"), /are not known: slow/);
-        const waits = forms(pod(...empty), "unreported_claims() { echo 'a claim; '; }");
+        const waits = forms(pod(...empty), "report_unreported_pvcs() { echo 'a claim; '; }");
         assert.equal(waits.out, "waits");
         assert.match(waits.said, /WAITING to form a cluster of 3: a claim\. /);
     });
@@ -165,9 +165,9 @@ describe("formation, step by step", () => {
             if (identity) {
                 shell.has("data/identity", identity);
             }
-            return shell.succeeds("foreign_data");
+            return shell.succeeds("identity_is_foreign");
         };
-        assert.equal(new Shell(LIBRARIES).run("identity").out[0], IDENTITY);
+        assert.equal(new Shell(LIBRARIES).run("disk_expected_identity").out[0], IDENTITY);
         assert.equal(foreign(true, "other"), true);
         assert.equal(foreign(true, IDENTITY), false);
         assert.equal(foreign(true), false);
@@ -183,25 +183,25 @@ describe("formation, step by step", () => {
             if (ordinal !== undefined) {
                 shell.has("data/ordinal", ordinal);
             }
-            return shell.succeeds("misplaced_data");
+            return shell.succeeds("identity_is_cloned");
         };
         assert.deepEqual([copied("0"), copied("11")], [true, true]);
         assert.deepEqual([copied("1"), copied(undefined), copied(""), copied("0", false)], Array(4).fill(false));
         const waits = (code: string) => {
             const shell = new Shell(LIBRARIES, 1).has("data/ordinal", "0").has("data/default.etcd/member/wal/0.wal");
-            const { said } = shell.run(`sleep() { exit; }\n${code}\nread_marker() { :; }\nrefuse_foreign_data`);
-            return [/REFUSED: .* holds a copy of the data of set-0/.test(said), shell.file("state/overtaken")];
+            const { said } = shell.run(`sleep() { exit; }\n${code}\ncluster_state_read() { :; }\nidentity_refuse_foreign_data`);
+            return [/REFUSED: .* holds a copy of the data of set-0/.test(said), shell.file("state/superseded")];
         };
-        assert.deepEqual(waits("is_replaceable() { return 1; }"), [true, undefined]);
-        assert.deepEqual(waits("is_replaceable() { :; }"), [false, "yes"], "it joins anew");
+        assert.deepEqual(waits("generation_disk_is_replaceable() { return 1; }"), [true, undefined]);
+        assert.deepEqual(waits("generation_disk_is_replaceable() { :; }"), [false, "yes"], "it joins anew");
         const shell = new Shell(LIBRARIES, 1).has("data/ordinal", "0");
-        shell.run("note_member a");
+        shell.run("disk_record_member a");
         assert.equal(shell.file("data/ordinal"), "1", "what joins here is its own");
     });
 
     it("reports to a marker that can be read, and only what it does not say yet", () => {
-        const reports = (shell: Shell) => shell.run("report 'empty a' && echo reported || echo not").out.join();
-        assert.equal(reports(pod()), "marker_set member-1 empty a,reported");
+        const reports = (shell: Shell) => shell.run("report_write 'empty a' && echo reported || echo not").out.join();
+        assert.equal(reports(pod()), "cluster_state_set member-1 empty a,reported");
         assert.equal(reports(pod("member-1 empty a")), "reported");
         assert.equal(reports(new Shell(LIBRARIES, 1)), "not");
     });
@@ -211,7 +211,7 @@ describe("recovery, step by step", () => {
     const pending = (...marker: string[]) =>
         new Shell(LIBRARIES)
             .marker(...marker)
-            .run("read_marker; pending_request")
+            .run("cluster_state_read; request_pending")
             .out.join();
 
     it("is pending until it is carried out or refused", () => {
@@ -223,12 +223,12 @@ describe("recovery, step by step", () => {
     });
 
     it("is objected to by a leader with a quorum, but not when it is this disk's own", () => {
-        const proves = 'fetch() { [ "${1%%\\?*}" = "$LOCAL_METRICS_URL/readyz" ]; }';
+        const proves = 'etcd_http_get() { [ "${1%%\\?*}" = "$LOCAL_METRICS_URL/readyz" ]; }';
         const objects = (shell: Shell, code = proves) =>
-            shell.run(`${code}\nread_marker\nobject_to_recovery`).out.join();
+            shell.run(`${code}\ncluster_state_read\nveto_recovery`).out.join();
         const asked = () => new Shell(LIBRARIES).marker("formed id", "recover-from 1 a");
-        assert.equal(objects(asked()), 'marker_swap "recovery-refused":"1 a"');
-        assert.equal(objects(asked(), `${proves}; fetch() { return 1; }`), "", "alone, and still called the leader");
+        assert.equal(objects(asked()), 'cluster_state_compare_and_set "recovery-refused":"1 a"');
+        assert.equal(objects(asked(), `${proves}; etcd_http_get() { return 1; }`), "", "alone, and still called the leader");
         assert.equal(objects(new Shell(LIBRARIES).marker("formed id")), "");
         const begun = ["formed id", "recover-from 1 a", "recovery-begun 1 a"];
         assert.equal(
@@ -247,10 +247,10 @@ describe("recovery, step by step", () => {
 
     const considers = (shell: Shell, code = "") => {
         shell.run(
-            `serves() { return 1; }
-            announce() { :; }
+            `etcd_serves() { return 1; }
+            veto_announce() { :; }
             ${code}
-            if consider_recovery; then begin_recovery; fi`,
+            if preflight_recovery; then recovery_begin; fi`,
             [voter(1)],
         );
         return {
@@ -275,8 +275,8 @@ describe("recovery, step by step", () => {
     it("is passed on, where scripts of before look for it, before its time begins", () => {
         const passes = (code: string, ...marker: string[]) => {
             const shell = new Shell(LIBRARIES, 1).marker("formed id", "recover-from 1 a", ...marker);
-            const stubs = 'serves() { return 1; }; announce() { echo "announces $1"; }';
-            const { out } = shell.run(`${stubs}\n${code}\nconsider_recovery || true`);
+            const stubs = 'etcd_serves() { return 1; }; veto_announce() { echo "announces $1"; }';
+            const { out } = shell.run(`${stubs}\n${code}\npreflight_recovery || true`);
             return [...out, shell.file("state/recovery-since") === undefined ? "waits" : "begins"];
         };
         assert.deepEqual(passes(""), ["announces 1 a", "begins"]);
@@ -284,7 +284,7 @@ describe("recovery, step by step", () => {
         assert.deepEqual(passes("", "announced 1 a"), ["begins"]);
         const unheard = new Shell(LIBRARIES, 1).marker("formed id", "recover-from 1 a");
         const { said } = unheard.run(
-            "serves() { return 1; }; announce() { KUBE_ERROR=refused; return 1; }; consider_recovery || true",
+            "etcd_serves() { return 1; }; veto_announce() { KUBE_ERROR=refused; return 1; }; preflight_recovery || true",
         );
         assert.match(said, /RECOVERY from the data of set-1 waits: it cannot be announced in .*: refused/);
         assert.equal(unheard.file("state/recovery-since"), "held", "its time has not begun");
@@ -294,7 +294,7 @@ describe("recovery, step by step", () => {
         const withdraws = (...marker: string[]) =>
             new Shell(LIBRARIES, 1)
                 .marker(...marker)
-                .run("withdraw() { echo withdraws; }\nread_marker\nwithdraw_announcement")
+                .run("veto_clear_announcement() { echo withdraws; }\ncluster_state_read\nveto_clear_stale_announcement")
                 .out.join();
         const read = "size-at-formation 3\nformed id";
         assert.equal(withdraws(read, "announced 1 a"), "withdraws", "asked for no more");
@@ -304,8 +304,8 @@ describe("recovery, step by step", () => {
         assert.equal(withdraws(read), "");
         assert.equal(withdraws("announced 1 a"), "", "the order of a program of before");
         const failed = new Shell(LIBRARIES, 1).marker(read, "announced 1 a");
-        assert.equal(failed.succeeds("withdraw() { return 1; }; read_marker; withdraw_announcement"), true);
-        const { said } = named().run("serves() { return 1; }; announce() { :; }; consider_recovery || true");
+        assert.equal(failed.succeeds("veto_clear_announcement() { return 1; }; cluster_state_read; veto_clear_stale_announcement"), true);
+        const { said } = named().run("etcd_serves() { return 1; }; veto_announce() { :; }; preflight_recovery || true");
         assert.match(
             said,
             /RECOVERY from the data of set-1 was asked for; it begins once no quorum has turned up to object for 60 s/,
@@ -317,15 +317,15 @@ describe("recovery, step by step", () => {
             .marker("formed id", "recover-from 1 a")
             .has("state/recovery-since", "1000 1 a");
         assert.deepEqual(considers(other), nothing);
-        const answered = considers(named().has("state/recovery-since", "1000 1 a"), 'serves() { [ "$1" != 1 ]; }');
+        const answered = considers(named().has("state/recovery-since", "1000 1 a"), 'etcd_serves() { [ "$1" != 1 ]; }');
         assert.deepEqual(answered, nothing);
-        for (const code of ["read_marker() { return 1; }", "read_statefulset() { return 1; }"]) {
-            const blind = considers(named().has("state/recovery-since", "1000 1 a"), `read_marker\n${code}`);
+        for (const code of ["cluster_state_read() { return 1; }", "kube_read_statefulset() { return 1; }"]) {
+            const blind = considers(named().has("state/recovery-since", "1000 1 a"), `cluster_state_read\n${code}`);
             assert.deepEqual(blind, { ...nothing, waits: "1000 1 a" }, "it may have been one call");
             const away = named().has("state/recovery-since", "1000 1 a").has("state/unread-since", "1");
-            assert.deepEqual(considers(away, `read_marker\n${code}`), nothing, "nobody can object meanwhile");
+            assert.deepEqual(considers(away, `cluster_state_read\n${code}`), nothing, "nobody can object meanwhile");
         }
-        const itself = considers(named().has("state/recovery-since", "1000 1 a"), 'serves() { [ "$1" = 1 ]; }');
+        const itself = considers(named().has("state/recovery-since", "1000 1 a"), 'etcd_serves() { [ "$1" = 1 ]; }');
         assert.equal(itself.goes, "1 a", "whoever asks does not answer");
         const lived = considers(named().has("data/life", "1 a").has("state/recovery-since", "1000 1 a"));
         assert.deepEqual(lived, nothing, "it was carried out on this disk");
@@ -337,16 +337,16 @@ describe("recovery, step by step", () => {
 
     it("is over once etcd leads alone, and the disk has its new life", () => {
         const shell = new Shell(LIBRARIES).has("data/recovering", "1 a").has("data/forced");
-        shell.run("finish_recovery");
+        shell.run("recovery_finish");
         assert.equal(shell.file("data/life"), "1 a");
         assert.equal(shell.file("data/unnoted"), "1 a");
         assert.equal(shell.file("data/recovering") ?? shell.file("data/forced"), undefined);
         const idle = new Shell(LIBRARIES);
-        idle.run("finish_recovery");
+        idle.run("recovery_finish");
         assert.equal(idle.file("data/life"), undefined);
         // While it is stopped, to be started alone, its quorum may return.
         const stopping = new Shell(LIBRARIES).has("data/recovering", "1 a");
-        stopping.run("finish_recovery");
+        stopping.run("recovery_finish");
         assert.deepEqual([stopping.file("data/life"), stopping.file("data/recovering")], [undefined, "1 a"]);
     });
 
@@ -356,8 +356,8 @@ describe("recovery, step by step", () => {
                 .has("data/life", "1 a")
                 .has("data/unnoted", unnoted)
                 .marker(...marker);
-        const notes = (shell: Shell) => shell.run("read_marker; note_recovery && echo done || echo not").out;
-        const written = ['marker_swap "formed":"id","recovered":"1 a","recovery-begun":null', "done"];
+        const notes = (shell: Shell) => shell.run("cluster_state_read; recovery_publish && echo done || echo not").out;
+        const written = ['cluster_state_compare_and_set "formed":"id","recovered":"1 a","recovery-begun":null', "done"];
         for (const marker of [
             ["formed id", "recovered 2 z", "recovery-begun 1 a", "recover-from 0 b"],
             ["formed id", "recovered 2 z", "recover-from 1 a"],
@@ -375,9 +375,9 @@ describe("recovery, step by step", () => {
         assert.deepEqual(notes(carriedOut("2 b", "formed id")), ["done"], "it was stopped before this became its life");
         const idle = new Shell(LIBRARIES).has("data/life", "1 a").marker("formed id", "recover-from 1 a");
         assert.deepEqual(notes(idle), ["done"]);
-        for (const code of ["marker_swap() { return 1; }", "read_marker() { return 1; }"]) {
+        for (const code of ["cluster_state_compare_and_set() { return 1; }", "cluster_state_read() { return 1; }"]) {
             const shell = carriedOut("1 a", "formed id", "recover-from 1 a");
-            assert.equal(shell.succeeds(`read_marker; ${code}; note_recovery`), false);
+            assert.equal(shell.succeeds(`cluster_state_read; ${code}; recovery_publish`), false);
             assert.equal(shell.file("data/unnoted"), "1 a");
         }
     });
@@ -386,7 +386,7 @@ describe("recovery, step by step", () => {
         const leaves = (name: string) => {
             const life = `1 a ${name}`;
             const shell = new Shell(LIBRARIES).has("data/life", life).has("data/unnoted", life).has(`data/${name}`);
-            shell.marker("formed id", `recover-from ${life}`).run("read_marker; note_recovery");
+            shell.marker("formed id", `recover-from ${life}`).run("cluster_state_read; recovery_publish");
             assert.equal(shell.file("data/unnoted"), undefined);
             return shell.file(`data/${name}`) !== undefined;
         };
@@ -398,37 +398,37 @@ describe("recovery, step by step", () => {
             new Shell(LIBRARIES)
                 .has("data/recovering", "1 a")
                 .marker("formed id", ...marker)
-                .run(`serves() { return 1; }\nREQUEST='1 a'\n${code}\nclaim_recovery && echo goes || echo drops`)
+                .run(`etcd_serves() { return 1; }\nREQUEST='1 a'\n${code}\nrecovery_claim && echo goes || echo drops`)
                 .out.join();
-        const CLAIM = 'marker_swap "recovery-begun":"1 a"';
+        const CLAIM = 'cluster_state_compare_and_set "recovery-begun":"1 a"';
 
         it("while it is pending and nobody serves", () => {
             assert.equal(claims("", "recover-from 1 a"), `${CLAIM},goes`);
             assert.equal(claims("", "recover-from 1 a", "recovery-refused 1 a"), "drops");
             assert.equal(claims("", "recover-from 0 b"), "drops");
             assert.equal(claims(""), "drops");
-            assert.equal(claims('serves() { [ "$1" = 2 ]; }', "recover-from 1 a"), "drops");
+            assert.equal(claims('etcd_serves() { [ "$1" = 2 ]; }', "recover-from 1 a"), "drops");
         });
 
         it("or was begun before, and not taken back before anything had happened", () => {
             assert.equal(claims("", "recovery-begun 1 a", "recover-from 1 a"), "goes");
             assert.equal(claims('touch "$DATA_ROOT/forced"', "recovery-begun 1 a"), "goes");
             assert.equal(claims("", "recovery-begun 1 a", "recovery-refused 1 a", "recover-from 1 a"), "drops");
-            const refuses = `serves() { :; }
-                marker_swap() { echo "$*"; echo 'formed id' >"$STATE_DIR/marker"; }`;
+            const refuses = `etcd_serves() { :; }
+                cluster_state_compare_and_set() { echo "$*"; echo 'formed id' >"$STATE_DIR/cluster-state"; }`;
             for (const code of [refuses, `${refuses}\ntouch "$DATA_ROOT/forced"`]) {
                 const refused = '"recovery-begun":null,"recovery-refused":"1 a",drops';
                 assert.equal(claims(code, "recovery-begun 1 a", "recover-from 1 a"), refused, "a quorum came back");
             }
-            const back = `marker_swap() { echo "$*"; echo 'formed id' >"$STATE_DIR/marker"; }`;
+            const back = `cluster_state_compare_and_set() { echo "$*"; echo 'formed id' >"$STATE_DIR/cluster-state"; }`;
             assert.equal(claims(back, "recovery-begun 1 a"), '"recovery-begun":null,drops');
         });
 
         it("and looks again when somebody wrote meanwhile, or the API server is away", () => {
-            const refused = `marker_swap() { echo 'recovery-refused 1 a' >>"$STATE_DIR/marker"; return 1; }`;
+            const refused = `cluster_state_compare_and_set() { echo 'recovery-refused 1 a' >>"$STATE_DIR/cluster-state"; return 1; }`;
             assert.equal(claims(refused, "recover-from 1 a"), "drops");
             const late = `n=0
-                read_marker() { n=$((n + 1)); [ "$n" -gt 2 ] && cp "$STATE_DIR/marker" "$STATE_DIR/marker.$$"; }`;
+                cluster_state_read() { n=$((n + 1)); [ "$n" -gt 2 ] && cp "$STATE_DIR/cluster-state" "$STATE_DIR/cluster-state.$$"; }`;
             assert.equal(claims(late, "recover-from 1 a"), `${CLAIM},goes`);
         });
     });
@@ -440,30 +440,30 @@ describe("recovery, step by step", () => {
                 shell.has("data/forced");
             }
             const { out, said } = shell.run(
-                `consider_recovery() { return 1; }
-                has_wal() { :; }
-                set_aside() { echo "sets aside $(cat "$DATA_ROOT/recovering")"; }
+                `preflight_recovery() { return 1; }
+                disk_has_wal() { :; }
+                data_quarantine() { echo "sets aside $(cat "$DATA_ROOT/recovering")"; }
                 n=0
                 sleep() { n=$((n + 1)); if [ "$n" -gt 2 ]; then echo waits; exit 0; fi; }
                 ${code}
-                confirm_recovery`,
+                fence_confirm_recovery`,
             );
             return { word: shell.file("data/recovering"), forced: shell.file("data/forced"), out: out.join(), said };
         };
-        assert.equal(confirms("claim_recovery() { :; }").word, "1 a");
-        const dropped = confirms("claim_recovery() { return 1; }");
+        assert.equal(confirms("recovery_claim() { :; }").word, "1 a");
+        const dropped = confirms("recovery_claim() { return 1; }");
         assert.deepEqual([dropped.word, dropped.out], [undefined, ""]);
-        const no = "claim_recovery() { return 1; }";
-        const held = confirms(`${no}\nask_others() { CTL_ERROR=silence; return 1; }`, true);
+        const no = "recovery_claim() { return 1; }";
+        const held = confirms(`${no}\netcd_ask_others() { CTL_ERROR=silence; return 1; }`, true);
         assert.deepEqual([held.word, held.forced, held.out], ["1 a", "yes", "waits"], "for as long as it takes");
         assert.match(held.said, /HELD: the recovery from set-0 was refused after it had begun/);
-        const overtaken = confirms(`${no}\nask_others() { :; }`, true);
+        const overtaken = confirms(`${no}\netcd_ask_others() { :; }`, true);
         assert.deepEqual([overtaken.word, overtaken.forced], [undefined, undefined]);
         assert.equal(overtaken.out, "sets aside 1 a", "first that, then the word is dropped");
         const anew = (request: string) =>
-            `claim_recovery() { [ "$REQUEST" = '1 b' ]; }
-            ask_others() { return 1; }
-            consider_recovery() { REQUEST='${request}'; }`;
+            `recovery_claim() { [ "$REQUEST" = '1 b' ]; }
+            etcd_ask_others() { return 1; }
+            preflight_recovery() { REQUEST='${request}'; }`;
         const later = confirms(anew("1 b"), true);
         assert.deepEqual([later.word, later.out], ["1 b", ""], "a later word of a person is claimed as well");
         const snapshot = confirms(anew("1 c file"), true);
@@ -474,32 +474,32 @@ describe("recovery, step by step", () => {
         const holds = (why: string, ...marker: string[]) =>
             new Shell(LIBRARIES)
                 .marker(...marker)
-                .run(`read_marker; REQUEST='1 a f'; tell_hold '${why}'`)
+                .run(`cluster_state_read; REQUEST='1 a f'; preflight_publish_obstacle '${why}'`)
                 .out.join();
-        assert.equal(holds("bad"), "marker_set recovery-hold 1 a f: bad");
+        assert.equal(holds("bad"), "cluster_state_set recovery-hold 1 a f: bad");
         assert.equal(holds("bad", "recovery-hold 1 a f: bad"), "");
-        assert.equal(holds("", "recovery-hold 1 a f: bad"), "marker_set recovery-hold ");
+        assert.equal(holds("", "recovery-hold 1 a f: bad"), "cluster_state_set recovery-hold ");
         assert.equal(holds(""), "");
         const shell = new Shell(LIBRARIES, 1)
             .marker("formed id", "recover-from 1 a f")
             .has("state/recovery-since", "1000 1 a");
         const { out, said } = shell.run(
-            "serves() { return 1; }; announce() { :; }; snapshot_problem() { echo 'f is not there'; }; consider_recovery || echo waits",
+            "etcd_serves() { return 1; }; veto_announce() { :; }; snapshot_file_problem() { echo 'f is not there'; }; preflight_recovery || echo waits",
         );
-        assert.deepEqual(out, ["marker_set recovery-hold 1 a f: f is not there", "waits"]);
+        assert.deepEqual(out, ["cluster_state_set recovery-hold 1 a f: f is not there", "waits"]);
         assert.match(said, /RECOVERY from ordinal \d is held: f is not there/);
         assert.equal(shell.file("state/recovery-since"), "held");
         const full = shell.run(
-            "serves() { return 1; }; announce() { :; }; write_proof() { return 1; }; consider_recovery || echo waits",
+            "etcd_serves() { return 1; }; veto_announce() { :; }; volume_test_write() { return 1; }; preflight_recovery || echo waits",
         );
         assert.match(full.said, /RECOVERY from ordinal 1 is held: the volume of set-1 takes no data/);
         const joining = new Shell(LIBRARIES, 1)
             .marker("formed id", "recover-from 1 a")
             .has("data/joining", "0")
-            .run("serves() { return 1; }; announce() { :; }; consider_recovery || echo waits");
+            .run("etcd_serves() { return 1; }; veto_announce() { :; }; preflight_recovery || echo waits");
         assert.match(joining.said, /is held: set-1 was still joining, and its member never had a vote/);
         const right = shell.run(
-            "serves() { return 1; }; announce() { :; }; snapshot_problem() { :; }; consider_recovery || echo waits",
+            "etcd_serves() { return 1; }; veto_announce() { :; }; snapshot_file_problem() { :; }; preflight_recovery || echo waits",
         );
         assert.match(right.said, /RECOVERY from the snapshot/);
         assert.match(shell.file("state/recovery-since") ?? "", /^\d+ 1 a f$/, "its time begins when the file is right");
@@ -508,7 +508,7 @@ describe("recovery, step by step", () => {
     it("begins from the data, or from the snapshot, that was named", () => {
         const begins = (request: string) => {
             const shell = new Shell(LIBRARIES);
-            shell.run(`REQUEST='${request}'; begin_recovery`);
+            shell.run(`REQUEST='${request}'; recovery_begin`);
             return [shell.file("data/recovering"), shell.file("data/restoring")];
         };
         assert.deepEqual(begins("1 a"), ["1 a", undefined]);
@@ -517,7 +517,7 @@ describe("recovery, step by step", () => {
 
     it("is waited for by a pod without data, which says what for", () => {
         const waits = (request: string) =>
-            new Shell(LIBRARIES, 1).marker("formed id", `recover-from ${request}`).run(`await_recovery '${request}'`)
+            new Shell(LIBRARIES, 1).marker("formed id", `recover-from ${request}`).run(`preflight_report_waiting '${request}'`)
                 .said;
         assert.match(waits("1 a"), /and it has none/);
         assert.match(waits("0 a"), /until the recovery from ordinal 0/);

@@ -6,12 +6,12 @@ import { Shell } from "../support/shell/functions";
 describe("the one cause that is named of a pod", () => {
     /** `state`: whether it is Ready, and whether its container runs. The cluster is not formed yet, and all names exist. */
     const named = (state: string, event: string, { objects = "", report = "empty", code = "" } = {}) =>
-        new Shell(["rollout"])
+        new Shell(["rollout/rollout"])
             .has("state/pods", `0 u0 new ${state}`)
             .has("state/events", event)
             .has("state/objects", objects)
             .marker(`member-0 ${report}`)
-            .run(`REVISION=new; read_marker; timeout() { :; }\n${code}\ncause_of 0`)
+            .run(`REVISION=new; cluster_state_read; timeout() { :; }\n${code}\ncause_of_pod 0`)
             .out.join("\n");
     const probe = (text: string, kind = "Readiness") => `5 Pod set-0 u0 Unhealthy "${kind} probe failed: ${text}"`;
 
@@ -55,9 +55,9 @@ describe("the one cause that is named of a pod", () => {
 
 describe("a cause that only a person can mend", () => {
     const ends = (cause: string, replicas: number) => {
-        const shell = new Shell(["rollout"]).has("state/causes", cause).has("state/pods", "0 u0 old True yes");
+        const shell = new Shell(["rollout/rollout"]).has("state/causes", cause).has("state/pods", "0 u0 old True yes");
         const { status } = shell.run(
-            `VERDICT=$STATE_DIR/verdict HOPELESS_SECONDS=0 REVISION=new STS_REPLICAS=${replicas}; give_up_if_hopeless`,
+            `VERDICT=$STATE_DIR/verdict TERMINAL_SECONDS=0 REVISION=new STS_REPLICAS=${replicas}; abort_if_terminal`,
         );
         return [status, shell.file("state/verdict")];
     };

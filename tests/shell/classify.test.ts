@@ -4,7 +4,7 @@ import assert from "assert";
 import { Shell } from "../support/shell/functions";
 
 function assertVerdict(kind: string, expected: "final" | "wait", texts: string[]): void {
-    const { out } = new Shell(["verdicts"]).run(
+    const { out } = new Shell(["job/classify"]).run(
         `echo "$LIST" | while read -r text; do printf '%s: ' "$text"; ${kind}_verdict "$text"; done`,
         texts,
     );

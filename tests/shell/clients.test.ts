@@ -7,13 +7,13 @@ const b64 = (text: string) => Buffer.from(text).toString("base64");
 
 /** `roles`, `users`: what etcd has. `fails`: the beginning of a command that it refuses, with that reason. */
 function tends(list: string[], { roles = "", users = "", rights = "{}", fails = "nothing", why = "busy" } = {}) {
-    const shell = new Shell(["rollout"]);
+    const shell = new Shell(["rollout/rollout"]);
     if (list.length > 0) {
         shell.has("secrets/clients/list", list.join("\n"));
     }
     const { out } = shell.run(
-        `ask_others() { [ "${fails}" != ask ]; }
-        ctl() {
+        `etcd_ask_others() { [ "${fails}" != ask ]; }
+        etcd_ctl() {
             shift
             case "$*" in
                 "${fails}"*) CTL_ERROR='${why}'; return 1 ;;
@@ -25,7 +25,7 @@ function tends(list: string[], { roles = "", users = "", rights = "{}", fails = 
             esac
         }
         exec 3>&1
-        if tend_clients; then echo done; else echo "again: $CTL_ERROR"; fi`,
+        if clients_reconcile; then echo done; else echo "again: $CTL_ERROR"; fi`,
     );
     return out;
 }

@@ -4,11 +4,11 @@ import assert from "assert";
 import { Shell } from "../support/shell/functions";
 import { failing, named, unwritten } from "../support/shell/stubs";
 
-const START = ["start"];
+const START = ["member/start"];
 
 describe("a member that has seen a leader", () => {
     const marks = (shell: Shell, code: string) =>
-        shell.run(`cluster_id() { echo c1; }\n${code}\nmark_formed || echo again`);
+        shell.run(`disk_query_cluster_id() { echo c1; }\n${code}\npublish_bootstrapped || echo again`);
     const formed = () => new Shell(START).marker("formed c1");
 
     it("gives the leader of a new cluster three rounds, and does not wait after a restart", () => {
@@ -18,14 +18,14 @@ describe("a member that has seen a leader", () => {
     });
 
     it("does not go on before the ID of its cluster is on the disk", () => {
-        assert.deepEqual(marks(formed(), failing("flush")).out, ["again"]);
+        assert.deepEqual(marks(formed(), failing("file_flush")).out, ["again"]);
     });
 
     it("keeps that ID when etcd does not tell it, and writes it only when it is another", () => {
         const notes = (id: string) =>
             new Shell(START)
                 .has("data/cluster-id", "c1")
-                .run(`cluster_id() { echo ${id}; }\nwrite_durable() { echo "$2"; }\nremember_cluster`).out;
+                .run(`disk_query_cluster_id() { echo ${id}; }\nfile_write_durable() { echo "$2"; }\ndisk_record_cluster_id`).out;
         assert.deepEqual(["unknown", "c1", "c2"].map(notes), [[], [], ["c2"]]);
     });
 
@@ -36,13 +36,13 @@ describe("a member that has seen a leader", () => {
     });
 
     it("does not claim user root of a cluster whose auth stays off", () => {
-        assert.deepEqual(formed().has("state/auth-proof", "open").run("read_marker\ntell_marker").out, [
-            'marker_swap "formed":"id","recovery-begun":null,"recovered":null',
+        assert.deepEqual(formed().has("state/auth-verified", "open").run("cluster_state_read\ngeneration_publish").out, [
+            'cluster_state_compare_and_set "formed":"id","recovery-begun":null,"recovered":null',
         ]);
     });
 
     it("corrects no ID in the marker while it knows none itself", () => {
-        assert.deepEqual(formed().run("fetch() { :; }\nread_marker\ncorrect_cluster"), {
+        assert.deepEqual(formed().run("etcd_http_get() { :; }\ncluster_state_read\npublish_correct_cluster_id"), {
             status: 0,
             out: [],
             said: "",
@@ -60,7 +60,7 @@ describe("a leader that writes the marker again", () => {
                 const { said } = new Shell(START)
                     .marker(...marker)
                     .run(
-                        `fetch() { :; }\nall_live_here() { :; }\n${failing("is_overtaken")}\n${code}\nread_marker\ntend_marker`,
+                        `etcd_http_get() { :; }\ngeneration_has_all_members() { :; }\n${failing("generation_is_superseded")}\n${code}\ncluster_state_read\npublish_reconcile`,
                     );
                 assert.match(said, /writing it again/);
                 return /not written.*/.exec(said)?.[0];
@@ -77,8 +77,8 @@ describe("a leader that writes the marker again", () => {
 describe("a member with data and no leader", () => {
     it("opens a marker that is new, and never one that is open", () => {
         const tells = (...marker: string[]) =>
-            new Shell(START).marker(...marker).run(`${named("open_marker", "marker_set")}\ntell_siblings`).out;
-        assert.deepEqual(tells(), ["open_marker", "marker_set"]);
-        assert.deepEqual(tells("initialClusterSize 3"), ["marker_set"]);
+            new Shell(START).marker(...marker).run(`${named("bootstrap_init_cluster_state", "cluster_state_set")}\npublish_has_data`).out;
+        assert.deepEqual(tells(), ["bootstrap_init_cluster_state", "cluster_state_set"]);
+        assert.deepEqual(tells("initialClusterSize 3"), ["cluster_state_set"]);
     });
 });

@@ -9,7 +9,7 @@ const BBOLT = "go.etcd.io/bbolt.(*Tx).page(...)";
 
 describe("the cause of a crash", () => {
     const causeOf = (log: string, status = 1, code = "") =>
-        new Shell(["start"]).has("log", log).run(`relay_log <"$STATE_DIR/../log"\n${code}\ncrash_cause ${status}`);
+        new Shell(["member/start"]).has("log", log).run(`crash_relay_log <"$STATE_DIR/../log"\n${code}\ncrash_cause ${status}`);
 
     for (const [cause, log] of [
         ["corrupt", CRC],
@@ -38,29 +38,29 @@ describe("the cause of a crash", () => {
 
     it("is never corruption after a kill or on a volume that takes no data", () => {
         assert.deepEqual(causeOf(CRC, 137).out, ["memory"]);
-        assert.deepEqual(causeOf(CRC, 1, "write_proof() { return 1; }").out, ["disk"]);
+        assert.deepEqual(causeOf(CRC, 1, "volume_test_write() { return 1; }").out, ["disk"]);
     });
 });
 
 describe("a crash", () => {
-    const report = (shell: Shell, seconds = 1) => shell.run(`report_crash 2 ${seconds}`).status;
+    const report = (shell: Shell, seconds = 1) => shell.run(`crash_report 2 ${seconds}`).status;
     const member = (crashes: string) =>
-        new Shell(["start"]).has("data/default.etcd/member/wal/0.wal").has("state/crashes", crashes);
+        new Shell(["member/start"]).has("data/default.etcd/member/wal/0.wal").has("state/crashes", crashes);
 
     it("ends the container up to the third, and again after ten good minutes", () => {
         assert.deepEqual([report(member("2")), report(member("3")), report(member("9"), 600)], [2, 0, 2]);
     });
 
     it("is not counted when a join merely has to be retried", () => {
-        const shell = new Shell(["start"]);
+        const shell = new Shell(["member/start"]);
         assert.deepEqual([report(shell), shell.file("state/crashes")], [0, undefined]);
     });
 });
 
 describe("corrupt data", () => {
     const corrupt = (causes = "corrupt corrupt") =>
-        new Shell(["start"], 1).has("state/exited", "1").has("state/crashes", `2 ${causes}`).marker("version 7");
-    const claims = (shell: Shell, code = "") => shell.succeeds(`ask_cluster() { read_marker; }\n${code}\nclaim_repair`);
+        new Shell(["member/start"], 1).has("state/exited", "1").has("state/crashes", `2 ${causes}`).marker("version 7");
+    const claims = (shell: Shell, code = "") => shell.succeeds(`disk_ask_cluster() { cluster_state_read; }\n${code}\ncrash_claim_repair`);
 
     it("is quarantined once per two crashes that say so, and the volume counts it", () => {
         const shell = corrupt().has("data/repairs", "2");
@@ -76,37 +76,37 @@ describe("corrupt data", () => {
     });
 
     it("stays without a quorum, at the retry limit, and during a join or a recovery", () => {
-        assert.equal(claims(corrupt(), "ask_cluster() { return 1; }"), false);
+        assert.equal(claims(corrupt(), "disk_ask_cluster() { return 1; }"), false);
         assert.equal(claims(corrupt().has("data/repairs", "3")), false);
         assert.equal(claims(corrupt().has("data/joining", "0")), false);
         assert.equal(claims(corrupt().has("data/recovering")), false);
     });
 
     it("no longer keeps others waiting once its member is up", () => {
-        const released = (last: number) => corrupt().marker(`repair "${last}"`).run("read_marker; release_repair").out;
-        assert.deepEqual([released(1), released(2)], [["marker_set repair "], []]);
+        const released = (last: number) => corrupt().marker(`repair "${last}"`).run("cluster_state_read; crash_release_repair").out;
+        assert.deepEqual([released(1), released(2)], [["cluster_state_set repair "], []]);
     });
 
     it("is repaired on one member at a time", () => {
-        const after = (last: number, code = "serves() { return 1; }") =>
+        const after = (last: number, code = "etcd_serves() { return 1; }") =>
             claims(corrupt().marker("version 7", `repair "${last}"`), code);
         assert.equal(after(2), false);
-        assert.equal(after(2, "serves() { :; }"), true);
+        assert.equal(after(2, "etcd_serves() { :; }"), true);
         assert.equal(after(1), true, "its own claim");
         assert.equal(after(3), true, "that member was scaled away");
-        assert.equal(claims(corrupt(), "marker_set() { return 1; }"), false, "another member claimed first");
+        assert.equal(claims(corrupt(), "cluster_state_set() { return 1; }"), false, "another member claimed first");
     });
 });
 
 describe("the rollout", () => {
     const ENDED = 'ended set-0 Error "CRASHED: the volume is full.\\n"';
     const cause = (pod: string, objects: string, probe = "", code = "") =>
-        new Shell(["rollout"])
+        new Shell(["rollout/rollout"])
             .has("state/pods", `0 u0 ${pod}`)
             .has("state/objects", objects)
             .has("state/events", probe && `5 Pod set-0 u0 Unhealthy "Readiness probe failed: ${probe}"`)
             .marker("formed id")
-            .run(`REVISION=new; read_marker; timeout() { return 1; }\n${code}\ncause_of 0`)
+            .run(`REVISION=new; cluster_state_read; timeout() { return 1; }\n${code}\ncause_of_pod 0`)
             .out.join();
 
     it("names a crash by the probe, the termination message, or the kubelet's reason", () => {
@@ -120,7 +120,7 @@ describe("the rollout", () => {
 
     it("does not give up over a crash that the new revision may fix, or that is over", () => {
         assert.match(cause("old False no", ENDED), /^0 crash wait /);
-        assert.equal(cause("new False yes", ENDED, "no leader", "fetch() { :; }"), "0 member wait no leader");
+        assert.equal(cause("new False yes", ENDED, "no leader", "etcd_http_get() { :; }"), "0 member wait no leader");
         assert.equal(cause("new False yes", ENDED, "WAITING to join"), "0 member wait WAITING to join");
     });
 });

@@ -5,10 +5,10 @@ import { client, Shell, voter } from "../support/shell/functions";
 
 /** One look at three members that are well and that set-0 leads, but for what `code` changes. */
 function looks(code = "") {
-    const shell = new Shell(["defragment"]);
+    const shell = new Shell(["defrag/defragment"]);
     const { out } = shell.run(
-        `serving() { printf '%s\\n' 0 1 2; }
-        fetch() {
+        `etcd_serving() { printf '%s\\n' 0 1 2; }
+        etcd_http_get() {
             case $1 in
                 *//set-\${SILENT:-}.*) return 1 ;;
                 *//set-0.*) echo etcd_server_is_leader 1 ;;
@@ -20,11 +20,11 @@ function looks(code = "") {
             echo etcd_server_quota_backend_bytes 2.147483648e+09
             echo etcd_server_proposals_applied_total 70
         }
-        read_list() { :; }
-        ctl() { echo 'memberID:1 alarm:NOSPACE'; }
+        etcd_read_members() { :; }
+        etcd_ctl() { echo 'memberID:1 alarm:NOSPACE'; }
         kube() { :; }
         ${code}
-        if look; then echo "well: $VOTER tells $ALARMS"; else echo "$WHY"; fi`,
+        if databases_read; then echo "well: $VOTER tells $ALARMS"; else echo "$WHY"; fi`,
         [voter(0), voter(1), voter(2)],
     );
     return { told: out.join(), databases: shell.file("state/databases")?.split("\n") };
@@ -43,18 +43,18 @@ describe("a look before a member is defragmented", () => {
     });
 
     it("fails when no member serves", () => {
-        assert.equal(looks("serving() { :; }").told, "no member serves");
+        assert.equal(looks("etcd_serving() { :; }").told, "no member serves");
     });
 
     it("fails when members or alarms are not told", () => {
-        for (const silent of ["read_list", "ctl"]) {
+        for (const silent of ["etcd_read_members", "ctl"]) {
             const { told } = looks(`${silent}() { CTL_ERROR=away; return 1; }`);
             assert.equal(told, `${client(2)} does not tell about its cluster: away`);
         }
     });
 
     it("fails when the StatefulSet cannot be read", () => {
-        const { told } = looks("read_statefulset() { KUBE_ERROR=away; return 1; }");
+        const { told } = looks("kube_read_statefulset() { KUBE_ERROR=away; return 1; }");
         assert.equal(told, "nobody tells how many members are wanted: away");
     });
 });

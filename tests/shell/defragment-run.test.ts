@@ -21,7 +21,7 @@ interface Cluster {
 
 /** `asked` has "SECOND MEMBER COMMAND", and events. The pause between two members is 2 s, and patience lasts 4 s. */
 function runs({ sizes = [10, 10, 10], nospace, refuses, unwellUntil = 0, isUnwellAtFirst, sticks, env }: Cluster) {
-    const shell = new Shell(["defragment"]);
+    const shell = new Shell(["defrag/defragment"]);
     const [refused, error] = refuses ?? ["", ""];
     const { status, out } = shell.with({ VERDICT: `${shell.folder}/verdict`, PAUSE: "2", PATIENCE: "4", ...env }).run(
         `${sleepsUpTo(12)}
@@ -29,9 +29,9 @@ function runs({ sizes = [10, 10, 10], nospace, refuses, unwellUntil = 0, isUnwel
         STS_REPLICAS=${sizes.length} VOTER=set-0 ALARMS=${nospace ? "alarm:NOSPACE" : ""}
         CTL_ERROR='of a call before'
         leads=0 calls=${isUnwellAtFirst ? 1 : 0} ${sizes.map((size, i) => `size${i}=${size}`).join(" ")}
-        client_url_of() { echo "set-$1"; }
-        tell_run() { echo "$1 $2"; }
-        look() {
+        pod_client_url() { echo "set-$1"; }
+        event_emit_result() { echo "$1 $2"; }
+        databases_read() {
             local i role
             for i in ${[...sizes.keys()].join(" ")}; do
                 if [ $i = $leads ]; then role=leader; else role=follower; fi
@@ -40,7 +40,7 @@ function runs({ sizes = [10, 10, 10], nospace, refuses, unwellUntil = 0, isUnwel
             WHY=''
             if [ $calls -gt 0 ] && [ $CLOCK -lt ${unwellUntil} ]; then WHY='one is behind'; return 1; fi
         }
-        ask() {
+        query_etcd() {
             shift
             echo "$CLOCK $*" >&3
             if [ $((calls += 1)) -gt 9 ]; then exit 99; fi

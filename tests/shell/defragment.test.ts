@@ -21,7 +21,7 @@ const row = (
 ) => [ordinal, role, total, used, quota, applied, sending].join(" ");
 
 function shellWith(databases: Database[]): Shell {
-    return new Shell(["defragment"]).has("state/databases", databases.map(row).join("\n"));
+    return new Shell(["defrag/defragment"]).has("state/databases", databases.map(row).join("\n"));
 }
 
 const LEADER: Database = { role: "leader" };
@@ -31,7 +31,7 @@ describe("a database is defragmented", () => {
     const next = (databases: Database[], volume = 0, full = "") =>
         shellWith(databases)
             .with({ VOLUME_BYTES: String(volume), FULL: full })
-            .run('if find_candidate; then echo "$CANDIDATE $ROLE"; else echo none; fi')
+            .run('if databases_next_candidate; then echo "$CANDIDATE $ROLE"; else echo none; fi')
             .out.join();
 
     it("when it is large and mostly empty, or near its quota with room to gain", () => {
@@ -74,7 +74,7 @@ describe("a database is defragmented", () => {
 describe("alarm NOSPACE that stays", () => {
     const says = (database: Database) =>
         shellWith([{ ...LEADER, quota: 600 * MB, total: 590 * MB, ...database }])
-            .run('fail() { echo "$1: $2"; exit; }\nask() { :; }\ntake_alarm_back')
+            .run('fail() { echo "$1: $2"; exit; }\nquery_etcd() { :; }\ndisarm_alarm')
             .out.join();
 
     it("says whether it is data that fills the database, or a volume without room to write it anew", () => {
@@ -87,7 +87,7 @@ describe("alarm NOSPACE that stays", () => {
 
 describe("no member pauses", () => {
     const why = (databases: Database[], list = VOTERS, code = "", alarms = "") =>
-        shellWith(databases).run(`kube() { :; }\nALARMS='${alarms}'\n${code}\ntrouble`, list).out.join();
+        shellWith(databases).run(`kube() { :; }\nALARMS='${alarms}'\n${code}\ndatabases_problem`, list).out.join();
     const ALL = [LEADER, {}, {}];
 
     it("without a reason", () => {
@@ -119,14 +119,14 @@ describe("no member pauses", () => {
 });
 
 describe("a member that defragments", () => {
-    const alive = (metrics: string, moment: number, shell = new Shell(["live"])) =>
+    const alive = (metrics: string, moment: number, shell = new Shell(["member/probes/live"])) =>
         shell
             .has("state/phase", "running")
-            .run(`timeout() { return 1; }\nfetch() { echo "${metrics}"; }\nread_clock() { NOW=${moment}; }\nmain`)
+            .run(`timeout() { return 1; }\netcd_http_get() { echo "${metrics}"; }\nclock_read() { NOW=${moment}; }\nmain`)
             .status;
 
     it("is alive, though it answers nobody, for ten minutes", () => {
-        const shell = new Shell(["live"]);
+        const shell = new Shell(["member/probes/live"]);
         const at = (moment: number) => alive("etcd_disk_defrag_inflight 1", moment, shell);
         assert.deepEqual([1000, 1300, 1599, 1600].map(at), [0, 0, 0, 1]);
         assert.equal(alive("etcd_disk_defrag_inflight 0", 1700, shell), 1);

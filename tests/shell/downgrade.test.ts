@@ -30,13 +30,13 @@ function looks({
     code = "",
 }: Member): string[] {
     const versions = JSON.stringify({ etcdserver: server, etcdcluster: cluster, storage });
-    const { out } = new Shell(["start"]).marker("etcd-minor 3.6", ...marker).run(
-        `fetch() { case $1 in */version) echo '${versions}' ;; esac; }
-        ctl() { shift; echo "etcdctl $*" >&3; CTL_ERROR='${refuses}'; [ -z "$CTL_ERROR" ]; }
+    const { out } = new Shell(["member/start"]).marker("etcd-minor 3.6", ...marker).run(
+        `etcd_http_get() { case $1 in */version) echo '${versions}' ;; esac; }
+        etcd_ctl() { shift; echo "etcdctl $*" >&3; CTL_ERROR='${refuses}'; [ -z "$CTL_ERROR" ]; }
         exec 3>&1
         IS_LEADER=${leads ? 1 : 0} ROUNDS=${rounds}
         ${code}
-        read_marker; tend_version`,
+        cluster_state_read; downgrade_reconcile`,
     );
     return out;
 }
@@ -48,31 +48,31 @@ describe("the minor before", () => {
     it("is asked for by the leader, once, and each member says what can read its data", () => {
         assert.deepEqual(looks(newer), [
             "etcdctl downgrade enable 3.6",
-            "marker_set downgrade 3.6",
-            "marker_set storage-0 3.7",
+            "cluster_state_set downgrade 3.6",
+            "cluster_state_set storage-0 3.7",
         ]);
         assert.deepEqual(looks({ ...newer, marker: ["downgrade 3.6", "storage-0 3.7"] }), []);
-        assert.deepEqual(looks({ ...newer, leads: false }), ["marker_set storage-0 3.7"]);
+        assert.deepEqual(looks({ ...newer, leads: false }), ["cluster_state_set storage-0 3.7"]);
         assert.deepEqual(looks({ ...brought, marker: ["downgrade 3.6", "storage-0 3.7"] }), [
-            "marker_set storage-0 3.6",
+            "cluster_state_set storage-0 3.6",
         ]);
     });
 
     it("is not had where etcd refuses, and the marker says why, without a quote that would end the text", () => {
         const refused = looks({ ...newer, leads: true, refuses: 'Error: etcdserver: "invalid" target' });
-        assert.equal(refused[1], "marker_set downgrade not begun: Error: etcdserver: invalid target");
+        assert.equal(refused[1], "cluster_state_set downgrade not begun: Error: etcdserver: invalid target");
         const begun = looks({ ...newer, refuses: "etcdserver: cluster has a downgrade job in progress" });
-        assert.equal(begun[1], "marker_set downgrade 3.6", "somebody asked, and did not live to note it");
+        assert.equal(begun[1], "cluster_state_set downgrade 3.6", "somebody asked, and did not live to note it");
     });
 
     it("is called off when nobody wants it any more, and forgotten when all have it", () => {
         const wanted = { server: "3.6.16", cluster: "3.6.0", storage: "3.6.0" };
         assert.deepEqual(looks(wanted), []);
         assert.deepEqual(looks({ ...wanted, marker: ["downgrade 3.6", "storage-0 3.6"] }), [
-            "marker_set downgrade ",
-            "marker_set storage-0 ",
+            "cluster_state_set downgrade ",
+            "cluster_state_set storage-0 ",
         ]);
-        const calledOff = ["etcdctl downgrade cancel", "marker_set downgrade "];
+        const calledOff = ["etcdctl downgrade cancel", "cluster_state_set downgrade "];
         assert.deepEqual(looks({ ...wanted, cluster: "3.5.0", marker: ["downgrade 3.5"] }), calledOff);
         assert.deepEqual(looks({ ...wanted, marker: ["downgrade 3.5"] }), calledOff, "a member was away all the time");
     });
@@ -94,7 +94,7 @@ describe("the minor before", () => {
     });
 
     it("is called off once a minute at most", () => {
-        const code = "read_clock() { NOW=$at; }; at=1000; read_marker; tend_version; at=1059";
+        const code = "clock_read() { NOW=$at; }; at=1000; cluster_state_read; downgrade_reconcile; at=1059";
         assert.deepEqual(looks({ server: "3.6.16", cluster: "3.5.0", code }), ["etcdctl downgrade cancel"]);
     });
 
@@ -103,28 +103,28 @@ describe("the minor before", () => {
         assert.deepEqual(looks({ ...begun, refuses: "no leader" }), ["etcdctl downgrade cancel"]);
         assert.deepEqual(looks({ ...begun, refuses: "no inflight downgrade job" }), [
             "etcdctl downgrade cancel",
-            "marker_set downgrade ",
+            "cluster_state_set downgrade ",
         ]);
     });
 
     it("is not asked for where the cluster has never left it", () => {
-        assert.deepEqual(looks(brought), ["marker_set storage-0 3.6"]);
+        assert.deepEqual(looks(brought), ["cluster_state_set storage-0 3.6"]);
     });
 
     it("is not forgotten while etcd is silent, or it is not known which minor is wanted", () => {
-        for (const code of ["fetch() { return 1; }", 'sed -i /etcd-minor/d "$STATE_DIR/marker"']) {
+        for (const code of ["etcd_http_get() { return 1; }", 'sed -i /etcd-minor/d "$STATE_DIR/cluster-state"']) {
             assert.deepEqual(looks({ ...brought, marker: ["storage-0 3.6"], code }), [], code);
         }
     });
 
     it("may hold data of the v2 API, which a member of 3.6 does not", () => {
         const served = { cluster: "3.5.0", leads: false, marker: ["v2-0 served"] };
-        assert.deepEqual(looks({ ...served, server: "3.5.35" }), ["marker_set v2-0 unchecked"]);
-        assert.deepEqual(looks({ ...served, server: "3.6.16" }), ["marker_set v2-0 "]);
+        assert.deepEqual(looks({ ...served, server: "3.5.35" }), ["cluster_state_set v2-0 unchecked"]);
+        assert.deepEqual(looks({ ...served, server: "3.6.16" }), ["cluster_state_set v2-0 "]);
     });
 
     it("counts minors as numbers", () => {
-        const older = (a: string, b: string) => new Shell(["start"]).succeeds(`is_older '${a}' '${b}'`);
+        const older = (a: string, b: string) => new Shell(["member/start"]).succeeds(`text_is_older_minor '${a}' '${b}'`);
         assert.equal(older("3.9", "3.10"), true);
         assert.equal(older("3.10", "3.9"), false);
         assert.equal(older("3.10", "4.0"), true);
@@ -137,9 +137,9 @@ describe("the minor before", () => {
 describe("the rollout", () => {
     const waits = (server: string, cluster: string, ...marker: string[]) => {
         const metrics = `etcd_server_version{server_version="${server}"} 1\\netcd_cluster_version{cluster_version="${cluster}"} 1\\n`;
-        return new Shell(["rollout"])
+        return new Shell(["rollout/rollout"])
             .marker("etcd-minor 3.6", ...marker)
-            .run(`fetch() { printf '${metrics}'; }; read_marker; not_readable 1 2`)
+            .run(`etcd_http_get() { printf '${metrics}'; }; cluster_state_read; version_unreadable_data 1 2`)
             .out.join();
     };
 

@@ -4,7 +4,7 @@ import assert from "assert";
 import { Shell } from "../support/shell/functions";
 import { at, failing, named } from "../support/shell/stubs";
 
-const START = ["start"];
+const START = ["member/start"];
 
 describe("a member that is held", () => {
     const held = (...marker: string[]) =>
@@ -15,14 +15,14 @@ describe("a member that is held", () => {
 
     it("waits no longer once its data is void", () => {
         const called = held("formed c1", "recovered 1 b")
-            .has("state/overtaken")
-            .run(`${failing("fetch")}\nsleep() { exit; }\nawait_life\necho returns`);
+            .has("state/superseded")
+            .run(`${failing("etcd_http_get")}\nsleep() { exit; }\nfence_await_generation\necho returns`);
         assert.deepEqual(called, { status: 0, out: ["returns"], said: "" });
     });
 
     it("notes each newer life once, and keeps the note when the marker names none", () => {
         const notes = (...marker: string[]) =>
-            held("formed c1", ...marker).run('write_durable() { echo "notes $2"; }\nread_marker\nnote_newer_life').out;
+            held("formed c1", ...marker).run('file_write_durable() { echo "notes $2"; }\ncluster_state_read\nfence_record_generation').out;
         assert.deepEqual([notes("recovered 2 c"), notes("recovered 1 b"), notes()], [["notes 2 c"], [], []]);
     });
 
@@ -30,14 +30,14 @@ describe("a member that is held", () => {
         const { out } = held("formed c1")
             .has("state/recovery-since")
             .run(
-                `${failing("consider_recovery")}\n${named("tell_held")}\nread_marker\nrecovers_from_here tell_held || echo waits`,
+                `${failing("preflight_recovery")}\n${named("fence_report_generation")}\ncluster_state_read\nfence_try_recovery fence_report_generation || echo waits`,
             );
         assert.deepEqual(out, ["waits"]);
     });
 
     const OPEN = "initialClusterSize 3";
-    const TOLD = ['marker_swap "formed":"unknown","recovered":"1 b"'];
-    const tells = (shell: Shell, code = "") => shell.run(`read_marker\n${code}\ntell_of_hold`).out;
+    const TOLD = ['cluster_state_compare_and_set "formed":"unknown","recovered":"1 b"'];
+    const tells = (shell: Shell, code = "") => shell.run(`cluster_state_read\n${code}\nfence_publish`).out;
 
     it("tries every 15 seconds to tell a new marker which life goes on", () => {
         const shell = held(OPEN);
@@ -48,22 +48,22 @@ describe("a member that is held", () => {
     });
 
     it("tells it only after it was opened, read again, and still does not know", () => {
-        assert.deepEqual(tells(held(), "open_marker() { :; }"), TOLD);
-        for (const opens of ["return 1", 'rm "$STATE_DIR/marker"', 'echo formed c1 >"$STATE_DIR/marker"']) {
-            assert.deepEqual(tells(held(), `open_marker() { ${opens}; }`), [], opens);
+        assert.deepEqual(tells(held(), "bootstrap_init_cluster_state() { :; }"), TOLD);
+        for (const opens of ["return 1", 'rm "$STATE_DIR/cluster-state"', 'echo formed c1 >"$STATE_DIR/cluster-state"']) {
+            assert.deepEqual(tells(held(), `bootstrap_init_cluster_state() { ${opens}; }`), [], opens);
         }
     });
 
     it("refuses a request that was left over, but no later one, nor that of its own life", () => {
         assert.deepEqual(tells(held(OPEN, "recover-from 2 c")), [
-            'marker_swap "formed":"unknown","recovery-refused":"2 c","recovered":"1 b"',
+            'cluster_state_compare_and_set "formed":"unknown","recovery-refused":"2 c","recovered":"1 b"',
         ]);
         assert.deepEqual(tells(held("formed unknown", "recover-from 2 c")), TOLD);
         assert.deepEqual(tells(held(OPEN, "recover-from 0 a")), TOLD);
     });
 
     it("that knows of no other life says no more than that the cluster has formed", () => {
-        assert.deepEqual(tells(new Shell(START).marker(OPEN)), ['marker_swap "formed":"unknown"']);
+        assert.deepEqual(tells(new Shell(START).marker(OPEN)), ['cluster_state_compare_and_set "formed":"unknown"']);
         assert.deepEqual(tells(new Shell(START).marker("formed unknown")), []);
     });
 });
@@ -73,13 +73,13 @@ describe("the life that the marker names", () => {
         assert.deepEqual(
             new Shell(START)
                 .marker("formed c1", "recovered 1 b", "recovery-refused 2 c")
-                .run("read_marker\nnewest_life").out,
+                .run("cluster_state_read\ngeneration_current").out,
             ["1 b"],
         );
     });
 
     it("is not backed by Pulumi where neither names a request", () => {
-        assert.equal(new Shell(START).marker("formed c1").succeeds("read_marker; is_backed"), false);
+        assert.equal(new Shell(START).marker("formed c1").succeeds("cluster_state_read; generation_matches_request"), false);
     });
 
     it("is written onto the disk of a member of it, unless it is there already, or is none", () => {
@@ -88,7 +88,7 @@ describe("the life that the marker names", () => {
                 .has("data/member-id", "a0")
                 .has("data/life", "0 a")
                 .marker(`recovered "${life}"`, `recovered-members ${life}|0 a: a0 a1`)
-                .run('write_durable() { echo "notes $2"; }\nread_marker\nlearn_life').out;
+                .run('file_write_durable() { echo "notes $2"; }\ncluster_state_read\ngeneration_adopt').out;
         assert.deepEqual(["1 b", "0 a", ""].map(learns), [["notes 1 b"], [], []]);
     });
 
@@ -96,7 +96,7 @@ describe("the life that the marker names", () => {
         const { out } = new Shell(START)
             .has("data/member-id", "a0")
             .marker("recovered 1 b", "recover-from 1 b", "recovered-members 1 b|: a0")
-            .run(`${failing("flush", "fetch")}\n${named("step_aside")}\nread_marker\nsettle_lives || echo again`);
+            .run(`${failing("file_flush", "etcd_http_get")}\n${named("generation_stop_etcd")}\ncluster_state_read\ngeneration_reconcile || echo again`);
         assert.deepEqual(out, ["again"]);
     });
 });

@@ -5,7 +5,7 @@ import * as path from "path";
 
 import { Shell, voter } from "../support/shell/functions";
 
-const START = ["start"];
+const START = ["member/start"];
 
 /** Makes that file of the volume impossible to write. */
 const lacks = (shell: Shell, name: string) => {
@@ -15,7 +15,7 @@ const lacks = (shell: Shell, name: string) => {
 
 describe("a file on a volume that is full", () => {
     const writes = (name: string, code = "") => {
-        const shell = new Shell(["common", "files"]).has("data/x", "old");
+        const shell = new Shell(["lib/env"]).has("data/x", "old");
         const done = shell.succeeds(`${code}\n${name} "$DATA_ROOT/x" new`);
         // Not by following links: from /dev/full one could read for ever.
         const plain = fs.lstatSync(path.join(shell.folder, "data/x")).isFile();
@@ -24,7 +24,7 @@ describe("a file on a volume that is full", () => {
     const FULL = 'ln -s /dev/full "$DATA_ROOT/x.tmp"';
 
     it("is what it was, and whoever writes it knows", () => {
-        for (const name of ["write_file", "write_durable"]) {
+        for (const name of ["file_write", "file_write_durable"]) {
             assert.deepEqual(writes(name), { done: true, x: "new" });
             assert.deepEqual(writes(name, FULL), { done: false, x: "old" });
             assert.deepEqual(writes(name, "mv() { return 1; }"), { done: false, x: "old" });
@@ -32,14 +32,14 @@ describe("a file on a volume that is full", () => {
     });
 
     it("is on the disk before it takes the place of the old one, and so is its name at the end", () => {
-        const syncs = (fails: string) => writes("write_durable", `flush() { case $1 in ${fails}) return 1 ;; esac; }`);
+        const syncs = (fails: string) => writes("file_write_durable", `file_flush() { case $1 in ${fails}) return 1 ;; esac; }`);
         assert.deepEqual(syncs("*/x.tmp"), { done: false, x: "old" });
         assert.deepEqual(syncs("*/data"), { done: false, x: "new" });
     });
 
     it("is flushed alone: by fsync where there is one, whose sync would flush the whole node", () => {
         const flushes = (code: string) =>
-            new Shell(START).run(`${code}\nsync() { echo "sync $*"; }\nflush a b`).out.join();
+            new Shell(START).run(`${code}\nsync() { echo "sync $*"; }\nfile_flush a b`).out.join();
         assert.equal(flushes('fsync() { echo "fsync $*"; }'), "fsync a b");
         assert.equal(flushes('command() { [ "$2" != fsync ]; }'), "sync a b");
     });
@@ -52,15 +52,15 @@ describe("etcd is not started", () => {
             lacks(shell, name);
         }
         return shell
-            .run(`plan() { echo "plan $1"; }\nread_marker\n${code} || echo waits`, [voter(0), voter(1)])
+            .run(`plan_write() { echo "plan $1"; }\ncluster_state_read\n${code} || echo waits`, [voter(0), voter(1)])
             .out.join();
     };
 
     it("before the disk says which member it is", () => {
         for (const [code, plan, notes] of [
-            ["plan_first_start 3", "plan new", []],
-            ["plan_late_start", "plan existing", []],
-            ["plan_join a1", "plan existing", ["formed", "joining", "life", "unlaunched"]],
+            ["bootstrap_plan 3", "plan new", []],
+            ["join_plan_late_start", "plan existing", []],
+            ["join_plan a1", "plan existing", ["formed", "joining", "life", "unlaunched"]],
         ] as const) {
             assert.equal(plans(code), plan);
             for (const name of [...notes, "identity", "member-id"]) {
@@ -74,8 +74,8 @@ describe("etcd is not started", () => {
             const shell = new Shell(START).has("state/plan", "restart\nset-0=url").has("data/recovering", "0 a");
             const { out } = (name ? lacks(shell, name) : shell).run(
                 `etcd() { touch "$STATE_DIR/started"; return 7; }
-                duties() { :; }
-                result=0; launch || result=$?; echo "$result"`,
+                reconcile_loop() { :; }
+                result=0; launch_etcd || result=$?; echo "$result"`,
             );
             return [...out, shell.file("state/started") !== undefined];
         };
@@ -88,7 +88,7 @@ describe("a recovery on a volume that is full", () => {
     it("is not over", () => {
         const finishes = (name?: string) => {
             const shell = new Shell(START).has("data/recovering", "0 a").has("data/forced");
-            const done = (name ? lacks(shell, name) : shell).succeeds("finish_recovery");
+            const done = (name ? lacks(shell, name) : shell).succeeds("recovery_finish");
             return [done, shell.file("data/recovering"), shell.file("data/forced"), shell.file("data/life")];
         };
         assert.deepEqual(finishes(), [true, undefined, undefined, "0 a"]);

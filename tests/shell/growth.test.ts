@@ -5,7 +5,7 @@ import { Shell } from "../support/shell/functions";
 
 /** `claims`: a line each, as kubectl prints them. `refuses`: to which of its calls the API server says no. */
 function grows(claims: string[], { wanted = "5Gi", refuses = "nothing", code = "" } = {}) {
-    const shell = new Shell(["rollout"]).has("state/rows", claims.join("\n"));
+    const shell = new Shell(["rollout/rollout"]).has("state/rows", claims.join("\n"));
     const { out } = shell.run(
         `STS_SIZE=${wanted}
         kube() {
@@ -16,7 +16,7 @@ function grows(claims: string[], { wanted = "5Gi", refuses = "nothing", code = "
             esac
         }
         ${code}
-        if enlarge 0 1; then echo large; else echo "$GROWTH"; fi`,
+        if pvc_expand 0 1; then echo large; else echo "$GROWTH"; fi`,
     );
     return { said: out.join(), asked: shell.file("state/asked")?.split("\n") ?? [] };
 }
@@ -88,14 +88,14 @@ describe("volumes that grow", () => {
     });
 
     const holds = (growth: string, seconds: number) => {
-        const shell = new Shell(["rollout"]).has("state/ungrown-since", "1000");
+        const shell = new Shell(["rollout/rollout"]).has("state/expansion-refused-since", "1000");
         const { out } = shell.run(
-            `read_clock() { NOW=$((1000 + ${seconds})); }
-            enlarge() { GROWTH='${growth}'; [ -z "$GROWTH" ]; }
-            give_up() { echo "$1"; exit; }
-            if volumes_are_large; then echo goes on; else echo waits; fi`,
+            `clock_read() { NOW=$((1000 + ${seconds})); }
+            pvc_expand() { GROWTH='${growth}'; [ -z "$GROWTH" ]; }
+            abort_with() { echo "$1"; exit; }
+            if wait_for_volumes; then echo goes on; else echo waits; fi`,
         );
-        return { out: out.join(), status: shell.file("state/status"), since: shell.file("state/ungrown-since") };
+        return { out: out.join(), status: shell.file("state/status"), since: shell.file("state/expansion-refused-since") };
     };
 
     it("hold the rollout, and end it when Kubernetes goes on refusing", () => {
@@ -111,14 +111,14 @@ describe("volumes that grow", () => {
     });
 
     it("hold a pod whose volume was made anew for a minute, and not for ever", () => {
-        const joins = (seconds: number, code = "enlarge() { GROWTH=grows; return 1; }") => {
-            const shell = new Shell(["start"]).has("state/growing", "1000");
+        const joins = (seconds: number, code = "pvc_expand() { GROWTH=grows; return 1; }") => {
+            const shell = new Shell(["member/start"]).has("state/growing", "1000");
             return shell.run(
-                `read_clock() { NOW=$((1000 + ${seconds})); }\n${code}\nhas_grown && echo joins || echo waits`,
+                `clock_read() { NOW=$((1000 + ${seconds})); }\n${code}\njoin_volume_is_expanded && echo joins || echo waits`,
             ).out[0];
         };
         assert.equal(joins(59), "waits");
         assert.equal(joins(60), "joins");
-        assert.equal(joins(0, "enlarge() { :; }"), "joins");
+        assert.equal(joins(0, "pvc_expand() { :; }"), "joins");
     });
 });

@@ -4,7 +4,7 @@ import assert from "assert";
 import { ADMISSION } from "../support/admission-texts";
 import { Shell } from "../support/shell/functions";
 
-const ROLLOUT = ["rollout"];
+const ROLLOUT = ["rollout/rollout"];
 
 describe("whether what is in the way may heal by itself", () => {
     const verdict = (kind: string, text: string) =>
@@ -76,7 +76,7 @@ describe("why a pod is not Ready", () => {
         shell.with({ RESOLV_CONF: `${shell.folder}/resolv` });
         return shell
             .run(
-                `REVISION=new; read_marker\ntimeout() { shift; "$@"; }\nnslookup() { echo "Address: 1.2.3.4"; }\n${code}\ncause_of 0`,
+                `REVISION=new; cluster_state_read\ntimeout() { shift; "$@"; }\nnslookup() { echo "Address: 1.2.3.4"; }\n${code}\ncause_of_pod 0`,
             )
             .out.join("|");
     };
@@ -84,7 +84,7 @@ describe("why a pod is not Ready", () => {
     it("counts what was there at the first look that was answered as old", () => {
         const shell = new Shell(ROLLOUT);
         const reads = (code: string) => {
-            shell.run(`kube() { ${code}; }\nread_events`);
+            shell.run(`kube() { ${code}; }\nobserve_events`);
             return shell.file("state/events-before");
         };
         assert.deepEqual([reads("return 1"), reads("echo '7 Pod x'"), reads("echo '9 Pod x'")], [undefined, "7", "7"]);
@@ -201,11 +201,11 @@ describe("why a pod is not Ready", () => {
 describe("the rollout looks for causes", () => {
     const looks = (shell: Shell, second: number, pods: string) => {
         shell.has("state/pods", pods).marker("formed id");
-        const { out } = shell.run(`read_clock() { NOW=${second}; }
-            read_events() { echo looks; : >"$STATE_DIR/events"; }
-            read_conditions() { echo "at $*"; : >"$STATE_DIR/objects"; }
-            cause_of() { echo "$1 image wait no"; }
-            look_for_causes`);
+        const { out } = shell.run(`clock_read() { NOW=${second}; }
+            observe_events() { echo looks; : >"$STATE_DIR/events"; }
+            observe_conditions() { echo "at $*"; : >"$STATE_DIR/objects"; }
+            cause_of_pod() { echo "$1 image wait no"; }
+            cause_refresh`);
         return out.join();
     };
     const PODS = ["0 u0 new True yes", "1 u1 new False yes", "2 u2 new True yes"];
@@ -224,7 +224,7 @@ describe("the rollout looks for causes", () => {
 
     it("also while one that is Ready does not answer", () => {
         const well = PODS.join("\n").replaceAll("False", "True");
-        const shell = new Shell(ROLLOUT).has("state/silent", "2").has("state/unwell-since", "990");
+        const shell = new Shell(ROLLOUT).has("state/silent", "2").has("state/unhealthy-since", "990");
         assert.equal(looks(shell, 1000, well), "looks,at 2");
         shell.has("state/silent", "");
         assert.equal(looks(shell, 1010, well), "");
@@ -232,7 +232,7 @@ describe("the rollout looks for causes", () => {
 
     /** The cause that is hopeless at that second, or nothing. */
     const hopeless = (shell: Shell, second: number, ...causes: string[]) =>
-        shell.has("state/causes", causes.join("\n")).run(`read_clock() { NOW=${second}; }\nhopeless`).out.join();
+        shell.has("state/causes", causes.join("\n")).run(`clock_read() { NOW=${second}; }\nterminal_cause`).out.join();
 
     it("and gives up on one that only a person can mend, once it has been there for a while", () => {
         const shell = new Shell(ROLLOUT);
@@ -248,10 +248,10 @@ describe("the rollout looks for causes", () => {
         const of = (ordinal: number) =>
             new Shell(ROLLOUT)
                 .has("state/causes", "1 storage final none\n- image final gone")
-                .run(`HOPELESS_SECONDS=0\nhopeless ${ordinal}`)
+                .run(`TERMINAL_SECONDS=0\nterminal_cause ${ordinal}`)
                 .out.join();
         assert.deepEqual([of(1), of(2)], ["1 storage final none", "- image final gone"]);
-        assert.equal(new Shell(ROLLOUT).run("hopeless").status, 0);
+        assert.equal(new Shell(ROLLOUT).run("terminal_cause").status, 0);
     });
 });
 
@@ -273,7 +273,7 @@ describe("a Job says what it waits for", () => {
         assert.equal(status, 0, said);
         return out;
     };
-    const at = (second: number, status: string) => `read_clock() { NOW=${second}; }\nstatus '${status}'\ntell`;
+    const at = (second: number, status: string) => `clock_read() { NOW=${second}; }\nlog_status '${status}'\ntell`;
     const messages = (out: string[]) =>
         out
             .filter((line) => line.startsWith("{"))
@@ -312,7 +312,7 @@ describe("a Job says what it waits for", () => {
 
     it("anew when the event is gone, over one that it does not know of, and not at all where it may not", () => {
         const verbs = (shell: Shell, answers: string) =>
-            says(shell, "KUBE_ERROR=kept; say Warning Waiting x; echo $KUBE_ERROR", answers).filter(
+            says(shell, "KUBE_ERROR=kept; event_emit Warning Waiting x; echo $KUBE_ERROR", answers).filter(
                 (line) => !line.startsWith("{"),
             );
         const short = (lines: string[]) => lines.map((line) => line.split(" ")[0]);
@@ -325,7 +325,7 @@ describe("a Job says what it waits for", () => {
         ]);
         assert.deepEqual(short(verbs(shell, failing("replace", "Error (NotFound): x"))), ["replace", "create", "kept"]);
         assert.deepEqual(short(verbs(new Shell(ROLLOUT), failing("*", "Error (Forbidden): x"))), ["create", "kept"]);
-        const nobody = new Shell(ROLLOUT).run("kube() { echo kube; }\nsay Warning Waiting x");
+        const nobody = new Shell(ROLLOUT).run("kube() { echo kube; }\nevent_emit Warning Waiting x");
         assert.deepEqual([nobody.status, nobody.out], [0, []]);
     });
 });
@@ -339,7 +339,7 @@ describe("the rollout waits for its certificate", () => {
         shell.has("requests", requests.join("\n")).marker("formed id");
         shell.with({ CERTIFICATES: Object.keys(certificates).join(" "), TLS_DIR: `${shell.folder}/secrets/tls` });
         const { out, said } = shell.run(`
-            survey() { echo surveys; return 1; }
+            pods_read() { echo surveys; return 1; }
             kube() {
                 case $* in
                     'get certificates.cert-manager.io '*) cat "$STATE_DIR/../c-$3" ;;

@@ -5,9 +5,9 @@ import { Shell } from "../support/shell/functions";
 
 describe("a Job that asks etcd", () => {
     const asks = (etcdctl: string) =>
-        new Shell(["common", "etcd", "job-etcd"]).has("secrets/root-password/password", "secret").run(`
+        new Shell(["job/query"]).has("secrets/root-password/password", "secret").run(`
             timeout() { ${etcdctl}; }
-            if ask 20 url defrag; then echo answered; else echo "failed: $CTL_ERROR"; fi`).out;
+            if query_etcd 20 url defrag; then echo answered; else echo "failed: $CTL_ERROR"; fi`).out;
 
     it("does so as root and for a limited time, with the password in no argument", () => {
         assert.deepEqual(asks('echo "$ETCDCTL_USER:$ETCDCTL_PASSWORD"; echo "$*"'), [
@@ -33,7 +33,7 @@ describe("the event of a Job's run", () => {
     const [CREATE, REPLACE] = [`create ${EVENTS}`, `replace ${EVENTS}/job-1.end`];
 
     function tells(refused: string, code = "") {
-        const shell = new Shell(["common", "files", "events", "job-event"]).with({ JOB_NAME: "job-1" });
+        const shell = new Shell(["job/event", "job/event"]).with({ JOB_NAME: "job-1" });
         const { status, out, said } = shell.run(`
             exec 3>&1
             date() { echo time; }
@@ -43,7 +43,7 @@ describe("the event of a Job's run", () => {
                 cp "$5" "$DATA_ROOT/sent"
             }
             ${code}
-            tell_run Warning Failed 'it said "no"'`);
+            event_emit_result Warning Failed 'it said "no"'`);
         assert.equal(status, 0, "no run fails for its event");
         return { out, said, sent: shell.file("data/sent") };
     }
@@ -82,7 +82,7 @@ describe("the event of a Job's run", () => {
     });
 
     it("is not written when the StatefulSet cannot be read", () => {
-        const { out, said } = tells("", "read_statefulset() { KUBE_ERROR=away; return 1; }");
+        const { out, said } = tells("", "kube_read_statefulset() { KUBE_ERROR=away; return 1; }");
         assert.deepEqual([out, said], [[], "time set-0: no event was written: away\n"]);
     });
 

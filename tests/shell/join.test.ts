@@ -4,35 +4,35 @@ import assert from "assert";
 import { fresh, learner, Shell, voter } from "../support/shell/functions";
 import { failing, named } from "../support/shell/stubs";
 
-const START = ["start"];
+const START = ["member/start"];
 
 describe("a pod that is not in the list yet", () => {
     const joins = (code: string, list = [voter(0), voter(1)]) =>
         new Shell(START, 2).marker("formed c1").run(
-            `ask_others() { :; }
-            fetch() { :; }
-            ctl() { echo "$2 $3" >&3; LIST='${fresh(2)}'; }
-            read_list() { :; }
-            ${named("plan")}
-            read_marker
+            `etcd_ask_others() { :; }
+            etcd_http_get() { :; }
+            etcd_ctl() { echo "$2 $3" >&3; LIST='${fresh(2)}'; }
+            etcd_read_members() { :; }
+            ${named("plan_write")}
+            cluster_state_read
             ${code}
-            join 3>&1 || echo waits`,
+            join_step 3>&1 || echo waits`,
             list,
         ).out;
 
     it("is added, and starts", () => {
-        assert.deepEqual(joins(""), ["member add", "plan"]);
+        assert.deepEqual(joins(""), ["member add", "plan_write"]);
     });
 
     it("is not added while its volume grows, the versions are far apart, or another learner has the place", () => {
-        assert.deepEqual(joins(failing("has_grown")), ["waits"]);
-        assert.deepEqual(joins(failing("is_close")), ["waits"]);
+        assert.deepEqual(joins(failing("join_volume_is_expanded")), ["waits"]);
+        assert.deepEqual(joins(failing("adoption_is_compatible")), ["waits"]);
         assert.deepEqual(joins("", [voter(0), learner(1)]), ["waits"]);
     });
 
     it("does not start before list and marker were read again", () => {
-        assert.deepEqual(joins(failing("read_list")), ["member add", "waits"]);
-        assert.deepEqual(joins(failing("read_marker")), ["member add", "waits"]);
+        assert.deepEqual(joins(failing("etcd_read_members")), ["member add", "waits"]);
+        assert.deepEqual(joins(failing("cluster_state_read")), ["member add", "waits"]);
     });
 
     it("does not start before its volume says whose it is", () => {
@@ -43,7 +43,7 @@ describe("a pod that is not in the list yet", () => {
 describe("a member without a vote", () => {
     it("says that it catches up, unless its voters are gone", () => {
         const says = (orphaned: string) =>
-            new Shell(START).run(`${failing("fetch")}\nORPHANED=${orphaned}\npromote`).said;
+            new Shell(START).run(`${failing("etcd_http_get")}\nORPHANED=${orphaned}\njoin_promote`).said;
         assert.match(says("no"), /member a0 is a learner, catching up/);
         assert.equal(says("yes"), "");
     });
@@ -53,11 +53,11 @@ describe("a member without a vote", () => {
             .with({ JOIN_EXISTING: "first second third" })
             .marker()
             .run(
-                `fetch() { :; }
-                ask_others() { :; }
-                ctl() { echo "$*" >&3; [ "$1" = second ]; }
+                `etcd_http_get() { :; }
+                etcd_ask_others() { :; }
+                etcd_ctl() { echo "$*" >&3; [ "$1" = second ]; }
                 STS_REPLICAS=1 STS_PODS=1
-                promote 3>&1`,
+                join_promote 3>&1`,
                 [learner(0)],
             );
         assert.deepEqual(out, ["first member promote a0", "second member promote a0"]);
@@ -66,7 +66,7 @@ describe("a member without a vote", () => {
     it("has its data set aside, unless that would take the place of an older copy", () => {
         const kept = (shell: Shell) => {
             shell.has("data/joining", "3").has("data/default.etcd/db", "learned");
-            shell.run("df() { printf 'head\\nx 1 1 99999\\n'; }\nset_aside");
+            shell.run("df() { printf 'head\\nx 1 1 99999\\n'; }\ndata_quarantine");
             assert.equal(shell.file("data/default.etcd/db"), undefined);
             return shell.file("data/set-aside/db");
         };

@@ -3,7 +3,7 @@ import assert from "assert";
 
 import { Shell } from "../support/shell/functions";
 
-const START = ["start"];
+const START = ["member/start"];
 const WAL = "data/default.etcd/member/wal/0.wal";
 const REQUEST = "recover-from 1 a f";
 
@@ -11,7 +11,7 @@ describe("data whose etcd cannot even start", () => {
     const isWayOut = (files: string[], marker = ["formed id", REQUEST], code = ":") => {
         const shell = new Shell(START, 1).marker(...marker);
         files.forEach((file) => shell.has(file));
-        return shell.succeeds(`consider_recovery() { :; }; ${code}; snapshot_is_the_way_out`);
+        return shell.succeeds(`preflight_recovery() { :; }; ${code}; should_restore_snapshot`);
     };
     const ended = ["state/exited", WAL];
 
@@ -26,8 +26,8 @@ describe("data whose etcd cannot even start", () => {
         assert.equal(isWayOut(ended, ["formed id", "recover-from 1 a"]), false, "its own data was asked for");
         assert.equal(isWayOut(ended, ["formed id", REQUEST, "recovered 1 a f"]), false);
         assert.equal(isWayOut(ended, ["formed id"]), false);
-        assert.equal(isWayOut(ended, ["formed id", REQUEST], "read_marker; read_marker() { return 1; }"), false);
-        assert.equal(isWayOut(ended, ["formed id", REQUEST], "consider_recovery() { return 1; }"), false);
+        assert.equal(isWayOut(ended, ["formed id", REQUEST], "cluster_state_read; cluster_state_read() { return 1; }"), false);
+        assert.equal(isWayOut(ended, ["formed id", REQUEST], "preflight_recovery() { return 1; }"), false);
     });
 });
 
@@ -36,15 +36,15 @@ describe("member/start.sh decides on a restore", () => {
         const shell = new Shell(START, 1).marker("formed id", REQUEST);
         files.forEach((file) => shell.has(file));
         const { out } = shell.run(
-            `consider_recovery() { REQUEST='1 a f'; }
-            carry_out_restore() {
-                echo "restores $(read_file "$DATA_ROOT/restoring")"
+            `preflight_recovery() { REQUEST='1 a f'; }
+            restore_resume() {
+                echo "restores $(file_read "$DATA_ROOT/restoring")"
                 rm "$DATA_ROOT/restoring"
-                has_wal() { :; }
+                disk_has_wal() { :; }
             }
-            removed_for_good() { return 1; }
+            data_member_was_removed() { return 1; }
             start_without_data() { echo starts; echo new >"$STATE_DIR/plan"; }
-            plan() { echo "plan $1"; }
+            plan_write() { echo "plan $1"; }
             ${code}
             decide`,
         );
@@ -62,7 +62,7 @@ describe("member/start.sh decides on a restore", () => {
     });
 
     it("that is decided on while it waits without data", () => {
-        const begins = 'start_without_data() { echo begins; begin_recovery; }\nREQUEST="1 a f"';
+        const begins = 'start_without_data() { echo begins; recovery_begin; }\nREQUEST="1 a f"';
         assert.deepEqual(decides(begins), ["begins", "restores 1 a f", "plan restart"]);
     });
 });
@@ -72,13 +72,13 @@ describe("a pod without data", () => {
         const shell = new Shell(START, 1).marker(...marker);
         files.forEach((file) => shell.has(file));
         const { out } = shell.run(
-            `consider_recovery() { return 1; }
-            begin_recovery() { echo begins; }
-            await_recovery() { echo "awaits $1"; }
+            `preflight_recovery() { return 1; }
+            recovery_begin() { echo begins; }
+            preflight_report_waiting() { echo "awaits $1"; }
             report_empty() { :; }
-            open_marker() { echo opens; }
-            join() { echo joins; }
-            form() { echo forms; }
+            bootstrap_init_cluster_state() { echo opens; }
+            join_step() { echo joins; }
+            bootstrap_step() { echo forms; }
             ${code}
             start_without_data || echo again`,
         );
@@ -90,7 +90,7 @@ describe("a pod without data", () => {
             [REQUEST, "initialClusterSize 3"],
             [REQUEST, "formed id"],
         ]) {
-            assert.equal(starts(marker, "consider_recovery() { :; }"), "begins");
+            assert.equal(starts(marker, "preflight_recovery() { :; }"), "begins");
         }
     });
 
@@ -99,7 +99,7 @@ describe("a pod without data", () => {
             [REQUEST, "initialClusterSize 3"],
             [REQUEST, "formed id"],
         ]) {
-            const unread = 'consider_recovery() { rm -f "$STATE_DIR/marker.$$"; return 1; }';
+            const unread = 'preflight_recovery() { rm -f "$STATE_DIR/cluster-state.$$"; return 1; }';
             assert.equal(starts(marker, unread), "awaits 1 a f again");
             assert.equal(starts(marker, "", "state/recovery-since"), "again", "that is said already");
         }
@@ -109,7 +109,7 @@ describe("a pod without data", () => {
         assert.equal(starts([REQUEST, "recovered 1 a f", "formed id"], ""), "joins");
         assert.equal(starts([REQUEST, "recovery-refused 1 a f", "initialClusterSize 3"], ""), "forms");
         assert.equal(starts(["recover-from 1 a", "formed id"], ""), "joins");
-        assert.equal(starts(["formed id"], "consider_recovery() { echo considers; }"), "joins");
+        assert.equal(starts(["formed id"], "preflight_recovery() { echo considers; }"), "joins");
     });
 
     it("opens a marker that is new, before anything counts that is asked for", () => {
@@ -117,7 +117,7 @@ describe("a pod without data", () => {
     });
 
     it("reports that its disk is empty before a snapshot forms a cluster", () => {
-        const unreported = "report_empty() { return 1; }\nconsider_recovery() { :; }";
+        const unreported = "report_empty() { return 1; }\npreflight_recovery() { :; }";
         assert.equal(starts([REQUEST, "initialClusterSize 3"], unreported), "again");
         assert.equal(starts([REQUEST, "formed id"], unreported), "begins");
     });
@@ -126,15 +126,15 @@ describe("a pod without data", () => {
         const proven = (code: string, ...lines: string[]) =>
             new Shell(START, 1)
                 .marker("initialClusterSize 3", ...lines)
-                .succeeds(`unreported_claims() { :; }\n${code}\nread_marker\nREQUEST='1 a f'\nis_proven_empty`);
+                .succeeds(`report_unreported_pvcs() { :; }\n${code}\ncluster_state_read\nREQUEST='1 a f'\npreflight_disks_are_empty`);
         const empty = ["member-0 empty a", "member-1 empty b", "member-2 empty c"];
         assert.equal(proven("", ...empty), true);
         assert.equal(proven("", ...empty.slice(1)), false);
         assert.equal(proven("", ...empty.slice(1), "member-0 data x"), false);
         assert.equal(proven("", ...empty.slice(1), "member-0 started a"), false, "a cluster may have formed there");
-        assert.equal(proven("unreported_claims() { echo one; }", ...empty), false);
+        assert.equal(proven("report_unreported_pvcs() { echo one; }", ...empty), false);
         assert.equal(proven("", "formed id"), true, "a recovery is no formation");
-        const own = `unreported_claims() { :; }\nread_marker\nREQUEST='1 a'\nis_proven_empty`;
+        const own = `report_unreported_pvcs() { :; }\ncluster_state_read\nREQUEST='1 a'\npreflight_disks_are_empty`;
         assert.equal(new Shell(START, 1).marker("initialClusterSize 3").succeeds(own), true, "its own data");
     });
 });

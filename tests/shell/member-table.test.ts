@@ -6,8 +6,8 @@ import { Shell, voter } from "../support/shell/functions";
 describe("the member table of a cluster whose certificate has ended", () => {
     it("calls a voter that does not serve unhealthy, and names the cause below", () => {
         const { status, out } = new Shell(["members"]).run(
-            `read_list() { :; }; ctl() { :; }; has_ended() { :; }
-            fetch() { case $1 in */metrics) echo 'etcd_server_is_learner 0' ;; *) return 1 ;; esac; }
+            `etcd_read_members() { :; }; etcd_ctl() { :; }; expiry_has_passed() { :; }
+            etcd_http_get() { case $1 in */metrics) echo 'etcd_server_is_learner 0' ;; *) return 1 ;; esac; }
             main`,
             [voter(0)],
         );

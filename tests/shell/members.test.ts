@@ -3,14 +3,14 @@ import assert from "assert";
 
 import { client, fresh, learner, Shell, url, voter } from "../support/shell/functions";
 
-const LIBRARIES = ["start"];
+const LIBRARIES = ["member/start"];
 const three = [voter(0), voter(1), voter(2)];
 
 describe("the member list", () => {
     it("leaves a quorum when a member goes, or the member stays", () => {
         const stays = (id: string, list: string[], dead: string) =>
             new Shell(LIBRARIES).succeeds(
-                `serves() { case $1 in ${dead}) return 1 ;; esac; }; quorum_stays ${id}`,
+                `etcd_serves() { case $1 in ${dead}) return 1 ;; esac; }; membership_quorum_survives ${id}`,
                 list,
             );
         assert.equal(stays("a2", three, "none"), true);
@@ -29,7 +29,7 @@ describe("the member list", () => {
 
     it("knows its members by their IDs, also by those that could be numbers", () => {
         const entry = (id: string, list: string[]) =>
-            new Shell(LIBRARIES).run(`entry_with_id ${id}; if quorum_stays ${id}; then echo stays; fi`, list).out;
+            new Shell(LIBRARIES).run(`membership_by_id ${id}; if membership_quorum_survives ${id}; then echo stays; fi`, list).out;
         const list = ["25678963e534404", "1000000000000000", "1e15", "a1"].map((id) => `${id}, started, , , , false`);
         list.forEach((line, i) => assert.deepEqual(entry(line.split(",")[0]!, list), [list[i], "stays"]));
         const two = ["25678963e534404, started, , , , false", "a1, unstarted, , , , false"];
@@ -40,9 +40,9 @@ describe("the member list", () => {
     it("is never changed without a quorum", () => {
         const removal = (dead: string) =>
             new Shell(LIBRARIES).run(
-                `serves() { case $1 in ${dead}) return 1 ;; esac; }
-                ctl() { echo "ctl $*" >&2; }
-                remove_member endpoint a2 && echo removed || echo "$CTL_ERROR"`,
+                `etcd_serves() { case $1 in ${dead}) return 1 ;; esac; }
+                etcd_ctl() { echo "ctl $*" >&2; }
+                membership_remove endpoint a2 && echo removed || echo "$CTL_ERROR"`,
                 three,
             );
         assert.match(removal("none").said, /ctl endpoint member remove a2/);
@@ -54,9 +54,9 @@ describe("the member list", () => {
     it("is asked of the others, of the first that serves and answers", () => {
         const asked = (serving: string, answering: string, ordinal = 0) =>
             new Shell(LIBRARIES, ordinal).run(
-                `serves() { echo "serves $1" >&2; case $1 in ${serving}) ;; *) return 1 ;; esac; }
-                read_list() { case $1 in *set-[${answering}].*) LIST=new ;; *) CTL_ERROR='no answer'; return 1 ;; esac; }
-                if ask_others 3; then echo "$VOTER $LIST"; else echo "$CTL_ERROR"; fi`,
+                `etcd_serves() { echo "serves $1" >&2; case $1 in ${serving}) ;; *) return 1 ;; esac; }
+                etcd_read_members() { case $1 in *set-[${answering}].*) LIST=new ;; *) CTL_ERROR='no answer'; return 1 ;; esac; }
+                if etcd_ask_others 3; then echo "$VOTER $LIST"; else echo "$CTL_ERROR"; fi`,
             );
         assert.match(asked("0 | 1 | 2", "12").out.join(), /set-1\..* new/);
         assert.doesNotMatch(asked("0 | 1 | 2", "12").said, /serves 0/, "itself");
@@ -64,7 +64,7 @@ describe("the member list", () => {
         assert.match(asked("0 | 1 | 2", "2").out.join(), /set-2\..* new/);
         assert.deepEqual(asked("0 | 1 | 2", "0").out, ["no answer"]);
         assert.deepEqual(asked("0", "012").out, ["no other member serves"]);
-        assert.deepEqual(new Shell(LIBRARIES).run('ask_others 1 || echo "$CTL_ERROR"').out, [
+        assert.deepEqual(new Shell(LIBRARIES).run('etcd_ask_others 1 || echo "$CTL_ERROR"').out, [
             "there is no other member to ask",
         ]);
     });
@@ -73,8 +73,8 @@ describe("the member list", () => {
         const read = (version: string, fails: string) =>
             new Shell(LIBRARIES).run(
                 `SERVER_VERSION=${version}
-                ctl() { echo "$2" >&2; if [ "$2" = '${fails}' ]; then return 1; fi; echo '"ClusterID" : 10'; }
-                if read_list endpoint; then echo "$CLUSTER"; else echo failed; fi`,
+                etcd_ctl() { echo "$2" >&2; if [ "$2" = '${fails}' ]; then return 1; fi; echo '"ClusterID" : 10'; }
+                if etcd_read_members endpoint; then echo "$CLUSTER"; else echo failed; fi`,
             );
         assert.deepEqual(read("3.5.9", "get"), { status: 0, out: ["a"], said: "member\n" });
         assert.deepEqual(read("3.4.35", "none"), { status: 0, out: ["a"], said: "get\nmember\n" });
@@ -90,7 +90,7 @@ describe("the member list", () => {
             ['"ID" : 161', '"Name" : ""', `"PeerURL" : "${url(1)}"`, '"IsLearner" : true', ""],
         ].flat();
         const { out } = new Shell(LIBRARIES).run(
-            `SERVER_VERSION=3.6.0; ctl() { cat <<'EOF'\n${fields.join("\n")}\nEOF\n}\nread_list endpoint; echo "$CLUSTER"; echo "$LIST"`,
+            `SERVER_VERSION=3.6.0; etcd_ctl() { cat <<'EOF'\n${fields.join("\n")}\nEOF\n}\netcd_read_members endpoint; echo "$CLUSTER"; echo "$LIST"`,
         );
         assert.deepEqual(out, [
             "cdf818194e3a8c32",
@@ -102,9 +102,9 @@ describe("the member list", () => {
     it("counts only from the cluster that it is asked of", () => {
         const asked = (cluster: string) =>
             new Shell(LIBRARIES).run(
-                `serves() { :; }
-                read_list() { case $1 in *set-1.*) CLUSTER=c1 ;; *) CLUSTER=c2 ;; esac; }
-                ask_others 3 '${cluster}' && echo "$VOTER" || echo "$CTL_ERROR"`,
+                `etcd_serves() { :; }
+                etcd_read_members() { case $1 in *set-1.*) CLUSTER=c1 ;; *) CLUSTER=c2 ;; esac; }
+                etcd_ask_others 3 '${cluster}' && echo "$VOTER" || echo "$CTL_ERROR"`,
             ).out;
         assert.deepEqual(asked("c1"), [client(1)]);
         assert.deepEqual(asked("c2"), [client(2)]);
@@ -115,8 +115,8 @@ describe("the member list", () => {
     it("is told by what etcd says of itself, or by nothing", () => {
         const metrics = (text: string, status = 0) =>
             new Shell(LIBRARIES).run(
-                `fetch() { printf '${text}'; return ${status}; }
-                if read_metrics; then echo "$HAS_LEADER $IS_LEADER $IS_LEARNER $SERVER_ID"; else echo failed; fi`,
+                `etcd_http_get() { printf '${text}'; return ${status}; }
+                if etcd_read_metrics; then echo "$HAS_LEADER $IS_LEADER $IS_LEARNER $SERVER_ID"; else echo failed; fi`,
             ).out;
         const id = 'etcd_server_id{server_id="abc"} 1\\n';
         assert.deepEqual(metrics(`etcd_server_has_leader 1\\netcd_server_is_leader 1\\n${id}`), ["1 1 0 abc"]);
@@ -128,22 +128,22 @@ describe("the member list", () => {
     it("names the members of this set by name, or before they have one by their URL", () => {
         const list = [voter(10, "b"), fresh(2), "c, started, set-x, http://set-1:2380, , false", voter(1)];
         list.push("d, started, settle-1, http://settle-1:2380, , false", "e, started, set-01, http://x:1, , false");
-        assert.deepEqual(new Shell(LIBRARIES).run("members_of_this_set", list).out, ["10 b", "2 a2", "1 a1"]);
+        assert.deepEqual(new Shell(LIBRARIES).run("membership_own_members", list).out, ["10 b", "2 a2", "1 a1"]);
     });
 });
 
 describe("joining", () => {
     const JOIN = LIBRARIES;
-    const acts = ["add_learner", "plan_late_start", "plan_join", "replace_entry"];
+    const acts = ["join_add_learner", "join_plan_late_start", "join_plan", "join_replace_member"];
     const stubs = [
         ...acts.map((act) => `${act}() { echo "${act} $*"; }`),
-        'ask_others() { if [ "${SILENT:-}" ]; then CTL_ERROR=silence; return 1; fi; }',
-        "first_member_id() { echo a1; }",
+        'etcd_ask_others() { if [ "${SILENT:-}" ]; then CTL_ERROR=silence; return 1; fi; }',
+        "bootstrap_member_id() { echo a1; }",
         "disk_nonce() { echo nonce; }",
     ].join("\n");
     const joins = (shell: Shell, list: string[], code = "") => {
         const { out, said } = shell.run(
-            `${stubs}\n${code}\nread_marker\nif join; then echo may start; else echo waits; fi`,
+            `${stubs}\n${code}\ncluster_state_read\nif join_step; then echo may start; else echo waits; fi`,
             list,
         );
         return { out: out.join("; "), said };
@@ -151,11 +151,11 @@ describe("joining", () => {
     const pod = () => new Shell(JOIN, 1).marker("version 7", "formed id", "initialClusterSize 3");
 
     it("adds whom the list does not have", () => {
-        assert.equal(joins(pod(), [voter(0), voter(2)]).out, "add_learner ; may start");
+        assert.equal(joins(pod(), [voter(0), voter(2)]).out, "join_add_learner ; may start");
     });
 
     it("asks the StatefulSet first, and does nothing without its answer", () => {
-        const refused = joins(pod(), [voter(0)], "read_statefulset() { KUBE_ERROR=refused; return 1; }");
+        const refused = joins(pod(), [voter(0)], "kube_read_statefulset() { KUBE_ERROR=refused; return 1; }");
         assert.equal(refused.out, "waits");
         assert.match(refused.said, /WAITING to join: cannot read StatefulSet set: refused/);
     });
@@ -177,32 +177,32 @@ describe("joining", () => {
     });
 
     it("replaces an entry whose data is lost, under whatever URL", () => {
-        assert.equal(joins(pod(), three).out, `replace_entry ${voter(1)}; waits`);
+        assert.equal(joins(pod(), three).out, `join_replace_member ${voter(1)}; waits`);
         const moved = voter(1).replaceAll("cluster.local", "elsewhere");
-        assert.equal(joins(pod(), [voter(0), moved]).out, `replace_entry ${moved}; waits`);
+        assert.equal(joins(pod(), [voter(0), moved]).out, `join_replace_member ${moved}; waits`);
     });
 
     it("starts under the entry that this disk itself added, and no other", () => {
         assert.equal(
             joins(pod().has("data/unlaunched", "b1"), [voter(0), fresh(1, "b1")]).out,
-            "plan_join b1; may start",
+            "join_plan b1; may start",
         );
         const other = joins(pod().has("data/unlaunched", "b2"), [voter(0), fresh(1, "b1")]);
-        assert.equal(other.out, `replace_entry ${fresh(1, "b1")}; waits`);
+        assert.equal(other.out, `join_replace_member ${fresh(1, "b1")}; waits`);
         const copy = joins(pod().has("data/unlaunched", "a1"), three);
-        assert.equal(copy.out, `replace_entry ${voter(1)}; waits`, "a copy of the disk from before it was started");
+        assert.equal(copy.out, `join_replace_member ${voter(1)}; waits`, "a copy of the disk from before it was started");
     });
 
     it("starts late under the entry of formation only while that never served and the disk was empty", () => {
         const counted = voter(1).replace(/http\S*:2379/, "");
         const empty = () => pod().marker("version 7", "formed id", "member-1 empty nonce");
         const late = joins(empty(), [voter(0), counted]);
-        assert.equal(late.out, "marker_set member-1 started nonce 7; plan_late_start ; may start");
-        assert.match(joins(empty(), [voter(0), voter(1)]).out, /replace_entry/, "it has served");
-        assert.match(joins(empty(), [voter(0), counted.replace("a1", "b1")]).out, /replace_entry/, "not of formation");
+        assert.equal(late.out, "cluster_state_set member-1 started nonce 7; join_plan_late_start ; may start");
+        assert.match(joins(empty(), [voter(0), voter(1)]).out, /join_replace_member/, "it has served");
+        assert.match(joins(empty(), [voter(0), counted.replace("a1", "b1")]).out, /join_replace_member/, "not of formation");
         const started = pod().marker("version 7", "formed id", "member-1 started nonce");
-        assert.match(joins(started, [voter(0), counted]).out, /replace_entry/, "it was started");
-        const lost = joins(empty(), [voter(0), counted], "marker_set() { return 1; }");
+        assert.match(joins(started, [voter(0), counted]).out, /join_replace_member/, "it was started");
+        const lost = joins(empty(), [voter(0), counted], "cluster_state_set() { return 1; }");
         assert.equal(lost.out, "waits", "somebody else wrote meanwhile");
     });
 
@@ -210,13 +210,13 @@ describe("joining", () => {
         const size = (code: string, ...marker: string[]) =>
             pod()
                 .marker(...marker)
-                .run(`${code}\nread_marker\nknown_size`).out;
+                .run(`${code}\ncluster_state_read\ncluster_state_max_members`).out;
         assert.deepEqual(size("STS_REPLICAS=3 STS_PODS=3"), ["3"]);
         assert.deepEqual(size("STS_REPLICAS=3 STS_PODS=5"), ["5"]);
         assert.deepEqual(size("STS_REPLICAS=1 STS_PODS=1", "initialClusterSize 3"), ["3"]);
         assert.deepEqual(size("STS_REPLICAS=5 STS_PODS=1", "initialClusterSize 3"), ["5"]);
         assert.deepEqual(size("STS_REPLICAS=2 STS_PODS=1", "initialClusterSize many"), ["2"]);
-        assert.equal(pod().marker().run("read_marker\nknown_size").said, "");
+        assert.equal(pod().marker().run("cluster_state_read\ncluster_state_max_members").said, "");
     });
 });
 
@@ -227,16 +227,16 @@ describe("a learner", () => {
     it("is added, and starts only under an entry that the list shows as new", () => {
         const adds = (answers: string, list: string[]) =>
             pod().run(
-                `ctl() { echo "ctl $3" >&2; ${answers}; }
-                read_list() { ${list.length > 0 ? `LIST='${list.join("\n")}'` : "return 1"}; }
-                plan_join() { echo "plan_join $*"; }
-                if add_learner; then echo may start; else echo waits; fi`,
+                `etcd_ctl() { echo "ctl $3" >&2; ${answers}; }
+                etcd_read_members() { ${list.length > 0 ? `LIST='${list.join("\n")}'` : "return 1"}; }
+                join_plan() { echo "join_plan $*"; }
+                if join_add_learner; then echo may start; else echo waits; fi`,
             ).out;
-        assert.deepEqual(adds(":", [voter(0), fresh(1, "b1")]), ["plan_join b1", "may start"]);
+        assert.deepEqual(adds(":", [voter(0), fresh(1, "b1")]), ["join_plan b1", "may start"]);
         assert.deepEqual(adds("return 1", [voter(0), fresh(1, "b1")]), ["waits"]);
         assert.deepEqual(adds(":", []), ["waits"]);
         const old = pod().run(
-            `ctl() { :; }\nread_list() { return 1; }\nplan_join() { :; }\nadd_learner || echo waits`,
+            `etcd_ctl() { :; }\netcd_read_members() { return 1; }\njoin_plan() { :; }\njoin_add_learner || echo waits`,
             [voter(0), fresh(1, "b1")],
         );
         assert.deepEqual(old.out, ["waits"], "the list is as old as the question");
@@ -246,7 +246,7 @@ describe("a learner", () => {
 
     it("says what to do where etcd takes none because members are down", () => {
         const refused = (error: string) =>
-            pod().run(`ctl() { CTL_ERROR='${error}'; return 1; }\nadd_learner || echo waits`, [voter(0)]).said;
+            pod().run(`etcd_ctl() { CTL_ERROR='${error}'; return 1; }\njoin_add_learner || echo waits`, [voter(0)]).said;
         assert.match(refused("etcdserver: unhealthy cluster"), /WAITING to join: too many of the voters do not serve/);
         assert.match(refused("too many learners"), /waiting for a turn to join: too many learners/);
     });
@@ -254,34 +254,34 @@ describe("a learner", () => {
     it("is promoted once it is wanted, caught up and started, by whoever can", () => {
         const promotes = (code: string, list = [voter(0), learner(1), voter(2)]) => {
             const { out } = pod().run(
-                `fetch() { :; }
-                ask_others() { :; }
-                ctl() { echo "asked $1" >&3; case $1 in *set-2.*) ;; *) CTL_ERROR='not leader'; return 1 ;; esac; }
+                `etcd_http_get() { :; }
+                etcd_ask_others() { :; }
+                etcd_ctl() { echo "asked $1" >&3; case $1 in *set-2.*) ;; *) CTL_ERROR='not leader'; return 1 ;; esac; }
                 ${code}
-                promote 3>&1 || echo later`,
+                join_promote 3>&1 || echo later`,
                 list,
             );
             return out.map((line) => line.replace(/asked .*(set-\d).*/, "$1")).join();
         };
         assert.equal(promotes(""), "set-0,set-2");
-        assert.equal(promotes('ctl() { echo "asked $1" >&3; }'), "set-0", "once");
-        assert.equal(promotes("read_statefulset() { return 1; }"), "later");
+        assert.equal(promotes('etcd_ctl() { echo "asked $1" >&3; }'), "set-0", "once");
+        assert.equal(promotes("kube_read_statefulset() { return 1; }"), "later");
         assert.equal(promotes("STS_REPLICAS=1"), "later");
-        assert.equal(promotes("fetch() { return 1; }"), "later");
-        assert.equal(promotes("read_marker() { return 1; }"), "later");
-        assert.equal(promotes("ask_others() { return 1; }"), "later");
+        assert.equal(promotes("etcd_http_get() { return 1; }"), "later");
+        assert.equal(promotes("cluster_state_read() { return 1; }"), "later");
+        assert.equal(promotes("etcd_ask_others() { return 1; }"), "later");
         assert.equal(promotes("", [voter(0), fresh(1), voter(2)]), "later");
-        assert.equal(promotes('ctl() { echo "asked $1" >&3; return 1; }'), "set-0,set-2");
+        assert.equal(promotes('etcd_ctl() { echo "asked $1" >&3; return 1; }'), "set-0,set-2");
     });
 
     const slot = (list: string[], code: string, moments: number[], shell = pod(), mine = "none") =>
         moments.map((moment) => {
             const { out } = shell.run(
-                `read_clock() { NOW=${moment}; }
-                fetch() { return 1; }
-                remove_member() { echo "remove $2"; }
+                `clock_read() { NOW=${moment}; }
+                etcd_http_get() { return 1; }
+                membership_remove() { echo "remove $2"; }
                 ${code}
-                if slot_is_free ${mine}; then echo free; else echo waits; fi`,
+                if learner_slot_is_free ${mine}; then echo free; else echo waits; fi`,
                 list,
             );
             return out.join(" ");
@@ -293,12 +293,12 @@ describe("a learner", () => {
         assert.deepEqual(slot(joining, "", [1000, 1059, 1060]), ["waits", "waits", "remove a2 waits"]);
         const silent = pod();
         slot(joining, "", [1000], silent);
-        assert.deepEqual(slot(joining, "fetch() { echo $1 >&2; }", [1061], silent), ["waits"]);
+        assert.deepEqual(slot(joining, "etcd_http_get() { echo $1 >&2; }", [1061], silent), ["waits"]);
         assert.deepEqual(slot(joining, "", [1062, 1121, 1122], silent), ["waits", "waits", "remove a2 waits"], "anew");
         const another = pod();
         slot(joining, "", [1000], another);
         assert.deepEqual(slot([voter(0), fresh(2, "b2")], "", [1061], another), ["waits"], "another one");
-        const answers = "fetch() { case $1 in http://set-2.*:2381/metrics) ;; *) return 1 ;; esac; }";
+        const answers = "etcd_http_get() { case $1 in http://set-2.*:2381/metrics) ;; *) return 1 ;; esac; }";
         assert.deepEqual(slot(joining, answers, [1000, 1061]), ["waits", "waits"]);
         const foreign = [voter(0), fresh(2).replaceAll("set-2", "other")];
         assert.deepEqual(slot(foreign, "", [1000, 1061]), ["waits", "waits"], "it cannot be asked");
@@ -310,17 +310,17 @@ describe("a learner", () => {
     });
 
     it("is not added, nor is an entry replaced, before the place is free", () => {
-        const code = `slot_is_free() { echo "looks $1"; return 1; }
-            ctl() { echo ctl; }
-            remove_member() { echo removes; }`;
-        assert.deepEqual(pod().run(`${code}\nadd_learner || echo waits`, [voter(0)]).out, ["looks none", "waits"]);
-        assert.deepEqual(pod().run(`${code}\nreplace_entry '${voter(1)}'`, [voter(0)]).out, ["looks a1"]);
+        const code = `learner_slot_is_free() { echo "looks $1"; return 1; }
+            etcd_ctl() { echo ctl; }
+            membership_remove() { echo removes; }`;
+        assert.deepEqual(pod().run(`${code}\njoin_add_learner || echo waits`, [voter(0)]).out, ["looks none", "waits"]);
+        assert.deepEqual(pod().run(`${code}\njoin_replace_member '${voter(1)}'`, [voter(0)]).out, ["looks a1"]);
     });
 
     it("whose data is lost goes only if a quorum stays, and its pod says so", () => {
         const replaces = (result: number) =>
             pod().run(
-                `remove_member() { CTL_ERROR='no quorum'; echo "$*"; return ${result}; }\nreplace_entry '${voter(1)}'`,
+                `membership_remove() { CTL_ERROR='no quorum'; echo "$*"; return ${result}; }\njoin_replace_member '${voter(1)}'`,
             );
         assert.deepEqual(replaces(0).out, ["voter a1"]);
         assert.match(replaces(0).said, /replacing the member/);

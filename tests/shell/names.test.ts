@@ -6,12 +6,12 @@ import { Shell } from "../support/shell/functions";
 describe("the domain of the cluster", () => {
     /** `searched`: the pod's search list. `answers`: of the name server, in turn; after them it knows every name. */
     const isWrong = (searched: string, ...answers: string[]) => {
-        const shell = new Shell(["common", "names"])
+        const shell = new Shell(["job/dns"])
             .has("resolv", `search ${searched}`)
             .has("state/answers", answers.join("\n"));
         return shell.with({ RESOLV_CONF: `${shell.folder}/resolv` }).succeeds(
             `timeout() { read -r answer <&3 || answer="Name: $3"; echo "$answer"; }
-            is_of_no_domain 0 3<"$STATE_DIR/answers"`,
+            dns_domain_is_wrong 0 3<"$STATE_DIR/answers"`,
         );
     };
 

@@ -6,15 +6,15 @@ import { Shell } from "../support/shell/functions";
 describe("the startup probe", () => {
     /** A probe that begins at that second, the first one having begun at 1000; a pause takes a second. */
     const probes = (second: number, provenAt = 0) => {
-        const { status, out } = new Shell(["started"])
+        const { status, out } = new Shell(["member/probes/started"])
             .has("state/begun", "1000")
             .has("state/status", "joining")
             .run(
                 `second=${second}
-                read_clock() { NOW=$second; }
+                clock_read() { NOW=$second; }
                 sleep() {
                     second=$((second + 1))
-                    case $second in ${provenAt}) : >"$STATE_DIR/auth-proof" ;; ${second + 9}) exit 9 ;; esac
+                    case $second in ${provenAt}) : >"$STATE_DIR/auth-verified" ;; ${second + 9}) exit 9 ;; esac
                 }
                 trap 'echo "at $second"' EXIT
                 main`,
@@ -38,12 +38,12 @@ describe("the startup probe", () => {
 describe("the liveness probe of an etcd that starts", () => {
     /** What is noted after a probe at second 1000, which passes without a word. */
     const notes = (before: string | undefined, ticks = "50") => {
-        const shell = new Shell(["live"]).has("state/phase", "starting");
+        const shell = new Shell(["member/probes/live"]).has("state/phase", "starting");
         if (before) {
             shell.has("state/starting", before);
         }
         const called = shell.run(
-            `pidof() { echo 7; }; ticks_of() { echo ${ticks}; }; read_clock() { NOW=1000; }; main`,
+            `pidof() { echo 7; }; cpu_ticks() { echo ${ticks}; }; clock_read() { NOW=1000; }; main`,
         );
         assert.deepEqual(called, { status: 0, out: [], said: "" });
         return shell.file("state/starting");
@@ -63,12 +63,12 @@ describe("the liveness probe of an etcd that starts", () => {
 describe("the readiness probe", () => {
     /** Its exit status and its words up to the colon. etcd gives these answers in turn, each after so many seconds. */
     const probes = (seconds: number, ...answers: boolean[]) => {
-        const { status, out } = new Shell(["ready"])
-            .has("state/auth-proof")
+        const { status, out } = new Shell(["member/probes/ready"])
+            .has("state/auth-verified")
             .has("state/answers", answers.join("\n"))
             .run(
                 `second=1000
-                read_clock() { NOW=$second; }
+                clock_read() { NOW=$second; }
                 timeout() { second=$((second + ${seconds})); read -r answer <&3 && "$answer"; }
                 main 3<"$STATE_DIR/answers"`,
             );

@@ -21,13 +21,13 @@ function probe(script: "ready" | "live", shell: Shell, answers: string[]) {
 
 describe("readiness", () => {
     const pod = (...files: string[]) => {
-        const shell = new Shell(["ready"]).has("state/status", "joining");
+        const shell = new Shell(["member/probes/ready"]).has("state/status", "joining");
         files.forEach((name) => shell.has(`state/${name}`));
         return shell;
     };
 
     it("is a voter with a quorum, whose auth is proven", () => {
-        assert.deepEqual(probe("ready", pod("auth-proof"), ["readyz"]), [0]);
+        assert.deepEqual(probe("ready", pod("auth-verified"), ["readyz"]), [0]);
     });
 
     it("is not given before auth is proven; what the pod does meanwhile is shown", () => {
@@ -36,23 +36,23 @@ describe("readiness", () => {
 
     it("is taken away by an etcd that does not serve, alive or not", () => {
         for (const answers of [[], ["livez", "readyz/data_corruption"]]) {
-            const [status, said] = probe("ready", pod("auth-proof"), answers);
+            const [status, said] = probe("ready", pod("auth-verified"), answers);
             assert.equal(status, 1);
             assert.match(String(said), /^etcd's \/readyz fails: no leader, or too slow to answer\. joining$/);
         }
     });
 
     it("is taken away by alarm CORRUPT, and says so", () => {
-        const [status, said] = probe("ready", pod("auth-proof"), ["livez", "readyz/serializable_read"]);
+        const [status, said] = probe("ready", pod("auth-verified"), ["livez", "readyz/serializable_read"]);
         assert.equal(status, 1);
         assert.match(String(said), /^alarm CORRUPT: .*'Alarm CORRUPT'\.$/);
-        const slow = probe("ready", pod("auth-proof"), ["livez", "readyz/data_corruption"]);
+        const slow = probe("ready", pod("auth-verified"), ["livez", "readyz/data_corruption"]);
         assert.match(String(slow[1]), /^etcd's \/readyz fails/);
     });
 
     it("is left by a full database, which one failed probe a minute tells of", () => {
         const health = "health?serializable=true";
-        const full = pod("auth-proof");
+        const full = pod("auth-verified");
         const look = (...answers: string[]) => probe("ready", full, ["readyz", ...answers]);
         const [status, said] = look(`${health}&exclude=NOSPACE`);
         assert.equal(status, 1);
@@ -68,8 +68,8 @@ describe("readiness", () => {
     });
 
     it("is left by a certificate that has ended, which the same probe tells of, beside a full database", () => {
-        const ended = pod("auth-proof").with({ TLS_DIR: "/tls" });
-        const code = "has_ended() { return 0; }; has_full_alarm() { return 0; }; answers() { return 0; }; main";
+        const ended = pod("auth-verified").with({ TLS_DIR: "/tls" });
+        const code = "expiry_has_passed() { return 0; }; has_full_alarm() { return 0; }; answers() { return 0; }; main";
         const { status, out } = ended.run(code);
         assert.equal(status, 1);
         assert.match(out.join("\n"), /^the certificate has ended: .*'Expired certificates'\.\nalarm NOSPACE: /);
@@ -77,13 +77,13 @@ describe("readiness", () => {
     });
 
     it("is taken away from a member that leaves", () => {
-        const leaver = pod("auth-proof", "leaving").has("state/status", "leaving the cluster, but not yet: why");
+        const leaver = pod("auth-verified", "leaving").has("state/status", "leaving the cluster, but not yet: why");
         assert.deepEqual(probe("ready", leaver, ["readyz"]), [1, "leaving the cluster, but not yet: why"]);
     });
 });
 
 describe("liveness", () => {
-    const pod = (phase?: string) => (phase ? new Shell(["live"]).has("state/phase", phase) : new Shell(["live"]));
+    const pod = (phase?: string) => (phase ? new Shell(["member/probes/live"]).has("state/phase", phase) : new Shell(["member/probes/live"]));
 
     it("is an etcd that answers, with a quorum or without", () => {
         assert.deepEqual(probe("live", pod("running"), ["livez"]), [0]);
@@ -98,7 +98,7 @@ describe("liveness", () => {
             const shell = pod("running");
             const looks = (moment: number, answer: string, metric = `${busy} 1`) =>
                 shell.run(
-                    `read_clock() { NOW=${moment}; }\ntimeout() { ${answer}; }\nfetch() { echo '${metric}'; }\nmain`,
+                    `clock_read() { NOW=${moment}; }\ntimeout() { ${answer}; }\netcd_http_get() { echo '${metric}'; }\nmain`,
                 ).status;
             assert.deepEqual([looks(1000, "false"), looks(1590, "false"), looks(1600, "false")], [0, 0, 1]);
             assert.deepEqual([looks(1700, ":"), looks(9000, "false"), looks(9600, "false")], [0, 0, 1]);
@@ -115,13 +115,13 @@ describe("liveness", () => {
 
 describe("an etcd that starts", () => {
     /** Looks at these moments, with what it has used by then; the exit status of each. */
-    const looks = (each: [moment: number, ticks: number | string, pid?: number][], shell = new Shell(["live"])) =>
+    const looks = (each: [moment: number, ticks: number | string, pid?: number][], shell = new Shell(["member/probes/live"])) =>
         each.map(
             ([moment, ticks, pid = 7]) =>
                 shell
                     .has("state/phase", "starting")
                     .run(
-                        `pidof() { echo ${pid}; }\nticks_of() { echo ${ticks}; }\nread_clock() { NOW=${moment}; }\nmain`,
+                        `pidof() { echo ${pid}; }\ncpu_ticks() { echo ${ticks}; }\nclock_read() { NOW=${moment}; }\nmain`,
                     ).status,
         );
 
@@ -173,15 +173,15 @@ describe("an etcd that starts", () => {
             [0, 0],
             "it has just ended",
         );
-        const boot = new Shell(["live"]).has("state/starting", "9000 7 50");
+        const boot = new Shell(["member/probes/live"]).has("state/starting", "9000 7 50");
         assert.deepEqual(looks([[1000, 50]], boot), [0]);
-        const none = new Shell(["live"]).has("state/phase", "starting").has("state/starting", "1 7 50");
+        const none = new Shell(["member/probes/live"]).has("state/phase", "starting").has("state/starting", "1 7 50");
         assert.equal(none.run("pidof() { return 1; }\nmain").status, 0);
     });
 
     it("is measured by what the kernel counts", () => {
         const used = (code: string) =>
-            Number(new Shell(["live"]).run(`${code} &\npid=$!\ncommand sleep 1\nticks_of $pid\nkill -9 $pid`).out[0]);
+            Number(new Shell(["member/probes/live"]).run(`${code} &\npid=$!\ncommand sleep 1\ncpu_ticks $pid\nkill -9 $pid`).out[0]);
         assert.ok(used("command sleep 9") < 10);
         assert.ok(used("while :; do :; done") >= 10);
     });
@@ -191,15 +191,15 @@ describe("the member table", () => {
     const MEMBERS = ["members"];
     const metrics = (leads: number, learns = 0) =>
         `printf 'etcd_server_is_leader ${leads}\\netcd_server_is_learner ${learns}\\netcd_mvcc_db_total_size_in_bytes 2.5e+06\\netcd_server_version{server_version="3.6.1"} 1\\n'`;
-    const silent = 'read_list() { CTL_ERROR="$1 refused"; return 1; }';
+    const silent = 'etcd_read_members() { CTL_ERROR="$1 refused"; return 1; }';
 
     /** The table, a member a line, without the heading. */
     const table = (list: string[], code = "") => {
         const { status, out, said } = new Shell(MEMBERS).run(
-            `read_list() { :; }
-            ctl() { :; }
-            ask_others() { echo 'another is asked' >&2; return 1; }
-            fetch() {
+            `etcd_read_members() { :; }
+            etcd_ctl() { :; }
+            etcd_ask_others() { echo 'another is asked' >&2; return 1; }
+            etcd_http_get() {
                 case $1 in
                     http://set-0.*:2381/metrics) ${metrics(1)} ;;
                     http://set-1.*:2381/metrics) ${metrics(0)} ;;
@@ -232,7 +232,7 @@ describe("the member table", () => {
 
     it("shows alarms, which no probe does, and what each means", () => {
         // What etcdctl prints; 160 is a0. Newer protocol buffers put two spaces there at times.
-        const alarm = (line: string) => `ctl() { [ "$2 $3" = 'alarm list' ] || return 1; echo '${line}'; }`;
+        const alarm = (line: string) => `etcd_ctl() { [ "$2 $3" = 'alarm list' ] || return 1; echo '${line}'; }`;
         const full = table([voter(1), voter(0)], alarm("memberID:160  alarm:NOSPACE "));
         assert.deepEqual(full.rows.slice(0, 2), [
             LEADER.replace("healthy", "NOSPACE"),
@@ -245,18 +245,18 @@ describe("the member table", () => {
         const infinite = table([voter(0, "25678963e534404")], alarm("memberID:168454622759044100 alarm:CORRUPT "));
         assert.match(infinite.rows[0]!, / CORRUPT$/);
         // Without a quorum nobody tells; the table is shown all the same.
-        assert.deepEqual(table([voter(0)], "ctl() { return 1; }").rows, [LEADER]);
+        assert.deepEqual(table([voter(0)], "etcd_ctl() { return 1; }").rows, [LEADER]);
     });
 
     it("says who cannot be asked, and asks nobody about a member that never started", () => {
         const { rows } = table([voter(7), voter(0)]);
         assert.deepEqual(rows, [LEADER, "set-7 a7 - - - unreachable"]);
-        const anything = `fetch() { ${metrics(0)}; }`;
+        const anything = `etcd_http_get() { ${metrics(0)}; }`;
         assert.deepEqual(table([fresh(1)], anything).rows, ["(not started) a1 - - - unreachable"]);
     });
 
     it("is another member's when this one does not tell", () => {
-        const { status, rows } = table([voter(0)], `${silent}\nask_others() { [ "$1" = 3 ]; }`);
+        const { status, rows } = table([voter(0)], `${silent}\netcd_ask_others() { [ "$1" = 3 ]; }`);
         assert.deepEqual([status, rows], [0, [LEADER]]);
     });
 
@@ -264,7 +264,7 @@ describe("the member table", () => {
         const nobody = table([voter(0)], silent);
         assert.deepEqual([nobody.status, nobody.rows], [1, []]);
         assert.match(nobody.said, /no member answers: http:\/\/127\.0\.0\.1:2379 refused/);
-        const unknown = `read_statefulset() { KUBE_ERROR=refused; return 1; }\n${silent}\nask_others() { :; }`;
+        const unknown = `kube_read_statefulset() { KUBE_ERROR=refused; return 1; }\n${silent}\netcd_ask_others() { :; }`;
         assert.deepEqual(table([voter(0)], unknown).status, 1, "it is not known how many others there are");
     });
 });
@@ -273,7 +273,7 @@ describe("an etcd that does not answer", () => {
     it("is blamed on memory only when it is close to the limit", () => {
         // A process that holds 5 MB stands in for etcd.
         const hint = (limit: number) =>
-            new Shell(["live"])
+            new Shell(["member/probes/live"])
                 .with({ MEMORY_LIMIT_MIB: String(limit) })
                 .run(`ballast=$(head -c 5000000 /dev/zero | tr '\\0' x)\npidof() { echo $$; }\nmemory_hint`)
                 .out.join();

@@ -3,17 +3,17 @@ import assert from "assert";
 
 import { Shell } from "../support/shell/functions";
 
-const START = ["start"];
+const START = ["member/start"];
 
 describe("TERM", () => {
     it("ends the duties, so that they change nothing any more, and then etcd", () => {
         const ends = (code: string) =>
-            new Shell(START).run(`kill() { echo "kill $1"; false; }\n${code}\non_term\nwait`).out.join();
-        assert.equal(ends("DUTIES=5 CHILD=6"), "kill 5,kill 6");
+            new Shell(START).run(`kill() { echo "kill $1"; false; }\n${code}\nprocess_on_term\nwait`).out.join();
+        assert.equal(ends("RECONCILER=5 CHILD=6"), "kill 5,kill 6");
         assert.equal(ends("CHILD=6"), "kill 6");
-        assert.equal(ends("DUTIES=5"), "kill 5");
+        assert.equal(ends("RECONCILER=5"), "kill 5");
         assert.equal(ends(""), "", "before anything runs");
-        const forked = new Shell(START).run('on_term; echo "${!:-nothing}"; wait').out;
+        const forked = new Shell(START).run('process_on_term; echo "${!:-nothing}"; wait').out;
         assert.deepEqual(forked, ["nothing"], "who has just started something would take that for it");
     });
 
@@ -24,7 +24,7 @@ describe("TERM", () => {
                 command sleep 1
                 exit 7
             ) &
-            result=0; wait_for $! || result=$?
+            result=0; process_wait $! || result=$?
             echo "$result $TERMINATING"`,
         );
         assert.deepEqual(out, ["7 yes"]);
@@ -34,7 +34,7 @@ describe("TERM", () => {
         const { out } = new Shell(START).run(
             `TERMINATING=yes
             command sleep 8 &
-            result=0; run_child $! || result=$?
+            result=0; process_run_child $! || result=$?
             echo "$result$CHILD"`,
         );
         assert.deepEqual(out, ["143"]);
@@ -53,7 +53,7 @@ describe("TERM", () => {
 
     it("is repeated for a child that has swallowed it", () => {
         const came = (code: string) => new Shell(START).run(`${DEAF}\ndeaf &\nchild=$!\nruns\n${code}`).out;
-        const watched = 'result=0; run_child "$child" || result=$?; echo "$result"';
+        const watched = 'result=0; process_run_child "$child" || result=$?; echo "$result"';
         assert.deepEqual(came(`TERMINATING=yes\n${watched}`), ["143"], "before it was waited for");
         assert.deepEqual(came(`(command sleep 0.2; kill -TERM $$) &\n${watched}`), ["143"], "while it was");
     });
@@ -62,11 +62,11 @@ describe("TERM", () => {
         const { out } = new Shell(START).has("state/plan", "restart\nset-0=url\ntoken").run(
             `${RUNS}
             etcd() { : >"$STATE_DIR/runs"; command sleep 8; }
-            consider_recovery() { :; }
-            begin_recovery() { :; }
+            preflight_recovery() { :; }
+            recovery_begin() { :; }
             # Like the real ones, they ask for nothing before etcd has answered.
-            duties() { runs; look_for_a_way_out; command sleep 8; }
-            result=0; launch || result=$?
+            reconcile_loop() { runs; reconcile_try_remediation; command sleep 8; }
+            result=0; launch_etcd || result=$?
             echo "$result"`,
         );
         assert.deepEqual(out, ["143"]);
@@ -76,9 +76,9 @@ describe("TERM", () => {
         const { out } = new Shell(START).has("state/plan", "restart\nset-0=url\ntoken").run(
             `${RUNS}
             etcd() { : >"$STATE_DIR/runs"; command sleep 3; }
-            fetch() { runs; }
-            duty_round() { exit 2; }
-            result=0; launch || result=$?
+            etcd_http_get() { runs; }
+            reconcile_round() { exit 2; }
+            result=0; launch_etcd || result=$?
             echo "$result"`,
         );
         assert.deepEqual(out, ["143"]);
@@ -88,9 +88,9 @@ describe("TERM", () => {
         const { out } = new Shell(START).has("state/plan", "restart\nset-0=url\ntoken").run(
             `${DEAF}
             etcd() { runs; }
-            duties() { deaf; echo lives; }
-            launch
-            echo "ended$DUTIES"`,
+            reconcile_loop() { deaf; echo lives; }
+            launch_etcd
+            echo "ended$RECONCILER"`,
         );
         assert.deepEqual(out, ["ended"]);
     });
@@ -100,22 +100,22 @@ describe("TERM", () => {
             const shell = new Shell(START).has("state/leaving", "5");
             const { out, status } = shell.run(
                 `n=0
-                run_child() { n=$((n + 1)); echo waits; if [ "$n" = 2 ]; then TERMINATING=yes; fi; [ "$n" -lt 5 ] || exit 9; }
+                process_run_child() { n=$((n + 1)); echo waits; if [ "$n" = 2 ]; then TERMINATING=yes; fi; [ "$n" -lt 5 ] || exit 9; }
                 ${code}
-                rest`,
+                idle_after_leaving`,
             );
             return { out, status, phase: shell.file("state/phase") };
         };
         assert.deepEqual(rests(""), { out: ["waits", "waits"], status: 0, phase: "waiting" });
         assert.deepEqual(rests("TERMINATING=yes"), { out: [], status: 0, phase: "waiting" });
-        const forgets = 'run_child() { echo waits; rm -f "$STATE_DIR/leaving"; }';
+        const forgets = 'process_run_child() { echo waits; rm -f "$STATE_DIR/leaving"; }';
         assert.deepEqual(rests(forgets), { out: ["waits", "waits"], status: 0, phase: "waiting" });
     });
 
     it("comes for a pod that was to leave within its grace period; one that lives on, and is wanted, does not leave", () => {
         const keeps = (code: string, since = "1000", ordinal = 1) => {
             const shell = new Shell(START, ordinal).has("state/leaving", since);
-            const { said } = shell.run(`read_clock() { NOW=1240; }\n${code}\nforget_leaving`);
+            const { said } = shell.run(`clock_read() { NOW=1240; }\n${code}\ncancel_leaving`);
             const kept = shell.file("state/leaving") !== undefined;
             assert.equal(/was to leave, was not stopped, and is wanted/.test(said), !kept);
             return kept;
@@ -124,7 +124,7 @@ describe("TERM", () => {
         assert.equal(keeps("", "1001"), true);
         assert.equal(keeps("STS_REPLICAS=1"), true);
         assert.equal(keeps("STS_LIVE=no"), true);
-        assert.equal(keeps("read_statefulset() { return 1; }"), true);
+        assert.equal(keeps("kube_read_statefulset() { return 1; }"), true);
         assert.equal(keeps("", "9999"), true, "of another boot");
     });
 });
@@ -133,24 +133,24 @@ describe("member/start.sh goes on", () => {
     const mains = (code: string) =>
         new Shell(START).run(
             `decide() { echo new >"$STATE_DIR/plan"; }
-            judge() { echo "judge $1"; exit; }
+            handle_exit() { echo "judge $1"; exit; }
             sleep() { exit; }
             ${code}
             main`,
         );
 
     it("by the status of etcd, and by whether there is a plan", () => {
-        assert.deepEqual(mains("launch() { return 3; }").out, ["judge 3"]);
-        assert.deepEqual(mains("launch() { :; }").out, ["judge 0"]);
+        assert.deepEqual(mains("launch_etcd() { return 3; }").out, ["judge 3"]);
+        assert.deepEqual(mains("launch_etcd() { :; }").out, ["judge 0"]);
         assert.match(mains("decide() { exit 7; }").said, /deciding how to start failed with status 7; trying again/);
         assert.match(mains("decide() { :; }").said, /deciding how to start failed with status 0; trying again/);
-        const planned = 'decide() { echo new >"$STATE_DIR/plan"; exit 7; }\nlaunch() { :; }';
+        const planned = 'decide() { echo new >"$STATE_DIR/plan"; exit 7; }\nlaunch_etcd() { :; }';
         assert.deepEqual(mains(planned).out, ["judge 0"]);
         // A learner's crashes are counted by it.
         const ends = (status: number) =>
             new Shell(START)
                 .has("state/plan", "restart\nset-0=url\ntoken")
-                .run(`etcd() { return ${status}; }\nduties() { :; }\nresult=0; launch || result=$?; echo "$result"`)
+                .run(`etcd() { return ${status}; }\nreconcile_loop() { :; }\nresult=0; launch_etcd || result=$?; echo "$result"`)
                 .out;
         assert.deepEqual([ends(0), ends(2)], [["0"], ["2"]]);
     });
@@ -161,11 +161,11 @@ describe("the duties", () => {
         const shell = new Shell(START);
         const { out } = shell.run(
             `n=0 rounds=0
-            fetch() { n=$((n + 1)); [ "$n" -gt 2 ]; }
+            etcd_http_get() { n=$((n + 1)); [ "$n" -gt 2 ]; }
             sleep() { echo "sleep $1"; if [ "$rounds" -ge 3 ]; then exit; fi; }
-            duty_round() { rounds=$((rounds + 1)); echo "round $(read_file "$STATE_DIR/phase")"; [ "$rounds" = 2 ]; }
-            phase starting
-            duties`,
+            reconcile_round() { rounds=$((rounds + 1)); echo "round $(file_read "$STATE_DIR/phase")"; [ "$rounds" = 2 ]; }
+            log_phase starting
+            reconcile_loop`,
         );
         const rounds = ["round running", "sleep 0.5", "round running", "sleep 5", "round running", "sleep 0.5"];
         assert.deepEqual(out, ["sleep 0.3", "sleep 0.3", ...rounds]);
@@ -177,7 +177,7 @@ describe("what preStop says", () => {
         said: shell.run("log hello").said,
         console: shell.file("nowhere/console") ?? "",
     });
-    const pod = () => new Shell(["pre-stop"]);
+    const pod = () => new Shell(["member/pre-stop"]);
 
     it("stands in the container's log, where it can be written to", () => {
         const able = says(pod().has("nowhere/console", "etcd's own"));
@@ -189,14 +189,14 @@ describe("what preStop says", () => {
 
 describe("the status of a pod", () => {
     it("may be told by a hook and the duties at the same time, and neither ends by that", () => {
-        const shell = new Shell(["common", "files"]);
+        const shell = new Shell(["lib/env"]);
         const { out, said } = shell.run(
             `mv() {
                 unset -f mv
-                sh -c '. "$SCRIPTS_DIR/lib/common.sh"; . "$SCRIPTS_DIR/lib/files.sh"; status "the other one"'
+                sh -c 'for each in env file log; do . "$SCRIPTS_DIR/lib/$each.sh"; done; log_status "the other one"'
                 mv "$@"
             }
-            status 'this one'
+            log_status 'this one'
             echo goes on`,
         );
         assert.deepEqual(out, ["goes on"], said);

@@ -7,13 +7,13 @@ const active = (value: number, id = "a0") => `etcd_network_active_peers{Local="b
 
 /** The second in which ordinal 0 counts as reachable. `metrics`: shell code that prints what set-2 says at $NOW. */
 function reachableAt(metrics: string): number {
-    const { out } = new Shell(["start"]).run(`
+    const { out } = new Shell(["member/start"]).run(`
         second=0 REACHABLE=no
-        read_clock() { NOW=$second; }
-        fetch() { read_clock; case $1 in *set-2.*) ${metrics} ;; *) echo '${active(1)}' ;; esac; }
-        until is_reachable; do second=$((second + 1)); done
-        fetch() { echo '${active(0)}'; }
-        is_reachable && echo "$second"`);
+        clock_read() { NOW=$second; }
+        etcd_http_get() { clock_read; case $1 in *set-2.*) ${metrics} ;; *) echo '${active(1)}' ;; esac; }
+        until address_is_reachable; do second=$((second + 1)); done
+        etcd_http_get() { echo '${active(0)}'; }
+        address_is_reachable && echo "$second"`);
     return Number(out[0]);
 }
 
@@ -38,19 +38,19 @@ describe("a member counts as reachable", () => {
 
 describe("a member that is not reachable yet", () => {
     const proves = (code: string) => {
-        const shell = new Shell(["start"]).has("secrets/root-password/password");
+        const shell = new Shell(["member/start"]).has("secrets/root-password/password");
         const { out } = shell.run(`
-            is_reachable() { return 1; }
-            anonymous_read() { if [ -e "$STATE_DIR/on" ]; then echo refused; else echo allowed; fi; }
-            enable_auth() { echo enabled | tee "$STATE_DIR/on"; }
-            ctl() { :; }
+            address_is_reachable() { return 1; }
+            auth_anonymous_read() { if [ -e "$STATE_DIR/on" ]; then echo refused; else echo allowed; fi; }
+            auth_enable() { echo enabled | tee "$STATE_DIR/on"; }
+            etcd_ctl() { :; }
             ${code}
-            prove_auth || echo unready`);
-        return [...out, shell.file("state/auth-proof")];
+            auth_verify || echo unready`);
+        return [...out, shell.file("state/auth-verified")];
     };
 
     it("turns auth on at once, and is not Ready; nor is it while auth stays off", () => {
         assert.deepEqual(proves(""), ["enabled", "unready", undefined]);
-        assert.deepEqual(proves("stays_open() { :; }"), ["unready", undefined]);
+        assert.deepEqual(proves("adoption_in_progress() { :; }"), ["unready", undefined]);
     });
 });

@@ -4,26 +4,26 @@ import assert from "assert";
 import { Shell } from "../support/shell/functions";
 import { failing, named, unwritten } from "../support/shell/stubs";
 
-const START = ["start"];
+const START = ["member/start"];
 
 describe("an empty disk beside a marker that is new", () => {
     const starts = (code: string) =>
         new Shell(START)
             .has("data/formation-nonce", "n")
             .marker("size-at-formation 3")
-            .run(`volume_takes_data() { :; }\nAGAIN=no\n${code}\nstart_without_data || echo "again $AGAIN"`);
+            .run(`volume_is_writable() { :; }\nAGAIN=no\n${code}\nstart_without_data || echo "again $AGAIN"`);
 
     it("is reported with the first write, and the pod looks again at once", () => {
         assert.match(
             starts("").out.join(" "),
-            /^marker_swap "initialClusterSize":"3","formation":"\w{16}","member-0":"empty n" again yes$/,
+            /^cluster_state_compare_and_set "initialClusterSize":"3","formation":"\w{16}","member-0":"empty n" again yes$/,
         );
     });
 
     it("is not reported by a pod that is to join a foreign cluster", () => {
         assert.match(
             starts("JOIN_EXISTING=url").out.join(" "),
-            /^marker_swap "initialClusterSize":"3","formation":"\w{16}" again yes$/,
+            /^cluster_state_compare_and_set "initialClusterSize":"3","formation":"\w{16}" again yes$/,
         );
     });
 
@@ -35,7 +35,7 @@ describe("an empty disk beside a marker that is new", () => {
         const refused = starts(unwritten("Forbidden"));
         assert.deepEqual(refused.out, ["again no"]);
         assert.match(refused.said, /WAITING: cannot note the size of the cluster in ConfigMap marker: \(Forbidden\)/);
-        const unread = starts('read_marker\nrm "$STATE_DIR/marker"');
+        const unread = starts('cluster_state_read\nrm "$STATE_DIR/cluster-state"');
         assert.deepEqual(unread.out, ["again no"]);
         assert.match(unread.said, /WAITING: cannot read ConfigMap marker: unreadable/);
     });
@@ -46,38 +46,38 @@ describe("the report that etcd is started for the first time", () => {
     // The first write meets a conflict, and `meanwhile` is what has happened by then.
     const forms = (meanwhile: string) =>
         new Shell(START).marker(...EMPTY).run(`kube() { :; }
-            marker_set() { marker_set() { echo "$1 $2"; }; ${meanwhile}; KUBE_ERROR='(Conflict)'; return 1; }
-            ${named("plan_first_start")}
-            read_marker
-            form_when_all_are_empty 3 n || echo waits`).out;
+            cluster_state_set() { cluster_state_set() { echo "$1 $2"; }; ${meanwhile}; KUBE_ERROR='(Conflict)'; return 1; }
+            ${named("bootstrap_plan")}
+            cluster_state_read
+            bootstrap_when_all_empty 3 n || echo waits`).out;
 
     it("is written again when somebody else wrote first", () => {
-        assert.deepEqual(forms(":"), ["member-0 started n", "plan_first_start"]);
+        assert.deepEqual(forms(":"), ["member-0 started n", "bootstrap_plan"]);
     });
 
     it("is not written when that was about data, or cannot be read", () => {
         for (const line of ["formed c1", "recovery-begun 1 a f", "member-3 data x"]) {
-            assert.deepEqual(forms(`echo ${line} >>"$STATE_DIR/marker"`), ["waits"], line);
+            assert.deepEqual(forms(`echo ${line} >>"$STATE_DIR/cluster-state"`), ["waits"], line);
         }
-        assert.deepEqual(forms('rm "$STATE_DIR/marker"'), ["waits"]);
+        assert.deepEqual(forms('rm "$STATE_DIR/cluster-state"'), ["waits"]);
     });
 
     it("waits for an ordinal that has not reported, and names it without asking for the StatefulSet", () => {
         const { said } = new Shell(START)
             .marker(...EMPTY.slice(0, 2))
-            .run(`${failing("read_statefulset")}\nread_marker\nform_when_all_are_empty 3 n`);
+            .run(`${failing("kube_read_statefulset")}\ncluster_state_read\nbootstrap_when_all_empty 3 n`);
         assert.match(said, /WAITING to form a cluster of 3: ordinal 2 has not reported\./);
     });
 
     it("waits for no claims where there can be no higher ordinal: without names kubectl would list all", () => {
         const called = new Shell(START)
             .marker()
-            .run(`${named("kube")}\nSTS_REPLICAS=9\nread_marker\nunreported_claims`);
+            .run(`${named("kube")}\nSTS_REPLICAS=9\ncluster_state_read\nreport_unreported_pvcs`);
         assert.deepEqual(called, { status: 0, out: [], said: "" });
     });
 
     it("is never taken back by a later disk that is empty", () => {
-        assert.deepEqual(new Shell(START).marker("member-0 started other").run("read_marker\nreport_empty"), {
+        assert.deepEqual(new Shell(START).marker("member-0 started other").run("cluster_state_read\nreport_empty"), {
             status: 0,
             out: [],
             said: "",

@@ -9,7 +9,7 @@ import { NEEDED, volume, WHOLE } from "../support/e2e/snapshot-volume";
 describe("a restore", () => {
     const beside = (code: string, free = 1000) => {
         const { shell, given } = volume(WHOLE, free, 100);
-        const made = shell.succeeds(`${given}\nREQUEST='1 a f'\n${code}\nrestore_beside "$DATA_ROOT/f"`);
+        const made = shell.succeeds(`${given}\nREQUEST='1 a f'\n${code}\nrestore_to_staging "$DATA_ROOT/f"`);
         const [restored, old, aside] = ["restored", "default.etcd", "set-aside"].map((name) =>
             shell.file(`data/${name}/db`),
         );
@@ -25,8 +25,8 @@ describe("a restore", () => {
 
     it("goes on with revisions that nobody has seen, whatever was restored before", () => {
         const begins = (revision: number | string, seconds: number) => {
-            const shell = new Shell(["start"]).has("state/snapshot-status", `fe01cf57, ${revision}, 7, 2.1 MB`);
-            const code = `date() { echo ${seconds}; }\nsnapshot_problem() { :; }\nrevision_bump file`;
+            const shell = new Shell(["member/start"]).has("state/snapshot-status", `fe01cf57, ${revision}, 7, 2.1 MB`);
+            const code = `date() { echo ${seconds}; }\nsnapshot_file_problem() { :; }\nrestore_revision_bump file`;
             return Number(revision) + Number(shell.run(code).out[0]);
         };
         const first = begins(29, 1_800_000_000);
@@ -45,18 +45,18 @@ describe("a restore", () => {
             const { made, restored } = beside(`${name}() { return 1; }`);
             assert.deepEqual([made, restored], [false, undefined], name);
         }
-        assert.equal(beside("flush() { return 1; }").made, false);
+        assert.equal(beside("file_flush() { return 1; }").made, false);
     });
 
     it("gets its name only after its files are synced, and counts only when that name is", () => {
-        const files = beside('flush() { [ "$1" = "$DATA_ROOT" ]; }');
+        const files = beside('file_flush() { [ "$1" = "$DATA_ROOT" ]; }');
         assert.deepEqual([files.made, files.restored], [false, undefined]);
-        assert.equal(beside('flush() { [ "$1" != "$DATA_ROOT" ]; }').made, false);
+        assert.equal(beside('file_flush() { [ "$1" != "$DATA_ROOT" ]; }').made, false);
     });
 
     it("goes by the clock alone where the revision of the snapshot makes no sense", () => {
-        const shell = new Shell(["start"]).has("state/snapshot-status", "fe01cf57, 2.1 MB");
-        assert.deepEqual(shell.run("date() { echo 7; }\nsnapshot_problem() { :; }\nrevision_bump file").out, [
+        const shell = new Shell(["member/start"]).has("state/snapshot-status", "fe01cf57, 2.1 MB");
+        assert.deepEqual(shell.run("date() { echo 7; }\nsnapshot_file_problem() { :; }\nrestore_revision_bump file").out, [
             "7000000",
         ]);
     });
@@ -69,7 +69,7 @@ describe("a restore", () => {
         shell.has("data/restoring", REQUEST).marker(...marker);
         prepared(shell);
         const { out, said, status } = shell.run(
-            `${given}\nserves() { return 1; }\nmarker_swap() { :; }\n${code}\ncarry_out_restore\necho done`,
+            `${given}\netcd_serves() { return 1; }\ncluster_state_compare_and_set() { :; }\n${code}\nrestore_resume\necho done`,
         );
         assert.deepEqual([out, status], [["done"], 0], said);
         assert.doesNotMatch(said, /can't|No such file/);
@@ -120,15 +120,15 @@ describe("a restore", () => {
         const fails = 'etcdutl() { mkdir "$DATA_ROOT/restored.part"; echo "Error: bad hash"; return 1; }';
         const { shell, data, life } = carries(() => {}, asked, fails);
         assert.deepEqual([data, life], ["old", undefined]);
-        const why = shell.run(`${volume().given}\nsnapshot_problem f`).out.join();
+        const why = shell.run(`${volume().given}\nsnapshot_file_problem f`).out.join();
         assert.match(why, /f cannot be restored: Error: bad hash/, "until another file lies there");
     });
 
     it("blames no file for a volume that was full", () => {
         const fails = "etcdutl() { echo 'Error: write x: no space left on device'; return 1; }";
-        const { shell } = carries(() => {}, asked, `read_clock() { NOW=1000; }\n${fails}`);
+        const { shell } = carries(() => {}, asked, `clock_read() { NOW=1000; }\n${fails}`);
         const problem = (second: number) =>
-            shell.run(`read_clock() { NOW=${second}; }\n${volume().given}\nsnapshot_problem f`).out.join();
+            shell.run(`clock_read() { NOW=${second}; }\n${volume().given}\nsnapshot_file_problem f`).out.join();
         assert.match(problem(1059), /f cannot be restored: .* no space left on device/);
         assert.equal(problem(1060), "", "it is tried again");
     });

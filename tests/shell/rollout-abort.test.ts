@@ -3,7 +3,7 @@ import assert from "assert";
 
 import { Shell } from "../support/shell/functions";
 
-const ROLLOUT = ["rollout"];
+const ROLLOUT = ["rollout/rollout"];
 
 describe("the rollout as a whole", () => {
     /** `step`: what a step does; $n counts them. A second passes between two steps. */
@@ -12,7 +12,7 @@ describe("the rollout as a whole", () => {
         const { status, said } = shell.run(
             `VERDICT=$STATE_DIR/verdict PATIENCE=${patience}
             now_is=1000 n=0
-            read_clock() { NOW=$now_is; }
+            clock_read() { NOW=$now_is; }
             sleep() { now_is=$((now_is + $1)); }
             step() {
                 n=$((n + 1))
@@ -28,12 +28,12 @@ describe("the rollout as a whole", () => {
     const pods = (line: string) => `echo "${line}" >"$STATE_DIR/pods"`;
 
     it("ends when a step says so, and what that said is the verdict", () => {
-        const { status, steps, verdict } = runs('status "step $n"; [ "$n" -eq 3 ]');
+        const { status, steps, verdict } = runs('log_status "step $n"; [ "$n" -eq 3 ]');
         assert.deepEqual([status, steps, verdict], [0, 3, "step 3"]);
     });
 
     it("gives up when nothing changes for too long, and says what for, and how far it has come", () => {
-        const waits = `STS_REPLICAS=2; printf '0 u0 new True\\n1 u1 old True\\n' >"$STATE_DIR/pods"; status waiting: it rains.; false`;
+        const waits = `STS_REPLICAS=2; printf '0 u0 new True\\n1 u1 old True\\n' >"$STATE_DIR/pods"; log_status waiting: it rains.; false`;
         const { status, steps, verdict, said } = runs(waits);
         assert.deepEqual([status, steps], [1, 11]);
         assert.match(verdict, /^gave up after 10 s in which nothing got better: waiting: it rains\. No further member/);

@@ -3,10 +3,10 @@ import assert from "assert";
 
 import { fresh, learner, Shell, voter } from "../support/shell/functions";
 
-const ROLLOUT = ["rollout"];
+const ROLLOUT = ["rollout/rollout"];
 /** Members that there are, but those. */
 const allBut = (...ordinals: (number | "none")[]) =>
-    `serves() { case $1 in ${ordinals.join("|")}) return 1 ;; esac; [ -z "\${LIST##*set-$1,*}" ]; }`;
+    `etcd_serves() { case $1 in ${ordinals.join("|")}) return 1 ;; esac; [ -z "\${LIST##*set-$1,*}" ]; }`;
 const ALL = allBut("none");
 
 describe("a member", () => {
@@ -15,17 +15,17 @@ describe("a member", () => {
     const dispensable = (code: string, list = five.slice(0, 3), pods = PODS) =>
         new Shell(ROLLOUT)
             .has("state/pods", pods.join("\n"))
-            .succeeds(`REVISION=new; ask_others() { :; }; fetch() { return 1; }; ${code}; dispensable 1`, list);
+            .succeeds(`REVISION=new; etcd_ask_others() { :; }; etcd_http_get() { return 1; }; ${code}; restart_is_safe 1`, list);
     const metrics = (...ordinals: number[]) =>
-        `fetch() { case $1 in ${ordinals.map((i) => `*set-${i}.*/metrics`).join("|")}) ;; *) return 1 ;; esac; }`;
+        `etcd_http_get() { case $1 in ${ordinals.map((i) => `*set-${i}.*/metrics`).join("|")}) ;; *) return 1 ;; esac; }`;
 
     it("can be done without while all others serve", () => {
         assert.equal(dispensable(ALL), true);
         assert.equal(dispensable(allBut(1)), true);
         assert.equal(dispensable(allBut(0)), false, "it is one of two that are a quorum");
         assert.equal(dispensable(allBut(2)), false);
-        assert.equal(dispensable(`${ALL}; ask_others() { return 1; }`), true);
-        assert.equal(dispensable(`${allBut(0)}; ask_others() { return 1; }`), false, "it is not known");
+        assert.equal(dispensable(`${ALL}; etcd_ask_others() { return 1; }`), true);
+        assert.equal(dispensable(`${allBut(0)}; etcd_ask_others() { return 1; }`), false, "it is not known");
     });
 
     it("can be done without while the others that serve are a majority of all voters", () => {
@@ -42,7 +42,7 @@ describe("a member", () => {
         assert.equal(dispensable(allBut(0, 1), [voter(0), fresh(1), voter(2)]), true);
     });
 
-    const NOBODY = "serves() { return 1; }";
+    const NOBODY = "etcd_serves() { return 1; }";
     const runs = (...states: string[]) =>
         states.map((state, i) => `${i} u${i} ${i === 2 ? "new" : "old"} False ${state}`);
 
@@ -55,7 +55,7 @@ describe("a member", () => {
         assert.equal(dispensable(`${NOBODY}; ${metrics(0, 2)}`, [], runs("yes", "no", "yes")), true);
         const doubtful = (second: number) =>
             dispensable(
-                `${NOBODY}; read_clock() { NOW=${second}; }; echo '1000 no' >"$STATE_DIR/sick-u1"`,
+                `${NOBODY}; clock_read() { NOW=${second}; }; echo '1000 no' >"$STATE_DIR/unready-u1"`,
                 [],
                 runs("no", "no", "no"),
             );
@@ -82,7 +82,7 @@ describe("the sick pod that the rollout replaces", () => {
     const looks = (shell: Shell, second: number, pods: string[], code = ALL) =>
         shell
             .has("state/pods", pods.join("\n"))
-            .run(`REVISION=new; read_clock() { NOW=${second}; }\n${code}\nsick $(outdated)`, [
+            .run(`REVISION=new; clock_read() { NOW=${second}; }\n${code}\nrestart_pick_unready $(pods_outdated)`, [
                 voter(0),
                 voter(1),
                 voter(2),
@@ -118,7 +118,7 @@ describe("the sick pod that the rollout replaces", () => {
 
     it("is no member whose node was rebooted while the new revision does not start", () => {
         const shell = new Shell(ROLLOUT);
-        const nobody = "serves() { return 1; }; fetch() { case $1 in *set-0.*) ;; *) return 1 ;; esac; }";
+        const nobody = "etcd_serves() { return 1; }; etcd_http_get() { case $1 in *set-0.*) ;; *) return 1 ;; esac; }";
         const rebooted = (runs: string) => ["0 u0 old False yes", `1 u1 old False ${runs}`, "2 u2 new False yes"];
         assert.equal(looks(shell, 1000, rebooted("yes"), nobody), "", "the revision of 2 does not start");
         assert.equal(looks(shell, 1200, rebooted("yes"), nobody), "");
@@ -155,13 +155,13 @@ describe("the healthy pod that the rollout restarts next", () => {
             .has("state/pods", pods.join("\n"))
             .run(
                 `REVISION=new
-                fetch() {
+                etcd_http_get() {
                     leads=0
                     case $1 in http://set-${leader}.*:2381/metrics) leads=1 ;; esac
                     printf 'etcd_server_has_leader 1\\netcd_server_id{server_id="a"} 1\\netcd_server_is_leader %s\\n' "$leads"
                 }
                 ${code}
-                next_in_turn`,
+                restart_pick_next`,
             )
             .out.join();
     };
@@ -183,7 +183,7 @@ describe("the healthy pod that the rollout restarts next", () => {
     });
 
     it("is one that does not tell its role", () => {
-        assert.equal(next(1, old, "fetch() { return 1; }"), "2");
+        assert.equal(next(1, old, "etcd_http_get() { return 1; }"), "2");
     });
 });
 
@@ -193,7 +193,7 @@ describe("the rollout ends a pod", () => {
         const { out } = shell.run(
             `kube() { echo "$*" >&3; echo noise; return ${status}; }
             STS_REPLICAS=${replicas}
-            if stop 1 3>&1; then echo stopped; else echo not; fi`,
+            if restart_evict 1 3>&1; then echo stopped; else echo not; fi`,
         );
         return { out, body: shell.file("state/eviction") };
     };

@@ -3,7 +3,7 @@ import assert from "assert";
 
 import { learner, Shell, voter } from "../support/shell/functions";
 
-const ROLLOUT = ["rollout"];
+const ROLLOUT = ["rollout/rollout"];
 const three = [voter(0), voter(1), voter(2)];
 
 describe("the rollout looks at the pods", () => {
@@ -18,7 +18,7 @@ describe("the rollout looks at the pods", () => {
                 esac
             }
             ${code}
-            if survey 3>"$STATE_DIR/asked"; then echo "at $REVISION"; else echo "fails: $KUBE_ERROR"; fi`,
+            if pods_read 3>"$STATE_DIR/asked"; then echo "at $REVISION"; else echo "fails: $KUBE_ERROR"; fi`,
         );
         return { said: out.join(), pods: shell.file("state/pods"), asked: shell.file("state/asked") ?? "" };
     };
@@ -43,7 +43,7 @@ describe("the rollout looks at the pods", () => {
 
     it("and knows that it saw nothing", () => {
         const failing = (what: string) => `kube() { case $* in *${what}*) KUBE_ERROR=refused; return 1 ;; esac; }`;
-        assert.equal(survey(rows, "read_statefulset() { KUBE_ERROR=refused; return 1; }").said, "fails: refused");
+        assert.equal(survey(rows, "kube_read_statefulset() { KUBE_ERROR=refused; return 1; }").said, "fails: refused");
         assert.equal(survey(rows, failing("updateRevision")).said, "fails: refused");
         assert.equal(survey(rows, failing("pods")).said, "fails: refused");
         const unsettled = survey(rows, "STS_SETTLED=no");
@@ -51,7 +51,7 @@ describe("the rollout looks at the pods", () => {
     });
 
     const outdated = (...pods: string[]) =>
-        new Shell(ROLLOUT).has("state/pods", pods.join("\n")).run("REVISION=new; outdated").out;
+        new Shell(ROLLOUT).has("state/pods", pods.join("\n")).run("REVISION=new; pods_outdated").out;
 
     it("for those of another revision, highest first", () => {
         assert.deepEqual(outdated("0 u0 old True", "1 u1 new True", "2 u2 older False"), ["2", "0"]);
@@ -66,11 +66,11 @@ describe("the rollout waits", () => {
         new Shell(ROLLOUT)
             .has("state/pods", pods.join("\n"))
             .run(
-                `serves() { :; }
-                ask_others() { :; }
-                known_cause() { echo "reason $1"; }
+                `etcd_serves() { :; }
+                etcd_ask_others() { :; }
+                cause_text() { echo "reason $1"; }
                 ${code}
-                trouble`,
+                health_problems`,
                 list,
             )
             .out.join()
@@ -87,9 +87,9 @@ describe("the rollout waits", () => {
         assert.equal(trouble(three, "", withPod("2 u2 old Unknown")), "pod set-2 is not Ready (reason 2);");
         assert.equal(trouble(three, "", withPod("2 u2 old Going")), "pod set-2 is being stopped;");
         assert.equal(trouble(three, "", PODS.slice(0, 2)), "pod set-2 does not exist (reason 2);");
-        const unknown = "known_cause() { :; }";
+        const unknown = "cause_text() { :; }";
         assert.equal(trouble(three, unknown, PODS.slice(0, 2)), "pod set-2 does not exist;");
-        assert.equal(trouble(three, 'serves() { [ "$1" != 1 ]; }'), "set-1 does not serve (reason 1);");
+        assert.equal(trouble(three, 'etcd_serves() { [ "$1" != 1 ]; }'), "set-1 does not serve (reason 1);");
     });
 
     it("for a pod that does not vote", () => {
@@ -105,7 +105,7 @@ describe("the rollout waits", () => {
     });
 
     it("for anybody who knows the members", () => {
-        const silent = "ask_others() { CTL_ERROR=silence; return 1; }";
+        const silent = "etcd_ask_others() { CTL_ERROR=silence; return 1; }";
         assert.equal(trouble([], silent), "no member answers: silence;");
     });
 
@@ -114,7 +114,7 @@ describe("the rollout waits", () => {
             const given = Object.entries(lists).map(([i, list]) => `*-${i}.*) LIST='${list.join("\n")}' ;;`);
             return new Shell(ROLLOUT)
                 .run(
-                    `read_list() { CLUSTER=c1; case $1 in ${given.join(" ")} *) CTL_ERROR=silence; return 1 ;; esac; ${code} }\nstrangers`,
+                    `etcd_read_members() { CLUSTER=c1; case $1 in ${given.join(" ")} *) CTL_ERROR=silence; return 1 ;; esac; ${code} }\nhealth_split_brain`,
                 )
                 .out.join()
                 .trim();
@@ -128,13 +128,13 @@ describe("the rollout waits", () => {
     });
 
     it("and looks up no name of a pod that is not Ready: DNS would cache that it does not exist", () => {
-        const asks = 'serving() { echo "$*"; echo "asked $*" >&3; }; ask_others() { echo asked all; }; exec 3>&1';
+        const asks = 'etcd_serving() { echo "$*"; echo "asked $*" >&3; }; etcd_ask_others() { echo asked all; }; exec 3>&1';
         const all = trouble([], asks, ["0 u0 new Going", "1 u1 old True"]);
         assert.match(all, /^asked 1\W*pod set-0 is being stopped; pod set-2 does not exist \(reason 2\);$/);
     });
 
     const reason = (...causes: string[]) =>
-        new Shell(ROLLOUT).has("state/causes", causes.join("\n")).run("reason_of 2").out.join("|");
+        new Shell(ROLLOUT).has("state/causes", causes.join("\n")).run("cause_text_or_hint 2").out.join("|");
 
     it("with the reason that was found, or where to look for it", () => {
         assert.equal(
@@ -143,6 +143,6 @@ describe("the rollout waits", () => {
         );
         assert.equal(reason(`2 member wait ${"x".repeat(500)}`).length, 450);
         assert.equal(reason("12 image final no"), "see kubectl describe pod set-2");
-        assert.equal(new Shell(ROLLOUT).run("reason_of 2").out.join(), "see kubectl describe pod set-2");
+        assert.equal(new Shell(ROLLOUT).run("cause_text_or_hint 2").out.join(), "see kubectl describe pod set-2");
     });
 });

@@ -8,10 +8,10 @@ describe("a sick pod whose vote can be done without", () => {
     const runs = (server: string, cluster: string) =>
         `echo 'etcd_server_version{server_version="${server}"} 1'; echo 'etcd_cluster_version{cluster_version="${cluster}"} 1'`;
     const goes = (metrics: string, ...marker: string[]) => {
-        const { status, out, said } = new Shell(["rollout"])
+        const { status, out, said } = new Shell(["rollout/rollout"])
             .has("state/pods", "1 u1 old False yes")
             .marker(...marker)
-            .run(`SICK_PATIENCE=0; dispensable() { :; }; fetch() { ${metrics}; }; read_marker; sick 1`);
+            .run(`UNREADY_SECONDS=0; restart_is_safe() { :; }; etcd_http_get() { ${metrics}; }; cluster_state_read; restart_pick_unready 1`);
         assert.deepEqual([status, said], [0, ""]);
         return out.includes("1");
     };
@@ -42,7 +42,7 @@ describe("a sick pod whose vote can be done without", () => {
 
 describe("a member beside which only one other is seen to serve", () => {
     const dispensable = (list: string[]) =>
-        new Shell(["rollout"]).succeeds('serving() { echo 2; }; ask_others() { [ -n "$LIST" ]; }; dispensable 1', list);
+        new Shell(["rollout/rollout"]).succeeds('etcd_serving() { echo 2; }; etcd_ask_others() { [ -n "$LIST" ]; }; restart_is_safe 1', list);
     const others = [voter(0), voter(2), voter(3)];
 
     it("can be done without only when the list shows that it has no vote", () => {
@@ -56,10 +56,10 @@ describe("a member beside which only one other is seen to serve", () => {
 describe("a silent member, without a quorum and while the newest revision does not start,", () => {
     it("stays as long as its container runs, however long that is", () => {
         const dispensable = (runs: string) =>
-            new Shell(["rollout"])
+            new Shell(["rollout/rollout"])
                 .has("state/pods", `1 u1 old False ${runs}\n2 u2 new False no`)
-                .has("state/sick-u1", `1000 ${runs}`)
-                .succeeds("REVISION=new; read_clock() { NOW=9000; }; fetch() { return 1; }; dispensable 1");
+                .has("state/unready-u1", `1000 ${runs}`)
+                .succeeds("REVISION=new; clock_read() { NOW=9000; }; etcd_http_get() { return 1; }; restart_is_safe 1");
         assert.deepEqual(["yes", "no"].map(dispensable), [false, true]);
     });
 });

@@ -3,9 +3,9 @@ import assert from "assert";
 
 import { Shell } from "../support/shell/functions";
 
-const ROLLOUT = ["rollout"];
+const ROLLOUT = ["rollout/rollout"];
 const LIFE = "2 abc";
-const SINCE = "state/held-since";
+const SINCE = "state/blocked-since";
 
 /** Runs a step of a rollout that sees nothing but what the code says; `marker`: what is in the marker. */
 function steps(code: string, marker: string[] | undefined = ["formed id"], shell = new Shell(ROLLOUT)) {
@@ -15,16 +15,16 @@ function steps(code: string, marker: string[] | undefined = ["formed id"], shell
     const { status, out, said } = shell.run(
         `VERDICT=$STATE_DIR/verdict REVISION=new
         kube() { echo "kube $*"; }
-        survey() { :; }
-        sick() { :; }
-        outdated() { :; }
-        is_outdated() { return 1; }
-        trouble() { :; }
-        strangers() { :; }
-        next_in_turn() { :; }
-        tend_clients() { :; }
-        known_cause() { echo ill; }
-        stop() { echo "stop $1"; }
+        pods_read() { :; }
+        restart_pick_unready() { :; }
+        pods_outdated() { :; }
+        pods_is_outdated() { return 1; }
+        health_problems() { :; }
+        health_split_brain() { :; }
+        restart_pick_next() { :; }
+        clients_reconcile() { :; }
+        cause_text() { echo ill; }
+        restart_evict() { echo "stop $1"; }
         ${code}
         if step; then echo done; else echo again; fi`,
     );
@@ -41,58 +41,58 @@ describe("a step of the rollout", () => {
     it("is the last when every member runs the newest revision", () => {
         const { out, says } = steps("");
         assert.deepEqual([out, says], ["done", "all 3 members run revision new"]);
-        const waits = steps("tend_clients() { CTL_ERROR=busy; return 1; }");
+        const waits = steps("clients_reconcile() { CTL_ERROR=busy; return 1; }");
         assert.equal(waits.out, "again");
         assert.match(waits.says!, /^waiting: all members run revision new, and users .*: busy$/);
     });
 
     it("restarts one pod, if the budget allows it", () => {
-        const restarts = steps("next_in_turn() { echo 2; }");
-        assert.deepEqual([restarts.out, restarts.says], ["stop 2; again", "restarting set-2"]);
-        const refused = steps("next_in_turn() { echo 2; }\nstop() { KUBE_ERROR='not now'; return 1; }");
+        const restarts = steps("restart_pick_next() { echo 2; }");
+        assert.deepEqual([restarts.out, restarts.says], ["restart_evict 2; again", "restarting set-2"]);
+        const refused = steps("restart_pick_next() { echo 2; }\nrestart_evict() { KUBE_ERROR='not now'; return 1; }");
         assert.deepEqual([refused.out, refused.says], ["again", "waiting to restart set-2: not now"]);
     });
 
     it("restarts none while anything is not well", () => {
-        const { out, says } = steps("trouble() { echo 'one; two; '; }\nnext_in_turn() { echo 2; }");
+        const { out, says } = steps("health_problems() { echo 'one; two; '; }\nrestart_pick_next() { echo 2; }");
         assert.deepEqual([out, says], ["again", "waiting: one; two"]);
-        const two = steps("strangers() { echo 'two clusters; '; }\nnext_in_turn() { echo 2; }");
+        const two = steps("health_split_brain() { echo 'two clusters; '; }\nrestart_pick_next() { echo 2; }");
         assert.deepEqual([two.out, two.says], ["again", "waiting: two clusters"]);
     });
 
     it("while volumes grow replaces only who does not run, for a disk may grow no sooner than it is mounted", () => {
         const pods = `printf '%s\\n' '0 u old True yes' '1 u old False yes' '2 u old False no' >"$STATE_DIR/pods"`;
         const grows = `${pods}
-            enlarge() { GROWTH=grows; return 1; }
-            outdated() { printf '2\\n1\\n0\\n'; }
-            replace_sick() { echo "replaces $*"; }`;
+            pvc_expand() { GROWTH=grows; return 1; }
+            pods_outdated() { printf '2\\n1\\n0\\n'; }
+            restart_unready_pod() { echo "replaces $*"; }`;
         assert.equal(steps(grows).out, "replaces 2; again");
         assert.equal(steps(grows, ["formed id", `recover-from ${LIFE}`]).out, "replaces 2; again");
         assert.equal(steps(grows, ["formed id", "recover-from 1 abc"]).out, "replaces ; again");
     });
 
     it("replaces a sick pod, even while others are not well, and gives the other sick their time anew", () => {
-        const shell = new Shell(ROLLOUT).has("state/sick-u0", "1000");
-        const code = "sick() { echo 2; }\ntrouble() { echo 'one; '; }\nkube() { echo \"kube $*\" >&2; }";
+        const shell = new Shell(ROLLOUT).has("state/unready-u0", "1000");
+        const code = "restart_pick_unready() { echo 2; }\nhealth_problems() { echo 'one; '; }\nkube() { echo \"kube $*\" >&2; }";
         const { out, says, said } = steps(code, undefined, shell);
         assert.deepEqual([out, says], ["again", "replacing set-2, which is outdated and not Ready: ill"]);
         assert.match(said, /^kube delete pod set-2 --wait=false$/m);
-        assert.equal(shell.file("state/sick-u0"), undefined);
-        const refused = steps("sick() { echo 2; }\nkube() { KUBE_ERROR=refused; return 1; }");
+        assert.equal(shell.file("state/unready-u0"), undefined);
+        const refused = steps("restart_pick_unready() { echo 2; }\nkube() { KUBE_ERROR=refused; return 1; }");
         assert.equal(refused.out, "again");
         assert.match(refused.said, /not deleted: refused/);
     });
 
     it("does nothing while it cannot see", () => {
-        const blind = steps("survey() { KUBE_ERROR=refused; return 1; }\nnext_in_turn() { echo 2; }");
+        const blind = steps("pods_read() { KUBE_ERROR=refused; return 1; }\nrestart_pick_next() { echo 2; }");
         assert.deepEqual([blind.out, blind.says, blind.verdict], ["again", "waiting: refused", undefined]);
-        const unread = steps("next_in_turn() { echo 2; }", []);
+        const unread = steps("restart_pick_next() { echo 2; }", []);
         assert.deepEqual([unread.out, unread.says], ["again", "waiting: unreadable"]);
     });
 
     it("is the last when there are more than are supported, and says how to go on", () => {
         const many = (count: number) =>
-            steps(`survey() { STS_REPLICAS=${count}; KUBE_ERROR='(Forbidden)'; return 1; }`, []);
+            steps(`pods_read() { STS_REPLICAS=${count}; KUBE_ERROR='(Forbidden)'; return 1; }`, []);
         const { status, out, verdict } = many(10);
         assert.deepEqual([status, out], [1, ""]);
         assert.match(
@@ -103,29 +103,29 @@ describe("a step of the rollout", () => {
     });
 
     it("fails when there are no members to apply a change to", () => {
-        const none = steps("survey() { STS_REPLICAS=0; }", []);
+        const none = steps("pods_read() { STS_REPLICAS=0; }", []);
         assert.equal(none.status, 1);
         assert.match(none.verdict ?? "", /scaled to 0, so nothing was changed in etcd.*pulumi up --refresh/);
-        const gone = steps('survey() { KUBE_ERROR="Error (NotFound): no such set"; return 1; }');
+        const gone = steps('pods_read() { KUBE_ERROR="Error (NotFound): no such set"; return 1; }');
         assert.deepEqual([gone.status, gone.out], [1, ""]);
         assert.match(gone.verdict ?? "", /^there is nothing to roll out: .*NotFound/);
     });
 });
 
 describe("a rollout during a recovery", () => {
-    const due = "sick() { echo 1; }\nnext_in_turn() { echo 2; }";
+    const due = "restart_pick_unready() { echo 1; }\nrestart_pick_next() { echo 2; }";
 
     it("waits for it, and ends no pod", () => {
         const { out, says } = steps(due, ["formed id", `recover-from ${LIFE}`]);
         assert.deepEqual([out, says], ["again", "waiting for the recovery from ordinal 2 (ill)"]);
-        const ready = steps(`pod_field() { echo True; }\n${due}`, ["formed id", `recover-from ${LIFE}`]);
+        const ready = steps(`pods_field() { echo True; }\n${due}`, ["formed id", `recover-from ${LIFE}`]);
         assert.equal(ready.says, "waiting for the recovery from ordinal 2");
     });
 
     it("but that of the named ordinal, when its scripts may be too old to see the request", () => {
-        const code = `sick() { echo "$*"; }\nis_outdated() { [ "$1" = 2 ]; }\nkube() { echo "kube $*" >&2; }`;
+        const code = `restart_pick_unready() { echo "$*"; }\npods_is_outdated() { [ "$1" = 2 ]; }\nkube() { echo "kube $*" >&2; }`;
         assert.match(steps(code, ["formed id", `recover-from ${LIFE}`]).said, /^kube delete pod set-2 --wait=false$/m);
-        const chosen = 'sick() { echo "$RECOVERS" >&2; }\nis_outdated() { :; }';
+        const chosen = 'restart_pick_unready() { echo "$RECOVERS" >&2; }\npods_is_outdated() { :; }';
         assert.equal(
             steps(chosen, ["formed id", `recover-from ${LIFE}`])
                 .said.split("\n")
@@ -133,18 +133,18 @@ describe("a rollout during a recovery", () => {
             1,
         );
         assert.match(steps(chosen).said, /^$/m, "at no other time");
-        const well = steps(`${code}\nsick() { :; }`, ["formed id", `recover-from ${LIFE}`]);
+        const well = steps(`${code}\nrestart_pick_unready() { :; }`, ["formed id", `recover-from ${LIFE}`]);
         assert.equal(well.out, "again");
         assert.doesNotMatch(well.said, /^kube/m);
-        const newest = steps(`${code}\nis_outdated() { return 1; }`, ["formed id", `recover-from ${LIFE}`]);
+        const newest = steps(`${code}\npods_is_outdated() { return 1; }`, ["formed id", `recover-from ${LIFE}`]);
         assert.doesNotMatch(newest.said, /^kube/m);
     });
 
     it("goes on after it, also when an older request was refused", () => {
-        const next = "next_in_turn() { echo 2; }";
-        assert.equal(steps(next, ["formed id", `recover-from ${LIFE}`, `recovered ${LIFE}`]).out, "stop 2; again");
+        const next = "restart_pick_next() { echo 2; }";
+        assert.equal(steps(next, ["formed id", `recover-from ${LIFE}`, `recovered ${LIFE}`]).out, "restart_evict 2; again");
         const both = ["formed id", `recover-from ${LIFE}`, `recovered ${LIFE}`, "recovery-refused 1 xyz"];
-        assert.equal(steps(next, both).out, "stop 2; again");
+        assert.equal(steps(next, both).out, "restart_evict 2; again");
     });
 
     it("gives up when it was refused, and says what to do", () => {
@@ -156,7 +156,7 @@ describe("a rollout during a recovery", () => {
     /** Looks at a recovery at that second; "again", or the verdict. */
     const looks = (shell: Shell, second: number, hold?: string) => {
         const marker = ["formed id", `recover-from ${LIFE}`, ...(hold ? [`recovery-hold ${hold}`] : [])];
-        const { out, verdict } = steps(`read_clock() { NOW=${second}; }`, marker, shell);
+        const { out, verdict } = steps(`clock_read() { NOW=${second}; }`, marker, shell);
         return out || verdict;
     };
     const HELD = `${LIFE}: no file`;

@@ -7,7 +7,7 @@ import { CONTENT, NEEDED, place, volume, WHOLE } from "../support/e2e/snapshot-v
 describe("a snapshot's file", () => {
     const problem = (file: Buffer | null, code = "") => {
         const { shell, given } = volume(file);
-        const { out, said } = shell.run(`${given}\n${code}\nsnapshot_problem f`);
+        const { out, said } = shell.run(`${given}\n${code}\nsnapshot_file_problem f`);
         assert.doesNotMatch(said, /ash:|No such file/);
         return { shell, why: out.join(" ").replace(`${shell.folder}/data/`, "") };
     };
@@ -37,7 +37,7 @@ describe("a snapshot's file", () => {
     });
 
     it("is read by etcdutl, and by etcdctl where there is no etcdutl yet", () => {
-        const reads = (code: string) => volume().shell.run(`${code}\nutility snapshot status f`).out.join();
+        const reads = (code: string) => volume().shell.run(`${code}\nsnapshot_etcdutl snapshot status f`).out.join();
         const etcdctl = 'etcdctl() { echo "etcdctl $*"; }';
         assert.equal(reads(`${etcdctl}\netcdutl() { echo "etcdutl $*"; }`), "etcdutl snapshot status f");
         assert.equal(reads(etcdctl), "etcdctl snapshot status f");
@@ -45,7 +45,7 @@ describe("a snapshot's file", () => {
 
     it("is read once, and again when another lies there", () => {
         const { shell, given } = volume();
-        const looks = () => shell.run(`${given}\nsnapshot_problem f`).out.join();
+        const looks = () => shell.run(`${given}\nsnapshot_file_problem f`).out.join();
         const reads = () => (shell.file("state/calls") ?? "").split("\n").length;
         assert.deepEqual([looks(), looks(), reads()], ["", "", 1]);
         place(shell, CONTENT);
@@ -57,14 +57,14 @@ describe("a snapshot's file", () => {
 
     it("is not read again merely because time has passed", () => {
         const { shell, given } = volume();
-        shell.run(`${given}\nread_clock() { :; }\nfor NOW in 1000 2000; do snapshot_problem f; done`);
+        shell.run(`${given}\nclock_read() { :; }\nfor NOW in 1000 2000; do snapshot_file_problem f; done`);
         assert.equal(shell.file("state/calls"), "etcdutl status");
     });
 
     it("needs room beside the data, for which the copy that was set aside may go", () => {
         const lacks = (free: number, aside?: number) => {
             const { shell, given } = volume(WHOLE, free, aside);
-            return shell.run(`${given}\nsnapshot_problem f`).out.join();
+            return shell.run(`${given}\nsnapshot_file_problem f`).out.join();
         };
         assert.equal(lacks(NEEDED), "");
         assert.match(lacks(NEEDED - 1), /the volume lacks 1 MB to restore .*f beside the data that is there/);

@@ -1,10 +1,11 @@
 // What can be told from the text of the scripts alone.
 import assert from "assert";
-import { execFileSync, spawnSync } from "child_process";
+import { execFileSync } from "child_process";
 import * as fs from "fs";
 import * as path from "path";
 
-import { scriptNames, SCRIPTS } from "../support/shell/directory";
+import { scriptsFor, type Workload } from "../../components/etcd-cluster/manifests/scripts";
+import { isEntryPoint, scriptNames, SCRIPTS, sourcedBy } from "../support/shell/directory";
 
 const files = scriptNames();
 
@@ -40,90 +41,81 @@ function localsOf(body: string): string[] {
     return lists.flatMap((list) => list.split(/\s+/).map((each) => each.replace(/=.*/, "")));
 }
 
-/** A row of a table in lib/file.sh: which scripts have to do with that file. */
-interface Row {
-    file: string;
-    scripts: string[];
+/** The globals that a module's functions set. Variables for one command, or for a child process, do not count. */
+function globalsSetBy(text: string): string[] {
+    const code = functionsWithBodies(text).reduce((all, { body }) => all + body, "");
+    const assigned = [...code.matchAll(/(?<![\w$"-])([A-Z][A-Z_]+):?=|\bfor ([A-Z_]+) in/g)].map(([, a, b]) => (a ?? b)!);
+    const read = [...code.matchAll(/\bread -r ([\w ]+)/g)].flatMap(([, names]) => names!.match(/\b[A-Z_]+\b/g) ?? []);
+    return [...new Set([...assigned, ...read])].filter((name) => !/^(IFS|GO|ETCDCTL_|RCLONE_|NAME$)/.test(name)).sort();
 }
 
-/** What lib/file.sh says, and two others of the pods of Jobs. All may have to do with a file of the same name. */
-function rowsOfTables(): Row[] {
-    const text = ["lib/file.sh", "backup/lib/step.sh", "defrag/databases.sh"]
-        .map((file) => fs.readFileSync(path.join(SCRIPTS, file), "utf8"))
-        .join("\n");
-    const rows = [...text.matchAll(/^# ([\w.-]+) *\|([^|]*)\|([^|]*)\|/gm)].filter(([, file]) => file !== "file");
-    const scripts = new Map<string, string[]>();
-    for (const [, file, writers, readers] of rows) {
-        scripts.set(file!, [...(scripts.get(file!) ?? []), ...`${writers} ${readers}`.trim().split(/ +/)]);
+const textOf = (name: string) => fs.readFileSync(path.join(SCRIPTS, name), "utf8");
+const modules = files.filter((name) => !isEntryPoint(textOf(name)));
+const entryPoints = files.filter((name) => !modules.includes(name));
+
+describe("the modules", () => {
+    const owners = new Map(modules.flatMap((file) => functionsOf(textOf(file)).map(({ name }) => [name, file] as const)));
+
+    /** The other modules whose functions a script names. */
+    function calledBy(file: string): string[] {
+        const code = textOf(file).replaceAll(/(^|\s)#\s.*$/gm, "");
+        const words = code.match(/\b[a-z]\w*_\w+|(?<=^\s*|(?:[;&|!(]|then|else|if) )(?:log|kube)(?= )/gm) ?? [];
+        return [...new Set(words.flatMap((word) => owners.get(word) ?? []))].filter((owner) => owner !== file);
     }
-    return [...scripts].map(([file, names]) => ({ file, scripts: [...new Set(names)].sort() }));
-}
 
-/** Which file of memory or volume a path names, as the tables do: without a process's number, and for what is there several times with a word for it. */
-const nameOf = (file: string) =>
-    file
-        .replace(/\.\$\$$/, "")
-        .replace(/^last-.*/, "last-NAME")
-        .replace(/^sick-.*/, "sick-UID")
-        .replace(/^said-.*/, "said-REASON");
-
-/** The files that a script names, without what people put onto the volume and what a process takes away of its own. */
-function filesNamed(script: string): string[] {
-    const text = fs.readFileSync(path.join(SCRIPTS, script), "utf8").replaceAll(/^\s*#.*$/gm, "");
-    const data = text.includes("$DATA_DIR") ? ["default.etcd"] : [];
-    const paths = [...text.matchAll(/\$(?:STATE_DIR|ROLLOUT_DIR|DATA_ROOT|WORK_DIR)"?\/([a-z][\w.$*-]*)/g)].map(
-        ([, file]) => nameOf(file!),
-    );
-    return [...data, ...paths.filter((file) => file !== "restored.part")];
-}
-
-describe("the files that scripts remember things in", () => {
-    it("are those of the tables in lib/file.sh, and so are the scripts that have to do with each", () => {
-        const scripts = new Map<string, Set<string>>();
-        for (const script of files) {
-            const name = path.basename(script, ".sh");
-            filesNamed(script).forEach((file) => scripts.set(file, (scripts.get(file) ?? new Set()).add(name)));
+    it("prefix every function with the module's name", () => {
+        assert.ok(owners.size > 300);
+        for (const [name, file] of owners) {
+            assert.match(name, new RegExp(`^${path.basename(file, ".sh").replaceAll("-", "_")}(_|$)`), file);
         }
-        const found = [...scripts].map(([file, names]) => ({ file, scripts: [...names].sort() }));
-        const lines = (rows: Row[]) => rows.map((row) => `${row.file}: ${row.scripts.join(" ")}`).sort();
-        assert.ok(found.length > 40, `only ${found.length} are found`);
-        assert.deepEqual(lines(rowsOfTables()), lines(found));
     });
-});
 
-describe("the notes on the volume", () => {
-    it("are those of the table, without the folders", () => {
-        const text = fs.readFileSync(path.join(SCRIPTS, "lib/file.sh"), "utf8");
-        const volume = text.slice(text.indexOf("# On the volume"));
-        const found = [...volume.matchAll(/^# ([\w.-]+) *\|/gm)].map(([, file]) => file!);
-        const folders = ["file", "default.etcd", "set-aside", "restored", "write-proof"];
-        const [, notes] = /^NOTES='(.*)'$/m.exec(text)!;
-        assert.deepEqual(notes!.split(" ").sort(), found.filter((file) => !folders.includes(file)).sort());
+    it("in lib/ call nothing outside lib/", () => {
+        const called = modules.filter((file) => file.startsWith("lib/")).flatMap(calledBy);
+        assert.ok(called.includes("lib/log.sh"));
+        assert.deepEqual(called.filter((file) => !file.startsWith("lib/")), []);
+    });
+
+    it("form no call cycle", () => {
+        const finished = new Set<string>();
+        const visit = (file: string, callers: string[]): void => {
+            assert.ok(!callers.includes(file), [...callers, file].join(" -> "));
+            if (!finished.has(file)) {
+                calledBy(file).forEach((next) => visit(next, [...callers, file]));
+                finished.add(file);
+            }
+        };
+        modules.forEach((file) => visit(file, []));
+    });
+
+    it("are sourced by every entry point that reaches them, and by no other", () => {
+        for (const entryPoint of entryPoints) {
+            const needed = new Set([entryPoint, "lib/env.sh"]);
+            // The loop also visits the modules that it adds.
+            for (const file of needed) {
+                calledBy(file).forEach((next) => needed.add(next));
+            }
+            assert.deepEqual([entryPoint, ...sourcedBy(textOf(entryPoint))].sort(), [...needed].sort());
+        }
+    });
+
+    it("are shipped with each workload that sources them", () => {
+        for (const entryPoint of entryPoints) {
+            const workload = entryPoint.includes("/") ? (entryPoint.split("/")[0] as Workload) : "member";
+            const shipped = scriptsFor(workload);
+            assert.deepEqual([entryPoint, ...sourcedBy(textOf(entryPoint))].filter((file) => !(file in shipped)), []);
+        }
+    });
+
+    it("list in their header the globals that their functions set", () => {
+        for (const file of modules) {
+            const expected = globalsSetBy(textOf(file)).join(" ") || "no globals";
+            assert.equal(/^# Sets: (.*)$/m.exec(textOf(file))?.[1], expected, file);
+        }
     });
 });
 
 describe("script text", () => {
-    it("is there", () => {
-        for (const name of [
-            "member/start.sh",
-            "member/pre-stop.sh",
-            "member/probes/ready.sh",
-            "member/probes/live.sh",
-            "rollout/rollout.sh",
-            "members.sh",
-            "lib/env.sh",
-        ]) {
-            assert.ok(files.includes(name), `${name} is missing in ${SCRIPTS}`);
-        }
-    });
-
-    it("passes shellcheck", () => {
-        const args = ["--shell=sh", "--external-sources", ...files];
-        const result = spawnSync("shellcheck", args, { cwd: SCRIPTS, encoding: "utf8" });
-        assert.ifError(result.error);
-        assert.equal(result.status, 0, result.stdout + result.stderr);
-    });
-
     for (const name of files) {
         const text = fs.readFileSync(path.join(SCRIPTS, name), "utf8");
 
@@ -153,14 +145,12 @@ describe("script text", () => {
             const code = text.replaceAll(/^\s*#.*$/gm, "").replaceAll("date -u +%Y-%m-%dT%H:%M:%SZ", "");
             // Monitoring compares the one with its own clock, and everybody the other.
             // Where revisions begin after a restore, too.
-            const others = { backup: "date -u +%s", restore: "date -u +%s", trust: "date -u +%Y%m%d%H%M%S" };
-            const allowed = Object.entries(others).find(([topic]) => path.basename(name).startsWith(topic))?.[1];
+            const others = { "backup/": "date -u +%s", "restore.sh": "date -u +%s", "expiry.sh": "date -u +%Y%m%d%H%M%S" };
+            const allowed = Object.entries(others).find(([topic]) => name.includes(topic))?.[1];
             assert.doesNotMatch(allowed ? code.replaceAll(allowed, "") : code, /\bdate\b/);
         });
 
-        const libraries = (/^for library in (.*); do$/m.exec(text)?.[1]?.split(" ") ?? [])
-            .map((library) => fs.readFileSync(path.join(SCRIPTS, `lib/${library}.sh`), "utf8"))
-            .join("\n");
+        const libraries = sourcedBy(text).map(textOf).join("\n");
 
         it(`${name} has no two defaults for a variable, and its libraries have no two functions of a name`, () => {
             const defaults = [...new Set((text + libraries).match(/\$\{[A-Z_]+:-\d+\}/g))];

@@ -6,9 +6,9 @@ import { SAVED, STEM, step } from "../support/shell/backup-step";
 describe("the keys of the store", () => {
     /** What the client finds of them in its environment, or why the step fails. */
     function given(type: string, secret: Record<string, string>) {
-        const shell = step("backup-copy");
+        const shell = step("backup/copy");
         Object.entries(secret).forEach(([key, value]) => shell.has(`secrets/store/${key}`, value));
-        const { status, out } = shell.run(`RCLONE_CONFIG_STORE_TYPE=${type}; open_store; env`);
+        const { status, out } = shell.run(`RCLONE_CONFIG_STORE_TYPE=${type}; store_open; env`);
         const keys = out.filter((line) => /^RCLONE_(CONFIG|CA)_/.test(line));
         return status === 0 ? keys.map((line) => line.replace(shell.folder, "")).sort() : shell.file("verdict");
     }
@@ -46,10 +46,10 @@ describe("the keys of the store", () => {
 
 describe("a file that is sent to the store", () => {
     const sends = (destination: string, { client = 0, disk = 0 } = {}) =>
-        step("backup-copy", SAVED).with({ DESTINATION: destination }).run(`
+        step("backup/copy", SAVED).with({ DESTINATION: destination }).run(`
             timeout() { echo denied >&2; return ${client}; }
             fsync() { echo "fsync $*"; return ${disk}; }
-            if put "$SNAPSHOT" ${STEM}.db; then echo sent; else echo "$STORE_ERROR"; fi`).out;
+            if store_put "$SNAPSHOT" ${STEM}.db; then echo sent; else echo "$STORE_ERROR"; fi`).out;
 
     it("is in a bucket when the client says so", () => {
         assert.deepEqual(sends("store:bucket"), ["sent"]);

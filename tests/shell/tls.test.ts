@@ -7,14 +7,14 @@ import { HOSTS, Shell } from "../support/shell/functions";
 import { SCRIPTS } from "../support/shell/directory";
 import { TestCa } from "../support/shell/tls";
 
-const START = ["start"];
+const START = ["member/start"];
 const TLS = { TLS_DIR: "/tls" };
 const host = HOSTS.replace("%", "1");
 
 describe("with TLS", () => {
     const shell = (env: Record<string, string>) => new Shell(START, 1).with(env);
     const urls = (env: Record<string, string>) =>
-        shell(env).run('echo "$(peer_url_of 1) $(client_url_of 1) $(metrics_url_of 1) $LOCAL_CLIENT_URL"').out[0];
+        shell(env).run('echo "$(pod_peer_url 1) $(pod_client_url 1) $(pod_metrics_url 1) $LOCAL_CLIENT_URL"').out[0];
 
     it("members speak https to each other, and the pod has a way of its own", () => {
         const metrics = `http://${host}:2381`;
@@ -27,7 +27,7 @@ describe("with TLS", () => {
         const shown = (env: Record<string, string>) =>
             shell(env)
                 .has("secrets/root-password/password", "secret")
-                .run('timeout() { env | grep "^ETCDCTL_[CK]" | sort; }\nctl endpoint member list').out;
+                .run('timeout() { env | grep "^ETCDCTL_[CK]" | sort; }\netcd_ctl endpoint member list').out;
         const files = ["CACERT=/tls/ca.crt", "CERT=/tls/tls.crt", "KEY=/tls/tls.key"];
         assert.deepEqual(
             shown(TLS),
@@ -38,7 +38,7 @@ describe("with TLS", () => {
 
     const flags = (env: Record<string, string>) => {
         const pod = shell(env).has("state/plan", "new\nset-1=url\ntoken");
-        pod.run('etcd() { printf "%s\\n" "$@" >"$STATE_DIR/etcd"; }\nduties() { :; }\nflush() { :; }\nlaunch');
+        pod.run('etcd() { printf "%s\\n" "$@" >"$STATE_DIR/etcd"; }\nreconcile_loop() { :; }\nfile_flush() { :; }\nlaunch_etcd');
         return (pod.file("state/etcd") ?? "").split("\n");
     };
     const about = (all: string[], what: RegExp) => all.filter((flag) => what.test(flag)).sort();
@@ -76,20 +76,20 @@ describe("with TLS", () => {
     // The function itself, which is replaced elsewhere.
     const clusterId = (env: Record<string, string>, code: string) =>
         shell(env)
-            .run(`. "${path.join(SCRIPTS, "member/reconcile/publish.sh")}"\n${code}\ncluster_id`)
+            .run(`. "${path.join(SCRIPTS, "member/reconcile/publish.sh")}"\n${code}\ndisk_query_cluster_id`)
             .out.join();
     const status = (id: string) =>
-        `ctl() { if [ "$1 $2 $3" = "http://127.0.0.1:2378 endpoint status" ]; then printf '"ClusterID" : %s\\n"MemberID" : 7\\n' ${id}; fi; }
+        `etcd_ctl() { if [ "$1 $2 $3" = "http://127.0.0.1:2378 endpoint status" ]; then printf '"ClusterID" : %s\\n"MemberID" : 7\\n' ${id}; fi; }
         timeout() { exit 9; }`;
     const members = (header: string) =>
         `timeout() { printf '  HTTP/1.1 200 OK\\r\\n  ${header}\\r\\n' >&2; }
-        ctl() { exit 9; }`;
+        etcd_ctl() { exit 9; }`;
 
     it("the cluster's ID is asked of etcd itself, without TLS of the peer port; both print it the same way", () => {
         const id = "ef37ad9dc622a7c4";
         assert.equal(clusterId(TLS, status("17237436991929493444")), id);
         assert.equal(clusterId(TLS, status("26")), "1a");
-        assert.equal(clusterId(TLS, "ctl() { return 1; }"), "unknown");
+        assert.equal(clusterId(TLS, "etcd_ctl() { return 1; }"), "unknown");
         assert.equal(clusterId({}, members(`X-Etcd-Cluster-Id: ${id}`)), id);
         assert.equal(clusterId({}, members("Server: other")), "unknown");
     });
@@ -99,9 +99,9 @@ describe("with TLS", () => {
         const files = await ca.sign({ commonName: "etcd", dnsNames: ["etcd"], ipAddresses: [] });
         const end = new Date(new X509Certificate(files["tls.crt"]).validTo).toISOString().replaceAll(/[-:T]|\..*/g, "");
         const hasEnded = (now: string, content = files["tls.crt"] + ca.pem) => {
-            const pod = new Shell(["common", "trust"]);
+            const pod = new Shell(["member/expiry"]);
             pod.has("tls/tls.crt", content).with({ TLS_DIR: path.join(pod.folder, "tls") });
-            return pod.succeeds(`date() { echo ${now}; }\nhas_ended`);
+            return pod.succeeds(`date() { echo ${now}; }\nexpiry_has_passed`);
         };
         assert.deepEqual(
             [end, String(BigInt(end) + 1n)].map((now) => hasEnded(now)),
@@ -116,7 +116,7 @@ describe("with TLS", () => {
             [false, true],
         );
         assert.equal(hasEnded("20510101000001", "nothing"), false);
-        assert.equal(new Shell(["common", "trust"]).succeeds("has_ended"), false);
+        assert.equal(new Shell(["member/expiry"]).succeeds("expiry_has_passed"), false);
     });
 
     it("members that refuse certificates are named as the cause, and none is where there is no TLS", () => {
@@ -125,7 +125,7 @@ describe("with TLS", () => {
             return 1
         }
         timeout() { shift; "$@"; }`;
-        const refusal = (env: Record<string, string>) => shell(env).run(`${etcdctl}\nrefusal 3`).out;
+        const refusal = (env: Record<string, string>) => shell(env).run(`${etcdctl}\nexpiry_tls_error 3`).out;
         assert.deepEqual(refusal(TLS), ["x509: certificate has expired or is not yet valid"]);
         assert.deepEqual(refusal({}), []);
     });

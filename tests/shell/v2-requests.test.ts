@@ -3,7 +3,7 @@ import assert from "assert";
 
 import { Shell } from "../support/shell/functions";
 
-const pod = () => new Shell(["start"]).has("secrets/root-password/password", "secret");
+const pod = () => new Shell(["member/start"]).has("secrets/root-password/password", "secret");
 
 describe("a request to the API of version 2", () => {
     /** `ends`: the exit status of nc, after etcd has said yes. */
@@ -18,19 +18,19 @@ describe("a request to the API of version 2", () => {
 
     it("has the login of user root where a password is given, and none otherwise", () => {
         const login = `Authorization: Basic ${Buffer.from("root:secret").toString("base64")}`;
-        assert.deepEqual(asks('ask_v2 PUT /v2/x "$PASSWORD_FILE" {}; echo "$CODE"'), {
+        assert.deepEqual(asks('v2_request PUT /v2/x "$PASSWORD_FILE" {}; echo "$CODE"'), {
             out: ["200"],
             sent: `PUT /v2/x ${HEAD}\n${login}\nContent-Length: 2\n\n{}`,
         });
-        assert.equal(asks("ask_v2 GET /v2/x").sent, `GET /v2/x ${HEAD}\nContent-Length: 0`);
+        assert.equal(asks("v2_request GET /v2/x").sent, `GET /v2/x ${HEAD}\nContent-Length: 0`);
     });
 
     it("has no answer when that broke off", () => {
-        assert.deepEqual(asks('ask_v2 GET /v2/x; echo "[$CODE$ANSWER]"', 143).out, ["[]"]);
+        assert.deepEqual(asks('v2_request GET /v2/x; echo "[$CODE$ANSWER]"', 143).out, ["[]"]);
     });
 
     it("is not sent with a password that there is not", () => {
-        assert.deepEqual(asks('opens_v2 "$SECRETS_DIR/root-password/previous" || echo no'), {
+        assert.deepEqual(asks('v2_accepts_password "$SECRETS_DIR/root-password/previous" || echo no'), {
             out: ["no"],
             sent: undefined,
         });
@@ -44,7 +44,7 @@ describe("auth of the API of version 2, where no change of it takes effect,", ()
             .has("secrets/root-password/previous", "before")
             .with({ ETCD_ENABLE_V2: "true" })
             .succeeds(
-                `ask_v2() { ANSWER='' CODE=401; case "$2 \${3:-}" in ${taken}) CODE=200 ;; esac; }; prove_v2_auth`,
+                `v2_request() { ANSWER='' CODE=401; case "$2 \${3:-}" in ${taken}) CODE=200 ;; esac; }; v2_verify_auth`,
             );
 
     it("is not proven while anybody may change the members", () => {
@@ -64,14 +64,14 @@ describe("auth of the API of version 2 that somebody else turns on meanwhile", (
                 .with({ ETCD_ENABLE_V2: "true" })
                 .succeeds(
                     `anonymous=200
-                    ask_v2() {
+                    v2_request() {
                         case $2 in
                             */users) CODE=200 ANSWER='{"user":"${user}"}' ;;
                             */enable) ANSWER='{"enabled":false}' anonymous=401 ;;
                             *) CODE=$anonymous ;;
                         esac
                     }
-                    prove_v2_auth`,
+                    v2_verify_auth`,
                 );
         assert.deepEqual(["root", "mallory"].map(proven), [true, false]);
     });
@@ -82,10 +82,10 @@ describe("a look for data of the API of version 2", () => {
         const { out } = pod()
             .marker("v2-0 unreadable")
             .run(
-                `read_clock() { NOW=$second; }
+                `clock_read() { NOW=$second; }
                 timeout() { echo "$second" >&3; return 2; }
-                read_marker
-                for second in 1000 1014 1015; do note_v2 3.6 3>&1; done`,
+                cluster_state_read
+                for second in 1000 1014 1015; do v2_publish 3.6 3>&1; done`,
             );
         assert.deepEqual(out, ["1000", "1015"]);
     });

@@ -6,11 +6,11 @@ import { Shell } from "../support/shell/functions";
 describe("auth of the API of version 2", () => {
     /** What is asked of an etcd that answers so; `auth`: whether that is on, `word`: the password that opens it. */
     const proves = ({ auth = "on", guest = "no", word = "current", users = "", code = "" }, served = "true") => {
-        const shell = new Shell(["start"]).with({ ETCD_ENABLE_V2: served });
+        const shell = new Shell(["member/start"]).with({ ETCD_ENABLE_V2: served });
         shell.has("secrets/root-password/password", "current").has("secrets/root-password/previous", "before");
         const { out } = shell.run(
             `AUTH=${auth} GUEST=${guest} WORD=${word}
-            ask_v2() {
+            v2_request() {
                 CODE=401 ANSWER=''
                 local login=none
                 if [ -n "\${3:-}" ]; then login=$(cat "$3"); fi
@@ -31,7 +31,7 @@ describe("auth of the API of version 2", () => {
                 esac
             }
             ${code}
-            if prove_v2_auth; then echo proven; else echo not; fi`,
+            if v2_verify_auth; then echo proven; else echo not; fi`,
         );
         return { out: out.join(", "), status: shell.file("state/status") ?? "" };
     };
@@ -67,11 +67,11 @@ describe("auth of the API of version 2", () => {
 describe("data of the API of version 2", () => {
     /** What becomes of what the marker says of a member, when the look ends so. */
     const looks = (wanted: string, known: string, says = "", code = 0, env: Record<string, string> = {}) => {
-        const { out } = new Shell(["start"])
+        const { out } = new Shell(["member/start"])
             .with(env)
             .marker("version 1", ...(known ? [`v2-0 ${known}`] : []))
-            .run(`timeout() { echo '${says}' >&2; return ${code}; }\nread_marker; note_v2 ${wanted}`);
-        return out.join().replace("marker_set v2-0 ", "");
+            .run(`timeout() { echo '${says}' >&2; return ${code}; }\ncluster_state_read; v2_publish ${wanted}`);
+        return out.join().replace("cluster_state_set v2-0 ", "");
     };
 
     it("is looked for where that was ever served, when a newer etcd is wanted", () => {
@@ -93,10 +93,10 @@ describe("data of the API of version 2", () => {
 
     it("keeps a member from being restarted with an etcd that would not start beside it", () => {
         const holds = (minor: string, found: string, ready = "True") =>
-            new Shell(["rollout"])
+            new Shell(["rollout/rollout"])
                 .marker(`etcd-minor ${minor}`, "v2-1 none", ...(found ? [`v2-2 ${found}`] : []))
                 .has("state/pods", `2 uid old ${ready} yes\n`)
-                .run("read_marker; holds_v2 1 2")
+                .run("cluster_state_read; version_v2_blockers 1 2")
                 .out.join();
         assert.match(
             holds("3.6", "detected custom content in v2store"),

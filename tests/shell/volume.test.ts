@@ -5,7 +5,7 @@ import * as path from "path";
 
 import { Shell } from "../support/shell/functions";
 
-const START = ["start"];
+const START = ["member/start"];
 const WAL = "data/default.etcd/member/wal";
 const full = () => new Shell(START).has("data/identity", "x").has(`${WAL}/0.wal`).has(`${WAL}/1.tmp`);
 
@@ -19,7 +19,7 @@ const spoil = (shell: Shell, name: string) => {
 };
 
 describe("what is on the volume", () => {
-    const problem = (shell: Shell, code = "") => shell.run(`${code}\nunreadable`).out.join();
+    const problem = (shell: Shell, code = "") => shell.run(`${code}\nvolume_read_problem`).out.join();
 
     it("can be read, whatever is missing", () => {
         assert.equal(problem(full()), "");
@@ -64,18 +64,18 @@ describe("what is on the volume", () => {
         const shell = spoil(full(), WAL);
         const mends =
             'sleep() { echo waits; rm "$DATA_DIR/member/wal"; mkdir "$DATA_DIR/member/wal"; : >"$DATA_DIR/member/wal/0.wal"; }';
-        const { out, said } = shell.run(`${mends}\nif has_wal; then echo log; else echo none; fi`);
+        const { out, said } = shell.run(`${mends}\nif disk_has_wal; then echo log; else echo none; fi`);
         assert.deepEqual(out, ["waits", "log"]);
         assert.match(said, /WAITING: the volume of set-0 cannot be read .*not taken for empty/);
         assert.equal(shell.file("state/phase"), "waiting");
-        const none = new Shell(START).run("if has_wal; then echo log; else echo none; fi");
+        const none = new Shell(START).run("if disk_has_wal; then echo log; else echo none; fi");
         assert.deepEqual([none.out, none.said], [["none"], ""]);
     });
 
     it("is looked at before anything is decided", () => {
         const { out } = full().run(
-            `await_readable_volume() { echo waits; exit; }
-            refuse_foreign_data() { echo foreign; }
+            `volume_await_readable() { echo waits; exit; }
+            identity_refuse_foreign_data() { echo foreign; }
             forget_lost_data() { :; }
             decide`,
         );
@@ -85,7 +85,7 @@ describe("what is on the volume", () => {
 
 describe("a volume on which etcd is to begin", () => {
     const takes = (code: string, shell = new Shell(START)) => {
-        const { out, said } = shell.run(`${code}\nif volume_takes_data; then echo yes; else echo no; fi`);
+        const { out, said } = shell.run(`${code}\nif volume_is_writable; then echo yes; else echo no; fi`);
         return { out: out.join(" "), said };
     };
     const free = (kb: number | string) => `df() { printf 'head\\n/dev/x 1 1 ${kb} 1%% /\\n'; }`;
@@ -118,8 +118,8 @@ describe("a volume on which etcd is to begin", () => {
         for (const code of [
             'rm() { [ "$1" != -rf ]; }',
             'mkdir() { command mkdir "$1"; return 1; }',
-            'flush() { [ -d "$1" ]; }',
-            'flush() { [ -f "$1" ]; }',
+            'file_flush() { [ -d "$1" ]; }',
+            'file_flush() { [ -f "$1" ]; }',
             'rm() { [ "$1" = -rf ]; }',
         ]) {
             assert.equal(takes(`${free(99999)}\n${code}`).out, "no", code);
@@ -128,7 +128,7 @@ describe("a volume on which etcd is to begin", () => {
 
     it("is tried again after a while", () => {
         const tries = (moment: number) => {
-            const code = `${free(99999)}\nwrite_proof() { echo tries; }\nread_clock() { NOW=$MOMENT; }\nMOMENT=1000; volume_takes_data; MOMENT=${moment}`;
+            const code = `${free(99999)}\nvolume_test_write() { echo tries; }\nclock_read() { NOW=$MOMENT; }\nMOMENT=1000; volume_is_writable; MOMENT=${moment}`;
             return takes(code).out;
         };
         assert.equal(tries(1009), "tries yes");
@@ -138,9 +138,9 @@ describe("a volume on which etcd is to begin", () => {
     it("is proven before anybody joins, forms or restores", () => {
         for (const marker of [["formed id"], ["initialClusterSize 3"], ["recover-from 0 a f"]]) {
             const { out } = new Shell(START).marker(...marker).run(
-                `volume_takes_data() { echo full; return 1; }
-                join() { echo joins; }
-                form() { echo forms; }
+                `volume_is_writable() { echo full; return 1; }
+                join_step() { echo joins; }
+                bootstrap_step() { echo forms; }
                 restore_or_wait() { echo restores; }
                 start_without_data || echo waits`,
             );

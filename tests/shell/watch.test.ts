@@ -7,13 +7,13 @@ const UID = "u0";
 
 /** With the variables of the pod template. */
 const shell = (env: Record<string, string> = {}) =>
-    new Shell(["watch"]).has("state/watch/x").with({ JOB_NAME: "job", JOB_UID: "uid", POD_UID: UID, ...env });
+    new Shell(["rollout/watch"]).has("state/watch/x").with({ JOB_NAME: "job", JOB_UID: "uid", POD_UID: UID, ...env });
 
 describe("the container beside the rollout", () => {
     const needless = (files: string[], env: Record<string, string> = {}) => {
         const made = shell(env);
         files.forEach((file) => made.has(`state/${file}`));
-        return made.succeeds("is_needless");
+        return made.succeeds("is_done");
     };
 
     it("is needed until the rollout runs, and has its certificate or has ended", () => {
@@ -30,12 +30,12 @@ describe("the container beside the rollout", () => {
     const lives = (runsAt: number, env: Record<string, string> = {}) =>
         shell({ LONGEST: "7", ...env }).run(
             `second=0
-            read_clock() { NOW=$second; }
+            clock_read() { NOW=$second; }
             sleep() {
                 second=$((second + $1))
                 case $second in ${runsAt}) : >"$ROLLOUT_DIR/pods" ;; 9) exit 9 ;; esac
             }
-            look() { echo "looks at $second"; }
+            check_image() { echo "looks at $second"; }
             main; echo "ends at $second"`,
         ).out;
 
@@ -51,12 +51,12 @@ describe("the container beside the rollout", () => {
     /** One look at that second, with these events; what it does to the API server. */
     const looks = (made: Shell, second: number, ...events: string[]) => {
         const { out, said } = made.has("events", events.join("\n")).run(
-            `read_clock() { NOW=${second}; }
-            read_events() { cp "$ROLLOUT_DIR/../events" "$STATE_DIR/events"; }
+            `clock_read() { NOW=${second}; }
+            observe_events() { cp "$ROLLOUT_DIR/../events" "$STATE_DIR/events"; }
             kube() { echo "kube $1 $2 $3"; echo "kube $*" >&2; }
-            say() { echo "say $1 $2"; }
+            event_emit() { echo "say $1 $2"; }
             VERDICT=$STATE_DIR/verdict
-            look`,
+            check_image`,
         );
         return { out, said, status: made.file("state/watch/status"), verdict: made.file("state/watch/verdict") };
     };

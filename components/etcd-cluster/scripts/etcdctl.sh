@@ -7,7 +7,6 @@
 set -eu
 
 SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
-# shellcheck source=/dev/null
 . "$SCRIPTS_DIR/lib/env.sh"
 
 # main ARGS...: becomes etcdctl. It refuses to be told the same by a variable and by an argument.

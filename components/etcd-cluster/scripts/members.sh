@@ -3,22 +3,28 @@
 set -eu
 
 SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
-for library in lib/env lib/file member/expiry lib/kube lib/etcd lib/membership; do
-    # shellcheck source=/dev/null
-    . "$SCRIPTS_DIR/$library.sh"
-done
+. "$SCRIPTS_DIR/lib/env.sh"
+. "$SCRIPTS_DIR/lib/text.sh"
+. "$SCRIPTS_DIR/lib/file.sh"
+. "$SCRIPTS_DIR/lib/clock.sh"
+. "$SCRIPTS_DIR/lib/log.sh"
+. "$SCRIPTS_DIR/lib/pod.sh"
+. "$SCRIPTS_DIR/lib/kube.sh"
+. "$SCRIPTS_DIR/lib/etcd.sh"
+. "$SCRIPTS_DIR/lib/membership.sh"
+. "$SCRIPTS_DIR/member/expiry.sh"
 
 # any_list: LIST from the local member, or from whichever voter answers.
 any_list() {
-    read_list "$LOCAL_CLIENT_URL" || { read_statefulset && ask_others "$STS_REPLICAS"; }
+    etcd_read_members "$LOCAL_CLIENT_URL" || { kube_read_statefulset && etcd_ask_others "$STS_REPLICAS"; }
 }
 
 # find_alarms: ALARMS, one line for each: the member's ID as the list has it, and the alarm. etcdctl prints the ID as a decimal number.
 # A pod is Ready and /readyz passes with alarm NOSPACE, so nothing else would show it.
 find_alarms() {
     local id alarm
-    ALARMS=$(ctl "$LOCAL_CLIENT_URL" alarm list | sed -n 's/^memberID:\([0-9]*\)  *alarm:\([A-Z]*\).*/\1 \2/p' |
-        while read -r id alarm; do printf '%s %s\n' "$(hex "$id")" "$alarm"; done) || ALARMS=''
+    ALARMS=$(etcd_ctl "$LOCAL_CLIENT_URL" alarm list | sed -n 's/^memberID:\([0-9]*\)  *alarm:\([A-Z]*\).*/\1 \2/p' |
+        while read -r id alarm; do printf '%s %s\n' "$(text_hex "$id")" "$alarm"; done) || ALARMS=''
 }
 
 # alarm_of ID: the alarm of that member, or nothing.
@@ -39,23 +45,23 @@ explain_alarms() {
 # row LINE: one member, from the list and from what its own metrics port says. An alarm comes before all else that can be said of it.
 row() {
     local name url health=unreachable role=- version=- size=- alarm
-    name=$(field 3 "$1")
+    name=$(membership_field 3 "$1")
     url=$(metrics_url_in "$1")
-    if [ -n "$url" ] && fetch "$url/metrics" >"$STATE_DIR/metrics.$$"; then
+    if [ -n "$url" ] && etcd_http_get "$url/metrics" >"$STATE_DIR/metrics.$$"; then
         figures >"$STATE_DIR/figures.$$"
         read -r role version size <"$STATE_DIR/figures.$$"
         # One that catches up serves nobody yet, and nothing is wrong with it.
         if [ "$role" = learner ]; then health=learner; else health=unhealthy; fi
-        if fetch "$url/readyz" >/dev/null; then health=healthy; fi
+        if etcd_http_get "$url/readyz" >/dev/null; then health=healthy; fi
     fi
-    alarm=$(alarm_of "$(field 1 "$1")")
+    alarm=$(alarm_of "$(membership_field 1 "$1")")
     health=${alarm:-$health}
-    print_row "${name:-(not started)}" "$(field 1 "$1")" "$role" "$version" "$size" "$health"
+    print_row "${name:-(not started)}" "$(membership_field 1 "$1")" "$role" "$version" "$size" "$health"
 }
 
 # metrics_url_in LINE: the metrics port beside its first client URL, or nothing when it has none. It never speaks TLS.
 metrics_url_in() {
-    field 5 "$1" | cut -d , -f 1 | sed "s/^https:/http:/; s/:$CLIENT_PORT\$/:$METRICS_PORT/"
+    membership_field 5 "$1" | cut -d , -f 1 | sed "s/^https:/http:/; s/:$CLIENT_PORT\$/:$METRICS_PORT/"
 }
 
 # figures: role, version and size of the database, in the metrics just fetched.
@@ -88,7 +94,7 @@ main() {
     printf '%s\n' "$LIST" | sort -t , -k 3 >"$STATE_DIR/table.$$"
     while read -r line; do row "$line"; done <"$STATE_DIR/table.$$"
     explain_alarms
-    if has_ended; then
+    if expiry_has_passed; then
         echo "alarm CERTIFICATE: it has ended: new connections fail, and so does a member that restarts. See docs/operations.md, 'Expired certificates'."
     fi
     rm -f "$STATE_DIR"/*."$$"

@@ -30,7 +30,7 @@ export const REVERTED: readonly Reverted[] = [
         fault: 1,
         again: "who leaves takes out nobody but itself, and the leader is in no hurry",
         edits: [
-            ["member/pre-stop.sh", `elif [ "$LEAVER_STATE" = serves ] && ! is_over "$BEGIN" "$TURN"; then`, "else"],
+            ["member/pre-stop.sh", `elif [ "$LEAVER_STATE" = serves ] && ! clock_elapsed "$BEGIN" "$TURN"; then`, "else"],
             ["member/pre-stop.sh", "LIMIT=${LIMIT:-145}", "LIMIT=${LIMIT:-36}"],
             ["member/reconcile/surplus.sh", "local grace=0", "local grace=60"],
         ],
@@ -38,31 +38,31 @@ export const REVERTED: readonly Reverted[] = [
     {
         fault: 2,
         again: "who joins has not tried its volume",
-        edits: [only("member/volume.sh", "volume_takes_data", "return 0")],
+        edits: [only("member/volume.sh", "volume_is_writable", "return 0")],
     },
     {
         fault: 5,
         again: "nobody minds that the cluster lives on from another disk",
-        edits: [only("member/recovery/generation.sh", "outlived", "return 1")],
+        edits: [only("member/recovery/generation.sh", "generation_differs", "return 1")],
     },
     {
         fault: 6,
         again: "the marker's word sets data aside",
-        edits: [only("member/recovery/generation.sh", "is_overtaken", "return 0")],
+        edits: [only("member/recovery/generation.sh", "generation_is_superseded", "return 0")],
     },
     {
         fault: 7,
         again: "a recovery that has begun is not looked at again",
-        edits: [only("member/recovery/recovery.sh", "claim_recovery", "return 0")],
+        edits: [only("member/recovery/recovery.sh", "recovery_claim", "return 0")],
     },
     {
         fault: 8,
         again: "a recovery that was carried out is not asked about again, and is noted over a newer one",
         edits: [
-            only("member/recovery/recovery.sh", "claim_recovery", `if [ -e "$DATA_ROOT/unnoted" ]; then return 0; fi`),
+            only("member/recovery/recovery.sh", "recovery_claim", `if [ -e "$DATA_ROOT/unnoted" ]; then return 0; fi`),
             [
                 "member/recovery/recovery.sh",
-                `if [ "$life" != "$(newest_life)" ] && [ "$life" != "$(pending_request)" ] && [ -n "$(marker_get formed)" ]; then`,
+                `if [ "$life" != "$(generation_current)" ] && [ "$life" != "$(request_pending)" ] && [ -n "$(cluster_state_get formed)" ]; then`,
                 "if false; then",
             ],
         ],
@@ -71,8 +71,8 @@ export const REVERTED: readonly Reverted[] = [
         fault: 9,
         again: "formation asks for no volumes of higher ordinals, and has no number",
         edits: [
-            only("member/bootstrap/report.sh", "unreported_claims", "return 0"),
-            only("member/bootstrap/bootstrap.sh", "formation_token", `printf '%s' "$INITIAL_CLUSTER_TOKEN"; return`),
+            only("member/bootstrap/report.sh", "report_unreported_pvcs", "return 0"),
+            only("member/bootstrap/bootstrap.sh", "bootstrap_token", `printf '%s' "$INITIAL_CLUSTER_TOKEN"; return`),
         ],
     },
     {
@@ -81,7 +81,7 @@ export const REVERTED: readonly Reverted[] = [
         edits: [
             [
                 "member/bootstrap/bootstrap.sh",
-                `if [ -n "$request" ] && [ -z "$(snapshot_of "$request")" ]; then data=`,
+                `if [ -n "$request" ] && [ -z "$(request_snapshot_name "$request")" ]; then data=`,
                 "if false; then data=",
             ],
         ],
@@ -89,40 +89,40 @@ export const REVERTED: readonly Reverted[] = [
     {
         fault: 11,
         again: "etcd starts on a disk that went back in time",
-        edits: [only("member/recovery/epoch.sh", "is_set_back", "return 1")],
+        edits: [only("member/recovery/epoch.sh", "epoch_is_rolled_back", "return 1")],
     },
     {
         fault: 12,
         again: "what cannot be read is empty",
-        edits: [only("member/volume.sh", "await_readable_volume", "return 0")],
+        edits: [only("member/volume.sh", "volume_await_readable", "return 0")],
     },
     {
         fault: 13,
         again: "waits are measured by a clock that others set",
         edits: [
-            only("lib/env.sh", "read_clock", "NOW=$(date +%s); return"),
-            ["lib/env.sh", `is_number "$1" && [ "$1" -le "$NOW" ]`, `is_number "$1"`],
+            only("lib/clock.sh", "clock_read", "NOW=$(date +%s); return"),
+            ["lib/clock.sh", `text_is_number "$1" && [ "$1" -le "$NOW" ]`, `text_is_number "$1"`],
         ],
     },
     {
         fault: 14,
         again: "a marker that was made anew is not told again",
-        edits: [only("member/reconcile/publish.sh", "tend_marker", `if [ -z "$(marker_get formed)" ]; then return 0; fi`)],
+        edits: [only("member/reconcile/publish.sh", "publish_reconcile", `if [ -z "$(cluster_state_get formed)" ]; then return 0; fi`)],
     },
     {
         fault: 19,
         again: "only the marker says that a volume is held",
-        edits: [only("member/recovery/epoch.sh", "note_set_back", "return 0")],
+        edits: [only("member/recovery/epoch.sh", "epoch_record_rollback", "return 0")],
     },
     {
         fault: 20,
         again: "only the marker says that a member is held for another life",
-        edits: [only("member/recovery/fence.sh", "note_newer_life", "return 0")],
+        edits: [only("member/recovery/fence.sh", "fence_record_generation", "return 0")],
     },
     {
         fault: 21,
         again: "the number begins anew with each member",
-        edits: [["member/recovery/epoch.sh", "seen=$(seen_epoch)", "seen=0"]],
+        edits: [["member/recovery/epoch.sh", "seen=$(epoch_last_seen)", "seen=0"]],
     },
 ];
 

@@ -3,20 +3,14 @@ import { createHash } from "crypto";
 import * as fs from "fs";
 import * as path from "path";
 
-import { SHIPPED } from "../../support/shell/directory";
+import { SHIPPED, sourcedBy } from "../../support/shell/directory";
 
 /** What the played kubelets run. The rollout is a model: its script is no part of any sequence. */
 const RUN = ["member/start.sh", "member/pre-stop.sh", "member/probes/ready.sh"];
 
 /** Those, and the libraries that they source. */
 export function scriptsOf(folder: string): string[] {
-    const libraries = RUN.flatMap((script) => {
-        const [, names] = /^for library in (.+); do$/m.exec(read(folder, script)) ?? [];
-        if (names === undefined) {
-            throw new Error(`${script} does not say which libraries it sources`);
-        }
-        return names.split(" ").map((name) => `lib/${name}.sh`);
-    });
+    const libraries = RUN.flatMap((script) => sourcedBy(read(folder, script)));
     return [...RUN, ...new Set(libraries)].sort();
 }
 

@@ -19,7 +19,7 @@ import { now, sleep } from "./pace";
 let count = 0;
 
 /** Real seconds, in those of the scripts. */
-const OBJECTION_SECONDS = 12 * SPEED;
+const VETO_SECONDS = 12 * SPEED;
 
 /** Seconds that a pod has to stop: those of Kubernetes, on a machine on which time passes slowly. */
 const GRACE = 900;
@@ -68,7 +68,7 @@ export class World {
             image: scripts && imageWith(scripts),
             dns,
             env: {
-                OBJECTION_SECONDS: String(OBJECTION_SECONDS),
+                VETO_SECONDS: String(VETO_SECONDS),
                 ...CLOCK_ENVIRONMENT,
             },
         });

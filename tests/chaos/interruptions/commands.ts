@@ -4,27 +4,6 @@ import * as path from "path";
 
 import { scriptNames } from "../../support/shell/directory";
 
-/** Of scheduled Jobs: backups and defragmentation. */
-const isOfJobs = (name: string) => /^(lib\/)?(backup-|defragment|job-)/.test(name);
-
-/** Scripts that never run in a member's container. */
-const ELSEWHERE = [
-    "rollout/rollout.sh",
-    "members.sh",
-    "etcdctl.sh",
-    "rollout/health.sh",
-    "rollout/restart.sh",
-    "rollout/abort.sh",
-    "rollout/watch.sh",
-    "job/cause.sh",
-    "job/observe.sh",
-    "job/dns.sh",
-    "job/classify.sh",
-    "job/terminal.sh",
-    "rollout/certificate.sh",
-    "job/event.sh",
-];
-
 /** They only read, or write what they print: into a variable, or a file that counts once `mv` has moved it. */
 export const HARMLESS = new Set(
     "[ awk base64 cat cut date df dirname du echo free grep head hexdump id ls pidof printf sed seq sha1sum sha256sum sleep sort stat tail test tr true wc".split(
@@ -44,7 +23,7 @@ const ASIDE = [/(^|\s)#.*$/gm, /\$\(\([^()]*\)\)/g];
 
 /** The code of every script that runs in a member's container, without comments and plain arithmetic, by name. */
 export function codeOf(folder: string): Map<string, string> {
-    const names = scriptNames(folder).filter((name) => !ELSEWHERE.includes(name) && !isOfJobs(name));
+    const names = scriptNames(folder).filter((name) => /^(lib|member)\//.test(name));
     const code = (name: string) =>
         ASIDE.reduce((text, aside) => text.replaceAll(aside, ""), fs.readFileSync(path.join(folder, name), "utf8"));
     return new Map(names.map((name) => [name, code(name)]));

@@ -137,7 +137,7 @@ find() { SHIM_EFFECT='find, and what it runs'; effect find "$@"; }
 kill() {
     case $1 in
         -0) SHIM_EFFECT='' ;;
-        "${DUTIES:-none}") SHIM_EFFECT='kill duties' ;;
+        "${RECONCILER:-none}") SHIM_EFFECT='kill reconciler' ;;
         *) SHIM_EFFECT='kill etcd' ;;
     esac
     effect kill "$@"

@@ -24,7 +24,7 @@ export class World {
     ) {}
 
     static async make(replicas: number): Promise<World> {
-        const options = { replicas, initialClusterSize: replicas, shell: SHELL, env: { OBJECTION_SECONDS: "1" } };
+        const options = { replicas, initialClusterSize: replicas, shell: SHELL, env: { VETO_SECONDS: "1" } };
         const cluster = await Cluster.create(options);
         return new World(cluster, new Points(cluster), replicas);
     }

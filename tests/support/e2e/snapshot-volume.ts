@@ -23,7 +23,7 @@ export function volume(file: Buffer | null = WHOLE, free = 1000, aside?: number)
     }
     const du = aside === undefined ? "" : `du() { printf '${aside}\\tfolder\\n'; }`;
     const df = `df() { printf 'head\\n/dev/x 1 1 ${free} 1%% /\\n'; }`;
-    return { shell, given: `ROOM_KB=${NEEDED - 2}\n${df}\n${du}\n${ETCDUTL}` };
+    return { shell, given: `RESTORE_OVERHEAD_KB=${NEEDED - 2}\n${df}\n${du}\n${ETCDUTL}` };
 }
 
 export const place = (shell: Shell, file: Buffer) => fs.writeFileSync(path.join(shell.folder, "data/f"), file);

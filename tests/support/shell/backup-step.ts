@@ -45,7 +45,7 @@ export function step(script: string, facts: Record<string, string> = {}): Shell 
 /** Each sleep prints "sleep", takes that many seconds, counts in $slept and runs `meanwhile`. The sixth ends the shell with status 99. */
 export const clock = (seconds: number, meanwhile = "") => `
     slept=0
-    read_clock() { NOW=$((1000 + slept * ${seconds})); }
+    clock_read() { NOW=$((1000 + slept * ${seconds})); }
     sleep() {
         echo sleep
         slept=$((slept + 1))

@@ -212,7 +212,7 @@ export class Cluster {
         const chosen = ordinals.length > 0 ? ordinals.map((ordinal) => this.pod(ordinal)) : this.pods;
         // No probe succeeds without that file, and to look for it takes no process.
         const isReady = async (pod: FakePod) =>
-            fs.existsSync(pod.path("state/auth-proof")) && (await pod.ready()).code === 0;
+            fs.existsSync(pod.path("state/auth-verified")) && (await pod.ready()).code === 0;
         await Promise.all(chosen.map((pod) => this.waitFor(`${pod.name} to be ready`, () => isReady(pod), 300)));
     }
 

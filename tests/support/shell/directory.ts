@@ -10,3 +10,12 @@ export function scriptNames(folder = SCRIPTS): string[] {
     const names = fs.readdirSync(folder, { recursive: true, encoding: "utf8" });
     return names.filter((name) => name.endsWith(".sh")).sort();
 }
+
+/** The line by which an entry point loads a module. */
+export const SOURCE_LINE = /^\. "\$SCRIPTS_DIR\/(.+)"$/gm;
+
+/** The paths of the modules that a script sources, in order. */
+export const sourcedBy = (text: string) => [...text.matchAll(SOURCE_LINE)].map(([, name]) => name!);
+
+/** Entry points are run. All other scripts are modules, which are only sourced. */
+export const isEntryPoint = (text: string) => /^main "\$@"$/m.test(text);

@@ -5,7 +5,7 @@ import * as fs from "fs";
 import * as path from "path";
 
 import { signalGroup } from "../../../tools/support/signal";
-import { SCRIPTS } from "./directory";
+import { isEntryPoint, scriptNames, SCRIPTS, SOURCE_LINE, sourcedBy } from "./directory";
 import { sandboxRoot } from "./sandbox";
 
 export interface Called {
@@ -29,6 +29,8 @@ export const fresh = (ordinal: number, id = `a${ordinal}`) => `${id}, unstarted,
 /** After that long a shell that has not ended fails its test. */
 export const LIMIT = { seconds: 60 };
 
+const LIBRARY = scriptNames().filter((name) => name.startsWith("lib/"));
+
 let toolbox = "";
 let count = 0;
 
@@ -50,13 +52,13 @@ export function cleanUp(): void {
     fs.rmSync(path.join(sandboxRoot(), "functions"), { recursive: true, force: true });
 }
 
-/** The text of a library, or of a script after that of its libraries, without the line that runs it. */
+const textOf = (name: string) => fs.readFileSync(path.join(SCRIPTS, name), "utf8");
+
+/** The text of an entry point after that of the modules it sources, without the call of main; or of a module after that of lib/. */
 function sources(name: string): string[] {
-    const file = [`lib/${name}.sh`, `${name}.sh`].find((each) => fs.existsSync(path.join(SCRIPTS, each)));
-    const text = fs.readFileSync(path.join(SCRIPTS, file ?? `${name}.sh`), "utf8");
-    const [loop = "", libraries = ""] = /^for library in (.*); do$[^]*?^done$/m.exec(text) ?? [];
-    const shared = libraries.split(" ").filter((each) => each !== "");
-    return [...shared.flatMap(sources), text.replace(loop, "").replace(/^main "\$@"$/m, "")];
+    const text = textOf(`${name}.sh`);
+    const modules = isEntryPoint(text) ? sourcedBy(text) : LIBRARY;
+    return [...modules.map(textOf), text.replace(SOURCE_LINE, "").replace(/^main "\$@"$/m, "")];
 }
 
 /** A pod's folders, and a shell in which the functions of a script are there and the script itself has not run. */
@@ -93,10 +95,10 @@ export class Shell {
         return fs.existsSync(file) ? fs.readFileSync(file, "utf8").trim() : undefined;
     }
 
-    /** What read_marker is to find, one key a line. */
+    /** What cluster_state_read is to find, one key a line. */
     marker(...lines: string[]): this {
         const text = lines.map((line) => `${line}\n`).join("");
-        fs.writeFileSync(path.join(this.folder, "state/marker"), text);
+        fs.writeFileSync(path.join(this.folder, "state/cluster-state"), text);
         return this;
     }
 
@@ -108,18 +110,18 @@ export class Shell {
         const parts = this.scripts.flatMap(sources);
         const given = `
             sleep() { :; }
-            read_marker() { if [ ! -e "$STATE_DIR/marker" ]; then KUBE_ERROR=unreadable; return 1; fi; cp "$STATE_DIR/marker" "$STATE_DIR/marker.$$"; }
-            read_statefulset() { :; }
-            read_objects() {
-                MARKER_SEEN=no STS_SEEN=no
-                if read_marker; then MARKER_SEEN=yes; fi
-                if read_statefulset; then STS_SEEN=yes; fi
-                [ "$MARKER_SEEN$STS_SEEN" = yesyes ]
+            cluster_state_read() { if [ ! -e "$STATE_DIR/cluster-state" ]; then KUBE_ERROR=unreadable; return 1; fi; cp "$STATE_DIR/cluster-state" "$STATE_DIR/cluster-state.$$"; }
+            kube_read_statefulset() { :; }
+            cluster_state_read_with_statefulset() {
+                CLUSTER_STATE_SEEN=no STS_SEEN=no
+                if cluster_state_read; then CLUSTER_STATE_SEEN=yes; fi
+                if kube_read_statefulset; then STS_SEEN=yes; fi
+                [ "$CLUSTER_STATE_SEEN$STS_SEEN" = yesyes ]
             }
-            marker_set() { echo "marker_set $*"; }
-            marker_swap() { echo "marker_swap $*"; }
-            cluster_id() { echo id; }
-            MARKER_SEEN=yes STS_SEEN=yes REACHABLE=yes
+            cluster_state_set() { echo "cluster_state_set $*"; }
+            cluster_state_compare_and_set() { echo "cluster_state_compare_and_set $*"; }
+            disk_query_cluster_id() { echo id; }
+            CLUSTER_STATE_SEEN=yes STS_SEEN=yes REACHABLE=yes
             STS_UID=uid STS_LIVE=yes STS_REPLICAS=3 STS_PODS=3 STS_SETTLED=yes IS_LEADER=1
             KUBE_ERROR='' CTL_ERROR='' VOTER=voter SERVER_ID=a${this.ordinal} SERVER_VERSION=3.5.0
         `;
@@ -141,7 +143,6 @@ export class Shell {
                 },
                 DATA_ROOT: path.join(this.folder, "data"),
                 STATE_DIR: path.join(this.folder, "state"),
-                REAL_KUBE: path.join(SCRIPTS, "lib/kube.sh"),
                 SCRIPTS_DIR: SCRIPTS,
                 // What preStop writes to instead, where it can.
                 CONSOLE: path.join(this.folder, "nowhere", "console"),

@@ -13,10 +13,14 @@
 set -eu
 
 SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
-for library in lib/env lib/file lib/kube job/observe job/event; do
-    # shellcheck source=/dev/null
-    . "$SCRIPTS_DIR/$library.sh"
-done
+. "$SCRIPTS_DIR/lib/env.sh"
+. "$SCRIPTS_DIR/lib/text.sh"
+. "$SCRIPTS_DIR/lib/file.sh"
+. "$SCRIPTS_DIR/lib/clock.sh"
+. "$SCRIPTS_DIR/lib/log.sh"
+. "$SCRIPTS_DIR/lib/kube.sh"
+. "$SCRIPTS_DIR/job/event.sh"
+. "$SCRIPTS_DIR/job/observe.sh"
 
 : "${BACKUP_JOB:?}" "${BEFORE_CHANGE:?}" "${RESULTS_NAME:?}" "${WANTED_REPLICAS:?}" "${WANTED_IMAGE:?}"
 VERDICT=${VERDICT:-/dev/termination-log}  # what it says last is shown by `kubectl describe` and by Pulumi
@@ -32,13 +36,13 @@ main() {
     trap 'exit 143' TERM INT
     mkdir -p "$STATE_DIR"
     await_statefulset
-    why=$(wants_backup)
+    why=$(backup_reason)
     if [ -z "$why" ]; then
         finish 'this change needs no backup first'
         return
     fi
-    status "a backup is made first, for $why"
-    read_events
+    log_status "a backup is made first, for $why"
+    observe_events
     resume
     follow
 }
@@ -46,15 +50,15 @@ main() {
 # await_statefulset: reads it, with the image of etcd in IMAGE. One that is not there is one without replicas.
 await_statefulset() {
     local began
-    began=$(now)
-    until read_statefulset && read_image; do
+    began=$(clock_now)
+    until kube_read_statefulset && read_image; do
         case $KUBE_ERROR in
             *'(NotFound)'*)
                 STS_REPLICAS=0 IMAGE=''
                 return
                 ;;
         esac
-        if is_over "$began" "$ANSWER_SECONDS"; then fail "the StatefulSet cannot be read: $KUBE_ERROR"; fi
+        if clock_elapsed "$began" "$ANSWER_SECONDS"; then fail "the StatefulSet cannot be read: $KUBE_ERROR"; fi
         sleep 1
     done
 }
@@ -65,8 +69,8 @@ read_image() {
     IMAGE=$(cat "$STATE_DIR/answer")
 }
 
-# wants_backup: prints what of the change is not to be done without one; nothing: none of it.
-wants_backup() {
+# backup_reason: prints what of the change is not to be done without one; nothing: none of it.
+backup_reason() {
     if [ "$STS_REPLICAS" -eq 0 ]; then return 0; fi
     if [ "$WANTED_REPLICAS" -lt "$STS_REPLICAS" ]; then
         printf '%s of %s members are to leave' $((STS_REPLICAS - WANTED_REPLICAS)) "$STS_REPLICAS"
@@ -78,16 +82,16 @@ wants_backup() {
 # resume: lets the backup's Job run. It may run already, for a gate that was ended.
 resume() {
     local began
-    began=$(now)
-    until read_job && forget_results && kube patch job "$BACKUP_JOB" --field-manager=etcd-pods --type=merge -p '{"spec":{"suspend":false}}' >/dev/null; do
-        if is_over "$began" "$ANSWER_SECONDS"; then fail "its Job cannot be started: $KUBE_ERROR"; fi
+    began=$(clock_now)
+    until read_job && clear_results && kube patch job "$BACKUP_JOB" --field-manager=etcd-pods --type=merge -p '{"spec":{"suspend":false}}' >/dev/null; do
+        if clock_elapsed "$began" "$ANSWER_SECONDS"; then fail "its Job cannot be started: $KUBE_ERROR"; fi
         sleep 1
     done
     FAILED_BEFORE=$JOB_FAILED
 }
 
-# forget_results: what the backup said in an earlier `pulumi up` counts no more, but for the step that it is at, which it says only once.
-forget_results() {
+# clear_results: what the backup said in an earlier `pulumi up` counts no more, but for the step that it is at, which it says only once.
+clear_results() {
     local data='"failed-run":""'
     if [ "$JOB_SUSPENDED" = yes ]; then data="$data,\"running\":\"\""; fi
     kube patch configmap "$RESULTS_NAME" --field-manager=etcd-pods --type=merge -p "{\"data\":{$data}}" >/dev/null
@@ -128,7 +132,7 @@ are_enough_ready() {
 # follow: until the backup has ended, one way or the other.
 follow() {
     local began step has_begun=no limit="$BEGIN_SECONDS"
-    began=$(now)
+    began=$(clock_now)
     if [ "$FAILED_BEFORE" -gt 0 ]; then limit=$((limit + BACK_OFF)); fi
     while :; do
         if read_job && read_results; then
@@ -153,50 +157,50 @@ follow() {
             step=$(result running)
             if [ "${step%% *}" = "$BACKUP_UID" ]; then
                 has_begun=yes
-                status "waiting: a backup is made before this change, and is at the step ${step#* }"
+                log_status "waiting: a backup is made before this change, and is at the step ${step#* }"
             elif [ "$has_begun" = yes ]; then
-                status 'waiting: a backup is made before this change, and another one beside it'
-            elif is_over "$began" "$limit"; then
-                fail "its pod has not begun within $limit s: $(pod_complaint)"
+                log_status 'waiting: a backup is made before this change, and another one beside it'
+            elif clock_elapsed "$began" "$limit"; then
+                fail "its pod has not begun within $limit s: $(pod_problem)"
             else
-                status "waiting: a backup is to be made before this change, and its pod has not begun: $(pod_complaint)"
+                log_status "waiting: a backup is to be made before this change, and its pod has not begun: $(pod_problem)"
             fi
         fi
-        if is_over "$began" "$LONGEST"; then fail "it was not done within $LONGEST s"; fi
-        tell
+        if clock_elapsed "$began" "$LONGEST"; then fail "it was not done within $LONGEST s"; fi
+        event_report_status
         sleep 1
     done
 }
 
-# pod_complaint: the latest that Kubernetes has to say against the backup's pod, since this script began.
-pod_complaint() {
+# pod_problem: the latest that Kubernetes has to say against the backup's pod, since this script began.
+pod_problem() {
     local event
-    if is_due; then read_events; fi
+    if observe_is_due; then observe_events; fi
     event=$(awk -v job="$BACKUP_JOB" '($2 == "Pod" && index($3, job "-") == 1) || ($2 == "Job" && $3 == job) { last = $0 } END { print last }' "$STATE_DIR/events")
-    if [ -n "$event" ] && is_news "$event"; then
-        text_of 6 "$event"
+    if [ -n "$event" ] && observe_is_new_event "$event"; then
+        text_quoted 6 "$event"
     else
         printf 'see kubectl describe pod --selector=job-name=%s' "$BACKUP_JOB"
     fi
 }
 
-# put_back: the backup's Job is again as Pulumi made it; a pod of it that still runs ends. One that is done stays done.
-put_back() {
+# suspend_job: the backup's Job is again as Pulumi made it; a pod of it that still runs ends. One that is done stays done.
+suspend_job() {
     if [ -z "${BACKUP_UID:-}" ]; then return 0; fi
     kube patch job "$BACKUP_JOB" --field-manager=etcd-pods --type=merge -p '{"spec":{"suspend":true}}' >/dev/null || log "Job $BACKUP_JOB was not suspended again: $KUBE_ERROR"
 }
 
 # finish TEXT: the change may go on.
 finish() {
-    status "$1"
-    tell
-    put_back
+    log_status "$1"
+    event_report_status
+    suspend_job
     printf '%s\n' "$1" >"$VERDICT" || true
 }
 
 # warn TEXT: likewise, but somebody should know.
 warn() {
-    say Warning Unprotected "$1"
+    event_emit Warning Unprotected "$1"
     finish "$1"
 }
 
@@ -209,8 +213,8 @@ fail() {
     fi
     text="nothing was changed, and no member was touched: a backup is to be there before members leave or run another version, and none could be made: $1. Mend that, and run pulumi up again; or do without one: pulumi config set --path backup.beforeChange try"
     log "$text"
-    say Warning Failed "$text"
-    put_back
+    event_emit Warning Failed "$text"
+    suspend_job
     printf '%s\n' "$text" >"$VERDICT" || true
     exit 1
 }

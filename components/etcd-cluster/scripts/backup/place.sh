@@ -5,10 +5,27 @@
 set -eu
 
 SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
-for library in lib/env lib/file lib/kube lib/etcd lib/membership lib/pvc lib/request job/dns job/classify job/observe job/cause job/terminal job/event job/pods backup/lib/results job/result backup/lib/step; do
-    # shellcheck source=/dev/null
-    . "$SCRIPTS_DIR/$library.sh"
-done
+. "$SCRIPTS_DIR/lib/env.sh"
+. "$SCRIPTS_DIR/lib/text.sh"
+. "$SCRIPTS_DIR/lib/file.sh"
+. "$SCRIPTS_DIR/lib/clock.sh"
+. "$SCRIPTS_DIR/lib/log.sh"
+. "$SCRIPTS_DIR/lib/pod.sh"
+. "$SCRIPTS_DIR/lib/kube.sh"
+. "$SCRIPTS_DIR/lib/cluster-state.sh"
+. "$SCRIPTS_DIR/lib/request.sh"
+. "$SCRIPTS_DIR/lib/etcd.sh"
+. "$SCRIPTS_DIR/lib/pvc.sh"
+. "$SCRIPTS_DIR/job/event.sh"
+. "$SCRIPTS_DIR/job/observe.sh"
+. "$SCRIPTS_DIR/job/classify.sh"
+. "$SCRIPTS_DIR/job/dns.sh"
+. "$SCRIPTS_DIR/job/pods.sh"
+. "$SCRIPTS_DIR/job/cause.sh"
+. "$SCRIPTS_DIR/job/terminal.sh"
+. "$SCRIPTS_DIR/backup/lib/facts.sh"
+. "$SCRIPTS_DIR/backup/lib/results.sh"
+. "$SCRIPTS_DIR/backup/lib/step.sh"
 
 : "${RECOVERY:?}"                         # the request that the file is for: ORDINAL NONCE FILE
 PATIENCE=${PATIENCE:-600}                 # seconds for the API server, the store's client and the member to be there
@@ -21,84 +38,84 @@ FILE=$DATA_ROOT/${RECOVERY##* }
 
 UNTOUCHED='Nothing was changed'
 
-# tell_failure: no backup has failed here, so there is nothing to tell those who watch them.
-tell_failure() {
+# results_record_failure: no backup has failed here, so there is nothing to tell those who watch them.
+results_record_failure() {
     :
 }
 
 # main: there, until it was taken up.
 main() {
     # The other container waits for a word of this one.
-    trap 'if [ -z "$(fact life)" ]; then note life needless; fi' EXIT
-    begin
+    trap 'if [ -z "$(facts_get life)" ]; then facts_set life needless; fi' EXIT
+    step_begin
     : >"$STATE_DIR/pods"
     # shellcheck disable=SC2034 # by rollout-look and causes
     STS_REPLICAS=0 REVISION=''
-    await 'the marker is read' find_life
-    if [ "$(fact life)" = needless ]; then
+    await 'the marker is read' read_cluster_id
+    if [ "$(facts_get life)" = needless ]; then
         # A pod of this Job that was ended half way may have left it.
-        take_away
+        delete_file
         return
     fi
     await_backup
     place
-    say Warning Restoring "restoring backup $(fact backup). User root has the password of that time; where this stack has another one, set previousRootPassword to it (docs/operations.md, 'Wrong root password')"
+    event_emit Warning Restoring "restoring backup $(facts_get backup). User root has the password of that time; where this stack has another one, set previousRootPassword to it (docs/operations.md, 'Wrong root password')"
     await_outcome
 }
 
 # await WHAT FUNCTION: until it succeeds; gives up when it does not for too long, or what is in the way only a person can mend.
 await() {
     local since cause
-    since=$(now)
+    since=$(clock_now)
     until "$2"; do
-        tell
-        cause=$(hopeless "$MEMBER")
+        event_report_status
+        cause=$(terminal_cause "$MEMBER")
         if [ -n "$cause" ]; then give_up pod "$TARGET: $(printf '%s' "$cause" | cut -d ' ' -f 4-)"; fi
-        if is_over "$since" "$PATIENCE"; then give_up patience "gave up after $PATIENCE s before $1: $(read_file "$STATE_DIR/status")"; fi
+        if clock_elapsed "$since" "$PATIENCE"; then give_up patience "gave up after $PATIENCE s before $1: $(file_read "$STATE_DIR/status")"; fi
         sleep 1
     done
 }
 
 # give_up CAUSE TEXT: ends the Job, and with it `pulumi up`.
 give_up() {
-    say Warning Failed "not restored: ${2%.}. $UNTOUCHED. Fix that, or ask for something else by recoverSnapshot, and run pulumi up again"
-    fail "$1" "${2%.}. $UNTOUCHED"
+    event_emit Warning Failed "not restored: ${2%.}. $UNTOUCHED. Fix that, or ask for something else by recoverSnapshot, and run pulumi up again"
+    step_fail "$1" "${2%.}. $UNTOUCHED"
 }
 
-# find_life: notes for the other container the ID of the cluster that is to go on, `none` if the marker knows none, or `needless` when the request
+# read_cluster_id: notes for the other container the ID of the cluster that is to go on, `none` if the marker knows none, or `needless` when the request
 # was carried out or refused before. While a quorum lives it is going to be refused, which the rollout tells.
-find_life() {
+read_cluster_id() {
     local formed
-    if ! read_marker; then
-        status "waiting: $KUBE_ERROR"
+    if ! cluster_state_read; then
+        log_status "waiting: $KUBE_ERROR"
         return 1
     fi
-    formed=$(marker_get formed | grep -x '[0-9a-f]*' || true)
+    formed=$(cluster_state_get formed | grep -x '[0-9a-f]*' || true)
     # shellcheck disable=SC2046 # one word an ordinal
-    if is_settled || [ -n "$(serving $(ordinals "$MOST_REPLICAS"))" ]; then
+    if is_settled || [ -n "$(etcd_serving $(pod_ordinals "$MOST_REPLICAS"))" ]; then
         log 'there is nothing to restore: that was done or refused before, or a quorum lives'
         formed=needless
     fi
-    note life "${formed:-none}"
+    facts_set life "${formed:-none}"
 }
 
 # is_settled: whether the request was carried out, or refused, as the marker just read says.
 is_settled() {
-    [ "$(marker_get recovered)" = "$RECOVERY" ] || [ "$(marker_get recovery-refused)" = "$RECOVERY" ]
+    [ "$(cluster_state_get recovered)" = "$RECOVERY" ] || [ "$(cluster_state_get recovery-refused)" = "$RECOVERY" ]
 }
 
 # await_backup: until the other container has read it. That one has limits of its own once it runs, and says when it fails, but not when it is killed.
 await_backup() {
     local since
     await 'the image of the client of the store has come' client_runs
-    since=$(now)
-    until [ -n "$(fact fetched)" ]; do
-        if [ -n "$(fact failed)" ]; then give_up "$(fact failed | cut -d : -f 1)" "$(fact failed | cut -d ' ' -f 2-)"; fi
-        if is_over "$since" "$CLIENT_SECONDS"; then
-            give_up client "the client of the store was not done within $CLIENT_SECONDS s, and does not say why: $(fact doing). It may have been killed for want of memory; see kubectl describe pod $POD_NAME"
+    since=$(clock_now)
+    until [ -n "$(facts_get fetched)" ]; do
+        if [ -n "$(facts_get failed)" ]; then give_up "$(facts_get failed | cut -d : -f 1)" "$(facts_get failed | cut -d ' ' -f 2-)"; fi
+        if clock_elapsed "$since" "$CLIENT_SECONDS"; then
+            give_up client "the client of the store was not done within $CLIENT_SECONDS s, and does not say why: $(facts_get doing). It may have been killed for want of memory; see kubectl describe pod $POD_NAME"
         fi
-        status "waiting: $(fact doing)"
-        tell
+        log_status "waiting: $(facts_get doing)"
+        event_report_status
         sleep 1
     done
 }
@@ -106,13 +123,13 @@ await_backup() {
 # client_runs: whether the other container has begun; else why not, as the kubelet says.
 client_runs() {
     local text
-    if [ -n "$(fact begun)" ]; then return 0; fi
-    if is_due; then
-        read_events
-        text=$(last_event Pod "$POD_NAME" "$POD_UID" Failed 'Failed to pull image')
+    if [ -n "$(facts_get begun)" ]; then return 0; fi
+    if observe_is_due; then
+        observe_events
+        text=$(observe_last_event Pod "$POD_NAME" "$POD_UID" Failed 'Failed to pull image')
         : >"$STATE_DIR/causes"
-        if [ -n "$text" ]; then printf -- '- image %s the image of backup.image cannot be pulled: %s\n' "$(image_verdict "$text")" "$text" >"$STATE_DIR/causes"; fi
-        status "waiting: the client of the store does not run yet${text:+: $text}"
+        if [ -n "$text" ]; then printf -- '- image %s the image of backup.image cannot be pulled: %s\n' "$(classify_image "$text")" "$text" >"$STATE_DIR/causes"; fi
+        log_status "waiting: the client of the store does not run yet${text:+: $text}"
     fi
     return 1
 }
@@ -120,28 +137,28 @@ client_runs() {
 # member_runs: whether the container of that member runs; else why not. An outdated pod that does not run is replaced: the rollout, which
 # would do so, comes after this.
 member_runs() {
-    if ! survey; then
-        status "waiting: $KUBE_ERROR"
-    elif [ "$(pod_field "$MEMBER" 5)" = yes ]; then
+    if ! pods_read; then
+        log_status "waiting: $KUBE_ERROR"
+    elif [ "$(pods_field "$MEMBER" 5)" = yes ]; then
         return 0
     else
-        look_for_causes
-        status "waiting: pod $TARGET does not run$(why_absent "$MEMBER")"
-        if is_outdated "$MEMBER" && [ "$(pod_field "$MEMBER" 4)" != Going ] && is_over "$(seen_since "$STATE_DIR/stuck" "$(pod_field "$MEMBER" 2)")" "$SICK_PATIENCE"; then
+        cause_refresh
+        log_status "waiting: pod $TARGET does not run$(cause_in_parentheses "$MEMBER")"
+        if pods_is_outdated "$MEMBER" && [ "$(pods_field "$MEMBER" 4)" != Going ] && clock_elapsed "$(clock_first_seen "$STATE_DIR/stuck" "$(pods_field "$MEMBER" 2)")" "$UNREADY_SECONDS"; then
             kube delete pod "$TARGET" --wait=false >/dev/null || log "the outdated pod $TARGET was not deleted: $KUBE_ERROR"
         fi
     fi
     return 1
 }
 
-# has_had_time_to_grow: whether the member's volume is as large as storageSize, or had three minutes for it: some drivers expand only volumes
+# volume_is_expanded: whether the member's volume is as large as storageSize, or had three minutes for it: some drivers expand only volumes
 # that no pod uses, and the backup may fit anyway. A new PVC gets the size of the claim template, and the rollout that would enlarge it
 # runs after the restore.
-has_had_time_to_grow() {
+volume_is_expanded() {
     # Why the pod did not run is over.
     rm -f "$STATE_DIR/causes"
-    if enlarge "$MEMBER" || is_over "$(seen_since "$STATE_DIR/growing")" 180; then return 0; fi
-    status "waiting: $GROWTH"
+    if pvc_expand "$MEMBER" || clock_elapsed "$(clock_first_seen "$STATE_DIR/growing")" 180; then return 0; fi
+    log_status "waiting: $GROWTH"
     return 1
 }
 
@@ -152,15 +169,15 @@ place() {
     for try in 1 2 3; do
         # Again for each try: the container of a member that crashes is restarted a few times.
         await "$TARGET runs" member_runs
-        await "the volume of $TARGET has its size" has_had_time_to_grow
-        status "waiting: putting the backup onto the volume of $TARGET"
-        tell
-        if send && has_arrived && inside /dev/null mv "$FILE.part" "$FILE"; then return 0; fi
+        await "the volume of $TARGET has its size" volume_is_expanded
+        log_status "waiting: putting the backup onto the volume of $TARGET"
+        event_report_status
+        if send && has_arrived && exec_in_member /dev/null mv "$FILE.part" "$FILE"; then return 0; fi
         log "not there at try $try of 3: $KUBE_ERROR"
-        inside /dev/null rm -f "$FILE.part" || true
+        exec_in_member /dev/null rm -f "$FILE.part" || true
     done
     case $KUBE_ERROR in
-        *'No space left'*) KUBE_ERROR="$KUBE_ERROR. $MAKE_ROOM" ;;
+        *'No space left'*) KUBE_ERROR="$KUBE_ERROR. $NO_SPACE_HINT" ;;
     esac
     give_up place "the backup did not get onto the volume of $TARGET: $KUBE_ERROR"
 }
@@ -169,20 +186,20 @@ place() {
 # `dd of=` does, and still reports success. The shell around dd keeps the output open; the final `exit` stops it from becoming dd.
 send() {
     # shellcheck disable=SC2016 # the member's shell expands it
-    inside "$SNAPSHOT" sh -c 'dd of="$1" bs=1M conv=fsync; exit' sh "$FILE.part"
+    exec_in_member "$SNAPSHOT" sh -c 'dd of="$1" bs=1M conv=fsync; exit' sh "$FILE.part"
 }
 
 # has_arrived: whether the member reads what was sent.
 has_arrived() {
-    inside /dev/null sha256sum "$FILE.part" >"$STATE_DIR/there" || return 1
-    if [ "$(cut -c 1-64 "$STATE_DIR/there")" = "$(fact sha256)" ]; then return 0; fi
+    exec_in_member /dev/null sha256sum "$FILE.part" >"$STATE_DIR/there" || return 1
+    if [ "$(cut -c 1-64 "$STATE_DIR/there")" = "$(facts_get sha256)" ]; then return 0; fi
     KUBE_ERROR='it arrived damaged'
     return 1
 }
 
-# inside INPUT APPLET ARGS...: a program of the toolbox in the container of that member, with a file as its standard input; fails with
+# exec_in_member INPUT APPLET ARGS...: a program of the toolbox in the container of that member, with a file as its standard input; fails with
 # KUBE_ERROR. It has two minutes, and one more for each 240 MB of the backup, which is sent by one call and read by another.
-inside() {
+exec_in_member() {
     local input="$1" applet="$2" limit code=0
     shift 2
     limit=$((120 + $(stat -c %s "$SNAPSHOT" 2>/dev/null || echo 0) / 4194304))
@@ -199,36 +216,36 @@ inside() {
 # `pulumi up` brings that file, or another one. Where nothing happens soon the rollout says why.
 await_outcome() {
     local since
-    since=$(now)
-    until read_marker && is_settled; do
-        if is_held; then
-            take_away
-            give_up held "$TARGET holds the recovery: $(marker_get recovery-hold | cut -d : -f 2- | cut -c 2-)"
+    since=$(clock_now)
+    until cluster_state_read && is_settled; do
+        if is_blocked; then
+            delete_file
+            give_up held "$TARGET holds the recovery: $(cluster_state_get recovery-hold | cut -d : -f 2- | cut -c 2-)"
         fi
-        if is_over "$since" "$OUTCOME_SECONDS"; then
+        if clock_elapsed "$since" "$OUTCOME_SECONDS"; then
             log "the recovery has not come to its end; $FILE stays on the volume of $TARGET"
             return
         fi
-        status "waiting: $TARGET restores backup $(fact backup), unless a quorum turns up to object within a minute"
-        tell
+        log_status "waiting: $TARGET restores backup $(facts_get backup), unless a quorum turns up to object within a minute"
+        event_report_status
         sleep 1
     done
-    take_away
-    status "the recovery from backup $(fact backup) is done, or was refused"
-    read_file "$STATE_DIR/status" >"$VERDICT" || true
+    delete_file
+    log_status "the recovery from backup $(facts_get backup) is done, or was refused"
+    file_read "$STATE_DIR/status" >"$VERDICT" || true
 }
 
-# take_away: the file, or a part of it, from the volume of the member.
-take_away() {
-    inside /dev/null rm -f "$FILE" "$FILE.part" || log "$FILE stays on the volume of $TARGET: $KUBE_ERROR"
+# delete_file: the file, or a part of it, from the volume of the member.
+delete_file() {
+    exec_in_member /dev/null rm -f "$FILE" "$FILE.part" || log "$FILE stays on the volume of $TARGET: $KUBE_ERROR"
 }
 
-# is_held: whether the member has found something wrong with what is there now, and not only before it was there.
-is_held() {
-    case $(marker_get recovery-hold) in
-        "$RECOVERY: "*) is_over "$(seen_since "$STATE_DIR/held-since")" "$SICK_PATIENCE" ;;
+# is_blocked: whether the member has found something wrong with what is there now, and not only before it was there.
+is_blocked() {
+    case $(cluster_state_get recovery-hold) in
+        "$RECOVERY: "*) clock_elapsed "$(clock_first_seen "$STATE_DIR/blocked-since")" "$UNREADY_SECONDS" ;;
         *)
-            rm -f "$STATE_DIR/held-since"
+            rm -f "$STATE_DIR/blocked-since"
             return 1
             ;;
     esac

@@ -4,40 +4,51 @@
 set -eu
 
 SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
-for library in lib/env lib/file lib/kube job/event backup/lib/results lib/etcd lib/snapshot job/query job/result backup/lib/step backup/lib/source; do
-    # shellcheck source=/dev/null
-    . "$SCRIPTS_DIR/$library.sh"
-done
+. "$SCRIPTS_DIR/lib/env.sh"
+. "$SCRIPTS_DIR/lib/text.sh"
+. "$SCRIPTS_DIR/lib/file.sh"
+. "$SCRIPTS_DIR/lib/clock.sh"
+. "$SCRIPTS_DIR/lib/log.sh"
+. "$SCRIPTS_DIR/lib/pod.sh"
+. "$SCRIPTS_DIR/lib/kube.sh"
+. "$SCRIPTS_DIR/lib/etcd.sh"
+. "$SCRIPTS_DIR/lib/snapshot.sh"
+. "$SCRIPTS_DIR/job/event.sh"
+. "$SCRIPTS_DIR/job/query.sh"
+. "$SCRIPTS_DIR/backup/lib/facts.sh"
+. "$SCRIPTS_DIR/backup/lib/results.sh"
+. "$SCRIPTS_DIR/backup/lib/step.sh"
+. "$SCRIPTS_DIR/backup/lib/source.sh"
 
 : "${POD_UID:?}"
 
 # main: one snapshot.
 main() {
     local problem
-    begin
-    find_source
-    refuse_without_room
-    note taken "$(date -u +%Y-%m-%dT%H:%M:%SZ)"
-    note time "$(date -u +%s)"
+    step_begin
+    source_await
+    source_check_free_space
+    facts_set taken "$(date -u +%Y-%m-%dT%H:%M:%SZ)"
+    facts_set time "$(date -u +%s)"
     log "saving from $SOURCE"
-    if ! save_snapshot; then
-        fail save "no snapshot came from $SOURCE: $CTL_ERROR. Nothing was uploaded; backups of before are untouched"
+    if ! source_save_snapshot; then
+        step_fail save "no snapshot came from $SOURCE: $CTL_ERROR. Nothing was uploaded; backups of before are untouched"
     fi
-    problem=$(examine "$SNAPSHOT")
-    if [ -n "$problem" ]; then fail save "$problem. It came so from $SOURCE, and was not uploaded; backups of before are untouched"; fi
-    note_snapshot
-    log "saved $(fact size) bytes, revision $(fact revision), $(fact keys) keys"
+    problem=$(snapshot_check "$SNAPSHOT")
+    if [ -n "$problem" ]; then step_fail save "$problem. It came so from $SOURCE, and was not uploaded; backups of before are untouched"; fi
+    record_snapshot
+    log "saved $(facts_get size) bytes, revision $(facts_get revision), $(facts_get keys) keys"
 }
 
-# note_snapshot: what the other steps compare with.
-note_snapshot() {
-    note source "$SOURCE"
-    note cluster "$CLUSTER"
-    note pod "$POD_UID"
-    note size "$(stat -c %s "$SNAPSHOT")"
-    note sha256 "$(sha256sum "$SNAPSHOT" | cut -c 1-64)"
-    note revision "$(awk -F ', ' 'NF > 2 { print $2; exit }' "$STATE_DIR/snapshot-status")"
-    note keys "$(awk -F ', ' 'NF > 2 { print $3; exit }' "$STATE_DIR/snapshot-status")"
+# record_snapshot: what the other steps compare with.
+record_snapshot() {
+    facts_set source "$SOURCE"
+    facts_set cluster "$CLUSTER"
+    facts_set pod "$POD_UID"
+    facts_set size "$(stat -c %s "$SNAPSHOT")"
+    facts_set sha256 "$(sha256sum "$SNAPSHOT" | cut -c 1-64)"
+    facts_set revision "$(awk -F ', ' 'NF > 2 { print $2; exit }' "$STATE_DIR/snapshot-status")"
+    facts_set keys "$(awk -F ', ' 'NF > 2 { print $3; exit }' "$STATE_DIR/snapshot-status")"
 }
 
 main "$@"

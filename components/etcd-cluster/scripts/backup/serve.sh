@@ -5,10 +5,9 @@
 set -eu
 
 SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
-for library in lib/env lib/file; do
-    # shellcheck source=/dev/null
-    . "$SCRIPTS_DIR/$library.sh"
-done
+. "$SCRIPTS_DIR/lib/env.sh"
+. "$SCRIPTS_DIR/lib/file.sh"
+. "$SCRIPTS_DIR/lib/log.sh"
 
 RESULTS_DIR=${RESULTS_DIR:-/results}
 WWW=$STATE_DIR/www
@@ -32,7 +31,7 @@ main() {
 
 # result KEY: what was noted last under that key, or nothing.
 result() {
-    read_file "$RESULTS_DIR/$1"
+    file_read "$RESULTS_DIR/$1"
 }
 
 # metric NAME VALUE HELP [LABEL]: one gauge; none without a value.

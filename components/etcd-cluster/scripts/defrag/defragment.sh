@@ -12,10 +12,18 @@
 set -eu
 
 SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
-for library in lib/env lib/file lib/kube job/event lib/etcd lib/membership job/query job/result defrag/databases; do
-    # shellcheck source=/dev/null
-    . "$SCRIPTS_DIR/$library.sh"
-done
+. "$SCRIPTS_DIR/lib/env.sh"
+. "$SCRIPTS_DIR/lib/text.sh"
+. "$SCRIPTS_DIR/lib/file.sh"
+. "$SCRIPTS_DIR/lib/clock.sh"
+. "$SCRIPTS_DIR/lib/log.sh"
+. "$SCRIPTS_DIR/lib/pod.sh"
+. "$SCRIPTS_DIR/lib/kube.sh"
+. "$SCRIPTS_DIR/lib/etcd.sh"
+. "$SCRIPTS_DIR/lib/membership.sh"
+. "$SCRIPTS_DIR/job/event.sh"
+. "$SCRIPTS_DIR/job/query.sh"
+. "$SCRIPTS_DIR/defrag/databases.sh"
 
 LONGEST=${LONGEST:-600}                   # seconds that one database may take; live.sh is as patient
 PAUSE=${PAUSE:-30}                        # seconds between two members
@@ -28,25 +36,25 @@ main() {
     trap 'exit 143' TERM INT
     mkdir -p "$STATE_DIR"
     HANDED=0 SINCE='' DONE='' FULL=''
-    if ! look; then
+    if ! databases_read; then
         finish "nothing was defragmented: $WHY. The next run looks again"
         return
     fi
-    if has_alarm NOSPACE; then forget_history; fi
-    while find_candidate; do
-        if [ "$ROLE" = leader ] && [ "$STS_REPLICAS" -gt 1 ]; then hand_over; else defragment; fi
-        await_well
+    if databases_has_alarm NOSPACE; then compact_history; fi
+    while databases_next_candidate; do
+        if [ "$ROLE" = leader ] && [ "$STS_REPLICAS" -gt 1 ]; then transfer_leadership; else defragment; fi
+        await_healthy
     done
-    if has_alarm NOSPACE; then take_alarm_back; fi
+    if databases_has_alarm NOSPACE; then disarm_alarm; fi
     finish "${DONE:-no database is worth it}"
 }
 
-# forget_history: all revisions but the newest, where history is forgotten after a while anyway.
-forget_history() {
+# compact_history: all revisions but the newest, where history is forgotten after a while anyway.
+compact_history() {
     if [ "$COMPACTION" = off ]; then return 0; fi
-    read_revision || fail compaction "$VOTER does not tell its revision: $CTL_ERROR. Nothing was changed"
+    databases_read_revision || fail compaction "$VOTER does not tell its revision: $CTL_ERROR. Nothing was changed"
     log "alarm NOSPACE: forgetting everything before revision $REVISION"
-    if ! ask "$LONGEST" "$VOTER" compact --physical "$REVISION" >/dev/null; then
+    if ! query_etcd "$LONGEST" "$VOTER" compact --physical "$REVISION" >/dev/null; then
         case $CTL_ERROR in
             *'has been compacted'*) ;;
             *) fail compaction "history was not forgotten: $CTL_ERROR. Nothing else was changed" ;;
@@ -54,16 +62,16 @@ forget_history() {
         return 0
     fi
     # How much of a database is in use is known only a while after that.
-    FULL=" $(ordinals "$STS_REPLICAS" | tr '\n' ' ')"
-    await_well
+    FULL=" $(pod_ordinals "$STS_REPLICAS" | tr '\n' ' ')"
+    await_healthy
 }
 
-# hand_over: another member leads from now on. All followers went first, so that its own database is not worth it any more.
-hand_over() {
+# transfer_leadership: another member leads from now on. All followers went first, so that its own database is not worth it any more.
+transfer_leadership() {
     local id
     CTL_ERROR=''
-    id=$(members_of_this_set | awk -v leader="$CANDIDATE" '$1 != leader { id = $2 } END { print id }')
-    if [ "$HANDED" -ge 3 ] || ! ask 10 "$(client_url_of "$CANDIDATE")" move-leader "$id" >/dev/null; then
+    id=$(membership_own_members | awk -v leader="$CANDIDATE" '$1 != leader { id = $2 } END { print id }')
+    if [ "$HANDED" -ge 3 ] || ! query_etcd 10 "$(pod_client_url "$CANDIDATE")" move-leader "$id" >/dev/null; then
         fail leader "$SET_NAME-$CANDIDATE goes on leading, so its database stays as it is: ${CTL_ERROR:-it was handed leadership again and again}"
     fi
     HANDED=$((HANDED + 1))
@@ -73,43 +81,43 @@ hand_over() {
 # defragment: the database of CANDIDATE.
 defragment() {
     log "defragmenting $SET_NAME-$CANDIDATE: $((TOTAL / 1000000)) MB, of which $((USED / 1000000)) MB are in use"
-    if ! ask "$LONGEST" "$(client_url_of "$CANDIDATE")" defrag >/dev/null; then
+    if ! query_etcd "$LONGEST" "$(pod_client_url "$CANDIDATE")" defrag >/dev/null; then
         fail defragment "$SET_NAME-$CANDIDATE was not defragmented: $CTL_ERROR. Its data is what it was, and no other member was touched after it"
     fi
-    has_done "$SET_NAME-$CANDIDATE had $((TOTAL / 1000000)) MB for $((USED / 1000000)) MB"
+    add_to_summary "$SET_NAME-$CANDIDATE had $((TOTAL / 1000000)) MB for $((USED / 1000000)) MB"
     FULL=$(printf '%s' "$FULL" | sed "s/ $CANDIDATE / /")
-    SINCE=$(now)
+    SINCE=$(clock_now)
 }
 
-# await_well: until one more member can pause, and the one before has had its time.
-await_well() {
+# await_healthy: until one more member can pause, and the one before has had its time.
+await_healthy() {
     local began
-    began=$(now)
-    until look && { [ -z "$SINCE" ] || is_over "$SINCE" "$PAUSE"; }; do
-        if is_over "$began" "$PATIENCE"; then
+    began=$(clock_now)
+    until databases_read && { [ -z "$SINCE" ] || clock_elapsed "$SINCE" "$PAUSE"; }; do
+        if clock_elapsed "$began" "$PATIENCE"; then
             fail unwell "$WHY, for $PATIENCE s. No other member was touched; the next run looks again"
         fi
         sleep 1
     done
 }
 
-# take_alarm_back: when every database has room again. Otherwise it is data that fills it, and only a person can tell what may go.
-take_alarm_back() {
+# disarm_alarm: when every database has room again. Otherwise it is data that fills it, and only a person can tell what may go.
+disarm_alarm() {
     local full
-    full=$(lacks_room)
+    full=$(databases_without_free_space)
     if [ -n "$full" ]; then
         fail room "writes are refused, and that stays so: there is no room beside the database of $full to write it anew without its history. Nothing is lost. Enlarge the volumes (storageSize); see docs/operations.md, 'The database is full'"
     fi
-    full=$(near_quota)
+    full=$(databases_near_quota)
     if [ -n "$full" ]; then
         fail full "writes are refused, and that stays so: $full of the quota are in use by data, not by history. Nothing is lost. Delete keys, or raise quotaBackendBytes; see docs/operations.md, 'The database is full'"
     fi
-    ask 10 "$VOTER" alarm disarm >/dev/null || fail alarm "alarm NOSPACE was not taken back: $CTL_ERROR"
-    has_done 'alarm NOSPACE was taken back, and writes go on'
+    query_etcd 10 "$VOTER" alarm disarm >/dev/null || fail alarm "alarm NOSPACE was not taken back: $CTL_ERROR"
+    add_to_summary 'alarm NOSPACE was taken back, and writes go on'
 }
 
-# has_done TEXT: for what is said in the end.
-has_done() {
+# add_to_summary TEXT: for what is said in the end.
+add_to_summary() {
     if [ -n "$DONE" ]; then DONE="$DONE; $1"; else DONE=$1; fi
 }
 
@@ -122,7 +130,7 @@ finish() {
 # fail CAUSE TEXT: ends the run. CAUSE is one word; the text says what happened, what is safe and what to do.
 fail() {
     finish "$1: $2"
-    tell_run Warning DefragmentationFailed "$1: $2"
+    event_emit_result Warning DefragmentationFailed "$1: $2"
     exit 1
 }
 

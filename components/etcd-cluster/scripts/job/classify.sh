@@ -1,9 +1,11 @@
 #!/bin/sh
 # What a text of Kubernetes' means for whoever waits: `final`, it stays so until a person changes something, or `wait`, it may heal by
-# itself. In doubt it is `wait`. Text in, word out; nobody is asked. Sourced, never run.
+# itself. In doubt it is `wait`. Text in, word out; nobody is asked.
+#
+# Sets: no globals
 
-# admission_verdict TEXT: of why an object was not made. A quota that is used up is given back by others, and a webhook that is away comes back.
-admission_verdict() {
+# classify_admission TEXT: of why an object was not made. A quota that is used up is given back by others, and a webhook that is away comes back.
+classify_admission() {
     case $1 in
         *'exceeded quota'* | *'status unknown for quota'* | *'insufficient quota'*) echo wait ;;
         *'failed calling webhook'* | *'failed to call webhook'* | *'error looking up service account'*) echo wait ;;
@@ -13,8 +15,8 @@ admission_verdict() {
     esac
 }
 
-# image_verdict TEXT: of why an image was not pulled. A registry that is away, or that has served too much, comes back; and a node gets room.
-image_verdict() {
+# classify_image TEXT: of why an image was not pulled. A registry that is away, or that has served too much, comes back; and a node gets room.
+classify_image() {
     case $1 in
         *' 429'* | *toomanyrequests* | *'oo many requests'* | *'oo Many Requests'* | *'rate limit'*) echo wait ;;
         *imeout* | *'deadline exceeded'* | *'context canceled'* | *'connection re'* | *'no such host'* | *'no route to host'*) echo wait ;;
@@ -27,8 +29,8 @@ image_verdict() {
     esac
 }
 
-# issuer_verdict TEXT: of why a certificate was not issued.
-issuer_verdict() {
+# classify_issuer TEXT: of why a certificate was not issued.
+classify_issuer() {
     case $1 in
         *'Referenced "'*'" not found'*) echo final ;;
         Denied* | InvalidRequest*) echo final ;;
@@ -36,8 +38,8 @@ issuer_verdict() {
     esac
 }
 
-# class_verdict TEXT: of why no volume was provisioned.
-class_verdict() {
+# classify_storage_class TEXT: of why no volume was provisioned.
+classify_storage_class() {
     case $1 in
         *'storageclass.storage.k8s.io "'*'" not found'*) echo final ;;
         *) echo wait ;;

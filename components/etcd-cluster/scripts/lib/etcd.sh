@@ -1,57 +1,64 @@
 #!/bin/sh
-# shellcheck disable=SC2034 # what is set here is read by the scripts that source this file
-# How etcd is asked: the local one and the other members, with a login and without. Sourced, never run.
+# shellcheck disable=SC2034 # other modules read these globals
+# How etcd is asked: the local one and the other members, with a login and without.
+#
+# Sets: CLUSTER CTL_ERROR HAS_LEADER IS_LEADER IS_LEARNER LIST SERVER_ID SERVER_VERSION VOTER
 
 CTL_ERROR=''      # why the last call failed
 
-# ctl ENDPOINT ARGS...: etcdctl as root against one endpoint. The password travels in the environment of that one
+# etcd_http_get URL [SECONDS]: prints what a local or peer HTTP endpoint answers; fails on any status but 200, and after SECONDS (default 3).
+etcd_http_get() {
+    timeout "${2:-3}" wget -q -O - "$1" 2>/dev/null
+}
+
+# etcd_ctl ENDPOINT ARGS...: etcdctl as root against one endpoint. The password travels in the environment of that one
 # process, never in its arguments. A cluster whose auth is still off ignores it.
-ctl() {
-    local endpoint="$1" code=0
-    shift
-    ETCDCTL_USER=root ETCDCTL_PASSWORD=$(cat "$PASSWORD_FILE") \
+etcd_ctl() {
+    etcd_ctl_with_password "$PASSWORD_FILE" "$@"
+}
+
+# etcd_ctl_with_password FILE ENDPOINT ARGS...: the same with the root password in FILE.
+etcd_ctl_with_password() {
+    local file="$1" endpoint="$2" code=0
+    shift 2
+    ETCDCTL_USER=root ETCDCTL_PASSWORD=$(cat "$file") \
         timeout 9 etcdctl --endpoints="$endpoint" --dial-timeout=2s --command-timeout=5s "$@" \
         2>"$STATE_DIR/ctl-error.$$" || code=$?
     case $code in
         0) return 0 ;;
         124 | 143) CTL_ERROR='no answer from etcd within 9 s' ;;
-        *) CTL_ERROR=$(ctl_error) ;;
+        *) CTL_ERROR=$(etcd_ctl_error) ;;
     esac
     return 1
 }
 
-# ctl_error: the last line that etcdctl printed as an error, without its client library's JSON log.
-ctl_error() {
+# etcd_ctl_error: the last line that etcdctl printed as an error, without its client library's JSON log.
+etcd_ctl_error() {
     local text
     text=$(grep -v '^{' "$STATE_DIR/ctl-error.$$" | tail -n 1 | cut -c 1-300)
     printf '%s' "${text:-no answer from etcd in time}"
 }
 
-# read_list ENDPOINT: sets LIST, linearizable, from one voter, and CLUSTER, the ID of the cluster that it is about. Before 3.5 the list
+# etcd_read_members ENDPOINT: sets LIST, linearizable, from one voter, and CLUSTER, the ID of the cluster that it is about. Before 3.5 the list
 # itself may be stale; a linearizable read on the same endpoint first makes it as new as that read.
-read_list() {
+etcd_read_members() {
     case ${SERVER_VERSION:=$(etcd --version | awk '/^etcd Version:/ { print $3 }')}${JOIN_EXISTING:+ foreign} in
-        3.4.* | *foreign) ctl "$1" get --limit=1 --keys-only / >/dev/null || return 1 ;;
+        3.4.* | *foreign) etcd_ctl "$1" get --limit=1 --keys-only / >/dev/null || return 1 ;;
     esac
-    ctl "$1" member list -w fields >"$STATE_DIR/list.$$" || return 1
-    CLUSTER=$(hex "$(awk '$1 == "\"ClusterID\"" { print $3; exit }' "$STATE_DIR/list.$$")")
-    LIST=$(lines_of_fields <"$STATE_DIR/list.$$" | with_hex_ids)
+    etcd_ctl "$1" member list -w fields >"$STATE_DIR/list.$$" || return 1
+    CLUSTER=$(text_hex "$(awk '$1 == "\"ClusterID\"" { print $3; exit }' "$STATE_DIR/list.$$")")
+    LIST=$(etcd_parse_members <"$STATE_DIR/list.$$" | etcd_ids_to_hex)
 }
 
-# with_hex_ids: lines of a list whose IDs are decimal, with IDs as etcd prints them.
-with_hex_ids() {
+# etcd_ids_to_hex: lines of a list whose IDs are decimal, with IDs as etcd prints them.
+etcd_ids_to_hex() {
     local id rest
-    while IFS=, read -r id rest; do printf '%s,%s\n' "$(hex "$id")" "$rest"; done
+    while IFS=, read -r id rest; do printf '%s,%s\n' "$(text_hex "$id")" "$rest"; done
 }
 
-# hex DECIMAL: an ID as etcd prints it.
-hex() {
-    if is_number "$1"; then printf '%x' "$1"; fi
-}
-
-# lines_of_fields: what `member list -w fields` prints of each member as one line; see membership.sh. IDs stay decimal: they are too
+# etcd_parse_members: what `member list -w fields` prints of each member as one line; see membership.sh. IDs stay decimal: they are too
 # long for the numbers of awk.
-lines_of_fields() {
+etcd_parse_members() {
     awk '
         function flush() {
             if (id != "") printf "%s, %s, %s, %s, %s, %s\n", id, name == "" ? "unstarted" : "started", name, peers, clients, learner
@@ -66,63 +73,70 @@ lines_of_fields() {
         END { flush() }'
 }
 
-# serves ORDINAL: whether that member is a voter with a quorum behind it, as it says itself; three seconds at most. One that was made by hand,
+# etcd_serves ORDINAL [OPTION]: whether that member is a voter with a quorum behind it, as it says itself; three seconds at most. One that was made by hand,
 # and is being adopted, says so at its client port alone. Under alarm CORRUPT nobody does, lest a new member copies the wrong data; but members can
-# still leave, and who counts votes for that sets DESPITE_CORRUPT.
-serves() {
-    fetch "$(metrics_url_of "$1")/readyz${DESPITE_CORRUPT:+?exclude=data_corruption}" >/dev/null ||
-        { [ -n "${ADOPT:-}" ] && fetch "$(client_url_of "$1")/health" | grep -q '"health": *"true"'; }
+# still leave, and who counts votes for that passes --ignore-corruption. --quick waits for one second only.
+etcd_serves() {
+    local check=readyz seconds=3
+    case ${2:-} in
+        --ignore-corruption) check='readyz?exclude=data_corruption' ;;
+        --quick) seconds=1 ;;
+    esac
+    etcd_http_get "$(pod_metrics_url "$1")/$check" "$seconds" >/dev/null ||
+        { [ -n "${ADOPT:-}" ] && etcd_http_get "$(pod_client_url "$1")/health" "$seconds" | grep -q '"health": *"true"'; }
 }
 
-# serving ORDINALS...: prints those of these members that serve, in order. All are asked at the same time, so that it takes three
+# etcd_serving [OPTION] ORDINALS...: prints those of these members that serve, in order. All are asked at the same time, so that it takes three
 # seconds however many are silent.
-serving() {
-    local i
+etcd_serving() {
+    local i option=''
+    case ${1:-} in
+        --*) option=$1 && shift ;;
+    esac
     {
         for i in "$@"; do
-            if serves "$i"; then echo "$i"; fi &
+            if etcd_serves "$i" "$option"; then echo "$i"; fi &
         done
         wait
     } | sort -n
 }
 
-# others COUNT: prints the ordinals below COUNT but our own.
-others() {
-    local i
-    for i in $(ordinals "$1"); do
-        if [ "$i" != "$ORDINAL" ]; then echo "$i"; fi
-    done
+# etcd_has_quorum: whether this member can prove that a quorum is behind it: a leader that is suddenly alone calls itself one for another second or
+# two, and what is written into the marker is for good. etcd itself is asked, without a name server.
+etcd_has_quorum() {
+    etcd_http_get "$LOCAL_METRICS_URL/readyz?exclude=data_corruption" >/dev/null
 }
 
-# client_urls ORDINALS...: prints the client URL of each, one a line.
-client_urls() {
-    local i
-    for i in "$@"; do printf '%s\n' "$(client_url_of "$i")"; done
+# etcd_others_have_quorum COUNT: whether any other of so many ordinals serves, and so has a quorum behind it. It says so without a login: who
+# has another password is a quorum all the same.
+etcd_others_have_quorum() {
+    # shellcheck disable=SC2046 # one word an ordinal
+    [ -n "$(etcd_serving $(pod_other_ordinals "$1"))" ]
 }
 
-# ask_others COUNT [CLUSTER_ID]: sets LIST, CLUSTER and VOTER (the endpoint that answered), asking the other ordinals below COUNT, and then
+# etcd_ask_others COUNT [CLUSTER_ID [OPTION]]: sets LIST, CLUSTER and VOTER (the endpoint that answered), asking the other ordinals below COUNT, and then
 # members of the foreign cluster that is to be joined, if there is one; a learner cannot answer, so whoever does is a voter and has a quorum
 # behind it. An answer is evidence only about the cluster that gave it, so with CLUSTER_ID only members of that one count. Fails, with
 # CTL_ERROR, if nobody does.
-ask_others() {
+etcd_ask_others() {
     local asked
-    asked=$(others "$1")
+    asked=$(pod_other_ordinals "$1")
     CTL_ERROR='there is no other member to ask'
     if [ -z "$asked${JOIN_EXISTING:-}" ]; then return 1; fi
     CTL_ERROR='no other member serves'
     # shellcheck disable=SC2046,SC2086 # one word an ordinal, and a URL
-    for VOTER in $(client_urls $(serving $asked)) ${JOIN_EXISTING:-}; do
-        if ! read_list "$VOTER"; then continue; fi
+    for VOTER in $(pod_client_urls $(etcd_serving ${3:-} $asked)) ${JOIN_EXISTING:-}; do
+        if ! etcd_read_members "$VOTER"; then continue; fi
         if [ -z "${2:-}" ] || [ "$CLUSTER" = "$2" ]; then return 0; fi
         CTL_ERROR="$VOTER is of another cluster, $CLUSTER"
     done
     return 1
 }
 
-# read_metrics [URL]: sets HAS_LEADER, IS_LEADER, IS_LEARNER (0 or 1) and SERVER_ID (hex) of the etcd whose metrics are there, which is the
+# etcd_read_metrics [URL]: sets HAS_LEADER, IS_LEADER, IS_LEARNER (0 or 1) and SERVER_ID (hex) of the etcd whose metrics are there, which is the
 # local one if none is named. Needs no login.
-read_metrics() {
-    fetch "${1:-$LOCAL_METRICS_URL}/metrics" >"$STATE_DIR/metrics.$$" || return 1
+etcd_read_metrics() {
+    etcd_http_get "${1:-$LOCAL_METRICS_URL}/metrics" >"$STATE_DIR/metrics.$$" || return 1
     # shellcheck disable=SC2046 # four words by construction
     set -- $(awk '
         !/^etcd_server_i?[dhs]/ { next }

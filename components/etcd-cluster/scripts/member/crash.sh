@@ -1,13 +1,15 @@
 #!/bin/sh
-# Why etcd crashed, and the repair of a member whose data is corrupt. Sourced by start.sh, never run.
+# Why etcd crashed, and the repair of a member whose data is corrupt.
+#
+# Sets: no globals
 
 VISIBLE_CRASHES=${VISIBLE_CRASHES:-3}     # so many end the container; after that CrashLoopBackOff would delay a repair or a restore by minutes
-MOST_REPAIRS=3                            # per volume: a disk that keeps corrupting data must be replaced
+MAX_REPAIRS=3                            # per volume: a disk that keeps corrupting data must be replaced
 VERDICT=${VERDICT:-/dev/termination-log}  # shown by `kubectl describe pod`, and read by the rollout
 
-# relay_log: copies etcd's log to the container's, and keeps the first lines that say why it died: fatal entries in each of its log
+# crash_relay_log: copies etcd's log to the container's, and keeps the first lines that say why it died: fatal entries in each of its log
 # formats, Go's panics, and a frame of bbolt in the goroutine that panicked. All are anchored, so that no key or value can pass for one.
-relay_log() {
+crash_relay_log() {
     awk -v kept="$STATE_DIR/fatal" '
         { print; fflush() }
         /^goroutine / { stacks++ }
@@ -17,8 +19,8 @@ relay_log() {
         }' >&2
 }
 
-# is_crash STATUS: whether etcd failed. With 0 it was removed from the cluster, and with 143 a duty stopped it.
-is_crash() {
+# crash_is_failure STATUS: whether etcd failed. With 0 it was removed from the cluster, and with 143 a duty stopped it.
+crash_is_failure() {
     case $1 in
         '' | 0 | 143) return 1 ;;
     esac
@@ -27,7 +29,7 @@ is_crash() {
 # crash_cause STATUS: prints memory, disk, flag, version, inconsistent, corrupt or unknown. Causes outside the data come first, because
 # only `corrupt` may cost the member its data.
 crash_cause() {
-    case $1:$(write_proof 2>/dev/null || echo 'cannot write:')$(read_file "$STATE_DIR/fatal") in
+    case $1:$(volume_test_write 2>/dev/null || echo 'cannot write:')$(file_read "$STATE_DIR/fatal") in
         137:* | *'out of memory'* | *'cannot allocate memory'*) echo memory ;;
         *':cannot write:'* | *'no space left'* | *'quota exceeded'* | *'read-only file system'* | *'input/output error'* | *'permission denied'*) echo disk ;;
         *'verify flags'* | *'environment variable'* | *'cipher suite'* | *'unrecognized level'*) echo flag ;;
@@ -46,7 +48,7 @@ crash_cause() {
 # that Kubernetes counts one event instead of dropping many.
 crash_message() {
     local error text
-    error=$(read_file "$STATE_DIR/fatal" | sed 's/^.*"msg":"//; s/","stacktrace.*//; s/",.*"error":"/: /; s/"}$//; s/\\"/"/g; q' | cut -c 1-160)
+    error=$(file_read "$STATE_DIR/fatal" | sed 's/^.*"msg":"//; s/","stacktrace.*//; s/",.*"error":"/: /; s/"}$//; s/\\"/"/g; q' | cut -c 1-160)
     if [ -n "$error" ]; then error=" ($error)"; fi
     case $1 in
         memory) text="etcd was killed (exit $2), probably out of memory: the limit is ${MEMORY_LIMIT_MIB:-?}Mi. The data is safe. Raise resources.limits.memory and run pulumi up" ;;
@@ -54,61 +56,61 @@ crash_message() {
         flag) text="etcd rejects a flag$error. The data is safe. Correct etcdFlags and run pulumi up" ;;
         version) text="this etcd version does not fit the data or the other members$error. The data is safe. Set version back and run pulumi up" ;;
         inconsistent) text="etcd found data inconsistency with peers: one member holds other data than the rest. Nothing was changed. Find it as in docs/operations.md, 'Alarm CORRUPT'" ;;
-        corrupt) text="the WAL or database on this volume is corrupt$error. $(repair_outlook)" ;;
+        corrupt) text="the WAL or database on this volume is corrupt$error. $(crash_repair_outlook)" ;;
         *) text="etcd exited with status $2$error. Nothing was changed. Read kubectl logs $POD_NAME -c etcd" ;;
     esac
     printf '%s' "CRASHED: $text. See docs/operations.md, 'etcd keeps crashing'."
 }
 
-# repair_outlook: prints what will become of corrupt data.
-repair_outlook() {
-    if [ "$(repairs_done)" -lt "$MOST_REPAIRS" ]; then
+# crash_repair_outlook: prints what will become of corrupt data.
+crash_repair_outlook() {
+    if [ "$(crash_repair_count)" -lt "$MAX_REPAIRS" ]; then
         printf 'Once the other members have a quorum, which takes a cluster of three, corrupt ones are rebuilt one at a time; until then its data is left alone'
     else
-        printf 'It was rebuilt %s times already, so the disk is suspect: delete PVC datadir-%s and the pod' "$MOST_REPAIRS" "$POD_NAME"
+        printf 'It was rebuilt %s times already, so the disk is suspect: delete PVC datadir-%s and the pod' "$MAX_REPAIRS" "$POD_NAME"
     fi
 }
 
-# repairs_done: prints how often the member on this volume was rebuilt because of corruption.
-repairs_done() {
-    first_line "$DATA_ROOT/repairs"
-    if is_number "$LINE"; then echo "$LINE"; else echo 0; fi
+# crash_repair_count: prints how often the member on this volume was rebuilt because of corruption.
+crash_repair_count() {
+    file_first_line "$DATA_ROOT/repairs"
+    if text_is_number "$LINE"; then echo "$LINE"; else echo 0; fi
 }
 
-# report_crash STATUS SECONDS: etcd has failed after that long. Ends the container for the first few crashes, so that the kubelet counts
+# crash_report STATUS SECONDS: etcd has failed after that long. Ends the container for the first few crashes, so that the kubelet counts
 # them. Like the kubelet, it starts counting again after ten good minutes.
-report_crash() {
+crash_report() {
     local cause count=0 previous='' earlier
     cause=$(crash_cause "$1")
     # A join that lost a race against another is retried, and is no fault.
     if [ "$cause" = unknown ] && [ ! -d "$DATA_DIR/member/wal" ]; then return 0; fi
     # shellcheck disable=SC2034 # the cause before the previous one drops out
     if [ "$2" -lt 600 ] && [ -e "$STATE_DIR/crashes" ]; then read -r count previous earlier <"$STATE_DIR/crashes"; fi
-    write_file "$STATE_DIR/crashes" "$((count + 1)) $cause $previous"
-    status "$(crash_message "$cause" "$1")"
+    file_write "$STATE_DIR/crashes" "$((count + 1)) $cause $previous"
+    log_status "$(crash_message "$cause" "$1")"
     if [ "$count" -ge "$VISIBLE_CRASHES" ]; then return 0; fi
-    read_file "$STATE_DIR/status" >"$VERDICT" || true
+    file_read "$STATE_DIR/status" >"$VERDICT" || true
     exit "$1"
 }
 
-# claim_repair: succeeds when the data here is to be quarantined as corrupt: etcd said so at two crashes in a row, a quorum serves without
-# it, and no other member is being repaired. A learner's crashes are for join_failed.
-claim_repair() {
+# crash_claim_repair: succeeds when the data here is to be quarantined as corrupt: etcd said so at two crashes in a row, a quorum serves without
+# it, and no other member is being repaired. A learner's crashes are for data_join_failed.
+crash_claim_repair() {
     local count causes last
-    if ! is_crash "$(read_file "$STATE_DIR/exited")" || [ ! -e "$STATE_DIR/crashes" ] || [ -e "$DATA_ROOT/joining" ] || [ -e "$DATA_ROOT/recovering" ]; then return 1; fi
+    if ! crash_is_failure "$(file_read "$STATE_DIR/exited")" || [ ! -e "$STATE_DIR/crashes" ] || [ -e "$DATA_ROOT/joining" ] || [ -e "$DATA_ROOT/recovering" ]; then return 1; fi
     read -r count causes <"$STATE_DIR/crashes"
-    if [ "$causes" != 'corrupt corrupt' ] || [ "$(repairs_done)" -ge "$MOST_REPAIRS" ] || ! ask_cluster; then return 1; fi
-    last=$(marker_get repair)
-    if is_number "$last" && [ "$last" != "$ORDINAL" ] && [ "$last" -lt "$STS_REPLICAS" ] && ! serves "$last"; then
+    if [ "$causes" != 'corrupt corrupt' ] || [ "$(crash_repair_count)" -ge "$MAX_REPAIRS" ] || ! disk_ask_cluster; then return 1; fi
+    last=$(cluster_state_get repair)
+    if text_is_number "$last" && [ "$last" != "$ORDINAL" ] && [ "$last" -lt "$STS_REPLICAS" ] && ! etcd_serves "$last"; then
         log "the repair of $POD_NAME waits until $SET_NAME-$last, which is being repaired, serves"
         return 1
     fi
-    marker_set repair "$ORDINAL" "$(marker_get version)" && write_durable "$DATA_ROOT/repairs" $(($(repairs_done) + 1)) || return 1
-    write_file "$STATE_DIR/crashes" "$count"
+    cluster_state_set repair "$ORDINAL" "$(cluster_state_get version)" && file_write_durable "$DATA_ROOT/repairs" $(($(crash_repair_count) + 1)) || return 1
+    file_write "$STATE_DIR/crashes" "$count"
     log "the data of $POD_NAME is corrupt and the others have a quorum: quarantining it to rejoin as a learner"
 }
 
-# release_repair: a duty of a voter, with a marker just read: its own repair is over.
-release_repair() {
-    if [ "$(marker_get repair)" = "$ORDINAL" ]; then marker_set repair '' || true; fi
+# crash_release_repair: a duty of a voter, with a marker just read: its own repair is over.
+crash_release_repair() {
+    if [ "$(cluster_state_get repair)" = "$ORDINAL" ]; then cluster_state_set repair '' || true; fi
 }

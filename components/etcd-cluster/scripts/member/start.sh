@@ -29,43 +29,82 @@
 #      disk and no etcd ever ran on it
 #  14  none, formed, my entry otherwise                   remove it (if a quorum stays), then 12
 #
-# 9 and 10 are `form` (lib/formation.sh), 11 to 14 `join` (lib/join.sh). Deciding and duties run in the background, so that TERM
+# 9 and 10 are `bootstrap_step` (lib/formation.sh), 11 to 14 `join_step` (lib/join.sh). Deciding and duties run in the background, so that TERM
 # is answered at once at every point.
 set -eu
 
 SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
-for library in member/process lib/env lib/file member/expiry lib/kube lib/etcd lib/membership lib/pvc member/volume member/data member/recovery/generation member/recovery/fence member/recovery/epoch member/identity member/bootstrap/report member/bootstrap/bootstrap member/bootstrap/learner member/bootstrap/adoption member/bootstrap/join member/reconcile/auth lib/v2 lib/request member/recovery/recovery lib/snapshot member/recovery/restore member/reconcile/publish member/reconcile/address lib/downgrade member/reconcile/surplus member/reconcile/reconcile member/crash member/launch; do
-    # shellcheck source=/dev/null
-    . "$SCRIPTS_DIR/$library.sh"
-done
+. "$SCRIPTS_DIR/member/process.sh"
+. "$SCRIPTS_DIR/lib/env.sh"
+. "$SCRIPTS_DIR/lib/text.sh"
+. "$SCRIPTS_DIR/lib/file.sh"
+. "$SCRIPTS_DIR/lib/clock.sh"
+. "$SCRIPTS_DIR/lib/log.sh"
+. "$SCRIPTS_DIR/lib/pod.sh"
+. "$SCRIPTS_DIR/lib/kube.sh"
+. "$SCRIPTS_DIR/lib/cluster-state.sh"
+. "$SCRIPTS_DIR/lib/request.sh"
+. "$SCRIPTS_DIR/lib/etcd.sh"
+. "$SCRIPTS_DIR/lib/membership.sh"
+. "$SCRIPTS_DIR/lib/pvc.sh"
+. "$SCRIPTS_DIR/lib/snapshot.sh"
+. "$SCRIPTS_DIR/member/volume.sh"
+. "$SCRIPTS_DIR/member/expiry.sh"
+. "$SCRIPTS_DIR/member/disk.sh"
+. "$SCRIPTS_DIR/member/plan.sh"
+. "$SCRIPTS_DIR/member/data.sh"
+. "$SCRIPTS_DIR/member/crash.sh"
+. "$SCRIPTS_DIR/member/identity.sh"
+. "$SCRIPTS_DIR/member/launch.sh"
+. "$SCRIPTS_DIR/member/bootstrap/report.sh"
+. "$SCRIPTS_DIR/member/bootstrap/bootstrap.sh"
+. "$SCRIPTS_DIR/member/bootstrap/adoption.sh"
+. "$SCRIPTS_DIR/member/bootstrap/learner.sh"
+. "$SCRIPTS_DIR/member/bootstrap/join.sh"
+. "$SCRIPTS_DIR/member/recovery/generation.sh"
+. "$SCRIPTS_DIR/member/recovery/epoch.sh"
+. "$SCRIPTS_DIR/member/recovery/snapshot-file.sh"
+. "$SCRIPTS_DIR/member/recovery/veto.sh"
+. "$SCRIPTS_DIR/member/recovery/preflight.sh"
+. "$SCRIPTS_DIR/member/recovery/recovery.sh"
+. "$SCRIPTS_DIR/member/recovery/fence.sh"
+. "$SCRIPTS_DIR/member/recovery/restore.sh"
+. "$SCRIPTS_DIR/member/reconcile/round.sh"
+. "$SCRIPTS_DIR/member/reconcile/publish.sh"
+. "$SCRIPTS_DIR/member/reconcile/address.sh"
+. "$SCRIPTS_DIR/member/reconcile/v2.sh"
+. "$SCRIPTS_DIR/member/reconcile/auth.sh"
+. "$SCRIPTS_DIR/member/reconcile/downgrade.sh"
+. "$SCRIPTS_DIR/member/reconcile/surplus.sh"
+. "$SCRIPTS_DIR/member/reconcile/reconcile.sh"
 
 # main: decide, launch, judge, for ever.
 main() {
     local result began
     mkdir -p "$STATE_DIR"
-    phase waiting
-    rm -f "$STATE_DIR"/last-* "$STATE_DIR/beyond" "$STATE_DIR/converged" "$STATE_DIR/starting" "$STATE_DIR/begun"
+    log_phase waiting
+    rm -f "$STATE_DIR"/last-* "$STATE_DIR/surplus" "$STATE_DIR/no-surplus" "$STATE_DIR/starting" "$STATE_DIR/begun"
     PAUSE=1
     while :; do
         if [ "$TERMINATING" = yes ]; then exit 0; fi
         if [ -e "$STATE_DIR/leaving" ]; then
-            rest
+            idle_after_leaving
             continue
         fi
         rm -f "$STATE_DIR/plan"
         decide &
         result=0
-        run_child $! || result=$?
+        process_run_child $! || result=$?
         if [ "$TERMINATING" = yes ]; then exit 0; fi
-        if ! is_planned; then
+        if ! plan_exists; then
             log "deciding how to start failed with status $result; trying again"
             sleep 1
             continue
         fi
-        began=$(now)
+        began=$(clock_now)
         result=0
-        launch || result=$?
-        judge "$result" "$(age "$began")"
+        launch_etcd || result=$?
+        handle_exit "$result" "$(clock_age "$began")"
     done
 }
 
@@ -76,31 +115,31 @@ decide() {
     local looks=0
     AGAIN=no          # what was just written may be all that was missing
     # What makes data void is asked anew each time.
-    rm -f "$STATE_DIR/overtaken"
+    rm -f "$STATE_DIR/superseded"
     forget_lost_data
     while :; do
-        await_readable_volume                                              # 0
-        refuse_foreign_data                                                # 1
-        if snapshot_is_the_way_out; then begin_recovery; fi                # 2
-        if [ -e "$DATA_ROOT/restoring" ]; then carry_out_restore; fi       # 3
+        volume_await_readable                                              # 0
+        identity_refuse_foreign_data                                                # 1
+        if should_restore_snapshot; then recovery_begin; fi                # 2
+        if [ -e "$DATA_ROOT/restoring" ]; then restore_resume; fi       # 3
         if [ -e "$DATA_ROOT/recovering" ]; then                            # 4
-            confirm_recovery
+            fence_confirm_recovery
             if [ ! -e "$DATA_ROOT/recovering" ] || [ -e "$DATA_ROOT/restoring" ]; then continue; fi
         fi
-        if has_wal; then
+        if disk_has_wal; then
             if [ ! -e "$DATA_ROOT/recovering" ]; then                      # 5
-                await_life
-                await_time
-                if is_word_given; then continue; fi
-                await_close_version
+                fence_await_generation
+                fence_await_rollback
+                if disk_recovery_started; then continue; fi
+                adoption_await_compatible_version
             fi
-            if ! is_void; then
-                plan restart "$SET_NAME-$ORDINAL=$(peer_url_of "$ORDINAL")"
+            if ! data_is_obsolete; then
+                plan_write restart "$SET_NAME-$ORDINAL=$(pod_peer_url "$ORDINAL")"
                 return
             fi
-            set_aside                                                      # 6
+            data_quarantine                                                      # 6
         fi
-        if start_without_data && is_planned; then return; fi               # 7 to 14
+        if start_without_data && plan_exists; then return; fi               # 7 to 14
         if [ "$AGAIN" = yes ]; then
             AGAIN=no
             continue
@@ -111,100 +150,90 @@ decide() {
     done
 }
 
-# is_word_given: whether a recovery has just begun here.
-is_word_given() {
-    [ -e "$DATA_ROOT/recovering" ] || [ -e "$DATA_ROOT/restoring" ]
-}
-
 # forget_lost_data: notes about data that is no more, lest they are taken for notes about what comes.
 forget_lost_data() {
-    if ! has_wal; then rm -f "$STATE_DIR/exited" "$STATE_DIR/outlived"; fi
+    if ! disk_has_wal; then rm -f "$STATE_DIR/exited" "$STATE_DIR/fenced"; fi
 }
 
-# snapshot_is_the_way_out: whether this is the member to restore a snapshot, and its etcd ended by itself: one that cannot even
+# should_restore_snapshot: whether this is the member to restore a snapshot, and its etcd ended by itself: one that cannot even
 # start never gets to its duties, and wrecked data is what snapshots are for.
-snapshot_is_the_way_out() {
-    if [ ! -e "$STATE_DIR/exited" ] || ! has_wal || [ -e "$DATA_ROOT/restoring" ]; then return 1; fi
-    read_marker && snapshot_is_asked_for && consider_recovery
+should_restore_snapshot() {
+    if [ ! -e "$STATE_DIR/exited" ] || ! disk_has_wal || [ -e "$DATA_ROOT/restoring" ]; then return 1; fi
+    cluster_state_read && request_wants_snapshot && preflight_recovery
 }
 
 # start_without_data: one look by a pod that has none. Succeeds when etcd may start, or a restore was begun.
 start_without_data() {
-    if ! volume_takes_data; then return 1; fi
-    if ! read_marker; then
-        status "WAITING: cannot read ConfigMap $MARKER_NAME: $KUBE_ERROR. Without it nobody knows whether the cluster ever formed, and this pod has no data; nothing is started."
+    if ! volume_is_writable; then return 1; fi
+    if ! cluster_state_read; then
+        log_status "WAITING: cannot read ConfigMap $MARKER_NAME: $KUBE_ERROR. Without it nobody knows whether the cluster ever formed, and this pod has no data; nothing is started."
         return 1
     fi
-    if ! is_open; then
+    if ! cluster_state_is_initialized; then
         # Whoever joins has data soon, and before the marker knows it.
-        if open_marker "$([ -n "${JOIN_EXISTING:-}" ] || echo empty)"; then AGAIN=yes; fi
+        if bootstrap_init_cluster_state "$([ -n "${JOIN_EXISTING:-}" ] || echo empty)"; then AGAIN=yes; fi
         return 1
     fi
     # Also in a cluster that never formed: nothing does before the snapshot is there.
-    if snapshot_is_asked_for; then
+    if request_wants_snapshot; then
         restore_or_wait
-    elif [ -n "$(marker_get formed)${JOIN_EXISTING:-}" ]; then
-        join
+    elif [ -n "$(cluster_state_get formed)${JOIN_EXISTING:-}" ]; then
+        join_step
     else
-        form
+        bootstrap_step
     fi
 }
 
-# is_planned: whether it is decided how etcd starts.
-is_planned() {
-    [ -s "$STATE_DIR/plan" ]
-}
-
-# judge STATUS SECONDS: etcd has ended after that long. Returns when it is to be started again in this container.
-judge() {
-    rm -f "$STATE_DIR/auth-proof"
+# handle_exit STATUS SECONDS: etcd has ended after that long. Returns when it is to be started again in this container.
+handle_exit() {
+    rm -f "$STATE_DIR/auth-verified"
     if [ "$TERMINATING" = yes ]; then
-        note_orderly_stop
+        record_clean_stop
         exit 0
     fi
     if [ -e "$STATE_DIR/leaving" ]; then return; fi
-    write_file "$STATE_DIR/exited" "$1"
+    file_write "$STATE_DIR/exited" "$1"
     count_failed_join "$1"
     if [ "$2" -ge 60 ]; then PAUSE=1; fi
-    keep_room || true
-    phase waiting
-    status "etcd ended by itself with status $1 after $2 s"
-    if is_crash "$1"; then report_crash "$1" "$2"; fi
+    data_prune_quarantine || true
+    log_phase waiting
+    log_status "etcd ended by itself with status $1 after $2 s"
+    if crash_is_failure "$1"; then crash_report "$1" "$2"; fi
     sleep "$PAUSE" &
-    run_child $! || true
+    process_run_child $! || true
     if [ "$PAUSE" -lt 15 ]; then PAUSE=$((PAUSE * 2)); fi
 }
 
-# note_orderly_stop: a copy of the volume from before this moment is older than what the member acknowledged.
-note_orderly_stop() {
-    if raise_epoch; then tell_epoch || true; fi
+# record_clean_stop: a copy of the volume from before this moment is older than what the member acknowledged.
+record_clean_stop() {
+    if epoch_increment; then epoch_publish || true; fi
 }
 
-# count_failed_join STATUS: a learner that crashes before it is a voter; see join_failed.
+# count_failed_join STATUS: a learner that crashes before it is a voter; see data_join_failed.
 count_failed_join() {
     local failures
-    failures=$(read_file "$DATA_ROOT/joining")
-    if is_number "$failures" && [ "$1" -ne 0 ]; then write_file "$DATA_ROOT/joining" $((failures + 1)) || true; fi
+    failures=$(file_read "$DATA_ROOT/joining")
+    if text_is_number "$failures" && [ "$1" -ne 0 ]; then file_write "$DATA_ROOT/joining" $((failures + 1)) || true; fi
 }
 
-# rest: this member has left the cluster; nothing may start until the kubelet ends the pod. It may have had another end: a container
+# idle_after_leaving: this member has left the cluster; nothing may start until the kubelet ends the pod. It may have had another end: a container
 # that is restarted while `replicas` is lower for a moment takes the flag along, and the pod lives on.
-rest() {
-    status 'left the cluster; waiting for the pod to be stopped'
-    phase waiting
+idle_after_leaving() {
+    log_status 'left the cluster; waiting for the pod to be stopped'
+    log_phase waiting
     while [ "$TERMINATING" = no ] && [ -e "$STATE_DIR/leaving" ]; do
         sleep 10 &
-        run_child $! || true
-        forget_leaving &
-        run_child $! || true
+        process_run_child $! || true
+        cancel_leaving &
+        process_run_child $! || true
     done
 }
 
-# forget_leaving: takes the flag back when the pod lives well past its grace period, and its ordinal is wanted.
-forget_leaving() {
+# cancel_leaving: takes the flag back when the pod lives well past its grace period, and its ordinal is wanted.
+cancel_leaving() {
     local since
-    since=$(read_file "$STATE_DIR/leaving")
-    if ! is_over "$since" 240 || ! read_statefulset; then return 0; fi
+    since=$(file_read "$STATE_DIR/leaving")
+    if ! clock_elapsed "$since" 240 || ! kube_read_statefulset; then return 0; fi
     if [ "$STS_LIVE" = yes ] && [ "$ORDINAL" -lt "$STS_REPLICAS" ]; then
         log "this pod was to leave, was not stopped, and is wanted (replicas $STS_REPLICAS): starting again"
         rm -f "$STATE_DIR/leaving"

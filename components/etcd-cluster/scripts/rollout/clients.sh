@@ -1,116 +1,119 @@
 #!/bin/sh
+# shellcheck disable=SC2034 # other modules read these globals
 # Users of etcd for applications, made to be as `clients` of the program declares them. Ours are those with a role client:NAME, which is made first and
-# goes last; all others belong to somebody else. Sourced by rollout.sh, never run.
+# goes last; all others belong to somebody else.
 #
 # The list has a line each: `user NAME PASSWORD` (- for one with a certificate), `admin NAME`, and `grant NAME RIGHTS KEY END` with keys in base64
 # (- for a single key). There is none where nobody is declared.
+#
+# Sets: AA
 
 CLIENTS=$SECRETS_DIR/clients/list
 
-# tend_clients: each step may be killed and repeated. Fails, with CTL_ERROR, where one has to be tried again.
-tend_clients() {
+# clients_reconcile: each step may be killed and repeated. Fails, with CTL_ERROR, where one has to be tried again.
+clients_reconcile() {
     local role kind name password list="$CLIENTS"
     if [ ! -e "$list" ]; then list=/dev/null; fi
-    if ! ask_others "$STS_REPLICAS" || ! ctl "$VOTER" role list >"$STATE_DIR/roles"; then return 1; fi
+    if ! etcd_ask_others "$STS_REPLICAS" || ! etcd_ctl "$VOTER" role list >"$STATE_DIR/roles"; then return 1; fi
     while read -r role; do
         name=${role#client:}
-        if [ "$name" != "$role" ] && ! is_declared "$name" "$list"; then forget_client "$name" || return 1; fi
+        if [ "$name" != "$role" ] && ! clients_is_declared "$name" "$list"; then clients_delete "$name" || return 1; fi
     done <"$STATE_DIR/roles"
     while read -r kind name password; do
-        if [ "$kind" = user ]; then make_client "$name" "$password" || return 1; fi
+        if [ "$kind" = user ]; then clients_ensure "$name" "$password" || return 1; fi
     done <"$list"
 }
 
-# is_declared NAME LIST: whether the list has that user.
-is_declared() {
+# clients_is_declared NAME LIST: whether the list has that user.
+clients_is_declared() {
     awk -v name="$1" '$1 == "user" && $2 == name { found = 1 } END { exit !found }' "$2"
 }
 
-# forget_client NAME: the user first, for the role says whose it is.
-forget_client() {
-    if ! ctl "$VOTER" user delete "$1" >/dev/null && ! is_missing user; then return 1; fi
-    ctl "$VOTER" role delete "client:$1" >/dev/null || return 1
+# clients_delete NAME: the user first, for the role says whose it is.
+clients_delete() {
+    if ! etcd_ctl "$VOTER" user delete "$1" >/dev/null && ! clients_is_not_found user; then return 1; fi
+    etcd_ctl "$VOTER" role delete "client:$1" >/dev/null || return 1
     log "user $1 is declared no more, and gone"
 }
 
-# is_missing user|role: whether the last call failed because there is none of that name.
-is_missing() {
+# clients_is_not_found user|role: whether the last call failed because there is none of that name.
+clients_is_not_found() {
     case $CTL_ERROR in
         *"$1 name not found") return 0 ;;
     esac
     return 1
 }
 
-# make_client NAME PASSWORD: role, rights, user, and whether it may do everything.
-make_client() {
+# clients_ensure NAME PASSWORD: role, rights, user, and whether it may do everything.
+clients_ensure() {
     local roles
-    if ! grep -Fqx -e "client:$1" "$STATE_DIR/roles"; then ctl "$VOTER" role add "client:$1" >/dev/null || return 1; fi
-    give_rights "$1" || return 1
-    if ! ctl "$VOTER" user get "$1" >"$STATE_DIR/user"; then
-        if ! is_missing user || ! add_user "$1" "$2"; then return 1; fi
+    if ! grep -Fqx -e "client:$1" "$STATE_DIR/roles"; then etcd_ctl "$VOTER" role add "client:$1" >/dev/null || return 1; fi
+    clients_sync_permissions "$1" || return 1
+    if ! etcd_ctl "$VOTER" user get "$1" >"$STATE_DIR/user"; then
+        if ! clients_is_not_found user || ! clients_add_user "$1" "$2"; then return 1; fi
         : >"$STATE_DIR/user"
         log "made user $1"
     fi
     roles=" $(sed -n 's/^Roles: *//p' "$STATE_DIR/user") "
-    set_role "$1" "client:$1" yes "$roles" || return 1
-    set_role "$1" root "$(awk -v name="$1" '$1 == "admin" && $2 == name { print "yes" }' "$CLIENTS")" "$roles"
+    clients_set_role "$1" "client:$1" yes "$roles" || return 1
+    clients_set_role "$1" root "$(awk -v name="$1" '$1 == "admin" && $2 == name { print "yes" }' "$CLIENTS")" "$roles"
 }
 
-# add_user NAME PASSWORD: the password goes by standard input, where nobody else sees it.
-add_user() {
+# clients_add_user NAME PASSWORD: the password goes by standard input, where nobody else sees it.
+clients_add_user() {
     if [ "$2" = '-' ]; then
-        ctl "$VOTER" user add "$1" --no-password >/dev/null
+        etcd_ctl "$VOTER" user add "$1" --no-password >/dev/null
     else
-        ctl "$VOTER" user add "$1" --interactive=false >/dev/null <<PASSWORD
+        etcd_ctl "$VOTER" user add "$1" --interactive=false >/dev/null <<PASSWORD
 $2
 PASSWORD
     fi
 }
 
-# set_role NAME ROLE WANTED ROLES: grants the role, or takes it back where WANTED is empty, unless it is so among ROLES.
-set_role() {
+# clients_set_role NAME ROLE WANTED ROLES: grants the role, or takes it back where WANTED is empty, unless it is so among ROLES.
+clients_set_role() {
     local has=''
     case $4 in
         *" $2 "*) has=yes ;;
     esac
     if [ "$has" = "$3" ]; then return 0; fi
     if [ -n "$3" ]; then
-        ctl "$VOTER" user grant-role "$1" "$2" >/dev/null
+        etcd_ctl "$VOTER" user grant-role "$1" "$2" >/dev/null
     else
-        ctl "$VOTER" user revoke-role "$1" "$2" >/dev/null
+        etcd_ctl "$VOTER" user revoke-role "$1" "$2" >/dev/null
     fi
 }
 
-# give_rights NAME: what is new first, then what is to go, so that what stays is never missing.
-give_rights() {
+# clients_sync_permissions NAME: what is new first, then what is to go, so that what stays is never missing.
+clients_sync_permissions() {
     local rights key end
-    ctl "$VOTER" role get "client:$1" -w json >"$STATE_DIR/role" || return 1
-    rights_in <"$STATE_DIR/role" >"$STATE_DIR/granted"
+    etcd_ctl "$VOTER" role get "client:$1" -w json >"$STATE_DIR/role" || return 1
+    clients_parse_permissions <"$STATE_DIR/role" >"$STATE_DIR/granted"
     awk -v name="$1" '$1 == "grant" && $2 == name { print $3, $4, $5 }' "$CLIENTS" >"$STATE_DIR/declared"
     while read -r rights key end; do
-        case $(right_now "$rights" "$key" "$end") in
+        case $(clients_permission_state "$rights" "$key" "$end") in
             same) continue ;;
-            unsure) on_keys "$key" "$end" revoke-permission "client:$1" || return 1 ;;
+            unsure) clients_role_command "$key" "$end" revoke-permission "client:$1" || return 1 ;;
         esac
-        on_keys "$key" "$end" grant-permission "client:$1" "$rights" || return 1
+        clients_role_command "$key" "$end" grant-permission "client:$1" "$rights" || return 1
     done <"$STATE_DIR/declared"
     while read -r rights key end; do
         if cut -d ' ' -f 2- "$STATE_DIR/declared" | grep -Fqx -e "$key $end"; then continue; fi
-        on_keys "$key" "$end" revoke-permission "client:$1" || return 1
+        clients_role_command "$key" "$end" revoke-permission "client:$1" || return 1
     done <"$STATE_DIR/granted"
 }
 
-# right_now RIGHTS KEY END: prints `same` where these keys have just that right, and `unsure` where etcd may not find the one that they have, and
+# clients_permission_state RIGHTS KEY END: prints `same` where these keys have just that right, and `unsure` where etcd may not find the one that they have, and
 # would keep it beside a new one: it looks at the first range only of those that begin with the same key.
-right_now() {
+clients_permission_state() {
     awk -v rights="$1" -v key="$2" -v end="$3" '
         $2 "" == key { beside++ }
         $2 "" == key && $3 "" == end { ranges++; exact += $1 == rights }
         END { if (exact && ranges == 1) print "same"; else if (ranges && beside > 1) print "unsure" }' "$STATE_DIR/granted"
 }
 
-# rights_in: of a role as etcdctl prints it in JSON, a line each: rights, key, end.
-rights_in() {
+# clients_parse_permissions: of a role as etcdctl prints it in JSON, a line each: rights, key, end.
+clients_parse_permissions() {
     tr '{' '\n' | awk -F '"' '{
         type = key = end = ""
         for (i = 1; i <= NF; i++) {
@@ -122,15 +125,15 @@ rights_in() {
     }'
 }
 
-# on_keys KEY END COMMAND ARGS...: a command of `etcdctl role` for these keys. An argument cannot hold the zero byte that stands for all.
-on_keys() {
+# clients_role_command KEY END COMMAND ARGS...: a command of `etcdctl role` for these keys. An argument cannot hold the zero byte that stands for all.
+clients_role_command() {
     local key="$1" end="$2" command="$3"
     shift 3
     if [ "$key" = AA== ]; then
-        ctl "$VOTER" role "$command" --prefix -- "$@" '' >/dev/null
+        etcd_ctl "$VOTER" role "$command" --prefix -- "$@" '' >/dev/null
     elif [ "$end" = '-' ]; then
-        ctl "$VOTER" role "$command" -- "$@" "$(printf '%s' "$key" | base64 -d)" >/dev/null
+        etcd_ctl "$VOTER" role "$command" -- "$@" "$(printf '%s' "$key" | base64 -d)" >/dev/null
     else
-        ctl "$VOTER" role "$command" -- "$@" "$(printf '%s' "$key" | base64 -d)" "$(printf '%s' "$end" | base64 -d)" >/dev/null
+        etcd_ctl "$VOTER" role "$command" -- "$@" "$(printf '%s' "$key" | base64 -d)" "$(printf '%s' "$end" | base64 -d)" >/dev/null
     fi
 }

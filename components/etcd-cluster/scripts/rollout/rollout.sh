@@ -16,10 +16,32 @@
 set -eu
 
 SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
-for library in lib/env lib/file lib/kube lib/etcd lib/membership lib/pvc lib/request job/dns job/classify job/observe job/cause rollout/certificate job/terminal job/event lib/downgrade lib/v2 job/pods rollout/restart rollout/abort rollout/clients; do
-    # shellcheck source=/dev/null
-    . "$SCRIPTS_DIR/$library.sh"
-done
+. "$SCRIPTS_DIR/lib/env.sh"
+. "$SCRIPTS_DIR/lib/text.sh"
+. "$SCRIPTS_DIR/lib/file.sh"
+. "$SCRIPTS_DIR/lib/clock.sh"
+. "$SCRIPTS_DIR/lib/log.sh"
+. "$SCRIPTS_DIR/lib/pod.sh"
+. "$SCRIPTS_DIR/lib/kube.sh"
+. "$SCRIPTS_DIR/lib/cluster-state.sh"
+. "$SCRIPTS_DIR/lib/request.sh"
+. "$SCRIPTS_DIR/lib/etcd.sh"
+. "$SCRIPTS_DIR/lib/membership.sh"
+. "$SCRIPTS_DIR/lib/pvc.sh"
+. "$SCRIPTS_DIR/job/event.sh"
+. "$SCRIPTS_DIR/job/observe.sh"
+. "$SCRIPTS_DIR/job/classify.sh"
+. "$SCRIPTS_DIR/job/dns.sh"
+. "$SCRIPTS_DIR/job/pods.sh"
+. "$SCRIPTS_DIR/job/cause.sh"
+. "$SCRIPTS_DIR/job/terminal.sh"
+. "$SCRIPTS_DIR/rollout/version.sh"
+. "$SCRIPTS_DIR/rollout/health.sh"
+. "$SCRIPTS_DIR/rollout/restart.sh"
+. "$SCRIPTS_DIR/rollout/abort.sh"
+. "$SCRIPTS_DIR/rollout/wait.sh"
+. "$SCRIPTS_DIR/rollout/certificate.sh"
+. "$SCRIPTS_DIR/rollout/clients.sh"
 
 PATIENCE=${PATIENCE:-600}                 # seconds in which nothing gets better after which a hold is a failure
 VERDICT=${VERDICT:-/dev/termination-log}  # what it says last is shown by `kubectl describe` and by Pulumi
@@ -29,25 +51,25 @@ main() {
     local changed
     trap 'exit 143' TERM INT
     # The container beside this one ends when this one has.
-    trap 'write_file "$STATE_DIR/ended" yes || true' EXIT
+    trap 'file_write "$STATE_DIR/ended" yes || true' EXIT
     mkdir -p "$STATE_DIR"
     STS_REPLICAS=0 REVISION=''
     : >"$STATE_DIR/pods"
     : >"$STATE_DIR/progress"
-    changed=$(now)
+    changed=$(clock_now)
     until step; do
-        tell
-        if progressed; then changed=$(now); fi
-        if is_over "$changed" "$PATIENCE"; then give_up "$(held)"; fi
+        event_report_status
+        if made_progress; then changed=$(clock_now); fi
+        if clock_elapsed "$changed" "$PATIENCE"; then abort_with "$(abort_timeout_message)"; fi
         sleep 1
     done
-    tell
-    read_file "$STATE_DIR/status" >"$VERDICT" || true
+    event_report_status
+    file_read "$STATE_DIR/status" >"$VERDICT" || true
 }
 
-# progressed: whether something has got better: a pod of the newest revision is Ready that was not before, or another number is wanted.
+# made_progress: whether something has got better: a pod of the newest revision is Ready that was not before, or another number is wanted.
 # A pod that comes and goes, or is made anew again and again, is no progress.
-progressed() {
+made_progress() {
     local line result=1
     {
         echo "replicas $STS_REPLICAS"
@@ -64,58 +86,56 @@ progressed() {
 # step: one look and at most one act. Returns 0 when everything is done.
 step() {
     local ordinal why
-    # shellcheck disable=SC2034 # by dispensable
-    RECOVERS=''
-    if ! has_certificate; then
-        look_for_certificate
-        give_up_if_hopeless
+    if ! certificate_is_mounted; then
+        certificate_poll
+        abort_if_terminal
         return 1
     fi
-    if ! survey; then
-        give_up_if_gone
-        give_up_if_too_many
-        status "waiting: $KUBE_ERROR"
+    if ! pods_read; then
+        abort_if_deleted
+        abort_if_too_many_replicas
+        log_status "waiting: $KUBE_ERROR"
         return 1
     fi
     if [ "$STS_REPLICAS" -eq 0 ]; then
-        give_up "StatefulSet $SET_NAME is scaled to 0, so nothing was changed in etcd: its passwords and clients are what they were. Keep the settings as they are and run pulumi up --refresh, which starts the members and applies them"
+        abort_with "StatefulSet $SET_NAME is scaled to 0, so nothing was changed in etcd: its passwords and clients are what they were. Keep the settings as they are and run pulumi up --refresh, which starts the members and applies them"
     fi
-    if ! read_marker; then
-        status "waiting: $KUBE_ERROR"
+    if ! cluster_state_read; then
+        log_status "waiting: $KUBE_ERROR"
         return 1
     fi
-    give_up_if_refused
-    if ! volumes_are_large; then
+    abort_if_vetoed
+    if ! wait_for_volumes; then
         # What does not run mounts no volume, and a disk may only grow once it is mounted. A recovery waits for one alone.
-        RECOVERS=$(pending_request | cut -d ' ' -f 1)
+        ordinal=$(request_ordinal)
         # shellcheck disable=SC2046 # one word an ordinal
-        replace_sick $(outdated | without_container | grep -x -e "${RECOVERS:-.*}") || true
+        restart_unready_pod $(pods_outdated | health_without_container | grep -x -e "${ordinal:-.*}") || true
         return 1
     fi
-    look_for_causes
-    if [ -n "$(pending_request)" ]; then
+    cause_refresh
+    if [ -n "$(request_pending)" ]; then
         wait_for_recovery
         return 1
     fi
     # shellcheck disable=SC2046 # one word an ordinal
-    if replace_sick $(outdated); then return 1; fi
-    give_up_if_hopeless
-    why=$(trouble)
-    if [ -z "$why" ]; then why=$(strangers); fi
+    if restart_unready_pod $(pods_outdated); then return 1; fi
+    abort_if_terminal
+    why=$(health_problems)
+    if [ -z "$why" ]; then why=$(health_split_brain); fi
     if [ -n "$why" ]; then
-        status "waiting: ${why%; }"
+        log_status "waiting: ${why%; }"
         return 1
     fi
-    ordinal=$(next_in_turn)
+    ordinal=$(restart_pick_next)
     if [ -z "$ordinal" ]; then
-        if ! tend_clients; then
-            status "waiting: all members run revision $REVISION, and users of applications are not what they are to be: $CTL_ERROR"
+        if ! clients_reconcile; then
+            log_status "waiting: all members run revision $REVISION, and users of applications are not what they are to be: $CTL_ERROR"
             return 1
         fi
-        status "all $STS_REPLICAS members run revision $REVISION"
+        log_status "all $STS_REPLICAS members run revision $REVISION"
         return 0
     fi
-    if stop "$ordinal"; then status "restarting $SET_NAME-$ordinal"; else status "waiting to restart $SET_NAME-$ordinal: $KUBE_ERROR"; fi
+    if restart_evict "$ordinal"; then log_status "restarting $SET_NAME-$ordinal"; else log_status "waiting to restart $SET_NAME-$ordinal: $KUBE_ERROR"; fi
     return 1
 }
 

@@ -75,8 +75,11 @@ async function runsOwnScripts(world: World, ordinal: number, from: string): Prom
     );
     const newest = await stack.kubectl("get", "statefulset", stack.name, "-o", "jsonpath={.status.updateRevision}");
     const program = mine === newest ? CHECKOUT : from;
-    const shipped = fs.readFileSync(path.join(program, "components/etcd-cluster/scripts/member/start.sh"), "utf8");
-    const look = ["exec", nameOf(world, ordinal), "-c", "etcd", "--", "/toolbox/cat", "/scripts/member/start.sh"];
+    const scripts = path.join(program, "components/etcd-cluster/scripts");
+    // Formats 1 and 2 keep it at the top.
+    const start = fs.existsSync(path.join(scripts, "member")) ? "member/start.sh" : "start.sh";
+    const shipped = fs.readFileSync(path.join(scripts, start), "utf8");
+    const look = ["exec", nameOf(world, ordinal), "-c", "etcd", "--", "/toolbox/cat", `/scripts/${start}`];
     const mounted = await waitFor("the pod's scripts", () => stack.kubectl(...look).catch(() => undefined), {
         limit: 120,
         interval: 200,

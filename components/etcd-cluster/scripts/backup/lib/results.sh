@@ -1,7 +1,7 @@
 #!/bin/sh
 # How a backup tells what came of it, outside of its own pod, which is gone soon: the last results in one ConfigMap (RESULTS_NAME), from
 # which `npm run status`, the metrics and a change that waits for a backup have them, and one event of the StatefulSet for each run, also
-# one of several tries. That nothing can be told is never a failure: the backup is what it is. Sourced, never run.
+# one of several tries. That nothing can be told is never a failure: the backup is what it is.
 #
 # The ConfigMap is at most 2 KB:
 #
@@ -13,33 +13,35 @@
 # proven-revision
 # failed         the last failure: one word for its cause, and a text
 # failed-run     the UID of the Job that failed; failed-time: when, in seconds since 1970
+#
+# Sets: no globals
 
-# step_name: which of the steps this script is.
-step_name() {
-    local name="${0##*/}"
-    printf '%s' "${name%.sh}"
-}
-
-# note_results LINES: writes into that ConfigMap; LINES is JSON without its braces.
-note_results() {
+# results_write LINES: writes into that ConfigMap; LINES is JSON without its braces.
+results_write() {
     if [ -z "${RESULTS_NAME:-}" ]; then return 0; fi
     if ! kube patch configmap "$RESULTS_NAME" --field-manager=etcd-pods --type=merge -p "{\"data\":{$1}}" >/dev/null; then
         log "ConfigMap $RESULTS_NAME was not written, so others do not hear of this: $KUBE_ERROR"
     fi
 }
 
-# tell_step: that this step has begun.
-tell_step() {
-    note_results "\"running\":\"${JOB_UID:-} $(step_name)\""
+# results_record_step: that this step has begun.
+results_record_step() {
+    results_write "\"running\":\"${JOB_UID:-} $(results_step_name)\""
 }
 
-# tell_failure CAUSE TEXT: that this try has failed.
-tell_failure() {
-    note_results "\"failed\":\"$(clean "$(printf '%s: %s' "$1" "$2" | cut -c 1-700)")\",\"failed-run\":\"${JOB_UID:-}\",\"failed-time\":\"$(date -u +%s)\""
-    tell_run Warning BackupFailed "$1: $2"
+# results_record_failure CAUSE TEXT: that this try has failed.
+results_record_failure() {
+    results_write "\"failed\":\"$(text_json_escape "$(printf '%s: %s' "$1" "$2" | cut -c 1-700)")\",\"failed-run\":\"${JOB_UID:-}\",\"failed-time\":\"$(date -u +%s)\""
+    event_emit_result Warning BackupFailed "$1: $2"
 }
 
-# tell_proven WHERE: that there is a new proven backup.
-tell_proven() {
-    note_results "\"proven\":\"$1\",\"proven-run\":\"${JOB_UID:-}\",\"proven-taken\":\"$(fact taken)\",\"proven-time\":\"$(fact time)\",\"proven-size\":\"$(fact size)\",\"proven-revision\":\"$(fact revision)\""
+# results_record_success WHERE: that there is a new proven backup.
+results_record_success() {
+    results_write "\"proven\":\"$1\",\"proven-run\":\"${JOB_UID:-}\",\"proven-taken\":\"$(facts_get taken)\",\"proven-time\":\"$(facts_get time)\",\"proven-size\":\"$(facts_get size)\",\"proven-revision\":\"$(facts_get revision)\""
+}
+
+# results_step_name: which of the steps this script is.
+results_step_name() {
+    local name="${0##*/}"
+    printf '%s' "${name%.sh}"
 }

@@ -1,10 +1,12 @@
 #!/bin/sh
-# Which backups are too old. Pure: names in, names out. Sourced, never run.
+# Which backups are too old. Pure: names in, names out.
 #
 # Kept are the newest KEEP_LAST, and the newest of each of the last KEEP_HOURLY hours, KEEP_DAILY days and KEEP_WEEKLY weeks that have one,
 # in UTC. Never too old is the one that was just made, the one with the newest time, and the one with the highest revision: of these two, one
 # is the newest whatever a wrong clock made of the names. Where the one just made is not in the list, the list is not to be trusted, and
 # nothing is too old.
+#
+# Sets: no globals
 
 # For awk: whether a file is called like one of a backup, and the moment in such a name, in days and in seconds.
 NAMES='
@@ -21,18 +23,18 @@ NAMES='
         }
 '
 
-# unfinished NAME: reads the names of a folder, prints the files without a manifest that are three hours older than NAME: no run takes that long,
+# retention_abandoned NAME: reads the names of a folder, prints the files without a manifest that are three hours older than NAME: no run takes that long,
 # so nobody is going to prove them.
-unfinished() {
+retention_abandoned() {
     awk -v now="$1" "$NAMES"'
         { name = $0; sub(/[.][a-z]*$/, "", name); has[$0] = 1 }
         is_backup($0) && /db$/ && seconds(name) + 10800 < seconds(now) { old[name] = 1 }
         END { for (name in old) if (!((name ".json") in has)) print name ".db" }'
 }
 
-# too_old NAME: reads the names of a folder, prints those to delete; NAME is the backup just made, without an ending. A manifest comes
+# retention_expired NAME: reads the names of a folder, prints those to delete; NAME is the backup just made, without an ending. A manifest comes
 # before its file: killed in between, that is a file without a manifest. What is not named like a backup is somebody else's.
-too_old() {
+retention_expired() {
     sort -r | awk -v made="$1" -v last="${KEEP_LAST:-6}" -v hourly="${KEEP_HOURLY:-24}" -v daily="${KEEP_DAILY:-7}" -v weekly="${KEEP_WEEKLY:-4}" "$NAMES"'
         function is_first(kind, span, most) {
             if ((kind, span) in seen) return 0

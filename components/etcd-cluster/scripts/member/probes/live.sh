@@ -4,42 +4,44 @@
 set -eu
 
 SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
-for library in lib/env lib/file; do
-    # shellcheck source=/dev/null
-    . "$SCRIPTS_DIR/$library.sh"
-done
+. "$SCRIPTS_DIR/lib/env.sh"
+. "$SCRIPTS_DIR/lib/text.sh"
+. "$SCRIPTS_DIR/lib/file.sh"
+. "$SCRIPTS_DIR/lib/clock.sh"
+. "$SCRIPTS_DIR/lib/pod.sh"
+. "$SCRIPTS_DIR/lib/etcd.sh"
 
-# ticks_of PID: the processor time that it has used, in hundredths of a second.
-ticks_of() {
+# cpu_ticks PID: the processor time that it has used, in hundredths of a second.
+cpu_ticks() {
     awk '{ print $14 + $15 }' "/proc/$1/stat" 2>/dev/null
 }
 
-# hangs: whether the etcd that was started, and has not answered yet, has used no processor time for five minutes. One that reads
+# is_hung: whether the etcd that was started, and has not answered yet, has used no processor time for five minutes. One that reads
 # a log uses plenty, however long it is.
-hangs() {
+is_hung() {
     local pid ticks since='' before='' used=''
     # Not every busybox knows -s.
     pid=$(pidof etcd) || return 1
     pid=${pid%% *}
-    ticks=$(ticks_of "$pid")
-    if ! is_number "$ticks"; then return 1; fi
+    ticks=$(cpu_ticks "$pid")
+    if ! text_is_number "$ticks"; then return 1; fi
     if [ -e "$STATE_DIR/starting" ]; then read -r since before used <"$STATE_DIR/starting"; fi
-    if [ "$before" = "$pid" ] && is_number "$used" && [ "$ticks" -ge "$used" ] && [ $((ticks - used)) -lt 10 ] && is_moment "$since"; then
-        is_over "$since" 300
+    if [ "$before" = "$pid" ] && text_is_number "$used" && [ "$ticks" -ge "$used" ] && [ $((ticks - used)) -lt 10 ] && clock_is_valid "$since"; then
+        clock_elapsed "$since" 300
         return
     fi
-    write_file "$STATE_DIR/starting" "$(now) $pid $ticks"
+    file_write "$STATE_DIR/starting" "$(clock_now) $pid $ticks"
     return 1
 }
 
-# rebuilds: whether etcd writes its database anew, or takes in the one that the leader has sent, for ten minutes at most. It answers nobody
+# is_rebuilding: whether etcd writes its database anew, or takes in the one that the leader has sent, for ten minutes at most. It answers nobody
 # meanwhile, but for its metrics.
-rebuilds() {
-    if ! fetch "$LOCAL_METRICS_URL/metrics" | grep -qE '^(etcd_disk_defrag_inflight|etcd_server_snapshot_apply_in_progress_total) 1$'; then
+is_rebuilding() {
+    if ! etcd_http_get "$LOCAL_METRICS_URL/metrics" | grep -qE '^(etcd_disk_defrag_inflight|etcd_server_snapshot_apply_in_progress_total) 1$'; then
         rm -f "$STATE_DIR/rebuilding"
         return 1
     fi
-    if is_over "$(seen_since "$STATE_DIR/rebuilding")" 600; then return 1; fi
+    if clock_elapsed "$(clock_first_seen "$STATE_DIR/rebuilding")" 600; then return 1; fi
 }
 
 # memory_hint: prints a cause if etcd is close to its memory limit. There it may stall for minutes before the kernel kills it.
@@ -53,9 +55,9 @@ memory_hint() {
 
 # main: exits 0 when alive.
 main() {
-    case $(read_file "$STATE_DIR/phase") in
+    case $(file_read "$STATE_DIR/phase") in
         starting)
-            if hangs; then
+            if is_hung; then
                 echo 'etcd has done nothing for 300 s since it was started'
                 exit 1
             fi
@@ -63,7 +65,7 @@ main() {
         running)
             if timeout 4 wget -q -O /dev/null "$LOCAL_METRICS_URL/livez" 2>/dev/null; then
                 if [ -e "$STATE_DIR/rebuilding" ]; then rm -f "$STATE_DIR/rebuilding"; fi
-            elif ! rebuilds; then
+            elif ! is_rebuilding; then
                 echo "etcd's /livez does not answer$(memory_hint)"
                 exit 1
             fi

@@ -5,10 +5,12 @@
 set -eu
 
 SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
-for library in lib/env lib/file member/expiry; do
-    # shellcheck source=/dev/null
-    . "$SCRIPTS_DIR/$library.sh"
-done
+. "$SCRIPTS_DIR/lib/env.sh"
+. "$SCRIPTS_DIR/lib/text.sh"
+. "$SCRIPTS_DIR/lib/file.sh"
+. "$SCRIPTS_DIR/lib/clock.sh"
+. "$SCRIPTS_DIR/lib/pod.sh"
+. "$SCRIPTS_DIR/member/expiry.sh"
 
 # answers SECONDS PATH: whether the etcd of this pod says yes there, within that time.
 answers() {
@@ -25,9 +27,9 @@ has_full_alarm() {
     ! answers 1 "$health" && answers 1 "$health&"'exclude=NOSPACE' && ! answers 1 "$health"
 }
 
-# complaints: what is wrong while the pod serves all the same, or nothing.
-complaints() {
-    if has_ended; then
+# warnings: what is wrong while the pod serves all the same, or nothing.
+warnings() {
+    if expiry_has_passed; then
         echo "the certificate has ended: new connections fail, and so does a member that restarts. The pod stays Ready for those that there are. Nothing is lost: see docs/operations.md, 'Expired certificates'."
     fi
     if has_full_alarm; then
@@ -38,23 +40,23 @@ complaints() {
 # main: exits 0 when ready.
 main() {
     local began said
-    if [ -e "$STATE_DIR/leaving" ] || [ ! -e "$STATE_DIR/auth-proof" ]; then
-        read_file "$STATE_DIR/status"
+    if [ -e "$STATE_DIR/leaving" ] || [ ! -e "$STATE_DIR/auth-verified" ]; then
+        file_read "$STATE_DIR/status"
         exit 1
     fi
-    began=$(now)
+    began=$(clock_now)
     if ! answers 7 readyz; then
         # Whoever is slow is not asked more: the kubelet waits for eight seconds.
-        if ! is_over "$began" 4 && has_corrupt_alarm; then
+        if ! clock_elapsed "$began" 4 && has_corrupt_alarm; then
             echo "alarm CORRUPT: members do not hold the same data, and writes are refused. See docs/operations.md, 'Alarm CORRUPT'."
         else
-            echo "etcd's /readyz fails: no leader, or too slow to answer. $(read_file "$STATE_DIR/status")"
+            echo "etcd's /readyz fails: no leader, or too slow to answer. $(file_read "$STATE_DIR/status")"
         fi
         exit 1
     fi
     # One failed probe is an event of the pod, and it takes two in a row to make it unready.
-    if is_over "$began" 4 || ! every 60 alarm; then return 0; fi
-    said=$(complaints)
+    if clock_elapsed "$began" 4 || ! clock_every 60 alarm; then return 0; fi
+    said=$(warnings)
     if [ -n "$said" ]; then
         printf '%s\n' "$said"
         exit 1

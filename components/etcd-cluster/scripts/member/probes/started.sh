@@ -4,18 +4,18 @@
 set -eu
 
 SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
-for library in lib/env lib/file; do
-    # shellcheck source=/dev/null
-    . "$SCRIPTS_DIR/$library.sh"
-done
+. "$SCRIPTS_DIR/lib/env.sh"
+. "$SCRIPTS_DIR/lib/text.sh"
+. "$SCRIPTS_DIR/lib/file.sh"
+. "$SCRIPTS_DIR/lib/clock.sh"
 
 # main: exits 0 when this is over.
 main() {
     local began
-    began=$(now)
-    until [ -e "$STATE_DIR/auth-proof" ] || is_over "$(seen_since "$STATE_DIR/begun")" 60; do
-        if is_over "$began" 5; then
-            read_file "$STATE_DIR/status"
+    began=$(clock_now)
+    until [ -e "$STATE_DIR/auth-verified" ] || clock_elapsed "$(clock_first_seen "$STATE_DIR/begun")" 60; do
+        if clock_elapsed "$began" 5; then
+            file_read "$STATE_DIR/status"
             exit 1
         fi
         sleep 0.3

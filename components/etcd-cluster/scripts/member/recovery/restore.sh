@@ -1,5 +1,6 @@
 #!/bin/sh
-# Recovery from a snapshot: a file on the volume of the named ordinal becomes a cluster of one. Sourced, never run.
+# shellcheck disable=SC2034 # other modules read these globals
+# Recovery from a snapshot: a file on the volume of the named ordinal becomes a cluster of one.
 #
 # Whether it may is decided in request.sh; this is how, in steps that can each be killed and gone on with:
 #
@@ -12,100 +13,102 @@
 # The request is part of the token, so the member and the cluster get IDs that no disk has carried before: what is left of
 # the life before cannot even talk to it. Revisions begin above all that any client has seen, and all below are compacted: a client
 # that watched what is now lost is told to read anew, instead of seeing revisions go back.
+#
+# Sets: REQUEST
 
 # restore_or_wait: one look by a pod without data while a snapshot is asked for; succeeds when it was begun here.
 restore_or_wait() {
     local request
     # Considering it reads the marker again, or fails to.
-    request=$(pending_request)
-    if [ -z "$(marker_get formed)" ] && ! report_empty; then return 1; fi
-    if consider_recovery; then
-        begin_recovery
+    request=$(request_pending)
+    if [ -z "$(cluster_state_get formed)" ] && ! report_empty; then return 1; fi
+    if preflight_recovery; then
+        recovery_begin
         return
     fi
-    if [ ! -e "$STATE_DIR/recovery-since" ]; then await_recovery "$request"; fi
+    if [ ! -e "$STATE_DIR/recovery-since" ]; then preflight_report_waiting "$request"; fi
     return 1
 }
 
-# restore_beside FILE: makes the new data folder, out of the way of the old one.
-restore_beside() {
+# restore_to_staging FILE: makes the new data folder, out of the way of the old one.
+restore_to_staging() {
     local bump paths
-    status "restoring the snapshot $1"
+    log_status "restoring the snapshot $1"
     rm -rf "$DATA_ROOT/restored.part"
-    if [ "$(room_for "$1" keep)" -lt 0 ]; then rm -rf "$DATA_ROOT/set-aside"; fi
-    bump=$(revision_bump "$1")
-    utility snapshot restore "$1" --data-dir="$DATA_ROOT/restored.part" \
-        --name="$POD_NAME" --initial-cluster="$POD_NAME=$(peer_url_of "$ORDINAL")" \
-        --initial-advertise-peer-urls="$(peer_url_of "$ORDINAL")" \
+    if [ "$(snapshot_file_space_left "$1" keep)" -lt 0 ]; then rm -rf "$DATA_ROOT/set-aside"; fi
+    bump=$(restore_revision_bump "$1")
+    snapshot_etcdutl snapshot restore "$1" --data-dir="$DATA_ROOT/restored.part" \
+        --name="$POD_NAME" --initial-cluster="$POD_NAME=$(pod_peer_url "$ORDINAL")" \
+        --initial-advertise-peer-urls="$(pod_peer_url "$ORDINAL")" \
         --initial-cluster-token="$INITIAL_CLUSTER_TOKEN $REQUEST" \
         --bump-revision="$bump" --mark-compacted >"$STATE_DIR/snapshot-error" 2>&1 || return 1
     # shellcheck disable=SC2086 # one word a path, and etcd's have no space
-    paths=$(find "$DATA_ROOT/restored.part") && flush $paths &&
+    paths=$(find "$DATA_ROOT/restored.part") && file_flush $paths &&
         mv "$DATA_ROOT/restored.part" "$DATA_ROOT/restored" &&
-        flush "$DATA_ROOT"
+        file_flush "$DATA_ROOT"
 }
 
-# revision_bump FILE: prints what is added to the revision of a snapshot. The revisions of a restored cluster begin with the time, a million a second: so they are
+# restore_revision_bump FILE: prints what is added to the revision of a snapshot. The revisions of a restored cluster begin with the time, a million a second: so they are
 # beyond those of any restore before, whatever that was restored from, and what was written since. Where the clock is behind, a billion more is all that is known.
-revision_bump() {
+restore_revision_bump() {
     local revision bump
     # It was read from end to end already, unless the pod is another one.
-    snapshot_problem "${1##*/}" >/dev/null
-    revision=$(read_file "$STATE_DIR/snapshot-status" | cut -d , -f 2 | tr -d ' ')
-    if ! is_number "$revision"; then revision=0; fi
+    snapshot_file_problem "${1##*/}" >/dev/null
+    revision=$(file_read "$STATE_DIR/snapshot-status" | cut -d , -f 2 | tr -d ' ')
+    if ! text_is_number "$revision"; then revision=0; fi
     bump=$(($(date -u +%s) * 1000000 - revision))
     if [ "$bump" -lt 1 ]; then bump=1000000000; fi
     echo "$bump"
 }
 
-# drop_restore: takes back what restore_beside did; the data that is there was not touched.
-drop_restore() {
+# restore_cancel: takes back what restore_to_staging did; the data that is there was not touched.
+restore_cancel() {
     rm -rf "$DATA_ROOT/restored" "$DATA_ROOT/restored.part"
     rm -f "$DATA_ROOT/restoring"
-    flush "$DATA_ROOT"
+    file_flush "$DATA_ROOT"
 }
 
-# note_failure FILE: why it cannot be restored, for as long as that file lies there; or for a minute, see has_room_again.
-note_failure() {
-    every 0 has-room-again || true
-    write_file "$STATE_DIR/snapshot-problem" "$1 cannot be restored: $(complaint "$STATE_DIR/snapshot-error")"
-    mark_of "$1" >"$STATE_DIR/snapshot-mark" || true
+# restore_record_failure FILE: why it cannot be restored, for as long as that file lies there; or for a minute, see snapshot_file_should_recheck.
+restore_record_failure() {
+    clock_every 0 recheck-snapshot || true
+    file_write "$STATE_DIR/snapshot-problem" "$1 cannot be restored: $(snapshot_error_line "$STATE_DIR/snapshot-error")"
+    snapshot_file_fingerprint "$1" >"$STATE_DIR/snapshot-mark" || true
 }
 
-# leave_old_life: the new data is on the disk, so the old is set aside, and what was noted about it goes. The number of the disk goes on, by
+# restore_retire_old_data: the new data is on the disk, so the old is set aside, and what was noted about it goes. The number of the disk goes on, by
 # the marker that the recovery was claimed in: with a lower one this disk would pass for an old copy.
-leave_old_life() {
+restore_retire_old_data() {
     # Nobody else is there who has what a learner had.
     rm -f "$DATA_ROOT/joining"
-    if [ -d "$DATA_DIR" ]; then set_aside; fi
-    forget_member
-    raise_epoch
+    if [ -d "$DATA_DIR" ]; then data_quarantine; fi
+    disk_forget_member
+    epoch_increment
     rm -f "$DATA_ROOT/unlaunched" "$DATA_ROOT/formed"
-    note_owner
+    disk_record_owner
 }
 
-# carry_out_restore: goes on with the restore that was begun, wherever it was stopped. Without an etcd.
-carry_out_restore() {
+# restore_resume: goes on with the restore that was begun, wherever it was stopped. Without an etcd.
+restore_resume() {
     local file
-    REQUEST=$(read_file "$DATA_ROOT/restoring")
-    file=$DATA_ROOT/$(snapshot_of "$REQUEST")
-    if [ "$(read_file "$DATA_ROOT/life")" != "$REQUEST" ]; then
-        if [ ! -d "$DATA_ROOT/restored" ] && ! restore_beside "$file"; then
-            note_failure "$file"
-            drop_restore
+    REQUEST=$(file_read "$DATA_ROOT/restoring")
+    file=$DATA_ROOT/$(request_snapshot_name "$REQUEST")
+    if [ "$(file_read "$DATA_ROOT/life")" != "$REQUEST" ]; then
+        if [ ! -d "$DATA_ROOT/restored" ] && ! restore_to_staging "$file"; then
+            restore_record_failure "$file"
+            restore_cancel
             return
         fi
-        if ! claim_recovery; then
+        if ! recovery_claim; then
             log "not restoring $file: it was refused, or taken back. Nothing was changed."
-            drop_restore
+            restore_cancel
             return
         fi
-        leave_old_life
-        begin_life "$REQUEST"
+        restore_retire_old_data
+        recovery_start_generation "$REQUEST"
     fi
     if [ -d "$DATA_ROOT/restored" ]; then mv "$DATA_ROOT/restored" "$DATA_DIR"; fi
-    flush "$DATA_ROOT"
+    file_flush "$DATA_ROOT"
     rm -f "$DATA_ROOT/restoring"
-    flush "$DATA_ROOT"
+    file_flush "$DATA_ROOT"
     log "restored $file: $POD_NAME is a cluster of one, and the others may join once it leads"
 }

@@ -1,0 +1,16 @@
+#!/bin/sh
+# Values that one container of a backup or restore pod passes to the others.
+#
+# Sets: no globals
+
+WORK_DIR=${WORK_DIR:-/work}               # on the node's disk, lives as long as the pod
+
+# facts_set KEY VALUE: keeps what the steps after this one need.
+facts_set() {
+    printf '%s %s\n' "$1" "$2" >>"$WORK_DIR/facts"
+}
+
+# facts_get KEY: prints what was noted last, or nothing.
+facts_get() {
+    if [ -e "$WORK_DIR/facts" ]; then awk -v key="$1" '$1 == key { sub(/^[^ ]+ /, ""); value = $0 } END { print value }' "$WORK_DIR/facts"; fi
+}

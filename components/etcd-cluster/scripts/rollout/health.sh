@@ -1,0 +1,71 @@
+#!/bin/sh
+# What the rollout sees: the pods, their revisions, and what speaks against restarting a healthy one now.
+#
+# Sets: no globals
+
+
+# health_without_container: prints those ordinals of standard input whose container does not run, as Kubernetes says; the others are not sick.
+health_without_container() {
+    local i
+    while read -r i; do
+        if [ "$(pods_field "$i" 5)" != yes ]; then echo "$i"; else rm -f "$STATE_DIR/unready-$(pods_field "$i" 2)"; fi
+    done
+}
+
+# health_problems: prints why no healthy pod may be restarted now; nothing when all is well.
+health_problems() {
+    local i entry serving ready
+    : >"$STATE_DIR/silent"
+    # Only Ready pods are asked: DNS would cache for 30 s that the name of a pod without an address does not exist.
+    ready=$(awk '$4 == "True" { print $1 }' "$STATE_DIR/pods")
+    # shellcheck disable=SC2086 # one word an ordinal
+    serving=" $(etcd_serving $ready | tr '\n' ' ')"
+    for i in $(pod_ordinals "$STS_REPLICAS"); do
+        case $(pods_field "$i" 4) in
+            True)
+                case $serving in
+                    *" $i "*) ;;
+                    *)
+                        echo "$i" >>"$STATE_DIR/silent"
+                        printf '%s-%s does not serve%s; ' "$SET_NAME" "$i" "$(cause_in_parentheses "$i")"
+                        ;;
+                esac
+                ;;
+            Going) printf 'pod %s-%s is being stopped; ' "$SET_NAME" "$i" ;;
+            '') printf 'pod %s-%s does not exist%s; ' "$SET_NAME" "$i" "$(cause_in_parentheses "$i")" ;;
+            *) printf 'pod %s-%s is not Ready (%s); ' "$SET_NAME" "$i" "$(cause_text_or_hint "$i")" ;;
+        esac
+    done
+    if [ "$(printf '%s' "$ready" | grep -c .)" -lt "$STS_REPLICAS" ]; then return 0; fi
+    if ! etcd_ask_others "$STS_REPLICAS"; then
+        printf 'no member answers: %s; ' "$CTL_ERROR"
+        return
+    fi
+    for i in $(pod_ordinals "$STS_REPLICAS"); do
+        entry=$(membership_by_name "$SET_NAME-$i")
+        if [ "$(membership_field 2 "$entry")" != started ] || [ "$(membership_field 6 "$entry")" != false ]; then
+            printf '%s-%s is no started voter in the member list; ' "$SET_NAME" "$i"
+        fi
+    done
+    membership_own_members | while read -r i entry; do
+        if [ "$i" -ge "$STS_REPLICAS" ]; then printf 'member %s of %s-%s has not left yet; ' "$entry" "$SET_NAME" "$i"; fi
+    done
+    # shellcheck disable=SC2046 # one word an ordinal
+    version_unreadable_data $(pods_outdated)
+    # shellcheck disable=SC2046 # one word an ordinal
+    version_v2_blockers $(pods_outdated)
+}
+
+# health_split_brain: prints which members have another list than the first one, or tell none; nothing when all have the same. Two lives of a cluster may
+# have one ID and the same names, and each may call all pods its own, but they never have the same members.
+health_split_brain() {
+    local i members first=''
+    for i in $(pod_ordinals "$STS_REPLICAS"); do
+        if ! etcd_read_members "$(pod_client_url "$i")"; then
+            printf '%s-%s does not tell its members: %s; ' "$SET_NAME" "$i" "$CTL_ERROR"
+            return
+        fi
+        members="$CLUSTER $(membership_own_members | tr '\n' ' ')"
+        if [ "$members" != "${first:=$members}" ]; then printf '%s-%s and %s-0 are of two clusters; ' "$SET_NAME" "$i" "$SET_NAME"; fi
+    done
+}
