@@ -17,7 +17,7 @@ const env = environment(flagVariables({ "corrupt-check-time": "5s" }) as { name:
 const byDefault = environment(etcdVariables({ version: ETCD, etcdFlags: {} }) as { name: string }[]);
 
 /** What the document has typed into the pod of ordinal 0, by block. */
-const commands = runbook("Alarm CORRUPT").map((block) =>
+const commands = runbook("Alarm CORRUPT", "docs/troubleshooting.md").map((block) =>
     [...block.matchAll(/exec \$NAME-0 -c etcd -- (.*?) *(#.*)?$/gm)].map(([, command]) => command!.split(" ")),
 );
 

@@ -21,7 +21,7 @@ const env = Object.fromEntries(
 
 /** The document's etcdctl_in: what it has `kubectl exec` run in the pod, and then the arguments. */
 async function etcdctlIn(pod: FakePod, ...args: string[]): Promise<string> {
-    const [, command] = /-- (.*) "\$@"$/m.exec(runbook("The database is full")[0]!)!;
+    const [, command] = /-- (.*) "\$@"$/m.exec(runbook("The database is full", "docs/troubleshooting.md")[0]!)!;
     const { code, output } = await pod.exec([...command!.split(" "), ...args], 60);
     assert.equal(code, 0, output);
     return output;

@@ -142,7 +142,9 @@ describe("two lives of a cluster", () => {
             const data = Object.fromEntries([...keys, "own"].map((key) => [key, "0 x"]));
             const patch = ["--type=merge", "-p", JSON.stringify({ data })];
             await cluster.kubectl("patch", "configmap", cluster.marker, ...patch);
-            const libraries = ["env", "text", "kube", "cluster-state"].map((name) => `. /scripts/lib/${name}.sh`).join("; ");
+            const libraries = ["env", "text", "kube", "cluster-state"]
+                .map((name) => `. /scripts/lib/${name}.sh`)
+                .join("; ");
             const script = `${libraries}; cluster_state_read_with_statefulset || true; cat "$STATE_DIR/cluster-state.$$"`;
             const { output } = await cluster.pod(0).exec(["/toolbox/sh", "-c", script], 30);
             const said = output.split("\n").filter((line) => line.includes('"0 x"'));

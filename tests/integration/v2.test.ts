@@ -101,7 +101,7 @@ describe("the API of version 2", () => {
             await pod.create();
             await cluster.allReady();
 
-            // What docs/coming-from-the-yaml.md has under "The v2 API".
+            // What docs/migration.md has under "The v2 API".
             assert.equal(await statusOf(pod, "DELETE", "keys/key", password), 200);
             assert.equal(await statusOf(pod, "DELETE", "auth/enable", password), 200);
             assert.equal(await statusOf(pod, "DELETE", "auth/users/root"), 200);

@@ -8,7 +8,9 @@ const theirs = (name: string) => `f1, started, ${name}, http://${name}.old:2380,
 
 describe("a member that was made by hand", () => {
     const serves = (answers: string, env: Record<string, string> = { ADOPT: "yes" }) =>
-        new Shell(["member/start"]).with(env).succeeds(`etcd_http_get() { case $1 in ${answers} *) return 1 ;; esac; }; etcd_serves 1`);
+        new Shell(["member/start"])
+            .with(env)
+            .succeeds(`etcd_http_get() { case $1 in ${answers} *) return 1 ;; esac; }; etcd_serves 1`);
 
     it("serves when its client port says so, but only while it is adopted", () => {
         const healthy = `${client(1)}/health) echo '{"health":"true"}' ;;`;
@@ -22,7 +24,9 @@ describe("a member that was made by hand", () => {
         const flag = (cluster: string, env: Record<string, string> = { ADOPT: "yes" }) =>
             new Shell(["member/start"])
                 .with(env)
-                .run(`etcd_http_get() { echo '{"etcdserver":"3.4.42","etcdcluster":"${cluster}"}'; }; adoption_learner_flag`)
+                .run(
+                    `etcd_http_get() { echo '{"etcdserver":"3.4.42","etcdcluster":"${cluster}"}'; }; adoption_learner_flag`,
+                )
                 .out.join();
         assert.equal(flag("3.3.0"), "");
         assert.equal(flag("3.4.0"), "--learner");

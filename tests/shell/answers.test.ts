@@ -112,7 +112,9 @@ describe("an answer", () => {
 
     it("into the marker is written under the version that was read, when one was", () => {
         const writes = (args: string) =>
-            new Shell(LIBRARIES).run(`${REAL_READ}\nkube() { echo "$*" >&3; }\ncluster_state_set ${args} 3>&1`).out.join();
+            new Shell(LIBRARIES)
+                .run(`${REAL_READ}\nkube() { echo "$*" >&3; }\ncluster_state_set ${args} 3>&1`)
+                .out.join();
         assert.match(writes("key value 7"), /-p \{"metadata":\{"resourceVersion":"7"\},"data":\{"key":"value"\}\}$/);
         assert.match(writes("key value"), /-p \{"data":\{"key":"value"\}\}$/);
     });
@@ -186,7 +188,8 @@ describe("auth, step by step", () => {
     });
 
     it("stays proven while the Secret holds another password that etcd does not accept, which is tried every few seconds", () => {
-        const wrong = "clock_read() { NOW=100; }\netcd_ctl() { CTL_ERROR='Error: authentication failed, x'; return 1; }";
+        const wrong =
+            "clock_read() { NOW=100; }\netcd_ctl() { CTL_ERROR='Error: authentication failed, x'; return 1; }";
         const shell = pod().has("state/auth-verified", "of before");
         const first = proves(wrong, shell);
         assert.deepEqual([first.out, first.proof], ["not", "of"]);
@@ -248,7 +251,9 @@ describe("auth, step by step", () => {
 
     it("is refused to whoever has no login, and only that counts as refusal", () => {
         const reads = (error: string, status: number) =>
-            new Shell(LIBRARIES).run(`timeout() { echo '${error}' >&2; return ${status}; }\nauth_anonymous_read`).out.join();
+            new Shell(LIBRARIES)
+                .run(`timeout() { echo '${error}' >&2; return ${status}; }\nauth_anonymous_read`)
+                .out.join();
         assert.equal(reads("", 0), "allowed");
         assert.equal(reads("Error: etcdserver: user name is empty", 1), "refused");
         assert.equal(reads("Error: context deadline exceeded", 1), "unknown");

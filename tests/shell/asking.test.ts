@@ -13,7 +13,9 @@ describe("another member", () => {
     });
 
     it("of a foreign cluster, which may be an old one, is read from before its list is believed", () => {
-        const { said } = new Shell(START).with({ JOIN_EXISTING: "url" }).run('etcd_ctl() { echo "$*" >&2; }\netcd_read_members url');
+        const { said } = new Shell(START)
+            .with({ JOIN_EXISTING: "url" })
+            .run('etcd_ctl() { echo "$*" >&2; }\netcd_read_members url');
         assert.equal(said, "url get --limit=1 --keys-only /\nurl member list -w fields\n");
     });
 
@@ -35,7 +37,9 @@ describe("the StatefulSet of a pod", () => {
     });
 
     it("is not said to have adopted the pod that it started", () => {
-        const called = new Shell(START).run(`${at(1000)}\nkube_remember_statefulset\n${at(2000)}\nkube_remember_statefulset`);
+        const called = new Shell(START).run(
+            `${at(1000)}\nkube_remember_statefulset\n${at(2000)}\nkube_remember_statefulset`,
+        );
         assert.deepEqual(called, { status: 0, out: [], said: "" });
     });
 });

@@ -33,7 +33,9 @@ describe("auth that is off", () => {
     });
 
     it("takes no application for a stranger that has further roles", () => {
-        const { out, status } = pod().run("etcd_ctl() { echo 'Roles: client:orders root'; }\necho orders | auth_unknown_user");
+        const { out, status } = pod().run(
+            "etcd_ctl() { echo 'Roles: client:orders root'; }\necho orders | auth_unknown_user",
+        );
         assert.deepEqual([out, status], [[], 0]);
     });
 

@@ -36,7 +36,10 @@ function answered(answers: string[], code: string, list: string[] = []) {
 
 describe("the revision at which a backup is compared", () => {
     const revision = (answer: string) =>
-        answered([answer], 'if compare_read_revision; then echo "$REVISION, from $COMPACTED"; else echo "$CTL_ERROR"; fi').told;
+        answered(
+            [answer],
+            'if compare_read_revision; then echo "$REVISION, from $COMPACTED"; else echo "$CTL_ERROR"; fi',
+        ).told;
 
     it("is that of the snapshot, or where its history begins if that is later", () => {
         assert.equal(revision(holds(7, 10)), "50, from 10");
@@ -61,7 +64,10 @@ describe("a restored etcd that does not tell its hash", () => {
 describe("the hash of a member", () => {
     /** What is taken for it where the restored etcd has compacted at 50, and the revisions that were asked for. */
     function read(...answers: string[]) {
-        const { told, asked } = answered(answers, 'if compare_read_member_hash url 50; then echo "$HASH"; else echo "$CTL_ERROR"; fi');
+        const { told, asked } = answered(
+            answers,
+            'if compare_read_member_hash url 50; then echo "$HASH"; else echo "$CTL_ERROR"; fi',
+        );
         return `${told} after ${asked.map((line) => /--rev=(\d+)/.exec(line)?.[1]).join()}`;
     }
     const KEPT = holds(1, 10, 50);

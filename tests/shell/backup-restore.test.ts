@@ -161,7 +161,9 @@ describe("a backup on its way to a member", () => {
     it("is not asked for when that was done or refused before, or a quorum lives", () => {
         const lifeOf = (marker: string[], serving = "") => {
             const shell = placing().has("state/place/marker", marker.join("\n"));
-            const { out, said } = shell.run(`${HERE}\netcd_serving() { printf '${serving}'; }\nread_cluster_id; fact life`);
+            const { out, said } = shell.run(
+                `${HERE}\netcd_serving() { printf '${serving}'; }\nread_cluster_id; fact life`,
+            );
             assert.equal(out.length, 1, said);
             return out[0];
         };

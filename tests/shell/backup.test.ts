@@ -186,7 +186,10 @@ describe("the first step of a backup", () => {
     const saves = (code: string) => {
         const shell = new Shell(["backup/save"]);
         const env = { WORK_DIR: shell.folder, VERDICT: `${shell.folder}/verdict`, POD_UID: "uid" };
-        return shell.with(env).run(`mkdir -p "$STATE_DIR"\nresults_record_failure() { echo "$1: $2"; }\n${code}`).out.join();
+        return shell
+            .with(env)
+            .run(`mkdir -p "$STATE_DIR"\nresults_record_failure() { echo "$1: $2"; }\n${code}`)
+            .out.join();
     };
 
     it("says so when members serve and one of them may hold wrong data: that is no lost quorum", () => {
@@ -205,7 +208,10 @@ describe("the first step of a backup", () => {
 
     it("notes the version of the member, which is not that of the image while an upgrade waits", () => {
         const answer = '[{"Status":{"version":"3.5.33","dbSize":4096,"storageVersion":"3.5.0"}}]';
-        assert.equal(saves(`query_etcd() { echo '${answer}'; }\nSOURCE=url\nsource_check_free_space\nfact version`), "3.5.33");
+        assert.equal(
+            saves(`query_etcd() { echo '${answer}'; }\nSOURCE=url\nsource_check_free_space\nfact version`),
+            "3.5.33",
+        );
     });
 });
 

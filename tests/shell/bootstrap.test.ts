@@ -23,7 +23,11 @@ describe("formation, step by step", () => {
 
     it("reports an empty disk first, and looks again", () => {
         assert.equal(forms(pod()).out, "cluster_state_set member-1 empty nonce; waits");
-        assert.equal(forms(pod("member-1 empty other")).out, "cluster_state_set member-1 empty nonce; waits", "another disk");
+        assert.equal(
+            forms(pod("member-1 empty other")).out,
+            "cluster_state_set member-1 empty nonce; waits",
+            "another disk",
+        );
         const lost = forms(pod(), "cluster_state_set() { KUBE_ERROR=lost; return 1; }");
         assert.equal(lost.out, "waits");
         assert.match(lost.said, /cannot report to ConfigMap marker: lost/);
@@ -189,7 +193,9 @@ describe("formation, step by step", () => {
         assert.deepEqual([copied("1"), copied(undefined), copied(""), copied("0", false)], Array(4).fill(false));
         const waits = (code: string) => {
             const shell = new Shell(LIBRARIES, 1).has("data/ordinal", "0").has("data/default.etcd/member/wal/0.wal");
-            const { said } = shell.run(`sleep() { exit; }\n${code}\ncluster_state_read() { :; }\nidentity_refuse_foreign_data`);
+            const { said } = shell.run(
+                `sleep() { exit; }\n${code}\ncluster_state_read() { :; }\nidentity_refuse_foreign_data`,
+            );
             return [/REFUSED: .* holds a copy of the data of set-0/.test(said), shell.file("state/superseded")];
         };
         assert.deepEqual(waits("generation_disk_is_replaceable() { return 1; }"), [true, undefined]);
@@ -228,7 +234,11 @@ describe("recovery, step by step", () => {
             shell.run(`${code}\ncluster_state_read\nveto_recovery`).out.join();
         const asked = () => new Shell(LIBRARIES).marker("formed id", "recover-from 1 a");
         assert.equal(objects(asked()), 'cluster_state_compare_and_set "recovery-refused":"1 a"');
-        assert.equal(objects(asked(), `${proves}; etcd_http_get() { return 1; }`), "", "alone, and still called the leader");
+        assert.equal(
+            objects(asked(), `${proves}; etcd_http_get() { return 1; }`),
+            "",
+            "alone, and still called the leader",
+        );
         assert.equal(objects(new Shell(LIBRARIES).marker("formed id")), "");
         const begun = ["formed id", "recover-from 1 a", "recovery-begun 1 a"];
         assert.equal(
@@ -304,7 +314,12 @@ describe("recovery, step by step", () => {
         assert.equal(withdraws(read), "");
         assert.equal(withdraws("announced 1 a"), "", "the order of a program of before");
         const failed = new Shell(LIBRARIES, 1).marker(read, "announced 1 a");
-        assert.equal(failed.succeeds("veto_clear_announcement() { return 1; }; cluster_state_read; veto_clear_stale_announcement"), true);
+        assert.equal(
+            failed.succeeds(
+                "veto_clear_announcement() { return 1; }; cluster_state_read; veto_clear_stale_announcement",
+            ),
+            true,
+        );
         const { said } = named().run("etcd_serves() { return 1; }; veto_announce() { :; }; preflight_recovery || true");
         assert.match(
             said,
@@ -517,8 +532,9 @@ describe("recovery, step by step", () => {
 
     it("is waited for by a pod without data, which says what for", () => {
         const waits = (request: string) =>
-            new Shell(LIBRARIES, 1).marker("formed id", `recover-from ${request}`).run(`preflight_report_waiting '${request}'`)
-                .said;
+            new Shell(LIBRARIES, 1)
+                .marker("formed id", `recover-from ${request}`)
+                .run(`preflight_report_waiting '${request}'`).said;
         assert.match(waits("1 a"), /and it has none/);
         assert.match(waits("0 a"), /until the recovery from ordinal 0/);
         assert.match(waits("1 a f"), /until the recovery from ordinal 1/);

@@ -25,7 +25,9 @@ describe("a member that has seen a leader", () => {
         const notes = (id: string) =>
             new Shell(START)
                 .has("data/cluster-id", "c1")
-                .run(`disk_query_cluster_id() { echo ${id}; }\nfile_write_durable() { echo "$2"; }\ndisk_record_cluster_id`).out;
+                .run(
+                    `disk_query_cluster_id() { echo ${id}; }\nfile_write_durable() { echo "$2"; }\ndisk_record_cluster_id`,
+                ).out;
         assert.deepEqual(["unknown", "c1", "c2"].map(notes), [[], [], ["c2"]]);
     });
 
@@ -36,9 +38,10 @@ describe("a member that has seen a leader", () => {
     });
 
     it("does not claim user root of a cluster whose auth stays off", () => {
-        assert.deepEqual(formed().has("state/auth-verified", "open").run("cluster_state_read\ngeneration_publish").out, [
-            'cluster_state_compare_and_set "formed":"id","recovery-begun":null,"recovered":null',
-        ]);
+        assert.deepEqual(
+            formed().has("state/auth-verified", "open").run("cluster_state_read\ngeneration_publish").out,
+            ['cluster_state_compare_and_set "formed":"id","recovery-begun":null,"recovered":null'],
+        );
     });
 
     it("corrects no ID in the marker while it knows none itself", () => {
@@ -77,7 +80,9 @@ describe("a leader that writes the marker again", () => {
 describe("a member with data and no leader", () => {
     it("opens a marker that is new, and never one that is open", () => {
         const tells = (...marker: string[]) =>
-            new Shell(START).marker(...marker).run(`${named("bootstrap_init_cluster_state", "cluster_state_set")}\npublish_has_data`).out;
+            new Shell(START)
+                .marker(...marker)
+                .run(`${named("bootstrap_init_cluster_state", "cluster_state_set")}\npublish_has_data`).out;
         assert.deepEqual(tells(), ["bootstrap_init_cluster_state", "cluster_state_set"]);
         assert.deepEqual(tells("initialClusterSize 3"), ["cluster_state_set"]);
     });

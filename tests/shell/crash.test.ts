@@ -9,7 +9,9 @@ const BBOLT = "go.etcd.io/bbolt.(*Tx).page(...)";
 
 describe("the cause of a crash", () => {
     const causeOf = (log: string, status = 1, code = "") =>
-        new Shell(["member/start"]).has("log", log).run(`crash_relay_log <"$STATE_DIR/../log"\n${code}\ncrash_cause ${status}`);
+        new Shell(["member/start"])
+            .has("log", log)
+            .run(`crash_relay_log <"$STATE_DIR/../log"\n${code}\ncrash_cause ${status}`);
 
     for (const [cause, log] of [
         ["corrupt", CRC],
@@ -60,7 +62,8 @@ describe("a crash", () => {
 describe("corrupt data", () => {
     const corrupt = (causes = "corrupt corrupt") =>
         new Shell(["member/start"], 1).has("state/exited", "1").has("state/crashes", `2 ${causes}`).marker("version 7");
-    const claims = (shell: Shell, code = "") => shell.succeeds(`disk_ask_cluster() { cluster_state_read; }\n${code}\ncrash_claim_repair`);
+    const claims = (shell: Shell, code = "") =>
+        shell.succeeds(`disk_ask_cluster() { cluster_state_read; }\n${code}\ncrash_claim_repair`);
 
     it("is quarantined once per two crashes that say so, and the volume counts it", () => {
         const shell = corrupt().has("data/repairs", "2");
@@ -83,7 +86,8 @@ describe("corrupt data", () => {
     });
 
     it("no longer keeps others waiting once its member is up", () => {
-        const released = (last: number) => corrupt().marker(`repair "${last}"`).run("cluster_state_read; crash_release_repair").out;
+        const released = (last: number) =>
+            corrupt().marker(`repair "${last}"`).run("cluster_state_read; crash_release_repair").out;
         assert.deepEqual([released(1), released(2)], [["cluster_state_set repair "], []]);
     });
 

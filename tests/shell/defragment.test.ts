@@ -122,8 +122,9 @@ describe("a member that defragments", () => {
     const alive = (metrics: string, moment: number, shell = new Shell(["member/probes/live"])) =>
         shell
             .has("state/phase", "running")
-            .run(`timeout() { return 1; }\netcd_http_get() { echo "${metrics}"; }\nclock_read() { NOW=${moment}; }\nmain`)
-            .status;
+            .run(
+                `timeout() { return 1; }\netcd_http_get() { echo "${metrics}"; }\nclock_read() { NOW=${moment}; }\nmain`,
+            ).status;
 
     it("is alive, though it answers nobody, for ten minutes", () => {
         const shell = new Shell(["member/probes/live"]);

@@ -124,7 +124,8 @@ describe("the minor before", () => {
     });
 
     it("counts minors as numbers", () => {
-        const older = (a: string, b: string) => new Shell(["member/start"]).succeeds(`text_is_older_minor '${a}' '${b}'`);
+        const older = (a: string, b: string) =>
+            new Shell(["member/start"]).succeeds(`text_is_older_minor '${a}' '${b}'`);
         assert.equal(older("3.9", "3.10"), true);
         assert.equal(older("3.10", "3.9"), false);
         assert.equal(older("3.10", "4.0"), true);

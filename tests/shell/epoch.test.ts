@@ -41,7 +41,7 @@ describe("a disk with a lower number than it was seen with", () => {
         );
 
     it("is held, and said to take no data only when that is so", () => {
-        assert.match(awaits(pod()).said, /HELD: .*'A volume that went back in time'\.\n$/);
+        assert.match(awaits(pod()).said, /HELD: .*'Volume rollback'\.\n$/);
         assert.match(awaits(pod(), failing("file_flush")).said, /HELD: .* The volume takes no data: mend that first/);
     });
 
@@ -51,7 +51,10 @@ describe("a disk with a lower number than it was seen with", () => {
     });
 
     it("is not replaced before marker and StatefulSet were read", () => {
-        const { out, said } = awaits(pod(), `STATE_WAS_READ=no\netcd_ask_others() { :; }\n${failing("cluster_state_read_with_statefulset")}`);
+        const { out, said } = awaits(
+            pod(),
+            `STATE_WAS_READ=no\netcd_ask_others() { :; }\n${failing("cluster_state_read_with_statefulset")}`,
+        );
         assert.deepEqual(out, ["waits"]);
         assert.match(said, /HELD: .*the StatefulSet cannot be read/);
     });
@@ -60,7 +63,10 @@ describe("a disk with a lower number than it was seen with", () => {
         const replaceable = (code: string) =>
             pod()
                 .has("data/cluster-id", "c0")
-                .succeeds(`etcd_read_members() { CLUSTER=c1; }\n${code}\ncluster_state_read\ngeneration_disk_is_replaceable`, [voter(1)]);
+                .succeeds(
+                    `etcd_read_members() { CLUSTER=c1; }\n${code}\ncluster_state_read\ngeneration_disk_is_replaceable`,
+                    [voter(1)],
+                );
         assert.equal(replaceable("etcd_http_get() { :; }"), true);
         assert.equal(replaceable(failing("etcd_http_get")), false);
     });

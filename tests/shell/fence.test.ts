@@ -22,7 +22,9 @@ describe("a member that is held", () => {
 
     it("notes each newer life once, and keeps the note when the marker names none", () => {
         const notes = (...marker: string[]) =>
-            held("formed c1", ...marker).run('file_write_durable() { echo "notes $2"; }\ncluster_state_read\nfence_record_generation').out;
+            held("formed c1", ...marker).run(
+                'file_write_durable() { echo "notes $2"; }\ncluster_state_read\nfence_record_generation',
+            ).out;
         assert.deepEqual([notes("recovered 2 c"), notes("recovered 1 b"), notes()], [["notes 2 c"], [], []]);
     });
 
@@ -49,7 +51,11 @@ describe("a member that is held", () => {
 
     it("tells it only after it was opened, read again, and still does not know", () => {
         assert.deepEqual(tells(held(), "bootstrap_init_cluster_state() { :; }"), TOLD);
-        for (const opens of ["return 1", 'rm "$STATE_DIR/cluster-state"', 'echo formed c1 >"$STATE_DIR/cluster-state"']) {
+        for (const opens of [
+            "return 1",
+            'rm "$STATE_DIR/cluster-state"',
+            'echo formed c1 >"$STATE_DIR/cluster-state"',
+        ]) {
             assert.deepEqual(tells(held(), `bootstrap_init_cluster_state() { ${opens}; }`), [], opens);
         }
     });
@@ -79,7 +85,10 @@ describe("the life that the marker names", () => {
     });
 
     it("is not backed by Pulumi where neither names a request", () => {
-        assert.equal(new Shell(START).marker("formed c1").succeeds("cluster_state_read; generation_matches_request"), false);
+        assert.equal(
+            new Shell(START).marker("formed c1").succeeds("cluster_state_read; generation_matches_request"),
+            false,
+        );
     });
 
     it("is written onto the disk of a member of it, unless it is there already, or is none", () => {
@@ -96,7 +105,9 @@ describe("the life that the marker names", () => {
         const { out } = new Shell(START)
             .has("data/member-id", "a0")
             .marker("recovered 1 b", "recover-from 1 b", "recovered-members 1 b|: a0")
-            .run(`${failing("file_flush", "etcd_http_get")}\n${named("generation_stop_etcd")}\ncluster_state_read\ngeneration_reconcile || echo again`);
+            .run(
+                `${failing("file_flush", "etcd_http_get")}\n${named("generation_stop_etcd")}\ncluster_state_read\ngeneration_reconcile || echo again`,
+            );
         assert.deepEqual(out, ["again"]);
     });
 });

@@ -32,7 +32,8 @@ describe("a file on a volume that is full", () => {
     });
 
     it("is on the disk before it takes the place of the old one, and so is its name at the end", () => {
-        const syncs = (fails: string) => writes("file_write_durable", `file_flush() { case $1 in ${fails}) return 1 ;; esac; }`);
+        const syncs = (fails: string) =>
+            writes("file_write_durable", `file_flush() { case $1 in ${fails}) return 1 ;; esac; }`);
         assert.deepEqual(syncs("*/x.tmp"), { done: false, x: "old" });
         assert.deepEqual(syncs("*/data"), { done: false, x: "new" });
     });

@@ -77,7 +77,9 @@ describe("data is overtaken", () => {
         assert.equal(gives(0, "c2", others), false, "it is not asked itself");
         assert.equal(gives(7, "c2", others), false);
         assert.equal(
-            member("formed c2").succeeds("etcd_serves() { :; }; etcd_read_members() { return 1; }; cluster_state_read; generation_is_superseded"),
+            member("formed c2").succeeds(
+                "etcd_serves() { :; }; etcd_read_members() { return 1; }; cluster_state_read; generation_is_superseded",
+            ),
             false,
         );
     });
@@ -118,21 +120,31 @@ describe("a member with a leader whose marker names another life", () => {
 
     it("ends etcd when that life serves", () => {
         assert.equal(settles("generation_is_superseded() { :; }"), "ends etcd,not,steps aside");
-        assert.equal(settles("generation_is_superseded() { :; }\ngeneration_has_all_members() { :; }"), "ends etcd,not,steps aside");
+        assert.equal(
+            settles("generation_is_superseded() { :; }\ngeneration_has_all_members() { :; }"),
+            "ends etcd,not,steps aside",
+        );
     });
 
     it("writes it again, as leader, when there is no disk left that could hold that life", () => {
         assert.equal(settles("generation_has_all_members() { :; }"), "tells,not");
         assert.equal(settles("generation_has_all_members() { :; }", undefined, 0), "not");
         assert.equal(settles("generation_has_all_members() { :; }\netcd_has_quorum() { return 1; }"), "not");
-        assert.equal(settles("generation_has_all_members() { :; }\nSTS_SEEN=no"), "not", "nobody knows which disks there are");
+        assert.equal(
+            settles("generation_has_all_members() { :; }\nSTS_SEEN=no"),
+            "not",
+            "nobody knows which disks there are",
+        );
     });
 
     it("or when it has watched all the time, unless Pulumi asks for the same", () => {
         const watched = () => member("formed c1", "recovered 1 b").has("state/cluster-state-agreed", "960");
         assert.equal(settles("clock_read() { NOW=1000; }", watched()), "tells,not");
         assert.equal(settles("clock_read() { NOW=1006; }", watched()), "not", "long enough ago for a recovery");
-        const backed = member("formed c1", "recovered 1 b", "recover-from 1 b").has("state/cluster-state-agreed", "960");
+        const backed = member("formed c1", "recovered 1 b", "recover-from 1 b").has(
+            "state/cluster-state-agreed",
+            "960",
+        );
         assert.equal(settles("clock_read() { NOW=1000; }", backed), "ends etcd,not,steps aside");
     });
 
@@ -211,7 +223,11 @@ describe("before etcd starts on data", () => {
         };
         assert.deepEqual(copy(":"), ["goes on", "yes"]);
         assert.deepEqual(copy("false"), ["waits", undefined]);
-        assert.equal(awaits("generation_disk_is_replaceable() { :; }", named("recover-from 1 b")).out, "waits", "it is no copy");
+        assert.equal(
+            awaits("generation_disk_is_replaceable() { :; }", named("recover-from 1 b")).out,
+            "waits",
+            "it is no copy",
+        );
     });
 
     it("an API server that is away holds nobody but those that were held", () => {
@@ -239,7 +255,10 @@ describe("before etcd starts on data", () => {
         assert.match(lost("initialClusterSize 3", "recovery-refused 1 b"), new RegExp(`^${tells},.*waits$`));
         assert.match(lost("formed unknown"), new RegExp(`^${tells},.*waits$`));
         const left = lost("initialClusterSize 3", "recover-from 0 old file");
-        assert.match(left, /^cluster_state_compare_and_set "formed":"unknown","recovery-refused":"0 old file","recovered":"1 b",/);
+        assert.match(
+            left,
+            /^cluster_state_compare_and_set "formed":"unknown","recovery-refused":"0 old file","recovered":"1 b",/,
+        );
         assert.equal(lost("formed c1", "recover-from 1 b"), "waits", "a marker of before the recovery");
         assert.equal(lost("formed c1", "recover-from 1 b", "recovery-refused 1 b"), "goes on");
         assert.equal(lost("formed c1"), "goes on", "a marker that knows the cluster counts");
@@ -270,7 +289,8 @@ describe("a disk that went back in time", () => {
     };
 
     it("is one that is behind what the marker knows of this ordinal's disk", () => {
-        const back = (epoch: number, line: string) => disk(epoch, line).succeeds("cluster_state_read; epoch_is_rolled_back");
+        const back = (epoch: number, line: string) =>
+            disk(epoch, line).succeeds("cluster_state_read; epoch_is_rolled_back");
         assert.equal(back(4, "epoch-0 a0 5"), true);
         assert.equal(back(0, "epoch-0 a0 5"), false, "it was never counted");
         assert.equal(back(5, "epoch-0 a0 5"), false);
@@ -328,7 +348,10 @@ describe("a disk that went back in time", () => {
         assert.equal(awaits("", held().has("data/member-id", "b0")).out.at(-1), "goes on", "that was another member");
         assert.equal(awaits("", held().has("data/epoch", "3")).out.at(-1), "goes on", "etcd has run since");
         const lost = member("initialClusterSize 3").has("data/epoch", "4").has("data/held", "a0 4 5 old");
-        assert.ok(awaits("", lost).out.includes('cluster_state_compare_and_set "formed":"unknown"'), "others wait for that");
+        assert.ok(
+            awaits("", lost).out.includes('cluster_state_compare_and_set "formed":"unknown"'),
+            "others wait for that",
+        );
         const replaced = awaits('etcd_ask_others() { echo "asks $2"; }', held());
         assert.deepEqual([replaced.out.join(), replaced.void], ["asks c1,goes on", "yes"]);
     });
@@ -357,8 +380,14 @@ describe("a disk that went back in time", () => {
 
     it("is known by a number that is raised on the disk first, and told after", () => {
         const shell = disk(4, "epoch-0 a0 4");
-        const { out } = shell.run("clock_every() { :; }\ncluster_state_read\nepoch_increment\nepoch_reconcile\nepoch_reconcile");
-        assert.deepEqual(out, ["cluster_state_set epoch-0 a0 5", "cluster_state_set epoch-0 a0 6"], "every ten minutes as well");
+        const { out } = shell.run(
+            "clock_every() { :; }\ncluster_state_read\nepoch_increment\nepoch_reconcile\nepoch_reconcile",
+        );
+        assert.deepEqual(
+            out,
+            ["cluster_state_set epoch-0 a0 5", "cluster_state_set epoch-0 a0 6"],
+            "every ten minutes as well",
+        );
         assert.equal(shell.file("data/epoch"), "6");
         const failed = disk(4);
         failed.run("clock_every() { :; }\ncluster_state_set() { return 1; }\nepoch_reconcile");
@@ -368,7 +397,8 @@ describe("a disk that went back in time", () => {
     it("is told again to a marker that was made anew, or put back", () => {
         const tells = (seen: string, ...marker: string[]) => {
             const shell = disk(5, ...marker).has("state/epoch-published", "a0 5");
-            return shell.run(`clock_every() { [ $1 = 5 ]; }\ncluster_state_read\nMARKER_SEEN=${seen}\nepoch_reconcile`).out;
+            return shell.run(`clock_every() { [ $1 = 5 ]; }\ncluster_state_read\nMARKER_SEEN=${seen}\nepoch_reconcile`)
+                .out;
         };
         assert.deepEqual(tells("yes"), ["cluster_state_set epoch-0 a0 6"]);
         assert.deepEqual(tells("yes", "epoch-0 a0 4"), ["cluster_state_set epoch-0 a0 6"]);

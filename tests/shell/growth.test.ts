@@ -95,7 +95,11 @@ describe("volumes that grow", () => {
             abort_with() { echo "$1"; exit; }
             if wait_for_volumes; then echo goes on; else echo waits; fi`,
         );
-        return { out: out.join(), status: shell.file("state/status"), since: shell.file("state/expansion-refused-since") };
+        return {
+            out: out.join(),
+            status: shell.file("state/status"),
+            since: shell.file("state/expansion-refused-since"),
+        };
     };
 
     it("hold the rollout, and end it when Kubernetes goes on refusing", () => {

@@ -33,7 +33,9 @@ describe("member/start.sh begins anew with its table", () => {
     it("but not after TERM, also when the member has left", () => {
         const { out, status } = new Shell(START)
             .has("state/leaving")
-            .run('idle_after_leaving() { echo rests; if [ "$TERMINATING" = yes ]; then exit 1; fi; TERMINATING=yes; }\nmain');
+            .run(
+                'idle_after_leaving() { echo rests; if [ "$TERMINATING" = yes ]; then exit 1; fi; TERMINATING=yes; }\nmain',
+            );
         assert.deepEqual([out, status], [["rests"], 0]);
     });
 });
@@ -41,7 +43,9 @@ describe("member/start.sh begins anew with its table", () => {
 describe("a copy of another pod's volume", () => {
     it("is not given up while marker and StatefulSet cannot be read", () => {
         const shell = new Shell(START).has(WAL).has("data/ordinal", "1");
-        const { said } = shell.run("generation_disk_is_replaceable() { :; }\nsleep() { exit; }\nidentity_refuse_foreign_data");
+        const { said } = shell.run(
+            "generation_disk_is_replaceable() { :; }\nsleep() { exit; }\nidentity_refuse_foreign_data",
+        );
         assert.match(said, /REFUSED: the volume of set-0 holds a copy of the data of set-1/);
         assert.equal(shell.file("state/superseded"), undefined);
     });
@@ -51,7 +55,9 @@ describe("etcd is launched", () => {
     const launches = (shell: Shell, code = "") =>
         shell
             .has("state/plan", "restart\nset-0=url\ntoken")
-            .run(`${named("etcd")}\nreconcile_loop() { :; }\nprocess_stop_reconcile() { :; }\n${code}\nlaunch_etcd || echo fails`).out;
+            .run(
+                `${named("etcd")}\nreconcile_loop() { :; }\nprocess_stop_reconcile() { :; }\n${code}\nlaunch_etcd || echo fails`,
+            ).out;
 
     it("only when the raised number of the disk is on it", () => {
         assert.deepEqual(launches(new Shell(START), failing("file_flush")), ["fails"]);

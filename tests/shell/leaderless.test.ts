@@ -26,7 +26,10 @@ describe("data whose etcd cannot even start", () => {
         assert.equal(isWayOut(ended, ["formed id", "recover-from 1 a"]), false, "its own data was asked for");
         assert.equal(isWayOut(ended, ["formed id", REQUEST, "recovered 1 a f"]), false);
         assert.equal(isWayOut(ended, ["formed id"]), false);
-        assert.equal(isWayOut(ended, ["formed id", REQUEST], "cluster_state_read; cluster_state_read() { return 1; }"), false);
+        assert.equal(
+            isWayOut(ended, ["formed id", REQUEST], "cluster_state_read; cluster_state_read() { return 1; }"),
+            false,
+        );
         assert.equal(isWayOut(ended, ["formed id", REQUEST], "preflight_recovery() { return 1; }"), false);
     });
 });
@@ -126,7 +129,9 @@ describe("a pod without data", () => {
         const proven = (code: string, ...lines: string[]) =>
             new Shell(START, 1)
                 .marker("initialClusterSize 3", ...lines)
-                .succeeds(`report_unreported_pvcs() { :; }\n${code}\ncluster_state_read\nREQUEST='1 a f'\npreflight_disks_are_empty`);
+                .succeeds(
+                    `report_unreported_pvcs() { :; }\n${code}\ncluster_state_read\nREQUEST='1 a f'\npreflight_disks_are_empty`,
+                );
         const empty = ["member-0 empty a", "member-1 empty b", "member-2 empty c"];
         assert.equal(proven("", ...empty), true);
         assert.equal(proven("", ...empty.slice(1)), false);

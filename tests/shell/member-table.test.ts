@@ -16,7 +16,7 @@ describe("the member table of a cluster whose certificate has ended", () => {
             out.slice(1).map((row) => row.replaceAll(/ +/g, " ")),
             [
                 "set-0 a0 follower - 0.0MB unhealthy",
-                "alarm CERTIFICATE: it has ended: new connections fail, and so does a member that restarts. See docs/operations.md, 'Expired certificates'.",
+                "alarm CERTIFICATE: it has ended: new connections fail, and so does a member that restarts. See docs/tls-and-secrets.md, 'Expired certificates'.",
             ],
         );
     });

@@ -29,7 +29,10 @@ describe("the member list", () => {
 
     it("knows its members by their IDs, also by those that could be numbers", () => {
         const entry = (id: string, list: string[]) =>
-            new Shell(LIBRARIES).run(`membership_by_id ${id}; if membership_quorum_survives ${id}; then echo stays; fi`, list).out;
+            new Shell(LIBRARIES).run(
+                `membership_by_id ${id}; if membership_quorum_survives ${id}; then echo stays; fi`,
+                list,
+            ).out;
         const list = ["25678963e534404", "1000000000000000", "1e15", "a1"].map((id) => `${id}, started, , , , false`);
         list.forEach((line, i) => assert.deepEqual(entry(line.split(",")[0]!, list), [list[i], "stays"]));
         const two = ["25678963e534404, started, , , , false", "a1, unstarted, , , , false"];
@@ -190,7 +193,11 @@ describe("joining", () => {
         const other = joins(pod().has("data/unlaunched", "b2"), [voter(0), fresh(1, "b1")]);
         assert.equal(other.out, `join_replace_member ${fresh(1, "b1")}; waits`);
         const copy = joins(pod().has("data/unlaunched", "a1"), three);
-        assert.equal(copy.out, `join_replace_member ${voter(1)}; waits`, "a copy of the disk from before it was started");
+        assert.equal(
+            copy.out,
+            `join_replace_member ${voter(1)}; waits`,
+            "a copy of the disk from before it was started",
+        );
     });
 
     it("starts late under the entry of formation only while that never served and the disk was empty", () => {
@@ -199,7 +206,11 @@ describe("joining", () => {
         const late = joins(empty(), [voter(0), counted]);
         assert.equal(late.out, "cluster_state_set member-1 started nonce 7; join_plan_late_start ; may start");
         assert.match(joins(empty(), [voter(0), voter(1)]).out, /join_replace_member/, "it has served");
-        assert.match(joins(empty(), [voter(0), counted.replace("a1", "b1")]).out, /join_replace_member/, "not of formation");
+        assert.match(
+            joins(empty(), [voter(0), counted.replace("a1", "b1")]).out,
+            /join_replace_member/,
+            "not of formation",
+        );
         const started = pod().marker("version 7", "formed id", "member-1 started nonce");
         assert.match(joins(started, [voter(0), counted]).out, /join_replace_member/, "it was started");
         const lost = joins(empty(), [voter(0), counted], "cluster_state_set() { return 1; }");
@@ -246,7 +257,8 @@ describe("a learner", () => {
 
     it("says what to do where etcd takes none because members are down", () => {
         const refused = (error: string) =>
-            pod().run(`etcd_ctl() { CTL_ERROR='${error}'; return 1; }\njoin_add_learner || echo waits`, [voter(0)]).said;
+            pod().run(`etcd_ctl() { CTL_ERROR='${error}'; return 1; }\njoin_add_learner || echo waits`, [voter(0)])
+                .said;
         assert.match(refused("etcdserver: unhealthy cluster"), /WAITING to join: too many of the voters do not serve/);
         assert.match(refused("too many learners"), /waiting for a turn to join: too many learners/);
     });

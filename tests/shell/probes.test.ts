@@ -83,7 +83,8 @@ describe("readiness", () => {
 });
 
 describe("liveness", () => {
-    const pod = (phase?: string) => (phase ? new Shell(["member/probes/live"]).has("state/phase", phase) : new Shell(["member/probes/live"]));
+    const pod = (phase?: string) =>
+        phase ? new Shell(["member/probes/live"]).has("state/phase", phase) : new Shell(["member/probes/live"]);
 
     it("is an etcd that answers, with a quorum or without", () => {
         assert.deepEqual(probe("live", pod("running"), ["livez"]), [0]);
@@ -115,7 +116,10 @@ describe("liveness", () => {
 
 describe("an etcd that starts", () => {
     /** Looks at these moments, with what it has used by then; the exit status of each. */
-    const looks = (each: [moment: number, ticks: number | string, pid?: number][], shell = new Shell(["member/probes/live"])) =>
+    const looks = (
+        each: [moment: number, ticks: number | string, pid?: number][],
+        shell = new Shell(["member/probes/live"]),
+    ) =>
         each.map(
             ([moment, ticks, pid = 7]) =>
                 shell
@@ -181,7 +185,11 @@ describe("an etcd that starts", () => {
 
     it("is measured by what the kernel counts", () => {
         const used = (code: string) =>
-            Number(new Shell(["member/probes/live"]).run(`${code} &\npid=$!\ncommand sleep 1\ncpu_ticks $pid\nkill -9 $pid`).out[0]);
+            Number(
+                new Shell(["member/probes/live"]).run(
+                    `${code} &\npid=$!\ncommand sleep 1\ncpu_ticks $pid\nkill -9 $pid`,
+                ).out[0],
+            );
         assert.ok(used("command sleep 9") < 10);
         assert.ok(used("while :; do :; done") >= 10);
     });

@@ -150,8 +150,9 @@ describe("member/start.sh goes on", () => {
         const ends = (status: number) =>
             new Shell(START)
                 .has("state/plan", "restart\nset-0=url\ntoken")
-                .run(`etcd() { return ${status}; }\nreconcile_loop() { :; }\nresult=0; launch_etcd || result=$?; echo "$result"`)
-                .out;
+                .run(
+                    `etcd() { return ${status}; }\nreconcile_loop() { :; }\nresult=0; launch_etcd || result=$?; echo "$result"`,
+                ).out;
         assert.deepEqual([ends(0), ends(2)], [["0"], ["2"]]);
     });
 });

@@ -25,7 +25,14 @@ describe("what one member does for all", () => {
 });
 
 describe("a round of duties", () => {
-    const RECONCILER = ["disk_record_member_id", "publish_has_data", "recovery_finish", "publish_bootstrapped", "auth_verify", "address_update_peer_url"];
+    const RECONCILER = [
+        "disk_record_member_id",
+        "publish_has_data",
+        "recovery_finish",
+        "publish_bootstrapped",
+        "auth_verify",
+        "address_update_peer_url",
+    ];
     const more = [
         "publish_reconcile",
         "epoch_reconcile",
@@ -53,7 +60,8 @@ describe("a round of duties", () => {
             .out.join(" ");
     const metrics = (has: number, leads = 0, learns = 0) =>
         `etcd_read_metrics() { HAS_LEADER=${has} IS_LEADER=${leads} IS_LEARNER=${learns}; }`;
-    const WELL = "disk_record_member_id recovery_finish publish_bootstrapped publish_reconcile auth_verify epoch_reconcile address_update_peer_url";
+    const WELL =
+        "disk_record_member_id recovery_finish publish_bootstrapped publish_reconcile auth_verify epoch_reconcile address_update_peer_url";
 
     it("is done for a follower, and for a leader with what only a leader does", () => {
         assert.equal(round(""), `${WELL} data_prune_quarantine converge settled leaderless 0`);
@@ -81,7 +89,10 @@ describe("a round of duties", () => {
         for (const [name, before] of [
             ["recovery_finish", "disk_record_member_id"],
             ["publish_bootstrapped", "disk_record_member_id recovery_finish"],
-            ["address_update_peer_url", "disk_record_member_id recovery_finish publish_bootstrapped publish_reconcile auth_verify epoch_reconcile"],
+            [
+                "address_update_peer_url",
+                "disk_record_member_id recovery_finish publish_bootstrapped publish_reconcile auth_verify epoch_reconcile",
+            ],
         ] as const) {
             assert.equal(round(`${name}() { return 1; }`), `${before} again leaderless 0`);
         }
@@ -153,7 +164,10 @@ describe("a round of duties", () => {
         const long = new Shell(LIBRARIES);
         assert.equal(round(metrics(0), long, 9), "disk_record_member_id publish_has_data looks again leaderless 10");
         assert.match(long.file("state/status") ?? "", /no leader/);
-        assert.equal(round(`${metrics(0)}\n${never}`, undefined, 9), "disk_record_member_id publish_has_data again leaderless 10");
+        assert.equal(
+            round(`${metrics(0)}\n${never}`, undefined, 9),
+            "disk_record_member_id publish_has_data again leaderless 10",
+        );
         const asked = new Shell(LIBRARIES).has("state/recovery-since").has("state/status", "RECOVERY");
         round(metrics(0), asked, 9);
         assert.equal(asked.file("state/status"), "RECOVERY");
@@ -343,7 +357,8 @@ describe("the marker says that the cluster has formed", () => {
     };
 
     it("until it was seen, and the ID of the cluster is known: who cannot log in yet does not hear it", () => {
-        const seen = () => new Shell(LIBRARIES).has("data/formed").has("state/cluster-state-seen").marker("formed unknown");
+        const seen = () =>
+            new Shell(LIBRARIES).has("data/formed").has("state/cluster-state-seen").marker("formed unknown");
         const unknown = seen();
         assert.equal(marks(unknown).out, "done");
         assert.equal(unknown.file("data/cluster-id"), "id");
@@ -437,7 +452,10 @@ describe("the marker says that the cluster has formed", () => {
         assert.equal(tends(overtaken, "formed c2"), "objects aside");
         assert.equal(tends(overtaken, "formed c1"), "objects agreed");
         assert.equal(tends(`${overtaken}; generation_is_superseded() { return 1; }`, "formed c2"), "objects");
-        assert.equal(tends("generation_reconcile() { return 1; }; round_poll_soon() { echo soon; }", "formed c1"), "objects soon");
+        assert.equal(
+            tends("generation_reconcile() { return 1; }; round_poll_soon() { echo soon; }", "formed c1"),
+            "objects soon",
+        );
     });
 
     it("and tells a disk that was away during a recovery", () => {
@@ -550,7 +568,12 @@ describe("a member that nobody wants", () => {
             assert.equal(shell.file("state/surplus"), undefined);
         }
         const again = "kube_read_statefulset() { STS_REPLICAS=5; }";
-        for (const code of ["STS_SEEN=no", "etcd_read_members() { return 1; }", again, "kube_read_statefulset() { return 1; }"]) {
+        for (const code of [
+            "STS_SEEN=no",
+            "etcd_read_members() { return 1; }",
+            again,
+            "kube_read_statefulset() { return 1; }",
+        ]) {
             const shell = new Shell(LIBRARIES).has("state/surplus", "900 silent a4");
             assert.deepEqual(converges(`DEAD=4; ${code}`, five, [1000], shell), ["again"], code);
         }
@@ -567,7 +590,9 @@ describe("a member that nobody wants", () => {
             if (beyond) {
                 shell.has("state/surplus", beyond);
             }
-            return shell.run(`clock_read() { NOW=1000; }\nclock_every() { echo "$1"; return 1; }\n${code}\nreconcile_poll`).out.join();
+            return shell
+                .run(`clock_read() { NOW=1000; }\nclock_every() { echo "$1"; return 1; }\n${code}\nreconcile_poll`)
+                .out.join();
         };
         // Of itself a member knows as well, and is not connected to.
         const series = (name: string, own: number, other: number) =>
@@ -583,7 +608,9 @@ describe("a member that nobody wants", () => {
 describe("marker and StatefulSet", () => {
     const looks = (code: string, shell = new Shell(LIBRARIES).marker("version 1")) =>
         shell
-            .run(`IS_LEADER=0\n${code}\nreconcile_poll; echo "$CLUSTER_STATE_SEEN $STS_SEEN"; reconcile_poll; echo "$CLUSTER_STATE_SEEN $STS_SEEN"`)
+            .run(
+                `IS_LEADER=0\n${code}\nreconcile_poll; echo "$CLUSTER_STATE_SEEN $STS_SEEN"; reconcile_poll; echo "$CLUSTER_STATE_SEEN $STS_SEEN"`,
+            )
             .out.join();
 
     it("are read now and then, and again at once when that failed", () => {
@@ -657,7 +684,9 @@ describe("members of all numbers leave", () => {
 describe("the copy of data that was set aside", () => {
     const keeps = (used: string, code = always) => {
         const shell = new Shell(LIBRARIES).has("data/set-aside/db");
-        const { said } = shell.run(`df() { echo Filesystem; echo '/dev/x 1 1 1 ${used} /'; }\n${code}\ndata_prune_quarantine`);
+        const { said } = shell.run(
+            `df() { echo Filesystem; echo '/dev/x 1 1 1 ${used} /'; }\n${code}\ndata_prune_quarantine`,
+        );
         assert.doesNotMatch(said, /ash:/, "no test of what is no number");
         return shell.file("data/set-aside/db") !== undefined;
     };

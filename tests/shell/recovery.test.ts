@@ -16,12 +16,18 @@ describe("a request to recover", () => {
 
     it("that is done is not claimed again", () => {
         const shell = new Shell(START).marker("formed c1", "recover-from 0 a", "recovered 0 a");
-        assert.equal(shell.succeeds(`${failing("etcd_http_get")}\nsleep() { exit; }\nREQUEST='0 a'\nrecovery_claim`), false);
+        assert.equal(
+            shell.succeeds(`${failing("etcd_http_get")}\nsleep() { exit; }\nREQUEST='0 a'\nrecovery_claim`),
+            false,
+        );
     });
 
     it("that was never announced is not withdrawn", () => {
         const shell = new Shell(START).marker("formed c1", "size-at-formation 3", "recover-from 0 a");
-        assert.deepEqual(shell.run(`${named("veto_clear_announcement")}\ncluster_state_read\nveto_clear_stale_announcement`), NOTHING);
+        assert.deepEqual(
+            shell.run(`${named("veto_clear_announcement")}\ncluster_state_read\nveto_clear_stale_announcement`),
+            NOTHING,
+        );
     });
 
     it("forms no cluster of a snapshot while another disk holds data", () => {

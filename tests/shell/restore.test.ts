@@ -56,9 +56,10 @@ describe("a restore", () => {
 
     it("goes by the clock alone where the revision of the snapshot makes no sense", () => {
         const shell = new Shell(["member/start"]).has("state/snapshot-status", "fe01cf57, 2.1 MB");
-        assert.deepEqual(shell.run("date() { echo 7; }\nsnapshot_file_problem() { :; }\nrestore_revision_bump file").out, [
-            "7000000",
-        ]);
+        assert.deepEqual(
+            shell.run("date() { echo 7; }\nsnapshot_file_problem() { :; }\nrestore_revision_bump file").out,
+            ["7000000"],
+        );
     });
 
     const REQUEST = "1 a f";

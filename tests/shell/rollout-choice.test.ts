@@ -15,7 +15,10 @@ describe("a member", () => {
     const dispensable = (code: string, list = five.slice(0, 3), pods = PODS) =>
         new Shell(ROLLOUT)
             .has("state/pods", pods.join("\n"))
-            .succeeds(`REVISION=new; etcd_ask_others() { :; }; etcd_http_get() { return 1; }; ${code}; restart_is_safe 1`, list);
+            .succeeds(
+                `REVISION=new; etcd_ask_others() { :; }; etcd_http_get() { return 1; }; ${code}; restart_is_safe 1`,
+                list,
+            );
     const metrics = (...ordinals: number[]) =>
         `etcd_http_get() { case $1 in ${ordinals.map((i) => `*set-${i}.*/metrics`).join("|")}) ;; *) return 1 ;; esac; }`;
 

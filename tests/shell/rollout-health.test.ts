@@ -128,7 +128,8 @@ describe("the rollout waits", () => {
     });
 
     it("and looks up no name of a pod that is not Ready: DNS would cache that it does not exist", () => {
-        const asks = 'etcd_serving() { echo "$*"; echo "asked $*" >&3; }; etcd_ask_others() { echo asked all; }; exec 3>&1';
+        const asks =
+            'etcd_serving() { echo "$*"; echo "asked $*" >&3; }; etcd_ask_others() { echo asked all; }; exec 3>&1';
         const all = trouble([], asks, ["0 u0 new Going", "1 u1 old True"]);
         assert.match(all, /^asked 1\W*pod set-0 is being stopped; pod set-2 does not exist \(reason 2\);$/);
     });

@@ -11,7 +11,9 @@ describe("a sick pod whose vote can be done without", () => {
         const { status, out, said } = new Shell(["rollout/rollout"])
             .has("state/pods", "1 u1 old False yes")
             .marker(...marker)
-            .run(`UNREADY_SECONDS=0; restart_is_safe() { :; }; etcd_http_get() { ${metrics}; }; cluster_state_read; restart_pick_unready 1`);
+            .run(
+                `UNREADY_SECONDS=0; restart_is_safe() { :; }; etcd_http_get() { ${metrics}; }; cluster_state_read; restart_pick_unready 1`,
+            );
         assert.deepEqual([status, said], [0, ""]);
         return out.includes("1");
     };
@@ -42,7 +44,10 @@ describe("a sick pod whose vote can be done without", () => {
 
 describe("a member beside which only one other is seen to serve", () => {
     const dispensable = (list: string[]) =>
-        new Shell(["rollout/rollout"]).succeeds('etcd_serving() { echo 2; }; etcd_ask_others() { [ -n "$LIST" ]; }; restart_is_safe 1', list);
+        new Shell(["rollout/rollout"]).succeeds(
+            'etcd_serving() { echo 2; }; etcd_ask_others() { [ -n "$LIST" ]; }; restart_is_safe 1',
+            list,
+        );
     const others = [voter(0), voter(2), voter(3)];
 
     it("can be done without only when the list shows that it has no vote", () => {

@@ -73,7 +73,8 @@ describe("a step of the rollout", () => {
 
     it("replaces a sick pod, even while others are not well, and gives the other sick their time anew", () => {
         const shell = new Shell(ROLLOUT).has("state/unready-u0", "1000");
-        const code = "restart_pick_unready() { echo 2; }\nhealth_problems() { echo 'one; '; }\nkube() { echo \"kube $*\" >&2; }";
+        const code =
+            "restart_pick_unready() { echo 2; }\nhealth_problems() { echo 'one; '; }\nkube() { echo \"kube $*\" >&2; }";
         const { out, says, said } = steps(code, undefined, shell);
         assert.deepEqual([out, says], ["again", "replacing set-2, which is outdated and not Ready: ill"]);
         assert.match(said, /^kube delete pod set-2 --wait=false$/m);
@@ -142,7 +143,10 @@ describe("a rollout during a recovery", () => {
 
     it("goes on after it, also when an older request was refused", () => {
         const next = "restart_pick_next() { echo 2; }";
-        assert.equal(steps(next, ["formed id", `recover-from ${LIFE}`, `recovered ${LIFE}`]).out, "restart_evict 2; again");
+        assert.equal(
+            steps(next, ["formed id", `recover-from ${LIFE}`, `recovered ${LIFE}`]).out,
+            "restart_evict 2; again",
+        );
         const both = ["formed id", `recover-from ${LIFE}`, `recovered ${LIFE}`, "recovery-refused 1 xyz"];
         assert.equal(steps(next, both).out, "restart_evict 2; again");
     });

@@ -11,7 +11,10 @@ describe("data on the disk", () => {
     const removed = (list: string[], code = "", files = ["state/exited", "data/member-id"]) => {
         const shell = new Shell(START, 1).marker();
         files.forEach((file) => shell.has(file, "a1"));
-        return shell.succeeds(`etcd_ask_others() { :; }; cluster_state_read; ${code || ":"}; data_member_was_removed`, list);
+        return shell.succeeds(
+            `etcd_ask_others() { :; }; cluster_state_read; ${code || ":"}; data_member_was_removed`,
+            list,
+        );
     };
 
     it("counts no more when etcd has ended and the others' list lacks its ID", () => {
@@ -126,7 +129,10 @@ describe("member/start.sh decides", () => {
     });
 
     it("nothing beside foreign data", () => {
-        assert.equal(decides("identity_is_foreign() { :; }\nidentity_refuse_foreign_data() { echo refused; exit; }"), "refused");
+        assert.equal(
+            decides("identity_is_foreign() { :; }\nidentity_refuse_foreign_data() { echo refused; exit; }"),
+            "refused",
+        );
         const waits = new Shell(START).run(
             `n=0
             identity_is_foreign() { n=$((n + 1)); [ "$n" -lt 3 ]; }
@@ -138,7 +144,9 @@ describe("member/start.sh decides", () => {
 
     it("by the marker: forms, or joins, or waits for it", () => {
         const starts = (shell: Shell) =>
-            shell.run("join_step() { echo join; }\nbootstrap_step() { echo form; }\nstart_without_data || echo waits").out.join();
+            shell
+                .run("join_step() { echo join; }\nbootstrap_step() { echo form; }\nstart_without_data || echo waits")
+                .out.join();
         assert.equal(starts(new Shell(START).marker("initialClusterSize 3")), "form");
         assert.equal(starts(new Shell(START).marker("formed id")), "join");
         assert.equal(starts(new Shell(START)), "waits");
@@ -317,7 +325,8 @@ describe("member/pre-stop.sh", () => {
     });
 
     it("takes its steps while there is time", () => {
-        const inTime = (seconds: number) => new Shell(STOP).succeeds(`BEGIN=$(($(clock_now) - ${seconds})); has_time_left`);
+        const inTime = (seconds: number) =>
+            new Shell(STOP).succeeds(`BEGIN=$(($(clock_now) - ${seconds})); has_time_left`);
         assert.equal(inTime(0), true);
         assert.equal(inTime(129), true);
         assert.equal(inTime(131), false);
@@ -392,7 +401,10 @@ describe("member/pre-stop.sh", () => {
         assert.equal(goes(waits, five).out, "waits waits remove a4 waits over remove a3 waits", "it gets its time");
         assert.equal(goes("DEAD=4; clock_elapsed() { return 1; }", five).out, "remove a4 over remove a3");
         const low = [voter(0), voter(1), voter(2)];
-        assert.equal(goes("STS_REPLICAS=1 DEAD=1; clock_elapsed() { return 1; }", low, 2).out, "remove a1 over remove a2");
+        assert.equal(
+            goes("STS_REPLICAS=1 DEAD=1; clock_elapsed() { return 1; }", low, 2).out,
+            "remove a1 over remove a2",
+        );
         assert.equal(goes("STS_REPLICAS=1 DEAD='1 2'; clock_elapsed() { return 1; }", low, 2).out, "over remove a2");
         const joining = [voter(0), voter(1), voter(2), fresh(3)];
         assert.equal(goes("STS_REPLICAS=2; clock_elapsed() { return 1; }", joining, 2).out, "remove a3 over remove a2");
@@ -409,7 +421,9 @@ describe("member/pre-stop.sh", () => {
     });
 
     it("does not go on when its etcd has ended and nobody tells it more", () => {
-        const { said, leaving } = goes(`echo waiting >$STATE_DIR/phase; etcd_ask_others() { CTL_ERROR=refused; return 1; }`);
+        const { said, leaving } = goes(
+            `echo waiting >$STATE_DIR/phase; etcd_ask_others() { CTL_ERROR=refused; return 1; }`,
+        );
         assert.doesNotMatch(said, /not removed in time/);
         assert.equal(leaving, "1");
     });

@@ -4,7 +4,7 @@ import { execFileSync } from "child_process";
 import * as fs from "fs";
 import * as path from "path";
 
-import { scriptsFor, type Workload } from "../../components/etcd-cluster/manifests/scripts";
+import { scriptsFor, type Workload } from "../../components/etcd-cluster/shared/scripts";
 import { isEntryPoint, scriptNames, SCRIPTS, sourcedBy } from "../support/shell/directory";
 
 const files = scriptNames();
@@ -44,7 +44,9 @@ function localsOf(body: string): string[] {
 /** The globals that a module's functions set. Variables for one command, or for a child process, do not count. */
 function globalsSetBy(text: string): string[] {
     const code = functionsWithBodies(text).reduce((all, { body }) => all + body, "");
-    const assigned = [...code.matchAll(/(?<![\w$"-])([A-Z][A-Z_]+):?=|\bfor ([A-Z_]+) in/g)].map(([, a, b]) => (a ?? b)!);
+    const assigned = [...code.matchAll(/(?<![\w$"-])([A-Z][A-Z_]+):?=|\bfor ([A-Z_]+) in/g)].map(
+        ([, a, b]) => (a ?? b)!,
+    );
     const read = [...code.matchAll(/\bread -r ([\w ]+)/g)].flatMap(([, names]) => names!.match(/\b[A-Z_]+\b/g) ?? []);
     return [...new Set([...assigned, ...read])].filter((name) => !/^(IFS|GO|ETCDCTL_|RCLONE_|NAME$)/.test(name)).sort();
 }
@@ -54,7 +56,9 @@ const modules = files.filter((name) => !isEntryPoint(textOf(name)));
 const entryPoints = files.filter((name) => !modules.includes(name));
 
 describe("the modules", () => {
-    const owners = new Map(modules.flatMap((file) => functionsOf(textOf(file)).map(({ name }) => [name, file] as const)));
+    const owners = new Map(
+        modules.flatMap((file) => functionsOf(textOf(file)).map(({ name }) => [name, file] as const)),
+    );
 
     /** The other modules whose functions a script names. */
     function calledBy(file: string): string[] {
@@ -73,7 +77,10 @@ describe("the modules", () => {
     it("in lib/ call nothing outside lib/", () => {
         const called = modules.filter((file) => file.startsWith("lib/")).flatMap(calledBy);
         assert.ok(called.includes("lib/log.sh"));
-        assert.deepEqual(called.filter((file) => !file.startsWith("lib/")), []);
+        assert.deepEqual(
+            called.filter((file) => !file.startsWith("lib/")),
+            [],
+        );
     });
 
     it("form no call cycle", () => {
@@ -103,7 +110,10 @@ describe("the modules", () => {
         for (const entryPoint of entryPoints) {
             const workload = entryPoint.includes("/") ? (entryPoint.split("/")[0] as Workload) : "member";
             const shipped = scriptsFor(workload);
-            assert.deepEqual([entryPoint, ...sourcedBy(textOf(entryPoint))].filter((file) => !(file in shipped)), []);
+            assert.deepEqual(
+                [entryPoint, ...sourcedBy(textOf(entryPoint))].filter((file) => !(file in shipped)),
+                [],
+            );
         }
     });
 
@@ -145,7 +155,11 @@ describe("script text", () => {
             const code = text.replaceAll(/^\s*#.*$/gm, "").replaceAll("date -u +%Y-%m-%dT%H:%M:%SZ", "");
             // Monitoring compares the one with its own clock, and everybody the other.
             // Where revisions begin after a restore, too.
-            const others = { "backup/": "date -u +%s", "restore.sh": "date -u +%s", "expiry.sh": "date -u +%Y%m%d%H%M%S" };
+            const others = {
+                "backup/": "date -u +%s",
+                "restore.sh": "date -u +%s",
+                "expiry.sh": "date -u +%Y%m%d%H%M%S",
+            };
             const allowed = Object.entries(others).find(([topic]) => name.includes(topic))?.[1];
             assert.doesNotMatch(allowed ? code.replaceAll(allowed, "") : code, /\bdate\b/);
         });

@@ -29,7 +29,9 @@ describe("a store that is opened by a URL", () => {
 
     it("is complained of without its signature", () => {
         const says = `timeout() { echo "2026/12/19 02:00:00 ERROR: Get \\"${URL}&comp=list\\": refused" >&2; return 1; }`;
-        const { out } = shell(URL).run(`step_run_bounded() { shift; timeout; }\n${says}\nstore_rclone 5 lsf || echo "$STORE_ERROR"`);
+        const { out } = shell(URL).run(
+            `step_run_bounded() { shift; timeout; }\n${says}\nstore_rclone 5 lsf || echo "$STORE_ERROR"`,
+        );
         assert.equal(out.join(), `ERROR: Get "${URL.replace(/sig=.*/, "sig=...")}&comp=list": refused`);
     });
 });
@@ -37,7 +39,9 @@ describe("a store that is opened by a URL", () => {
 describe("a file that does not come back", () => {
     it("is told of, whoever says so", () => {
         const brings = (code: string) =>
-            shell(URL).run(`store_rclone() { ${code}; }\nstore_get_path a "$STATE_DIR/a" || echo "$STORE_ERROR"`).out.join();
+            shell(URL)
+                .run(`store_rclone() { ${code}; }\nstore_get_path a "$STATE_DIR/a" || echo "$STORE_ERROR"`)
+                .out.join();
         assert.equal(brings(":"), "it is not there");
         assert.equal(brings("STORE_ERROR=away; return 1"), "away");
         assert.equal(brings('touch "$STATE_DIR/a"'), "");

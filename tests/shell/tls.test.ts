@@ -38,7 +38,9 @@ describe("with TLS", () => {
 
     const flags = (env: Record<string, string>) => {
         const pod = shell(env).has("state/plan", "new\nset-1=url\ntoken");
-        pod.run('etcd() { printf "%s\\n" "$@" >"$STATE_DIR/etcd"; }\nreconcile_loop() { :; }\nfile_flush() { :; }\nlaunch_etcd');
+        pod.run(
+            'etcd() { printf "%s\\n" "$@" >"$STATE_DIR/etcd"; }\nreconcile_loop() { :; }\nfile_flush() { :; }\nlaunch_etcd',
+        );
         return (pod.file("state/etcd") ?? "").split("\n");
     };
     const about = (all: string[], what: RegExp) => all.filter((flag) => what.test(flag)).sort();

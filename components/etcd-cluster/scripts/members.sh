@@ -35,10 +35,10 @@ alarm_of() {
 # explain_alarms: below the table, what an alarm means for all and where the way out is.
 explain_alarms() {
     case $ALARMS in *' NOSPACE'*)
-        echo "alarm NOSPACE: a database is full, and all members refuse writes. Reads and deletes go on. See docs/operations.md, 'The database is full'." ;;
+        echo "alarm NOSPACE: a database is full, and all members refuse writes. Reads and deletes go on. See docs/troubleshooting.md, 'The database is full'." ;;
     esac
     case $ALARMS in *' CORRUPT'*)
-        echo "alarm CORRUPT: members do not hold the same data. See docs/operations.md, 'Alarm CORRUPT'." ;;
+        echo "alarm CORRUPT: members do not hold the same data. See docs/troubleshooting.md, 'Alarm CORRUPT'." ;;
     esac
 }
 
@@ -95,7 +95,7 @@ main() {
     while read -r line; do row "$line"; done <"$STATE_DIR/table.$$"
     explain_alarms
     if expiry_has_passed; then
-        echo "alarm CERTIFICATE: it has ended: new connections fail, and so does a member that restarts. See docs/operations.md, 'Expired certificates'."
+        echo "alarm CERTIFICATE: it has ended: new connections fail, and so does a member that restarts. See docs/tls-and-secrets.md, 'Expired certificates'."
     fi
     rm -f "$STATE_DIR"/*."$$"
 }

@@ -1,4 +1,4 @@
-/** docs/operations.md, 'Wrong root password': the way out where the Secret has moved on twice, and etcd has not. */
+/** docs/troubleshooting.md, 'Wrong root password': the way out where the Secret has moved on twice, and etcd has not. */
 import { login } from "../../support/shell/client";
 import type { World } from "./world";
 

@@ -30,7 +30,11 @@ export const REVERTED: readonly Reverted[] = [
         fault: 1,
         again: "who leaves takes out nobody but itself, and the leader is in no hurry",
         edits: [
-            ["member/pre-stop.sh", `elif [ "$LEAVER_STATE" = serves ] && ! clock_elapsed "$BEGIN" "$TURN"; then`, "else"],
+            [
+                "member/pre-stop.sh",
+                `elif [ "$LEAVER_STATE" = serves ] && ! clock_elapsed "$BEGIN" "$TURN"; then`,
+                "else",
+            ],
             ["member/pre-stop.sh", "LIMIT=${LIMIT:-145}", "LIMIT=${LIMIT:-36}"],
             ["member/reconcile/surplus.sh", "local grace=0", "local grace=60"],
         ],
@@ -107,7 +111,13 @@ export const REVERTED: readonly Reverted[] = [
     {
         fault: 14,
         again: "a marker that was made anew is not told again",
-        edits: [only("member/reconcile/publish.sh", "publish_reconcile", `if [ -z "$(cluster_state_get formed)" ]; then return 0; fi`)],
+        edits: [
+            only(
+                "member/reconcile/publish.sh",
+                "publish_reconcile",
+                `if [ -z "$(cluster_state_get formed)" ]; then return 0; fi`,
+            ),
+        ],
     },
     {
         fault: 19,

@@ -21,7 +21,7 @@ export async function takeSnapshot({ stack, view }: World, file: string): Promis
     return [begun, clock()];
 }
 
-const [, , PUT] = runbook("From a snapshot") as [string, string, string];
+const [, , PUT] = runbook("Restore a snapshot file", "docs/disaster-recovery.md") as [string, string, string];
 
 /** The way that docs/operations.md tells; the file is called snapshot.db. */
 export async function putSnapshot({ stack }: World, ordinal: number, file: string): Promise<void> {

@@ -68,9 +68,9 @@ async function withNamespaces(stack: EtcdStack, work: (namespaces: Namespaces) =
     }
 }
 
-/** The NetworkPolicy of docs/clusters.md, as a person would copy it. */
+/** The NetworkPolicy of docs/production.md, as a person would copy it. */
 function documented(namespace: string): string {
-    const text = fs.readFileSync(path.join(__dirname, "../../../docs/clusters.md"), "utf8");
+    const text = fs.readFileSync(path.join(__dirname, "../../../docs/production.md"), "utf8");
     const section = text.split(/^## /m).find((each) => each.startsWith("A namespace that denies all traffic\n"))!;
     return /```yaml\n(.*?)```/s.exec(section)![1]!.replace("NAMESPACE", namespace);
 }

@@ -76,7 +76,11 @@ describe("recovery by hand", () => {
             }
             await view.settled(1);
 
-            const [, take, put] = runbook("From a snapshot") as [string, string, string];
+            const [, take, put] = runbook("Restore a snapshot file", "docs/disaster-recovery.md") as [
+                string,
+                string,
+                string,
+            ];
             const folder = fs.mkdtempSync(path.join(os.tmpdir(), "snapshot-"));
             try {
                 assert.match(await typedIn(folder, stack, take), /^complete$/m);

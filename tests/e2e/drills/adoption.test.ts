@@ -1,4 +1,4 @@
-// A StatefulSet that somebody wrote by hand for etcd 3.3 is taken over while clients write, by the lines of docs/coming-from-the-yaml.md.
+// A StatefulSet that somebody wrote by hand for etcd 3.3 is taken over while clients write, by the lines of docs/migration.md.
 import assert from "assert";
 import * as fs from "fs";
 import * as path from "path";
@@ -13,7 +13,7 @@ import { runbook, typedIn } from "../../support/runbook";
 import { Gap } from "../../support/shell/client";
 import { sleep, waitFor } from "../../support/shell/wait";
 
-const DOCUMENT = "docs/coming-from-the-yaml.md";
+const DOCUMENT = "docs/migration.md";
 
 const base64 = (text: string) => Buffer.from(text).toString("base64");
 
@@ -96,7 +96,7 @@ async function withOld(port: number, work: (old: Old) => Promise<void>): Promise
 
 /** Begins to take it over; whoever does it is interrupted when the first member is another one. Gives what was still to be typed. */
 async function takenHalfWay({ stack, type }: Old): Promise<string> {
-    const [snapshot, configure, take] = runbook("Take over", DOCUMENT);
+    const [snapshot, configure, take] = runbook("Adopt the StatefulSet", DOCUMENT);
     assert.match(await type(snapshot!), /complete/);
     await type(configure!);
     const [objects, up] = take!.split(/(?=^pulumi up$)/m);
@@ -130,7 +130,7 @@ describe("a StatefulSet made by hand", function () {
             await type(up);
             const view = await EtcdView.of(stack);
             await keptAll(old, view.endpoint);
-            const [on] = runbook("Turn auth on", DOCUMENT);
+            const [on] = runbook("Enable auth", DOCUMENT);
             await type(on!);
             await assert.rejects(keysOf(view.endpoint), /user name is empty/);
             await view.complete(3);
@@ -139,7 +139,7 @@ describe("a StatefulSet made by hand", function () {
     it("is taken back half way, with all that was written", () =>
         withOld(30380, async (old) => {
             await takenHalfWay(old);
-            const [back] = runbook("The way back", DOCUMENT);
+            const [back] = runbook("Roll back the adoption", DOCUMENT);
             await old.type(`cat >etcd.yaml <<'end'\n${old.objects}\nend\n`, back!);
             for (const url of old.urls) {
                 assert.match(await (await fetch(`${url}/version`)).text(), /"etcdserver":"3\.3\./);

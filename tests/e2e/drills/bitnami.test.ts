@@ -1,4 +1,4 @@
-// From a cluster as Bitnami's chart lays it out into a new stack, by the lines of docs/coming-from-bitnami.md.
+// From a cluster as Bitnami's chart lays it out into a new stack, by the lines of docs/migration.md.
 import assert from "assert";
 import * as fs from "fs";
 import * as path from "path";
@@ -10,7 +10,7 @@ import { runbook, typedIn } from "../../support/runbook";
 import { login, readPrefix, Writer } from "../../support/shell/client";
 import { waitFor } from "../../support/shell/wait";
 
-const DOCUMENT = "docs/coming-from-bitnami.md";
+const DOCUMENT = "docs/migration.md";
 const ROOT = "password-of-the-chart";
 /** As many as a transaction may have. */
 const KEYS = 100;
@@ -130,7 +130,7 @@ async function withChart(
 async function goOver(stack: EtcdStack, type: (block: string) => Promise<string>, password?: string) {
     const theirs = [0, 1, 2].map((i) => `http://etcd-${i}.etcd-headless.${stack.namespace}.svc.cluster.local:2379`);
     const before = new Writer(() => theirs, password);
-    const [join, leave] = runbook("Without a stop", DOCUMENT) as [string, string];
+    const [join, leave] = runbook("Migrate without downtime", DOCUMENT) as [string, string];
     // Where there is none, nobody can hand it over.
     await type(password ? join : join.replace(/^kubectl .* rootPassword\n/m, ""));
     const view = await EtcdView.of(stack);
@@ -153,7 +153,7 @@ describe("a cluster of Bitnami's chart", function () {
 
     it("moves into a new stack with its keys and users, as documented", () =>
         withChart(CLOSED, async (stack, type) => {
-            const blocks = runbook("Move", DOCUMENT);
+            const blocks = runbook("Migrate with a snapshot", DOCUMENT);
             assert.equal(blocks.length, 3);
             for (const block of blocks.slice(0, 2)) {
                 const begun = performance.now();

@@ -79,7 +79,7 @@ async function staysDown(stack: EtcdStack): Promise<void> {
 /** As documented for a cluster that serves, and whose data was spoiled. */
 async function goesBack(stack: EtcdStack, view: EtcdView, hash: string): Promise<void> {
     await put(view.endpoint, "seed/000000", "spoiled", await login(view.endpoint, view.password));
-    const [lines] = runbook("Back to an earlier time", "docs/backups.md") as [string];
+    const [lines] = runbook("Roll back to an earlier backup", "docs/disaster-recovery.md") as [string];
     await typed(stack, lines.replace(/backup:\S+/, "backup:latest"));
     await view.complete(MEMBERS);
     assert.equal(await hashOfData(view), hash);

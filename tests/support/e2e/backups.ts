@@ -38,14 +38,16 @@ export async function loseAllVolumes(stack: EtcdStack): Promise<void> {
 }
 
 /** Types the commands that restore the latest backup. */
-export const restoreLatest = (stack: EtcdStack) => typed(stack, runbook("Restore", "docs/backups.md")[0]!);
+export const restoreLatest = (stack: EtcdStack) =>
+    typed(stack, runbook("Restore a backup", "docs/disaster-recovery.md")[0]!);
 
 /** Types the commands that unset the request afterwards. */
-export const unsetRestore = (stack: EtcdStack) => typed(stack, runbook("Restore", "docs/backups.md")[1]!);
+export const unsetRestore = (stack: EtcdStack) =>
+    typed(stack, runbook("Restore a backup", "docs/disaster-recovery.md")[1]!);
 
 /** Types the commands for a new stack. `password`: that of root when the backup was taken. */
 export async function restoreIntoNewStack(stack: EtcdStack, password: string): Promise<void> {
-    const [lines] = runbook("Into a new stack", "docs/backups.md") as [string];
+    const [lines] = runbook("Restore into a new stack", "docs/disaster-recovery.md") as [string];
     // This one prompts.
     const [prompt] = /^pulumi config set --secret previousRootPassword.*\n/m.exec(lines)!;
     await stack.configureSecret("previousRootPassword", password);

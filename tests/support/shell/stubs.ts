@@ -10,7 +10,8 @@ export const failing = (...names: string[]) => names.map((name) => `${name}() { 
 export const at = (second: number) => `clock_read() { NOW=${second}; }`;
 
 /** The API server refuses cluster_state_compare_and_set for that reason. */
-export const unwritten = (reason: "Conflict" | "Forbidden") => `cluster_state_compare_and_set() { KUBE_ERROR='(${reason})'; return 1; }`;
+export const unwritten = (reason: "Conflict" | "Forbidden") =>
+    `cluster_state_compare_and_set() { KUBE_ERROR='(${reason})'; return 1; }`;
 
 /** A clock, CLOCK, that begins at 0 and that only `sleep` moves. A shell that still waits after `most` seconds ends with 99. */
 export const sleepsUpTo = (most: number) => `

@@ -59,7 +59,7 @@ main() {
     fi
     await_backup
     place
-    event_emit Warning Restoring "restoring backup $(facts_get backup). User root has the password of that time; where this stack has another one, set previousRootPassword to it (docs/operations.md, 'Wrong root password')"
+    event_emit Warning Restoring "restoring backup $(facts_get backup). User root has the password of that time; where this stack has another one, set previousRootPassword to it (docs/troubleshooting.md, 'Wrong root password')"
     await_outcome
 }
 

@@ -106,11 +106,11 @@ disarm_alarm() {
     local full
     full=$(databases_without_free_space)
     if [ -n "$full" ]; then
-        fail room "writes are refused, and that stays so: there is no room beside the database of $full to write it anew without its history. Nothing is lost. Enlarge the volumes (storageSize); see docs/operations.md, 'The database is full'"
+        fail room "writes are refused, and that stays so: there is no room beside the database of $full to write it anew without its history. Nothing is lost. Enlarge the volumes (storageSize); see docs/troubleshooting.md, 'The database is full'"
     fi
     full=$(databases_near_quota)
     if [ -n "$full" ]; then
-        fail full "writes are refused, and that stays so: $full of the quota are in use by data, not by history. Nothing is lost. Delete keys, or raise quotaBackendBytes; see docs/operations.md, 'The database is full'"
+        fail full "writes are refused, and that stays so: $full of the quota are in use by data, not by history. Nothing is lost. Delete keys, or raise quotaBackendBytes; see docs/troubleshooting.md, 'The database is full'"
     fi
     query_etcd 10 "$VOTER" alarm disarm >/dev/null || fail alarm "alarm NOSPACE was not taken back: $CTL_ERROR"
     add_to_summary 'alarm NOSPACE was taken back, and writes go on'

@@ -22,7 +22,7 @@ cause_refresh() {
     observe_conditions $unwell
     for i in $unwell; do cause_of_pod "$i"; done >"$STATE_DIR/causes-new"
     if [ "$(grep -c 'WAITING to join: no voter' "$STATE_DIR/causes-new")" = "$STS_REPLICAS" ] && [ -z "$(request_pending)" ]; then
-        echo "- data final the cluster is down: no pod has data, no other member answers, and no restore is requested. See docs/operations.md, 'No leader'" >>"$STATE_DIR/causes-new"
+        echo "- data final the cluster is down: no pod has data, no other member answers, and no restore is requested. See docs/troubleshooting.md, 'No leader'" >>"$STATE_DIR/causes-new"
     fi
     mv -f "$STATE_DIR/causes-new" "$STATE_DIR/causes"
 }
@@ -107,7 +107,7 @@ cause_of_crash() {
         *) said=$(text_quoted 4 "$ended") ;;
     esac
     if [ -z "$said" ] && [ "$(text_word 3 "$ended")" = OOMKilled ]; then
-        said="CRASHED: the container was killed, out of memory. The data is safe. Raise resources.limits.memory and run pulumi up. See docs/operations.md, 'etcd keeps crashing'."
+        said="CRASHED: the container was killed, out of memory. The data is safe. Raise resources.limits.memory and run pulumi up. See docs/troubleshooting.md, 'etcd keeps crashing'."
     fi
     if [ "${said%%:*}" != CRASHED ] || etcd_http_get "$(pod_metrics_url "$1")/metrics" >/dev/null; then return 0; fi
     if pods_is_outdated "$1"; then verdict='wait'; fi

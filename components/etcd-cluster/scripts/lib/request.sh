@@ -8,7 +8,7 @@ VETO_SECONDS=${VETO_SECONDS:-60}
 # What gives the request another nonce. To take it out and set it again takes an `up` between that succeeds, and so a quorum.
 REPEAT_REQUEST="pulumi up --replace '**:RandomString::*-recovery'"
 # What to do when a snapshot does not fit on the volume.
-NO_SPACE_HINT="Raise storageSize, or restore onto an empty volume: see docs/backups.md, 'The backup does not fit'"
+NO_SPACE_HINT="Raise storageSize, or restore onto an empty volume: see docs/disaster-recovery.md, 'The backup does not fit'"
 
 # request_pending: prints the request in the marker just read, if it is neither carried out nor refused.
 request_pending() {
@@ -37,5 +37,5 @@ request_wants_snapshot() {
 
 # request_blocked_message REQUEST OBSTACLE: the sentence for people that a recovery is held, the same in the pod and in the Job that waits for it.
 request_blocked_message() {
-    printf "RECOVERY from ordinal %s is held: %s. Nothing was changed. It goes on by itself once that is mended; see docs/operations.md, 'Quorum lost'." "${1%% *}" "${2%.}"
+    printf "RECOVERY from ordinal %s is held: %s. Nothing was changed. It goes on by itself once that is mended; see docs/disaster-recovery.md, 'Quorum lost'." "${1%% *}" "${2%.}"
 }

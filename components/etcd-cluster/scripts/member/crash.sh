@@ -55,11 +55,11 @@ crash_message() {
         disk) text="the volume is full or cannot be written$error. The data is safe. If it is full, raise storageSize and run pulumi up" ;;
         flag) text="etcd rejects a flag$error. The data is safe. Correct etcdFlags and run pulumi up" ;;
         version) text="this etcd version does not fit the data or the other members$error. The data is safe. Set version back and run pulumi up" ;;
-        inconsistent) text="etcd found data inconsistency with peers: one member holds other data than the rest. Nothing was changed. Find it as in docs/operations.md, 'Alarm CORRUPT'" ;;
+        inconsistent) text="etcd found data inconsistency with peers: one member holds other data than the rest. Nothing was changed. Find it as in docs/troubleshooting.md, 'Alarm CORRUPT'" ;;
         corrupt) text="the WAL or database on this volume is corrupt$error. $(crash_repair_outlook)" ;;
         *) text="etcd exited with status $2$error. Nothing was changed. Read kubectl logs $POD_NAME -c etcd" ;;
     esac
-    printf '%s' "CRASHED: $text. See docs/operations.md, 'etcd keeps crashing'."
+    printf '%s' "CRASHED: $text. See docs/troubleshooting.md, 'etcd keeps crashing'."
 }
 
 # crash_repair_outlook: prints what will become of corrupt data.

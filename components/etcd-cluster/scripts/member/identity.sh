@@ -23,7 +23,7 @@ identity_is_cloned() {
 identity_refuse_foreign_data() {
     while identity_is_foreign; do
         log_phase waiting
-        log_status "REFUSED: the volume of $POD_NAME holds data of another cluster (identity $(file_read "$DATA_ROOT/identity" | cut -c 1-12), this one is $(disk_expected_identity | cut -c 1-12)). Nothing was changed. To bring that data back run pulumi destroy (volumes stay), set initialClusterToken and rootPassword to the values of the stack that made it, and run pulumi up; to start empty delete the PersistentVolumeClaims. See docs/operations.md, 'Destroy, and come back'."
+        log_status "REFUSED: the volume of $POD_NAME holds data of another cluster (identity $(file_read "$DATA_ROOT/identity" | cut -c 1-12), this one is $(disk_expected_identity | cut -c 1-12)). Nothing was changed. To bring that data back run pulumi destroy (volumes stay), set initialClusterToken and rootPassword to the values of the stack that made it, and run pulumi up; to start empty delete the PersistentVolumeClaims. See docs/operations.md, 'Destroy and recreate'."
         report_write "foreign $(file_read "$DATA_ROOT/identity" | cut -c 1-12)" || true
         sleep 5
     done
@@ -33,7 +33,7 @@ identity_refuse_foreign_data() {
             return
         fi
         log_phase waiting
-        log_status "REFUSED: the volume of $POD_NAME holds a copy of the data of $SET_NAME-$(file_read "$DATA_ROOT/ordinal"), and one member cannot run twice. Nothing was changed. It is set aside as soon as the other members have a quorum; without one it may be the last copy, and belongs into the volume of that ordinal. See docs/operations.md, 'A copy of another volume'."
+        log_status "REFUSED: the volume of $POD_NAME holds a copy of the data of $SET_NAME-$(file_read "$DATA_ROOT/ordinal"), and one member cannot run twice. Nothing was changed. It is set aside as soon as the other members have a quorum; without one it may be the last copy, and belongs into the volume of that ordinal. See docs/disaster-recovery.md, 'Cloned volume'."
         sleep 5
     done
 }

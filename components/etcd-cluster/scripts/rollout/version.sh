@@ -32,7 +32,7 @@ version_from_metrics() {
 # version_v2_blockers ORDINALS...: for the rollout: prints which of these pods hold data beside which the wanted etcd does not start. One that is not
 # Ready may never look.
 version_v2_blockers() {
-    local i found see="see docs/coming-from-the-yaml.md, 'The v2 API'"
+    local i found see="see docs/migration.md, 'The v2 API'"
     if ! text_is_older_minor 3.5 "$(cluster_state_get etcd-minor)"; then return 0; fi
     for i in "$@"; do
         found=$(cluster_state_get "v2-$i")

@@ -79,7 +79,11 @@ export const COMING_BACK: Case[] = [
             await destroyed(world, [0, 2, 4]);
             await world.stack.upFor(90);
             for (const ordinal of [1, 3]) {
-                await describes(world, ordinal, /no leader; fewer than a quorum.*see docs\/operations.md, 'No leader'/);
+                await describes(
+                    world,
+                    ordinal,
+                    /no leader; fewer than a quorum.*see docs\/troubleshooting.md, 'No leader'/,
+                );
             }
             for (const ordinal of [0, 2, 4]) {
                 await describes(

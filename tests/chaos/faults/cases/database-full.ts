@@ -13,7 +13,7 @@ const settings = { replicas: 3, storageSize: "5Gi", quotaBackendBytes: String(QU
 const VALUE = "x".repeat(500_000);
 const NO_SPACE = /429 etcdserver: mvcc: database space exceeded/;
 
-const [LOOK, MAKE_ROOM, RAISE] = runbook("The database is full") as [string, string, string];
+const [LOOK, MAKE_ROOM, RAISE] = runbook("The database is full", "docs/troubleshooting.md") as [string, string, string];
 
 const tokenOf = ({ view }: World, url = view.endpoint) => login(url, view.password);
 

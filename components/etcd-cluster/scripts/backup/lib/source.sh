@@ -20,14 +20,14 @@ source_await() {
                 sleep 2
                 continue
             fi
-            step_fail login "user root does not accept the password in Secret $SET_NAME-root-password ($CTL_ERROR). Nothing was saved; backups of before are untouched. See docs/operations.md, 'Wrong root password'"
+            step_fail login "user root does not accept the password in Secret $SET_NAME-root-password ($CTL_ERROR). Nothing was saved; backups of before are untouched. See docs/troubleshooting.md, 'Wrong root password'"
         fi
         if clock_elapsed "$since" "$PATIENCE"; then
             # shellcheck disable=SC2046 # one word an ordinal
             if [ -n "$(etcd_serving --ignore-corruption $(pod_ordinals "$MOST_REPLICAS"))" ]; then
-                step_fail corrupt "members serve, and alarm CORRUPT is on: the data of one of them may be wrong. Nothing was saved; backups of before are untouched. See docs/operations.md, 'Alarm CORRUPT'"
+                step_fail corrupt "members serve, and alarm CORRUPT is on: the data of one of them may be wrong. Nothing was saved; backups of before are untouched. See docs/troubleshooting.md, 'Alarm CORRUPT'"
             fi
-            step_fail no-source "no snapshot can be taken: $CTL_ERROR. Without a quorum nobody can log in. Nothing was saved; backups of before are untouched. See docs/operations.md, 'No leader'"
+            step_fail no-source "no snapshot can be taken: $CTL_ERROR. Without a quorum nobody can log in. Nothing was saved; backups of before are untouched. See docs/troubleshooting.md, 'No leader'"
         fi
         sleep 2
     done

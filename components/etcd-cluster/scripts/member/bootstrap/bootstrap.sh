@@ -40,7 +40,7 @@ bootstrap_step() {
     case $(cluster_state_get "member-$ORDINAL") in
         "started ${nonce:-none}") bootstrap_plan "$size" ;;
         'started '*)
-            log_status "WAITING: the disk of $POD_NAME was replaced after formation had begun. Nothing was ever acknowledged to a client. The pod joins as soon as the other members have formed the cluster; if they cannot, see docs/operations.md, 'Formation got stuck'."
+            log_status "WAITING: the disk of $POD_NAME was replaced after formation had begun. Nothing was ever acknowledged to a client. The pod joins as soon as the other members have formed the cluster; if they cannot, see docs/troubleshooting.md, 'Bootstrap is stuck'."
             return 1
             ;;
         *) report_empty && bootstrap_when_all_empty "$size" "$nonce" ;;
@@ -76,7 +76,7 @@ bootstrap_when_all_empty() {
     fi
     if [ -z "$missing" ]; then missing=$(report_unreported_pvcs); fi
     if [ -n "$missing" ]; then
-        log_status "WAITING to form a cluster of $1: ${missing%; }. No new cluster is made while data may exist. See docs/operations.md, 'Formation waits'."
+        log_status "WAITING to form a cluster of $1: ${missing%; }. No new cluster is made while data may exist. See docs/troubleshooting.md, 'Bootstrap is waiting'."
         return 1
     fi
     # Whoever wrote since the marker was read may have told of data.

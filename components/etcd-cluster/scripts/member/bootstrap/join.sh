@@ -27,7 +27,7 @@ join_step() {
             log_status "WAITING to join the cluster that joinExisting names: $CTL_ERROR. Nothing was changed there."
             return 1
         fi
-        log_status "WAITING to join: no voter with a quorum answers ($CTL_ERROR). The cluster has formed before, so no new one is made, and what the other members' volumes hold is left as it is. Find out why the other pods are down: see docs/operations.md, 'No leader'."
+        log_status "WAITING to join: no voter with a quorum answers ($CTL_ERROR). The cluster has formed before, so no new one is made, and what the other members' volumes hold is left as it is. Find out why the other pods are down: see docs/troubleshooting.md, 'No leader'."
         return 1
     fi
     if [ -n "${JOIN_EXISTING:-}" ] && [ -n "$(adoption_name_conflicts)" ]; then

@@ -30,10 +30,10 @@ has_full_alarm() {
 # warnings: what is wrong while the pod serves all the same, or nothing.
 warnings() {
     if expiry_has_passed; then
-        echo "the certificate has ended: new connections fail, and so does a member that restarts. The pod stays Ready for those that there are. Nothing is lost: see docs/operations.md, 'Expired certificates'."
+        echo "the certificate has ended: new connections fail, and so does a member that restarts. The pod stays Ready for those that there are. Nothing is lost: see docs/tls-and-secrets.md, 'Expired certificates'."
     fi
     if has_full_alarm; then
-        echo "alarm NOSPACE: a database is full, and all members refuse writes. The pod stays Ready for reads and deletes. See docs/operations.md, 'The database is full'."
+        echo "alarm NOSPACE: a database is full, and all members refuse writes. The pod stays Ready for reads and deletes. See docs/troubleshooting.md, 'The database is full'."
     fi
 }
 
@@ -48,7 +48,7 @@ main() {
     if ! answers 7 readyz; then
         # Whoever is slow is not asked more: the kubelet waits for eight seconds.
         if ! clock_elapsed "$began" 4 && has_corrupt_alarm; then
-            echo "alarm CORRUPT: members do not hold the same data, and writes are refused. See docs/operations.md, 'Alarm CORRUPT'."
+            echo "alarm CORRUPT: members do not hold the same data, and writes are refused. See docs/troubleshooting.md, 'Alarm CORRUPT'."
         else
             echo "etcd's /readyz fails: no leader, or too slow to answer. $(file_read "$STATE_DIR/status")"
         fi

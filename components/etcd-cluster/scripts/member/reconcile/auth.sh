@@ -45,7 +45,7 @@ auth_verify() {
                 ;;
         esac
         if auth_rotate_password; then return 1; fi
-        log_status "NOT READY: auth is on, but user root does not accept the password in Secret $SET_NAME-root-password, or the one that rootPasswordSecret names ($CTL_ERROR). The data is safe. Restore the password that the cluster knows; see docs/operations.md, 'Wrong root password'."
+        log_status "NOT READY: auth is on, but user root does not accept the password in Secret $SET_NAME-root-password, or the one that rootPasswordSecret names ($CTL_ERROR). The data is safe. Restore the password that the cluster knows; see docs/troubleshooting.md, 'Wrong root password'."
         return 1
     fi
     if ! v2_verify_auth; then return 1; fi
@@ -88,7 +88,7 @@ auth_enable() {
     foreign=$(printf '%s\n' "$users" | auth_unknown_user)
     root=$(printf '%s\n' "$users" | grep -x root || true)
     if [ -n "$foreign" ]; then
-        log_status "NOT READY: auth is off and there is a user '$foreign' that this program did not make. Nothing was changed. Find out who made it; if it belongs here, finish with 'etcdctl auth enable', else delete it. See docs/operations.md, 'Unknown users'."
+        log_status "NOT READY: auth is off and there is a user '$foreign' that this program did not make. Nothing was changed. Find out who made it; if it belongs here, finish with 'etcdctl auth enable', else delete it. See docs/troubleshooting.md, 'Unknown users'."
         return 1
     fi
     if ! cluster_state_read; then
@@ -97,7 +97,7 @@ auth_enable() {
     fi
     if [ -z "$(cluster_state_get root)" ]; then
         if [ -n "$root" ]; then
-            log_status "NOT READY: auth is off and there is a user 'root' that this program did not make. Nothing was changed. Find out who made it; then 'etcdctl user delete root', or finish with 'etcdctl auth enable' if its password is the one in Secret $SET_NAME-root-password, or the one that rootPasswordSecret names. See docs/operations.md, 'Unknown users'."
+            log_status "NOT READY: auth is off and there is a user 'root' that this program did not make. Nothing was changed. Find out who made it; then 'etcdctl user delete root', or finish with 'etcdctl auth enable' if its password is the one in Secret $SET_NAME-root-password, or the one that rootPasswordSecret names. See docs/troubleshooting.md, 'Unknown users'."
             return 1
         fi
         cluster_state_set root made "$(cluster_state_get version)" || return 1

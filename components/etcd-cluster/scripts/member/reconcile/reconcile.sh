@@ -119,14 +119,14 @@ reconcile_report_leaderless() {
     if [ -e "$STATE_DIR/recovery-since" ] || [ -e "$STATE_DIR/leaving" ]; then return 0; fi
     if clock_every 30 check-tls; then REFUSAL=$(expiry_tls_error "${STS_REPLICAS:-$((ORDINAL + 1))}"); fi
     if [ -n "$REFUSAL" ]; then
-        log_status "NOT READY: member $SERVER_ID has no leader, and members refuse certificates ($REFUSAL). The data is safe, and there is nothing to recover: see docs/operations.md, 'Expired certificates'."
+        log_status "NOT READY: member $SERVER_ID has no leader, and members refuse certificates ($REFUSAL). The data is safe, and there is nothing to recover: see docs/tls-and-secrets.md, 'Expired certificates'."
         return
     fi
     if reconcile_was_scaled_down; then
         log_status "NOT READY: member $SERVER_ID has no leader: $PEERS of the cluster's members may vote, and StatefulSet $SET_NAME asks for $STS_REPLICAS; those that were to leave could not. Nothing is lost. Scale up again, to $PEERS or to the number of before: kubectl scale statefulset $SET_NAME --replicas=$PEERS (or pulumi config set replicas $PEERS and pulumi up). Once all are Ready, scale down again."
         return
     fi
-    log_status "NOT READY: member $SERVER_ID has no leader; fewer than a quorum of the members are up. The data is safe. Find out why the other pods are down; this one becomes Ready when they return. See docs/operations.md, 'No leader'.$(reconcile_stale_request_hint)"
+    log_status "NOT READY: member $SERVER_ID has no leader; fewer than a quorum of the members are up. The data is safe. Find out why the other pods are down; this one becomes Ready when they return. See docs/troubleshooting.md, 'No leader'.$(reconcile_stale_request_hint)"
 }
 
 # reconcile_stale_request_hint: more to say where recoverFrom is still set from another time: the same request again asks for nothing. But for a snapshot, which would

@@ -60,7 +60,7 @@ v2_verify_auth() {
             return
         fi
     done
-    log_status "NOT READY: user root of the v2 API does not accept the password in Secret $SET_NAME-root-password, or the one that rootPasswordSecret names. The data is safe. Give it that password with the one that it has; see docs/coming-from-the-yaml.md, 'The v2 API'."
+    log_status "NOT READY: user root of the v2 API does not accept the password in Secret $SET_NAME-root-password, or the one that rootPasswordSecret names. The data is safe. Give it that password with the one that it has; see docs/migration.md, 'The v2 API'."
     return 1
 }
 
@@ -75,7 +75,7 @@ v2_enable_auth() {
         case $ANSWER in
             *false*)
                 if [ -n "$foreign" ]; then
-                    log_status "NOT READY: auth of the v2 API is off and there is a user '$foreign' that this program did not make. Nothing was changed. Delete it, or turn that auth on; see docs/coming-from-the-yaml.md, 'The v2 API'."
+                    log_status "NOT READY: auth of the v2 API is off and there is a user '$foreign' that this program did not make. Nothing was changed. Delete it, or turn that auth on; see docs/migration.md, 'The v2 API'."
                     return 1
                 fi
                 ;;

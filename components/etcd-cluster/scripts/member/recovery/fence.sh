@@ -82,7 +82,7 @@ fence_is_published() {
 
 # fence_report_generation: what is held, why it is safe, and what to do.
 fence_report_generation() {
-    log_status "HELD: ConfigMap $MARKER_NAME says that the cluster lives on from another disk ($(generation_current), cluster $(cluster_state_get formed)), and no member of that life answers. etcd is not started, lest two clusters take writes; the data of $POD_NAME stays where it is. It joins once that life serves. If that life is lost, or never was, see docs/operations.md, 'Members from before a recovery': correct the line, or recover from this ordinal."
+    log_status "HELD: ConfigMap $MARKER_NAME says that the cluster lives on from another disk ($(generation_current), cluster $(cluster_state_get formed)), and no member of that life answers. etcd is not started, lest two clusters take writes; the data of $POD_NAME stays where it is. It joins once that life serves. If that life is lost, or never was, see docs/disaster-recovery.md, 'Fenced members after a recovery': correct the line, or recover from this ordinal."
 }
 
 # fence_await_rollback: before etcd starts on the data that is here, after fence_await_generation. Waits while the disk has gone back; returns when it may be
@@ -107,7 +107,7 @@ fence_await_rollback() {
 
 # fence_report_rollback: what is held, why it is safe, and what to do; FENCE_HINT is more to say.
 fence_report_rollback() {
-    log_status "HELD: the volume of $POD_NAME went back in time: it is at epoch $(epoch_on_volume), and was seen at $(epoch_last_seen). It may lack writes that this member acknowledged, so etcd is not started on it; nothing was changed. It is replaced as soon as the other members have a quorum. If the volumes were restored on purpose, all of them, set acceptVolumes to a new word and run pulumi up; see docs/operations.md, 'A volume that went back in time'.$FENCE_HINT"
+    log_status "HELD: the volume of $POD_NAME went back in time: it is at epoch $(epoch_on_volume), and was seen at $(epoch_last_seen). It may lack writes that this member acknowledged, so etcd is not started on it; nothing was changed. It is replaced as soon as the other members have a quorum. If the volumes were restored on purpose, all of them, set acceptVolumes to a new word and run pulumi up; see docs/disaster-recovery.md, 'Volume rollback'.$FENCE_HINT"
 }
 
 # fence_confirm_recovery: before etcd starts alone: returns when the word is claimed; when it counts no more, and is dropped; or when there is another.
@@ -142,7 +142,7 @@ fence_after_veto() {
     fi
     log_phase waiting
     if [ ! -e "$STATE_DIR/recovery-since" ]; then
-        log_status "HELD: the recovery from $POD_NAME was refused after it had begun, and its data would end the members that objected. It stays where it is, and etcd is not started on it. The pod joins once they have a quorum ($CTL_ERROR); if they are gone for good recover from this ordinal anew, see docs/operations.md, 'Quorum lost'."
+        log_status "HELD: the recovery from $POD_NAME was refused after it had begun, and its data would end the members that objected. It stays where it is, and etcd is not started on it. The pod joins once they have a quorum ($CTL_ERROR); if they are gone for good recover from this ordinal anew, see docs/disaster-recovery.md, 'Quorum lost'."
     fi
     sleep 2
 }

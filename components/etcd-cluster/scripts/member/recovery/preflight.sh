@@ -39,7 +39,7 @@ preflight_disks_are_empty() {
     missing=$(report_missing "$(cluster_state_max_members)")$(report_unreported_pvcs)$(report_started)
     if [ -z "$missing" ]; then return 0; fi
     file_write "$STATE_DIR/recovery-since" held
-    log_status "WAITING to restore $(request_snapshot_name "$REQUEST"): ${missing%; }. No new cluster is made while data may exist. See docs/operations.md, 'Formation waits'."
+    log_status "WAITING to restore $(request_snapshot_name "$REQUEST"): ${missing%; }. No new cluster is made while data may exist. See docs/troubleshooting.md, 'Bootstrap is waiting'."
     return 1
 }
 
@@ -77,7 +77,7 @@ preflight_publish_obstacle() {
 # preflight_report_waiting REQUEST: says what a pod without data waits for while that is pending.
 preflight_report_waiting() {
     if [ "${1%% *}" = "$ORDINAL" ] && [ -z "$(request_snapshot_name "$1")" ]; then
-        log_status "WAITING: a recovery from the data of $POD_NAME was asked for, and it has none. Name an ordinal that has, or a snapshot; see docs/operations.md, 'Quorum lost'."
+        log_status "WAITING: a recovery from the data of $POD_NAME was asked for, and it has none. Name an ordinal that has, or a snapshot; see docs/disaster-recovery.md, 'Quorum lost'."
     else
         log_status "WAITING to join until the recovery from ordinal ${1%% *} is done or refused"
     fi
