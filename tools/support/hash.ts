@@ -1,14 +1,14 @@
-/** What files are, in a word: for caches and records that hold only as long as those files are the same. */
+/** Content hashes for caches and records that are valid only while certain files stay unchanged. */
 import * as crypto from "crypto";
 import * as fs from "fs";
 import * as path from "path";
 
-/** Of files below a folder, by name and content, in the order given. */
-export function hashOfFiles(folder: string, files: string[]): string {
+/** Hashes the names and contents of files in a directory, in the given order. */
+export function hashOfFiles(directory: string, files: string[]): string {
     const hash = crypto.createHash("sha256");
     for (const file of files) {
         hash.update(`${file}\0`)
-            .update(fs.readFileSync(path.join(folder, file)))
+            .update(fs.readFileSync(path.join(directory, file)))
             .update("\0");
     }
     return hash.digest("hex");

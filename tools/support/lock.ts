@@ -1,16 +1,13 @@
-/**
- * One run at a time of what must not run twice. A lock belongs to a living process: what a killed run left behind is
- * recognised and taken over.
- */
+/** File locks between runs. A lock belongs to a live process, so a lock left by a killed run is taken over. */
 import * as fs from "fs";
 import * as path from "path";
 
 import { say } from "./progress";
 
-/** Start time of a process in clock ticks; together with the pid it names one process for good. */
+/** The start time of a process, in clock ticks. Together with the PID it identifies the process uniquely. */
 function startTime(pid: number | string): string | undefined {
     try {
-        // The second field, the program's name, may hold spaces; count from its closing bracket.
+        // The second field is the program's name and may contain spaces, so count from its closing parenthesis.
         return fs
             .readFileSync(`/proc/${pid}/stat`, "utf8")
             .replace(/^.*\) /s, "")
@@ -20,10 +17,10 @@ function startTime(pid: number | string): string | undefined {
     }
 }
 
-/** "<pid> <start time>", by which a process is told from a later one with the same number. */
+/** "<pid> <start time>", which distinguishes a process from a later one with the same PID. */
 export const identityOf = (pid: number) => `${pid} ${startTime(pid) ?? ""}`;
 
-/** Whether that process still runs. Without /proc only the pid counts. */
+/** Whether the process with that identity is still running. Without /proc, only the PID is checked. */
 export function isAlive(owner: string): boolean {
     const [pid = "", started] = owner.split(" ");
     try {
@@ -34,15 +31,15 @@ export function isAlive(owner: string): boolean {
     return process.platform !== "linux" || startTime(pid) === started;
 }
 
-/** Runs `work` while holding the lock `file`; waits for another living owner, and says so once. */
+/** Runs `work` while holding the lock `file`. Waits while another live process holds it, and reports that once. */
 export async function withLock<T>(file: string, what: string, work: () => Promise<T>): Promise<T> {
     fs.mkdirSync(path.dirname(file), { recursive: true });
     const me = identityOf(process.pid);
-    for (let told = false; !tryLock(file, me);) {
+    for (let reported = false; !tryLock(file, me);) {
         const other = owner(file);
-        if (!told && other && isAlive(other)) {
-            say(`- waiting for ${what} of another run (process ${other.split(" ")[0]})`);
-            told = true;
+        if (!reported && other && isAlive(other)) {
+            say(`- waiting for another run (process ${other.split(" ")[0]}) to release the lock on ${what}`);
+            reported = true;
         }
         await new Promise((resolve) => setTimeout(resolve, 200));
     }
@@ -58,7 +55,7 @@ export async function withLock<T>(file: string, what: string, work: () => Promis
 
 const owner = (file: string) => (fs.existsSync(file) ? fs.readFileSync(file, "utf8") : "");
 
-/** A hard link is made by one process only, and the file is complete when it appears. */
+/** Only one process can create the hard link, and the file is already complete when it appears. */
 function tryLock(file: string, me: string): boolean {
     const mine = `${file}.${process.pid}`;
     fs.writeFileSync(mine, me);

@@ -1,12 +1,12 @@
-/** Does `work` for each, so many at a time. It is told which of the jobs it is, from 0. */
+/** Runs `work` on each item, at most `jobs` at a time. `job` is the number of the worker, starting at 0. */
 export async function inParallel<T>(
-    each: T[],
+    items: T[],
     jobs: number,
     work: (item: T, job: number) => Promise<void>,
 ): Promise<void> {
-    const open = [...each];
+    const queue = [...items];
     const worker = async (_: unknown, job: number) => {
-        for (let item = open.shift(); item !== undefined; item = open.shift()) {
+        for (let item = queue.shift(); item !== undefined; item = queue.shift()) {
             await work(item, job);
         }
     };

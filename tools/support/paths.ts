@@ -1,10 +1,10 @@
-/** Where things are: the checkout, and the cache folder that holds everything made outside it. */
+/** The paths of the checkout and of the cache, which holds everything that is created outside the checkout. */
 import * as os from "os";
 import * as path from "path";
 
 export const CHECKOUT = path.join(__dirname, "../..");
 
-/** Tools, states of the local stacks and local clusters. `PULUMI_ETCD_CACHE` moves it. */
+/** A path in the cache of tools, stack states and local clusters. `PULUMI_ETCD_CACHE` overrides its location. */
 export function cacheDirectory(...parts: string[]): string {
     const base = process.env.XDG_CACHE_HOME || path.join(os.homedir(), ".cache");
     return path.join(process.env.PULUMI_ETCD_CACHE || path.join(base, "pulumi-etcd"), ...parts);

@@ -1,7 +1,7 @@
-/** Progress of long steps on standard error: what runs, and for how long so far. Standard output stays for results. */
+/** Reports the progress of long steps on standard error. Standard output is reserved for results. */
 
-/** How often a step that goes on says so. */
-const EVERY_MS = 10_000;
+/** How often a running step reports its progress. */
+const INTERVAL_MS = 10_000;
 
 /** "75 s", or "3 min 05 s". */
 export function duration(ms: number): string {
@@ -10,23 +10,23 @@ export function duration(ms: number): string {
     return seconds < 100 ? `${seconds} s` : `${Math.floor(seconds / 60)} min ${rest} s`;
 }
 
-/** One line for the user. */
+/** Prints one line for the user on standard error. */
 export function say(line: string): void {
     process.stderr.write(`${line}\n`);
 }
 
-/** What a step may report while it runs: how far it is. */
+/** Sets the detail that a step's next progress line shows. */
 export type Report = (detail: string) => void;
 
-/** Runs one step, names it at its start, says every ten seconds how far it is, and how long it took at its end. */
+/** Runs one step. Prints its label at the start, its progress every ten seconds, and its duration if it was slow. */
 export async function step<T>(label: string, work: (report: Report) => Promise<T>): Promise<T> {
     const start = Date.now();
     let detail = "";
     say(`- ${label}`);
-    const timer = setInterval(() => say(`  ... ${label}: ${detail ? `${detail}, ` : ""}${since(start)}`), EVERY_MS);
+    const timer = setInterval(() => say(`  ... ${label}: ${detail ? `${detail}, ` : ""}${since(start)}`), INTERVAL_MS);
     try {
         const result = await work((text) => (detail = text));
-        if (Date.now() - start > EVERY_MS) {
+        if (Date.now() - start > INTERVAL_MS) {
             say(`  ${label}: done in ${since(start)}`);
         }
         return result;

@@ -1,4 +1,4 @@
-/** Running other programs: with their output shown, or collected. */
+/** Runs other programs, and either shows or collects their output. */
 import { spawn, type ChildProcess, type SpawnOptions, type StdioOptions } from "child_process";
 
 import { signalGroup } from "./signal";
@@ -12,14 +12,14 @@ export interface Outcome {
 export interface RunOptions {
     cwd?: string;
     env?: NodeJS.ProcessEnv;
-    /** Milliseconds after which the program and all that it started are killed. */
+    /** Milliseconds after which the program and its process group are killed. */
     timeout?: number;
     input?: string;
     /** Called for each complete line of standard error. */
     onLine?: (line: string) => void;
 }
 
-/** Runs a program to its end and returns what it printed. Errors: only when it cannot be started. */
+/** Runs a program and returns its status and output. Rejects only if the program cannot be started. */
 export function collect(argv: string[], options: RunOptions = {}): Promise<Outcome> {
     return new Promise((resolve, reject) => {
         const child = start(argv, { cwd: options.cwd, env: options.env, stdio: "pipe", detached: true });
@@ -34,7 +34,8 @@ export function collect(argv: string[], options: RunOptions = {}): Promise<Outco
         });
         const kill = () => signalGroup(child.pid, "SIGKILL");
         const timer = options.timeout ? setTimeout(kill, options.timeout) : undefined;
-        // The child has a process group of its own, so that a time-out ends all of it; our own end must reach it too.
+        // The child has its own process group so that a timeout kills all of it. It must also end when this process
+        // exits.
         process.once("exit", kill);
         child.on("error", reject);
         child.on("close", (status) => {
@@ -51,41 +52,41 @@ export interface ShowOptions {
     env?: NodeJS.ProcessEnv;
     /** Called with the process ID. */
     onStart?: (pid: number) => void;
-    /** Descriptor of a file that gets what it prints, instead of our terminal. */
+    /** A file descriptor that receives the output instead of the terminal. */
     output?: number;
 }
 
-/** Signals that reach us within this time are one request to stop: a terminal, a shell and npm each pass it on. */
+/** Signals within this time count as one stop request, because the terminal, the shell and npm each forward it. */
 const ONE_REQUEST_MS = 2000;
 
 /**
- * Runs a program with our terminal; returns its status. A request to stop reaches it exactly once, for the Pulumi engine takes a
- * second one as leave to abandon what it is making. At a terminal the keyboard's interrupt reaches it by itself; without one it
- * has a process group of its own, and we pass requests on.
+ * Runs a program attached to the terminal and returns its status. A stop request reaches it exactly once, because a
+ * second one makes the Pulumi engine abandon its operations. With a terminal, Ctrl-C reaches the program directly.
+ * Without one, the program has its own process group and signals are forwarded to it.
  */
 export function show(argv: string[], { cwd, env, onStart, output }: ShowOptions = {}): Promise<number> {
     return new Promise((resolve, reject) => {
-        const alone = !process.stdin.isTTY;
+        const detached = !process.stdin.isTTY;
         const stdio: StdioOptions = output === undefined ? "inherit" : ["ignore", output, output];
-        const child = start(argv, { cwd, env, stdio, detached: alone });
+        const child = start(argv, { cwd, env, stdio, detached });
         onStart?.(child.pid ?? 0);
         let last = 0;
-        const pass = (signal: NodeJS.Signals) => {
-            if (Date.now() - last > ONE_REQUEST_MS && (alone || signal !== "SIGINT")) {
+        const forward = (signal: NodeJS.Signals) => {
+            if (Date.now() - last > ONE_REQUEST_MS && (detached || signal !== "SIGINT")) {
                 child.kill(signal);
             }
             last = Date.now();
         };
-        process.on("SIGINT", pass).on("SIGTERM", pass);
+        process.on("SIGINT", forward).on("SIGTERM", forward);
         child.on("error", reject);
         child.on("close", (status) => {
-            process.removeListener("SIGINT", pass).removeListener("SIGTERM", pass);
+            process.removeListener("SIGINT", forward).removeListener("SIGTERM", forward);
             resolve(status ?? 130);
         });
     });
 }
 
-/** Like {@link collect}, but a status other than 0 is an error that shows the end of what was printed. */
+/** Like {@link collect}, but returns standard output, and throws with the end of the output if the status is not 0. */
 export async function must(argv: string[], options: RunOptions = {}): Promise<string> {
     const { status, stdout, stderr } = await collect(argv, options);
     if (status !== 0) {
@@ -97,7 +98,7 @@ export async function must(argv: string[], options: RunOptions = {}): Promise<st
 
 const start = (argv: string[], options: SpawnOptions) => spawn(argv[0]!, argv.slice(1), options);
 
-/** Gives a program its standard input. One that ends without having read it is no fault: its status says what came of it. */
+/** Writes a program's standard input. The program may exit without reading it; only its status matters. */
 export function feed(child: ChildProcess, input?: string | Buffer): void {
     child.stdin!.on("error", () => undefined);
     child.stdin!.end(input);

@@ -1,14 +1,14 @@
-/** Signals to processes that may have ended meanwhile: those hear nothing, and that is no error. */
+/** Sends signals to processes that may already have exited, which is not an error. */
 
 export function signal(pid: number, name: NodeJS.Signals): void {
     try {
         process.kill(pid, name);
     } catch {
-        // It has ended.
+        // The process has already exited.
     }
 }
 
-/** To all of its process group; to nobody when it was never started. */
+/** Signals a whole process group. Does nothing if the process never started. */
 export function signalGroup(pid: number | undefined, name: NodeJS.Signals): void {
     if (pid) {
         signal(-pid, name);

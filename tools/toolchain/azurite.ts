@@ -1,4 +1,7 @@
-/** Microsoft's own emulator of Azure's storage, for one drill. An npm package with three hundred below it, so it is fetched when that is run. */
+/**
+ * Azurite, Microsoft's emulator of Azure Storage. It has about 300 npm dependencies and only one drill uses it, so it
+ * is installed on demand.
+ */
 import * as fs from "fs";
 import * as path from "path";
 
@@ -7,14 +10,14 @@ import { cacheDirectory } from "../support/paths";
 import { fill } from "./build";
 import { AZURITE } from "./pins";
 
-/** The program that serves blobs. */
+/** Returns the path of the blob server. */
 export async function azurite(): Promise<string> {
-    const folder = cacheDirectory("tools", `azurite-${AZURITE}`);
-    if (!fs.existsSync(folder)) {
+    const directory = cacheDirectory("tools", `azurite-${AZURITE}`);
+    if (!fs.existsSync(directory)) {
         const options = ["--ignore-scripts", "--no-audit", "--no-fund", "--silent"];
-        await fill(folder, `fetching azurite ${AZURITE}`, (work) =>
+        await fill(directory, `fetching azurite ${AZURITE}`, (work) =>
             must(["npm", "install", ...options, "--prefix", work, `azurite@${AZURITE}`]),
         );
     }
-    return path.join(folder, "node_modules/.bin/azurite-blob");
+    return path.join(directory, "node_modules/.bin/azurite-blob");
 }

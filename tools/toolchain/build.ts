@@ -1,4 +1,4 @@
-/** Builds programs from published Go modules, or from the checkout, into a folder that appears only when it is complete. */
+/** Builds programs from published Go modules or from the checkout. The output directory appears only when complete. */
 import * as fs from "fs";
 import * as path from "path";
 
@@ -6,29 +6,29 @@ import { must } from "../support/run";
 import { step, type Report } from "../support/progress";
 import type { Recipe } from "./recipes";
 
-/** The linker drops what debuggers read; a compiler that does not write it first is done a tenth sooner. */
-const WITHOUT_DEBUGGING = ["-gcflags=all=-dwarf=false"];
+/** The linker strips the debug information anyway, and not generating it makes the build about 10% faster. */
+const NO_DEBUG_INFO = ["-gcflags=all=-dwarf=false"];
 
-/** Builds all programs of a recipe into `folder`. Errors: no Go, or what `go` said. */
-export async function build(name: string, recipe: Recipe, folder: string): Promise<void> {
+/** Builds all programs of a recipe into `directory`. Throws if Go is missing or fails. */
+export async function build(name: string, recipe: Recipe, directory: string): Promise<void> {
     await requireGo(name);
-    const work = `${folder}.building`;
+    const work = `${directory}.building`;
     fs.rmSync(work, { recursive: true, force: true });
     fs.mkdirSync(path.join(work, "bin"), { recursive: true });
     const origin = recipe.source ? "the checkout" : "its Go module";
     await step(`building ${name} ${recipe.version} from ${origin}`, async (report) => {
         const source = recipe.source ?? (await prepare(recipe, path.join(work, "source"), report));
-        const flags = ["-v", ...WITHOUT_DEBUGGING, "-ldflags", linkerFlags(recipe), ...moduleFlags(recipe)];
+        const flags = ["-v", ...NO_DEBUG_INFO, "-ldflags", linkerFlags(recipe), ...moduleFlags(recipe)];
         const packages = Object.values(recipe.programs);
         await go(["build", ...flags, "-o", `${path.join(work, "bin")}/`, ...packages], source, report);
         Object.entries(recipe.programs).forEach(([program, pkg]) => rename(path.join(work, "bin"), program, pkg));
     });
-    fs.mkdirSync(path.dirname(folder), { recursive: true });
-    fs.renameSync(path.join(work, "bin"), folder);
+    fs.mkdirSync(path.dirname(directory), { recursive: true });
+    fs.renameSync(path.join(work, "bin"), directory);
     fs.rmSync(work, { recursive: true, force: true });
 }
 
-/** `go build` names a program after the last part of its package that is no version ("server/v3" becomes "server"). */
+/** `go build` names a program after the last path element that is not a version: "server/v3" becomes "server". */
 function rename(bin: string, program: string, pkg: string): void {
     const built = pkg
         .split("/")
@@ -41,7 +41,7 @@ function linkerFlags({ values = {} }: Recipe): string {
     return ["-s -w", ...Object.entries(values).map(([name, value]) => `-X ${name}=${value}`)].join(" ");
 }
 
-/** Nothing of the build goes into the checkout. Without flags of their own, programs share in Go's cache what they have in common. */
+/** A build must not write to the checkout. Other flags are avoided so that programs can share Go's build cache. */
 function moduleFlags({ source, unpack }: Recipe): string[] {
     if (source) {
         return ["-mod=readonly", "-buildvcs=false"];
@@ -49,7 +49,7 @@ function moduleFlags({ source, unpack }: Recipe): string[] {
     return unpack ? ["-mod=mod"] : [];
 }
 
-/** A folder with a go.mod that names the modules; returns where to build. */
+/** Creates a directory whose go.mod requires the recipe's modules, and returns it. */
 async function prepare(recipe: Recipe, source: string, report: Report): Promise<string> {
     fs.mkdirSync(source, { recursive: true });
     report("fetching modules");
@@ -61,35 +61,42 @@ async function prepare(recipe: Recipe, source: string, report: Report): Promise<
     return source;
 }
 
-/** The source tree of a module, as it was published; nobody may write there. */
+/** Downloads a module and returns its read-only source directory. */
 async function download(module: string, cwd: string): Promise<string> {
     return (JSON.parse(await go(["mod", "download", "-json", module], cwd)) as { Dir: string }).Dir;
 }
 
-/** Takes one folder out of a module's source, as it is. Errors: no Go, or what `go` said. */
-export async function extract(module: string, part: string, folder: string): Promise<void> {
+/** Copies the subdirectory `part` of a module into `directory`. Throws if Go is missing or fails. */
+export async function extract(module: string, part: string, directory: string): Promise<void> {
     await requireGo(module);
-    await fill(folder, `fetching ${part} of ${module}`, async (work) => {
+    await fill(directory, `fetching ${part} of ${module}`, async (work) => {
         fs.cpSync(path.join(await download(module, work), part), work, { recursive: true });
         await must(["chmod", "-R", "u+w", work]);
     });
 }
 
-/** Makes a folder that appears only when it is complete: `make` works in another one. */
-export async function fill(folder: string, title: string, make: (work: string) => Promise<unknown>): Promise<void> {
-    const work = `${folder}.building`;
+/** Creates `directory` atomically: `populate` fills a work directory, which is then renamed. */
+export async function fill(
+    directory: string,
+    title: string,
+    populate: (work: string) => Promise<unknown>,
+): Promise<void> {
+    const work = `${directory}.building`;
     fs.rmSync(work, { recursive: true, force: true });
     fs.mkdirSync(work, { recursive: true });
-    await step(title, () => make(work));
-    fs.renameSync(work, folder);
+    await step(title, () => populate(work));
+    fs.renameSync(work, directory);
 }
 
-/** Kubernetes builds from its own tree only; the staging modules it replaces are published under the same minor. */
+/**
+ * Kubernetes builds only from its own source tree. Its go.mod points at local staging modules, which are published
+ * under the same minor version.
+ */
 async function unpack(module: string, source: string, report: Report): Promise<string> {
-    const folder = await download(module, source);
-    fs.cpSync(folder, source, {
+    const directory = await download(module, source);
+    fs.cpSync(directory, source, {
         recursive: true,
-        filter: (from) => !["staging", "vendor", "go.work", "go.work.sum"].includes(path.relative(folder, from)),
+        filter: (from) => !["staging", "vendor", "go.work", "go.work.sum"].includes(path.relative(directory, from)),
     });
     await must(["chmod", "-R", "u+w", source]);
     const file = path.join(source, "go.mod");
@@ -105,7 +112,7 @@ async function unpack(module: string, source: string, report: Report): Promise<s
     return source;
 }
 
-/** Runs `go`; each line of `-v` is a package done. */
+/** Runs `go`. With `-v`, each line of standard error stands for one compiled package. */
 async function go(args: string[], cwd: string, report?: Report): Promise<string> {
     let packages = 0;
     const onLine = () => report?.(args[0] === "build" ? `${++packages} packages compiled` : "fetching modules");
@@ -116,16 +123,16 @@ async function go(args: string[], cwd: string, report?: Report): Promise<string>
     });
 }
 
-/** From this minor on, Go fetches the version that a module asks for. */
-const LEAST_GO = 24;
+/** From this minor version on, Go downloads the toolchain that a module requires. */
+const MIN_GO_MINOR = 24;
 
 async function requireGo(name: string): Promise<void> {
     const version = await must(["go", "version"]).catch(() => "");
     const [, minor] = /\bgo1\.(\d+)/.exec(version) ?? [];
-    if (!(Number(minor) >= LEAST_GO)) {
-        const found = version && ` There is ${version.trim()}.`;
+    if (!(Number(minor) >= MIN_GO_MINOR)) {
+        const found = version && ` Found: ${version.trim()}.`;
         throw new Error(
-            `${name} is neither on PATH nor in the cache, and getting it needs Go 1.${LEAST_GO} or later on PATH (https://go.dev/dl/).${found}`,
+            `${name} is neither on PATH nor in the cache, and building it needs Go 1.${MIN_GO_MINOR} or later on PATH (https://go.dev/dl/).${found}`,
         );
     }
 }

@@ -1,14 +1,14 @@
-/** All programs that a local Kubernetes is made of. */
+/** The programs that the local Kubernetes cluster needs. */
 import { resolveTools } from "./index";
 import { systemTools } from "./packages";
 
 const SYSTEM = ["containerd", "ctr", "containerd-shim-runc-v2", "runc", "bridge", "busybox", "catatonit"];
 const NETWORK = ["nft", "iptables", "conntrack", "ip", "nsenter"];
 const STORAGE = ["mkfs.xfs", "xfs_growfs", "losetup"];
-/** rclone is the image that backups use: the cluster cannot pull any. */
+/** rclone is needed for the backup image, because the cluster cannot pull images. */
 const BUILT = ["etcd", "etcdctl", "etcdutl", "kubernetes", "coredns", "volume-driver", "rclone"];
 
-/** Absolute paths by name. */
+/** Returns absolute paths by program name. */
 export async function clusterTools(): Promise<Record<string, string>> {
     return {
         ...(await systemTools([...SYSTEM, ...NETWORK, ...STORAGE])),

@@ -1,15 +1,15 @@
-/** What the API server must know before it takes objects of others' kinds: their definitions, from published Go modules. */
+/** Fetches third-party CustomResourceDefinitions from published Go modules. */
 import * as fs from "fs";
 
 import { cacheDirectory } from "../support/paths";
 import { extract } from "./build";
 import { CERT_MANAGER, PROMETHEUS_OPERATOR } from "./pins";
 
-/** A folder with one YAML file for each definition of cert-manager. */
+/** Returns a directory with one YAML file for each CRD of cert-manager. */
 export const certManagerDefinitions = () =>
     definitions("cert-manager", CERT_MANAGER, "github.com/cert-manager/cert-manager", "deploy/crds");
 
-/** Likewise of the Prometheus operator. */
+/** The same for the Prometheus operator. */
 export const prometheusOperatorDefinitions = () =>
     definitions(
         "prometheus-operator",
@@ -19,9 +19,9 @@ export const prometheusOperatorDefinitions = () =>
     );
 
 async function definitions(name: string, version: string, module: string, part: string): Promise<string> {
-    const folder = cacheDirectory("tools", `${name}-definitions-${version}`);
-    if (!fs.existsSync(folder)) {
-        await extract(`${module}@v${version}`, part, folder);
+    const directory = cacheDirectory("tools", `${name}-definitions-${version}`);
+    if (!fs.existsSync(directory)) {
+        await extract(`${module}@v${version}`, part, directory);
     }
-    return folder;
+    return directory;
 }

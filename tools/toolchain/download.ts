@@ -1,6 +1,6 @@
 /**
- * The Pulumi CLI the ordinary way: its published archive. A machine that cannot reach the site finds that out in seconds and
- * remembers it for a while.
+ * Downloads the published archive of the Pulumi CLI. If the site is unreachable, the attempt fails within seconds and
+ * is not repeated for some hours.
  */
 import * as crypto from "crypto";
 import * as fs from "fs";
@@ -10,22 +10,21 @@ import { must } from "../support/run";
 import { cacheDirectory } from "../support/paths";
 import { step } from "../support/progress";
 
-const PATIENCE_MS = 8_000;
+const TIMEOUT_MS = 8_000;
 const REMEMBER_MS = 6 * 3600_000;
 
-/** Whether `site` was found unreachable a short while ago. */
+/** Whether `site` was recently unreachable. */
 export function isKnownUnreachable(site: string): boolean {
-    const note = cacheDirectory("unreachable", site);
-    return fs.existsSync(note) && Date.now() - fs.statSync(note).mtimeMs < REMEMBER_MS;
+    const file = cacheDirectory("unreachable", site);
+    return fs.existsSync(file) && Date.now() - fs.statSync(file).mtimeMs < REMEMBER_MS;
 }
 
-/** Notes that `site` cannot be reached. */
 export function rememberUnreachable(site: string): void {
     fs.mkdirSync(cacheDirectory("unreachable"), { recursive: true });
     fs.writeFileSync(cacheDirectory("unreachable", site), "");
 }
 
-/** Where Pulumi publishes its CLI, and the checksums of each release. */
+/** The URLs of the CLI's archives and checksums. */
 export const PULUMI_SITES = {
     archive: (version: string, file: string) =>
         `https://get.pulumi.com/releases/sdk/${file.replace("@", `v${version}`)}`,
@@ -33,8 +32,11 @@ export const PULUMI_SITES = {
         `https://github.com/pulumi/pulumi/releases/download/v${version}/pulumi-${version}-checksums.txt`,
 };
 
-/** Downloads the CLI with its language hosts into `folder`; false when the sites cannot be reached. Errors: a wrong checksum. */
-export async function downloadPulumi(version: string, folder: string, sites = PULUMI_SITES): Promise<boolean> {
+/**
+ * Downloads the CLI and its language hosts into `directory`. Returns false if a site is unreachable. Throws if the
+ * checksum is wrong.
+ */
+export async function downloadPulumi(version: string, directory: string, sites = PULUMI_SITES): Promise<boolean> {
     const name = archiveName();
     const url = sites.archive(version, name);
     const site = new URL(url).hostname;
@@ -48,19 +50,19 @@ export async function downloadPulumi(version: string, folder: string, sites = PU
             return false;
         }
         verify(fetched.archive, fetched.checksums, name.replace("@", `v${version}`));
-        await unpack(fetched.archive, folder);
+        await unpack(fetched.archive, directory);
         return true;
     });
 }
 
-/** Name of the archive, with @ for the version. */
+/** The archive's name, with @ in place of the version. */
 function archiveName(): string {
     return `pulumi-@-${process.platform}-${process.arch}.tar.gz`;
 }
 
 async function fetchBoth(archive: string, checksums: string, report: (text: string) => void) {
-    const sums = await (await reach(checksums)).text();
-    const response = await reach(archive);
+    const sums = await (await request(checksums)).text();
+    const response = await request(archive);
     const total = Number(response.headers.get("content-length"));
     const parts: Uint8Array[] = [];
     let size = 0;
@@ -72,10 +74,10 @@ async function fetchBoth(archive: string, checksums: string, report: (text: stri
     return { archive: Buffer.concat(parts), checksums: sums };
 }
 
-/** The response, once its head has arrived in time. */
-async function reach(url: string): Promise<Response> {
+/** Fetches `url`. The timeout covers only the response headers. */
+async function request(url: string): Promise<Response> {
     const abort = new AbortController();
-    const timer = setTimeout(() => abort.abort(), PATIENCE_MS);
+    const timer = setTimeout(() => abort.abort(), TIMEOUT_MS);
     try {
         const response = await fetch(url, { signal: abort.signal });
         if (!response.ok || !response.body) {
@@ -90,17 +92,17 @@ async function reach(url: string): Promise<Response> {
 function verify(archive: Buffer, checksums: string, name: string): void {
     const sum = crypto.createHash("sha256").update(archive).digest("hex");
     if (!checksums.split("\n").some((line) => line.trim() === `${sum}  ${name}`)) {
-        throw new Error(`${name} does not have the checksum that its publisher names; nothing was installed.`);
+        throw new Error(`${name} does not match its published checksum. Nothing was installed.`);
     }
 }
 
-async function unpack(archive: Buffer, folder: string): Promise<void> {
-    const work = `${folder}.downloading`;
+async function unpack(archive: Buffer, directory: string): Promise<void> {
+    const work = `${directory}.downloading`;
     fs.rmSync(work, { recursive: true, force: true });
     fs.mkdirSync(work, { recursive: true });
     const file = path.join(work, "archive.tar.gz");
     fs.writeFileSync(file, archive);
     await must(["tar", "-xzf", file, "-C", work, "--strip-components=1"]);
     fs.rmSync(file);
-    fs.renameSync(work, folder);
+    fs.renameSync(work, directory);
 }

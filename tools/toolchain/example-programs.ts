@@ -1,4 +1,4 @@
-/** The programs of examples/ in a folder of their own, with all that they need, ready to run where there is no way out. */
+/** Copies examples/ into the cache and installs their dependencies, so that they run without network access. */
 import * as fs from "fs";
 import * as path from "path";
 
@@ -8,30 +8,30 @@ import { cacheDirectory, CHECKOUT } from "../support/paths";
 import { must } from "../support/run";
 import { resolveTools } from "./index";
 
-/** What they find above themselves, as in the checkout. */
+/** The examples expect these in a parent directory, as in the checkout. */
 const SHARED = ["components", "node_modules", "tsconfig.json", "tsconfig.pulumi.json"];
-/** How a test runs a program whose language Pulumi has no host for here. */
+/** Test drivers for the languages whose Pulumi language host is not part of the toolchain. */
 const DRIVERS = { python: "run_inline.py", go: "inline_test.go" };
 
-/** Errors: what a package manager or a compiler said. */
+/** Returns the directory of the prepared examples. Throws if a package manager or a compiler fails. */
 export async function examplePrograms(): Promise<string> {
-    const folder = cacheDirectory("examples-programs");
+    const directory = cacheDirectory("examples-programs");
     const { "package-sdk": generator } = await resolveTools(["package-sdk"]);
-    fs.rmSync(folder, { recursive: true, force: true });
-    fs.cpSync(path.join(CHECKOUT, "examples"), path.join(folder, "examples"), {
+    fs.rmSync(directory, { recursive: true, force: true });
+    fs.cpSync(path.join(CHECKOUT, "examples"), path.join(directory, "examples"), {
         recursive: true,
         filter: (file) => !/\/(sdks|venv|node_modules)$/.test(file),
     });
-    SHARED.forEach((name) => fs.symlinkSync(path.join(CHECKOUT, name), path.join(folder, name)));
-    const at = (...parts: string[]) => path.join(folder, "examples", ...parts);
+    SHARED.forEach((name) => fs.symlinkSync(path.join(CHECKOUT, name), path.join(directory, name)));
+    const at = (...parts: string[]) => path.join(directory, "examples", ...parts);
     for (const [language, driver] of Object.entries(DRIVERS)) {
         fs.copyFileSync(path.join(CHECKOUT, "tests/e2e/examples", driver), at(language, driver));
-        // What `pulumi install` does.
+        // Generates the SDK, as `pulumi install` would.
         const schema = path.join(CHECKOUT, "components/schema.json");
         await must([generator!, schema, language, at(language, "sdks/etcd-cluster")]);
     }
     await step("preparing examples/typescript", async () => {
-        await npmPackage(path.join(folder, "dist"));
+        await npmPackage(path.join(directory, "dist"));
         await must(["npm", "install", "--no-audit", "--no-fund", "--silent"], { cwd: at("typescript") });
     });
     await step("preparing examples/python", async () => {
@@ -40,7 +40,7 @@ export async function examplePrograms(): Promise<string> {
         await must(["venv/bin/pip", "install", "--quiet", ...packages], { cwd: at("python") });
     });
     await step("preparing examples/go", async () => {
-        // The driver needs more than the program.
+        // The driver has more dependencies than the example.
         await must(["go", "mod", "tidy"], { cwd: at("go") });
         await must(["go", "test", "-c", "-vet=off", "-o", "inline", "."], { cwd: at("go") });
     });

@@ -1,7 +1,7 @@
 /**
- * Finds or makes every program: on PATH when it is the right one, downloaded where Pulumi itself publishes it, else built
- * from its published Go module, or from the checkout if it is our own. What was made once is found in the cache by name and
- * version.
+ * Finds or installs every program. A suitable version on PATH comes first, then the cache, which is keyed by name and
+ * version. A missing program is downloaded (only the Pulumi CLI), or built from its published Go module or from the
+ * checkout.
  */
 import * as fs from "fs";
 import * as path from "path";
@@ -13,9 +13,9 @@ import { say } from "../support/progress";
 import { build } from "./build";
 import { downloadPulumi } from "./download";
 import { find } from "./packages";
-import { askFor, RECIPES, type Recipe } from "./recipes";
+import { versionArgsOf, RECIPES, type Recipe } from "./recipes";
 
-/** Absolute paths of the programs that the named recipes make. */
+/** Returns the absolute paths of the named recipes' programs. */
 export async function resolveTools(names: string[]): Promise<Record<string, string>> {
     const tools: Record<string, string> = {};
     const missing: string[] = [];
@@ -27,35 +27,35 @@ export async function resolveTools(names: string[]): Promise<Record<string, stri
         }
     }
     if (missing.length > 0) {
-        say(`- to be made, once: ${missing.join(", ")}`);
-        await withLock(cacheDirectory("tools", "lock"), "the builds", async () => {
+        say(`- installing into the cache (first run only): ${missing.join(", ")}`);
+        await withLock(cacheDirectory("tools", "lock"), "the tool cache", async () => {
             for (const name of missing) {
-                Object.assign(tools, inCache(name) ?? (await make(name)));
+                Object.assign(tools, inCache(name) ?? (await install(name)));
             }
         });
     }
     return tools;
 }
 
-const folderOf = (name: string) => cacheDirectory("tools", `${name}-${RECIPES[name]!.version}`);
+const directoryOf = (name: string) => cacheDirectory("tools", `${name}-${RECIPES[name]!.version}`);
 
-/** All programs of a recipe from the cache, or undefined. */
+/** A recipe's programs in the cache, or undefined if one is missing. */
 function inCache(name: string): Record<string, string> | undefined {
-    const folder = folderOf(name);
+    const directory = directoryOf(name);
     const programs = Object.keys(RECIPES[name]!.programs).map((program): [string, string] => [
         program,
-        path.join(folder, program),
+        path.join(directory, program),
     ]);
     return programs.every(([, file]) => fs.existsSync(file)) ? Object.fromEntries(programs) : undefined;
 }
 
-/** All programs of a recipe from PATH, if each is there and of the right version. */
+/** A recipe's programs on PATH, or undefined if one is missing or has an unsuitable version. */
 async function onPath(recipe: Recipe): Promise<Record<string, string> | undefined> {
     const found: Record<string, string> = {};
     for (const program of Object.keys(recipe.programs)) {
         const file = find(program);
-        const question = askFor(recipe, program);
-        if (!file || !question || !(await answers(file, question, recipe))) {
+        const versionArgs = versionArgsOf(recipe, program);
+        if (!file || !versionArgs || !(await hasAcceptedVersion(file, versionArgs, recipe))) {
             return undefined;
         }
         found[program] = file;
@@ -63,17 +63,17 @@ async function onPath(recipe: Recipe): Promise<Record<string, string> | undefine
     return found;
 }
 
-async function answers(file: string, question: string[], recipe: Recipe): Promise<boolean> {
-    const { stdout, stderr } = await collect([file, ...question], { timeout: 10_000 });
-    return recipe.fits!(stdout + stderr);
+async function hasAcceptedVersion(file: string, versionArgs: string[], recipe: Recipe): Promise<boolean> {
+    const { stdout, stderr } = await collect([file, ...versionArgs], { timeout: 10_000 });
+    return recipe.accepts!(stdout + stderr);
 }
 
-async function make(name: string): Promise<Record<string, string>> {
-    const folder = folderOf(name);
-    fs.rmSync(folder, { recursive: true, force: true });
-    const downloaded = name === "pulumi" && (await downloadPulumi(RECIPES[name]!.version, folder));
+async function install(name: string): Promise<Record<string, string>> {
+    const directory = directoryOf(name);
+    fs.rmSync(directory, { recursive: true, force: true });
+    const downloaded = name === "pulumi" && (await downloadPulumi(RECIPES[name]!.version, directory));
     if (!downloaded) {
-        await build(name, RECIPES[name]!, folder);
+        await build(name, RECIPES[name]!, directory);
     }
     return inCache(name)!;
 }

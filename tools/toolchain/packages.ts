@@ -1,14 +1,17 @@
-/** What comes from the operating system: container runtime, network tools, a static busybox. Debian and Ubuntu are served. */
+/**
+ * Programs from the operating system: the container runtime, network tools and a static busybox. On Debian and Ubuntu,
+ * missing ones are installed automatically.
+ */
 import * as fs from "fs";
 import * as path from "path";
 
 import { collect, must } from "../support/run";
 import { step } from "../support/progress";
 
-/** Places beside PATH where distributions put such programs. */
+/** Directories outside PATH where distributions install these programs. */
 const EXTRA = ["/usr/sbin", "/sbin", "/usr/lib/cni", "/opt/cni/bin"];
 
-/** Debian package of each program. */
+/** The Debian package of each program. */
 const PACKAGES: Record<string, string> = {
     containerd: "containerd",
     ctr: "containerd",
@@ -31,10 +34,10 @@ const PACKAGES: Record<string, string> = {
     promtool: "prometheus",
 };
 
-/** The file of a program, or undefined. The CNI plugin `bridge` is not iproute2's program of that name. */
+/** The path of a program, or undefined. `bridge` means the CNI plugin, not the iproute2 program of that name. */
 export function find(program: string, searched = process.env.PATH): string | undefined {
-    const folders = program === "bridge" ? EXTRA.slice(2) : [...(searched ?? "").split(":"), ...EXTRA];
-    return folders.map((folder) => path.join(folder, program)).find((file) => isExecutable(file));
+    const directories = program === "bridge" ? EXTRA.slice(2) : [...(searched ?? "").split(":"), ...EXTRA];
+    return directories.map((directory) => path.join(directory, program)).find((file) => isExecutable(file));
 }
 
 function isExecutable(file: string): boolean {
@@ -46,7 +49,9 @@ function isExecutable(file: string): boolean {
     }
 }
 
-/** Paths of the programs; installs the packages of those that are missing. Errors: names what to install by hand. */
+/**
+ * Returns the programs' paths, after installing missing packages. If it cannot install them, it throws and names them.
+ */
 export async function systemTools(programs: string[]): Promise<Record<string, string>> {
     const missing = programs.filter((program) => !find(program));
     if (missing.length > 0) {
@@ -59,7 +64,7 @@ async function install(packages: string[]): Promise<void> {
     const names = packages.join(" ");
     if (!find("apt-get") || process.getuid?.() !== 0) {
         throw new Error(
-            `these programs are missing; install them with your package manager (Debian's names): ${names}`,
+            `required programs are missing. Install these packages (Debian names) with your package manager: ${names}`,
         );
     }
     const env = { ...process.env, DEBIAN_FRONTEND: "noninteractive" };

@@ -1,52 +1,54 @@
-/** Versions of everything that is not an npm package; part of every path in the cache, so a new pin is a new tool. */
+/**
+ * The versions of everything except npm packages. Cache paths include the version, so a new pin installs a new tool.
+ */
 import * as fs from "fs";
 import * as path from "path";
 
-/** The version of a module that the go.mod of a folder here requires. */
-function required(folder: string, module: string): string {
-    const text = fs.readFileSync(path.join(__dirname, folder, "go.mod"), "utf8");
+/** The version of `module` that the go.mod in a subdirectory requires. */
+function required(directory: string, module: string): string {
+    const text = fs.readFileSync(path.join(__dirname, directory, "go.mod"), "utf8");
     const version = new RegExp(`\\s${module} v(\\S+)`).exec(text)?.[1];
     if (!version) {
-        throw new Error(`${folder}/go.mod does not require ${module}`);
+        throw new Error(`${directory}/go.mod does not require ${module}`);
     }
     return version;
 }
 
 export const PULUMI = "3.259.0";
 export const PULUMI_YAML = "1.36.0";
-/** Whose kubectl the program takes by default. */
+/** The version of the program's default kubectl image. */
 export const KUBECTL = "1.34.4";
-/** `TEST_KUBERNETES` names another one, to try the program on. */
+/** `TEST_KUBERNETES` selects another Kubernetes version to test on. */
 export const KUBERNETES = process.env.TEST_KUBERNETES ?? KUBECTL;
 export const ETCD = "3.6.16";
 /**
- * One version of each other minor that the project supports, for the upgrade from the oldest to the newest, and the version of its Go
- * module. Those of 3.4 have no version of their own: this is the newest that the module proxy serves. It is older than what users may
- * run, so it is an image without a version in its tag.
+ * One release of each other supported minor version, with the version of its Go module, for the upgrade from the oldest
+ * to the newest. etcd 3.4 has only pseudo-versions, and this is the newest that the module proxy serves. It is older
+ * than the program allows, so its image tag contains no patch version.
  */
 export const OTHER_ETCDS: Record<string, string> = {
     "3.4.31": "v0.5.0-alpha.5.0.20240320135013-950cd5fbe6ca",
     "3.5.35": "v3.5.35",
     "3.7.3": "v3.7.3",
 };
-/** What StatefulSets made by hand ran years ago; too old to be supported, and tried only to be taken over. */
+/** An unsupported version that old plain-YAML StatefulSets run. Used only to test adoption. */
 export const ADOPTED_ETCD = required("etcd-3.3", "github.com/coreos/etcd").replace("+incompatible", "");
 export const NEWEST_ETCD = Object.keys(OTHER_ETCDS).sort().at(-1)!;
 export const COREDNS = required("addons", "github.com/coredns/coredns");
-/** The client of the store in which backups are kept. */
+/** The client for the backup store. */
 export const RCLONE = required("rclone", "github.com/rclone/rclone");
 /** A real S3 server, for tests. */
 export const VERSITYGW = "1.8.0";
-/** etcd's own load generator, of the newest version that is published with it. */
+/** etcd's load generator, from the newest release that publishes it. */
 export const BENCHMARK = "3.6.14";
-/** Azure's storage, for a drill. */
+/** The Azure Storage emulator, for a drill. */
 export const AZURITE = "3.37.0";
-/** Enforces NetworkPolicies, which the network of a local cluster does not do by itself. */
+/** Enforces NetworkPolicies, which the local cluster's network plugin does not. */
 export const KUBE_NETWORK_POLICIES = required("addons", "sigs.k8s.io/kube-network-policies");
-/** cert-manager's definitions of custom resources, for tests; cert-manager itself does not run there. */
+/** Tests use only cert-manager's CRDs. cert-manager itself does not run in them. */
 export const CERT_MANAGER = "1.21.2";
-/** The Prometheus operator's definitions, likewise; what it makes of them is played by a test. */
+/** Tests use only the Prometheus operator's CRDs, and simulate the operator. */
 export const PROMETHEUS_OPERATOR = "0.85.0";
 
-/** Least CLI on PATH that is used as it is: the first that remembers values (`Stash`). */
-export const LEAST_PULUMI = "3.208.0";
+/** The oldest Pulumi CLI that is accepted from PATH: the first with the `Stash` resource. */
+export const MIN_PULUMI = "3.208.0";

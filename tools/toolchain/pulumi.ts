@@ -1,6 +1,7 @@
 /**
- * The environment in which `pulumi` runs: the CLI, a language host and the plugins on PATH. Official ones wherever they can be
- * had; the stand-ins of tools/dev-cluster/providers only where they cannot, and then it is said.
+ * Builds the environment for `pulumi`, with the CLI, a language host and the providers on PATH. It uses the official
+ * programs where they are available. Otherwise it uses the stand-ins from tools/dev-cluster/providers, and reports
+ * that.
  */
 import * as fs from "fs";
 import * as path from "path";
@@ -14,11 +15,11 @@ import { resolveTools } from "./index";
 import { find } from "./packages";
 import { standIns } from "./stand-ins";
 
-const PLUGINS = ["kubernetes", "random", "tls"];
-/** Where the CLI fetches plugins from; also the name under which a failure is remembered. */
-const PLUGIN_SITE = "plugins.pulumi";
+const PROVIDERS = ["kubernetes", "random", "tls"];
+/** The name under which a failed provider download is remembered in the cache. */
+const PROVIDER_SITE = "plugins.pulumi";
 
-/** PATH and settings for the CLI. `backend` is the folder that holds the state of the stacks. */
+/** PATH and settings for the CLI. `backend` is the directory for the stacks' state. */
 export async function pulumiEnvironment(backend: string, passphraseFile: string): Promise<NodeJS.ProcessEnv> {
     const { pulumi } = await resolveTools(["pulumi"]);
     const home = cacheDirectory("pulumi-home");
@@ -31,7 +32,7 @@ export async function pulumiEnvironment(backend: string, passphraseFile: string)
         PULUMI_BACKEND_URL: `file://${backend}`,
         PULUMI_CONFIG_PASSPHRASE_FILE: passphraseFile,
         PULUMI_SKIP_UPDATE_CHECK: "true",
-        // An offer to send diagnostics to a service is not for a state that is kept on this disk.
+        // The state is local, so do not offer to send diagnostics to a cloud service.
         PULUMI_SUPPRESS_NEO_LINK: "true",
     };
     delete base.PULUMI_CONFIG_PASSPHRASE;
@@ -39,7 +40,7 @@ export async function pulumiEnvironment(backend: string, passphraseFile: string)
     if (programs.length === 0) {
         return base;
     }
-    tellOnce(programs);
+    reportOnce(programs);
     return {
         ...base,
         PATH: [standIns(programs), base.PATH].join(":"),
@@ -47,57 +48,57 @@ export async function pulumiEnvironment(backend: string, passphraseFile: string)
     };
 }
 
-let told = "";
+let reported = "";
 
-function tellOnce(programs: string[]): void {
-    if (told !== programs.join()) {
-        told = programs.join();
+function reportOnce(programs: string[]): void {
+    if (reported !== programs.join()) {
+        reported = programs.join();
         say(
-            `- stand-ins of tools/dev-cluster/providers take the place of what cannot be had here: ${programs.join(", ")}`,
+            `- using stand-ins from tools/dev-cluster/providers, because these are not available: ${programs.join(", ")}`,
         );
     }
 }
 
-/** Names of the official programs that can be had neither on PATH, nor beside the CLI, nor by download. */
+/** The official programs that are not on PATH, not next to the CLI, and cannot be downloaded. */
 async function missing(pulumi: string, home: string, env: NodeJS.ProcessEnv): Promise<string[]> {
     const programs: string[] = [];
-    // In a shell of ours they are on PATH already, as they were when it began.
-    const isOurs = (folder: string) => path.dirname(folder) === cacheDirectory("stand-ins");
-    const folders = (process.env.PATH ?? "").split(":").filter((folder) => !isOurs(folder));
-    const onPath = (program: string) => find(program, folders.join(":"));
+    // Inside `npm run shell`, stand-ins are already on PATH. They may be outdated, so ignore them.
+    const hasStandIns = (directory: string) => path.dirname(directory) === cacheDirectory("stand-ins");
+    const directories = (process.env.PATH ?? "").split(":").filter((directory) => !hasStandIns(directory));
+    const onPath = (program: string) => find(program, directories.join(":"));
     const host = "pulumi-language-nodejs";
     if (!fs.existsSync(path.join(path.dirname(pulumi), host)) && !onPath(host)) {
         programs.push(host);
     }
-    for (const plugin of PLUGINS) {
-        const program = `pulumi-resource-${plugin}`;
-        const version = sdkVersion(plugin);
-        const installed = path.join(home, "plugins", `resource-${plugin}-v${version}`, program);
-        if (!onPath(program) && !fs.existsSync(installed) && !(await install(pulumi, plugin, version, env))) {
+    for (const provider of PROVIDERS) {
+        const program = `pulumi-resource-${provider}`;
+        const version = sdkVersion(provider);
+        const installed = path.join(home, "plugins", `resource-${provider}-v${version}`, program);
+        if (!onPath(program) && !fs.existsSync(installed) && !(await install(pulumi, provider, version, env))) {
             programs.push(program);
         }
     }
     return programs;
 }
 
-/** The plugin has the version of its SDK. */
-function sdkVersion(plugin: string): string {
-    const file = path.join(CHECKOUT, "node_modules/@pulumi", plugin, "package.json");
+/** A provider has the same version as its SDK. */
+function sdkVersion(provider: string): string {
+    const file = path.join(CHECKOUT, "node_modules/@pulumi", provider, "package.json");
     return (JSON.parse(fs.readFileSync(file, "utf8")) as { version: string }).version;
 }
 
-/** The way in which Pulumi itself fetches a plugin; false when that fails. */
-async function install(pulumi: string, plugin: string, version: string, env: NodeJS.ProcessEnv): Promise<boolean> {
-    if (isKnownUnreachable(PLUGIN_SITE)) {
+/** Downloads a provider with `pulumi plugin install`. Returns false if that fails. */
+async function install(pulumi: string, provider: string, version: string, env: NodeJS.ProcessEnv): Promise<boolean> {
+    if (isKnownUnreachable(PROVIDER_SITE)) {
         return false;
     }
-    const argv = [pulumi, "plugin", "install", "resource", plugin, `v${version}`, "--non-interactive"];
-    return withLock(cacheDirectory("pulumi-home.lock"), "the plugin download", async () => {
+    const argv = [pulumi, "plugin", "install", "resource", provider, `v${version}`, "--non-interactive"];
+    return withLock(cacheDirectory("pulumi-home.lock"), "the provider download", async () => {
         const fetching = () => collect(argv, { env, timeout: 120_000 });
-        const { status, stderr } = await step(`fetching the official plugin ${plugin} ${version}`, fetching);
+        const { status, stderr } = await step(`fetching the official provider ${provider} ${version}`, fetching);
         if (status !== 0) {
-            say(`- the official plugin ${plugin} ${version} cannot be fetched: ${stderr.trim().split("\n").pop()}`);
-            rememberUnreachable(PLUGIN_SITE);
+            say(`- cannot fetch the official provider ${provider} ${version}: ${stderr.trim().split("\n").pop()}`);
+            rememberUnreachable(PROVIDER_SITE);
         }
         return status === 0;
     });

@@ -1,6 +1,6 @@
 /**
- * How each program is recognised on PATH and built from published Go modules. The module proxy and its checksum database
- * vouch for what is built: a pinned version is always the same source.
+ * How to recognise each program on PATH, and how to build it from published Go modules. Go's checksum database
+ * guarantees that a pinned version is always the same source.
  */
 import * as path from "path";
 
@@ -13,7 +13,7 @@ import {
     ETCD,
     KUBE_NETWORK_POLICIES,
     KUBERNETES,
-    LEAST_PULUMI,
+    MIN_PULUMI,
     OTHER_ETCDS,
     PULUMI,
     PULUMI_YAML,
@@ -22,48 +22,51 @@ import {
 } from "./pins";
 
 export interface Recipe {
-    /** Version to build; of our own programs, a hash of their source. */
+    /** The version to build. For the project's own programs, a hash of their source. */
     version: string;
-    /** Programs that one build makes, by the package of each. */
+    /** The Go package of each program that the build produces. */
     programs: Record<string, string>;
-    /** Arguments that print the version of a program found on PATH; absent: PATH is not searched. */
-    ask?: string[];
-    /** Whether what it printed will do. */
-    fits?: (printed: string) => boolean;
-    /** Modules to require; versions of their dependencies follow from them. */
+    /** The arguments that print the version of a program on PATH. Without them, PATH is not searched. */
+    versionArgs?: string[];
+    /** Whether the printed version is suitable. */
+    accepts?: (printed: string) => boolean;
+    /** The modules to require. They determine the versions of their dependencies. */
     modules: string[];
     /** Values for the linker's -X. */
     values?: Record<string, string>;
-    /** Folder of the checkout that is the source; it is built where it lies, with the go.sum that is committed beside it. */
+    /** A source directory in the checkout. It is built in place, with its committed go.sum. */
     source?: string;
-    /** The source tree must be unpacked and its local replacements undone. */
+    /** Build from a copy of the module's source tree, with its local `replace` directives rewritten. */
     unpack?: boolean;
 }
 
-/** Whether version a is at least b, as numbers. */
+/** Whether version `a` is at least `b`, compared numerically. */
 export function atLeast(a: string, b: string): boolean {
     const [x, y] = [a, b].map((text) => text.split(".").map(Number));
     const differs = x!.findIndex((part, index) => part !== y![index]);
     return differs < 0 || x![differs]! > y![differs]!;
 }
 
-const says = (version: string) => (printed: string) =>
+const mentions = (version: string) => (printed: string) =>
     new RegExp(`(^|[^0-9.])v?${version.replace(/\./g, "\\.")}([^0-9.]|$)`, "m").test(printed);
 
-const JUDGE = path.join(CHECKOUT, "tests/chaos/faults/judge");
-/** Its own main package takes in seventy kinds of stores, and minutes to build; ours has the parts that backups use. */
+const CHECKER = path.join(CHECKOUT, "tests/chaos/faults/judge");
+/**
+ * rclone's own main package includes about seventy backends and takes minutes to build. This one has only what backups
+ * use.
+ */
 const RCLONE_SOURCE = path.join(__dirname, "rclone");
-/** Parts of a cluster, in one module so that they are compiled with one version of Kubernetes' client. */
+/** The cluster add-ons share one module, so that they compile against one version of the Kubernetes client. */
 const ADDONS = path.join(__dirname, "addons");
-/** Older than modules: its dependencies need versions of their time. */
+/** etcd 3.3 predates Go modules, so a go.mod here pins dependency versions from that time. */
 const ETCD_3_3 = path.join(__dirname, "etcd-3.3");
 const RESIDENT_KUBECTL = path.join(CHECKOUT, "tests/support/kubectl");
-/** Writes the component's SDKs for programs in Go and Python. */
+/** Generates the component's Go and Python SDKs. */
 const SDK = path.join(__dirname, "sdk");
 const COMPONENT = "k8s.io/component-base/version";
 const [KUBE_MAJOR, KUBE_MINOR] = KUBERNETES.split(".");
 
-/** One of the programs of that module. */
+/** The recipe for one program of the add-ons module. */
 function addon(version: string, program: string, main: string): Recipe {
     return {
         get version() {
@@ -79,12 +82,12 @@ export const RECIPES: Record<string, Recipe> = {
     pulumi: {
         version: PULUMI,
         programs: { pulumi: "github.com/pulumi/pulumi/pkg/v3/cmd/pulumi" },
-        ask: ["version"],
-        fits: (printed) => atLeast(/v(\d+\.\d+\.\d+)/.exec(printed)?.[1] ?? "0.0.0", LEAST_PULUMI),
+        versionArgs: ["version"],
+        accepts: (printed) => atLeast(/v(\d+\.\d+\.\d+)/.exec(printed)?.[1] ?? "0.0.0", MIN_PULUMI),
         modules: [`github.com/pulumi/pulumi/pkg/v3/cmd/pulumi@v${PULUMI}`],
         values: { "github.com/pulumi/pulumi/sdk/v3/go/common/version.Version": `v${PULUMI}` },
     },
-    // The host for programs in YAML: released with the CLI, but a module of its own.
+    // The YAML language host is released with the CLI but is a separate module.
     "pulumi-yaml": {
         version: PULUMI_YAML,
         programs: { "pulumi-language-yaml": "github.com/pulumi/pulumi-yaml/cmd/pulumi-language-yaml" },
@@ -101,22 +104,22 @@ export const RECIPES: Record<string, Recipe> = {
     etcd: {
         version: ETCD,
         programs: { etcd: "go.etcd.io/etcd/server/v3" },
-        ask: ["--version"],
-        fits: says(ETCD),
+        versionArgs: ["--version"],
+        accepts: mentions(ETCD),
         modules: [`go.etcd.io/etcd/server/v3@v${ETCD}`],
     },
     etcdctl: {
         version: ETCD,
         programs: { etcdctl: "go.etcd.io/etcd/etcdctl/v3" },
-        ask: ["version"],
-        fits: says(ETCD),
+        versionArgs: ["version"],
+        accepts: mentions(ETCD),
         modules: [`go.etcd.io/etcd/etcdctl/v3@v${ETCD}`],
     },
     etcdutl: {
         version: ETCD,
         programs: { etcdutl: "go.etcd.io/etcd/etcdutl/v3" },
-        ask: ["version"],
-        fits: says(ETCD),
+        versionArgs: ["version"],
+        accepts: mentions(ETCD),
         modules: [`go.etcd.io/etcd/etcdutl/v3@v${ETCD}`],
     },
     kubernetes: {
@@ -126,8 +129,8 @@ export const RECIPES: Record<string, Recipe> = {
                 (name) => [name, `./cmd/${name}`],
             ),
         ),
-        ask: ["--version"],
-        fits: says(KUBERNETES),
+        versionArgs: ["--version"],
+        accepts: mentions(KUBERNETES),
         modules: [`k8s.io/kubernetes@v${KUBERNETES}`],
         unpack: true,
         values: {
@@ -144,19 +147,19 @@ export const RECIPES: Record<string, Recipe> = {
         source: RESIDENT_KUBECTL,
         modules: [],
     },
-    coredns: { ...addon(COREDNS, "coredns", "addons/coredns"), ask: ["-version"], fits: says(COREDNS) },
+    coredns: { ...addon(COREDNS, "coredns", "addons/coredns"), versionArgs: ["-version"], accepts: mentions(COREDNS) },
     rclone: {
         get version() {
             return `${RCLONE}-${hashOfSource(RCLONE_SOURCE)}`;
         },
         programs: { rclone: "rclone" },
-        ask: ["version"],
-        fits: says(RCLONE),
+        versionArgs: ["version"],
+        accepts: mentions(RCLONE),
         source: RCLONE_SOURCE,
         modules: [],
         values: { "github.com/rclone/rclone/fs.Version": `v${RCLONE}` },
     },
-    // Built from its module it says no version.
+    // A build from the module prints no version.
     versitygw: {
         version: VERSITYGW,
         programs: { versitygw: "github.com/versity/versitygw/cmd/versitygw" },
@@ -168,7 +171,7 @@ export const RECIPES: Record<string, Recipe> = {
         modules: [`go.etcd.io/etcd/v3/tools/benchmark@v${BENCHMARK}`],
     },
     "volume-driver": addon("local", "volume-driver", "addons/volume-driver"),
-    // It prints no usable version, so one on PATH cannot be told apart.
+    // It prints no usable version, so a copy on PATH cannot be checked.
     "kube-network-policies": addon(
         KUBE_NETWORK_POLICIES,
         "kube-network-policies",
@@ -176,15 +179,15 @@ export const RECIPES: Record<string, Recipe> = {
     ),
     judge: {
         get version() {
-            return hashOfSource(JUDGE);
+            return hashOfSource(CHECKER);
         },
         programs: { judge: "judge" },
-        source: JUDGE,
+        source: CHECKER,
         modules: [],
     },
 };
 
-/** etcd in versions beside the toolchain's own, each program with its version in its name. All of 3.4 is one module. */
+/** The other etcd versions. Each program has the version in its name. etcd 3.4 is a single module. */
 for (const [version, moduleVersion] of Object.entries(OTHER_ETCDS)) {
     const packages = version.startsWith("3.4.")
         ? { etcd: "go.etcd.io/etcd", etcdctl: "go.etcd.io/etcd/etcdctl" }
@@ -214,12 +217,12 @@ RECIPES[otherEtcd(ADOPTED_ETCD)] = {
     modules: [],
 };
 
-/** The recipe of another minor's programs. */
+/** The name of the recipe for another minor version of etcd. */
 export function otherEtcd(version: string): string {
     return `etcd-of-${version.split(".").slice(0, 2).join(".")}`;
 }
 
-/** kubectl has a subcommand where its siblings have a flag. */
-export function askFor(recipe: Recipe, program: string): string[] | undefined {
-    return program === "kubectl" ? ["version", "--client"] : recipe.ask;
+/** kubectl prints its version with a subcommand. The other Kubernetes programs use a flag. */
+export function versionArgsOf(recipe: Recipe, program: string): string[] | undefined {
+    return program === "kubectl" ? ["version", "--client"] : recipe.versionArgs;
 }

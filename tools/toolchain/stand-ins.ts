@@ -1,7 +1,8 @@
 /**
- * The stand-ins of tools/dev-cluster/providers as programs: one file each, bundled once and kept in the cache. The engine starts four of them for
- * every command, and each would translate and look up hundreds of modules anew. A bundle is found by what it was made from, so it
- * is never out of date; the ones before stay, for an engine or a shell that still has them on its PATH.
+ * Bundles each stand-in from tools/dev-cluster/providers into one cached file. The engine starts four of them for every
+ * command, and unbundled each would resolve and compile hundreds of modules. Bundles are keyed by a hash of their
+ * inputs, so they are never stale. Old bundles are kept, because a running engine or shell may still have them on its
+ * PATH.
  */
 import * as fs from "fs";
 import * as path from "path";
@@ -11,7 +12,7 @@ import { buildSync } from "esbuild";
 import { hashOfFiles } from "../support/hash";
 import { cacheDirectory, CHECKOUT } from "../support/paths";
 
-/** The names under which the engine looks for them on PATH. */
+/** The program names that the engine searches PATH for. */
 export const STAND_INS = [
     "pulumi-language-nodejs",
     "pulumi-resource-kubernetes",
@@ -21,34 +22,37 @@ export const STAND_INS = [
 
 const SOURCES = path.join(CHECKOUT, "tools/dev-cluster/providers");
 
-/** What a bundle depends on beside its sources: the packages, the bundler among them, and how it is asked. */
-const INGREDIENTS = ["package-lock.json", "tsconfig.json", "tools/toolchain/stand-ins.ts"];
+/** A bundle's inputs besides its sources: the npm packages, including the bundler, and the bundler's options. */
+const OTHER_INPUTS = ["package-lock.json", "tsconfig.json", "tools/toolchain/stand-ins.ts"];
 
-/** A folder for PATH with just these programs, so that an official one is never hidden. Errors: what the bundler says. */
+/**
+ * Returns a directory for PATH with only these programs, so that it never hides an official one. Throws if bundling
+ * fails.
+ */
 export function standIns(programs: string[], sources = SOURCES): string {
-    const made = [hashOfSources(sources), hashOfFiles(CHECKOUT, INGREDIENTS)].map((hash) => hash.slice(0, 12));
+    const hashes = [hashOfSources(sources), hashOfFiles(CHECKOUT, OTHER_INPUTS)].map((hash) => hash.slice(0, 12));
     const kinds = programs.map((program) => program.replace(/^pulumi-(language-|resource-)/, ""));
-    const folder = cacheDirectory("stand-ins", [...made, ...kinds].join("-"));
-    if (!fs.existsSync(folder)) {
-        appearAtOnce(folder, (draft) => bundle(programs, sources, draft));
+    const directory = cacheDirectory("stand-ins", [...hashes, ...kinds].join("-"));
+    if (!fs.existsSync(directory)) {
+        createAtomically(directory, (draft) => bundle(programs, sources, draft));
     }
-    return folder;
+    return directory;
 }
 
-function hashOfSources(folder: string): string {
-    const files = fs.readdirSync(folder, { recursive: true, encoding: "utf8" });
-    return hashOfFiles(folder, files.filter((name) => name.endsWith(".ts")).sort());
+function hashOfSources(directory: string): string {
+    const files = fs.readdirSync(directory, { recursive: true, encoding: "utf8" });
+    return hashOfFiles(directory, files.filter((name) => name.endsWith(".ts")).sort());
 }
 
-/** Nobody sees the folder before it is complete. Who makes it at the same time makes the same: the first one stays. */
-function appearAtOnce(folder: string, fill: (draft: string) => void): void {
-    fs.mkdirSync(path.dirname(folder), { recursive: true });
-    const draft = fs.mkdtempSync(`${folder}.`);
+/** Creates the directory atomically. Concurrent runs produce the same content, so the first one wins. */
+function createAtomically(directory: string, fill: (draft: string) => void): void {
+    fs.mkdirSync(path.dirname(directory), { recursive: true });
+    const draft = fs.mkdtempSync(`${directory}.`);
     try {
         fill(draft);
-        fs.renameSync(draft, folder);
+        fs.renameSync(draft, directory);
     } catch (error) {
-        if (!fs.existsSync(folder)) {
+        if (!fs.existsSync(directory)) {
             throw error;
         }
     } finally {
@@ -56,8 +60,8 @@ function appearAtOnce(folder: string, fill: (draft: string) => void): void {
     }
 }
 
-/** Names and line breaks are kept, for whoever reads a stack trace. Source maps would double the time of a start. */
-function bundle(programs: string[], sources: string, folder: string): void {
+/** Not minified, so that stack traces stay readable. Source maps would double the startup time. */
+function bundle(programs: string[], sources: string, directory: string): void {
     const entry = (program: string) => path.join(sources, program.replace(/^pulumi-(resource-)?/, ""), "main.ts");
     const { outputFiles } = buildSync({
         entryPoints: Object.fromEntries(programs.map((program) => [program, entry(program)])),
@@ -66,11 +70,11 @@ function bundle(programs: string[], sources: string, folder: string): void {
         platform: "node",
         target: "node20",
         banner: { js: "#!/usr/bin/env node" },
-        outdir: folder,
+        outdir: directory,
         write: false,
         logLevel: "silent",
     });
     for (const file of outputFiles) {
-        fs.writeFileSync(path.join(folder, path.basename(file.path, ".js")), file.contents, { mode: 0o755 });
+        fs.writeFileSync(path.join(directory, path.basename(file.path, ".js")), file.contents, { mode: 0o755 });
     }
 }

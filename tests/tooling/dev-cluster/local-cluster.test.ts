@@ -1,5 +1,5 @@
-// The local Kubernetes leaves nothing behind, also when whoever started it, or a part of it, was killed half way; and what was
-// killed does not break the next start.
+// The local Kubernetes cluster leaves nothing behind, even if the process that starts it or one of its daemons is
+// killed. A killed start does not break the next one.
 import assert from "assert";
 import { execFileSync, spawn } from "child_process";
 import * as fs from "fs";
@@ -11,12 +11,12 @@ import { daemonsOf } from "../../../tools/dev-cluster/kubernetes/daemons";
 import { clusterTools } from "../../../tools/toolchain/cluster";
 import { waitFor } from "../../support/shell/wait";
 
-// With several nodes there is most to leave behind.
+// Several nodes create the most state that could leak.
 const nodes = 3;
 const home = path.join(process.env.TEST_WORK ?? "/nowhere", "other-cluster");
 
-/** Everything of the machine that a cluster could leave something in. */
-function machine(): Record<string, string[]> {
+/** The parts of the host's state where a cluster could leak something. */
+function hostState(): Record<string, string[]> {
     const lines = (program: string, ...args: string[]) =>
         execFileSync(program, args, { encoding: "utf8" }).split("\n").sort();
     const mounts = fs.readFileSync("/proc/self/mountinfo", "utf8").split("\n");
@@ -25,14 +25,14 @@ function machine(): Record<string, string[]> {
         rules: lines("nft", "list", "tables"),
         namespaces: lines("lsns", "--noheadings", "--output", "TYPE").filter((type) => type.trim() === "net"),
         mounts: mounts.map((line) => line.split(" ")[4] ?? "").sort(),
-        // Wherever they are: asking the code that removes them would find what it removes.
+        // Search independently: the cleanup code would only find the groups that it removes.
         groups: lines("find", "/sys/fs/cgroup", "-type", "d", "-name", groupOf(home)),
         processes: groupProcesses(home).map(String),
         sockets: fs.existsSync("/run/containerd") ? fs.readdirSync("/run/containerd") : [],
     };
 }
 
-/** Starts the cluster in another process, which is killed as soon as it has said `word`. */
+/** Starts the cluster in another process, and kills that process as soon as it prints `word`. */
 async function killStarterAt(word: string): Promise<void> {
     const program = `
         const { startLocalCluster } = require(${JSON.stringify(path.join(__dirname, "../../../tools/dev-cluster/kubernetes"))});
@@ -43,15 +43,15 @@ async function killStarterAt(word: string): Promise<void> {
         stdio: ["ignore", "pipe", "inherit"],
     });
     const ended = new Promise((resolve) => child.once("exit", resolve));
-    let said = "";
+    let output = "";
     child.stdout.on("data", (data: Buffer) => {
-        said += data;
-        if (said.includes(word)) {
+        output += data;
+        if (output.includes(word)) {
             child.kill("SIGKILL");
         }
     });
     await ended;
-    assert.ok(said.includes(word), said);
+    assert.ok(output.includes(word), output);
 }
 
 function programOf(pid: number): string {
@@ -62,7 +62,7 @@ function programOf(pid: number): string {
     }
 }
 
-/** Daemons by process ID; what they run for a moment comes and goes. */
+/** The PIDs of the daemons, without their short-lived child processes. */
 function daemons(): number[] {
     return groupProcesses(home)
         .filter((pid) => daemonsOf(nodes).includes(programOf(pid)))
@@ -73,20 +73,23 @@ describe("the local cluster", () => {
     afterEach(() => stopLocalCluster({ home }));
 
     for (const word of ["control plane", "container runtime", "node, DNS, storage"]) {
-        it(`leaves nothing behind when its starter is killed at "${word}"`, async () => {
-            const before = machine();
+        it(`leaves nothing behind when the start is killed at "${word}"`, async () => {
+            const before = hostState();
             await killStarterAt(word);
             assert.ok(groupProcesses(home).length > 0, "nothing had been started yet");
             assert.equal(await localClusterStatus({ home }), "broken");
             await stopLocalCluster({ home });
-            await waitFor("the kernel to let go", () => assert.deepEqual(machine(), before) === undefined);
+            await waitFor(
+                "the kernel to release everything",
+                () => assert.deepEqual(hostState(), before) === undefined,
+            );
             assert.equal(fs.existsSync(home), false);
             assert.equal(await localClusterStatus({ home }), "absent");
         });
     }
 
-    it("is found running, is repaired with what it stored, and goes without a trace", async () => {
-        const before = machine();
+    it("is reused while running, keeps its data through a repair, and is removed completely", async () => {
+        const before = hostState();
         const tools = await clusterTools();
         await killStarterAt("container runtime");
         const { kubeconfig, enter } = await startLocalCluster({ home, tools, nodes });
@@ -103,12 +106,15 @@ describe("the local cluster", () => {
 
         const kubelet = pids.find((pid) => programOf(pid) === "kubelet")!;
         process.kill(kubelet, "SIGKILL");
-        await waitFor("the loss to be seen", async () => (await localClusterStatus({ home })) === "broken");
+        await waitFor(
+            "the cluster to be reported as broken",
+            async () => (await localClusterStatus({ home })) === "broken",
+        );
         const again = await startLocalCluster({ home, tools });
         const [program, ...rest] = [...again.enter, "kubectl", "--kubeconfig", kubeconfig, "get", "configmap", "kept"];
         assert.match(execFileSync(program!, rest, { encoding: "utf8" }), /kept/);
 
         await stopLocalCluster({ home });
-        await waitFor("the kernel to let go", () => assert.deepEqual(machine(), before) === undefined);
+        await waitFor("the kernel to release everything", () => assert.deepEqual(hostState(), before) === undefined);
     });
 });

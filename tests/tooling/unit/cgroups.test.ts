@@ -1,4 +1,5 @@
-// A cluster's control groups are found and removed in every hierarchy, also where only kubelet and the container runtime make some.
+// A cluster's cgroups are found and removed in every hierarchy, including one that only the kubelet and the container
+// runtime use.
 import assert from "assert";
 import * as fs from "fs";
 import * as os from "os";
@@ -6,11 +7,11 @@ import * as path from "path";
 
 import { groupDirectories, groupOf, removeGroups } from "../../../tools/dev-cluster/kubernetes/cgroups";
 
-describe("control groups", () => {
+describe("a cluster's cgroups", () => {
     const home = "/somewhere/dev";
     let mount: string;
 
-    /** A hierarchy with these groups; empty files stand for what the kernel shows. */
+    /** Creates a hierarchy with these groups. Empty files stand in for the kernel's. */
     function hierarchy(name: string, ...groups: string[]): void {
         groups.forEach((group) => fs.mkdirSync(path.join(mount, name, group), { recursive: true }));
         fs.writeFileSync(path.join(mount, name, "cgroup.procs"), "");
@@ -23,7 +24,7 @@ describe("control groups", () => {
     const mine = [`${group}/daemons`, `${group}/node/kubepods/pod1/container`];
     const theirs = ["system.slice", groupOf("/elsewhere/dev")];
 
-    it("of version 1 go everywhere, the unified hierarchy beside it included", () => {
+    it("are removed from every cgroup v1 hierarchy and from the unified one", () => {
         hierarchy("pids", ...mine, ...theirs);
         hierarchy("unified", ...mine.slice(1), ...theirs);
         fs.mkdirSync(path.join(mount, "no-hierarchy", group), { recursive: true });
@@ -34,7 +35,7 @@ describe("control groups", () => {
         }
     });
 
-    it("of version 2 go from the one hierarchy that there is", () => {
+    it("are removed from the single cgroup v2 hierarchy", () => {
         hierarchy(".", ...mine, ...theirs);
         fs.writeFileSync(path.join(mount, "cgroup.controllers"), "pids memory");
         removeGroups(home, mount);

@@ -1,4 +1,4 @@
-// A client of the fault matrix: which of its failed writes are known not to have happened, and when it logs in anew.
+// The fault matrix's client: which failed writes are known not to have happened, and when it logs in again.
 import assert from "assert";
 
 import { asApplication, asRoot } from "../../chaos/faults/logins";
@@ -12,14 +12,14 @@ async function write(url: string | undefined, patience?: number): Promise<unknow
     );
 }
 
-/** The error of a write to an etcd that answers so. */
+/** The error of a write to an etcd that sends this reply. */
 const failure = (reply: Reply, patience?: number) =>
     answering(
         () => reply,
         (url) => write(url, patience),
     );
 
-/** The error of a write to one that is gone. */
+/** The error of a write to an etcd that has stopped. */
 const gone = async () =>
     write(
         await answering(
@@ -29,33 +29,33 @@ const gone = async () =>
     );
 
 describe("a failed write", () => {
-    it("did not happen when nobody was there to take it", async () => {
+    it("did not happen when no server was reachable", async () => {
         assert.ok(provesNothingHappened(await gone()), "connection refused");
         assert.ok(provesNothingHappened(await write(undefined)), "no endpoint");
         const noAddress = { code: "ENOTFOUND", syscall: "getaddrinfo" };
         assert.ok(provesNothingHappened(new TypeError("fetch failed", { cause: noAddress })), "no address");
     });
 
-    it("did not happen when it was refused at the door", async () => {
+    it("did not happen when etcd rejected it before proposing it", async () => {
         for (const message of ["invalid auth token", "user name is empty", "rpc not supported for learner"]) {
             assert.ok(provesNothingHappened(await failure(says(401, `etcdserver: ${message}`))), message);
         }
     });
 
-    it("may have happened when the database was full: the one that raises the alarm is made", async () => {
+    it("may have happened when the database was full: the write that raises the alarm is applied", async () => {
         assert.ok(!provesNothingHappened(await failure(says(429, "etcdserver: mvcc: database space exceeded"))));
     });
 
-    it("may have happened whatever else went wrong", async () => {
+    it("may have happened after any other error", async () => {
         const texts = ["request timed out", "leader changed", "no leader", "server stopped", "too many requests"];
         for (const message of texts) {
             assert.ok(!provesNothingHappened(await failure(says(503, `etcdserver: ${message}`))), message);
         }
-        // The gateway's own connection to its etcd, not ours to the gateway.
+        // This error is about the gateway's connection to etcd, not the client's connection to the gateway.
         const inside = 'transport: Error while dialing: dial tcp 127.0.0.1:2379: connect: connection refused"';
         assert.ok(!provesNothingHappened(await failure(says(503, inside))));
         assert.ok(!provesNothingHappened(await failure((response) => response.destroy())), "reset");
-        assert.ok(!provesNothingHappened(await failure((response) => response.end("{"))), "broken off");
+        assert.ok(!provesNothingHappened(await failure((response) => response.end("{"))), "truncated");
     });
 
     it("may have happened when no answer came in time", async () => {
@@ -64,7 +64,7 @@ describe("a failed write", () => {
 });
 
 describe("a client", () => {
-    /** How often it logs in for three writes that are refused so. */
+    /** Counts the logins for three writes that are refused with this status. */
     async function logins(status: number): Promise<number> {
         let count = 0;
         const answer = ({ login }: Asked) => {
@@ -81,7 +81,7 @@ describe("a client", () => {
         return count;
     }
 
-    it("logs in anew when its token may be the reason for a refusal, and not because the database is full", async () => {
+    it("logs in again when its token may have caused a refusal, but not when the database is full", async () => {
         assert.equal(await logins(401), 3);
         assert.equal(await logins(429), 1);
         assert.equal(await logins(503), 1);
@@ -89,7 +89,7 @@ describe("a client", () => {
 });
 
 describe("a client whose token is refused", () => {
-    /** An etcd that takes only the tokens that `good` names; each login gives the next of token1, token2, ... */
+    /** An etcd that accepts only tokens for which `good` is true. Logins return token1, token2 and so on. */
     function against<T>(good: (token: string) => boolean, work: (url: string) => Promise<T>): Promise<T> {
         let logins = 0;
         return answering(({ login, token }) => {
@@ -101,102 +101,102 @@ describe("a client whose token is refused", () => {
     }
 
     const client = (url: string, patience?: number) => {
-        const told = { times: 0 };
+        const refusals = { times: 0 };
         const session = new Session(
             () => url,
             asRoot(["password"]),
             patience,
-            () => void told.times++,
+            () => void refusals.times++,
         );
-        return { session, told };
+        return { session, refusals };
     };
 
-    it("logs in and asks again, as often as it takes, and is counted once an operation", async () => {
+    it("logs in and retries until it succeeds, and counts one refusal per operation", async () => {
         await against(
             (token) => token === "token3",
             async (url) => {
-                const { session, told } = client(url);
+                const { session, refusals } = client(url);
                 await session.ready();
                 await session.put("key", "value");
-                assert.equal(told.times, 1);
+                assert.equal(refusals.times, 1);
                 await session.put("key", "value");
-                assert.equal(told.times, 1, "the token that was good was given away");
+                assert.equal(refusals.times, 1, "a valid token was discarded");
             },
         );
     });
 
-    it("does not give away the token that another operation has got meanwhile", async () => {
-        const shown = new Set<string>();
+    it("keeps a token that a concurrent operation has just obtained", async () => {
+        const tried = new Set<string>();
         await against(
-            (token) => shown.add(token) && token !== "token1",
+            (token) => tried.add(token) && token !== "token1",
             async (url) => {
-                const { session, told } = client(url);
+                const { session, refusals } = client(url);
                 await session.ready();
                 await Promise.all(Array.from({ length: 5 }, (_, n) => session.put(`key ${n}`, "value")));
-                assert.equal(told.times, 5);
+                assert.equal(refusals.times, 5);
                 await session.put("key", "value");
-                assert.deepEqual([...shown], ["token1", "token2"]);
+                assert.deepEqual([...tried], ["token1", "token2"]);
             },
         );
     });
 
-    it("gives up at the end of its patience, and that proves that nothing happened", async () => {
+    it("gives up after its timeout, and the write is known not to have happened", async () => {
         await against(
             () => false,
             async (url) => {
-                const { session, told } = client(url, 300);
+                const { session, refusals } = client(url, 300);
                 await session.ready();
                 const error = await session.put("key", "value").then(
                     () => assert.fail("the write succeeded"),
                     (reason: unknown) => reason,
                 );
                 assert.ok(provesNothingHappened(error));
-                assert.equal(told.times, 1);
+                assert.equal(refusals.times, 1);
             },
         );
     });
 });
 
 describe("a client that does not know which password is right", () => {
-    /** An etcd with that password, whose tokens are too old once it was changed; `shown` are the passwords that it was shown. */
-    function changing(work: (url: string, change: (to: string) => void, shown: unknown[]) => Promise<void>) {
+    /** An etcd whose tokens become invalid when its password changes. `tried` lists the passwords that it received. */
+    function changing(work: (url: string, change: (to: string) => void, tried: unknown[]) => Promise<void>) {
         let password = "old";
-        const shown: unknown[] = [];
+        const tried: unknown[] = [];
         return answering(
             ({ login, body, token }) => {
                 if (!login) {
                     return token === password ? gives({}) : says(400, "etcdserver: revision of auth store is old");
                 }
-                shown.push(body.password);
+                tried.push(body.password);
                 return body.password === password
                     ? gives({ token: password })
                     : says(400, "etcdserver: authentication failed, invalid user ID or password");
             },
-            (url) => work(url, (to) => (password = to), shown),
+            (url) => work(url, (to) => (password = to), tried),
         );
     }
 
-    it("shows the newest first and then the others, and does so again when its token has become too old", async () => {
-        await changing(async (url, change, shown) => {
+    it("tries the newest password first, then the others, and repeats that when its token is outdated", async () => {
+        await changing(async (url, change, tried) => {
             const passwords = ["old"];
             const session = new Session(() => url, asRoot(passwords));
             await session.ready();
             passwords.push("new");
             await session.put("key", "value");
-            assert.deepEqual(shown, ["old"], "a token that is good is kept");
+            assert.deepEqual(tried, ["old"], "a valid token is kept");
             change("new");
             await session.put("key", "value");
             const late = new Session(() => url, asRoot(["new", "old"]));
             await late.ready();
-            assert.deepEqual(shown, ["old", "new", "old", "new"]);
+            assert.deepEqual(tried, ["old", "new", "old", "new"]);
             change("third");
             await assert.rejects(late.put("key", "value"), /authentication failed/);
         });
     });
 });
 
-describe("a client that is an application", () => {
-    it("reads its Secret once, and again when that opens nothing any more", async () => {
+describe("a client that logs in as an application", () => {
+    it("reads its Secret once, and again when the credentials stop working", async () => {
         const users = new Map([["first", "password-1"]]);
         const answer = ({ login, body }: Asked) => {
             const isRight = !login || users.get(String(body.name)) === body.password;

@@ -1,8 +1,9 @@
-// Stand-ins are bundled once, and anew whenever something of theirs changes; the ones before go on as they are.
+// Stand-ins are bundled once, and again when a source changes. Older bundles keep working.
 import assert from "assert";
 import { execFileSync, spawn, type ChildProcess } from "child_process";
 import { once } from "events";
 import * as fs from "fs";
+import * as net from "net";
 import * as os from "os";
 import * as path from "path";
 
@@ -10,52 +11,52 @@ import { STAND_INS, standIns } from "../../../tools/toolchain/stand-ins";
 
 const PROGRAM = "pulumi-resource-random";
 const { PULUMI_ETCD_CACHE } = process.env;
-let folder: string;
+let directory: string;
 let sources: string;
 
 function write(file: string, text: string): void {
-    const place = path.join(sources, file);
-    fs.mkdirSync(path.dirname(place), { recursive: true });
-    fs.writeFileSync(place, text);
+    const target = path.join(sources, file);
+    fs.mkdirSync(path.dirname(target), { recursive: true });
+    fs.writeFileSync(target, text);
 }
 
 const bundle = () => path.join(standIns([PROGRAM], sources), PROGRAM);
-const says = (program: string) => execFileSync(program, { encoding: "utf8" }).trim();
+const outputOf = (program: string) => execFileSync(program, { encoding: "utf8" }).trim();
 
 describe("a stand-in", () => {
     beforeEach(() => {
-        folder = fs.mkdtempSync(path.join(os.tmpdir(), "stand-ins-"));
-        sources = path.join(folder, "sources");
-        process.env.PULUMI_ETCD_CACHE = path.join(folder, "cache");
+        directory = fs.mkdtempSync(path.join(os.tmpdir(), "stand-ins-"));
+        sources = path.join(directory, "sources");
+        process.env.PULUMI_ETCD_CACHE = path.join(directory, "cache");
     });
 
     afterEach(() => {
-        fs.rmSync(folder, { recursive: true, force: true });
+        fs.rmSync(directory, { recursive: true, force: true });
         delete process.env.PULUMI_ETCD_CACHE;
         Object.assign(process.env, PULUMI_ETCD_CACHE && { PULUMI_ETCD_CACHE });
     });
 
-    it("is a new one whenever a source is, and the same one otherwise", () => {
+    it("is rebundled only when a source changes", () => {
         write("random/main.ts", `import { word } from "../shared/word"; console.log(word as string);`);
         write("shared/word.ts", `export const word: unknown = "one";`);
         const first = bundle();
-        const made = fs.statSync(first);
+        const stat = fs.statSync(first);
         assert.equal(bundle(), first);
-        assert.deepEqual(fs.statSync(first), made);
+        assert.deepEqual(fs.statSync(first), stat);
         write("shared/word.ts", `export const word: unknown = "two";`);
-        assert.equal(says(bundle()), "two");
+        assert.equal(outputOf(bundle()), "two");
         write("shared/word.ts", `export const word: unknown = "one";`);
         assert.equal(bundle(), first);
-        assert.equal(says(first), "one");
+        assert.equal(outputOf(first), "one");
     });
 
-    it("that cannot be made leaves nothing, and names the place", () => {
+    it("that fails to compile leaves no files, and the error names the line", () => {
         write("random/main.ts", `console.log(;`);
         assert.throws(bundle, /random\/main\.ts:1:12: ERROR/);
-        assert.deepEqual(fs.readdirSync(path.join(folder, "cache/stand-ins")), []);
+        assert.deepEqual(fs.readdirSync(path.join(directory, "cache/stand-ins")), []);
     });
 
-    it("is alone in its folder, so that no official program is hidden", () => {
+    it("is alone in its directory, so that it hides no official program", () => {
         write("random/main.ts", "");
         write("tls/main.ts", "");
         assert.deepEqual(fs.readdirSync(path.dirname(bundle())), [PROGRAM]);
@@ -63,20 +64,24 @@ describe("a stand-in", () => {
         assert.deepEqual(fs.readdirSync(standIns(two, sources)).sort(), two);
     });
 
-    it("starts, and tells the engine its port", async () => {
+    it("starts and prints its port for the engine", async () => {
         const bin = standIns(STAND_INS);
+        const engine = net.createServer((socket) => socket.destroy()).listen(0, "127.0.0.1");
+        await once(engine.unref(), "listening");
+        const address = `127.0.0.1:${(engine.address() as net.AddressInfo).port}`;
         for (const program of STAND_INS) {
-            const child = spawn(path.join(bin, program), ["127.0.0.1:1"], { stdio: ["ignore", "pipe", "inherit"] });
+            const child = spawn(path.join(bin, program), [address], { stdio: ["ignore", "pipe", "inherit"] });
             try {
                 assert.match(await firstOutput(child), /^\d+\n$/, program);
             } finally {
                 child.kill();
             }
         }
+        engine.close();
     });
 });
 
-/** What it prints first; nothing, when it ends without a word. */
+/** The process's first output, or its exit code if it prints nothing. */
 async function firstOutput(child: ChildProcess): Promise<string> {
     const [data] = (await Promise.race([once(child.stdout!, "data"), once(child, "exit")])) as [unknown];
     return String(data);

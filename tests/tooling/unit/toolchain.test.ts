@@ -1,4 +1,4 @@
-// How a program is found, fetched and locked, without any of the real ones: a publisher on loopback, a cache in a temporary folder.
+// Finding, downloading and locking tools, with a fake download site on loopback and a temporary cache.
 import assert from "assert";
 import { execFileSync, spawn } from "child_process";
 import * as crypto from "crypto";
@@ -20,29 +20,29 @@ import { pulumiEnvironment } from "../../../tools/toolchain/pulumi";
 import { OTHER_ETCDS } from "../../../tools/toolchain/pins";
 import { atLeast, otherEtcd, RECIPES } from "../../../tools/toolchain/recipes";
 
-let folder: string;
+let directory: string;
 const { PULUMI_ETCD_CACHE } = process.env;
 
 beforeEach(() => {
-    folder = fs.mkdtempSync(path.join(os.tmpdir(), "toolchain-"));
-    process.env.PULUMI_ETCD_CACHE = path.join(folder, "cache");
+    directory = fs.mkdtempSync(path.join(os.tmpdir(), "toolchain-"));
+    process.env.PULUMI_ETCD_CACHE = path.join(directory, "cache");
 });
 
 afterEach(() => {
-    fs.rmSync(folder, { recursive: true, force: true });
+    fs.rmSync(directory, { recursive: true, force: true });
     delete process.env.PULUMI_ETCD_CACHE;
     Object.assign(process.env, PULUMI_ETCD_CACHE && { PULUMI_ETCD_CACHE });
 });
 
-/** An archive as Pulumi publishes it, with one program in it. */
+/** An archive in Pulumi's layout that contains one program. */
 function archive(): Buffer {
-    const content = path.join(folder, "content/pulumi");
+    const content = path.join(directory, "content/pulumi");
     fs.mkdirSync(content, { recursive: true });
     fs.writeFileSync(path.join(content, "pulumi"), "#!/bin/sh\n", { mode: 0o755 });
     return execFileSync("tar", ["-cz", "-C", path.dirname(content), "pulumi"]);
 }
 
-/** Runs `work` with a publisher that has this archive and this checksum. */
+/** Runs `work` with a site that serves the archive and the checksum that `sum` returns. */
 async function published(sum: (archive: Buffer) => string, work: (sites: Sites) => Promise<void>): Promise<void> {
     const body = archive();
     const name = `pulumi-v1.2.3-${process.platform}-${process.arch}.tar.gz`;
@@ -62,77 +62,81 @@ type Sites = NonNullable<Parameters<typeof downloadPulumi>[2]>;
 const sha256 = (data: Buffer) => crypto.createHash("sha256").update(data).digest("hex");
 
 describe("the download of the CLI", () => {
-    it("unpacks what its publisher vouches for", () =>
+    it("unpacks an archive with the published checksum", () =>
         published(sha256, async (sites) => {
-            const target = path.join(folder, "pulumi-1.2.3");
+            const target = path.join(directory, "pulumi-1.2.3");
             assert.equal(await downloadPulumi("1.2.3", target, sites), true);
             assert.deepEqual(fs.readdirSync(target), ["pulumi"]);
         }));
 
-    it("refuses anything else, and leaves nothing", () =>
+    it("refuses an archive with another checksum, and leaves no files", () =>
         published(
             () => "f".repeat(64),
             async (sites) => {
-                const target = path.join(folder, "pulumi-1.2.3");
-                await assert.rejects(downloadPulumi("1.2.3", target, sites), /does not have the checksum/);
+                const target = path.join(directory, "pulumi-1.2.3");
+                await assert.rejects(downloadPulumi("1.2.3", target, sites), /does not match its published checksum/);
                 assert.equal(fs.existsSync(target), false);
             },
         ));
 
-    it("gives way when the site cannot be reached, and remembers that", async () => {
-        const nowhere = { archive: () => "http://127.0.0.1:9/a", checksums: () => "http://127.0.0.1:9/s" };
+    it("gives up when the site is unreachable, and remembers that", async () => {
+        const server = http.createServer((request) => request.destroy()).unref();
+        await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
+        const url = () => `http://127.0.0.1:${(server.address() as AddressInfo).port}/`;
+        const broken = { archive: url, checksums: url };
         assert.equal(isKnownUnreachable("127.0.0.1"), false);
-        assert.equal(await downloadPulumi("1.2.3", path.join(folder, "p"), nowhere), false);
+        assert.equal(await downloadPulumi("1.2.3", path.join(directory, "p"), broken), false);
+        server.close();
         assert.equal(isKnownUnreachable("127.0.0.1"), true);
         await published(sha256, async (sites) => {
-            assert.equal(await downloadPulumi("1.2.3", path.join(folder, "p"), sites), false);
+            assert.equal(await downloadPulumi("1.2.3", path.join(directory, "p"), sites), false);
         });
     });
 });
 
-/** The environment for `pulumi` where nothing can be downloaded, with these folders on PATH; and what was said. */
-async function cutOff(...folders: string[]): Promise<{ env: NodeJS.ProcessEnv; said: string }> {
+/** The environment for `pulumi` when downloads fail and these directories are on PATH, and the messages printed. */
+async function offline(...directories: string[]): Promise<{ env: NodeJS.ProcessEnv; output: string }> {
     const { PATH } = process.env;
     const { write } = process.stderr;
-    const program = path.join(folder, "pulumi");
+    const program = path.join(directory, "pulumi");
     const script = `#!/bin/sh
         if [ "$1" = version ]; then echo v3.259.0; exit; fi
         echo "no such host" >&2; exit 1`;
     fs.writeFileSync(program, script, { mode: 0o755 });
-    let said = "";
+    let output = "";
     try {
-        process.env.PATH = [folder, ...folders, "/usr/bin:/bin"].join(":");
-        Object.assign(process.stderr, { write: (text: string) => (said += text) });
-        const env = await pulumiEnvironment(path.join(folder, "state"), path.join(folder, "passphrase"));
-        return { env, said };
+        process.env.PATH = [directory, ...directories, "/usr/bin:/bin"].join(":");
+        Object.assign(process.stderr, { write: (text: string) => (output += text) });
+        const env = await pulumiEnvironment(path.join(directory, "state"), path.join(directory, "passphrase"));
+        return { env, output };
     } finally {
         process.env.PATH = PATH;
         Object.assign(process.stderr, { write });
     }
 }
 
-describe("the download of a plugin", () => {
-    it("is announced before it begins, for it may last", async () => {
-        const { said } = await cutOff();
-        assert.match(said, /^- fetching the official plugin kubernetes .*\n- .* cannot be fetched: no such host$/m);
-        // The other one is not tried: the site is known to be out of reach by then.
-        assert.equal(said.match(/fetching/g)?.length, 1);
+describe("the download of a provider", () => {
+    it("is announced before it starts, because it may be slow", async () => {
+        const { output } = await offline();
+        assert.match(output, /^- fetching the official provider kubernetes .*\n- cannot fetch .*: no such host$/m);
+        // The other providers are not tried, because the site is then known to be unreachable.
+        assert.equal(output.match(/fetching/g)?.length, 1);
     });
 });
 
 describe("stand-ins", () => {
-    /** A folder for PATH with something that is called like a plugin. */
-    function folderWith(plugin: string, ...parts: string[]): string {
-        const made = path.join(folder, ...parts);
-        fs.mkdirSync(made, { recursive: true });
-        fs.writeFileSync(path.join(made, plugin), "", { mode: 0o755 });
-        return made;
+    /** Creates a directory for PATH that contains an empty program with this name. */
+    function directoryWith(provider: string, ...parts: string[]): string {
+        const created = path.join(directory, ...parts);
+        fs.mkdirSync(created, { recursive: true });
+        fs.writeFileSync(path.join(created, provider), "", { mode: 0o755 });
+        return created;
     }
 
-    it("take the place of what is not on PATH, where those of an earlier time do not count", async () => {
-        const official = folderWith("pulumi-resource-random", "official");
-        const before = folderWith("pulumi-resource-tls", "cache/stand-ins/before");
-        const { env } = await cutOff(official, before);
+    it("replace the programs that are not on PATH, ignoring older stand-ins there", async () => {
+        const official = directoryWith("pulumi-resource-random", "official");
+        const before = directoryWith("pulumi-resource-tls", "cache/stand-ins/before");
+        const { env } = await offline(official, before);
         const [first] = env.PATH!.split(":");
         assert.deepEqual(fs.readdirSync(first!).sort(), [
             "pulumi-language-nodejs",
@@ -143,23 +147,23 @@ describe("stand-ins", () => {
 });
 
 describe("a program on PATH", () => {
-    it("is used only in the version that will do", () => {
-        const fits = (name: string, printed: string) => RECIPES[name]!.fits!(printed);
-        assert.ok(fits("pulumi", "v3.259.0"));
-        assert.ok(fits("pulumi", "v4.0.0"));
-        assert.ok(!fits("pulumi", "v3.99.0"));
-        assert.ok(fits("kubernetes", "Kubernetes v1.34.4"));
-        assert.ok(fits("kubernetes", "Client Version: v1.34.4\nKustomize Version: v5.7.1"));
-        assert.ok(!fits("kubernetes", "Client Version: v1.32.4"));
-        assert.ok(!fits("etcd", "etcd Version: 3.6.1"));
-        assert.ok(!fits("etcd", "etcd Version: 13.6.16"));
+    it("is used only if its version is suitable", () => {
+        const accepts = (name: string, printed: string) => RECIPES[name]!.accepts!(printed);
+        assert.ok(accepts("pulumi", "v3.259.0"));
+        assert.ok(accepts("pulumi", "v4.0.0"));
+        assert.ok(!accepts("pulumi", "v3.99.0"));
+        assert.ok(accepts("kubernetes", "Kubernetes v1.34.4"));
+        assert.ok(accepts("kubernetes", "Client Version: v1.34.4\nKustomize Version: v5.7.1"));
+        assert.ok(!accepts("kubernetes", "Client Version: v1.32.4"));
+        assert.ok(!accepts("etcd", "etcd Version: 3.6.1"));
+        assert.ok(!accepts("etcd", "etcd Version: 13.6.16"));
         assert.ok(atLeast("1.10.0", "1.9.9") && !atLeast("1.9.9", "1.10.0") && atLeast("1.2.3", "1.2.3"));
     });
 });
 
-describe("a program of the checkout", () => {
-    it("is a new one whenever its source is", () => {
-        const source = path.join(folder, "source");
+describe("a program built from the checkout", () => {
+    it("gets a new version whenever its source changes", () => {
+        const source = path.join(directory, "source");
         const write = (name: string, text: string) => {
             fs.mkdirSync(path.dirname(path.join(source, name)), { recursive: true });
             fs.writeFileSync(path.join(source, name), text);
@@ -179,7 +183,7 @@ describe("a program of the checkout", () => {
 });
 
 describe("etcd in other versions", () => {
-    it("has an image of what is made of it, that claims no version which is not supported", () => {
+    it("has an image with its recipe's programs, whose tag shows no unsupported version", () => {
         for (const version of Object.keys(OTHER_ETCDS)) {
             const { name, files } = IMAGES[otherTag(version)]!;
             const recipe = RECIPES[otherEtcd(version)]!;
@@ -191,8 +195,8 @@ describe("etcd in other versions", () => {
 });
 
 describe("a lock", () => {
-    it("lets one in at a time", async () => {
-        const file = path.join(folder, "lock");
+    it("admits one holder at a time", async () => {
+        const file = path.join(directory, "lock");
         let inside = 0;
         const enter = () =>
             withLock(file, "the test", async () => {
@@ -201,21 +205,21 @@ describe("a lock", () => {
                 inside--;
             });
         await Promise.all([enter(), enter()]);
-        assert.deepEqual(fs.readdirSync(folder), []);
+        assert.deepEqual(fs.readdirSync(directory), []);
     });
 
-    it("of a process that was killed is taken over", async () => {
-        const file = path.join(folder, "lock");
+    it("is taken over from a killed process", async () => {
+        const file = path.join(directory, "lock");
         const other = spawn("sleep", ["60"]);
         fs.writeFileSync(file, identityOf(other.pid!));
         let entered = false;
         const waiting = withLock(file, "the test", async () => void (entered = true));
         await new Promise((resolve) => setTimeout(resolve, 400));
-        assert.equal(entered, false, "entered while the owner lives");
+        assert.equal(entered, false, "entered while the owner was alive");
         other.kill("SIGKILL");
         await waiting;
         if (process.platform === "linux") {
-            // The same number, but another process: it began at another time.
+            // The same PID with another start time is another process.
             fs.writeFileSync(file, `${process.pid} 1`);
             await withLock(file, "the test", async () => undefined);
         }

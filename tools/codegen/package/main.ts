@@ -1,4 +1,4 @@
-/** `npm run package`: the component as an npm package, for programs in TypeScript and JavaScript; prints where it is. */
+/** `npm run package`: packs the component for TypeScript and JavaScript programs, and prints the tarball's path. */
 import * as path from "path";
 
 import { CHECKOUT } from "../../support/paths";

@@ -1,4 +1,4 @@
-/** The tarball of the component: translated, with types, and with the scripts as they are. */
+/** Builds the component's npm tarball: compiled JavaScript, type declarations and the unchanged shell scripts. */
 import * as fs from "fs";
 import * as os from "os";
 import * as path from "path";
@@ -8,8 +8,8 @@ import { must } from "../../support/run";
 
 const SOURCE = path.join(CHECKOUT, "components");
 
-/** Only the translation of TypeScript as it runs needs these. */
-const TRANSLATORS = ["@swc/core", "@types/node", "ts-node", "typescript"];
+/** Needed only to compile TypeScript at run time, so the package does not depend on them. */
+const COMPILE_DEPENDENCIES = ["@swc/core", "@types/node", "ts-node", "typescript"];
 
 interface Manifest {
     name: string;
@@ -19,8 +19,8 @@ interface Manifest {
     dependencies: Record<string, string>;
 }
 
-/** Writes the tarball into that folder; gives its path. Errors: what the compiler or npm said. */
-export async function npmPackage(folder: string): Promise<string> {
+/** Writes the tarball into `directory` and returns its path. Throws with the output of tsc or npm if they fail. */
+export async function npmPackage(directory: string): Promise<string> {
     const work = fs.mkdtempSync(path.join(os.tmpdir(), "etcd-package-"));
     try {
         const compiler = path.join(CHECKOUT, "node_modules/.bin/tsc");
@@ -32,18 +32,18 @@ export async function npmPackage(folder: string): Promise<string> {
         fs.copyFileSync(path.join(CHECKOUT, "LICENSE"), path.join(work, "LICENSE"));
         const manifest = JSON.parse(fs.readFileSync(path.join(SOURCE, "package.json"), "utf8")) as Manifest;
         fs.writeFileSync(path.join(work, "package.json"), JSON.stringify(published(manifest), undefined, 4));
-        fs.mkdirSync(folder, { recursive: true });
-        const name = await must(["npm", "pack", "--silent", "--pack-destination", folder], { cwd: work });
-        return path.join(folder, name.trim());
+        fs.mkdirSync(directory, { recursive: true });
+        const name = await must(["npm", "pack", "--silent", "--pack-destination", directory], { cwd: work });
+        return path.join(directory, name.trim());
     } finally {
         fs.rmSync(work, { recursive: true, force: true });
     }
 }
 
-/** Pulumi's own packages are the program's: two copies of one SDK would not know each other's resources. */
+/** Pulumi's packages are peer dependencies, because two copies of an SDK do not recognise each other's resources. */
 function published({ name, version, description, license, dependencies }: Manifest): object {
-    const isShared = (each: string) => each.startsWith("@pulumi/");
-    const needed = Object.entries(dependencies).filter(([each]) => !TRANSLATORS.includes(each));
+    const isPeer = (each: string) => each.startsWith("@pulumi/");
+    const needed = Object.entries(dependencies).filter(([each]) => !COMPILE_DEPENDENCIES.includes(each));
     return {
         name,
         version,
@@ -51,9 +51,9 @@ function published({ name, version, description, license, dependencies }: Manife
         license,
         main: "index.js",
         types: "index.d.ts",
-        dependencies: Object.fromEntries(needed.filter(([each]) => !isShared(each))),
+        dependencies: Object.fromEntries(needed.filter(([each]) => !isPeer(each))),
         peerDependencies: Object.fromEntries(
-            needed.filter(([each]) => isShared(each)).map(([each, at]) => [each, `^${at}`]),
+            needed.filter(([each]) => isPeer(each)).map(([each, at]) => [each, `^${at}`]),
         ),
     };
 }

@@ -1,11 +1,11 @@
-/** Objects that every cluster has: the DNS Service and the default StorageClass. */
+/** The objects that every local cluster has: the DNS Service and the default StorageClass. */
 import * as path from "path";
 
 import { must } from "../../support/run";
 import type { Context } from "./daemons";
 import { DNS_SERVICE, IPV6, NODE_ADDRESS } from "./network";
 
-/** The name under which tools/toolchain/addons/volume-driver provisions volumes. */
+/** The provisioner name of tools/toolchain/addons/volume-driver. */
 export const PROVISIONER = "pulumi-etcd.local/loop";
 
 const STORAGE_CLASS = {
@@ -18,14 +18,16 @@ const STORAGE_CLASS = {
     allowVolumeExpansion: true,
 };
 
-/** Applies them. --force replaces a StorageClass that a stored cluster has with another provisioner; its volumes stay. */
+/**
+ * Applies the objects. --force replaces an existing StorageClass that has another provisioner, and keeps its volumes.
+ */
 export async function installAddons({ home, tools, sandbox }: Context): Promise<void> {
     const list = { apiVersion: "v1", kind: "List", items: [...dns(), STORAGE_CLASS] };
     const kubectl = [...sandbox.enter, tools.kubectl!, "--kubeconfig", path.join(home, "kubeconfig")];
     await must([...kubectl, "apply", "--force", "-f", "-"], { input: JSON.stringify(list), timeout: 60_000 });
 }
 
-/** CoreDNS runs beside kubelet, not in a pod: a Service without a selector leads to it. */
+/** CoreDNS runs next to the kubelet, not in a pod, so its Service has no selector. */
 function dns(): object[] {
     const metadata = { name: "kube-dns", namespace: "kube-system" };
     const ports = (["UDP", "TCP"] as const).map((protocol) => ({ name: protocol.toLowerCase(), port: 53, protocol }));

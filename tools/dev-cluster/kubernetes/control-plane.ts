@@ -11,9 +11,9 @@ import { waitUntil } from "./wait";
 export async function startControlPlane(context: Context): Promise<void> {
     const { home } = context;
     const pki = (file: string) => path.join(home, "pki", file);
-    // Not the usual port: in `npm run shell` that is for what is forwarded from the cluster.
+    // Port 2379 stays free for `kubectl port-forward` in `npm run shell`.
     const etcd = "http://127.0.0.1:22379";
-    // A cluster for trying things out: it may lose its last second when the machine dies.
+    // This is a development cluster, so it may lose its last writes if the machine crashes.
     const store = ["--data-dir", path.join(home, "etcd"), "--unsafe-no-fsync"];
     startDaemon(context, "etcd", [...store, "--listen-client-urls", etcd, "--advertise-client-urls", etcd]);
     startDaemon(context, "kube-apiserver", [
@@ -36,7 +36,7 @@ export async function startControlPlane(context: Context): Promise<void> {
     ]);
     linkKubectl(context);
     await waitUntil("the API server", () => isUp(context), { logs: path.join(home, "log") });
-    // These end for good when they find none.
+    // These exit if the API server is not up yet, and nothing would restart them.
     startDaemon(context, "kube-controller-manager", [
         `--kubeconfig=${kubeconfigOf(home, "controller-manager")}`,
         `--service-account-private-key-file=${pki("service-account.key")}`,
@@ -47,7 +47,7 @@ export async function startControlPlane(context: Context): Promise<void> {
     startDaemon(context, "kube-scheduler", [`--kubeconfig=${kubeconfigOf(home, "scheduler")}`, "--leader-elect=false"]);
 }
 
-/** A later status command knows the cluster's folder only. */
+/** A later status check knows only the cluster's directory, so it needs kubectl there. */
 function linkKubectl({ home, tools }: Context): void {
     const link = path.join(home, "bin/kubectl");
     fs.mkdirSync(path.dirname(link), { recursive: true });

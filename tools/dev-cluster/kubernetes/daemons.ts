@@ -1,4 +1,4 @@
-/** Starting the cluster's daemons inside its namespaces, and seeing which of them run. */
+/** Starts the cluster's daemons inside its namespaces, and lists the running ones. */
 import { spawn } from "child_process";
 import * as fs from "fs";
 import * as path from "path";
@@ -14,27 +14,27 @@ export interface Context {
     sandbox: Sandbox;
 }
 
-const ONE_OF_EACH = ["etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler", "coredns", "volume-driver"];
-const ON_EACH_NODE = ["containerd", "kubelet", "kube-proxy"];
+const PER_CLUSTER = ["etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler", "coredns", "volume-driver"];
+const PER_NODE = ["containerd", "kubelet", "kube-proxy"];
 
 /** All daemons of a complete cluster, sorted. */
 export function daemonsOf(nodes: number): string[] {
-    return [...ONE_OF_EACH, ...Array<string[]>(nodes).fill(ON_EACH_NODE).flat()].sort();
+    return [...PER_CLUSTER, ...Array<string[]>(nodes).fill(PER_NODE).flat()].sort();
 }
 
-/** How a daemon was started: kept with the cluster, so that it can be started again. */
+/** A daemon's command. It is saved in the cluster's directory so that the daemon can be restarted. */
 interface Command {
     argv: string[];
     env: NodeJS.ProcessEnv;
-    /** Name of its network namespace, if that is not the first node's. */
+    /** The name of the daemon's network namespace, unless it runs on the first node. */
     network?: string;
 }
 
-/** What a daemon is called in log/ and in daemons/. */
+/** The daemon's file name in log/ and daemons/. */
 const idOf = (name: string, node?: Node) => `${name}${node?.own ? `.${node.name}` : ""}`;
 const commandFile = (home: string, id: string) => path.join(home, "daemons", `${id}.json`);
 
-/** Starts a daemon, on `node` if it is one of several; its output goes to log/. It belongs to the sandbox, not to us. */
+/** Starts a daemon and logs its output in log/. Per-node daemons need `node`. The daemon outlives this process. */
 export function startDaemon(
     { home, tools, sandbox }: Context,
     name: string,
@@ -56,24 +56,24 @@ export function startDaemon(
 function launch(sandbox: Sandbox, id: string, { argv, env, network }: Command): void {
     const log = fs.openSync(path.join(sandbox.home, "log", `${id}.log`), "a");
     const enter = network ? ["nsenter", `--net=/run/netns/${network}`, "--"] : [];
-    // The shell joins the groups before anything is forked: what the daemon starts is born in them.
+    // The wrapper joins the cgroups before anything forks, so all of the daemon's children are in them too.
     const [program, ...rest] = joinGroups(sandbox.home, [...sandbox.inside, ...enter, ...argv]);
     const child = spawn(program!, rest, { detached: true, stdio: ["ignore", log, log], cwd: "/", env });
     fs.closeSync(log);
     child.unref();
 }
 
-/** Ends the daemon of that name on a node with a signal, and starts it again as it was started. Errors: it does not run. */
+/** Stops a node's daemon with a signal and starts it again with the same command. Throws if it is not running. */
 export async function restartDaemon(sandbox: Sandbox, name: string, node: Node, signal: NodeJS.Signals): Promise<void> {
     const id = idOf(name, node);
     const command = JSON.parse(fs.readFileSync(commandFile(sandbox.home, id), "utf8")) as Command;
-    const words = `${command.argv.join("\0")}\0`;
-    const pid = groupProcesses(sandbox.home).find((each) => commandLineOf(each) === words);
+    const commandLine = `${command.argv.join("\0")}\0`;
+    const pid = groupProcesses(sandbox.home).find((each) => commandLineOf(each) === commandLine);
     if (pid === undefined) {
-        throw new Error(`${id} does not run`);
+        throw new Error(`${id} is not running`);
     }
     process.kill(pid, signal);
-    await waitUntil(`${id} to end`, async () => !fs.existsSync(`/proc/${pid}`), {
+    await waitUntil(`${id} to exit`, async () => !fs.existsSync(`/proc/${pid}`), {
         logs: path.join(sandbox.home, "log"),
         limit: 60,
     });
@@ -88,7 +88,7 @@ function commandLineOf(pid: number): string {
     }
 }
 
-/** Names of the daemons that run in this sandbox's process namespace. */
+/** The names of the daemons that run in the sandbox's PID namespace. */
 export function runningDaemons(sandbox: Sandbox): string[] {
     const namespace = fs.readlinkSync(`/proc/${sandbox.pid}/ns/pid`);
     return groupProcesses(sandbox.home).flatMap((pid) => {

@@ -1,4 +1,4 @@
-/** The cluster's CoreDNS, which runs beside the kubelet of the first node. */
+/** The cluster's CoreDNS, which runs next to the first node's kubelet. */
 import * as fs from "fs";
 import * as path from "path";
 
@@ -7,13 +7,13 @@ import { CLUSTER_DOMAIN, NODE_ADDRESS, nodesOf } from "./network";
 import { kubeconfigOf } from "./pki";
 import { findSandbox } from "./sandbox";
 
-/** With the TTL and the cache of the usual CoreDNS manifest, unless `LOCAL_CLUSTER_DNS_CACHE=no`. */
+/** Starts CoreDNS with the TTL and the cache of the standard manifest, unless `LOCAL_CLUSTER_DNS_CACHE=no`. */
 export function startDns(context: Context): void {
     const cached = process.env.LOCAL_CLUSTER_DNS_CACHE !== "no";
     startDaemon(context, "coredns", ["-conf", writeCorefile(context.home, cached)]);
 }
 
-/** Turns the cache of a running cluster on or off, for comparison. */
+/** Turns the DNS cache of a running cluster on or off, to compare the two. */
 export async function setDnsCache(home: string, cached: boolean): Promise<void> {
     writeCorefile(home, cached);
     await restartDaemon(findSandbox(home)!, "coredns", nodesOf(1)[0]!, "SIGTERM");

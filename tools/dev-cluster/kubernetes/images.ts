@@ -1,6 +1,7 @@
 /**
- * The container images, made from the very programs that the toolchain found and named like the official ones. No registry is
- * asked. Each holds what its namesake holds as far as the product uses it; etcd's and kubectl's have no shell.
+ * Assembles the container images from the toolchain's programs and names them like the official ones. No registry is
+ * contacted. Each image contains the files of its official counterpart that the project uses. The etcd and kubectl
+ * images have no shell.
  */
 import * as crypto from "crypto";
 import * as fs from "fs";
@@ -14,7 +15,7 @@ import type { Context } from "./daemons";
 
 interface Image {
     name: string;
-    /** Programs of the toolchain by their place in the image. */
+    /** The toolchain's programs, by their path in the image. */
     files: Record<string, string>;
     links?: Record<string, string>;
     command?: string[];
@@ -23,19 +24,19 @@ interface Image {
 export const PAUSE = "pause";
 const BUSYBOX = "busybox";
 
-/** etcd, of programs whose names end like that. Those of 3.4 have no etcdutl. */
-function etcd(tag: string, end: string): Image {
+/** An etcd image from the programs whose names end in `suffix`. etcd 3.4 has no etcdutl. */
+function etcd(tag: string, suffix: string): Image {
     const programs = ["etcd", "etcdctl", ...(tag === OLDEST ? [] : ["etcdutl"])];
     return {
         name: `gcr.io/etcd-development/etcd:${tag}`,
-        files: Object.fromEntries(programs.map((program) => [`usr/local/bin/${program}`, program + end])),
+        files: Object.fromEntries(programs.map((program) => [`usr/local/bin/${program}`, program + suffix])),
     };
 }
 
-/** Older than the project supports, so its tag must not say which version it is. */
+/** This build is older than the project supports, so its tag must not reveal the patch version. */
 const OLDEST = "release-3.4";
 
-/** The tag of the image of another version than the toolchain's own. */
+/** The image tag for an etcd version other than the default. */
 export function otherTag(version: string): string {
     return version.startsWith("3.4.") ? OLDEST : `v${version}`;
 }
@@ -51,7 +52,7 @@ export const IMAGES: Record<string, Image> = {
     ...Object.fromEntries(
         Object.keys(OTHER_ETCDS).map((version) => [otherTag(version), etcd(otherTag(version), `-${version}`)]),
     ),
-    // Images of that time had a shell.
+    // The official images of etcd 3.3 had a shell.
     [ADOPTED_ETCD]: {
         name: `gcr.io/etcd-development/etcd:v${ADOPTED_ETCD}`,
         files: {
@@ -67,20 +68,20 @@ export const IMAGES: Record<string, Image> = {
         ),
     },
     rclone: { name: `docker.io/rclone/rclone:${RCLONE}`, files: { "usr/local/bin/rclone": "rclone" } },
-    // For tests: a store to keep backups in.
+    // A backup store for tests.
     versitygw: { name: `ghcr.io/versity/versitygw:v${VERSITYGW}`, files: { "usr/local/bin/versitygw": "versitygw" } },
-    // Under the name that the program asks for, of whichever Kubernetes is tried.
+    // Always tagged as the program's default image, even when another Kubernetes version is tested.
     kubectl: { name: `registry.k8s.io/kubectl:v${KUBECTL}`, files: { "bin/kubectl": "kubectl" } },
 };
 
 const ENVIRONMENT = ["PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"];
 
-/** A node's container runtime, as far as importing goes. */
+/** A node's container runtime, as the target of an import. */
 export interface Runtime {
     socket: string;
 }
 
-/** Imports all images whose programs there are; what a node already has is left alone. */
+/** Imports every image whose programs are available. Skips images that a node already has. */
 export async function importImages({ home, tools, sandbox }: Context, runtimes: Runtime[]): Promise<void> {
     const ctr = ({ socket }: Runtime) => [...sandbox.inside, tools.ctr!, "--address", socket, "--namespace", "k8s.io"];
     const imported = await Promise.all(runtimes.map((runtime) => must([...ctr(runtime), "images", "list", "--quiet"])));
@@ -101,7 +102,7 @@ export async function importImages({ home, tools, sandbox }: Context, runtimes: 
     }
 }
 
-/** An archive as `docker save` makes it: one layer, its configuration, a manifest. */
+/** Writes an archive in the format of `docker save`: one layer, its configuration and a manifest. */
 async function writeArchive(image: Image, tools: Record<string, string>, file: string): Promise<void> {
     const layer = await toBuffer((tar) => addFiles(tar, image, tools));
     const config = JSON.stringify({
@@ -121,20 +122,20 @@ async function writeArchive(image: Image, tools: Record<string, string>, file: s
 }
 
 function addFiles(tar: Pack, { files, links = {} }: Image, tools: Record<string, string>): void {
-    const places = [...Object.keys(files), ...Object.keys(links), "tmp/x", "etc/x"];
-    const folders = new Set(places.flatMap((place) => parents(place)));
-    [...folders].sort().forEach((folder) => {
-        tar.entry({ name: `${folder}/`, type: "directory", mode: folder === "tmp" ? 0o1777 : 0o755 });
+    const paths = [...Object.keys(files), ...Object.keys(links), "tmp/x", "etc/x"];
+    const directories = new Set(paths.flatMap((file) => parents(file)));
+    [...directories].sort().forEach((directory) => {
+        tar.entry({ name: `${directory}/`, type: "directory", mode: directory === "tmp" ? 0o1777 : 0o755 });
     });
-    for (const [place, tool] of Object.entries(files)) {
-        tar.entry({ name: place, mode: 0o755 }, fs.readFileSync(tools[tool]!));
+    for (const [file, tool] of Object.entries(files)) {
+        tar.entry({ name: file, mode: 0o755 }, fs.readFileSync(tools[tool]!));
     }
     Object.entries(links).forEach(([name, linkname]) => tar.entry({ name, type: "symlink", linkname }));
 }
 
 /** "usr/local/bin/etcd": usr, usr/local, usr/local/bin. */
-function parents(place: string): string[] {
-    const parts = place.split("/").slice(0, -1);
+function parents(file: string): string[] {
+    const parts = file.split("/").slice(0, -1);
     return parts.map((_, index) => parts.slice(0, index + 1).join("/"));
 }
 

@@ -1,6 +1,6 @@
 /**
- * A real Kubernetes on this machine: one node or several, all in namespaces of its own. Everything that runs is inside one process
- * namespace, so that ending its first process ends it all; what is kept lies in one folder.
+ * Runs a real Kubernetes cluster with one or more nodes on this machine, in its own Linux namespaces. All processes
+ * share one PID namespace, so killing its init process stops everything. All data is stored in one directory.
  */
 import * as fs from "fs";
 import * as path from "path";
@@ -11,40 +11,40 @@ import { installAddons } from "./addons";
 import { startControlPlane } from "./control-plane";
 import { importImages } from "./images";
 import { nodesOf } from "./network";
-import { makeNetwork, socketOf, startAgents, startRuntime, startServices } from "./node";
+import { createNetwork, socketOf, startAgents, startRuntime, startServices } from "./node";
 import { ensurePki } from "./pki";
 import { destroySandbox, ensureSandbox, findSandbox, unavailable, type Sandbox } from "./sandbox";
 import { daemonsOf, runningDaemons } from "./daemons";
 import { waitUntil } from "./wait";
 
 export interface LocalCluster {
-    /** Kubeconfig of the administrator; its server can be reached from inside only. */
+    /** The administrator's kubeconfig. Its server is reachable only through `enter`. */
     kubeconfig: string;
-    /** Argument vector that runs a command inside the cluster's network, with its DNS. */
+    /** The command prefix that runs a program in the cluster's network, with the cluster's DNS. */
     enter: string[];
 }
 
-export interface Place {
-    /** Folder of everything that this cluster keeps. */
+export interface ClusterLocation {
+    /** The directory that holds all of the cluster's data. */
     home: string;
 }
 
-export interface StartOptions extends Place {
+export interface StartOptions extends ClusterLocation {
     /** Absolute paths of the programs, by name. */
     tools: Record<string, string>;
-    /** How many nodes, 1 to 3; a cluster that is there keeps the number it was made with. */
+    /** The number of nodes, 1 to 3. An existing cluster keeps the number that it was created with. */
     nodes?: number;
     progress?: (line: string) => void;
 }
 
-/** Why this machine cannot run a local cluster, or undefined. */
+/** The reason why this machine cannot run a local cluster, or undefined. */
 export const localClusterUnavailable = unavailable;
 
-/** Starts the cluster, or finds it running; one that is broken is started anew with what it had stored. */
+/** Starts the cluster unless it is already running. A broken cluster is restarted with its stored data. */
 export async function startLocalCluster({
     home,
     tools,
-    nodes: wanted = 1,
+    nodes: desired = 1,
     progress = () => {},
 }: StartOptions): Promise<LocalCluster> {
     return withLock(`${home}.lock`, "the local cluster", async () => {
@@ -52,7 +52,7 @@ export async function startLocalCluster({
             return describe(home, findSandbox(home)!);
         }
         await destroySandbox(home);
-        const count = nodeCount(home) ?? wanted;
+        const count = nodeCount(home) ?? desired;
         const nodes = nodesOf(count);
         const sandbox = await ensureSandbox(
             home,
@@ -66,7 +66,7 @@ export async function startLocalCluster({
         await startControlPlane(context);
         progress("Kubernetes: container runtime and images");
         for (const node of nodes) {
-            await makeNetwork(context, node, count);
+            await createNetwork(context, node, count);
             await startRuntime(context, node);
         }
         const runtimes = nodes.map((node) => ({ socket: socketOf(node) }));
@@ -80,16 +80,16 @@ export async function startLocalCluster({
     });
 }
 
-/** Ends the cluster and removes all that it kept. */
-export async function stopLocalCluster({ home }: Place): Promise<void> {
+/** Stops the cluster and deletes its data. */
+export async function stopLocalCluster({ home }: ClusterLocation): Promise<void> {
     await withLock(`${home}.lock`, "the local cluster", async () => {
         await destroySandbox(home);
         fs.rmSync(home, { recursive: true, force: true });
     });
 }
 
-/** `broken`: something of it runs or is stored, and it does not work. */
-export async function localClusterStatus({ home }: Place): Promise<"running" | "broken" | "absent"> {
+/** `broken` means that processes or data exist, but the cluster does not work. */
+export async function localClusterStatus({ home }: ClusterLocation): Promise<"running" | "broken" | "absent"> {
     const sandbox = findSandbox(home);
     if (!sandbox) {
         return fs.existsSync(home) ? "broken" : "absent";
@@ -102,7 +102,7 @@ export async function localClusterStatus({ home }: Place): Promise<"running" | "
 
 const nodeCountFile = (home: string) => path.join(home, "nodes");
 
-/** The number of nodes that a stored cluster was made with. */
+/** The number of nodes that an existing cluster was created with. */
 function nodeCount(home: string): number | undefined {
     const file = nodeCountFile(home);
     return fs.existsSync(file) ? Number(fs.readFileSync(file, "utf8")) : undefined;

@@ -1,7 +1,7 @@
 #!/bin/sh
-# Makes the network namespace of a further node, inside the namespaces of its cluster: a link to the bridge that holds the first
-# node's address, and direct routes to the pods of every other node.
-# Arguments: name, address with its prefix, and pod subnet of the node, address of the first node, then "SUBNET ADDRESS" of each other node.
+# Creates the network namespace of an additional node, inside the cluster's namespaces. The node gets a link to the
+# bridge that has the first node's address, and direct routes to the pods of every other node.
+# Arguments: NAME ADDRESS/PREFIX POD_SUBNET FIRST_NODE_ADDRESS, then "SUBNET ADDRESS" for each other node.
 set -eu
 name=$1 address=$2 subnet=$3 first=$4
 shift 4

@@ -1,4 +1,4 @@
-/** A node: container runtime, kubelet, service proxy. The first one also runs the DNS and the volumes of the whole cluster. */
+/** Starts a node: container runtime, kubelet and kube-proxy. The first node also runs the DNS and the volume driver. */
 import * as fs from "fs";
 import * as path from "path";
 
@@ -9,7 +9,7 @@ import {
     CLUSTER_DOMAIN,
     CLUSTER_SUBNET,
     DNS_SERVICE,
-    EVERYWHERE,
+    DEFAULT_ROUTE,
     NODE_ADDRESS,
     NODE_PREFIX,
     nodesOf,
@@ -21,15 +21,15 @@ import { startDns } from "./dns";
 import { IMAGES, PAUSE } from "./images";
 import { waitUntil } from "./wait";
 
-/** The runtime's folder, inside, where its socket is. */
+/** The runtime's state directory inside the sandbox. It contains the socket. */
 const runtimeOf = (node: Node) => `/run/containerd-${node.name}`;
 export const socketOf = (node: Node) => `${runtimeOf(node)}/containerd.sock`;
 
-/** Folder of what a node keeps. */
-export const folderOf = (home: string, node: Node) => path.join(home, node.name);
+/** The directory that holds a node's data. */
+export const directoryOf = (home: string, node: Node) => path.join(home, node.name);
 
-/** Gives a further node its network. */
-export async function makeNetwork({ sandbox }: Context, node: Node, count: number): Promise<void> {
+/** Sets up the network of an additional node. */
+export async function createNetwork({ sandbox }: Context, node: Node, count: number): Promise<void> {
     if (!node.own) {
         return;
     }
@@ -52,19 +52,25 @@ export async function makeNetwork({ sandbox }: Context, node: Node, count: numbe
 
 export async function startRuntime(context: Context, node: Node): Promise<void> {
     const { home, tools, sandbox } = context;
-    const cni = path.join(folderOf(home, node), "cni");
+    const cni = path.join(directoryOf(home, node), "cni");
     fs.mkdirSync(cni, { recursive: true });
     fs.writeFileSync(path.join(cni, "10-bridge.conflist"), JSON.stringify(podNetwork(node), undefined, 2));
     const config = write(home, node, "containerd.toml", containerdConfig(home, node, path.dirname(tools.bridge!)));
-    const folders = [tools.runc!, tools["containerd-shim-runc-v2"]!].map((file) => path.dirname(file));
-    startDaemon(context, "containerd", ["--config", config], { PATH: [...folders, process.env.PATH].join(":") }, node);
+    const directories = [tools.runc!, tools["containerd-shim-runc-v2"]!].map((file) => path.dirname(file));
+    startDaemon(
+        context,
+        "containerd",
+        ["--config", config],
+        { PATH: [...directories, process.env.PATH].join(":") },
+        node,
+    );
     const socket = `/proc/${sandbox.pid}/root${socketOf(node)}`;
     await waitUntil("containerd", async () => fs.existsSync(socket), { logs: path.join(home, "log") });
 }
 
 export function startAgents(context: Context, node: Node): void {
     const { home } = context;
-    const folder = folderOf(home, node);
+    const directory = directoryOf(home, node);
     const kubelet = write(home, node, "kubelet.yaml", JSON.stringify(kubeletConfig(context, node), undefined, 2));
     startDaemon(
         context,
@@ -74,8 +80,8 @@ export function startAgents(context: Context, node: Node): void {
             `--kubeconfig=${kubeconfigOf(home, node.name)}`,
             `--hostname-override=${node.name}`,
             `--node-ip=${node.address}`,
-            `--root-dir=${path.join(folder, "kubelet")}`,
-            `--cert-dir=${path.join(folder, "kubelet/pki")}`,
+            `--root-dir=${path.join(directory, "kubelet")}`,
+            `--cert-dir=${path.join(directory, "kubelet/pki")}`,
         ],
         {},
         node,
@@ -89,14 +95,14 @@ export function startServices(context: Context): void {
     startDns(context);
     const volumes = path.join(home, "volumes");
     fs.mkdirSync(volumes, { recursive: true, mode: 0o755 });
-    const folders = [tools["mkfs.xfs"]!, tools.losetup!].map((file) => path.dirname(file));
+    const directories = [tools["mkfs.xfs"]!, tools.losetup!].map((file) => path.dirname(file));
     startDaemon(context, "volume-driver", [PROVISIONER, volumes, kubeconfigOf(home, "provisioner")], {
-        PATH: [...folders, process.env.PATH].join(":"),
+        PATH: [...directories, process.env.PATH].join(":"),
     });
 }
 
 function write(home: string, node: Node, name: string, text: string): string {
-    const file = path.join(folderOf(home, node), name);
+    const file = path.join(directoryOf(home, node), name);
     fs.writeFileSync(file, text);
     return file;
 }
@@ -106,7 +112,7 @@ function podNetwork(node: Node): object {
         type: "host-local",
         dataDir: path.join("/run/cni", node.name),
         ranges: [[{ subnet: node.podSubnet }]],
-        routes: [{ dst: EVERYWHERE }],
+        routes: [{ dst: DEFAULT_ROUTE }],
     };
     return {
         cniVersion: "0.4.0",
@@ -118,11 +124,11 @@ function podNetwork(node: Node): object {
     };
 }
 
-/** `restrict_oom_score_adj`: without CAP_SYS_RESOURCE the kernel refuses what the pods ask for, and runc dies of it. */
+/** `restrict_oom_score_adj`: without CAP_SYS_RESOURCE the kernel rejects the pods' OOM scores, and runc fails. */
 function containerdConfig(home: string, node: Node, plugins: string): string {
-    const folder = folderOf(home, node);
+    const directory = directoryOf(home, node);
     return `version = 2
-root = ${JSON.stringify(path.join(folder, "containerd"))}
+root = ${JSON.stringify(path.join(directory, "containerd"))}
 state = "${runtimeOf(node)}"
 [grpc]
   address = "${socketOf(node)}"
@@ -131,7 +137,7 @@ state = "${runtimeOf(node)}"
   restrict_oom_score_adj = true
   [plugins."io.containerd.grpc.v1.cri".cni]
     bin_dir = ${JSON.stringify(plugins)}
-    conf_dir = ${JSON.stringify(path.join(folder, "cni"))}
+    conf_dir = ${JSON.stringify(path.join(directory, "cni"))}
 `;
 }
 
@@ -153,14 +159,15 @@ function kubeletConfig({ home }: Context, node: Node): object {
         clusterDomain: CLUSTER_DOMAIN,
         containerRuntimeEndpoint: `unix://${socketOf(node)}`,
         resolvConf: path.join(home, "resolv.conf"),
-        // By default new content of a Secret takes a minute to reach a pod, and a container that was killed a few times waits for minutes:
-        // nothing that anybody wants to watch on a cluster for trying things out.
+        // By default a changed Secret takes a minute to reach a pod, and a crash loop backs off for minutes. That is
+        // too slow for a development cluster.
         syncFrequency: "10s",
         featureGates: { KubeletCrashLoopBackOffMax: true },
         crashLoopBackOff: { maxContainerRestartPeriod: "3s" },
         podLogsDir: path.join(home, "log/pods", node.name),
-        volumePluginDir: path.join(folderOf(home, node), "kubelet/volume-plugins"),
-        // The disk is the user's: no eviction, no collection of images that came from no registry.
+        volumePluginDir: path.join(directoryOf(home, node), "kubelet/volume-plugins"),
+        // The disk belongs to the user, so do not evict pods when it fills up. Do not collect images either: they
+        // cannot be pulled again.
         evictionHard: {},
         imageGCHighThresholdPercent: 100,
         oomScoreAdj: 0,

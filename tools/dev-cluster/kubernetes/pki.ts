@@ -1,9 +1,9 @@
-/** Certificates, tokens and kubeconfigs of a cluster: made once, kept with it. */
+/** A cluster's certificates, tokens and kubeconfigs. They are created once and stored with the cluster. */
 import * as crypto from "crypto";
 import * as fs from "fs";
 import * as path from "path";
 
-import "reflect-metadata"; // what @peculiar/x509 expects to be there first
+import "reflect-metadata"; // @peculiar/x509 needs this to be loaded first
 import * as x509 from "@peculiar/x509";
 
 import { API_SERVER, CLUSTER_DOMAIN, KUBERNETES_SERVICE, MAX_NODES, NODE_ADDRESS, nodesOf } from "./network";
@@ -11,39 +11,39 @@ import { API_SERVER, CLUSTER_DOMAIN, KUBERNETES_SERVICE, MAX_NODES, NODE_ADDRESS
 const ALGORITHM = { name: "ECDSA", namedCurve: "P-256", hash: "SHA-256" };
 const TEN_YEARS_MS = 10 * 365 * 24 * 3600_000;
 
-/** User name and groups of each client, by the name of its kubeconfig. */
+/** The user name and groups of each client, by the name of its kubeconfig. */
 const CLIENTS: Record<string, [user: string, groups: string]> = {
     admin: ["admin", "system:masters"],
     ...Object.fromEntries(nodesOf(MAX_NODES).map(({ name }) => [name, [`system:node:${name}`, "system:nodes"]])),
     "controller-manager": ["system:kube-controller-manager", ""],
     scheduler: ["system:kube-scheduler", ""],
     proxy: ["system:kube-proxy", ""],
-    // It makes volumes and their helper pods: more than any default role has.
+    // Provisioning volumes needs more permissions than any default role grants.
     provisioner: ["provisioner", "system:masters"],
     coredns: ["coredns", "system:masters"],
 };
 
-/** The one context of a local cluster's kubeconfig. */
+/** The only context in a local cluster's kubeconfig. */
 export const CONTEXT = "local";
 
-/** Path of a client's kubeconfig. */
+/** The path of a client's kubeconfig. */
 export const kubeconfigOf = (home: string, client: string) => path.join(home, "pki", `${client}.kubeconfig`);
 
-/** Makes everything that is not there yet. */
+/** Creates all credentials, unless a complete set exists. */
 export async function ensurePki(home: string): Promise<void> {
-    const folder = path.join(home, "pki");
-    if (fs.existsSync(path.join(folder, "complete"))) {
+    const directory = path.join(home, "pki");
+    if (fs.existsSync(path.join(directory, "complete"))) {
         return;
     }
-    fs.mkdirSync(folder, { recursive: true, mode: 0o700 });
-    const write = (name: string, text: string) => fs.writeFileSync(path.join(folder, name), text, { mode: 0o600 });
+    fs.mkdirSync(directory, { recursive: true, mode: 0o700 });
+    const write = (name: string, text: string) => fs.writeFileSync(path.join(directory, name), text, { mode: 0o600 });
     await certificates(write);
     const { privateKey, publicKey } = crypto.generateKeyPairSync("rsa", { modulusLength: 2048 });
     write("service-account.key", privateKey.export({ type: "pkcs8", format: "pem" }).toString());
     write("service-account.pub", publicKey.export({ type: "spki", format: "pem" }).toString());
     const tokens = Object.entries(CLIENTS).map(([client, [user, groups]]) => {
         const token = crypto.randomBytes(24).toString("hex");
-        fs.writeFileSync(kubeconfigOf(home, client), kubeconfig(folder, token), { mode: 0o600 });
+        fs.writeFileSync(kubeconfigOf(home, client), kubeconfig(directory, token), { mode: 0o600 });
         return `${token},${user},${client},"${groups}"`;
     });
     write("tokens.csv", `${tokens.join("\n")}\n`);
@@ -51,7 +51,7 @@ export async function ensurePki(home: string): Promise<void> {
     write("complete", "");
 }
 
-/** A CA, the API server's certificate, and its client certificate for kubelet. */
+/** Writes a CA, the API server's certificate, and the API server's client certificate for the kubelet. */
 async function certificates(write: (name: string, text: string) => void): Promise<void> {
     x509.cryptoProvider.set(crypto.webcrypto as Crypto);
     const ca = await keys();
@@ -100,12 +100,12 @@ async function certificates(write: (name: string, text: string) => void): Promis
 
 const keys = () => crypto.webcrypto.subtle.generateKey(ALGORITHM, true, ["sign", "verify"]) as Promise<CryptoKeyPair>;
 
-function kubeconfig(folder: string, token: string): string {
+function kubeconfig(directory: string, token: string): string {
     return JSON.stringify({
         apiVersion: "v1",
         kind: "Config",
         clusters: [
-            { name: "local", cluster: { server: API_SERVER, "certificate-authority": path.join(folder, "ca.crt") } },
+            { name: "local", cluster: { server: API_SERVER, "certificate-authority": path.join(directory, "ca.crt") } },
         ],
         users: [{ name: "local", user: { token } }],
         contexts: [{ name: CONTEXT, context: { cluster: "local", user: "local" } }],

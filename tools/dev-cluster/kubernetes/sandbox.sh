@@ -1,22 +1,22 @@
 #!/bin/sh
-# First steps inside the namespaces of a local cluster: a /run of its own, the node's network. Then it becomes the process that
-# reaps whatever loses its parent, and whose end is the end of everything inside.
-# Arguments: folder of the cluster, address of the node with its prefix, catatonit.
+# Initialises the namespaces of a local cluster with a private /run and the first node's network. Then it becomes the
+# init process, which reaps orphans and whose exit stops everything inside.
+# Arguments: CLUSTER_DIRECTORY ADDRESS/PREFIX CATATONIT.
 set -eu
 home=$1 address=$2 catatonit=$3
 
-# A pod's mounts and sockets go into memory; containers' logs and CNI's notes must not meet those of the host.
+# Pod mounts and sockets stay in memory. Container logs and CNI state must not mix with the host's.
 mount -t tmpfs -o mode=0755 run /run
 mount -t tmpfs -o mode=0755 log /var/log
 mkdir -p /run/cni /run/lock /var/lib/cni
 mount --bind /run/cni /var/lib/cni
 
-# No dummy links everywhere: a bridge without ports holds the node's address as well.
+# Not every kernel has dummy links. A bridge without ports can hold the node's address too.
 ip link set lo up
 ip link add eth0 type bridge
 ip link set eth0 up
 case $address in
-    # Nobody else can have it, and a bridge without ports would never find that out.
+    # Skip duplicate address detection: the address is unique, and detection never ends on a bridge without ports.
     *:*) ip address add "$address" dev eth0 nodad && ip -6 route add default dev eth0 ;;
     *) ip address add "$address" dev eth0 && ip route add default dev eth0 ;;
 esac

@@ -1,31 +1,38 @@
 /**
- * The namespaces of one cluster: mounts, network, processes. Nothing of it is visible outside, and all of it ends with its first
- * process: processes, mounts, links and packet filter rules cannot be left behind, however the cluster is stopped.
+ * The mount, network and PID namespaces of one cluster. Nothing in them is visible outside, and they end with their
+ * init process. So no process, mount, link or packet filter rule is left behind, however the cluster is stopped.
  */
 import { spawn, spawnSync } from "child_process";
 import * as fs from "fs";
 import * as path from "path";
 
 import { signal } from "../../support/signal";
-import { cgroupsUnavailable, groupDirectories, groupProcesses, joinGroups, makeGroups, removeGroups } from "./cgroups";
+import {
+    cgroupsUnavailable,
+    groupDirectories,
+    groupProcesses,
+    joinGroups,
+    createGroups,
+    removeGroups,
+} from "./cgroups";
 import { NODE_ADDRESS, NODE_PREFIX } from "./network";
 import { waitUntil } from "./wait";
 
 export interface Sandbox {
-    /** Folder of the cluster. */
+    /** The cluster's directory. */
     home: string;
-    /** Host's process ID of the first process inside. */
+    /** The PID of the sandbox's init process, as the host sees it. */
     pid: number;
-    /** Runs a command inside the cluster's network, with its DNS, and with the host's files and processes. */
+    /** The command prefix for the cluster's network and DNS, with the host's files and processes. */
     enter: string[];
-    /** Runs a command wholly inside: its mounts and processes as well. */
+    /** The command prefix for all of the cluster's namespaces: network, mounts and processes. */
     inside: string[];
 }
 
 const INIT = path.join(__dirname, "sandbox.sh");
 const RESOLVER = path.join(__dirname, "with-resolver.sh");
 
-/** Why this machine cannot make such namespaces, in one sentence; undefined when it can. */
+/** One sentence on why this machine cannot create the namespaces, or undefined if it can. */
 export function unavailable(): string | undefined {
     if (process.platform !== "linux") {
         return `it needs Linux, and this is ${process.platform}.`;
@@ -35,17 +42,17 @@ export function unavailable(): string | undefined {
     }
     const flags = ["--mount", "--net", "--pid", "--fork", "--mount-proc"];
     const { status, stderr, error } = spawnSync("unshare", [...flags, "true"], { encoding: "utf8", timeout: 20_000 });
-    return status === 0 ? cgroupsUnavailable() : `namespaces cannot be made: ${error?.message ?? stderr.trim()}.`;
+    return status === 0 ? cgroupsUnavailable() : `it cannot create namespaces: ${error?.message ?? stderr.trim()}.`;
 }
 
-/** The sandbox of that name, if its first process lives. */
+/** The sandbox of the cluster in `home`, if its init process is alive. */
 export function findSandbox(home: string): Sandbox | undefined {
-    const pid = firstProcess(home);
+    const pid = initProcess(home);
     return pid && fs.existsSync(path.join(home, "sandbox-ready")) ? describe(home, pid) : undefined;
 }
 
-/** The process that is number 1 in a process namespace of its own and belongs to the daemons' group, not to a pod. */
-function firstProcess(home: string): number | undefined {
+/** The process that is PID 1 of a PID namespace directly below ours. The pods' init processes are nested deeper. */
+function initProcess(home: string): number | undefined {
     const host = fs.readlinkSync("/proc/self/ns/pid");
     return groupProcesses(home).find((pid) => {
         try {
@@ -62,7 +69,7 @@ function firstProcess(home: string): number | undefined {
     });
 }
 
-/** How deep our own process namespace lies, as far as we can see. */
+/** The nesting depth of this process's PID namespace, as far as it is visible. */
 function depth(): number {
     const status = fs.readFileSync("/proc/self/status", "utf8");
     return /^NSpid:\s+(.*)$/m.exec(status)![1]!.split(/\s+/).length;
@@ -78,14 +85,14 @@ function describe(home: string, pid: number): Sandbox {
     };
 }
 
-/** Makes the sandbox of a cluster with these nodes. The caller has destroyed an earlier one. */
+/** Creates the sandbox for a cluster with these nodes. The caller must destroy any previous one first. */
 export async function ensureSandbox(home: string, tools: Record<string, string>, nodes: string[]): Promise<Sandbox> {
     fs.mkdirSync(path.join(home, "log"), { recursive: true });
     fs.chmodSync(home, 0o711);
     fs.rmSync(path.join(home, "sandbox-ready"), { force: true });
     fs.writeFileSync(path.join(home, "resolv.conf"), `nameserver ${NODE_ADDRESS}\n`);
     const log = fs.openSync(path.join(home, "log/sandbox.log"), "w");
-    makeGroups(home, nodes);
+    createGroups(home, nodes);
     const namespaces = ["--mount", "--net", "--pid", "--fork", "--mount-proc", "--propagation", "private"];
     const command = [
         "unshare",
@@ -106,13 +113,13 @@ export async function ensureSandbox(home: string, tools: Record<string, string>,
     return findSandbox(home)!;
 }
 
-/** Ends everything in the cluster's groups, by process ID, and removes the groups. What is stored stays. */
+/** Kills every process in the cluster's cgroups by PID, and removes the groups. Stored data is kept. */
 export async function destroySandbox(home: string): Promise<void> {
     const gone = async () => {
         groupProcesses(home).forEach((pid) => signal(pid, "SIGKILL"));
         removeGroups(home);
         return groupDirectories(home).length === 0;
     };
-    await waitUntil("all processes of the local cluster to end", gone, { limit: 60 });
+    await waitUntil("all processes of the local cluster to exit", gone, { limit: 60 });
     fs.rmSync(path.join(home, "sandbox-ready"), { force: true });
 }

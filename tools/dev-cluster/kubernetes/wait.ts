@@ -1,13 +1,13 @@
-/** Waiting for a condition, with a limit and a message that says where to look. */
+/** Polls a condition, with a timeout whose message points to the logs. */
 
 export interface WaitOptions {
     /** Seconds. */
     limit?: number;
-    /** Folder of logs to name when it does not come. */
+    /** The log directory to mention after a timeout. */
     logs?: string;
 }
 
-/** Returns when `condition` holds. Errors: it did not within the limit. */
+/** Returns when `condition` holds. Throws after the time limit. */
 export async function waitUntil(
     what: string,
     condition: () => Promise<boolean>,
@@ -16,9 +16,9 @@ export async function waitUntil(
     const end = Date.now() + limit * 1000;
     for (let began = Date.now(); !(await condition()); began = Date.now()) {
         if (Date.now() > end) {
-            throw new Error(`waited ${limit} s in vain for ${what}${logs ? `; logs are in ${logs}` : ""}`);
+            throw new Error(`timed out after ${limit} s waiting for ${what}${logs ? `; logs are in ${logs}` : ""}`);
         }
-        // Whoever looks takes a quarter of the time, also on a busy machine.
+        // Polling takes at most a quarter of the time, even on a busy machine.
         const pause = Math.max(100, 3 * (Date.now() - began));
         await new Promise((resolve) => setTimeout(resolve, pause));
     }

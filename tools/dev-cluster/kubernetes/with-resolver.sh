@@ -1,6 +1,6 @@
 #!/bin/sh
 # Runs a command with another resolv.conf, in a mount namespace that ends with the command.
-# Arguments: the file, the command and its arguments.
+# Arguments: RESOLV_CONF COMMAND [ARGUMENT...].
 set -eu
 if [ "${1-}" != --inside ]; then
     exec unshare --mount --propagation slave /bin/sh "$0" --inside "$@"
