@@ -1,5 +1,5 @@
-// The way in for `npm run …` on a fresh clone: installs the locked dependencies when they are missing or out of date, then hands
-// over to the TypeScript that needs them. Plain JavaScript without any dependency, because there is none yet.
+// The entry point of `npm run …`. Installs the locked dependencies if they are missing or outdated, then starts the
+// TypeScript CLI. It is plain JavaScript without dependencies, because a fresh clone has none installed.
 import { spawn, spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
@@ -16,10 +16,11 @@ if (major < 20 || (major === 20 && minor < 19)) {
     process.exit(1);
 }
 
-// Said before anything is installed: the local cluster, which `up` makes when no cluster is named, needs these two.
+// Fail before installing anything. Unless the user names a cluster, `up` creates the local one, which needs Linux and
+// root.
 const named = process.env.KUBECONFIG || process.argv.some((argument) => argument.startsWith("--context"));
 if (process.argv[2] === "up" && !named && (process.platform !== "linux" || process.getuid() !== 0)) {
-    console.error("The local cluster needs Linux and root. To use a cluster of yours: npm run up -- --context NAME");
+    console.error("The local cluster needs Linux and root. To use your own cluster: npm run up -- --context NAME");
     process.exit(1);
 }
 
@@ -28,18 +29,18 @@ const child = spawn(process.execPath, ["--import", "tsx", join(root, "tools/cli/
     cwd: root,
     stdio: "inherit",
 });
-// It may reach us alone or all of us; the child takes several within two seconds for one.
+// A signal may reach only this process or the whole group. The child treats signals within two seconds as one.
 for (const signal of ["SIGINT", "SIGTERM"]) {
     process.on(signal, () => child.kill(signal));
 }
 child.on("close", (status) => process.exit(status ?? 130));
 
-/** `npm ci`, when the lockfile is not the one that was installed last; the stamp is written only after it has ended well. */
+/** Runs `npm ci` if the lockfile differs from the last installed one. The stamp is written only after success. */
 function installDependencies() {
-    const wanted = createHash("sha256")
+    const lockHash = createHash("sha256")
         .update(readFileSync(join(root, "package-lock.json")))
         .digest("hex");
-    if (existsSync(stamp) && readFileSync(stamp, "utf8") === wanted) {
+    if (existsSync(stamp) && readFileSync(stamp, "utf8") === lockHash) {
         return;
     }
     console.error("- installing the locked npm packages");
@@ -50,5 +51,5 @@ function installDependencies() {
     if (status !== 0) {
         process.exit(status ?? 1);
     }
-    writeFileSync(stamp, wanted);
+    writeFileSync(stamp, lockHash);
 }

@@ -45,7 +45,7 @@ describe("npm run backup", () => {
         assert.deepEqual(progressOf([second, first]), [
             "save: takes a snapshot from a follower",
             "save FAILED after 3 s: login: wrong password",
-            "try 2: save waits: ImagePullBackOff: no such image",
+            "attempt 2: save is waiting: ImagePullBackOff: no such image",
         ]);
         const done = pod(1, ended("publish", 1, 0, "proven: store:a/b.db\n"));
         assert.equal(progressOf([done]).at(-1), "publish: 1 s; proven: store:a/b.db");
@@ -63,14 +63,14 @@ describe("npm run status", () => {
     const said = (results?: Record<string, string>) => describeResults(results, now * 1000).split("\n");
 
     it("tells the newest proven backup and its age, or that there is none", () => {
-        assert.deepEqual(said(proven), ["newest proven backup: b.db, revision 7, 1.5 MB, taken 2 h ago"]);
+        assert.deepEqual(said(proven), ["newest verified backup: b.db, revision 7, 1.5 MB, taken 2 h ago"]);
         assert.match(said({})[0]!, /none yet; npm run backup/);
-        assert.match(said()[0]!, /none are made/);
+        assert.match(said()[0]!, /not enabled/);
     });
 
     it("tells a failure since then, and no older one", () => {
         const failed = (ago: number) => said({ ...proven, failed: "upload: full", "failed-time": String(now - ago) });
-        assert.deepEqual(failed(90).slice(1), ["the last one failed 90 s ago: upload: full"]);
+        assert.deepEqual(failed(90).slice(1), ["the last backup failed 90 s ago: upload: full"]);
         assert.equal(failed(8000).length, 1);
     });
 });

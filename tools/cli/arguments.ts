@@ -1,8 +1,9 @@
-/** The command line of `npm run …`. */
+/** Parses the command line of `npm run …`. */
 import { parseArgs } from "util";
 
 const OPTIONS = {
     context: { type: "string" },
+    stack: { type: "string", short: "s" },
     yes: { type: "boolean", short: "y" },
     grep: { type: "string", short: "g" },
     only: { type: "string" },
@@ -23,17 +24,20 @@ const OPTIONS = {
 } as const;
 
 /**
- * Commands that take no words. Of `npm run down --context NAME` npm itself takes the option, and leaves the name: another cluster would be
- * destroyed than the one that is meant.
+ * Commands without positional arguments. In `npm run down --context NAME`, npm consumes the option and passes on only
+ * NAME. Ignoring that word would destroy the wrong cluster.
  */
-const WORDLESS = ["up", "status", "backup", "down"];
+const WITHOUT_POSITIONALS = ["up", "status", "backup", "down"];
+
+/** `up` and `down` work only on their own stack. Ignoring `--stack` there would change the wrong one. */
+const WITH_STACK = ["status", "backup", "shell"];
 
 /** `npm test` and single tiers would ignore these options and run far more than was asked for. */
 const ONLY_FOR_TEST_ALL = ["shard", "jobs", "file", "fresh", "list"] as const;
 
 /**
- * The command, the words after it, and the options. What comes after the first word that `shell` is to run is not ours: its
- * options are those of the program it names. Errors: an option that does not exist, or a word where none belongs.
+ * Returns the command, its positional arguments and the options. For `shell`, everything from the first positional
+ * argument on belongs to the program to run. Throws on an unknown or misplaced argument.
  */
 export function parseCommandLine(argv: string[]) {
     const { tokens } = parseArgs({ args: argv, options: OPTIONS, strict: false, allowPositionals: true, tokens: true });
@@ -42,10 +46,18 @@ export function parseCommandLine(argv: string[]) {
     const end = isShell && word ? word.index : argv.length;
     const { positionals, values } = parseArgs({ args: argv.slice(0, end), options: OPTIONS, allowPositionals: true });
     const [name, ...words] = positionals;
-    if (WORDLESS.includes(name ?? "") && words.length > 0) {
+    if (WITHOUT_POSITIONALS.includes(name ?? "") && words.length > 0) {
         throw new Error(
-            `nothing was done: npm run ${name} takes no "${words.join(" ")}". Options stand behind two dashes: npm run ${name} -- --context NAME`,
+            `nothing was done: npm run ${name} takes no "${words.join(" ")}". Put options after two dashes: npm run ${name} -- --context NAME`,
         );
+    }
+    if (values.stack !== undefined && !WITH_STACK.includes(name ?? "")) {
+        throw new Error(
+            "nothing was done: only npm run status, backup and shell take --stack. To change a stack that pulumi up created, use pulumi up or pulumi destroy.",
+        );
+    }
+    if (values.stack === "") {
+        throw new Error("nothing was done: --stack needs a name");
     }
     if (name === "test:all" && words.length > 0) {
         throw new Error(

@@ -1,26 +1,26 @@
-/** What came of backups, as their pods note it in a ConfigMap: see components/etcd-cluster/scripts/backup/lib/results.sh. */
+/** The results that backup pods record in a ConfigMap: see components/etcd-cluster/scripts/backup/lib/results.sh. */
 export type Results = Record<string, string>;
 
-/** One line, or two. `results`: undefined where no backups are made. `now`: in milliseconds. */
+/** One or two lines. `results` is undefined if backups are not enabled. `now` is in milliseconds. */
 export function describeResults(results: Results | undefined, now = Date.now()): string {
     if (!results) {
-        return "backups: none are made; docs/backups.md tells how to have them";
+        return "backups: not enabled. See docs/backups.md, 'Enable backups'.";
     }
     const ago = (seconds: string) => `${ageOf(now / 1000 - Number(seconds))} ago`;
-    const { proven, failed } = results;
-    const [provenTime = "0", failedTime = "0"] = [results["proven-time"], results["failed-time"]];
+    const { proven: verified, failed } = results;
+    const [verifiedTime = "0", failedTime = "0"] = [results["proven-time"], results["failed-time"]];
     const size = (Number(results["proven-size"]) / 1e6).toFixed(1);
     return [
-        proven
-            ? `newest proven backup: ${proven}, revision ${results["proven-revision"]}, ${size} MB, taken ${ago(provenTime)}`
-            : "newest proven backup: none yet; npm run backup makes one",
-        ...(failed && Number(failedTime) > Number(provenTime)
-            ? [`the last one failed ${ago(failedTime)}: ${failed}`]
+        verified
+            ? `newest verified backup: ${verified}, revision ${results["proven-revision"]}, ${size} MB, taken ${ago(verifiedTime)}`
+            : "newest verified backup: none yet; npm run backup takes one",
+        ...(failed && Number(failedTime) > Number(verifiedTime)
+            ? [`the last backup failed ${ago(failedTime)}: ${failed}`]
             : []),
     ].join("\n");
 }
 
-/** As people say it, in the largest unit that there are two of. */
+/** Formats a duration in the largest unit that fits at least twice. */
 export function ageOf(seconds: number): string {
     const units: [string, number][] = [
         ["days", 86_400],

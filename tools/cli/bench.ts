@@ -1,4 +1,4 @@
-/** `npm run bench:NAME`: measurements on this machine. `--size 10,100` gives the database sizes in MB. */
+/** `npm run bench:NAME`: runs a benchmark on this machine. `--size 10,100` sets the database sizes in MB. */
 import { sandboxUnavailable } from "../../tests/support/shell/sandbox";
 import { localClusterUnavailable } from "../dev-cluster/kubernetes";
 import { runTests } from "../test-runner";
@@ -11,7 +11,7 @@ const ON_CLUSTER = ["sizing", "restore", "dns"];
 export async function bench([name = "backup"]: string[], options: { size?: string; grep?: string }): Promise<number> {
     const onCluster = ON_CLUSTER.includes(name);
     if (!onCluster && !IN_SANDBOX.includes(name)) {
-        throw new Error(`there is no benchmark ${name}; there are ${[...IN_SANDBOX, ...ON_CLUSTER].join(", ")}`);
+        throw new Error(`unknown benchmark ${name}. Choose one of: ${[...IN_SANDBOX, ...ON_CLUSTER].join(", ")}`);
     }
     const reason = onCluster ? localClusterUnavailable() : sandboxUnavailable();
     if (reason) {

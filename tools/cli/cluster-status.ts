@@ -1,4 +1,4 @@
-/** What a cluster is like, as data: asked of Kubernetes in two calls, beside the member table that a pod makes. */
+/** Reads a cluster's status from Kubernetes in two calls. The member table is separate: see members.ts. */
 import { X509Certificate } from "crypto";
 
 import { CronExpressionParser } from "cron-parser";
@@ -6,27 +6,28 @@ import { CronExpressionParser } from "cron-parser";
 import { CONTAINER, namesOf } from "../../components/etcd-cluster/names";
 import type { Results } from "./backup-results";
 import type { ClusterOfStack } from "./cluster-of-stack";
-import type { Stack } from "./stack";
+import type { Kubectl } from "./kubectl";
 
+/** `npm run status -- --json` prints this, so the field names are public. */
 export interface ClusterStatus {
     pods: {
         wanted: number;
         ready: number;
-        /** Those that still run an older revision of the StatefulSet. */
+        /** Pods that run an older revision of the StatefulSet. */
         outdated: number;
     };
-    /** Bytes that a database may have before writes are refused. */
+    /** The database size in bytes at which etcd refuses writes. */
     quota?: number;
-    /** When the members' certificate ends; absent without TLS, and where its Secret may not be read. */
+    /** When the members' certificate expires. Absent without TLS or without permission to read its Secret. */
     certificateEnds?: Date;
-    /** What came of backups; absent where none are made. */
+    /** Absent if backups are not enabled. */
     backups?: Results;
-    /** When the next backup and the next defragmentation begin; absent where there is no schedule for it. */
+    /** When the next backup and the next defragmentation start. Absent without a schedule. */
     nextBackup?: Date;
     nextDefragmentation?: Date;
 }
 
-/** As far as it is read here. */
+/** The fields of a Kubernetes object that are used here. */
 export interface ObjectOfCluster {
     kind: string;
     metadata: { name: string };
@@ -45,8 +46,11 @@ export interface ObjectOfCluster {
     status?: { replicas?: number; readyReplicas?: number; updatedReplicas?: number };
 }
 
-/** Errors: Kubernetes does not say. */
-export async function clusterStatus(stack: Stack, { statefulSet, namespace }: ClusterOfStack): Promise<ClusterStatus> {
+/** Throws if the objects cannot be read. */
+export async function clusterStatus(
+    kubectl: Kubectl,
+    { statefulSet, namespace }: ClusterOfStack,
+): Promise<ClusterStatus> {
     const { backup, defragmentation } = namesOf(statefulSet);
     const names = [
         `statefulset/${statefulSet}`,
@@ -54,26 +58,26 @@ export async function clusterStatus(stack: Stack, { statefulSet, namespace }: Cl
         `cronjob/${backup}`,
         `cronjob/${defragmentation}`,
     ];
-    const get = (output: string, ...what: string[]) =>
-        stack.kubectl("--namespace", namespace, "get", "--ignore-not-found", "--output", output, ...what);
+    const get = (output: string, ...objects: string[]) =>
+        kubectl("--namespace", namespace, "get", "--ignore-not-found", "--output", output, ...objects);
     const { status, stdout, stderr } = await get("json", ...names);
     if (status !== 0) {
-        throw new Error(`the objects of the cluster cannot be read: ${stderr.trim()}`);
+        throw new Error(`cannot read the cluster's Kubernetes objects: ${stderr.trim()}`);
     }
     const { items } = JSON.parse(stdout || '{"items":[]}') as { items: ObjectOfCluster[] };
     const secret = secretOf(items);
-    // Not the key beside it.
+    // Print only the certificate, not the private key.
     const certificate = secret ? await get("jsonpath={.data.tls\\.crt}", "secret", secret) : undefined;
     return statusOf(statefulSet, items, certificate?.stdout);
 }
 
-/** Name of the Secret with the members' certificate. */
+/** The name of the Secret that holds the members' certificate. */
 function secretOf(objects: ObjectOfCluster[]): string | undefined {
     const pod = objects.find(({ kind }) => kind === "StatefulSet")?.spec?.template?.spec;
     return pod?.volumes?.find(({ name }) => name === "tls")?.secret?.secretName;
 }
 
-/** `certificate`: in PEM and base64, as a Secret has it. */
+/** `certificate` is base64-encoded PEM, as stored in a Secret. */
 export function statusOf(
     cluster: string,
     objects: ObjectOfCluster[],
@@ -84,21 +88,21 @@ export function statusOf(
         objects.find((object) => object.kind === kind && object.metadata.name === name);
     const { backup, defragmentation } = namesOf(cluster);
     const { spec, status } = find("StatefulSet", cluster) ?? {};
-    const { replicas: made = 0, readyReplicas: ready = 0, updatedReplicas: updated = 0 } = status ?? {};
+    const { replicas: existing = 0, readyReplicas: ready = 0, updatedReplicas: updated = 0 } = status ?? {};
     const etcd = spec?.template?.spec.containers.find(({ name }) => name === CONTAINER);
     const quota = etcd?.env?.find(({ name }) => name === "ETCD_QUOTA_BACKEND_BYTES")?.value;
     const results = find("ConfigMap", backup);
     return {
-        pods: { wanted: spec?.replicas ?? 0, ready, outdated: made - updated },
+        pods: { wanted: spec?.replicas ?? 0, ready, outdated: existing - updated },
         quota: quota === undefined ? undefined : Number(quota),
-        certificateEnds: certificate ? endOf(certificate) : undefined,
+        certificateEnds: certificate ? expiryOf(certificate) : undefined,
         backups: results && (results.data ?? {}),
         nextBackup: nextOf(find("CronJob", backup), now),
         nextDefragmentation: nextOf(find("CronJob", defragmentation), now),
     };
 }
 
-const endOf = (certificate: string) => new Date(new X509Certificate(Buffer.from(certificate, "base64")).validTo);
+const expiryOf = (certificate: string) => new Date(new X509Certificate(Buffer.from(certificate, "base64")).validTo);
 
 function nextOf(job: ObjectOfCluster | undefined, now: Date): Date | undefined {
     const { schedule, timeZone = "Etc/UTC" } = job?.spec ?? {};

@@ -1,4 +1,4 @@
-/** `npm run down`: destroys the stack; on the local cluster everything goes, on the user's the volumes stay. */
+/** `npm run down`: destroys the stack. The local cluster is removed entirely. A user's cluster keeps the PVCs. */
 import * as fs from "fs";
 import * as path from "path";
 
@@ -17,7 +17,7 @@ export async function down(choice: Choice): Promise<number> {
 
 async function destroy({ stack, target }: Session, choice: Choice): Promise<number> {
     if (!stack.exists()) {
-        say("- there is no stack on this target");
+        say("- nothing to destroy: `npm run up` has created no stack on this target");
         return 0;
     }
     await prepareStack(stack);
@@ -25,18 +25,20 @@ async function destroy({ stack, target }: Session, choice: Choice): Promise<numb
     return stack.pulumi("destroy", ...options);
 }
 
-/** A local cluster that is broken cannot be asked to destroy anything; it is removed with all that is in it. */
+/**
+ * `pulumi destroy` cannot run on a broken local cluster, so the cluster is removed with everything in it either way.
+ */
 async function downLocal(choice: Choice, target: Target): Promise<number> {
-    return withLock(path.join(target.folder, "lock"), "the stack", async () => {
+    return withLock(path.join(target.directory, "lock"), "the stack", async () => {
         if ((await localClusterStatus(LOCAL)) === "running") {
             const status = await destroy(await openSession(choice), choice);
             if (status !== 0) {
-                say("- `pulumi destroy` failed; the local cluster is removed with all that is in it");
+                say("- `pulumi destroy` failed; removing the local cluster with everything in it");
             }
         }
         await stopLocalCluster(LOCAL);
-        fs.rmSync(target.folder, { recursive: true, force: true });
-        say("- the stack and the local cluster are gone; the tools stay in the cache");
+        fs.rmSync(target.directory, { recursive: true, force: true });
+        say("- removed the stack and the local cluster; the tools stay in the cache");
         return 0;
     });
 }

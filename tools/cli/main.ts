@@ -1,4 +1,4 @@
-/** The commands behind `npm run …`. A failure is one message; a stack trace only with DEBUG set. */
+/** Dispatches the `npm run …` commands. A failure prints one message, or a stack trace if DEBUG is set. */
 import { testMutations } from "../test-runner/mutations";
 import { runTests } from "../test-runner";
 import { runAllTests } from "../test-runner/all";
@@ -13,11 +13,12 @@ import { status } from "./status";
 import { up } from "./up";
 
 const USAGE = `usage: npm run COMMAND [-- OPTIONS]
-  up      a healthy etcd cluster: on a local Kubernetes made for it, or with --context NAME (or KUBECONFIG set) on yours
-  status  members, backups, certificates and what comes next; with --json for programs
-  backup  makes a backup now, and shows its steps
-  shell   a shell in which pulumi, kubectl and etcdctl work on it
-  down    destroys it, and the local Kubernetes
+  up      creates an etcd cluster on a local Kubernetes, or on yours with --context NAME or with KUBECONFIG set
+  status  shows members, backups, the certificate and the next scheduled jobs; --json for programs
+  backup  takes a backup now and shows its progress
+  shell   opens a shell in which pulumi and kubectl work on the stack
+          status, backup and shell use --stack NAME, else the stack of npm run up, else Pulumi's selected stack
+  down    destroys the stack of npm run up, and the local Kubernetes
   test    lint, type check, unit tests, the end-to-end journey and the core script tests; the same on every commit
   test:all    all other tests except the long suites; resumes where the last run stopped
               --shard I/N, --jobs N, --file SUBSTRING[,SUBSTRING], --grep PATTERN, --fresh, --list

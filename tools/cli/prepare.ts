@@ -1,4 +1,4 @@
-/** Frees a stack of what a killed run left: its engine, its lock, the objects that it made and did not note. */
+/** Cleans up after a killed run: its Pulumi engine, its stack lock, and objects that it created but did not record. */
 import * as fs from "fs";
 import * as path from "path";
 
@@ -8,30 +8,30 @@ import { say } from "../support/progress";
 import { collect, must } from "../support/run";
 import { engineFile, STACK, type Stack } from "./stack";
 
-/** An engine that outlived the command that ran it (killed with -9, say) must end before another begins. */
-async function endOldEngine(folder: string): Promise<void> {
-    const file = engineFile(folder);
+/** An engine that outlived its command, for example after kill -9, must stop before another one starts. */
+async function stopOldEngine(directory: string): Promise<void> {
+    const file = engineFile(directory);
     const old = fs.existsSync(file) ? fs.readFileSync(file, "utf8") : "";
-    const patience = Date.now() + 60_000;
+    const deadline = Date.now() + 60_000;
     for (let asked = false; old && isAlive(old); asked = true) {
-        if (!asked || Date.now() > patience) {
-            say("- an engine of an earlier run still works on this stack; asking it to stop");
+        if (!asked || Date.now() > deadline) {
+            say("- the Pulumi engine of an earlier run is still working on this stack; stopping it");
             process.kill(Number(old.split(" ")[0]), asked ? "SIGKILL" : "SIGINT");
         }
         await new Promise((resolve) => setTimeout(resolve, 500));
     }
 }
 
-/** Makes the stack if it is not there, and frees it of what a killed run left. The caller holds the target's lock. */
+/** Creates the stack if needed, or cleans up after a killed run. The caller holds the target's lock. */
 export async function prepareStack(stack: Stack): Promise<void> {
-    await endOldEngine(stack.folder);
+    await stopOldEngine(stack.directory);
     if (!stack.exists()) {
-        // `stack init` writes its salt beside the Pulumi.yaml it finds; that must not be the one of the checkout.
-        fs.copyFileSync(path.join(CHECKOUT, "Pulumi.yaml"), path.join(stack.folder, "Pulumi.yaml"));
-        await must(["pulumi", "stack", "init", STACK, "--non-interactive"], { cwd: stack.folder, env: stack.env });
+        // `stack init` writes its salt next to the Pulumi.yaml that it finds. A copy keeps the checkout clean.
+        fs.copyFileSync(path.join(CHECKOUT, "Pulumi.yaml"), path.join(stack.directory, "Pulumi.yaml"));
+        await must(["pulumi", "stack", "init", STACK, "--non-interactive"], { cwd: stack.directory, env: stack.env });
         return;
     }
-    // The lock of a run that was killed: no other run is there, so it is nobody's.
+    // No other run is active, so any stack lock was left by a killed one.
     await collect(["pulumi", "cancel", "--yes", "--stack", STACK], { cwd: CHECKOUT, env: stack.env });
     await adoptPending(stack);
 }
@@ -46,10 +46,11 @@ interface State {
 }
 
 /**
- * A run that was killed between making an object and noting it leaves a pending operation. Kubernetes objects that did come
- * into being are taken into the state (`refresh --import-pending-creates` of this CLI only forgets them), and a refresh reads
- * the rest; a random value that was never noted was never used, and is drawn again. Errors: when nobody can tell whether an object
- * exists. Nothing is forgotten then, or the next run would fail with `already exists`.
+ * A run that is killed between creating an object and recording it leaves a pending operation. This adds the Kubernetes
+ * objects that exist to the state and then refreshes it (`refresh --import-pending-creates` of this CLI only forgets
+ * them). A random value that was never recorded was never used, so it is generated again.
+ * Throws, and leaves the state alone, if it cannot check whether an object exists. Forgetting an object that exists
+ * would fail the next run with `already exists`.
  */
 export async function adoptPending(stack: Stack): Promise<void> {
     const state = JSON.parse(await stack.read("stack", "export")) as State;
@@ -58,7 +59,7 @@ export async function adoptPending(stack: Stack): Promise<void> {
     if (creating.length === 0) {
         return;
     }
-    say(`- the last run was stopped while it made ${creating.length} objects; adopting those that exist`);
+    say(`- the last run was interrupted while creating ${creating.length} objects; adopting the ones that exist`);
     for (const { resource } of creating) {
         const { name, namespace } = resource.inputs?.metadata ?? {};
         const kind = resource.type.split(":").pop()!;
@@ -68,7 +69,7 @@ export async function adoptPending(stack: Stack): Promise<void> {
         }
     }
     state.deployment.pending_operations = pending.filter(({ type }) => type !== "creating");
-    const file = path.join(stack.folder, "adopted.json");
+    const file = path.join(stack.directory, "adopted.json");
     fs.writeFileSync(file, JSON.stringify(state), { mode: 0o600 });
     await stack.read("stack", "import", "--file", file);
     fs.rmSync(file);
@@ -79,7 +80,7 @@ async function exists(stack: Stack, kind: string, name: string, namespace: strin
     const where = ["--namespace", namespace, "--ignore-not-found", "--output", "name"];
     const { status, stdout, stderr } = await stack.kubectl("get", kind, name, ...where);
     if (status !== 0) {
-        throw new Error(`whether ${kind} ${namespace}/${name} exists cannot be told: ${stderr.trim()}`);
+        throw new Error(`cannot check whether ${kind} ${namespace}/${name} exists: ${stderr.trim()}`);
     }
     return stdout.trim() !== "";
 }

@@ -1,4 +1,4 @@
-/** What all commands begin with: the target, its Kubernetes, its stack. */
+/** Opens the stack that `npm run up` manages, together with its target and its Kubernetes cluster. */
 import * as path from "path";
 
 import { localClusterStatus, startLocalCluster, type LocalCluster } from "../dev-cluster/kubernetes";
@@ -6,52 +6,52 @@ import { withLock } from "../support/lock";
 import { say } from "../support/progress";
 import { resolveTools } from "../toolchain";
 import { clusterTools } from "../toolchain/cluster";
-import { openStack, type Stack } from "./stack";
+import { openStack, STACK, type Stack } from "./stack";
 import { kubeconfigOf, LOCAL, targetOf, type Choice, type Target } from "./target";
 
 export interface Session {
     target: Target;
     stack: Stack;
-    /** Argument vector that runs a command where the cluster's addresses can be reached. */
+    /** The command prefix that runs a program where it can reach the cluster's addresses. */
     enter: string[];
 }
 
-/** Programs for a user's shell; on the local cluster they are there anyway. */
+/** Client programs for the user's shell. The local cluster needs them anyway. */
 const CLIENTS = ["kubernetes", "etcdctl"];
 
-/** Runs `work` with the chosen target's stack, alone. `make`: whether a local cluster is started or must be there. */
+/** Runs `work` while holding the stack's lock. With `start`, starts the local cluster if it is not running. */
 export async function withSession<T>(
     choice: Choice,
-    make: boolean,
+    start: boolean,
     work: (session: Session) => Promise<T>,
 ): Promise<T> {
     const target = targetOf(choice);
-    return withLock(path.join(target.folder, "lock"), "the stack", async () => work(await open(target, make)));
+    return withLock(path.join(target.directory, "lock"), "the stack", async () => work(await open(target, start)));
 }
 
-/** Opens a session without the lock; for commands that only look. */
+/** Opens a session without the lock, for commands that do not change the stack. */
 export async function openSession(choice: Choice): Promise<Session> {
     return open(targetOf(choice), false);
 }
 
-async function open(target: Target, make: boolean): Promise<Session> {
+async function open(target: Target, start: boolean): Promise<Session> {
     if (target.own) {
         const { context, server } = target.own;
-        say(`- using your cluster: context ${context}, server ${server}`);
-        const kubeconfig = kubeconfigOf(target.folder, target.own);
-        return { target, stack: await openStack(target.folder, kubeconfig, [], []), enter: [] };
+        say(`- using your cluster: context ${context}, server ${server}, stack ${STACK} of \`npm run up\``);
+        const kubeconfig = kubeconfigOf(target.directory, target.own);
+        return { target, stack: await openStack(target.directory, kubeconfig, [], []), enter: [] };
     }
-    const cluster = await localCluster(make);
+    const cluster = await localCluster(start);
     const tools = await resolveTools(CLIENTS);
-    const folders = [...new Set(Object.values(tools).map((file) => path.dirname(file)))];
+    const directories = [...new Set(Object.values(tools).map((file) => path.dirname(file)))];
     const { kubeconfig, enter } = cluster;
-    return { target, stack: await openStack(target.folder, kubeconfig, enter, folders), enter };
+    return { target, stack: await openStack(target.directory, kubeconfig, enter, directories), enter };
 }
 
-async function localCluster(make: boolean): Promise<LocalCluster> {
-    if (!make && (await localClusterStatus(LOCAL)) !== "running") {
+async function localCluster(start: boolean): Promise<LocalCluster> {
+    if (!start && (await localClusterStatus(LOCAL)) !== "running") {
         throw new Error(
-            "the local cluster does not run; `npm run up` starts it. For a cluster of yours: -- --context NAME",
+            "the local cluster is not running. Run `npm run up` to start it. For your own cluster, add `-- --context NAME`, or `-- --stack NAME` if `pulumi up` created the stack.",
         );
     }
     return startLocalCluster({ ...LOCAL, tools: await clusterTools(), progress: (line) => say(`  ${line}`) });

@@ -1,38 +1,28 @@
 /**
- * `npm run shell`: where pulumi and kubectl reach the cluster, the user's shell; or one command line, which is a single word; or a program with
- * its arguments.
+ * `npm run shell`: runs the user's shell with pulumi and kubectl set up for the stack. A single argument is a command line for that
+ * shell. Several arguments are a program and its arguments.
  */
-import * as path from "path";
-
 import { CHECKOUT } from "../support/paths";
 import { say } from "../support/progress";
 import { show } from "../support/run";
 import { find } from "../toolchain/packages";
-import { openSession } from "./session";
-import { pulumiWithSettings } from "./settings-of-stack";
-import { STACK } from "./stack";
-import { INSIDE, type Choice } from "./target";
+import { withConnection, type StackChoice } from "./connection";
 
-export async function shell(choice: Choice, command: string[]): Promise<number> {
-    const { stack, enter, target } = await openSession(choice);
-    if (command.length === 0) {
-        const there = ["pulumi", "kubectl", "etcdctl"].filter((program) => find(program, stack.env.PATH));
-        say(`- on PATH, and for this cluster: ${there.join(", ")}; \`exit\` leaves`);
-    }
-    const inside = target.own ? {} : { [INSIDE]: "yes" };
-    // Nothing is pinned here: whoever types the name of another stack means that one.
-    const env = { ...stack.env };
-    delete env.PULUMI_STACK;
-    delete env.PULUMI_OPTION_CONFIG_FILE;
-    const bin = pulumiWithSettings(stack.folder, find("pulumi", env.PATH)!);
-    if (stack.exists()) {
-        await stack.read("stack", "select", STACK);
-    }
-    const PATH = [bin, env.PATH].join(path.delimiter);
-    return show([...enter, ...argvOf(command)], { cwd: CHECKOUT, env: { ...env, ...inside, PATH } });
+export function shell(choice: StackChoice, command: string[]): Promise<number> {
+    return withConnection(choice, async (connection) => {
+        const { enter, env } = await connection.shell();
+        if (command.length === 0) {
+            const programs = ["pulumi", "kubectl", "etcdctl"].filter((program) => find(program, env.PATH));
+            say(`- on PATH in this shell: ${programs.join(", ")}. Type \`exit\` to leave.`);
+            if (env.PULUMI_STACK) {
+                say(`- PULUMI_STACK is ${env.PULUMI_STACK} in this shell and overrides \`pulumi stack select\``);
+            }
+        }
+        return show([...enter, ...argvOf(command)], { cwd: CHECKOUT, env });
+    });
 }
 
-/** Words that came apart are passed on apart: a shell would split them again. */
+/** Separate arguments are passed on unchanged. Joined into one command line, a shell would split them again. */
 function argvOf(command: string[]): string[] {
     const program = process.env.SHELL || "/bin/sh";
     if (command.length === 0) {

@@ -1,6 +1,7 @@
 /**
- * Which Kubernetes a command works on. Only an explicit choice (--context, or KUBECONFIG set) reaches a cluster of the user's; a
- * mere current context never does. Each target has a state of its own, so that no stack meets another's objects.
+ * Chooses the Kubernetes cluster, or target, for the stack that `npm run up` manages. Only --context or an explicit
+ * KUBECONFIG selects a user's cluster; a current context alone never does. Each target has its own state, so no stack
+ * sees another's objects.
  */
 import * as crypto from "crypto";
 import * as fs from "fs";
@@ -18,71 +19,83 @@ export interface Choice {
 }
 
 export interface Target {
-    /** Folder with state, settings and passphrase of the stack on this target. */
-    folder: string;
-    /** A cluster of the user's; undefined for the local one. */
+    /** Holds the state, the settings and the passphrase of this target's stack. */
+    directory: string;
+    /** The user's cluster. Undefined for the local cluster. */
     own?: { context: string; server: string; kubeconfig: string };
 }
 
-/** The local cluster that `npm run up` makes. */
+/** The local cluster that `npm run up` creates. */
 export const LOCAL = { home: cacheDirectory("clusters", "dev") };
 
-/** Set in the shell of the local cluster, whose KUBECONFIG is not a choice of the user's. */
+/** Set in the local cluster's shell, where KUBECONFIG is not the user's choice. */
 export const INSIDE = "PULUMI_ETCD_INSIDE";
 
-export function targetOf({ context }: Choice): Target {
+export function refuseInsideLocalShell(): void {
     if (process.env[INSIDE]) {
         throw new Error(
-            "this is the shell of the local cluster: pulumi and kubectl work on it here; `exit` first for npm run …",
+            "this is the shell of the local cluster. Use pulumi and kubectl here, or type `exit` first to use npm run …",
         );
     }
-    if (context === undefined && !process.env.KUBECONFIG) {
+}
+
+export const namesOwnCluster = ({ context }: Choice) => context !== undefined || Boolean(process.env.KUBECONFIG);
+
+export const localTarget = (): Target => ({ directory: cacheDirectory("stacks", "local") });
+
+export const defaultKubeconfig = () => process.env.KUBECONFIG || path.join(os.homedir(), ".kube/config");
+
+export function targetOf({ context }: Choice): Target {
+    refuseInsideLocalShell();
+    if (!namesOwnCluster({ context })) {
         const reason = localClusterUnavailable();
         if (reason) {
             throw new Error(
-                `the local cluster cannot run here: ${reason} To use a cluster of yours: npm run up -- --context NAME`,
+                `the local cluster cannot run here: ${reason} To use your own cluster: npm run up -- --context NAME`,
             );
         }
-        return { folder: cacheDirectory("stacks", "local") };
+        return localTarget();
     }
     const own = ownCluster(context);
     const key = crypto.createHash("sha256").update(`${own.context}\n${own.server}`).digest("hex").slice(0, 12);
-    return { folder: cacheDirectory("stacks", key), own };
+    return { directory: cacheDirectory("stacks", key), own };
 }
 
-/** On a cluster of the user's a person decides, where one is there to be asked and has not decided before. */
+/** On a user's cluster Pulumi asks for confirmation, unless --yes was given or there is no terminal. */
 export function confirmation({ own }: Target, { yes }: Choice): string[] {
     return own && !yes && process.stdin.isTTY ? [] : ["--yes"];
 }
 
 /**
- * KUBECONFIG for all that runs on a cluster of the user's. Of several files the first has the say: ours, which selects the
- * chosen context and holds nothing else. So a kubectl typed in `npm run shell` works on that cluster too, and what it writes
- * about the current context is not written into the user's file.
+ * The KUBECONFIG for everything that runs against a user's cluster. The first file takes precedence, and it only
+ * selects the chosen context. So kubectl in `npm run shell` uses that context too, and `kubectl config use-context`
+ * there does not change the user's own file.
  */
-export function kubeconfigOf(folder: string, { context, kubeconfig }: NonNullable<Target["own"]>): string {
-    fs.mkdirSync(folder, { recursive: true, mode: 0o700 });
-    const file = path.join(folder, "context.yaml");
-    // JSON is YAML, with any name rightly quoted.
+export function kubeconfigOf(directory: string, { context, kubeconfig }: NonNullable<Target["own"]>): string {
+    fs.mkdirSync(directory, { recursive: true, mode: 0o700 });
+    const file = path.join(directory, "context.yaml");
+    // JSON is valid YAML, and it quotes any name correctly.
     fs.writeFileSync(file, JSON.stringify({ apiVersion: "v1", kind: "Config", "current-context": context }));
     return [file, kubeconfig].join(path.delimiter);
 }
 
-/** The chosen context with its server, read from the kubeconfig as kubectl reads it. */
+/** Reads the chosen context and its server from the kubeconfig, as kubectl does. */
 function ownCluster(context: string | undefined): { context: string; server: string; kubeconfig: string } {
-    const kubeconfig = process.env.KUBECONFIG || path.join(os.homedir(), ".kube/config");
+    const kubeconfig = defaultKubeconfig();
     const missing = kubeconfig.split(path.delimiter).filter((file) => file && !fs.existsSync(file));
     if (missing.length > 0) {
         throw new Error(`there is no kubeconfig at ${missing.join(", ")}`);
     }
     const config = new KubeConfig();
-    // Of several files the first that selects a context has the say, as with kubectl.
+    // As in kubectl, the first file that sets a current context wins.
     config.loadFromDefault(undefined, true);
     const name = context ?? config.getCurrentContext();
     const cluster = config.getCluster(config.getContextObject(name)?.cluster ?? "");
     if (!cluster) {
         const known = config.getContexts().map((each) => each.name);
-        throw new Error(`${kubeconfig} has no usable context "${name}"; it has: ${known.join(", ") || "none"}`);
+        throw new Error(
+            `${kubeconfig} has no usable context "${name}". Its contexts are: ${known.join(", ") || "none"}`,
+        );
     }
     return { context: name, server: cluster.server, kubeconfig };
 }

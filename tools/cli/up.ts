@@ -1,16 +1,17 @@
-/** `npm run up`: a Kubernetes if none was named, then the real `pulumi up`, then what came of it. */
+/** `npm run up`: starts the local cluster unless the user named one, runs `pulumi up`, and shows the member table. */
 import { CONTEXT } from "../dev-cluster/kubernetes/pki";
 import { duration, say } from "../support/progress";
+import { clusterOf } from "./cluster-of-stack";
+import { NO_KUBECTL } from "./kubectl";
 import { memberTable } from "./members";
 import { prepareStack } from "./prepare";
 import { withSession } from "./session";
-import { NO_KUBECTL, STACK } from "./stack";
+import { STACK } from "./stack";
 import { confirmation, type Choice } from "./target";
 
 export async function up(choice: Choice): Promise<number> {
     const start = Date.now();
-    return withSession(choice, true, async (session) => {
-        const { stack, target } = session;
+    return withSession(choice, true, async ({ stack, target }) => {
         await prepareStack(stack);
         const context = target.own?.context ?? CONTEXT;
         await stack.read("config", "set", "kubernetes:context", context, "--stack", STACK);
@@ -20,12 +21,12 @@ export async function up(choice: Choice): Promise<number> {
             return status;
         }
         if (stack.hasKubectl) {
-            process.stdout.write(`\n${await memberTable(session)}\n`);
+            process.stdout.write(`\n${await memberTable(stack.kubectl, await clusterOf(stack))}\n`);
         } else {
-            say(`- the cluster is up; no member table, for ${NO_KUBECTL}`);
+            say(`- the cluster is up; no member table, because ${NO_KUBECTL}`);
         }
-        const same = target.own ? ` -- --context ${context}` : "";
-        const next = ["status", "shell", "down"].map((command) => `npm run ${command}${same}`);
+        const sameTarget = target.own ? ` -- --context ${context}` : "";
+        const next = ["status", "shell", "down"].map((command) => `npm run ${command}${sameTarget}`);
         say(`- done in ${duration(Date.now() - start)}. Next: ${next.join(", ")}`);
         return 0;
     });

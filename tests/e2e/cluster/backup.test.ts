@@ -57,7 +57,7 @@ describe("backups", () => {
             );
             assert.match(
                 describeResults(made),
-                /^newest proven backup: .* taken \d+ (s|min) ago$/,
+                /^newest verified backup: .* taken \d+ (s|min) ago$/,
                 "and no failure since",
             );
             await byHand(stack, made.proven!);

@@ -33,7 +33,7 @@ describe("the commands on a cluster of the user's", () => {
         const without = on({ KUBECONFIG, PATH: pathWithout("kubectl") });
         const { stdout: changes, stderr: said } = await without("up");
         assert.match(changes, /Resources:\n +30 unchanged/);
-        assert.match(said, /the cluster is up; no member table, for kubectl is not on PATH; install it/);
+        assert.match(said, /the cluster is up; no member table, because kubectl is not on PATH; install it/);
         await assert.rejects(without("status"), /error: kubectl is not on PATH; install it/);
         await own("down");
         assert.match(await kubectl("get", "pvc"), /datadir-infra-etcd-cluster-0/);

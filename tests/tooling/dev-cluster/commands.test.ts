@@ -1,5 +1,5 @@
-// The two commands as a user types them, with a cache of their own: a run killed in the middle, the next one, the lines of the
-// README as printed, and nothing left at the end.
+// `npm run up` and the other commands on the local cluster, as a user types them: a killed run, the next run, the
+// README's commands as printed, and a complete cleanup.
 import assert from "assert";
 import { execFileSync, spawn } from "child_process";
 import * as fs from "fs";
@@ -12,13 +12,13 @@ import { cache, command, env, createCache, npm, runWith } from "../../support/co
 import { healthy } from "../../support/e2e/members-table";
 import { waitFor } from "../../support/shell/wait";
 
-/** The shell lines of the README's first code block that has this word. */
+/** The README's first shell code block that contains `word`. */
 function readmeBlock(word: string): string {
     const blocks = fs.readFileSync(path.join(CHECKOUT, "README.md"), "utf8").matchAll(/```sh\n([^]*?)```/g);
     return [...blocks].map((block) => block[1]!).find((block) => block.includes(word))!;
 }
 
-/** Every file of the checkout with its content's hash. */
+/** The content hash of every file in the checkout. */
 function checkout(): Record<string, string> {
     const options = { cwd: CHECKOUT, encoding: "utf8", maxBuffer: 1 << 26 } as const;
     const find = [".", "(", "-name", "node_modules", "-o", "-name", ".git", ")", "-prune", "-o", "-type", "f", "-exec"];
@@ -33,9 +33,9 @@ describe("the commands", () => {
 
     after(() => npm("down"));
 
-    it("bring a cluster up after a run that was killed, and the README's lines work on it", async () => {
+    it("create a cluster after a killed run, and the README's commands work on it", async () => {
         const before = checkout();
-        await killUpOnceIt("Waiting for Job");
+        await killUpAt("Waiting for Job");
         const shown = await npm("up");
         assert.equal(
             shown.match(/^infra-etcd-cluster-\d +[0-9a-f]+ +(leader|follower) +\S+ +\S+ +healthy$/gm)?.length,
@@ -58,7 +58,7 @@ describe("the commands", () => {
         assert.deepEqual(checkout(), before, "the checkout was changed");
     });
 
-    it("take a backup, without a registry to pull the image of rclone from", async () => {
+    it("take a backup without pulling the rclone image from a registry", async () => {
         const settings = `--plaintext 'backup.schedule=${ON_VOLUME.schedule}' --plaintext backup.volume=${ON_VOLUME.volume}`;
         const claim = `echo '${backupClaim()}' | kubectl apply -f -`;
         await npm("shell", `${claim} && pulumi config set-all --path ${settings} && pulumi up --yes`);
@@ -66,24 +66,26 @@ describe("the commands", () => {
         assert.match(stdout + stderr, /proven: \/backup\/infra-etcd-cluster\//);
     });
 
-    it("take it down, all of it", async () => {
+    it("remove the cluster completely", async () => {
         await npm("down");
         const home = path.join(cache, "clusters/dev");
         const groups = ["/sys/fs/cgroup", "-type", "d", "-name", groupOf(home)];
         assert.equal(execFileSync("find", groups, { encoding: "utf8" }), "");
         assert.equal(fs.existsSync(home), false);
         assert.equal(fs.existsSync(path.join(cache, "stacks/local/state")), false);
-        await assert.rejects(npm("status"), /the local cluster does not run; `npm run up` starts it/);
+        // An empty backend, so that `status` cannot fall back to a stack of the developer's.
+        const pulumi = { PULUMI_BACKEND_URL: `file://${cache}`, PULUMI_HOME: path.join(cache, "pulumi-home") };
+        await assert.rejects(runWith(pulumi, "status"), /found no stack to use\.[^]*run `npm run up`/);
         await npm("down");
     });
 
-    it("never touch a cluster that was not named", async () => {
+    it("refuse a context that does not exist", async () => {
         await assert.rejects(npm("up", "--context", "nobody"), /no (usable context|kubeconfig)/);
     });
 });
 
-/** Starts `up` and kills everything of it with SIGKILL at that point: command, engine and plugins. */
-async function killUpOnceIt(says: string): Promise<void> {
+/** Starts `up`. Once it prints `text`, kills the command, the engine and the providers with SIGKILL. */
+async function killUpAt(text: string): Promise<void> {
     const child = spawn("node", command("up"), {
         cwd: CHECKOUT,
         env,
@@ -91,10 +93,10 @@ async function killUpOnceIt(says: string): Promise<void> {
         stdio: ["ignore", "pipe", "pipe"],
     });
     const ended = new Promise((resolve) => child.once("exit", resolve));
-    let said = "";
-    child.stdout.on("data", (data: Buffer) => (said += data));
-    child.stderr.on("data", (data: Buffer) => (said += data));
-    await waitFor(`up to say "${says}"`, () => said.includes(says), { limit: 600, report: () => said });
+    let output = "";
+    child.stdout.on("data", (data: Buffer) => (output += data));
+    child.stderr.on("data", (data: Buffer) => (output += data));
+    await waitFor(`up to print "${text}"`, () => output.includes(text), { limit: 600, report: () => output });
     const engine = fs.readFileSync(path.join(cache, "stacks/local/engine"), "utf8").split(" ")[0];
     process.kill(-child.pid!, "SIGKILL");
     process.kill(-Number(engine), "SIGKILL");

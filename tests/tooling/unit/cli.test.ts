@@ -1,4 +1,5 @@
-// The commands' parts that need no cluster: the command line, which cluster is meant, who is asked, what a killed run left.
+// The parts of the commands that need no cluster: arguments, the choice of target, confirmation, and cleanup after a
+// killed run.
 import assert from "assert";
 import { execFileSync } from "child_process";
 import * as fs from "fs";
@@ -8,25 +9,26 @@ import * as path from "path";
 import { parseCommandLine } from "../../../tools/cli/arguments";
 import { pulumiWithSettings } from "../../../tools/cli/settings-of-stack";
 import { adoptPending } from "../../../tools/cli/prepare";
-import { NO_KUBECTL, type Stack } from "../../../tools/cli/stack";
+import { NO_KUBECTL } from "../../../tools/cli/kubectl";
+import type { Stack } from "../../../tools/cli/stack";
 import { confirmation, INSIDE, kubeconfigOf, targetOf } from "../../../tools/cli/target";
 import { loadKubeConfig, parseSettings } from "../../../tools/dev-cluster/providers/kubernetes/config";
 import type { Outcome } from "../../../tools/support/run";
 
-let folder: string;
+let directory: string;
 const { KUBECONFIG } = process.env;
 
-beforeEach(() => void (folder = fs.mkdtempSync(path.join(os.tmpdir(), "cli-"))));
+beforeEach(() => void (directory = fs.mkdtempSync(path.join(os.tmpdir(), "cli-"))));
 
 afterEach(() => {
-    fs.rmSync(folder, { recursive: true, force: true });
+    fs.rmSync(directory, { recursive: true, force: true });
     delete process.env.KUBECONFIG;
     delete process.env[INSIDE];
     Object.assign(process.env, KUBECONFIG && { KUBECONFIG });
 });
 
 describe("the command line", () => {
-    it("leaves to a program in the shell what follows its name", () => {
+    it("passes everything after the program name in `shell` to that program", () => {
         const typed = (line: string) => parseCommandLine(line.split(" "));
         const events = typed("shell --context mine kubectl get events -A --context other");
         assert.deepEqual({ ...events.values }, { context: "mine" });
@@ -38,6 +40,16 @@ describe("the command line", () => {
         assert.throws(() => typed("up now -A"), /Unknown option '-A'/);
     });
 
+    it("accepts --stack only for commands that can work on another stack", () => {
+        const typed = (line: string) => parseCommandLine(line.split(" "));
+        for (const line of ["status --stack prod", "backup -s prod", "shell --stack prod pulumi up --stack other"]) {
+            assert.equal(typed(line).values.stack, "prod", line);
+        }
+        assert.throws(() => typed("down --stack prod"), /nothing was done: .* pulumi destroy/);
+        assert.throws(() => typed("up --stack prod"), /nothing was done/);
+        assert.throws(() => typed("backup --stack="), /--stack needs a name/);
+    });
+
     it("refuses options of test:all that would be ignored", () => {
         const typed = (line: string) => parseCommandLine(line.split(" "));
         assert.equal(typed("test:all --shard 1/2").values.shard, "1/2");
@@ -45,18 +57,18 @@ describe("the command line", () => {
         assert.throws(() => typed("test --shard 1/2"), /--shard is an option of npm run test:all/);
     });
 
-    it("destroys nothing when npm has taken the option that says which cluster is meant", () => {
+    it("is refused when npm has consumed the --context option", () => {
         const typed = (line: string) => parseCommandLine(line.split(" "));
         assert.throws(() => typed("down mine"), /^Error: nothing was done: .* npm run down -- --context NAME$/);
         assert.equal(typed("down --context mine").values.context, "mine");
     });
 });
 
-describe("a cluster of the user's", () => {
+describe("a user's own cluster", () => {
     const own = { context: "it's: mine", server: "https://mine.example", kubeconfig: "" };
 
-    it("is the one that was named for whatever reads KUBECONFIG, not the one that happens to be selected", () => {
-        const kubeconfig = path.join(folder, "config");
+    it("is selected for every program that reads KUBECONFIG, whatever the current context is", () => {
+        const kubeconfig = path.join(directory, "config");
         const names = [own.context, "elsewhere"];
         const text = JSON.stringify({
             "current-context": "elsewhere",
@@ -67,27 +79,27 @@ describe("a cluster of the user's", () => {
         fs.writeFileSync(kubeconfig, text);
         process.env.KUBECONFIG = kubeconfig;
         const target = targetOf({ context: own.context });
-        process.env.KUBECONFIG = kubeconfigOf(path.join(folder, "stack"), target.own!);
+        process.env.KUBECONFIG = kubeconfigOf(path.join(directory, "stack"), target.own!);
         assert.equal(loadKubeConfig(parseSettings({})).getCurrentCluster()?.server, own.server);
         assert.deepEqual(targetOf({}).own!.context, own.context);
         assert.equal(fs.readFileSync(kubeconfig, "utf8"), text);
     });
 
-    it("is not what KUBECONFIG names in the shell of the local cluster", () => {
-        process.env.KUBECONFIG = path.join(folder, "local");
+    it("is not inferred from KUBECONFIG inside the local cluster's shell", () => {
+        process.env.KUBECONFIG = path.join(directory, "local");
         process.env[INSIDE] = "yes";
         assert.throws(() => targetOf({}), /shell of the local cluster.* `exit` first/);
     });
 
-    it("is changed only when a person at the terminal agrees, unless --yes was said", () => {
+    it("needs confirmation at a terminal, unless --yes is given", () => {
         const { isTTY } = process.stdin;
         try {
             process.stdin.isTTY = true;
-            assert.deepEqual(confirmation({ folder, own }, {}), []);
-            assert.deepEqual(confirmation({ folder, own }, { yes: true }), ["--yes"]);
-            assert.deepEqual(confirmation({ folder }, {}), ["--yes"]);
+            assert.deepEqual(confirmation({ directory, own }, {}), []);
+            assert.deepEqual(confirmation({ directory, own }, { yes: true }), ["--yes"]);
+            assert.deepEqual(confirmation({ directory }, {}), ["--yes"]);
             process.stdin.isTTY = false;
-            assert.deepEqual(confirmation({ folder, own }, {}), ["--yes"]);
+            assert.deepEqual(confirmation({ directory, own }, {}), ["--yes"]);
         } finally {
             process.stdin.isTTY = isTTY;
         }
@@ -95,14 +107,14 @@ describe("a cluster of the user's", () => {
 });
 
 describe("pulumi in the shell of a target", () => {
-    it("has the settings of the stack that is meant, not of the one that the shell began with", () => {
-        const program = path.join(folder, "it's pulumi");
+    it("uses the settings of the stack that the command names, not of the shell's initial stack", () => {
+        const program = path.join(directory, "it's pulumi");
         fs.writeFileSync(
             program,
             '#!/bin/sh\n[ "$*" = "stack --show-name" ] && echo dev || echo "$PULUMI_OPTION_CONFIG_FILE"\n',
         );
         fs.chmodSync(program, 0o755);
-        const bin = pulumiWithSettings(folder, program);
+        const bin = pulumiWithSettings(directory, program);
         const file = (line: string, env: NodeJS.ProcessEnv = {}) =>
             path.basename(
                 execFileSync(path.join(bin, "pulumi"), line.split(" "), {
@@ -110,7 +122,7 @@ describe("pulumi in the shell of a target", () => {
                     encoding: "utf8",
                 }).trim(),
             );
-        const meant: [line: string, stack: string][] = [
+        const cases: [line: string, stack: string][] = [
             ["config set replicas 5", "dev"],
             ["config -s other", "other"],
             ["-s other config set replicas 5", "other"],
@@ -124,19 +136,19 @@ describe("pulumi in the shell of a target", () => {
             ["stack init -s other", "other"],
             ["stack output endpoint", "dev"],
         ];
-        for (const [line, stack] of meant) {
+        for (const [line, stack] of cases) {
             assert.equal(file(line), `Pulumi.${stack}.yaml`, line);
         }
         assert.equal(file("up", { PULUMI_STACK: "other" }), "Pulumi.other.yaml");
     });
 });
 
-describe("what a killed run was making", () => {
+describe("an object that a killed run was creating", () => {
     const urn = "urn:pulumi:dev::etcd::kubernetes:core/v1:Service::client";
     const resource = { urn, type: "kubernetes:core/v1:Service", inputs: { metadata: { name: "a", namespace: "b" } } };
     const state = { deployment: { resources: [], pending_operations: [{ type: "creating", resource }] } };
 
-    /** Adopts it where kubectl answers that; returns the resources that were put into the state. */
+    /** Runs the adoption with this kubectl. Returns the resources that it imported into the state. */
     async function adopted(kubectl: (...args: string[]) => Promise<Outcome>): Promise<{ id: string }[] | undefined> {
         let imported: { id: string }[] | undefined;
         const read = async (...args: string[]) => {
@@ -146,13 +158,13 @@ describe("what a killed run was making", () => {
             }
             return JSON.stringify(state);
         };
-        await adoptPending({ folder, read, kubectl } as unknown as Stack);
+        await adoptPending({ directory, read, kubectl } as unknown as Stack);
         return imported;
     }
 
     it("is adopted if it exists, and forgotten if not", async () => {
-        const made = await adopted(async () => ({ status: 0, stdout: "service/a\n", stderr: "" }));
-        assert.deepEqual(made, [{ ...resource, id: "b/a" }]);
+        const existing = await adopted(async () => ({ status: 0, stdout: "service/a\n", stderr: "" }));
+        assert.deepEqual(existing, [{ ...resource, id: "b/a" }]);
         const absent = async (...args: string[]) => ({
             status: args.includes("--ignore-not-found") ? 0 : 1,
             stdout: "",
@@ -161,13 +173,13 @@ describe("what a killed run was making", () => {
         assert.deepEqual(await adopted(absent), []);
     });
 
-    it("is kept as it is while nobody can tell", async () => {
+    it("stays pending if its existence cannot be checked", async () => {
         const refused = async () => ({ status: 1, stdout: "", stderr: "connection refused" });
-        await assert.rejects(adopted(refused), /Service b\/a exists cannot be told: connection refused/);
+        await assert.rejects(adopted(refused), /cannot check whether Service b\/a exists: connection refused/);
         await assert.rejects(
             adopted(() => Promise.reject(new Error(NO_KUBECTL))),
             /kubectl is not on PATH; install it/,
         );
-        assert.deepEqual(fs.readdirSync(folder), []);
+        assert.deepEqual(fs.readdirSync(directory), []);
     });
 });

@@ -1,9 +1,9 @@
-// What `npm run status` tells, of the member table and of objects as Kubernetes has them.
+// The output of `npm run status`, given a member table and Kubernetes objects.
 import assert from "assert";
 
 import { statusOf, type ObjectOfCluster } from "../../../tools/cli/cluster-status";
 import { readTable } from "../../../tools/cli/members";
-import { coloured, describe as told } from "../../../tools/cli/status";
+import { coloured, describe as statusLines } from "../../../tools/cli/status";
 import { TestCa } from "../../support/shell/tls";
 
 const row = (...cells: string[]) => [36, 17, 9, 9, 8, 0].map((width, index) => cells[index]!.padEnd(width)).join(" ");
@@ -34,7 +34,7 @@ const job = (name: string, schedule: string, timeZone?: string): ObjectOfCluster
 });
 
 describe("the status", () => {
-    it("has the members of the table by its columns, and the alarms below it", () => {
+    it("parses the member table into columns and alarms", () => {
         const { members, alarms } = readTable(TABLE);
         assert.deepEqual(members[0], {
             ...{ name: "(not started)", id: "a1", role: "-" },
@@ -44,13 +44,13 @@ describe("the status", () => {
         assert.deepEqual([members.length, alarms], [2, ["alarm NOSPACE: a database is full"]]);
     });
 
-    it("changes nothing of the table but its colours", () => {
+    it("changes only the table's colours", () => {
         const shown = coloured(TABLE);
         assert.equal(shown.replace(/\x1b\[\d+m/g, ""), TABLE);
         assert.match(shown, /\x1b\[31munreachable\x1b\[0m/);
     });
 
-    it("tells pods of an older revision, and what comes next, in the time zone of its schedule", async () => {
+    it("reports outdated pods, the certificate, and the next runs in each schedule's time zone", async () => {
         const ca = await TestCa.make();
         const files = await ca.sign({ commonName: "etcd", dnsNames: ["etcd"], ipAddresses: [] });
         const certificate = Buffer.from(files["tls.crt"]).toString("base64");
@@ -60,14 +60,14 @@ describe("the status", () => {
         assert.equal(status.quota, 2e9);
         assert.equal(status.nextBackup!.toISOString(), "2026-03-01T13:30:00.000Z");
         assert.equal(status.nextDefragmentation!.toISOString(), "2026-03-01T12:17:00.000Z");
-        const lines = told(status, NOW.getTime()).join("\n");
-        assert.match(lines, /2 of 3 Ready, 2 of them of an older revision/);
+        const lines = statusLines(status, "npm run up", NOW.getTime()).join("\n");
+        assert.match(lines, /2 of 3 Ready, 2 on an older revision; run npm run up/);
         assert.match(lines, /next backup: in 80 min \(2026-03-01T13:30Z\)/);
-        const later = told(status, status.certificateEnds!.getTime() + 1).join("\n");
-        assert.match(later, /certificate: HAS ENDED; npm run up/);
+        const expired = statusLines(status, "pulumi up", status.certificateEnds!.getTime() + 1).join("\n");
+        assert.match(expired, /certificate: EXPIRED; run pulumi up/);
     });
 
-    it("leaves out what there is not", () => {
+    it("omits features that are not enabled", () => {
         const { quota, certificateEnds, backups, nextBackup, nextDefragmentation } = statusOf("db", []);
         assert.deepEqual([quota, certificateEnds, backups, nextBackup, nextDefragmentation], Array(5).fill(undefined));
     });

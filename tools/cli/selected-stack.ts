@@ -1,0 +1,108 @@
+/**
+ * Reads a stack that the user created with their own Pulumi CLI and backend. Secrets stay encrypted, so no passphrase is needed,
+ * unless one of the few values used here is itself a secret.
+ */
+import type { ProviderSettings } from "../../stacks/kubeconfig";
+import { CHECKOUT } from "../support/paths";
+import { collect } from "../support/run";
+import { find } from "../toolchain/packages";
+import type { ClusterOfStack } from "./cluster-of-stack";
+
+export interface SelectedStack {
+    name: string;
+    outputs: Partial<ClusterOfStack>;
+    /** The Kubernetes provider's settings in the stack's configuration. */
+    configured: ProviderSettings;
+    /** The settings that the last `pulumi up` used. Read only as far as the configuration leaves them open. */
+    recorded: ProviderSettings;
+    /** The ID of the stack's Kubernetes cluster, as stacks/cluster-of-stack.ts records it. Absent in format 1. */
+    clusterId?: string;
+    /** The ID that the user has accepted instead, after the cluster's CA or address changed. */
+    acceptedId?: string;
+}
+
+interface State {
+    deployment?: { resources?: { type: string; inputs?: Values; outputs?: Values }[] };
+}
+
+type Values = Record<string, unknown>;
+type Config = Record<string, { value?: string; secret?: boolean }>;
+
+/** The key that marks a secret in a Pulumi state. */
+const SECRET = "4dabf18193072939515e22adb298388d";
+/** Stands for a value that is still encrypted. */
+const ENCRYPTED = Symbol("encrypted");
+
+/** Reads the stack `name`, or the selected one. Returns a problem if there is no such stack, and throws if it is unreadable. */
+export async function readSelectedStack(name?: string): Promise<SelectedStack | { problem: string }> {
+    const program = find("pulumi");
+    if (!program) {
+        return { problem: "the Pulumi CLI is not on PATH" };
+    }
+    const options = ["--non-interactive", ...(name === undefined ? [] : ["--stack", name])];
+    const env = { ...process.env, PULUMI_SKIP_UPDATE_CHECK: "true" };
+    const pulumi = (...args: string[]) => collect([program, ...args, ...options], { cwd: CHECKOUT, env });
+    const shown = await pulumi("stack", "--show-name");
+    if (shown.status !== 0) {
+        return { problem: errorIn(shown.stderr) };
+    }
+    const stack = shown.stdout.trim();
+
+    /** Picks values from a command's JSON output. Asks for decryption only if one of them is encrypted. */
+    async function read<T>(args: string[], pick: (json: T) => Values): Promise<Values> {
+        const run = async (advice: string, ...more: string[]) => {
+            const { status, stdout, stderr } = await pulumi(...args, ...more);
+            if (status !== 0) {
+                throw new Error(`cannot read stack ${stack}: ${advice}${errorIn(stderr)}`);
+            }
+            return pick(JSON.parse(stdout) as T);
+        };
+        const values = await run("");
+        const secrets = Object.keys(values).filter((key) => values[key] === ENCRYPTED);
+        const advice = `Pulumi must decrypt its ${secrets.join(" and ")}. If the stack has a passphrase, set PULUMI_CONFIG_PASSPHRASE. `;
+        return secrets.length === 0 ? values : run(advice, "--show-secrets");
+    }
+
+    const { acceptedId, ...configured } = await read(["config", "--json"], fromConfig);
+    const isNamed = Boolean(configured.context ?? configured.kubeconfig);
+    const { statefulSet, namespace, endpoints, clusterId, ...recorded } = await read<State>(
+        ["stack", "export"],
+        (state) => fromState(state, isNamed ? ["context"] : ["context", "kubeconfig", "cluster"]),
+    );
+    const outputs = { statefulSet, namespace, endpoints };
+    return { name: stack, outputs, configured, recorded, clusterId, acceptedId } as SelectedStack;
+}
+
+const errorIn = (stderr: string) => stderr.trim().replace(/^error: /m, "");
+
+function fromConfig(config: Config): Values {
+    const get = (key: string) => {
+        const { value, secret } = config[key] ?? {};
+        return secret && value === undefined ? ENCRYPTED : value || undefined;
+    };
+    return {
+        context: get("kubernetes:context"),
+        kubeconfig: get("kubernetes:kubeconfig"),
+        cluster: get("kubernetes:cluster"),
+        acceptedId: get("stack:kubernetesCluster"),
+    };
+}
+
+function fromState({ deployment }: State, settings: string[]): Values {
+    const resource = (type: string) => deployment?.resources?.find((each) => each.type === type);
+    const pick = (values: Values = {}, keys: string[]) =>
+        Object.fromEntries(keys.map((key) => [key, reveal(values[key])]));
+    return {
+        ...pick(resource("pulumi:pulumi:Stack")?.outputs, ["statefulSet", "namespace", "endpoints"]),
+        ...pick(resource("pulumi:providers:kubernetes")?.inputs, settings),
+        clusterId: resource("etcd:stacks:KubernetesCluster")?.inputs?.cluster,
+    };
+}
+
+function reveal(value: unknown): unknown {
+    if (typeof value !== "object" || value === null || !(SECRET in value)) {
+        return value || undefined;
+    }
+    const { plaintext } = value as { plaintext?: string };
+    return plaintext === undefined ? ENCRYPTED : JSON.parse(plaintext);
+}
