@@ -1,7 +1,7 @@
 /** Identifies a checkout by its commit. */
 import { execFileSync } from "child_process";
 
-/** The commit of a checkout, this one if none is named, and whether anything in it differs but documents; one without git has none to name. */
+/** Names the commit of a checkout (this one by default), and notes changes to tracked files outside docs/. */
 export function commit(cwd = __dirname): string {
     const git = (...args: string[]) => execFileSync("git", args, { cwd, encoding: "utf8", stdio: "pipe" }).trim();
     try {
