@@ -66,7 +66,7 @@ describe("an entry under another URL", () => {
         const ids = (members: typeof before) => members.map(({ id, name }) => `${name} ${id}`).sort();
         assert.deepEqual(ids(await cluster.settledAt(3)), ids(before));
         cluster.pods.forEach((pod, ordinal) => {
-            assert.match(pod.said, new RegExp(`becomes https?://${pod.name}\\S*${DOMAIN}:2380`), `ordinal ${ordinal}`);
+            assert.match(pod.said, new RegExp(` to https?://${pod.name}\\S*${DOMAIN}:2380`), `ordinal ${ordinal}`);
         });
     });
 });

@@ -103,7 +103,7 @@ describe("auth", () => {
             await cluster.kubectl("patch", "configmap", cluster.marker, "--type=json", "-p", patch);
             await pod.kill9();
             await pod.start();
-            await cluster.saysUnready(pod, /a user 'root' that this program did not make/);
+            await cluster.saysUnready(pod, /a user 'root' that this program did not create/);
             await put(pod.clientUrl, "auth", "still off");
             // One of the two ways out that the message names.
             await cluster.etcdctl(pod, ["user", "delete", "root"], "");

@@ -90,7 +90,7 @@ describe("after a crash", () => {
         await cluster.controllerHasSeen();
         await pod.create();
         await cluster.allReady();
-        assert.match(pod.said, new RegExp(`the others' list has no member ${removed} any more`));
+        assert.match(pod.said, new RegExp(`member ${removed} was removed from the cluster`));
         assert.ok(!(await cluster.settledAt(2)).some(({ id }) => id === removed), `${removed} is back`);
     });
 });

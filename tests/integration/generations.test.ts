@@ -92,7 +92,7 @@ describe("two lives of a cluster", () => {
             const follower = paused.find((pod) => pod !== leader)!;
             await follower.api.set("up");
             await cluster.saysUnready(leader, /no leader/);
-            assert.match(follower.said, /the marker names another life of the cluster than the data here/);
+            assert.match(follower.said, /names a different recovery generation than the local data/);
             await leader.api.set("up");
             await cluster.waitFor("the others to join", async () => (await cluster.memberList(survivor)).length === 3);
             await cluster.allReady();
@@ -158,7 +158,10 @@ describe("two lives of a cluster", () => {
             assert.equal((await cluster.readMarker())["recovery-begun"], "2 abc");
             await cluster.createPods(0, 1);
             for (const ordinal of [0, 1]) {
-                await cluster.saysUnready(cluster.pod(ordinal), /HELD: .* lives on from another disk \(2 abc/);
+                await cluster.saysUnready(
+                    cluster.pod(ordinal),
+                    /HELD: .* recovered from another member's disk \(2 abc/,
+                );
                 assert.notEqual(cluster.pod(ordinal).file("data/member-id"), "", "its data stays where it is");
             }
             await survivor.create();
@@ -182,8 +185,8 @@ describe("two lives of a cluster", () => {
             await cluster.settledAt(3);
             await cluster.allReady();
             for (const pod of [cluster.pod(0), cluster.pod(1)]) {
-                assert.match(pod.said, /a member of the life that the marker names serves, and goes on without/);
-                assert.doesNotMatch(pod.said, /etcd ends/, "it was started on the data of the life before");
+                assert.match(pod.said, /a member of the current recovery generation is serving/);
+                assert.doesNotMatch(pod.said, /; stopping etcd/, "it was started on the data of the life before");
             }
         });
     });

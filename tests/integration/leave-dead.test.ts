@@ -133,8 +133,7 @@ describe("scaling down while nobody is told by the API server", () => {
             await Promise.all(cluster.pods.map((pod) => pod.api.set("refused")));
             await scale(cluster, 1);
             await cluster.pod(0).api.set("up");
-            const says =
-                /3 of the cluster's members may vote, and StatefulSet .* asks for 1.*Nothing is lost. Scale up/;
+            const says = /the cluster has 3 members, but StatefulSet .* was scaled to 1.*No data is lost. Scale up/;
             await cluster.saysUnready(cluster.pod(0), says);
             await Promise.all(cluster.pods.map((pod) => pod.api.set("up")));
             await cluster.scale(3);

@@ -121,7 +121,7 @@ describe("recovery from a snapshot", () => {
             cluster.pod(0).wipeData();
             await cluster.createPods(0, 1);
             await assertRestored(cluster, `2 second ${NAME}`);
-            assert.match(away.said, /serves, and goes on without the data here/);
+            assert.match(away.said, /is serving, so the local data is superseded/);
             const members = await cluster.memberList();
             assert.ok(!members.some(({ id }) => id === old), `${old} lives a second life`);
         });
@@ -162,7 +162,7 @@ describe("recovery from a snapshot", () => {
             const alien = Buffer.alloc(8192, "x");
             const signed = Buffer.concat([alien, createHash("sha256").update(alien).digest()]);
             const bad: [Buffer | undefined, RegExp][] = [
-                [undefined, /is not there/],
+                [undefined, /does not exist/],
                 [good.subarray(0, good.length - 32), /has no hash at its end/],
                 [good.subarray(0, good.length - 4096), /is damaged/],
                 [damaged, /is damaged/],
@@ -300,7 +300,7 @@ describe("recovery from a snapshot", () => {
         await Cluster.with(OPTIONS, async (cluster) => {
             await cluster.ask(`1 ninth ${NAME}`);
             await cluster.createPods();
-            await cluster.saysUnready(cluster.pod(1), /RECOVERY from ordinal \d is held: .* is not there/);
+            await cluster.saysUnready(cluster.pod(1), /RECOVERY from ordinal \d is held: .* does not exist/);
             await cluster.saysUnready(cluster.pod(0), /until the recovery from ordinal 1 is done/);
             await place(cluster.pod(1), file);
             await assertRestored(cluster, `1 ninth ${NAME}`);

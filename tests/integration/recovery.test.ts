@@ -60,7 +60,7 @@ describe("recovery", () => {
             await cluster.ask("2 second");
             await cluster.objectsTo("2 second");
             await assert.rejects(
-                cluster.waitFor("a second cluster", () => /going on alone/.test(lonely.said), 40),
+                cluster.waitFor("a second cluster", () => /recovering as a cluster of one/.test(lonely.said), 40),
                 /waited 40 s/,
             );
             assert.deepEqual(await cluster.memberList(cluster.pod(0)), before);

@@ -36,7 +36,7 @@ async function allPutBack(cluster: Cluster): Promise<void> {
 
 const areHeld = async (cluster: Cluster) => {
     for (const pod of cluster.pods) {
-        await cluster.saysUnready(pod, /HELD: the volume of \S+ went back in time/);
+        await cluster.saysUnready(pod, /HELD: the volume of \S+ was rolled back/);
     }
 };
 

@@ -242,7 +242,7 @@ describe("auth, step by step", () => {
         assert.match(unknown.said, /cannot tell yet whether auth is on: unreachable/);
         const slow = proves("etcd_ctl() { CTL_ERROR='no answer'; return 1; }");
         assert.deepEqual([slow.out, slow.proof], ["not", undefined]);
-        assert.match(slow.said, /cannot tell yet whether user root accepts its password: no answer/);
+        assert.match(slow.said, /cannot tell yet whether the root user accepts its password: no answer/);
         const wrong = proves("etcd_ctl() { CTL_ERROR='Error: authentication failed, x'; return 1; }");
         assert.deepEqual([wrong.out, wrong.proof], ["not", undefined]);
         assert.match(wrong.said, /does not accept the password in Secret/);
@@ -290,7 +290,7 @@ describe("auth, step by step", () => {
         assert.match(foreign.said, /a user 'mallory'/);
         const root = enables("root\\n", ["version 7"]);
         assert.equal(root.out, "off");
-        assert.match(root.said, /a user 'root' that this program did not make/);
+        assert.match(root.said, /a user 'root' that this program did not create/);
         const blind = enables("", [], "cluster_state_read() { KUBE_ERROR=refused; return 1; }");
         assert.equal(blind.out, "off");
         assert.match(blind.said, /cannot be read: refused/);
@@ -309,6 +309,9 @@ describe("auth, step by step", () => {
         assert.deepEqual(sets(0), ['{"name":"root","password":"a\\"b\\\\c"}', "set"]);
         assert.deepEqual(sets(1), ['{"name":"root","password":"a\\"b\\\\c"}', "not"]);
         assert.equal(shell.file("state/password.json"), undefined);
-        assert.match(shell.file("state/status")!, /etcd does not take the password .*\(refused\)\. It takes 72 bytes/);
+        assert.match(
+            shell.file("state/status")!,
+            /etcd has not accepted the root password .*\(refused\)\. The limit is 72 bytes/,
+        );
     });
 });

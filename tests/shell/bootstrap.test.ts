@@ -296,7 +296,7 @@ describe("recovery, step by step", () => {
         const { said } = unheard.run(
             "etcd_serves() { return 1; }; veto_announce() { KUBE_ERROR=refused; return 1; }; preflight_recovery || true",
         );
-        assert.match(said, /RECOVERY from the data of set-1 waits: it cannot be announced in .*: refused/);
+        assert.match(said, /RECOVERY from the data of set-1 is waiting: it cannot be announced in .*: refused/);
         assert.equal(unheard.file("state/recovery-since"), "held", "its time has not begun");
     });
 
@@ -323,7 +323,7 @@ describe("recovery, step by step", () => {
         const { said } = named().run("etcd_serves() { return 1; }; veto_announce() { :; }; preflight_recovery || true");
         assert.match(
             said,
-            /RECOVERY from the data of set-1 was asked for; it begins once no quorum has turned up to object for 60 s/,
+            /RECOVERY from the data of set-1 was requested; it begins unless a quorum vetoes it within 60 s/,
         );
     });
 
@@ -507,12 +507,12 @@ describe("recovery, step by step", () => {
         const full = shell.run(
             "etcd_serves() { return 1; }; veto_announce() { :; }; volume_test_write() { return 1; }; preflight_recovery || echo waits",
         );
-        assert.match(full.said, /RECOVERY from ordinal 1 is held: the volume of set-1 takes no data/);
+        assert.match(full.said, /RECOVERY from ordinal 1 is held: the volume of set-1 is not writable/);
         const joining = new Shell(LIBRARIES, 1)
             .marker("formed id", "recover-from 1 a")
             .has("data/joining", "0")
             .run("etcd_serves() { return 1; }; veto_announce() { :; }; preflight_recovery || echo waits");
-        assert.match(joining.said, /is held: set-1 was still joining, and its member never had a vote/);
+        assert.match(joining.said, /is held: set-1 was still joining and never became a voter/);
         const right = shell.run(
             "etcd_serves() { return 1; }; veto_announce() { :; }; snapshot_file_problem() { :; }; preflight_recovery || echo waits",
         );
@@ -535,7 +535,7 @@ describe("recovery, step by step", () => {
             new Shell(LIBRARIES, 1)
                 .marker("formed id", `recover-from ${request}`)
                 .run(`preflight_report_waiting '${request}'`).said;
-        assert.match(waits("1 a"), /and it has none/);
+        assert.match(waits("1 a"), /but it has no data/);
         assert.match(waits("0 a"), /until the recovery from ordinal 0/);
         assert.match(waits("1 a f"), /until the recovery from ordinal 1/);
     });

@@ -65,13 +65,13 @@ describe("a leader that writes the marker again", () => {
                     .run(
                         `etcd_http_get() { :; }\ngeneration_has_all_members() { :; }\n${failing("generation_is_superseded")}\n${code}\ncluster_state_read\npublish_reconcile`,
                     );
-                assert.match(said, /writing it again/);
-                return /not written.*/.exec(said)?.[0];
+                assert.match(said, /rewriting it/);
+                return /ConfigMap not updated.*/.exec(said)?.[0];
             };
             assert.deepEqual(["", unwritten("Conflict"), unwritten("Forbidden")].map(complaint), [
                 undefined,
                 undefined,
-                "not written: (Forbidden)",
+                "ConfigMap not updated: (Forbidden)",
             ]);
         });
     }

@@ -42,7 +42,7 @@ describe("a disk with a lower number than it was seen with", () => {
 
     it("is held, and said to take no data only when that is so", () => {
         assert.match(awaits(pod()).said, /HELD: .*'Volume rollback'\.\n$/);
-        assert.match(awaits(pod(), failing("file_flush")).said, /HELD: .* The volume takes no data: mend that first/);
+        assert.match(awaits(pod(), failing("file_flush")).said, /HELD: .* The volume is not writable: fix that/);
     });
 
     it("is not held once its data is void, or a snapshot is to take its place", () => {

@@ -190,7 +190,10 @@ describe("before etcd starts on data", () => {
         const held = awaits("", named("recover-from 1 b"));
         assert.equal(held.out, "waits");
         assert.equal(held.void, undefined);
-        assert.match(held.said, /HELD: ConfigMap marker says that the cluster lives on from another disk/);
+        assert.match(
+            held.said,
+            /HELD: ConfigMap marker says that the cluster was recovered from another member's disk/,
+        );
         assert.equal(awaits("", named()).out, "goes on", "a line of the marker alone does not");
         assert.equal(awaits("", named().has("state/fenced")).out, "waits", "etcd was ended for it");
         assert.equal(awaits("", member("formed c1").has("state/fenced")).out, "goes on", "it was corrected");
@@ -238,7 +241,7 @@ describe("before etcd starts on data", () => {
         assert.equal(held.out, "waits");
         assert.match(
             held.said,
-            /HELD: the cluster lives on from another disk .*; now ConfigMap marker .* cannot be read/,
+            /HELD: the cluster was recovered from another member's disk, .*; now ConfigMap marker .* cannot be read/,
         );
     });
 
@@ -318,7 +321,10 @@ describe("a disk that went back in time", () => {
     it("waits otherwise, and says what a person can do", () => {
         const waits = awaits("", disk(4, "epoch-0 a0 5"));
         assert.deepEqual([waits.out.at(-1), waits.void, waits.epoch], ["waits", undefined, "4"]);
-        assert.match(waits.said, /HELD: the volume of set-0 went back in time: it is at epoch 4, and was seen at 5\./);
+        assert.match(
+            waits.said,
+            /HELD: the volume of set-0 was rolled back: it is at epoch 4 but was last seen at 5\./,
+        );
     });
 
     it("is taken as it is by a word that came after it was held", () => {
@@ -333,7 +339,7 @@ describe("a disk that went back in time", () => {
         assert.deepEqual([later.out.at(-1), later.held], ["waits", "a0 4 6 new"], "it was held for something else");
         const readOnly = awaits("file_write_durable() { return 1; }", disk(4, "epoch-0 a0 5", "accept-volumes new"));
         assert.equal(readOnly.out.at(-1), "waits", "nobody knows whether that word is new");
-        assert.match(readOnly.said, /The volume takes no data: mend that first/);
+        assert.match(readOnly.said, /The volume is not writable: fix that/);
         const unread = awaits("", member("formed c1", "epoch-0 a0 5").has("data/epoch", "4"));
         assert.equal(unread.held, undefined, "nor which word there is, where the request was not read");
     });

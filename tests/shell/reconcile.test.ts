@@ -149,7 +149,7 @@ describe("a round of duties", () => {
         assert.equal(tells(), "");
         assert.equal(tells("recover-from 1 a"), "", "it goes on");
         const snapshot = tells("recover-from 1 a f", "recovered 1 a f");
-        assert.match(snapshot, / take it out before you name an ordinal/);
+        assert.match(snapshot, / unset it before you choose an ordinal/);
         assert.doesNotMatch(snapshot, /replace/, "it would take the place of newer data");
         for (const over of ["recovered 1 a", "recovery-refused 1 a"]) {
             assert.match(
@@ -184,8 +184,8 @@ describe("a round of duties", () => {
             return shell.file("state/status") ?? "";
         };
         const down = says("STS_REPLICAS=1", peers("a1", "a2"));
-        assert.match(down, /3 of the cluster's members may vote, and StatefulSet set asks for 1/);
-        assert.match(down, /Nothing is lost\. Scale up again.*--replicas=3/);
+        assert.match(down, /the cluster has 3 members, but StatefulSet set was scaled to 1/);
+        assert.match(down, /No data is lost\. Scale up again.*--replicas=3/);
         assert.doesNotMatch(down, /No leader/);
         assert.match(says("STS_REPLICAS=1", peers("a0", "a1", "a2")), /--replicas=3/, "some versions count themselves");
         const lost = /fewer than a quorum.*No leader/;

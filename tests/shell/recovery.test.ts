@@ -79,7 +79,7 @@ describe("a recovery that was refused after etcd had started alone", () => {
             `etcd_ask_others() { :; }\n${failing("etcd_http_get")}\nsleep() { exit 1; }\nfence_confirm_recovery`,
         );
         assert.deepEqual([out, status], [[], 0]);
-        assert.match(said, /^.* was refused, and a quorum serves.*\n$/);
+        assert.match(said, /^.* was refused and a quorum is serving.*\n$/);
         assert.deepEqual([shell.file("data/set-aside/db"), shell.file("data/recovering")], ["old", undefined]);
     });
 

@@ -20,7 +20,7 @@ describe("a snapshot's file", () => {
     });
 
     it("cannot when it is not there, cut short, a mere database, damaged, or nothing that etcd can read", () => {
-        assert.equal(problem(null).why, "f is not there");
+        assert.equal(problem(null).why, "f does not exist");
         const part = /f has no hash at its end: it is only a part of a snapshot, or none/;
         assert.match(problem(WHOLE.subarray(0, 2000)).why, part);
         assert.match(problem(CONTENT).why, part);
@@ -67,7 +67,7 @@ describe("a snapshot's file", () => {
             return shell.run(`${given}\nsnapshot_file_problem f`).out.join();
         };
         assert.equal(lacks(NEEDED), "");
-        assert.match(lacks(NEEDED - 1), /the volume lacks 1 MB to restore .*f beside the data that is there/);
+        assert.match(lacks(NEEDED - 1), /the volume lacks 1 MB to restore .*f beside the existing data/);
         assert.equal(lacks(NEEDED - 100, 100), "");
         assert.match(lacks(NEEDED - 101, 100), /lacks/);
     });

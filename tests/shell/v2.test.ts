@@ -52,14 +52,14 @@ describe("auth of the API of version 2", () => {
         assert.equal(proves({ word: "before" }).out, "PUT users/root, PUT enable, proven");
         const wrong = proves({ word: "another" });
         assert.equal(wrong.out, "not");
-        assert.match(wrong.status, /^NOT READY: user root of the v2 API does not accept the password/);
+        assert.match(wrong.status, /^NOT READY: the v2 API's root user does not accept the password/);
     });
 
     it("lets nobody in who was made while it was off", () => {
         const users = ',{"user":"mallory","roles":[{"role":"root"}]}';
         const found = proves({ auth: "off", users });
         assert.equal(found.out, "not");
-        assert.match(found.status, /a user 'mallory' that this program did not make/);
+        assert.match(found.status, /a user 'mallory' that this program did not create/);
         assert.equal(proves({ guest: "yes", users }).out, ALL, "of a cluster that had auth before");
     });
 });

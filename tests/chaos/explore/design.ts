@@ -80,7 +80,7 @@ export function byDesign({ history, statuses, holds }: Rest): string | undefined
         return DISKS_GONE;
     }
     // Who was scaled away may have left after the last list that was seen.
-    if (statuses.length > 0 && statuses.every((line) => /HELD: the volume of \S+ went back in time/.test(line))) {
+    if (statuses.length > 0 && statuses.every((line) => /HELD: the volume of \S+ was rolled back/.test(line))) {
         return DISKS_GONE;
     }
     if (/^0: .* has no leader; .*'No leader'/m.test(said) && wasKilledAsLastOfTwo(history)) {
@@ -89,7 +89,7 @@ export function byDesign({ history, statuses, holds }: Rest): string | undefined
     if (/ has no leader; .*'No leader'/.test(said) && wereKilledAtRemoval(history, whole)) {
         return REMOVAL_FORGOTTEN;
     }
-    const [, life] = /lives on from another disk \(([^,]*),/.exec(said) ?? [];
+    const [, life] = /recovered from another member's disk \(([^,]*),/.exec(said) ?? [];
     if (life && history.markerChanged && !history.disks.some((disk) => disk.life === life)) {
         return HELD_FOR_NONE;
     }

@@ -67,7 +67,7 @@ async function excuse({ objects, history }: World, disk: PutBack): Promise<void>
 
 function isUnlooked(world: World, { pod, member, epoch }: PutBack): boolean {
     const file = (name: string) => world.pod(pod).file(name);
-    const isHeld = file("data/held") !== "" || /went back in time/.test(file("state/status"));
+    const isHeld = file("data/held") !== "" || /was rolled back/.test(file("state/status"));
     const found = notes(world, pod);
     return found.member === member && found.epoch === epoch && !isHeld;
 }

@@ -66,7 +66,7 @@ export const REVERTED: readonly Reverted[] = [
             only("member/recovery/recovery.sh", "recovery_claim", `if [ -e "$DATA_ROOT/unnoted" ]; then return 0; fi`),
             [
                 "member/recovery/recovery.sh",
-                `if [ "$life" != "$(generation_current)" ] && [ "$life" != "$(request_pending)" ] && [ -n "$(cluster_state_get formed)" ]; then`,
+                `if [ "$generation" != "$(generation_current)" ] && [ "$generation" != "$(request_pending)" ] && [ -n "$(cluster_state_get formed)" ]; then`,
                 "if false; then",
             ],
         ],

@@ -16,7 +16,7 @@ const BOUND = 150;
 
 /** Does it, and tells how it ended; nothing when there is neither a disk nor a snapshot. */
 export async function takeWayOut(world: World): Promise<Health | undefined> {
-    const isHeld = statusesOf(world).some((line) => /HELD: the volume of .* went back in time/.test(line));
+    const isHeld = statusesOf(world).some((line) => /HELD: the volume of .* was rolled back/.test(line));
     // Either way is one; which is taken follows from the sequence.
     if (isHeld && world.history.rolledBack.length % 2 === 1) {
         await acceptVolumes(world);

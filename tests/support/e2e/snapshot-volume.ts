@@ -14,7 +14,7 @@ export const NEEDED = 502;
 
 /** Puts the file there, if any, and old data; `free`: KB that are not taken; `aside`: KB that were set aside earlier, if anything was. */
 export function volume(file: Buffer | null = WHOLE, free = 1000, aside?: number): { shell: Shell; given: string } {
-    const shell = new Shell(["start"], 1).has("data/default.etcd/db", "old");
+    const shell = new Shell(["member/start"], 1).has("data/default.etcd/db", "old");
     if (file) {
         place(shell, file);
     }

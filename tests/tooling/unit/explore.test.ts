@@ -408,7 +408,7 @@ describe("a state that a person must end", () => {
     });
 
     it("is one where all that are wanted were put back, whoever else may still be in the last list", () => {
-        const held = "HELD: the volume of set-0 went back in time";
+        const held = "HELD: the volume of set-0 was rolled back";
         assert.match(rest([held], ["m0", "m1", "m2"]) ?? "", /put back/);
         assert.equal(rest([held, "member m1 is up"], ["m0", "m1", "m2"]), undefined);
     });

@@ -82,7 +82,7 @@ export const COMING_BACK: Case[] = [
                 await describes(
                     world,
                     ordinal,
-                    /no leader; fewer than a quorum.*see docs\/troubleshooting.md, 'No leader'/,
+                    /no leader; fewer than a quorum.*See docs\/troubleshooting.md, 'No leader'/,
                 );
             }
             for (const ordinal of [0, 2, 4]) {

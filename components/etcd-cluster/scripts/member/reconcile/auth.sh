@@ -1,17 +1,16 @@
 #!/bin/sh
-# Auth is on, with our password, or this pod is not Ready; but for a cluster that is being taken over. Any number of
-# pods may run this at once.
-# The proof is made once per start of etcd and content of the Secret, because a login costs a tenth of a second of CPU (bcrypt).
+# Keeps a pod unready until auth is on with the root password from the Secret, except during an adoption. Safe to run on several
+# pods at once. Auth is verified once per etcd start and Secret content, because a login costs 0.1 s of CPU (bcrypt).
 #
 # Sets: no globals
 
-# auth_verify: succeeds, and leaves the proof for the readiness probe, when a read without a login is refused and a login
-# with our password works. Turns auth on where it is off, and rotates the password when the Secret has a new one. Meanwhile the
-# proof of before stands: etcd is no less closed, and no Secret, however wrong, makes members unready that serve.
+# auth_verify: succeeds, and writes auth-verified for the readiness probe, when an anonymous read is refused and root can log in.
+# Enables auth or rotates the password if needed. An earlier result stays in place meanwhile: etcd is still protected, and a wrong
+# Secret must not make serving members unready.
 auth_verify() {
     local secret
     if ! secret=$(sha256sum "$PASSWORD_FILE"); then
-        log_status "NOT READY: the Secret with the password of user root, $SET_NAME-root-password or the one that rootPasswordSecret names, has no key 'password'"
+        log_status "NOT READY: the Secret with the root password ($SET_NAME-root-password, or the one that rootPasswordSecret names) has no key 'password'"
         return 1
     fi
     file_first_line "$STATE_DIR/auth-verified"
@@ -34,40 +33,39 @@ auth_verify() {
             return 1
             ;;
     esac
-    # The proof makes the pod Ready, so it waits for that. Turning auth on must not.
+    # auth-verified makes the pod Ready, so it waits for reachability. Enabling auth must not wait.
     if ! address_is_reachable; then return 1; fi
     if ! etcd_ctl "$LOCAL_CLIENT_URL" get --limit=1 --keys-only / >/dev/null; then
         case $CTL_ERROR in
             *'authentication failed'*) ;;
             *)
-                log_status "NOT READY: cannot tell yet whether user root accepts its password: $CTL_ERROR"
+                log_status "NOT READY: cannot tell yet whether the root user accepts its password: $CTL_ERROR"
                 return 1
                 ;;
         esac
         if auth_rotate_password; then return 1; fi
-        log_status "NOT READY: auth is on, but user root does not accept the password in Secret $SET_NAME-root-password, or the one that rootPasswordSecret names ($CTL_ERROR). The data is safe. Restore the password that the cluster knows; see docs/troubleshooting.md, 'Wrong root password'."
+        log_status "NOT READY: auth is on, but the root user does not accept the password in Secret $SET_NAME-root-password, or the one that rootPasswordSecret names ($CTL_ERROR). The data is safe. Restore the password that the cluster knows. See docs/troubleshooting.md, 'Wrong root password'."
         return 1
     fi
     if ! v2_verify_auth; then return 1; fi
     file_write "$STATE_DIR/auth-verified" "$secret"
-    log 'auth is on: a read without a login is refused, and user root logs in'
+    log 'auth is on: anonymous reads are refused and root can log in'
 }
 
-# auth_rotate_password: where the password before this one, if the Secret has it, still opens etcd, user root gets the new one. Any number
-# of pods may do that at once, and again after a kill: it is one change in etcd. A pod whose Secret is not the new one yet has
-# nothing that opens, and so cannot turn it back.
+# auth_rotate_password: sets the new root password if the Secret's previous password still works. This is a single etcd write, so
+# it is safe to run concurrently or again after a kill. A pod with a stale Secret has no working password and cannot revert it.
 auth_rotate_password() {
     local previous="$SECRETS_DIR/root-password/previous"
     if [ ! -e "$previous" ]; then return 1; fi
-    # etcdctl would take it up to there, and the rest would be lost.
+    # etcdctl would truncate the password at the first space.
     case $(cat "$PASSWORD_FILE") in
         *' '*) return 1 ;;
     esac
     etcd_ctl_with_password "$previous" "$LOCAL_CLIENT_URL" user passwd root --interactive=false <"$PASSWORD_FILE" >/dev/null || return 1
-    log 'user root has the new password of the Secret; the one before it opens nothing any more'
+    log 'the root user has the new password from the Secret; the previous password is invalid'
 }
 
-# auth_anonymous_read: prints allowed, refused, or unknown.
+# auth_anonymous_read: prints allowed, refused or unknown.
 auth_anonymous_read() {
     if timeout 9 etcdctl --endpoints="$LOCAL_CLIENT_URL" --dial-timeout=2s --command-timeout=5s \
         get --limit=1 --keys-only / >/dev/null 2>"$STATE_DIR/ctl-error.$$"; then
@@ -80,15 +78,15 @@ auth_anonymous_read() {
     fi
 }
 
-# auth_enable: root user, root role, auth; each step is harmless when another pod has done it already. The marker says that the
-# program was about to make user root: one that was there before belongs to somebody else.
+# auth_enable: creates the root user and role and enables auth; each step is idempotent. The cluster-state ConfigMap records the
+# intent to create the root user first, so a root user without that record was created by someone else.
 auth_enable() {
     local users foreign root
     if ! users=$(etcd_ctl "$LOCAL_CLIENT_URL" user list); then return 1; fi
     foreign=$(printf '%s\n' "$users" | auth_unknown_user)
     root=$(printf '%s\n' "$users" | grep -x root || true)
     if [ -n "$foreign" ]; then
-        log_status "NOT READY: auth is off and there is a user '$foreign' that this program did not make. Nothing was changed. Find out who made it; if it belongs here, finish with 'etcdctl auth enable', else delete it. See docs/troubleshooting.md, 'Unknown users'."
+        log_status "NOT READY: auth is off and there is a user '$foreign' that this program did not create. Nothing was changed. Find out who created it. If it is legitimate, run 'etcdctl auth enable'; otherwise delete it. See docs/troubleshooting.md, 'Unknown users'."
         return 1
     fi
     if ! cluster_state_read; then
@@ -97,7 +95,7 @@ auth_enable() {
     fi
     if [ -z "$(cluster_state_get root)" ]; then
         if [ -n "$root" ]; then
-            log_status "NOT READY: auth is off and there is a user 'root' that this program did not make. Nothing was changed. Find out who made it; then 'etcdctl user delete root', or finish with 'etcdctl auth enable' if its password is the one in Secret $SET_NAME-root-password, or the one that rootPasswordSecret names. See docs/troubleshooting.md, 'Unknown users'."
+            log_status "NOT READY: auth is off and there is a user 'root' that this program did not create. Nothing was changed. Find out who created it. Then run 'etcdctl user delete root', or run 'etcdctl auth enable' if it has the password in Secret $SET_NAME-root-password (or the one that rootPasswordSecret names). See docs/troubleshooting.md, 'Unknown users'."
             return 1
         fi
         cluster_state_set root made "$(cluster_state_get version)" || return 1
@@ -109,8 +107,8 @@ auth_enable() {
     etcd_ctl "$LOCAL_CLIENT_URL" auth enable >/dev/null || log "auth enable: $CTL_ERROR"
 }
 
-# auth_unknown_user: prints the first user of standard input who is neither root nor an application of ours, which has a role of its own name; see
-# clients.sh.
+# auth_unknown_user: prints the first user on stdin that is neither root nor a managed client, which has the role client:NAME (see
+# rollout/clients.sh).
 auth_unknown_user() {
     local user
     while IFS= read -r user; do
@@ -127,8 +125,8 @@ auth_unknown_user() {
     done
 }
 
-# auth_set_password add|changepw: user root gets the password of the Secret. etcdctl would read a new password up to its first
-# space, or take it as an argument for all to see; etcd's JSON gateway takes it whole, from a file in memory.
+# auth_set_password add|changepw: sets the root password from the Secret. etcdctl would truncate it at a space or expose it as an
+# argument, so it is posted to etcd's JSON gateway from an in-memory file.
 auth_set_password() {
     local body="$STATE_DIR/password.json" result=0
     (
@@ -138,7 +136,7 @@ auth_set_password() {
     timeout 5 wget -q -O /dev/null --post-file="$body" "$LOCAL_CLIENT_URL/v3/auth/user/$1" 2>"$STATE_DIR/ctl-error.$$" || result=1
     rm -f "$body"
     if [ "$result" = 1 ]; then
-        log_status "NOT READY: etcd does not take the password of user root yet ($(etcd_ctl_error)). It takes 72 bytes at most; $(wc -c <"$PASSWORD_FILE") are in the Secret."
+        log_status "NOT READY: etcd has not accepted the root password yet ($(etcd_ctl_error)). The limit is 72 bytes; the password in the Secret has $(wc -c <"$PASSWORD_FILE")."
     fi
     return "$result"
 }

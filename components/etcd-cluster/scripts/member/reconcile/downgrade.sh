@@ -1,38 +1,37 @@
 #!/bin/sh
-# The way back to the minor before, which etcd has since 3.6: it brings the data into the older form first, while the newer version still
-# runs. A duty of a running etcd, and what the rollout waits for.
+# Downgrade to the previous minor version (etcd 3.6 and later). etcd first converts its data while the newer version still runs.
 #
-# Pulumi's request has the minor that is wanted. Members do this, not the rollout, whose image already is the older one. For the rollout
-# they write into the marker: storage-N, which minor can read the data of that ordinal, and downgrade, which minor etcd was asked to go back
-# to, or `not begun: ` and why.
+# The request ConfigMap names the desired minor. Members drive the downgrade because the rollout Job already has the older image.
+# They report to the Job through the cluster-state ConfigMap: `storage-N` is the minor that can read ordinal N's data, and
+# `downgrade` is the target minor, or `not begun: ` and the reason.
 #
 # Sets: no globals
 
-# downgrade_reconcile: one look, with a marker just read. While an older minor is wanted the rollout waits for what is told here.
+# downgrade_reconcile: one step. While an older minor is desired, the rollout waits for what this publishes.
 downgrade_reconcile() {
-    local wanted server cluster
-    wanted=$(cluster_state_get etcd-minor)
-    if [ -z "$wanted" ] || ! etcd_http_get "$LOCAL_CLIENT_URL/version" >"$STATE_DIR/versions.$$"; then return 0; fi
+    local desired server cluster
+    desired=$(cluster_state_get etcd-minor)
+    if [ -z "$desired" ] || ! etcd_http_get "$LOCAL_CLIENT_URL/version" >"$STATE_DIR/versions.$$"; then return 0; fi
     server=$(downgrade_reported_minor etcdserver)
     cluster=$(downgrade_reported_minor etcdcluster)
-    if text_is_older_minor "$wanted" "$server"; then
+    if text_is_older_minor "$desired" "$server"; then
         round_poll_soon
-        if [ "$IS_LEADER" = 1 ] && [ "$cluster" != "$wanted" ]; then downgrade_enable "$wanted"; fi
+        if [ "$IS_LEADER" = 1 ] && [ "$cluster" != "$desired" ]; then downgrade_enable "$desired"; fi
         cluster_state_set_if_changed "storage-$ORDINAL" "$(downgrade_reported_minor storage)"
     else
-        # The etcdctl of an older minor may have no such command, and the leader may be of one.
-        if [ "$server" = "$wanted" ]; then downgrade_cancel "$cluster" "$wanted"; fi
+        # Not left to the leader, which may run an older minor whose etcdctl lacks this command.
+        if [ "$server" = "$desired" ]; then downgrade_cancel "$cluster" "$desired"; fi
         cluster_state_set_if_changed "storage-$ORDINAL" ''
     fi
-    if text_is_older_minor "$server" 3.6; then v2_publish "$wanted"; else cluster_state_set_if_changed "v2-$ORDINAL" ''; fi
+    if text_is_older_minor "$server" 3.6; then v2_publish "$desired"; else cluster_state_set_if_changed "v2-$ORDINAL" ''; fi
 }
 
-# downgrade_reported_minor KEY: one of the versions that etcd has just told, as 3.6.
+# downgrade_reported_minor KEY: prints the minor, such as 3.6, of that field in etcd's last /version response.
 downgrade_reported_minor() {
     sed -n "s/.*\"$1\":\"\([0-9]*[.][0-9]*\)[.].*/\1/p" "$STATE_DIR/versions.$$"
 }
 
-# downgrade_enable MINOR: etcd is asked until it agrees, and says why it does not.
+# downgrade_enable MINOR: asks etcd to start the downgrade, and publishes the reason if etcd refuses.
 downgrade_enable() {
     if [ "$(cluster_state_get downgrade)" = "$1" ]; then return 0; fi
     if ! etcd_ctl "$LOCAL_CLIENT_URL" downgrade enable "$1" >/dev/null; then
@@ -44,18 +43,18 @@ downgrade_enable() {
                 ;;
         esac
     fi
-    log "etcd brings its data into the form of $1"
+    log "etcd is converting its data to the $1 format"
     cluster_state_set_if_changed downgrade "$1"
 }
 
-# downgrade_cancel CLUSTER WANTED: nobody wants an older minor any more, or all have it. One that was begun and taken back must be called off, or etcd
-# brings the cluster to the older version and leaves it there. etcd does not tell whether there is one, and may fail to end it without a word:
-# so it is asked for as long as the cluster is older than it should be, also while an upgrade is half way.
+# downgrade_cancel CLUSTER DESIRED: cleans up after a finished or withdrawn downgrade. A withdrawn one must be cancelled, or etcd
+# leaves the cluster at the older version. etcd does not report whether one is in progress, and may silently fail to cancel it. So
+# the cancellation is repeated while the cluster version is below DESIRED, even in the middle of an upgrade.
 downgrade_cancel() {
     if text_is_older_minor "$1" "$2"; then
         if ! round_is_my_turn || ! clock_every 60 end-downgrade; then return 0; fi
     elif [ "$IS_LEADER" != 1 ]; then
-        # Half way down the others still need to know.
+        # In the middle of a downgrade the other members still need the key.
         return 0
     elif ! text_is_older_minor "$(cluster_state_get downgrade)" "$2"; then
         cluster_state_set_if_changed downgrade ''

@@ -1,15 +1,14 @@
 #!/bin/sh
-# What a pod with data tells the formation marker: that the cluster exists, and what else the marker must know of it. Duties of a
-# running etcd.
+# Publishes to the cluster-state ConfigMap that the cluster exists, with its ID and recovery generation, and repairs those keys.
 #
 # Sets: no globals
 
-# publish_bootstrapped: a leader has been seen, so the cluster exists: from now on nobody may ever use `new`. The API server is
-# needed once per disk; after that the marker is only looked at again once per start of etcd, and while it names another life.
+# publish_bootstrapped: records that the cluster has had a leader, so that no pod ever bootstraps it again. The API server is
+# required once per disk. After that the ConfigMap is checked once per etcd start, and while it names another generation.
 publish_bootstrapped() {
-    # Whoever could not log in yet does not know its cluster, and the marker then has no ID to tell lives apart by.
+    # A member that cannot log in yet lacks the cluster ID, which the ConfigMap needs to tell generations apart.
     if [ -e "$STATE_DIR/cluster-state-seen" ] && [ -e "$DATA_ROOT/cluster-id" ]; then return 0; fi
-    # In a cluster that has just formed the leader writes it, and is sooner done when it is not asked for meanwhile.
+    # Right after bootstrap the leader writes the ConfigMap, and finishes sooner if the followers do not poll meanwhile.
     if [ ! -e "$DATA_ROOT/formed" ] && [ "$IS_LEADER" != 1 ] && [ "$ROUNDS" -lt 3 ]; then return 1; fi
     if [ -e "$DATA_ROOT/formed" ] && [ ! -e "$STATE_DIR/mismatch-since" ] && ! clock_every 15 publish-bootstrap; then return 0; fi
     disk_record_cluster_id || return 1
@@ -17,7 +16,7 @@ publish_bootstrapped() {
         kube_remember_statefulset
         recovery_publish && generation_reconcile || return 1
         if [ -n "$(cluster_state_get formed)" ] || { round_is_my_turn && generation_publish; }; then
-            # A new disk has nothing new to see for a while. After a restart there may be a recovery to object to.
+            # A new disk can postpone its first poll. After a restart there may be a recovery to veto.
             if [ ! -e "$DATA_ROOT/formed" ]; then clock_every 0 poll || true; fi
             file_write_durable "$DATA_ROOT/formed" yes
             file_write "$STATE_DIR/cluster-state-seen" yes
@@ -27,17 +26,17 @@ publish_bootstrapped() {
     fi
     if [ -e "$DATA_ROOT/formed" ]; then return 0; fi
     if ! round_is_my_turn || kube_is_conflict; then return 1; fi
-    log_status "WAITING: the cluster has formed, but ConfigMap $MARKER_NAME cannot be written: $KUBE_ERROR"
+    log_status "WAITING: the cluster is bootstrapped, but ConfigMap $MARKER_NAME cannot be written: $KUBE_ERROR"
     return 1
 }
 
-# publish_reconcile: with a marker just read. Every voter looks at it now and then, so that whoever leads next has watched it as well. The leader
-# writes: one that was emptied, made anew, or changed by hand under the living cluster is told again, as without it no lost disk would heal.
+# publish_reconcile: runs on every voter after a poll, so that the next leader has watched the ConfigMap too. The leader rewrites
+# a ConfigMap that was emptied, recreated or edited, because a member that loses its disk cannot rejoin without it.
 publish_reconcile() {
     if [ -z "$(cluster_state_get formed)" ]; then
         if [ "$IS_LEADER" = 1 ] && etcd_has_quorum; then
-            log "ConfigMap $MARKER_NAME no longer says that the cluster has formed; writing it again"
-            generation_publish || kube_is_conflict || log "not written: $KUBE_ERROR"
+            log "ConfigMap $MARKER_NAME has lost the record that the cluster exists; rewriting it"
+            generation_publish || kube_is_conflict || log "ConfigMap not updated: $KUBE_ERROR"
         fi
         return 0
     fi
@@ -55,7 +54,7 @@ publish_reconcile() {
     publish_record_agreement
 }
 
-# publish_check_as_follower: what a follower does with it. The leader may not reach the API server, and would never learn that the cluster lives on without it.
+# publish_check_as_follower: the follower's generation check. A leader cut off from the API server would never notice a recovery.
 publish_check_as_follower() {
     if ! generation_differs; then
         publish_record_agreement
@@ -64,28 +63,29 @@ publish_check_as_follower() {
     fi
 }
 
-# publish_record_agreement: the marker just read names the life that is here.
+# publish_record_agreement: records when the ConfigMap last named this disk's generation.
 publish_record_agreement() {
     file_write "$STATE_DIR/cluster-state-agreed" "$(clock_now)"
 }
 
-# publish_correct_cluster_id: the marker just read does not contradict our life, but does not name our cluster, since it was told when etcd did not say, or by
-# a member that was held; or it is of before our recovery. Who joined by it then took itself for one of the life before: see generation_adopt.
+# publish_correct_cluster_id: completes a ConfigMap that does not contradict this generation but lacks its cluster ID or its name.
+# It was written before etcd reported the ID, by a fenced member, or before the recovery. Members that joined since then assumed
+# the previous generation; see generation_adopt.
 publish_correct_cluster_id() {
-    local id life data
+    local id generation data
     id=$(file_read "$DATA_ROOT/cluster-id")
-    life=$(disk_generation)
-    if [ -z "$id" ] || { [ "$(cluster_state_get formed)" = "$id" ] && [ "$(cluster_state_get recovered)" = "$life" ]; } || ! etcd_has_quorum; then return 0; fi
+    generation=$(disk_generation)
+    if [ -z "$id" ] || { [ "$(cluster_state_get formed)" = "$id" ] && [ "$(cluster_state_get recovered)" = "$generation" ]; } || ! etcd_has_quorum; then return 0; fi
     data="\"formed\":\"$id\""
-    if [ -n "$life" ]; then
+    if [ -n "$generation" ]; then
         etcd_read_members "$LOCAL_CLIENT_URL" || return 0
-        data="$data,\"recovered\":\"$life\",\"recovered-members\":\"$life|$(cluster_state_get recovered):$(printf '%s\n' "$LIST" | awk -F , '{ printf " %s", $1 }')\""
+        data="$data,\"recovered\":\"$generation\",\"recovered-members\":\"$generation|$(cluster_state_get recovered):$(printf '%s\n' "$LIST" | awk -F , '{ printf " %s", $1 }')\""
     fi
     cluster_state_compare_and_set "$data" || true
 }
 
-# publish_has_data: a pod that has data but no leader says so in a marker that knows nothing of the cluster (a fresh one,
-# beside volumes that were kept), so that nobody forms a second cluster and everybody can say what they wait for.
+# publish_has_data: a pod with data but no leader reports that to a ConfigMap that knows no cluster (a new one beside retained
+# volumes). This prevents a second bootstrap and lets the other pods say what they are waiting for.
 publish_has_data() {
     clock_every 15 publish-data || return 0
     if cluster_state_read && [ -z "$(cluster_state_get formed)" ]; then

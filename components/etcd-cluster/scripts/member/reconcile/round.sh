@@ -3,13 +3,13 @@
 #
 # Sets: no globals
 
-# round_is_my_turn: whether this member is to do what one member does for all: the leader at once, the others when it has had time for it. All at
-# the same time would only keep the processors busy, and each other from writing.
+# round_is_my_turn: whether this member should do a cluster-wide task: the leader at once, followers after it has had time to. If
+# all members acted together they would waste CPU and conflict with each other's writes.
 round_is_my_turn() {
     [ "$IS_LEADER" = 1 ] || [ "$ROUNDS" -gt 10 ]
 }
 
-# round_poll_soon: at the next round.
+# round_poll_soon: makes the next round poll the API server.
 round_poll_soon() {
     rm -f "$STATE_DIR/last-poll"
 }

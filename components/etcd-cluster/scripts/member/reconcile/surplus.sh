@@ -1,21 +1,20 @@
 #!/bin/sh
-# The member list follows the StatefulSet: members that nobody wants and that do not leave by themselves are removed. A duty of every
-# wanted member, of the leader first.
+# Removes surplus members (ordinals at or above the StatefulSet's replicas) that do not leave by themselves. Every desired member
+# does this, the leader first.
 #
-# Once the controller has settled, a pod that is not wanted is being deleted, and dies whatever it wants. One that dies as a voter
-# makes the quorum smaller, so nobody waits for it for long: not for one that does not serve, whatever the reason, and not for one
-# that still does.
+# Once the StatefulSet controller has settled, a surplus pod is being deleted and will stop regardless. If it stops as a voter it
+# still counts toward the quorum, so its grace period is short, whether or not it is serving.
 #
 # Sets: no globals
 
-# surplus_reconcile: one step, where the StatefulSet was read in this round; fails while members beyond its replicas are in the list.
+# surplus_reconcile: one step, if this round read the StatefulSet. Fails while the member list has surplus members.
 surplus_reconcile() {
     if [ "$STS_SEEN" = yes ]; then surplus_remove_next; fi
     [ ! -e "$STATE_DIR/surplus" ]
 }
 
-# surplus_remove_next: reads the list, and takes out whose turn it is, if it has had time to leave. The file beyond notes since when
-# anybody is there, and who was the next one to go at the last look.
+# surplus_remove_next: removes the next surplus member if it has had time to leave. The file `surplus` records since when there
+# have been any, and which one was next at the previous poll.
 surplus_remove_next() {
     local since='' state='' id=''
     kube_remember_statefulset
@@ -35,22 +34,22 @@ surplus_remove_next() {
     if ! clock_is_valid "$since"; then since=$(clock_now); fi
     file_write "$STATE_DIR/surplus" "$since $LEAVER_STATE $LEAVER_ID"
     if ! surplus_grace_is_over "$since" "$state $id"; then return 0; fi
-    # Scaled up again meanwhile?
+    # The StatefulSet may have been scaled up again in the meantime.
     if ! kube_read_statefulset || [ "$STS_LIVE" != yes ] || [ "$LEAVER" -lt "$STS_REPLICAS" ]; then return 0; fi
-    log "member $LEAVER_ID of $SET_NAME-$LEAVER is not wanted (replicas $STS_REPLICAS), and has not left"
+    log "member $LEAVER_ID of $SET_NAME-$LEAVER is surplus (replicas: $STS_REPLICAS) and has not left"
     membership_remove "$LOCAL_CLIENT_URL" "$LEAVER_ID" || log "not removed: $CTL_ERROR"
 }
 
-# surplus_recently_absent: whether nobody was beyond these very replicas when the list was last read, less than a minute ago. To read it takes a
-# login, a tenth of a second of CPU, and mostly who is beyond came there by other replicas.
+# surplus_recently_absent: whether a check in the last minute found no surplus member at this replica count. Reading the member
+# list costs a login (0.1 s of CPU), and members rarely become surplus unless the replica count changes.
 surplus_recently_absent() {
     local at='' replicas=''
     if [ -e "$STATE_DIR/no-surplus" ]; then read -r at replicas <"$STATE_DIR/no-surplus"; fi
     [ "$replicas" = "$STS_REPLICAS" ] && clock_is_valid "$at" && ! clock_elapsed "$at" 60
 }
 
-# surplus_grace_is_over SINCE BEFORE: whether the next one to go, which was in that state at the look before, is not waited for any longer. One
-# that does not serve must not have done so at two looks. Others than the leader act when it does not: it may not be able to log in.
+# surplus_grace_is_over SINCE PREVIOUS: whether to stop waiting for the next member, whose state at the last poll was PREVIOUS. A
+# member counts as silent only after two polls. Followers act after a delay, in case the leader cannot log in.
 surplus_grace_is_over() {
     local grace=0
     if [ "$IS_LEADER" != 1 ]; then grace=12; fi

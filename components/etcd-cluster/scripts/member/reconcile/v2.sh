@@ -1,23 +1,22 @@
 #!/bin/sh
 # shellcheck disable=SC2034 # other modules read these globals
-# The API of version 2, which etcd 3.4 and 3.5 still serve where somebody wants it (ETCD_ENABLE_V2). It has a store, users and an auth of its
-# own.
+# The v2 API, which etcd 3.4 and 3.5 serve if ETCD_ENABLE_V2 is set. It has its own store, users and auth.
 #
-# Its auth is on before a pod is Ready, with the same password for user root, and is proven like that of version 3. Since 3.6 etcd does not
-# start beside data of it, so members that have served it look at their own before they are upgraded, and the rollout reads what they found:
+# v2 auth is enabled with the same root password and verified before the pod is Ready. etcd 3.6 does not start on v2 data, so a
+# member that has served v2 checks its data before an upgrade and reports to the rollout Job through the cluster-state ConfigMap:
 #
-#   v2-N in the marker   means
-#   nothing              that member has never served it
-#   served               it takes writes, which etcd 3.6 would end of
-#   unchecked            it did, and looks as soon as a newer etcd is wanted
-#   unreadable           it has looked, and could not tell
-#   none                 it has looked, and found none
-#   anything else        what it has found
+#   v2-N            meaning
+#   empty           the member has never served v2
+#   served          it accepts v2 writes, which would make etcd 3.6 exit
+#   unchecked       it has served v2, and checks its data once a newer etcd is desired
+#   unreadable      the check failed
+#   none            the check found no v2 data
+#   anything else   what the check found
 #
 # Sets: ANSWER CODE
 
-# v2_request METHOD PATH [PASSWORD_FILE [JSON]]: sets ANSWER and CODE, the HTTP status: what the local etcd answers, to user root where there is a
-# password. By hand, since busybox's wget knows no PUT and would show the login in its arguments.
+# v2_request METHOD PATH [PASSWORD_FILE [JSON]]: calls the local etcd, as root if a password is given, and sets ANSWER and CODE
+# (the HTTP status). Uses nc because busybox wget has no PUT and would expose the credentials in its arguments.
 v2_request() {
     local login=''
     if [ -n "${3:-}" ]; then
@@ -34,7 +33,7 @@ v2_request() {
     CODE=${CODE%% *}
 }
 
-# v2_requires_login: whether who has no login is refused, for keys and for members. The request about these is none that etcd could carry out.
+# v2_requires_login: whether anonymous requests for keys and members are refused. The members request is invalid on purpose.
 v2_requires_login() {
     v2_request GET /v2/keys/
     if [ "$CODE" != 401 ]; then return 1; fi
@@ -42,14 +41,14 @@ v2_requires_login() {
     [ "$CODE" = 401 ]
 }
 
-# v2_accepts_password PASSWORD_FILE: whether user root gets in with it.
+# v2_accepts_password PASSWORD_FILE: whether root can log in with that password.
 v2_accepts_password() {
     if [ ! -e "$1" ]; then return 1; fi
     v2_request GET /v2/auth/users "$1"
     [ "$CODE" = 200 ]
 }
 
-# v2_verify_auth: succeeds when all that is so; makes it so by one member for all. Any number of pods may do that at once.
+# v2_verify_auth: succeeds when v2 is off or requires the root password; otherwise tries to fix that. Safe to run concurrently.
 v2_verify_auth() {
     local file
     if [ -z "${ETCD_ENABLE_V2:-}" ] || { v2_requires_login && v2_accepts_password "$PASSWORD_FILE"; }; then return 0; fi
@@ -60,12 +59,12 @@ v2_verify_auth() {
             return
         fi
     done
-    log_status "NOT READY: user root of the v2 API does not accept the password in Secret $SET_NAME-root-password, or the one that rootPasswordSecret names. The data is safe. Give it that password with the one that it has; see docs/migration.md, 'The v2 API'."
+    log_status "NOT READY: the v2 API's root user does not accept the password in Secret $SET_NAME-root-password, or the one that rootPasswordSecret names. The data is safe. Log in with its current password and set the one from the Secret. See docs/migration.md, 'The v2 API'."
     return 1
 }
 
-# v2_enable_auth PASSWORD_FILE: with a login that opens, or while none is needed. etcd would let everybody do everything by the role `guest`, which it
-# makes if there is none.
+# v2_enable_auth PASSWORD_FILE: enables v2 auth, logging in with that password if necessary. Creates an empty `guest` role,
+# because etcd would otherwise create one that allows everything.
 v2_enable_auth() {
     local foreign
     if ! v2_requires_login; then
@@ -75,7 +74,7 @@ v2_enable_auth() {
         case $ANSWER in
             *false*)
                 if [ -n "$foreign" ]; then
-                    log_status "NOT READY: auth of the v2 API is off and there is a user '$foreign' that this program did not make. Nothing was changed. Delete it, or turn that auth on; see docs/migration.md, 'The v2 API'."
+                    log_status "NOT READY: v2 API auth is off and there is a user '$foreign' that this program did not create. Nothing was changed. Delete the user, or enable v2 auth yourself. See docs/migration.md, 'The v2 API'."
                     return 1
                 fi
                 ;;
@@ -85,11 +84,11 @@ v2_enable_auth() {
     fi
     v2_request PUT /v2/auth/users/root "$1" "$(text_root_login_json user)"
     v2_request PUT /v2/auth/enable "$PASSWORD_FILE"
-    log 'auth of the v2 API is on, with the password of user root'
+    log 'v2 API auth is on, with the root password'
 }
 
-# v2_publish WANTED: a member of before 3.6 tells the marker, just read, what it may hold of version 2; WANTED is the minor that is wanted. Most
-# have never served it, and are not looked through: that takes memory for the whole log.
+# v2_publish DESIRED_MINOR: publishes v2-N for a member older than 3.6. Members that never served v2 skip the check, because it
+# loads the whole log into memory.
 v2_publish() {
     local known
     known=$(cluster_state_get "v2-$ORDINAL")
@@ -104,10 +103,11 @@ v2_publish() {
     cluster_state_set_if_changed "v2-$ORDINAL" "$known"
 }
 
-# v2_content: prints what it is. The time is short because there may be a recovery to object to, and the memory because etcd needs the rest.
+# v2_content: prints the result of the check. Time is limited because a recovery may need a veto, and memory because etcd needs
+# it.
 v2_content() {
     local text
-    # shellcheck disable=SC3045 # busybox has it
+    # shellcheck disable=SC3045 # busybox supports ulimit -d
     if text=$(ulimit -d 262144 && GOGC=20 timeout 20 etcdutl check v2store --data-dir="$DATA_DIR" 2>&1); then
         echo none
         return

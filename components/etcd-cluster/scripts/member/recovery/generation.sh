@@ -1,47 +1,47 @@
 #!/bin/sh
-# Of which life of the cluster the data on this disk is, and what is done when the marker names another one.
+# Compares the recovery generation of this disk with the one in the cluster-state ConfigMap.
 #
-# A life begins with the formation, and anew with each recovery that a person asks for. Two may meet: a majority that was only paused
-# comes back beside the member that went on alone. The marker says which one counts, but anybody may edit it, or restore an older copy.
-# So it may stop a member, and never more than that:
+# The first generation starts at bootstrap, and each recovery starts another, named after its request. Two can coexist: a majority
+# that was only paused may return after a recovery. The ConfigMap says which one counts, but it can be edited or restored from an
+# old copy. So on its own it may stop a member, but never discard data:
 #
-#   the marker names another life, and                                          what is done
-#   a member of that life serves, asked now: another cluster ID that the        etcd ends, or does not start; the data is set aside, the pod joins that
-#     marker has too, or the same one and a list without this member's ID         life
-#   every ordinal serves in this life, or the leader has seen the marker        the marker is wrong: the leader writes it again
-#     agree all the time, so that nobody can have recovered meanwhile
-#   Pulumi's request, which no pod can write, names it as well                  hold: etcd ends, or does not start; the data stays
-#   none of these, for half a minute                                            hold
+#   the ConfigMap names another generation, and                      action
+#   a member of that generation is serving, with the ConfigMap's     stop etcd, quarantine the data, join that generation
+#     cluster ID or ours, and does not list this member
+#   every ordinal serves in our generation, or the leader saw the    the ConfigMap is wrong: the leader rewrites it
+#     ConfigMap agree too recently for a recovery to have happened
+#   Pulumi's request, which no pod can write, names it too           fence: stop etcd, keep the data
+#   none of these, for 30 seconds                                    fence
 #
 # Sets: no globals
 
-# generation_current: prints the request that the newest life in the marker just read came of, or nothing. One that has begun counts at once,
-# unless it was refused: scripts of before may do that at any time. Where the marker was lost, or is of before a recovery that Pulumi still
-# asks for, it is the one that the data here was held for.
+# generation_current: prints the request that started the ConfigMap's newest generation, or nothing. A recovery counts as soon as
+# it has begun, unless it was refused, which older scripts may do at any time. If the ConfigMap was lost, or predates a recovery
+# that Pulumi still requests, prints the generation that this disk was fenced for.
 generation_current() {
-    local begun noted
+    local begun recorded
     begun=$(cluster_state_get recovery-begun)
-    noted=$(file_read "$DATA_ROOT/newer-life")
+    recorded=$(file_read "$DATA_ROOT/newer-life")
     if [ -n "$begun" ] && [ "$begun" != "$(cluster_state_get recovery-refused)" ]; then
         printf '%s' "$begun"
-    elif [ -n "$noted" ] && { ! generation_is_recorded || generation_is_requested "$noted"; }; then
-        printf '%s' "$noted"
+    elif [ -n "$recorded" ] && { ! generation_is_recorded || generation_is_requested "$recorded"; }; then
+        printf '%s' "$recorded"
     else
         cluster_state_get recovered
     fi
 }
 
-# generation_is_requested REQUEST: whether Pulumi asks for it, and it was not refused.
+# generation_is_requested REQUEST: whether Pulumi requests it and it was not refused.
 generation_is_requested() {
     [ "$1" = "$(cluster_state_get recover-from)" ] && [ "$1" != "$(cluster_state_get recovery-refused)" ]
 }
 
-# generation_is_recorded: whether the marker just read was told of the cluster by a member of it, and not only that there is one; see fence_publish.
+# generation_is_recorded: whether the ConfigMap has a cluster ID or a generation, not just "formed: unknown" (see fence_publish).
 generation_is_recorded() {
     [ -n "$(cluster_state_cluster_id)$(cluster_state_get recovered)" ]
 }
 
-# generation_is_other_cluster: whether the marker just read names another cluster than that of the data here.
+# generation_is_other_cluster: whether the ConfigMap and this disk have different cluster IDs.
 generation_is_other_cluster() {
     local here there
     here=$(file_read "$DATA_ROOT/cluster-id")
@@ -49,41 +49,42 @@ generation_is_other_cluster() {
     [ -n "$here" ] && [ -n "$there" ] && [ "$here" != "$there" ]
 }
 
-# generation_differs: whether the marker just read names another life than that on this disk.
+# generation_differs: whether the ConfigMap names a different generation than this disk.
 generation_differs() {
     local newest
     newest=$(generation_current)
     if [ -n "$newest" ]; then
         if [ "$newest" != "$(disk_generation)" ]; then return 0; fi
-        # It began here, and the marker has the ID of the cluster before until this member tells it: see recovery_publish.
+        # The generation started here, and the ConfigMap keeps the previous cluster ID until recovery_publish runs.
         if [ "$newest" = "$(file_read "$DATA_ROOT/unnoted")" ]; then return 1; fi
     fi
     generation_is_other_cluster
 }
 
-# generation_adopt: a member that joined while the marker had forgotten the newest life is of it all the same, when its leader has said so there. That is
-# about who believes what the marker said then: a survivor has its ID for more than one life.
+# generation_adopt: a member that joined while the ConfigMap lacked the newest generation adopts it once the leader lists the
+# member in recovered-members. The entry applies only to disks with the generation that the ConfigMap had at the time, because a
+# surviving member keeps its ID across generations.
 generation_adopt() {
-    local life
-    life=$(cluster_state_get recovered)
-    if [ -z "$life" ] || [ "$life" = "$(disk_generation)" ]; then return 0; fi
+    local generation
+    generation=$(cluster_state_get recovered)
+    if [ -z "$generation" ] || [ "$generation" = "$(disk_generation)" ]; then return 0; fi
     case "$(cluster_state_get recovered-members) " in
-        "$life|$(disk_generation):"*" $(file_read "$DATA_ROOT/member-id") "*) file_write_durable "$DATA_ROOT/life" "$life" ;;
+        "$generation|$(disk_generation):"*" $(file_read "$DATA_ROOT/member-id") "*) file_write_durable "$DATA_ROOT/life" "$generation" ;;
     esac
 }
 
-# generation_matches_request: whether Pulumi itself asks for the life that the marker just read names.
+# generation_matches_request: whether Pulumi's request names the same generation as the ConfigMap.
 generation_matches_request() {
     [ -n "$(generation_current)" ] && [ "$(generation_current)" = "$(cluster_state_get recover-from)" ]
 }
 
-# generation_is_superseded: whether a member of the life that the marker just read names serves at this moment, and that life goes on without the
-# data here. Needs STS_..., and a marker that outlived was asked of.
+# generation_is_superseded: whether a member of the ConfigMap's generation is serving right now and does not list this member.
+# Needs STS_*; call it after generation_differs.
 generation_is_superseded() {
     local i id here
     id=$(file_read "$DATA_ROOT/member-id")
     here=$(file_read "$DATA_ROOT/cluster-id")
-    # shellcheck disable=SC2046 # one word an ordinal
+    # shellcheck disable=SC2046 # one word per ordinal
     for i in $(etcd_serving $(pod_other_ordinals "$(cluster_state_max_members)")); do
         if ! etcd_read_members "$(pod_client_url "$i")"; then continue; fi
         if [ -n "$(membership_by_id "${id:-none}")" ]; then continue; fi
@@ -92,14 +93,14 @@ generation_is_superseded() {
     return 1
 }
 
-# generation_disk_is_replaceable: whether a quorum goes on without this disk: one of its own cluster, whether its ID is in their list or not, since what is here
-# is not what that member acknowledged; or one of a later life.
+# generation_disk_is_replaceable: whether a quorum is serving without this disk, either in a later generation or in its own
+# cluster. The latter may still list this member, but the disk is not what that member acknowledged.
 generation_disk_is_replaceable() {
     etcd_ask_others "$(cluster_state_max_members)" "$(disk_cluster_id)" || { generation_differs && generation_is_superseded; }
 }
 
-# generation_has_all_members: whether every ordinal that may hold a voter serves in the cluster of this member, and has it in its list. There is no
-# disk left then on which another life could be.
+# generation_has_all_members: whether every ordinal that may hold a voter serves in this cluster and lists this member. If so, no
+# disk is left that could hold another generation.
 generation_has_all_members() {
     local i
     for i in $(pod_ordinals "$(cluster_state_max_members)"); do
@@ -108,55 +109,55 @@ generation_has_all_members() {
     done
 }
 
-# generation_recently_confirmed: whether this member saw the marker agree so lately that nobody can have waited for its objection since.
+# generation_recently_confirmed: whether the ConfigMap agreed with this member so recently that no veto period can have passed.
 generation_recently_confirmed() {
     file_first_line "$STATE_DIR/cluster-state-agreed"
     clock_is_valid "$LINE" && ! clock_elapsed "$LINE" $((VETO_SECONDS * 3 / 4))
 }
 
-# generation_reconcile: what a member with a leader does, with a marker just read, and the StatefulSet if there is one. Succeeds when that names the life that is here.
+# generation_reconcile: applies the table above on a member that has a leader. Succeeds when the generations match.
 generation_reconcile() {
     generation_adopt || return 1
     if ! generation_differs; then
         rm -f "$STATE_DIR/mismatch-since"
         return 0
     fi
-    # Which members there are to ask only the StatefulSet says.
+    # Only the StatefulSet says which members to ask.
     if [ "$STS_SEEN" != yes ]; then return 1; fi
     if generation_is_superseded; then
         generation_stop_etcd
         return 1
     fi
     if [ "$IS_LEADER" = 1 ] && { generation_has_all_members || { generation_recently_confirmed && ! generation_matches_request; }; } && etcd_has_quorum; then
-        log "ConfigMap $MARKER_NAME names a life of the cluster that is none; writing it again"
+        log "ConfigMap $MARKER_NAME names a recovery generation that does not exist; rewriting it"
         rm -f "$STATE_DIR/mismatch-since"
-        generation_publish || kube_is_conflict || log "not written: $KUBE_ERROR"
+        generation_publish || kube_is_conflict || log "ConfigMap not updated: $KUBE_ERROR"
         return 1
     fi
     if generation_matches_request || clock_elapsed "$(clock_first_seen "$STATE_DIR/mismatch-since")" $((VETO_SECONDS / 2)); then
         generation_stop_etcd
     else
-        log_status "NOT READY: ConfigMap $MARKER_NAME says that the cluster lives on from another disk than that of $POD_NAME; asking the others"
+        log_status "NOT READY: ConfigMap $MARKER_NAME says that the cluster was recovered from another member's disk; $POD_NAME is checking with the other members"
     fi
     return 1
 }
 
-# generation_stop_etcd: the marker names another life: etcd ends, and what is decided then finds out what that means for its data.
+# generation_stop_etcd: fences this member. The start logic then decides what happens to its data.
 generation_stop_etcd() {
-    log "the marker names another life of the cluster than the data here is of; etcd ends, and its data stays where it is for now"
+    log "ConfigMap $MARKER_NAME names a different recovery generation than the local data; stopping etcd and keeping the data"
     file_write "$STATE_DIR/fenced" yes
     kill "$ETCD"
 }
 
-# generation_publish: writes into the marker just read what this disk knows of the cluster, all at once, and fails when anybody wrote since. A
-# request that is there while nobody can have noted it as new is refused: see bootstrap_init_cluster_state.
+# generation_publish: writes this disk's cluster ID and generation to the ConfigMap in one update, and fails on a conflict. A
+# request that predates the ConfigMap's initialization is marked as refused; see bootstrap_init_cluster_state.
 generation_publish() {
-    local life recovered=null data request
-    life=$(disk_generation)
-    if [ -n "$life" ]; then recovered="\"$life\""; fi
+    local generation recovered=null data request
+    generation=$(disk_generation)
+    if [ -n "$generation" ]; then recovered="\"$generation\""; fi
     data="\"formed\":\"$(disk_query_cluster_id)\",\"recovery-begun\":null,\"recovered\":$recovered"
     if [ -e "$STATE_DIR/auth-verified" ] && [ "$(file_read "$STATE_DIR/auth-verified")" != open ]; then data="$data,\"root\":\"made\""; fi
     request=$(cluster_state_get recover-from)
-    if ! cluster_state_is_initialized && [ -n "$request" ] && [ "$request" != "$life" ]; then data="$data,\"recovery-refused\":\"$request\""; fi
+    if ! cluster_state_is_initialized && [ -n "$request" ] && [ "$request" != "$generation" ]; then data="$data,\"recovery-refused\":\"$request\""; fi
     cluster_state_compare_and_set "$data"
 }

@@ -1,45 +1,46 @@
 #!/bin/sh
-# Quorum lost for good: one member goes on alone, and the others join it anew. Whether it may is decided in request.sh; this is how it
-# is carried out, and noted.
+# Recovery from permanent quorum loss: one member restarts as a cluster of one, and the others rejoin it. preflight.sh decides
+# whether it may start; this module carries it out and records its progress.
 #
-#   on the volume   means
-#   restoring       the word was given to restore a snapshot; the rest is in restore.sh
-#   recovering      the word was given to go on alone from the data that is here
-#   forced          etcd may have been started that way: there is no way back
-#   unnoted, life   the cluster's new life is this disk's; unnoted goes when the marker says so too
+#   on the volume   meaning
+#   restoring       a snapshot restore has begun; see restore.sh
+#   recovering      a recovery from the local data has begun
+#   forced          etcd may have run with --force-new-cluster, which cannot be undone
+#   life            the recovery generation of this disk
+#   unnoted         the generation started here and is not in the cluster-state ConfigMap yet
 #
-# `recovery-begun` in the marker says that a request is being carried out, `recovered` which one was. From then on that names the cluster's
-# new life; a disk that does not carry the same name, because it was away, holds data of the life before: see life.sh.
+# In the ConfigMap, `recovery-begun` is the request in progress and `recovered` the last completed one, which names the new
+# generation. A disk with a different generation missed the recovery; see generation.sh.
 #
 # Sets: no globals
 
-# recovery_begin: the word is given, and REQUEST is on the disk before anything else happens.
+# recovery_begin: records REQUEST on the volume before anything else happens.
 recovery_begin() {
     rm -f "$STATE_DIR/recovery-since"
     if [ -n "$(request_snapshot_name "$REQUEST")" ]; then
-        log "no quorum answers and none objects: restoring the snapshot $(file_read "$STATE_DIR/snapshot-content")"
+        log "no quorum answered or vetoed; restoring the snapshot $(file_read "$STATE_DIR/snapshot-content")"
         file_write_durable "$DATA_ROOT/restoring" "$REQUEST"
     else
-        log "no quorum answers and none objects: going on alone from the data of member $(file_read "$DATA_ROOT/member-id")"
+        log "no quorum answered or vetoed; recovering as a cluster of one from the data of member $(file_read "$DATA_ROOT/member-id")"
         file_write_durable "$DATA_ROOT/recovering" "$REQUEST"
     fi
 }
 
-# recovery_claim: the last look before REQUEST is carried out; waits for the API server, as long as it takes. Succeeds when the marker
-# says that it has begun. The leader objects by writing into the same marker, and of two writes that have read the same version
-# one fails: so a request is either refused or begun, and whoever comes back later finds out which. One that had begun is refused from here when a
-# quorum is back before etcd has started alone, and led.
+# recovery_claim: the final check before REQUEST is carried out; waits for the API server indefinitely. Succeeds once the
+# ConfigMap says that the recovery has begun. A veto is a compare-and-set on the same ConfigMap, so a request is either refused or
+# begun, and a member that returns later can see which. If a quorum returns before the recovered etcd has become leader, this
+# member refuses the request itself.
 recovery_claim() {
     while :; do
-        cluster_state_await 'WAITING to go on with the recovery that was asked for'
+        cluster_state_await 'WAITING to continue the requested recovery'
         if [ "$(cluster_state_get recovery-begun)" = "$REQUEST" ] && [ "$(generation_current)" = "$REQUEST" ]; then
             if etcd_others_have_quorum "$(cluster_state_max_members)"; then
-                # They came back in time: nobody has written anything here yet.
+                # The quorum returned before this member accepted any write.
                 cluster_state_compare_and_set "\"recovery-begun\":null,\"recovery-refused\":\"$REQUEST\"" || true
             elif recovery_is_irreversible || [ "$(cluster_state_get recover-from)" = "$REQUEST" ]; then
                 return 0
             else
-                # Taken back while nothing had happened yet.
+                # The request was withdrawn before anything changed.
                 cluster_state_compare_and_set '"recovery-begun":null' || true
             fi
         elif [ "$(request_pending)" != "$REQUEST" ] || etcd_others_have_quorum "$(cluster_state_max_members)"; then
@@ -51,24 +52,24 @@ recovery_claim() {
     done
 }
 
-# recovery_is_irreversible: whether the old data is not what it was: etcd may have been started alone on it, or it has made way for a snapshot.
+# recovery_is_irreversible: whether etcd may have started alone on the old data, or that data was moved away for a snapshot.
 recovery_is_irreversible() {
     [ -e "$DATA_ROOT/forced" ] || { [ -d "$DATA_ROOT/restored" ] && ! disk_has_wal; }
 }
 
-# recovery_cancel: nobody goes on alone.
+# recovery_cancel: removes the record of a recovery from the local data.
 recovery_cancel() {
     rm -f "$DATA_ROOT/recovering" "$DATA_ROOT/forced"
     file_flush "$DATA_ROOT"
 }
 
-# recovery_start_generation REQUEST: this disk is the cluster's new life; unnoted stays there until the marker says so too.
+# recovery_start_generation REQUEST: makes this disk the origin of a new generation, which recovery_publish then publishes.
 recovery_start_generation() {
     file_write_durable "$DATA_ROOT/unnoted" "$1" && file_write_durable "$DATA_ROOT/life" "$1"
 }
 
-# recovery_finish: etcd leads alone, so it must never again be started that way. Not the one that is still being stopped for it: that may see its
-# quorum return.
+# recovery_finish: once etcd leads alone, ensures that it is never forced again. Does nothing for the previous etcd process, which
+# may see its quorum return while it is being stopped.
 recovery_finish() {
     if [ ! -e "$DATA_ROOT/recovering" ] || [ ! -e "$DATA_ROOT/forced" ]; then return 0; fi
     recovery_start_generation "$(cat "$DATA_ROOT/recovering")" || return 1
@@ -77,23 +78,24 @@ recovery_finish() {
     log "recovered: member $SERVER_ID is a cluster of one, and the others may join"
 }
 
-# recovery_publish: with a marker just read, writes there which request this disk has carried out, also when it is asked for no more; but
-# never over a life that began later. Fails until that is done.
+# recovery_publish: writes the completed request to the ConfigMap, even if it was withdrawn since, but never over a later
+# generation. Fails until that is done.
 recovery_publish() {
-    local life
-    life=$(file_read "$DATA_ROOT/unnoted")
-    if [ -z "$life" ] || [ "$life" != "$(disk_generation)" ]; then return 0; fi
-    if [ "$life" != "$(generation_current)" ] && [ "$life" != "$(request_pending)" ] && [ -n "$(cluster_state_get formed)" ]; then
-        log "the recovery that was carried out here ($life) is not the newest one any more"
+    local generation
+    generation=$(file_read "$DATA_ROOT/unnoted")
+    if [ -z "$generation" ] || [ "$generation" != "$(disk_generation)" ]; then return 0; fi
+    if [ "$generation" != "$(generation_current)" ] && [ "$generation" != "$(request_pending)" ] && [ -n "$(cluster_state_get formed)" ]; then
+        log "this member's recovery ($generation) was superseded by a later one"
         return 0
     fi
-    # To etcd a restored snapshot is another cluster.
-    cluster_state_compare_and_set "\"formed\":\"$(disk_query_cluster_id)\",\"recovered\":\"$life\",\"recovery-begun\":null" && cluster_state_read || return 1
+    # A restored snapshot has a new cluster ID.
+    cluster_state_compare_and_set "\"formed\":\"$(disk_query_cluster_id)\",\"recovered\":\"$generation\",\"recovery-begun\":null" && cluster_state_read || return 1
     rm -f "$DATA_ROOT/unnoted"
-    recovery_delete_fetched_backup "$life"
+    recovery_delete_fetched_backup "$generation"
 }
 
-# recovery_delete_fetched_backup REQUEST: a backup that the program put here for that request is not needed any more. What a person put here stays.
+# recovery_delete_fetched_backup REQUEST: deletes the backup that was downloaded for REQUEST. A file that the user supplied is
+# kept.
 recovery_delete_fetched_backup() {
     local name
     name=backup-$(printf '%s' "$1" | cut -d ' ' -f 2).db

@@ -1,25 +1,24 @@
 #!/bin/sh
 # shellcheck disable=SC2034 # other modules read these globals
-# Recovery from a snapshot: a file on the volume of the named ordinal becomes a cluster of one.
+# Restores a snapshot file on this pod's volume as a cluster of one. preflight.sh decides whether it may start. Every step can be
+# killed and resumed:
 #
-# Whether it may is decided in request.sh; this is how, in steps that can each be killed and gone on with:
+#   on the volume   meaning
+#   FILE            the snapshot, which is only read
+#   restoring       the request in progress
+#   restored        the new data directory, complete and synced; the old one is untouched until this exists
+#   life            equal to the request once the old data is quarantined and the new directory only has to be moved
 #
-#   on the volume   means
-#   FILE            the snapshot that a person put there; it is only ever read
-#   restoring       the request that is being carried out
-#   restored        the new data folder, complete and on the disk; the old one is not touched before that
-#   life            once it is the request: the old data is set aside, and the new one only needs its place
-#
-# The request is part of the token, so the member and the cluster get IDs that no disk has carried before: what is left of
-# the life before cannot even talk to it. Revisions begin above all that any client has seen, and all below are compacted: a client
-# that watched what is now lost is told to read anew, instead of seeing revisions go back.
+# The request is part of the cluster token, so the member and cluster IDs are new and members of the previous generation cannot
+# connect. Revisions start above any that a client has seen, and all earlier ones are compacted. A watcher is therefore told to
+# read again instead of seeing revisions decrease.
 #
 # Sets: REQUEST
 
-# restore_or_wait: one look by a pod without data while a snapshot is asked for; succeeds when it was begun here.
+# restore_or_wait: one poll by a pod without data while a restore is requested. Succeeds when the restore has begun on this pod.
 restore_or_wait() {
     local request
-    # Considering it reads the marker again, or fails to.
+    # Saved first, because preflight_recovery reads the ConfigMap again and may fail.
     request=$(request_pending)
     if [ -z "$(cluster_state_get formed)" ] && ! report_empty; then return 1; fi
     if preflight_recovery; then
@@ -30,7 +29,7 @@ restore_or_wait() {
     return 1
 }
 
-# restore_to_staging FILE: makes the new data folder, out of the way of the old one.
+# restore_to_staging FILE: creates the new data directory beside the old one.
 restore_to_staging() {
     local bump paths
     log_status "restoring the snapshot $1"
@@ -42,17 +41,17 @@ restore_to_staging() {
         --initial-advertise-peer-urls="$(pod_peer_url "$ORDINAL")" \
         --initial-cluster-token="$INITIAL_CLUSTER_TOKEN $REQUEST" \
         --bump-revision="$bump" --mark-compacted >"$STATE_DIR/snapshot-error" 2>&1 || return 1
-    # shellcheck disable=SC2086 # one word a path, and etcd's have no space
+    # shellcheck disable=SC2086 # one word per path; etcd's paths contain no spaces
     paths=$(find "$DATA_ROOT/restored.part") && file_flush $paths &&
         mv "$DATA_ROOT/restored.part" "$DATA_ROOT/restored" &&
         file_flush "$DATA_ROOT"
 }
 
-# restore_revision_bump FILE: prints what is added to the revision of a snapshot. The revisions of a restored cluster begin with the time, a million a second: so they are
-# beyond those of any restore before, whatever that was restored from, and what was written since. Where the clock is behind, a billion more is all that is known.
+# restore_revision_bump FILE: prints the amount to add to the snapshot's revision. A restored cluster starts at the time in
+# microseconds, which exceeds every earlier restore and the writes since. If the clock is behind, it adds one billion.
 restore_revision_bump() {
     local revision bump
-    # It was read from end to end already, unless the pod is another one.
+    # The check is cached, unless the pod was recreated.
     snapshot_file_problem "${1##*/}" >/dev/null
     revision=$(file_read "$STATE_DIR/snapshot-status" | cut -d , -f 2 | tr -d ' ')
     if ! text_is_number "$revision"; then revision=0; fi
@@ -61,24 +60,24 @@ restore_revision_bump() {
     echo "$bump"
 }
 
-# restore_cancel: takes back what restore_to_staging did; the data that is there was not touched.
+# restore_cancel: undoes restore_to_staging. The existing data was not touched.
 restore_cancel() {
     rm -rf "$DATA_ROOT/restored" "$DATA_ROOT/restored.part"
     rm -f "$DATA_ROOT/restoring"
     file_flush "$DATA_ROOT"
 }
 
-# restore_record_failure FILE: why it cannot be restored, for as long as that file lies there; or for a minute, see snapshot_file_should_recheck.
+# restore_record_failure FILE: caches why FILE cannot be restored, until it changes or snapshot_file_should_recheck succeeds.
 restore_record_failure() {
     clock_every 0 recheck-snapshot || true
     file_write "$STATE_DIR/snapshot-problem" "$1 cannot be restored: $(snapshot_error_line "$STATE_DIR/snapshot-error")"
     snapshot_file_fingerprint "$1" >"$STATE_DIR/snapshot-mark" || true
 }
 
-# restore_retire_old_data: the new data is on the disk, so the old is set aside, and what was noted about it goes. The number of the disk goes on, by
-# the marker that the recovery was claimed in: with a lower one this disk would pass for an old copy.
+# restore_retire_old_data: quarantines the old data and removes its records. The epoch continues from the ConfigMap in which the
+# recovery was claimed; with a lower epoch this volume would look rolled back.
 restore_retire_old_data() {
-    # Nobody else is there who has what a learner had.
+    # Keep even a learner's data, because no other member has a copy.
     rm -f "$DATA_ROOT/joining"
     if [ -d "$DATA_DIR" ]; then data_quarantine; fi
     disk_forget_member
@@ -87,7 +86,7 @@ restore_retire_old_data() {
     disk_record_owner
 }
 
-# restore_resume: goes on with the restore that was begun, wherever it was stopped. Without an etcd.
+# restore_resume: continues a restore from wherever it stopped. etcd must not be running.
 restore_resume() {
     local file
     REQUEST=$(file_read "$DATA_ROOT/restoring")
@@ -99,7 +98,7 @@ restore_resume() {
             return
         fi
         if ! recovery_claim; then
-            log "not restoring $file: it was refused, or taken back. Nothing was changed."
+            log "not restoring $file: the request was refused or withdrawn. Nothing was changed."
             restore_cancel
             return
         fi
@@ -110,5 +109,5 @@ restore_resume() {
     file_flush "$DATA_ROOT"
     rm -f "$DATA_ROOT/restoring"
     file_flush "$DATA_ROOT"
-    log "restored $file: $POD_NAME is a cluster of one, and the others may join once it leads"
+    log "restored $file: $POD_NAME is a cluster of one, and the others may join once it is the leader"
 }
