@@ -1,12 +1,12 @@
 #!/bin/sh
-# Gives back to the volumes what etcd's databases do not use any more, one member at a time, and ends. Runs as a CronJob. A member answers
-# nobody while it is defragmented, but goes on voting. So:
+# The defragmentation CronJob: returns unused database space to the volumes, one member at a time. A member serves no requests
+# while it is being defragmented, but it keeps voting.
 #
-#   no database is worth it             done
-#   anything is not well, or at work    nothing is touched; the next run looks again
-#   a follower is worth it              goes first; the next one only when it has caught up
-#   the leader is worth it              goes last, after it has handed leadership over
-#   alarm NOSPACE                       history is forgotten first; the alarm is taken back when there is room again
+#   no database qualifies              exit
+#   the cluster is unhealthy or busy   change nothing; the next run checks again
+#   a follower qualifies               defragment it first, and wait until it has caught up
+#   the leader qualifies               defragment it last, after transferring leadership
+#   alarm NOSPACE                      compact first; disarm the alarm once there is space again
 #
 # The first failure ends the run.
 set -eu
@@ -25,19 +25,19 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/job/query.sh"
 . "$SCRIPTS_DIR/defrag/databases.sh"
 
-LONGEST=${LONGEST:-600}                   # seconds that one database may take; live.sh is as patient
+LONGEST=${LONGEST:-600}                   # seconds allowed per database; member/probes/live.sh allows the same
 PAUSE=${PAUSE:-30}                        # seconds between two members
-PATIENCE=${PATIENCE:-300}                 # for a member to catch up
-VERDICT=${VERDICT:-/dev/termination-log}  # what it says last is shown by `kubectl describe`
-COMPACTION=${COMPACTION:-}                # `off` where somebody else decides what history is needed for
+PATIENCE=${PATIENCE:-300}                 # seconds for a member to catch up
+VERDICT=${VERDICT:-/dev/termination-log}  # termination message, shown by `kubectl describe`
+COMPACTION=${COMPACTION:-}                # `off` if the user manages compaction
 
-# main: step by step, until no database is worth it.
+# main: defragments until no database qualifies.
 main() {
     trap 'exit 143' TERM INT
     mkdir -p "$STATE_DIR"
-    HANDED=0 SINCE='' DONE='' FULL=''
+    TRANSFERS=0 SINCE='' DONE='' FULL=''
     if ! databases_read; then
-        finish "nothing was defragmented: $WHY. The next run looks again"
+        finish "nothing was defragmented: $WHY. The next run will check again"
         return
     fi
     if databases_has_alarm NOSPACE; then compact_history; fi
@@ -46,88 +46,88 @@ main() {
         await_healthy
     done
     if databases_has_alarm NOSPACE; then disarm_alarm; fi
-    finish "${DONE:-no database is worth it}"
+    finish "${DONE:-no database needs defragmentation}"
 }
 
-# compact_history: all revisions but the newest, where history is forgotten after a while anyway.
+# compact_history: discards all but the current revision, unless auto-compaction is off.
 compact_history() {
     if [ "$COMPACTION" = off ]; then return 0; fi
-    databases_read_revision || fail compaction "$VOTER does not tell its revision: $CTL_ERROR. Nothing was changed"
-    log "alarm NOSPACE: forgetting everything before revision $REVISION"
+    databases_read_revision || fail compaction "cannot read the revision from $VOTER: $CTL_ERROR. Nothing was changed"
+    log "alarm NOSPACE: compacting history up to revision $REVISION"
     if ! query_etcd "$LONGEST" "$VOTER" compact --physical "$REVISION" >/dev/null; then
         case $CTL_ERROR in
             *'has been compacted'*) ;;
-            *) fail compaction "history was not forgotten: $CTL_ERROR. Nothing else was changed" ;;
+            *) fail compaction "cannot compact the history: $CTL_ERROR. Nothing else was changed" ;;
         esac
         return 0
     fi
-    # How much of a database is in use is known only a while after that.
+    # The in-use size lags behind a compaction, so treat every member as a candidate.
     FULL=" $(pod_ordinals "$STS_REPLICAS" | tr '\n' ' ')"
     await_healthy
 }
 
-# transfer_leadership: another member leads from now on. All followers went first, so that its own database is not worth it any more.
+# transfer_leadership: moves leadership from CANDIDATE to a follower. Followers go first, so the new leader is not a candidate.
 transfer_leadership() {
     local id
     CTL_ERROR=''
     id=$(membership_own_members | awk -v leader="$CANDIDATE" '$1 != leader { id = $2 } END { print id }')
-    if [ "$HANDED" -ge 3 ] || ! query_etcd 10 "$(pod_client_url "$CANDIDATE")" move-leader "$id" >/dev/null; then
-        fail leader "$SET_NAME-$CANDIDATE goes on leading, so its database stays as it is: ${CTL_ERROR:-it was handed leadership again and again}"
+    if [ "$TRANSFERS" -ge 3 ] || ! query_etcd 10 "$(pod_client_url "$CANDIDATE")" move-leader "$id" >/dev/null; then
+        fail leader "$SET_NAME-$CANDIDATE is still the leader, so it was not defragmented: ${CTL_ERROR:-leadership kept returning to it}"
     fi
-    HANDED=$((HANDED + 1))
-    log "$SET_NAME-$CANDIDATE has handed leadership over"
+    TRANSFERS=$((TRANSFERS + 1))
+    log "$SET_NAME-$CANDIDATE has transferred leadership"
 }
 
-# defragment: the database of CANDIDATE.
+# defragment: defragments the database of CANDIDATE.
 defragment() {
     log "defragmenting $SET_NAME-$CANDIDATE: $((TOTAL / 1000000)) MB, of which $((USED / 1000000)) MB are in use"
     if ! query_etcd "$LONGEST" "$(pod_client_url "$CANDIDATE")" defrag >/dev/null; then
-        fail defragment "$SET_NAME-$CANDIDATE was not defragmented: $CTL_ERROR. Its data is what it was, and no other member was touched after it"
+        fail defragment "$SET_NAME-$CANDIDATE was not defragmented: $CTL_ERROR. Its data is unchanged, and the remaining members were skipped"
     fi
-    add_to_summary "$SET_NAME-$CANDIDATE had $((TOTAL / 1000000)) MB for $((USED / 1000000)) MB"
+    add_to_summary "defragmented $SET_NAME-$CANDIDATE (was $((TOTAL / 1000000)) MB, $((USED / 1000000)) MB in use)"
     FULL=$(printf '%s' "$FULL" | sed "s/ $CANDIDATE / /")
     SINCE=$(clock_now)
 }
 
-# await_healthy: until one more member can pause, and the one before has had its time.
+# await_healthy: waits until another member may pause and PAUSE seconds have passed since the previous one.
 await_healthy() {
     local began
     began=$(clock_now)
     until databases_read && { [ -z "$SINCE" ] || clock_elapsed "$SINCE" "$PAUSE"; }; do
         if clock_elapsed "$began" "$PATIENCE"; then
-            fail unwell "$WHY, for $PATIENCE s. No other member was touched; the next run looks again"
+            fail unwell "$WHY (waited $PATIENCE s). The remaining members were skipped. The next run will check again"
         fi
         sleep 1
     done
 }
 
-# disarm_alarm: when every database has room again. Otherwise it is data that fills it, and only a person can tell what may go.
+# disarm_alarm: disarms NOSPACE if every database has space again, and fails otherwise: only the user can decide what to delete.
 disarm_alarm() {
     local full
     full=$(databases_without_free_space)
     if [ -n "$full" ]; then
-        fail room "writes are refused, and that stays so: there is no room beside the database of $full to write it anew without its history. Nothing is lost. Enlarge the volumes (storageSize); see docs/troubleshooting.md, 'The database is full'"
+        fail room "writes are still refused: there is not enough free volume space to defragment $full. No data was lost. Raise storageSize. See docs/troubleshooting.md, 'The database is full'."
     fi
     full=$(databases_near_quota)
     if [ -n "$full" ]; then
-        fail full "writes are refused, and that stays so: $full of the quota are in use by data, not by history. Nothing is lost. Delete keys, or raise quotaBackendBytes; see docs/troubleshooting.md, 'The database is full'"
+        fail full "writes are still refused: live data, not history, fills the quota ($full). No data was lost. Delete keys or raise quotaBackendBytes. See docs/troubleshooting.md, 'The database is full'."
     fi
-    query_etcd 10 "$VOTER" alarm disarm >/dev/null || fail alarm "alarm NOSPACE was not taken back: $CTL_ERROR"
-    add_to_summary 'alarm NOSPACE was taken back, and writes go on'
+    query_etcd 10 "$VOTER" alarm disarm >/dev/null || fail alarm "cannot disarm alarm NOSPACE: $CTL_ERROR"
+    add_to_summary 'alarm NOSPACE was disarmed, and writes are accepted again'
 }
 
-# add_to_summary TEXT: for what is said in the end.
+# add_to_summary TEXT: appends to the final message.
 add_to_summary() {
     if [ -n "$DONE" ]; then DONE="$DONE; $1"; else DONE=$1; fi
 }
 
-# finish TEXT: all is done that can be.
+# finish TEXT: logs the final message and writes it as the termination message.
 finish() {
     log "$1"
     printf '%s\n' "$1" >"$VERDICT" || true
 }
 
-# fail CAUSE TEXT: ends the run. CAUSE is one word; the text says what happened, what is safe and what to do.
+# fail CAUSE TEXT: ends the run with a Warning event. CAUSE is one word.
 fail() {
     finish "$1: $2"
     event_emit_result Warning DefragmentationFailed "$1: $2"

@@ -1,33 +1,35 @@
 #!/bin/sh
-# Why a wanted pod is missing or not Ready, as far as Kubernetes knows: from the pods and their claims, and from the Warnings among the
-# namespace's events, where it says why a pod could not be made, scheduled or started, and what a readiness probe has said.
+# Diagnoses why a desired pod is missing or not Ready. The evidence is the status of the pod and its PVC, and the namespace's
+# Warning events, which carry admission, scheduling and start errors and the output of failed probes.
 #
-# The file causes has a line for each such ordinal: ORDINAL KIND VERDICT TEXT; see verdicts.sh.
+# The causes file has one line per affected pod: ORDINAL KIND VERDICT TEXT. ORDINAL is - for the whole cluster, and VERDICT is
+# final or wait (see classify.sh). cause_of_pod prints such a line; the other cause_of functions print KIND VERDICT TEXT or
+# nothing.
 #
 # Sets: no globals
 
-# cause_refresh: while a wanted pod is not Ready, or does not answer, for more than a moment, finds out why, every few seconds.
+# cause_refresh: rewrites the causes file every few seconds once a desired pod has been unready or silent for three seconds.
 cause_refresh() {
-    local i unwell=''
+    local i unhealthy=''
     for i in $(pod_ordinals "$STS_REPLICAS"); do
-        if [ "$(pods_field "$i" 4)" != True ] || grep -qx "$i" "$STATE_DIR/silent" 2>/dev/null; then unwell="$unwell $i"; fi
+        if [ "$(pods_field "$i" 4)" != True ] || grep -qx "$i" "$STATE_DIR/silent" 2>/dev/null; then unhealthy="$unhealthy $i"; fi
     done
-    if [ -z "$unwell" ]; then
+    if [ -z "$unhealthy" ]; then
         rm -f "$STATE_DIR/unhealthy-since" "$STATE_DIR/polled" "$STATE_DIR/causes"
         return
     fi
     if ! clock_elapsed "$(clock_first_seen "$STATE_DIR/unhealthy-since")" 3 || ! observe_is_due; then return 0; fi
     observe_events
-    # shellcheck disable=SC2086 # one word an ordinal
-    observe_conditions $unwell
-    for i in $unwell; do cause_of_pod "$i"; done >"$STATE_DIR/causes-new"
+    # shellcheck disable=SC2086 # one word per ordinal
+    observe_conditions $unhealthy
+    for i in $unhealthy; do cause_of_pod "$i"; done >"$STATE_DIR/causes-new"
     if [ "$(grep -c 'WAITING to join: no voter' "$STATE_DIR/causes-new")" = "$STS_REPLICAS" ] && [ -z "$(request_pending)" ]; then
         echo "- data final the cluster is down: no pod has data, no other member answers, and no restore is requested. See docs/troubleshooting.md, 'No leader'" >>"$STATE_DIR/causes-new"
     fi
     mv -f "$STATE_DIR/causes-new" "$STATE_DIR/causes"
 }
 
-# cause_of_pod ORDINAL: prints its line of the file causes, or nothing.
+# cause_of_pod ORDINAL: prints the pod's line for the causes file, or nothing.
 cause_of_pod() {
     local pod="$SET_NAME-$1" uid why
     uid=$(pods_field "$1" 2)
@@ -45,7 +47,7 @@ cause_of_pod() {
     if [ -n "${why:-}" ]; then printf '%s %s\n' "$1" "$why"; fi
 }
 
-# cause_of_absence POD: why the StatefulSet controller cannot make it, or its claim.
+# cause_of_absence POD: why the StatefulSet controller cannot create the pod or its PVC.
 cause_of_absence() {
     local event text verdict
     event=$(awk -v set="$SET_NAME" -v pod="$1" '$2 == "StatefulSet" && $3 == set && $5 == "FailedCreate" {
@@ -56,12 +58,12 @@ cause_of_absence() {
     if [ -z "$event" ]; then return 0; fi
     text=$(text_quoted 6 "$event")
     verdict=$(classify_admission "$text")
-    # The controller tries again later and later: what it said before this look began may be mended.
+    # The controller retries with backoff, so an error from before the first poll may already be fixed.
     if ! observe_is_new_event "$event"; then verdict='wait'; fi
     printf 'admission %s %s' "$verdict" "${text#*failed error: }"
 }
 
-# cause_of_image ORDINAL POD UID: which image cannot be pulled, and why. That of a revision that is to be replaced says nothing of the new one.
+# cause_of_image ORDINAL POD UID: which image cannot be pulled, and why. Never final for an outdated pod, whose image may change.
 cause_of_image() {
     local line text verdict
     line=$(awk -v pod="$2" '$1 == "waiting" && $2 == pod && $4 ~ /^(ErrImagePull|ImagePullBackOff|InvalidImageName|ErrImageNeverPull|RegistryUnavailable|ImageInspectError)$/ { print; exit }' "$STATE_DIR/objects")
@@ -73,82 +75,83 @@ cause_of_image() {
     printf 'image %s the image of container %s cannot be pulled: %s' "$verdict" "$(text_word 3 "$line")" "$text"
 }
 
-# cause_of_no_node POD: why it has no node: its claim first, which the scheduler waits for.
+# cause_of_no_node POD: why the pod is not scheduled. The PVC is checked first because the scheduler waits for it.
 cause_of_no_node() {
     local claim="datadir-$1" unscheduled text
     unscheduled=$(awk -v pod="$1" '$1 == "PodScheduled" && $2 == pod' "$STATE_DIR/objects")
     if [ -z "$unscheduled" ]; then return 0; fi
     case $(awk -v claim="$claim" '$1 == "claim" && $2 == claim && $3 == "Pending" { print ($4 ~ /nil/ ? "none" : "named") }' "$STATE_DIR/objects") in
         none)
-            printf 'storage final PersistentVolumeClaim %s names no StorageClass, and this Kubernetes cluster has no default one, so no volume is made. Set storageClass to one of those that kubectl get storageclass shows' "$claim"
+            printf 'storage final PersistentVolumeClaim %s names no StorageClass, and this Kubernetes cluster has no default one, so no volume is provisioned. Set storageClass to a class listed by kubectl get storageclass' "$claim"
             return
             ;;
         named)
             text=$(observe_last_event PersistentVolumeClaim "$claim" '' ProvisioningFailed '')
             if [ -n "$text" ]; then
-                printf 'storage %s PersistentVolumeClaim %s gets no volume: %s' "$(classify_storage_class "$text")" "$claim" "$text"
+                printf 'storage %s PersistentVolumeClaim %s cannot be provisioned: %s' "$(classify_storage_class "$text")" "$claim" "$text"
                 return
             fi
             ;;
     esac
-    printf 'scheduling wait it has no node: %s' "$(text_quoted 3 "$unscheduled")"
+    printf 'scheduling wait cannot be scheduled: %s' "$(text_quoted 3 "$unscheduled")"
 }
 
-# cause_of_crash ORDINAL POD UID: why its etcd has died, unless it runs again. The container's last state says so too, because the kubelet drops events when
-# a pod has had many, and cgroup v2 kills the scripts together with etcd.
+# cause_of_crash ORDINAL POD UID: why etcd crashed, unless it is running again. Falls back to the container's last state, because
+# the kubelet drops events of a noisy pod, and an OOM kill under cgroup v2 kills the scripts together with etcd.
 cause_of_crash() {
-    local ended said verdict=final
+    local ended output verdict=final
     ended=$(awk -v pod="$2" '$1 == "ended" && $2 == pod' "$STATE_DIR/objects")
-    said=$(cause_probe_output "$2" "$3")
-    case $said in
+    output=$(cause_probe_output "$2" "$3")
+    case $output in
         CRASHED*) ;;
-        # It has crashed in the past, and waits for something else now.
+        # Any crash is in the past: the pod is waiting for something else.
         WAITING* | HELD* | REFUSED* | RECOVERY*) return 0 ;;
-        *) said=$(text_quoted 4 "$ended") ;;
+        *) output=$(text_quoted 4 "$ended") ;;
     esac
-    if [ -z "$said" ] && [ "$(text_word 3 "$ended")" = OOMKilled ]; then
-        said="CRASHED: the container was killed, out of memory. The data is safe. Raise resources.limits.memory and run pulumi up. See docs/troubleshooting.md, 'etcd keeps crashing'."
+    if [ -z "$output" ] && [ "$(text_word 3 "$ended")" = OOMKilled ]; then
+        output="CRASHED: the container ran out of memory and was killed. The data is safe. Raise resources.limits.memory and run pulumi up. See docs/troubleshooting.md, 'etcd keeps crashing'."
     fi
-    if [ "${said%%:*}" != CRASHED ] || etcd_http_get "$(pod_metrics_url "$1")/metrics" >/dev/null; then return 0; fi
+    if [ "${output%%:*}" != CRASHED ] || etcd_http_get "$(pod_metrics_url "$1")/metrics" >/dev/null; then return 0; fi
     if pods_is_outdated "$1"; then verdict='wait'; fi
-    printf 'crash %s %s' "$verdict" "${said%% }"
+    printf 'crash %s %s' "$verdict" "${output%% }"
 }
 
-# cause_probe_output POD UID: what a probe of that pod printed last.
+# cause_probe_output POD UID: prints the output of the last failed readiness probe, or else of the startup probe.
 cause_probe_output() {
-    local said
-    said=$(observe_last_event Pod "$1" "$2" Unhealthy 'Readiness probe failed: ')
-    if [ -z "$said" ]; then said=$(observe_last_event Pod "$1" "$2" Unhealthy 'Startup probe failed: '); fi
-    printf '%s' "${said#*probe failed: }"
+    local output
+    output=$(observe_last_event Pod "$1" "$2" Unhealthy 'Readiness probe failed: ')
+    if [ -z "$output" ]; then output=$(observe_last_event Pod "$1" "$2" Unhealthy 'Startup probe failed: '); fi
+    printf '%s' "${output#*probe failed: }"
 }
 
-# cause_of_running_pod ORDINAL POD UID: what a pod that runs says itself.
+# cause_of_running_pod ORDINAL POD UID: the cause that a running pod reports itself, or a wrong cluster domain.
 cause_of_running_pod() {
-    local said why
-    said=$(cause_probe_output "$2" "$3")
-    case $said in
-        REFUSED*) printf 'foreign final %s' "$said" && return ;;
+    local output why
+    output=$(cause_probe_output "$2" "$3")
+    case $output in
+        REFUSED*) printf 'foreign final %s' "$output" && return ;;
     esac
     if [ -z "$(cluster_state_get formed)" ]; then
         case $(cluster_state_get "member-$1") in
-            'foreign '*) printf 'foreign final REFUSED: its volume holds data of another cluster (identity %s); nothing was changed. kubectl describe pod %s shows what it says about that' "$(cluster_state_get "member-$1" | cut -d ' ' -f 2)" "$2" && return ;;
+            'foreign '*) printf 'foreign final REFUSED: its volume holds data of another cluster (identity %s). Nothing was changed. For details, run kubectl describe pod %s' "$(cluster_state_get "member-$1" | cut -d ' ' -f 2)" "$2" && return ;;
         esac
     fi
     why=$(cause_of_no_answer "$1")
-    if [ -z "$why" ] && [ -n "$said" ]; then why="member wait $said"; fi
+    if [ -z "$why" ] && [ -n "$output" ]; then why="member wait $output"; fi
     printf '%s' "$why"
 }
 
-# cause_of_no_answer ORDINAL: why a pod that runs cannot be asked. Alone, a member does not need the names that others ask it by.
+# cause_of_no_answer ORDINAL: why a running pod is unreachable. A single member needs no DNS, so it can be Ready in a wrong
+# domain.
 cause_of_no_answer() {
     local domain
     if ! dns_domain_is_wrong "$1"; then return 0; fi
     domain=$(dns_search_domain)
-    printf 'domain final no name in the domain "%s" exists, neither that of the pod nor kubernetes.default.svc.%s: clusterDomain must be the domain of this Kubernetes cluster%s' \
-        "$CLUSTER_DOMAIN" "$CLUSTER_DOMAIN" "${domain:+, which is \"$domain\" here}"
+    printf 'domain final the domain %s does not resolve, neither for the pod nor for kubernetes.default.svc.%s. Set clusterDomain to the DNS domain of this Kubernetes cluster%s' \
+        "$CLUSTER_DOMAIN" "$CLUSTER_DOMAIN" "${domain:+, which is $domain}"
 }
 
-# cause_of_start POD UID: why its containers do not run, or are not ready.
+# cause_of_start POD UID: why the pod's containers are not running or not ready.
 cause_of_start() {
     local line text
     line=$(awk -v pod="$1" '$1 == "waiting" && $2 == pod && $4 != "PodInitializing" && $4 != "ContainerCreating" { print; exit }' "$STATE_DIR/objects")
@@ -161,19 +164,19 @@ cause_of_start() {
     if [ -n "$text" ]; then printf 'start wait %s' "$text"; fi
 }
 
-# cause_text ORDINAL: prints what is known of why that pod is missing or not Ready, or nothing; see causes.sh.
+# cause_text ORDINAL: prints the known reason why the pod is missing or not Ready, or nothing.
 cause_text() {
     awk -v ordinal="$1" '$1 == ordinal' "$STATE_DIR/causes" 2>/dev/null | cut -d ' ' -f 4- | cut -c 1-450 || true
 }
 
-# cause_text_or_hint ORDINAL: that, or else where to look.
+# cause_text_or_hint ORDINAL: prints cause_text, or where to look if no cause is known.
 cause_text_or_hint() {
     local text
     text=$(cause_text "$1")
     printf '%s' "${text:-see kubectl describe pod $SET_NAME-$1}"
 }
 
-# cause_in_parentheses ORDINAL: that about one that could not be made, or does not answer, in brackets; nothing when nothing is known.
+# cause_in_parentheses ORDINAL: prints cause_text in parentheses after a space, or nothing if no cause is known.
 cause_in_parentheses() {
     local text
     text=$(cause_text "$1")

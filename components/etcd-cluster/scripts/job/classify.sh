@@ -1,10 +1,10 @@
 #!/bin/sh
-# What a text of Kubernetes' means for whoever waits: `final`, it stays so until a person changes something, or `wait`, it may heal by
-# itself. In doubt it is `wait`. Text in, word out; nobody is asked.
+# Classifies Kubernetes error messages. Each function prints `final` if the error lasts until someone intervenes, or `wait` if it
+# may clear by itself. Unknown messages are `wait`.
 #
 # Sets: no globals
 
-# classify_admission TEXT: of why an object was not made. A quota that is used up is given back by others, and a webhook that is away comes back.
+# classify_admission TEXT: classifies a rejected object. An exhausted quota and an unreachable webhook can both recover.
 classify_admission() {
     case $1 in
         *'exceeded quota'* | *'status unknown for quota'* | *'insufficient quota'*) echo wait ;;
@@ -15,7 +15,7 @@ classify_admission() {
     esac
 }
 
-# classify_image TEXT: of why an image was not pulled. A registry that is away, or that has served too much, comes back; and a node gets room.
+# classify_image TEXT: classifies a failed image pull. Registry outages, rate limits and full node disks are temporary.
 classify_image() {
     case $1 in
         *' 429'* | *toomanyrequests* | *'oo many requests'* | *'oo Many Requests'* | *'rate limit'*) echo wait ;;
@@ -29,7 +29,7 @@ classify_image() {
     esac
 }
 
-# classify_issuer TEXT: of why a certificate was not issued.
+# classify_issuer TEXT: classifies why a certificate was not issued.
 classify_issuer() {
     case $1 in
         *'Referenced "'*'" not found'*) echo final ;;
@@ -38,7 +38,7 @@ classify_issuer() {
     esac
 }
 
-# classify_storage_class TEXT: of why no volume was provisioned.
+# classify_storage_class TEXT: classifies why no volume was provisioned.
 classify_storage_class() {
     case $1 in
         *'storageclass.storage.k8s.io "'*'" not found'*) echo final ;;

@@ -1,20 +1,18 @@
 #!/bin/sh
 # shellcheck disable=SC2034 # other modules read these globals
-# What a Job says while it works: events about itself. `kubectl describe job` shows all of them, and Pulumi's Kubernetes plugin, which waits
-# for the Job, shows the Warnings to whoever runs `pulumi up`. Of each reason there is one event, which is written anew when there is
-# something new to say. The pod template names the Job (JOB_NAME, JOB_UID). That nothing can be said is never a failure: the right may be
-# missing, as before a change of the program.
+# Kubernetes events that report a Job's progress. `kubectl describe job` shows all of them, and Pulumi's Kubernetes provider shows
+# the Warnings during `pulumi up`. There is one event per reason, updated in place. The pod template sets JOB_NAME and JOB_UID. A
+# failed write never fails the Job: a Role from an older version of this program may not allow events.
 #
 # Sets: KUBE_ERROR
 
-QUIET_SECONDS=${QUIET_SECONDS:-12}        # a wait that is shorter is no news
-REPEAT_SECONDS=${REPEAT_SECONDS:-30}      # how often a wait is told again while nothing changes
+QUIET_SECONDS=${QUIET_SECONDS:-12}        # shorter waits are not reported
+REPEAT_SECONDS=${REPEAT_SECONDS:-30}      # interval for repeating an unchanged wait
 
-# event_report_status: one look at the status, which others write. What is done is told at once, as Normal; a wait, which begins with that word, as Warning
-# when it lasts, whenever it is for something else, and again and again. How long it lasts is part of the text: the plugin
-# shows the same text only once.
+# event_report_status: emits the status file as an event: progress at once as Normal, a lasting `waiting` status repeatedly as
+# Warning. The Warning includes the elapsed time because the provider shows identical messages only once.
 event_report_status() {
-    local text since passed
+    local text since elapsed
     text=$(file_read "$STATE_DIR/status")
     case $text in
         waiting*) ;;
@@ -26,12 +24,12 @@ event_report_status() {
     esac
     since=$(clock_first_seen "$STATE_DIR/waiting-since")
     if ! clock_elapsed "$since" "$QUIET_SECONDS" || event_was_reported "$text"; then return 0; fi
-    passed=$(clock_age "$since")
+    elapsed=$(clock_age "$since")
     file_write "$STATE_DIR/reported" "$(clock_now) $text"
-    event_emit Warning Waiting "${text#waiting: } (for $passed s)"
+    event_emit Warning Waiting "${text#waiting: } (for $elapsed s)"
 }
 
-# event_was_reported TEXT: whether that was told a moment ago. Another text is told sooner, but not at every look.
+# event_was_reported TEXT: whether it is too soon to report this wait. A changed text is due sooner than an unchanged one.
 event_was_reported() {
     local when='' what=''
     if [ -e "$STATE_DIR/reported" ]; then read -r when what <"$STATE_DIR/reported"; fi
@@ -42,16 +40,16 @@ event_was_reported() {
     fi
 }
 
-# event_emit_once TYPE REASON TEXT: say, unless it is what was said last for that reason.
+# event_emit_once TYPE REASON TEXT: like event_emit, but skips a text that was the last one emitted for REASON.
 event_emit_once() {
     local first='' count='' text=''
     if [ -e "$STATE_DIR/emitted-$2" ]; then read -r first count text <"$STATE_DIR/emitted-$2"; fi
     if [ "$text" != "$3" ]; then event_emit "$@"; fi
 }
 
-# event_emit TYPE REASON TEXT: writes an event of this Job; TYPE is Normal or Warning, REASON one word in CamelCase.
+# event_emit TYPE REASON TEXT: writes an event about this Job. TYPE is Normal or Warning; REASON is one CamelCase word.
 event_emit() {
-    local first='' count='' text='' at kept="${KUBE_ERROR:-}"
+    local first='' count='' text='' at saved_error="${KUBE_ERROR:-}"
     if [ -z "${JOB_NAME:-}" ] || [ -z "${JOB_UID:-}" ]; then return 0; fi
     at=$(date -u +%Y-%m-%dT%H:%M:%SZ)
     if [ -e "$STATE_DIR/emitted-$2" ]; then read -r first count text <"$STATE_DIR/emitted-$2"; fi
@@ -61,13 +59,12 @@ event_emit() {
         file_write "$STATE_DIR/emitted-$2" "$first $((count + 1)) $3"
     elif ! grep -Fqs "$KUBE_ERROR" "$STATE_DIR/event-error"; then
         file_write "$STATE_DIR/event-error" "$KUBE_ERROR"
-        log "no event was written: $KUBE_ERROR"
+        log "cannot write event: $KUBE_ERROR"
     fi
-    KUBE_ERROR=$kept
+    KUBE_ERROR=$saved_error
 }
 
-# event_write REASON COUNT: the event of that reason, which was written so often before, to the API server. It may be there without our
-# knowing, and after an hour it is gone.
+# event_write REASON COUNT: creates or replaces the event. Whatever COUNT earlier writes suggest, it may exist or have expired.
 event_write() {
     local all="/api/v1/namespaces/$POD_NAMESPACE/events"
     if [ "$2" -gt 0 ] && kube replace --raw "$all/$(event_name "$1")" -f "$STATE_DIR/event" >/dev/null; then return 0; fi
@@ -78,9 +75,9 @@ event_write() {
     esac
 }
 
-# event_name REASON: the name of this pod's event of that reason.
+# event_name REASON: prints the name of this pod's event for REASON.
 event_name() {
-    # shellcheck disable=SC2153 # no misspelling
+    # shellcheck disable=SC2153 # POD_NAME is not a misspelling
     printf '%s.%s' "$POD_NAME" "$(printf '%s' "$1" | tr '[:upper:]' '[:lower:]')"
 }
 
@@ -92,13 +89,13 @@ event_json() {
     printf '"firstTimestamp":"%s","lastTimestamp":"%s","count":%s}\n' "$4" "$5" "$6"
 }
 
-# event_emit_result TYPE REASON TEXT: the one event of this run. A try that comes later writes it anew, so that it says in the end how the run ended.
+# event_emit_result TYPE REASON TEXT: writes the Job's result as an event about the StatefulSet. A retry overwrites it.
 event_emit_result() {
     local all="/api/v1/namespaces/$POD_NAMESPACE/events" name="${JOB_NAME:-}.end" at
     if [ -z "${JOB_NAME:-}" ]; then return 0; fi
     at=$(date -u +%Y-%m-%dT%H:%M:%SZ)
     if ! kube_read_statefulset; then
-        log "no event was written: $KUBE_ERROR"
+        log "cannot write event: $KUBE_ERROR"
         return 0
     fi
     {
@@ -108,5 +105,5 @@ event_emit_result() {
         printf '"firstTimestamp":"%s","lastTimestamp":"%s","count":1}\n' "$at" "$at"
     } >"$STATE_DIR/event"
     if kube create --raw "$all" -f "$STATE_DIR/event" >/dev/null; then return 0; fi
-    if ! kube replace --raw "$all/$name" -f "$STATE_DIR/event" >/dev/null; then log "no event was written: $KUBE_ERROR"; fi
+    if ! kube replace --raw "$all/$name" -f "$STATE_DIR/event" >/dev/null; then log "cannot write event: $KUBE_ERROR"; fi
 }

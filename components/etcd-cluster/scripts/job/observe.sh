@@ -1,9 +1,9 @@
 #!/bin/sh
-# What Kubernetes says of the pods, their claims and the StatefulSet, as lines of text.
+# Reads Warning events and the conditions of pods and PVCs into text files.
 #
 # Sets: no globals
 
-# observe_is_due: whether the last look is five seconds ago.
+# observe_is_due: whether five seconds have passed since the last poll. Success counts as a poll.
 observe_is_due() {
     local last
     last=$(file_read "$STATE_DIR/polled")
@@ -11,8 +11,8 @@ observe_is_due() {
     file_write "$STATE_DIR/polled" "$(clock_now)"
 }
 
-# observe_events: fills the file events, one Warning a line, the latest last: VERSION KIND NAME UID REASON "TEXT". Only those that are newer
-# than the first look are news: `events-before`.
+# observe_events: writes the namespace's Warnings to the events file, oldest first: VERSION KIND NAME UID REASON "TEXT". The first
+# successful call records the latest VERSION in events-before, to tell new events from old ones.
 observe_events() {
     local template
     # shellcheck disable=SC2016 # the $ signs belong to the template
@@ -27,7 +27,7 @@ observe_events() {
     fi
 }
 
-# observe_conditions ORDINALS...: fills the file objects with what these pods and their claims say, a line each; it is none where it may not be read.
+# observe_conditions ORDINALS...: writes the conditions of these pods and their PVCs to the objects file, if they can be read.
 observe_conditions() {
     local template i names=''
     for i in "$@"; do names="$names pod/$SET_NAME-$i persistentvolumeclaim/datadir-$SET_NAME-$i"; done
@@ -40,11 +40,12 @@ observe_conditions() {
         template=$template'{{range .status.conditions}}{{if eq .status "False"}}{{if eq .type "PodScheduled" "Ready"}}{{.type}} {{$n}} {{printf "%q" .message}}{{"\n"}}{{end}}{{end}}{{end}}'
         template=$template'{{end}}{{end}}'
     }
-    # shellcheck disable=SC2086 # one word an object
+    # shellcheck disable=SC2086 # one word per object
     kube get $names --ignore-not-found -o "go-template=$template" >"$STATE_DIR/objects" || true
 }
 
-# observe_last_event KIND NAME UID REASON WORDS: the text of the latest Warning about that object that has these words; no UID, REASON or WORDS: any.
+# observe_last_event KIND NAME UID REASON WORDS: prints the text of the latest Warning about the object that contains WORDS. An
+# empty UID, REASON or WORDS matches anything.
 observe_last_event() {
     text_quoted 6 "$(awk -v kind="$1" -v name="$2" -v uid="$3" -v reason="$4" -v words="$5" '
         $2 == kind && $3 == name && (uid == "" || $4 == uid) && (reason == "" || $5 == reason) {
@@ -52,7 +53,7 @@ observe_last_event() {
         } END { print last }' "$STATE_DIR/events")"
 }
 
-# observe_is_new_event EVENT: whether it was written since the first look.
+# observe_is_new_event EVENT: whether the event was written after the first poll.
 observe_is_new_event() {
     local before
     before=$(file_read "$STATE_DIR/events-before")

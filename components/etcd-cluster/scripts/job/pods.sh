@@ -4,10 +4,10 @@
 #
 # Sets: KUBE_ERROR REVISION
 
-UNREADY_SECONDS=${UNREADY_SECONDS:-30}        # seconds for a pod to become Ready by itself, or for what holds it to pass
+UNREADY_SECONDS=${UNREADY_SECONDS:-30}        # grace period for an unready pod or another obstacle to recover by itself
 
-# pods_read: sets REVISION, STS_REPLICAS, and the file pods, one pod a line: ORDINAL UID REVISION STATE RUNS; STATE is True for a
-# Ready pod, Going for one on its way out, and RUNS is yes or no, as Kubernetes says of its container. Fails, with KUBE_ERROR, when the API server does not answer.
+# pods_read: sets REVISION and STS_REPLICAS, and writes the pods file: ORDINAL UID REVISION STATE RUNS. STATE is the Ready
+# condition, or Going for a terminating pod. RUNS (yes or no) is whether the etcd container runs. Sets KUBE_ERROR on failure.
 pods_read() {
     local columns names i
     kube_read_statefulset || return 1
@@ -15,10 +15,10 @@ pods_read() {
         KUBE_ERROR="the StatefulSet controller has not seen the newest revision of $SET_NAME yet"
         return 1
     fi
-    # Not in a substitution, whose shell would take KUBE_ERROR with it.
+    # A command substitution would lose KUBE_ERROR in its subshell.
     kube get statefulset "$SET_NAME" -o 'jsonpath={.status.updateRevision}' >"$STATE_DIR/revision" || return 1
     REVISION=$(cat "$STATE_DIR/revision")
-    # Without a name kubectl would ask for all pods there are, which this account may not.
+    # Without names kubectl would list all pods, which the Role does not allow.
     if [ "$STS_REPLICAS" -eq 0 ]; then
         : >"$STATE_DIR/pods"
         return
@@ -28,17 +28,17 @@ pods_read() {
     columns='NAME:.metadata.name,UID:.metadata.uid,REVISION:.metadata.labels.controller-revision-hash'
     columns="$columns,READY:.status.conditions[?(@.type==\"Ready\")].status,GOING:.metadata.deletionTimestamp"
     columns="$columns,RUNS:.status.containerStatuses[?(@.name==\"etcd\")].state.running.startedAt"
-    # shellcheck disable=SC2086 # one word a pod
+    # shellcheck disable=SC2086 # one word per pod
     kube get pods $names --ignore-not-found --no-headers -o "custom-columns=$columns" >"$STATE_DIR/rows" || return 1
     awk '{ sub(/^.*-/, "", $1); print $1, $2, $3, ($5 == "<none>" ? $4 : "Going"), ($6 == "<none>" ? "no" : "yes") }' "$STATE_DIR/rows" >"$STATE_DIR/pods"
 }
 
-# pods_field ORDINAL N: one field of that pod's line, or nothing when there is no such pod.
+# pods_field ORDINAL N: prints field N of the pod's line, or nothing if the pod does not exist.
 pods_field() {
     awk -v ordinal="$1" -v n="$2" '$1 == ordinal { print $n }' "$STATE_DIR/pods"
 }
 
-# pods_is_outdated ORDINAL: whether the pod exists and is of another revision.
+# pods_is_outdated ORDINAL: whether the pod exists and runs a revision other than REVISION.
 pods_is_outdated() {
     local revision
     revision=$(pods_field "$1" 3)

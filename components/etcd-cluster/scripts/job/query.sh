@@ -1,10 +1,10 @@
 #!/bin/sh
 # shellcheck disable=SC2034 # other modules read these globals
-# How Jobs ask etcd, which may take long.
+# etcdctl calls for Jobs, with a timeout chosen by the caller.
 #
 # Sets: CTL_ERROR
 
-# query_etcd SECONDS ENDPOINT ARGS...: etcdctl as root; fails with CTL_ERROR. Like `etcd_ctl`, for what takes longer: a hash is made of the whole database.
+# query_etcd SECONDS ENDPOINT ARGS...: like etcd_ctl, for slow operations such as hashing the whole database.
 query_etcd() {
     local limit="$1" endpoint="$2" code=0
     shift 2
@@ -20,7 +20,7 @@ query_etcd() {
     return 1
 }
 
-# query_is_wrong_password: whether that was the reason of the last `query_etcd`.
+# query_is_wrong_password: whether the last query_etcd failed on authentication.
 query_is_wrong_password() {
     case $CTL_ERROR in
         *'authentication failed'*) return 0 ;;
@@ -28,7 +28,7 @@ query_is_wrong_password() {
     return 1
 }
 
-# query_voter_urls: the client URL of each started voter of LIST, one a line.
+# query_voter_urls: prints the client URL of each started voter in LIST, one per line.
 query_voter_urls() {
     printf '%s\n' "$LIST" | awk -F ', ' '$2 == "started" && $6 != "true" { split($5, urls, ","); print urls[1] }'
 }

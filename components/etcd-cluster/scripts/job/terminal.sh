@@ -1,13 +1,13 @@
 #!/bin/sh
-# When to give up before the patience is over: what is in the way stays so until a person changes something. By this script's own clock,
-# for it may be mended already.
+# Decides when a Job gives up before its timeout: on a cause that lasts until someone intervenes. The cause must persist by this
+# pod's own clock, because an old report may describe a problem that is already fixed.
 #
 # Sets: no globals
 
 TERMINAL_SECONDS=${TERMINAL_SECONDS:-90}
 
-# terminal_cause [ORDINAL]: prints the first final cause that there is, of any pod or of that one, ORDINAL KIND VERDICT TEXT, once one of its kind has been
-# there all the time for so long; nothing otherwise.
+# terminal_cause [ORDINAL]: prints the first final line of the causes file once its KIND has persisted for TERMINAL_SECONDS. With
+# ORDINAL, causes of other pods are ignored.
 terminal_cause() {
     local cause
     cause=$(awk -v only="${1:-}" '$3 == "final" && (only == "" || $1 == "-" || $1 == only "") { print; exit }' "$STATE_DIR/causes" 2>/dev/null) || true

@@ -1,17 +1,17 @@
 #!/bin/sh
-# The members' certificate from cert-manager: the rollout's pod starts before its Secret is there, and can say what it waits for. The pod
-# template names the Certificates (CERTIFICATES, the members' one last); without, the Secret is there when the pod starts.
+# Waits for cert-manager to issue the members' certificate. The rollout pod starts before that Secret exists, so that it can
+# report the wait. CERTIFICATES lists the Certificates, the members' last; it is unset without cert-manager.
 #
 # Sets: no globals
 
-# certificate_is_mounted: whether the files that etcdctl needs have come. The kubelet brings them when a container of the pod ends: watch.sh does,
-# when the file certified is there; otherwise within a minute or two.
+# certificate_is_mounted: whether the TLS files for etcdctl are present. The kubelet refreshes the mount every minute or two, and
+# whenever a container of the pod exits. watch.sh exits for that purpose when the certified file appears.
 certificate_is_mounted() {
     if [ -z "${CERTIFICATES:-}" ]; then return 0; fi
     [ -s "$TLS_DIR/tls.crt" ] && [ -s "$TLS_DIR/ca.crt" ] && [ -s "$TLS_DIR/tls.key" ]
 }
 
-# certificate_poll: one look at what cert-manager says, every few seconds; the status and the file causes have it.
+# certificate_poll: checks the Certificates every few seconds, and writes the result to the status and the causes file.
 certificate_poll() {
     local name why=''
     if ! observe_is_due; then return 0; fi
@@ -28,15 +28,15 @@ certificate_poll() {
         return 0
     done
     file_write "$STATE_DIR/certified" yes
-    log_status "waiting for the kubelet to bring the certificate"
+    log_status "waiting for the kubelet to mount the certificate"
 }
 
-# certificate_read NAME: fills the file certificate with its conditions, one a line: TYPE STATUS REASON "TEXT".
+# certificate_read NAME: writes the Certificate's conditions to the certificate file: TYPE STATUS REASON "TEXT".
 certificate_read() {
     kube get certificates.cert-manager.io "$1" -o 'go-template={{range .status.conditions}}{{.type}} {{.status}} {{.reason}} {{printf "%q" .message}}{{"\n"}}{{end}}' >"$STATE_DIR/certificate"
 }
 
-# certificate_problem NAME: why it is not issued: as its latest request says, or else itself.
+# certificate_problem NAME: prints why the Certificate is not issued, from its latest CertificateRequest or else its own status.
 certificate_problem() {
     local template line text
     # shellcheck disable=SC2016 # the $ signs belong to the template
@@ -49,5 +49,5 @@ certificate_problem() {
         line=$(grep -m 1 -E '^(Issuing|Ready) False' "$STATE_DIR/certificate") || true
         text=$(text_quoted 4 "$line")
     fi
-    printf '%s' "${text:-cert-manager has not answered yet; does it run?}"
+    printf '%s' "${text:-cert-manager has not responded yet; check that it is running}"
 }

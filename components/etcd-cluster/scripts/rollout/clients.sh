@@ -1,16 +1,15 @@
 #!/bin/sh
-# shellcheck disable=SC2034 # other modules read these globals
-# Users of etcd for applications, made to be as `clients` of the program declares them. Ours are those with a role client:NAME, which is made first and
-# goes last; all others belong to somebody else.
+# Reconciles etcd users with the `clients` setting. The role client:NAME marks user NAME as managed by this program, so it is
+# created first and deleted last. Other users are left alone.
 #
-# The list has a line each: `user NAME PASSWORD` (- for one with a certificate), `admin NAME`, and `grant NAME RIGHTS KEY END` with keys in base64
-# (- for a single key). There is none where nobody is declared.
+# The list file has these lines: `user NAME PASSWORD` (- for a certificate user), `admin NAME`, and `grant NAME PERMISSION KEY
+# END` (keys in base64; END is - for a single key). The file does not exist when no client is declared.
 #
-# Sets: AA
+# Sets: no globals
 
 CLIENTS=$SECRETS_DIR/clients/list
 
-# clients_reconcile: each step may be killed and repeated. Fails, with CTL_ERROR, where one has to be tried again.
+# clients_reconcile: applies the list. Every step can be killed and repeated. Fails with CTL_ERROR when a retry is needed.
 clients_reconcile() {
     local role kind name password list="$CLIENTS"
     if [ ! -e "$list" ]; then list=/dev/null; fi
@@ -24,19 +23,19 @@ clients_reconcile() {
     done <"$list"
 }
 
-# clients_is_declared NAME LIST: whether the list has that user.
+# clients_is_declared NAME LIST: whether the list declares this user.
 clients_is_declared() {
     awk -v name="$1" '$1 == "user" && $2 == name { found = 1 } END { exit !found }' "$2"
 }
 
-# clients_delete NAME: the user first, for the role says whose it is.
+# clients_delete NAME: deletes the user, then the role that marks it as managed.
 clients_delete() {
     if ! etcd_ctl "$VOTER" user delete "$1" >/dev/null && ! clients_is_not_found user; then return 1; fi
     etcd_ctl "$VOTER" role delete "client:$1" >/dev/null || return 1
-    log "user $1 is declared no more, and gone"
+    log "deleted user $1, which is not declared in clients"
 }
 
-# clients_is_not_found user|role: whether the last call failed because there is none of that name.
+# clients_is_not_found user|role: whether the last call failed because the user or role does not exist.
 clients_is_not_found() {
     case $CTL_ERROR in
         *"$1 name not found") return 0 ;;
@@ -44,7 +43,7 @@ clients_is_not_found() {
     return 1
 }
 
-# clients_ensure NAME PASSWORD: role, rights, user, and whether it may do everything.
+# clients_ensure NAME PASSWORD: ensures the role, its permissions, the user and its role grants, in that order.
 clients_ensure() {
     local roles
     if ! grep -Fqx -e "client:$1" "$STATE_DIR/roles"; then etcd_ctl "$VOTER" role add "client:$1" >/dev/null || return 1; fi
@@ -52,14 +51,14 @@ clients_ensure() {
     if ! etcd_ctl "$VOTER" user get "$1" >"$STATE_DIR/user"; then
         if ! clients_is_not_found user || ! clients_add_user "$1" "$2"; then return 1; fi
         : >"$STATE_DIR/user"
-        log "made user $1"
+        log "created user $1"
     fi
     roles=" $(sed -n 's/^Roles: *//p' "$STATE_DIR/user") "
     clients_set_role "$1" "client:$1" yes "$roles" || return 1
     clients_set_role "$1" root "$(awk -v name="$1" '$1 == "admin" && $2 == name { print "yes" }' "$CLIENTS")" "$roles"
 }
 
-# clients_add_user NAME PASSWORD: the password goes by standard input, where nobody else sees it.
+# clients_add_user NAME PASSWORD: creates the user. The password goes through stdin to stay out of the process list.
 clients_add_user() {
     if [ "$2" = '-' ]; then
         etcd_ctl "$VOTER" user add "$1" --no-password >/dev/null
@@ -70,7 +69,7 @@ PASSWORD
     fi
 }
 
-# clients_set_role NAME ROLE WANTED ROLES: grants the role, or takes it back where WANTED is empty, unless it is so among ROLES.
+# clients_set_role NAME ROLE DESIRED ROLES: grants ROLE if DESIRED is yes and revokes it if empty. ROLES are the current roles.
 clients_set_role() {
     local has=''
     case $4 in
@@ -84,35 +83,35 @@ clients_set_role() {
     fi
 }
 
-# clients_sync_permissions NAME: what is new first, then what is to go, so that what stays is never missing.
+# clients_sync_permissions NAME: grants before it revokes, so that access which stays is never interrupted.
 clients_sync_permissions() {
-    local rights key end
+    local permission key end
     etcd_ctl "$VOTER" role get "client:$1" -w json >"$STATE_DIR/role" || return 1
     clients_parse_permissions <"$STATE_DIR/role" >"$STATE_DIR/granted"
     awk -v name="$1" '$1 == "grant" && $2 == name { print $3, $4, $5 }' "$CLIENTS" >"$STATE_DIR/declared"
-    while read -r rights key end; do
-        case $(clients_permission_state "$rights" "$key" "$end") in
+    while read -r permission key end; do
+        case $(clients_permission_state "$permission" "$key" "$end") in
             same) continue ;;
             unsure) clients_role_command "$key" "$end" revoke-permission "client:$1" || return 1 ;;
         esac
-        clients_role_command "$key" "$end" grant-permission "client:$1" "$rights" || return 1
+        clients_role_command "$key" "$end" grant-permission "client:$1" "$permission" || return 1
     done <"$STATE_DIR/declared"
-    while read -r rights key end; do
+    while read -r permission key end; do
         if cut -d ' ' -f 2- "$STATE_DIR/declared" | grep -Fqx -e "$key $end"; then continue; fi
         clients_role_command "$key" "$end" revoke-permission "client:$1" || return 1
     done <"$STATE_DIR/granted"
 }
 
-# clients_permission_state RIGHTS KEY END: prints `same` where these keys have just that right, and `unsure` where etcd may not find the one that they have, and
-# would keep it beside a new one: it looks at the first range only of those that begin with the same key.
+# clients_permission_state PERMISSION KEY END: prints `same` if the range has exactly this permission, or `unsure` if a grant
+# could leave the old permission beside the new one: etcd checks only the first of several ranges that start at the same key.
 clients_permission_state() {
-    awk -v rights="$1" -v key="$2" -v end="$3" '
+    awk -v permission="$1" -v key="$2" -v end="$3" '
         $2 "" == key { beside++ }
-        $2 "" == key && $3 "" == end { ranges++; exact += $1 == rights }
+        $2 "" == key && $3 "" == end { ranges++; exact += $1 == permission }
         END { if (exact && ranges == 1) print "same"; else if (ranges && beside > 1) print "unsure" }' "$STATE_DIR/granted"
 }
 
-# clients_parse_permissions: of a role as etcdctl prints it in JSON, a line each: rights, key, end.
+# clients_parse_permissions: converts a role's JSON on stdin to lines of PERMISSION KEY END.
 clients_parse_permissions() {
     tr '{' '\n' | awk -F '"' '{
         type = key = end = ""
@@ -125,11 +124,12 @@ clients_parse_permissions() {
     }'
 }
 
-# clients_role_command KEY END COMMAND ARGS...: a command of `etcdctl role` for these keys. An argument cannot hold the zero byte that stands for all.
+# clients_role_command KEY END COMMAND ARGS...: runs `etcdctl role COMMAND` on a key range. An argument cannot hold the zero byte
+# (AA==) that stands for all keys, so that range is passed as an empty prefix.
 clients_role_command() {
     local key="$1" end="$2" command="$3"
     shift 3
-    if [ "$key" = AA== ]; then
+    if [ "$key" = 'AA==' ]; then
         etcd_ctl "$VOTER" role "$command" --prefix -- "$@" '' >/dev/null
     elif [ "$end" = '-' ]; then
         etcd_ctl "$VOTER" role "$command" -- "$@" "$(printf '%s' "$key" | base64 -d)" >/dev/null

@@ -1,10 +1,9 @@
 #!/bin/sh
-# What the rollout sees: the pods, their revisions, and what speaks against restarting a healthy one now.
+# Health checks that must pass before the rollout restarts a healthy member.
 #
 # Sets: no globals
 
-
-# health_without_container: prints those ordinals of standard input whose container does not run, as Kubernetes says; the others are not sick.
+# health_without_container: filters the ordinals on stdin to pods whose container is down; resets the others' unready timers.
 health_without_container() {
     local i
     while read -r i; do
@@ -12,13 +11,13 @@ health_without_container() {
     done
 }
 
-# health_problems: prints why no healthy pod may be restarted now; nothing when all is well.
+# health_problems: prints the reasons why no healthy pod may be restarted, or nothing.
 health_problems() {
     local i entry serving ready
     : >"$STATE_DIR/silent"
-    # Only Ready pods are asked: DNS would cache for 30 s that the name of a pod without an address does not exist.
+    # Query only Ready pods: looking up a pod that has no address would cache NXDOMAIN for 30 s.
     ready=$(awk '$4 == "True" { print $1 }' "$STATE_DIR/pods")
-    # shellcheck disable=SC2086 # one word an ordinal
+    # shellcheck disable=SC2086 # one word per ordinal
     serving=" $(etcd_serving $ready | tr '\n' ' ')"
     for i in $(pod_ordinals "$STS_REPLICAS"); do
         case $(pods_field "$i" 4) in
@@ -27,7 +26,7 @@ health_problems() {
                     *" $i "*) ;;
                     *)
                         echo "$i" >>"$STATE_DIR/silent"
-                        printf '%s-%s does not serve%s; ' "$SET_NAME" "$i" "$(cause_in_parentheses "$i")"
+                        printf '%s-%s is not serving%s; ' "$SET_NAME" "$i" "$(cause_in_parentheses "$i")"
                         ;;
                 esac
                 ;;
@@ -44,28 +43,28 @@ health_problems() {
     for i in $(pod_ordinals "$STS_REPLICAS"); do
         entry=$(membership_by_name "$SET_NAME-$i")
         if [ "$(membership_field 2 "$entry")" != started ] || [ "$(membership_field 6 "$entry")" != false ]; then
-            printf '%s-%s is no started voter in the member list; ' "$SET_NAME" "$i"
+            printf '%s-%s is not a started voter in the member list; ' "$SET_NAME" "$i"
         fi
     done
     membership_own_members | while read -r i entry; do
         if [ "$i" -ge "$STS_REPLICAS" ]; then printf 'member %s of %s-%s has not left yet; ' "$entry" "$SET_NAME" "$i"; fi
     done
-    # shellcheck disable=SC2046 # one word an ordinal
+    # shellcheck disable=SC2046 # one word per ordinal
     version_unreadable_data $(pods_outdated)
-    # shellcheck disable=SC2046 # one word an ordinal
+    # shellcheck disable=SC2046 # one word per ordinal
     version_v2_blockers $(pods_outdated)
 }
 
-# health_split_brain: prints which members have another list than the first one, or tell none; nothing when all have the same. Two lives of a cluster may
-# have one ID and the same names, and each may call all pods its own, but they never have the same members.
+# health_split_brain: prints the members that return no member list or a different one than ordinal 0. Two recovery generations
+# can share a cluster ID and member names, but never the same member IDs.
 health_split_brain() {
     local i members first=''
     for i in $(pod_ordinals "$STS_REPLICAS"); do
         if ! etcd_read_members "$(pod_client_url "$i")"; then
-            printf '%s-%s does not tell its members: %s; ' "$SET_NAME" "$i" "$CTL_ERROR"
+            printf '%s-%s did not return its member list: %s; ' "$SET_NAME" "$i" "$CTL_ERROR"
             return
         fi
         members="$CLUSTER $(membership_own_members | tr '\n' ' ')"
-        if [ "$members" != "${first:=$members}" ]; then printf '%s-%s and %s-0 are of two clusters; ' "$SET_NAME" "$i" "$SET_NAME"; fi
+        if [ "$members" != "${first:=$members}" ]; then printf '%s-%s and %s-0 belong to different clusters; ' "$SET_NAME" "$i" "$SET_NAME"; fi
     done
 }

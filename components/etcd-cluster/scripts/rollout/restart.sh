@@ -1,17 +1,17 @@
 #!/bin/sh
-# Whom the rollout restarts, and how: a sick pod is deleted, a healthy one evicted.
+# Chooses the pod to restart and stops it: an unready pod is deleted, a healthy pod is evicted.
 #
 # Sets: no globals
 
-SUSPECT_REVISION_SECONDS=${SUSPECT_REVISION_SECONDS:-300}     # seconds that a container gets to start by itself while the newest revision may be a bad one
+SUSPECT_REVISION_SECONDS=${SUSPECT_REVISION_SECONDS:-300}   # time for a container to start while the new revision is suspect
 
-# restart_is_safe ORDINAL: whether the cluster can do without that member for a while. Not to serve is not to have no vote: a voter that
-# waits for others does not serve either, and would be missed; but not when a person has given up the others, and the recovery is to run on this one.
+# restart_is_safe ORDINAL: whether the cluster can spare this member for a while. A member that is not serving may still be a
+# voter that the others need. The target of a pending recovery is an exception: the request has given up on the others.
 restart_is_safe() {
     local serving
     if [ "$1" = "$(request_ordinal)" ] && ! etcd_serves "$1"; then return 0; fi
-    # Who is about to leave may be needed until then.
-    # shellcheck disable=SC2046 # one word an ordinal
+    # Include surplus members: they vote until they are removed.
+    # shellcheck disable=SC2046 # one word per ordinal
     serving=$(etcd_serving $(pod_ordinals "$MOST_REPLICAS"))
     if [ -z "$serving" ]; then
         restart_is_safe_without_quorum "$1"
@@ -20,9 +20,9 @@ restart_is_safe() {
     fi
 }
 
-# restart_keeps_quorum ORDINAL OTHERS: whether the quorum that there is stays without that member, when so many others serve: it has no
-# vote, they are a majority of all that have one, or there are no more others. Members that are gone may have one still; where nobody tells (the
-# password is another one), those that are wanted are taken for all.
+# restart_keeps_quorum ORDINAL OTHERS: whether the quorum survives without this member while OTHERS members serve: it is not a
+# voter, the others are a majority, or all other voters serve. Members without a pod still count as voters. If the member list is
+# unreadable, for example with a wrong password, the desired replicas are taken as the voters.
 restart_keeps_quorum() {
     local entry voters="$STS_REPLICAS"
     if etcd_ask_others "$STS_REPLICAS"; then
@@ -34,22 +34,22 @@ restart_keeps_quorum() {
     [ "$2" -ge $((voters - 1)) ]
 }
 
-# restart_is_safe_without_quorum ORDINAL: without any quorum, whether that pod is none of those that could make one. An etcd that answers is one. One that
-# is silent may be busy or frozen, or about to start after a reboot of its node: it is replaced only while nothing speaks against the new
-# revision, which it could not come back from; or when its container does not run for minutes.
+# restart_is_safe_without_quorum ORDINAL: whether this pod cannot help to regain a lost quorum. An etcd that answers can help. A
+# silent one may be busy, frozen or starting after a node reboot, and would not come back on a broken revision. So it is replaced
+# only if the new revision is not suspect, or if its container has been down for minutes.
 restart_is_safe_without_quorum() {
     if etcd_http_get "$(pod_metrics_url "$1")/metrics" >/dev/null; then return 1; fi
     if ! restart_new_revision_is_suspect; then return 0; fi
     [ "$(pods_field "$1" 5)" != yes ] && clock_elapsed "$(restart_unready_since "$1")" "$SUSPECT_REVISION_SECONDS"
 }
 
-# restart_unready_since ORDINAL: since when that pod is not Ready, by this script's own clock. It begins anew when the kubelet is back after a reboot, and
-# starts the container.
+# restart_unready_since ORDINAL: prints when this script first saw the pod unready. The timer restarts when the container starts
+# or stops, for example after a node reboot.
 restart_unready_since() {
     clock_first_seen "$STATE_DIR/unready-$(pods_field "$1" 2)" "$(pods_field "$1" 5)"
 }
 
-# restart_new_revision_is_suspect: whether a pod of the newest revision does not run, or its etcd is silent.
+# restart_new_revision_is_suspect: whether a pod of the new revision is not running or its etcd does not answer.
 restart_new_revision_is_suspect() {
     local i
     for i in $(pod_ordinals "$STS_REPLICAS"); do
@@ -59,8 +59,7 @@ restart_new_revision_is_suspect() {
     return 1
 }
 
-# restart_pick_unready ORDINALS...: prints the first of these outdated pods that is not Ready for a while already, by this script's own clock, and
-# that can be done without.
+# restart_pick_unready ORDINALS...: prints the first of these pods that was unready for UNREADY_SECONDS and is safe to restart.
 restart_pick_unready() {
     local i uid
     for i in "$@"; do
@@ -78,18 +77,18 @@ restart_pick_unready() {
     done
 }
 
-# restart_unready_pod ORDINALS...: deletes the pod of the first of these that is sick; fails when none is.
+# restart_unready_pod ORDINALS...: deletes the pod that restart_pick_unready chooses; fails if there is none.
 restart_unready_pod() {
     local ordinal
     ordinal=$(restart_pick_unready "$@")
     if [ -z "$ordinal" ]; then return 1; fi
     log_status "replacing $SET_NAME-$ordinal, which is outdated and not Ready: $(cause_text_or_hint "$ordinal")"
-    kube delete pod "$SET_NAME-$ordinal" --wait=false >/dev/null || log "not deleted: $KUBE_ERROR"
-    # One at a time: the others get their time anew.
+    kube delete pod "$SET_NAME-$ordinal" --wait=false >/dev/null || log "cannot delete the pod: $KUBE_ERROR"
+    # Reset the other pods' timers so that pods are replaced one at a time.
     rm -f "$STATE_DIR"/unready-*
 }
 
-# restart_pick_next: prints the ordinal of the outdated pod to restart now: followers first, the leader last.
+# restart_pick_next: prints the ordinal of the next outdated pod to restart: followers first, the leader last.
 restart_pick_next() {
     local i leader=''
     for i in $(pods_outdated); do
@@ -103,8 +102,8 @@ restart_pick_next() {
     echo "$leader"
 }
 
-# restart_evict ORDINAL: asks for the end of exactly the pod that was surveyed, if the disruption budget allows one now. Of one or two
-# members none can stop without the quorum, and the budget would never allow it: there it is a plain deletion.
+# restart_evict ORDINAL: evicts the pod with the UID that pods_read saw, subject to the PodDisruptionBudget. With one or two
+# members every stop loses the quorum and the budget would never allow it, so the pod is deleted instead.
 restart_evict() {
     local path uid
     if [ "$STS_REPLICAS" -le 2 ]; then

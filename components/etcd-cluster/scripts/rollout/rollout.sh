@@ -1,18 +1,17 @@
 #!/bin/sh
-# Brings all members to the newest revision of the StatefulSet, one at a time, and ends. Runs as a Job, once for each
-# revision; the StatefulSet itself replaces nothing (update strategy OnDelete), because its own rolling update looks at the
-# pod that it has just replaced and at no other.
+# The rollout Job: restarts members one at a time until all run the newest revision of the StatefulSet. It runs once per revision.
+# The StatefulSet uses the OnDelete strategy because a Kubernetes rolling update checks only the pod that it has just replaced.
 #
-#   an outdated pod that is not Ready, for a while   goes first: it serves nobody, and the new revision may be its cure;
-#                                                    but not when it is a voter that the others need
-#   anything else not well                           wait, and say what for; give up, say why, and leave the rest on the old
-#                                                    revision: after ten minutes, or sooner when only a person can mend it
-#   all well, a follower is outdated                 the one of the highest ordinal goes
-#   all well, the leader is outdated                 goes last; its preStop hands leadership over
-#   all well, nothing is outdated                    users of applications become what is declared; done
+#   an outdated pod stays unready   replace it first, unless it is a voter that the others need: it serves no clients, and
+#                                   the new revision may fix it
+#   anything else is unhealthy      wait and report why; give up after ten minutes without progress, or sooner on a terminal
+#                                   cause, and leave the remaining pods on the old revision
+#   healthy, a follower outdated    restart the one with the highest ordinal
+#   healthy, the leader outdated    restart it last; its preStop hook transfers leadership
+#   healthy, nothing outdated       reconcile the client users and exit
 #
-# Well means: every wanted pod is Ready, and the member list is exactly them, all started voters. A Ready pod is evicted,
-# not deleted, so that the API server asks the PodDisruptionBudget at that very instant.
+# Healthy means that every desired pod is Ready and that the member list holds exactly these pods, all as started voters. A Ready
+# pod is evicted rather than deleted, so that the API server checks the PodDisruptionBudget at that instant.
 set -eu
 
 SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
@@ -43,14 +42,14 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/rollout/certificate.sh"
 . "$SCRIPTS_DIR/rollout/clients.sh"
 
-PATIENCE=${PATIENCE:-600}                 # seconds in which nothing gets better after which a hold is a failure
-VERDICT=${VERDICT:-/dev/termination-log}  # what it says last is shown by `kubectl describe` and by Pulumi
+PATIENCE=${PATIENCE:-600}                 # seconds without progress before the Job fails
+VERDICT=${VERDICT:-/dev/termination-log}  # termination message, shown by `kubectl describe` and Pulumi
 
-# main: step by step; the clock starts anew whenever something got better.
+# main: repeats step until the rollout is done. Progress resets the timeout.
 main() {
     local changed
     trap 'exit 143' TERM INT
-    # The container beside this one ends when this one has.
+    # Tell the watch.sh container to exit too.
     trap 'file_write "$STATE_DIR/ended" yes || true' EXIT
     mkdir -p "$STATE_DIR"
     STS_REPLICAS=0 REVISION=''
@@ -67,8 +66,8 @@ main() {
     file_read "$STATE_DIR/status" >"$VERDICT" || true
 }
 
-# made_progress: whether something has got better: a pod of the newest revision is Ready that was not before, or another number is wanted.
-# A pod that comes and goes, or is made anew again and again, is no progress.
+# made_progress: whether a pod of the newest revision is Ready for the first time, or the replica count has a new value. A pod
+# that flaps, or is recreated without becoming Ready, is not progress.
 made_progress() {
     local line result=1
     {
@@ -83,7 +82,7 @@ made_progress() {
     return "$result"
 }
 
-# step: one look and at most one act. Returns 0 when everything is done.
+# step: reads the state and takes at most one action. Succeeds when the rollout is done.
 step() {
     local ordinal why
     if ! certificate_is_mounted; then
@@ -98,7 +97,7 @@ step() {
         return 1
     fi
     if [ "$STS_REPLICAS" -eq 0 ]; then
-        abort_with "StatefulSet $SET_NAME is scaled to 0, so nothing was changed in etcd: its passwords and clients are what they were. Keep the settings as they are and run pulumi up --refresh, which starts the members and applies them"
+        abort_with "StatefulSet $SET_NAME is scaled to 0, so nothing was changed in etcd, including its passwords and users. Keep the current settings and run pulumi up --refresh to start the members and apply them"
     fi
     if ! cluster_state_read; then
         log_status "waiting: $KUBE_ERROR"
@@ -106,9 +105,9 @@ step() {
     fi
     abort_if_vetoed
     if ! wait_for_volumes; then
-        # What does not run mounts no volume, and a disk may only grow once it is mounted. A recovery waits for one alone.
+        # A volume may expand only while mounted, so replace pods that are not running. During a recovery, replace only its target.
         ordinal=$(request_ordinal)
-        # shellcheck disable=SC2046 # one word an ordinal
+        # shellcheck disable=SC2046 # one word per ordinal
         restart_unready_pod $(pods_outdated | health_without_container | grep -x -e "${ordinal:-.*}") || true
         return 1
     fi
@@ -117,7 +116,7 @@ step() {
         wait_for_recovery
         return 1
     fi
-    # shellcheck disable=SC2046 # one word an ordinal
+    # shellcheck disable=SC2046 # one word per ordinal
     if restart_unready_pod $(pods_outdated); then return 1; fi
     abort_if_terminal
     why=$(health_problems)
@@ -129,7 +128,7 @@ step() {
     ordinal=$(restart_pick_next)
     if [ -z "$ordinal" ]; then
         if ! clients_reconcile; then
-            log_status "waiting: all members run revision $REVISION, and users of applications are not what they are to be: $CTL_ERROR"
+            log_status "waiting: all members run revision $REVISION, but the client users could not be updated: $CTL_ERROR"
             return 1
         fi
         log_status "all $STS_REPLICAS members run revision $REVISION"

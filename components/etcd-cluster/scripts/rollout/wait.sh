@@ -3,10 +3,10 @@
 #
 # Sets: no globals
 
-# wait_for_volumes: has volumes grown that are smaller than they are to be, before anybody restarts for a quota that needs the room. Fails, with a
-# status, until they are; ends the Job when Kubernetes goes on refusing. By this script's own clock: its rights may be a moment old.
+# wait_for_volumes: expands undersized volumes before any member restarts with a quota that needs the space. Fails with a status
+# until they are expanded. Aborts only if Kubernetes keeps refusing, because the Job's permissions may be only seconds old.
 wait_for_volumes() {
-    # shellcheck disable=SC2046 # one word an ordinal
+    # shellcheck disable=SC2046 # one word per ordinal
     if pvc_expand $(pod_ordinals "$STS_REPLICAS"); then
         rm -f "$STATE_DIR/expansion-refused-since"
         return 0
@@ -15,28 +15,28 @@ wait_for_volumes() {
     if [ "$(classify_admission "$GROWTH")" != final ]; then
         rm -f "$STATE_DIR/expansion-refused-since"
     elif clock_elapsed "$(clock_first_seen "$STATE_DIR/expansion-refused-since")" "$UNREADY_SECONDS"; then
-        abort_with "gave up: $GROWTH. No volume and no running member was touched. Set storageSize back to what it was, or have the StorageClass expand volumes (allowVolumeExpansion: true), and run pulumi up again"
+        abort_with "gave up: $GROWTH. No volume or running member was changed. Revert storageSize or set allowVolumeExpansion: true on the StorageClass, then run pulumi up again. See docs/operations.md, 'Resize volumes'."
     fi
     return 1
 }
 
-# wait_for_recovery: nothing is restarted before it is done, but a sick pod that is to carry it out.
+# wait_for_recovery: reports a pending recovery. Until it is done, only its target pod may be restarted, and only if unready.
 wait_for_recovery() {
-    local ordinal hold
+    local ordinal obstacle
     ordinal=$(request_ordinal)
-    hold=$(cluster_state_get recovery-hold)
-    case $hold in
-        "$(request_pending): "*) abort_if_recovery_blocked "$(request_blocked_message "$(request_pending)" "${hold#*: }")" ;;
+    obstacle=$(cluster_state_get recovery-hold)
+    case $obstacle in
+        "$(request_pending): "*) abort_if_recovery_blocked "$(request_blocked_message "$(request_pending)" "${obstacle#*: }")" ;;
         *)
             rm -f "$STATE_DIR/blocked-since"
             log_status "waiting for the recovery from ordinal $ordinal$(wait_recovery_pod_cause "$ordinal")"
             ;;
     esac
-    # Its scripts may be of before the object that holds the request, and never see it.
+    # An outdated pod may run scripts that predate the request ConfigMap and would never see the request.
     if pods_is_outdated "$ordinal"; then restart_unready_pod "$ordinal" || true; fi
 }
 
-# wait_recovery_pod_cause ORDINAL: what is known of the pod that is to carry it out, in brackets.
+# wait_recovery_pod_cause ORDINAL: prints, in parentheses, why the recovery's target pod is not Ready.
 wait_recovery_pod_cause() {
     if [ "$(pods_field "$1" 4)" != True ]; then cause_in_parentheses "$1"; fi
 }
