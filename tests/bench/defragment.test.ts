@@ -69,7 +69,7 @@ describe("defragmentation of", function () {
                     const job = await cluster.addDefragmentation({ PAUSE: "1" });
                     await job.create();
                     await cluster.waitFor("the Job to end", () => job.exit, 1200);
-                    if (job.exit!.code !== 0 || !/ had /.test(job.file("state/verdict"))) {
+                    if (job.exit!.code !== 0 || !/ MB in use/.test(job.file("state/verdict"))) {
                         throw new Error(job.said);
                     }
                 });

@@ -112,7 +112,7 @@ describe("users of applications", () => {
             await assert.rejects(as("all"), /authentication failed/);
 
             const last = await rollOut(cluster, {});
-            assert.match(last.said, /user orders is declared no more, and gone/);
+            assert.match(last.said, /deleted user orders, which is not declared/);
             assert.deepEqual((await cluster.etcdctl(pod, ["user", "list"])).split("\n").sort(), ["root", "somebody"]);
             assert.deepEqual((await cluster.etcdctl(pod, ["role", "list"])).split("\n").sort(), ["root", "somebody"]);
         }));

@@ -60,7 +60,7 @@ describe("defragmentation", () => {
     }
 
     it("leaves alone what is not worth it", async () => {
-        assert.equal(await run(0), "no database is worth it");
+        assert.equal(await run(0), "no database needs defragmentation");
     });
 
     it("lets a database that is full of history take writes again; the leader goes last, and nobody restarts", async () => {
@@ -68,10 +68,10 @@ describe("defragmentation", () => {
         await fill(() => "history");
         await assert.rejects(write(), /database space exceeded/);
         const said = await run(0);
-        const order = [...said.matchAll(/-(\d) had \d+ MB/g)].map(([, ordinal]) => Number(ordinal));
+        const order = [...said.matchAll(/-(\d) \(was \d+ MB/g)].map(([, ordinal]) => Number(ordinal));
         assert.deepEqual([...order].sort(), [0, 1, 2], said);
         assert.equal(order.at(-1), leader.spec.ordinal, said);
-        assert.match(said, /alarm NOSPACE was taken back, and writes go on$/);
+        assert.match(said, /alarm NOSPACE was disarmed, and writes are accepted again$/);
         await write();
         for (const pod of cluster.pods) {
             assert.ok((await sizeOf(pod)) < QUOTA / 2);
@@ -87,13 +87,16 @@ describe("defragmentation", () => {
             await fill((i) => `data-${round}-${i}`);
             said = await run(0, 1);
         }
-        assert.match(said, /^full: writes are refused, and that stays so: .* are in use by data, not by history/);
+        assert.match(said, /^full: writes are still refused: live data, not history, fills the quota/);
         assert.match(await cluster.kubectl("get", "events", "-o", "jsonpath={.items[*].message}"), /full: writes are/);
         await assert.rejects(write(), /database space exceeded/);
     });
 
     it("touches nothing while a member is away", async () => {
         await cluster.pod(2).vanish();
-        assert.match(await run(0), /^nothing was defragmented: a member does not serve\. The next run looks again$/);
+        assert.match(
+            await run(0),
+            /^nothing was defragmented: a member is not serving\. The next run will check again$/,
+        );
     });
 });

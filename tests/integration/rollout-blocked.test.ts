@@ -44,18 +44,15 @@ describe("the rollout is held up", () => {
         await pods.condition(0, "False", "containers with unready status: [etcd]");
         // It looks for the cause after a moment.
         const text = await verdict({ PATIENCE: "10" });
-        assert.match(
-            text,
-            /^gave up after 10 s in which nothing got better: waiting: pod \S+-0 is not Ready \( *containers with/,
-        );
-        assert.match(text, /No further member was restarted: 2 of 3 still run the revision before/);
+        assert.match(text, /^gave up after 10 s without progress: waiting: pod \S+-0 is not Ready \( *containers with/);
+        assert.match(text, /No further member was restarted: 2 of 3 still run the previous revision/);
     });
 
     it("by a pod that is Ready in Kubernetes' eyes and does not serve", async () => {
         const leader = await cluster.leader();
         const hung = cluster.pods.find((pod) => pod !== leader)!;
         hung.signalEtcd("SIGSTOP");
-        assert.match(await verdict(), new RegExp(`: waiting: ${hung.name} does not serve\\. No further`));
+        assert.match(await verdict(), new RegExp(`: waiting: ${hung.name} is not serving\\. No further`));
         hung.signalEtcd("SIGCONT");
         await cluster.allReady();
     });
@@ -76,7 +73,7 @@ describe("the rollout is held up", () => {
         await pods.add(3, NEW);
         const { address } = cluster.pod(0).spec;
         environment().dns.publish(cluster.host(3), address);
-        assert.match(await verdict(), /: waiting: \S+-3 is no started voter in the member list\. No further/);
+        assert.match(await verdict(), /: waiting: \S+-3 is not a started voter in the member list\. No further/);
         environment().dns.unpublish(cluster.host(3), address);
     });
 
@@ -132,7 +129,7 @@ describe("the rollout is held up", () => {
     it("by more pods than it may see", async () => {
         await cluster.setReplicas(10);
         await cluster.controllerHasSeen();
-        assert.match(await verdict(), /asks for 10 replicas, and 9 is the most/);
+        assert.match(await verdict(), /has 10 replicas, but at most 9 are supported/);
     });
 
     it("by an API server that does not answer, until it does", async () => {

@@ -92,7 +92,7 @@ describe("the rollout says what it waits for", () => {
         const conditions = [{ type: "PodScheduled", status: "False", reason: "Unschedulable", message: "0/1 nodes" }];
         await pods.status(0, { phase: "Pending", conditions, containerStatuses: [] });
         await begin();
-        await warns(/is not Ready \(it has no node: 0\/1 nodes\)/, 3);
+        await warns(/is not Ready \(cannot be scheduled: 0\/1 nodes\)/, 3);
         const claim = {
             apiVersion: "v1",
             kind: "PersistentVolumeClaim",
@@ -139,7 +139,7 @@ describe("the rollout says what it waits for", () => {
                 job.file("state/verdict"),
                 /^gave up after 8 s .*waiting: pod \S+-0 does not exist\. No further/,
             );
-            assert.equal(job.said.match(/no event was written: .*forbidden/gi)?.length, 1, job.said);
+            assert.equal(job.said.match(/cannot write event: .*forbidden/gi)?.length, 1, job.said);
             assert.deepEqual(await said(), []);
         } finally {
             await set(rules);

@@ -1,25 +1,25 @@
-// The members' certificate while it is not all there, or nothing can be learned of it.
+// The members' certificate while it is incomplete or its status cannot be read.
 import assert from "assert";
 
 import { Shell } from "../support/shell/functions";
 
-describe("the certificate of the members", () => {
+describe("the members' certificate", () => {
     const pod = (...scripts: string[]) => {
         const shell = new Shell(scripts);
         return shell.with({ CERTIFICATES: "tls", TLS_DIR: `${shell.folder}/tls` });
     };
 
-    it("has not come while one of its files is missing", () => {
+    it("is not mounted while one of its files is missing", () => {
         const files = ["tls.crt", "ca.crt", "tls.key"];
         for (const missing of files) {
-            const shell = pod("certificate");
+            const shell = pod("rollout/certificate");
             files.filter((file) => file !== missing).forEach((file) => shell.has(`tls/${file}`));
             assert.equal(shell.succeeds("certificate_is_mounted"), false, missing);
         }
     });
 
-    it("is asked for every five seconds", () => {
-        const { out } = pod("rollout").run(
+    it("is polled every five seconds", () => {
+        const { out } = pod("rollout/rollout").run(
             `clock_read() { NOW=$second; }
             kube() { echo "$second" >&3; echo 'Ready True Ready "fine"'; }
             for second in 1000 1004 1005; do certificate_poll 3>&1; done`,
@@ -27,8 +27,8 @@ describe("the certificate of the members", () => {
         assert.deepEqual(out, ["1000", "1005"]);
     });
 
-    it("is waited for when it cannot be read, and what was known before is no cause any more", () => {
-        const shell = pod("rollout").has("state/causes", "- issuer final Denied");
+    it("is awaited when its status is unreadable, and earlier causes are cleared", () => {
+        const shell = pod("rollout/rollout").has("state/causes", "- issuer final Denied");
         shell.run("kube() { KUBE_ERROR=refused; return 1; }; certificate_poll");
         assert.deepEqual(
             ["status", "causes", "certified"].map((name) => shell.file(`state/${name}`)),
@@ -36,15 +36,15 @@ describe("the certificate of the members", () => {
         );
     });
 
-    it("is not judged by a list of requests that broke off: the latest may be missing", () => {
-        const { out } = pod("rollout")
+    it("is not diagnosed from a truncated request list, which may lack the latest request", () => {
+        const { out } = pod("rollout/rollout")
             .has("state/certificate", 'Ready False DoesNotExist "being issued"')
             .run(`kube() { echo '2026-01-01 tls Denied "no"'; return 1; }; certificate_problem tls`);
         assert.deepEqual(out, ["being issued"]);
     });
 
-    it("has not ended where it names no end, and no error of the shell gets into the words of the probe", () => {
-        assert.deepEqual(pod("common", "trust").has("tls/tls.crt", "").run("expiry_has_passed"), {
+    it("has not expired if it has no end date, and no shell error reaches the probe output", () => {
+        assert.deepEqual(pod("member/expiry").has("tls/tls.crt", "").run("expiry_has_passed"), {
             status: 1,
             out: [],
             said: "",

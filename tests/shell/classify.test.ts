@@ -1,11 +1,11 @@
-// Which words make a cause final, and that a sign of something that passes outweighs them: in doubt a Job waits.
+// Which messages make a cause final. Any sign of a temporary problem takes precedence: in doubt, a Job waits.
 import assert from "assert";
 
 import { Shell } from "../support/shell/functions";
 
 function assertVerdict(kind: string, expected: "final" | "wait", texts: string[]): void {
     const { out } = new Shell(["job/classify"]).run(
-        `echo "$LIST" | while read -r text; do printf '%s: ' "$text"; ${kind}_verdict "$text"; done`,
+        `echo "$LIST" | while read -r text; do printf '%s: ' "$text"; classify_${kind} "$text"; done`,
         texts,
     );
     assert.deepEqual(
@@ -14,8 +14,8 @@ function assertVerdict(kind: string, expected: "final" | "wait", texts: string[]
     );
 }
 
-describe("a pod that was not admitted", () => {
-    it("is waited for where it is forbidden only for now", () => {
+describe("an admission error", () => {
+    it("is temporary when the pod is forbidden only for the moment", () => {
         const reasons = [
             "insufficient quota to match these scopes",
             'failed calling webhook "v.example"',
@@ -31,14 +31,14 @@ describe("a pod that was not admitted", () => {
         );
     });
 
-    it("is not waited for where a policy denies it", () => {
+    it("is final when a policy denies the pod", () => {
         assertVerdict("admission", "final", ["ValidatingAdmissionPolicy 'p' with binding 'b' denied request: no"]);
     });
 });
 
-describe("an image that was not pulled", () => {
-    const passing = {
-        "has served too much": [
+describe("an image pull error", () => {
+    const temporary = {
+        "is rate limiting": [
             "status 429",
             "toomanyrequests",
             "too many requests",
@@ -46,15 +46,15 @@ describe("an image that was not pulled", () => {
             "pull rate limit",
         ],
         "is slow": ["i/o timeout", "context deadline exceeded", "context canceled"],
-        "is not reached": [
+        "is unreachable": [
             "connection refused",
             "no such host",
             "no route to host",
             "server misbehaving",
             "network is unreachable",
         ],
-        "does not get it onto the node": ["TLS handshake error", "unexpected EOF", "no space left on device"],
-        "is out of order": [
+        "fails during the download": ["TLS handshake error", "unexpected EOF", "no space left on device"],
+        "returns a server error": [
             "Internal Server Error",
             "Bad Gateway",
             "Service Unavailable",
@@ -62,8 +62,8 @@ describe("an image that was not pulled", () => {
             "HTTP 507 from upstream",
         ],
     };
-    for (const [what, texts] of Object.entries(passing)) {
-        it(`is waited for when a mirror lacks it, and the registry ${what}`, () => {
+    for (const [problem, texts] of Object.entries(temporary)) {
+        it(`is temporary when a mirror lacks the image and the registry ${problem}`, () => {
             assertVerdict(
                 "image",
                 "wait",
@@ -72,7 +72,7 @@ describe("an image that was not pulled", () => {
         });
     }
 
-    it("is not waited for when the registry does not have it", () => {
+    it("is final when the registry lacks the image", () => {
         assertVerdict("image", "final", [
             "not found",
             "manifest unknown",
@@ -81,7 +81,7 @@ describe("an image that was not pulled", () => {
         ]);
     });
 
-    it("is not waited for when the registry wants another login", () => {
+    it("is final when the registry rejects the credentials", () => {
         assertVerdict("image", "final", [
             "requested access to the resource is denied",
             "authentication required",
@@ -89,7 +89,7 @@ describe("an image that was not pulled", () => {
         ]);
     });
 
-    it("is not waited for when the kubelet will not ask for it", () => {
+    it("is final when the kubelet will not attempt the pull", () => {
         assertVerdict("image", "final", [
             "invalid reference format",
             "InvalidImageName",
@@ -99,8 +99,8 @@ describe("an image that was not pulled", () => {
     });
 });
 
-describe("a certificate that was not issued", () => {
-    it("is not waited for when its request is invalid", () => {
+describe("a certificate issuance error", () => {
+    it("is final when the request is invalid", () => {
         assertVerdict("issuer", "final", ["InvalidRequest: the CSR cannot be decoded"]);
     });
 });

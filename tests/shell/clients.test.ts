@@ -1,12 +1,15 @@
-// Users of applications: the steps in their order, what a step that was killed before leaves, and what etcd refuses.
+// Reconciling client users: the order of the steps, resuming after a kill, and errors from etcd.
 import assert from "assert";
 
 import { Shell } from "../support/shell/functions";
 
 const b64 = (text: string) => Buffer.from(text).toString("base64");
 
-/** `roles`, `users`: what etcd has. `fails`: the beginning of a command that it refuses, with that reason. */
-function tends(list: string[], { roles = "", users = "", rights = "{}", fails = "nothing", why = "busy" } = {}) {
+/** `roles`, `users`, `permissions`: the state in etcd. Commands that start with `fails` fail with the error `why`. */
+function reconcile(
+    list: string[],
+    { roles = "", users = "", permissions = "{}", fails = "nothing", why = "busy" } = {},
+) {
     const shell = new Shell(["rollout/rollout"]);
     if (list.length > 0) {
         shell.has("secrets/clients/list", list.join("\n"));
@@ -18,7 +21,7 @@ function tends(list: string[], { roles = "", users = "", rights = "{}", fails = 
             case "$*" in
                 "${fails}"*) CTL_ERROR='${why}'; return 1 ;;
                 'role list') printf '%s\\n' ${roles || "root"} ;;
-                'role get'*) echo '${rights}' ;;
+                'role get'*) echo '${permissions}' ;;
                 'user get'*) case ' ${users} ' in *" $3 "*) echo "User: $3"; echo "Roles: client:$3 root" ;; *) CTL_ERROR='user name not found'; return 1 ;; esac ;;
                 'user add'*--interactive*) echo "$* $(cat)" >&3 ;;
                 *) echo "$*" >&3 ;;
@@ -30,10 +33,10 @@ function tends(list: string[], { roles = "", users = "", rights = "{}", fails = 
     return out;
 }
 
-describe("users of applications", () => {
-    it("are made: the role first, which says whose they are, the password by standard input", () => {
+describe("client users", () => {
+    it("are created after the role that marks them as managed, with the password on stdin", () => {
         assert.deepEqual(
-            tends(["user a word", `grant a read ${b64("/a/")} ${b64("/a0")}`, `grant a write ${b64("--k")} -`]),
+            reconcile(["user a word", `grant a read ${b64("/a/")} ${b64("/a0")}`, `grant a write ${b64("--k")} -`]),
             [
                 "role add client:a",
                 "role grant-permission -- client:a read /a/ /a0",
@@ -43,7 +46,7 @@ describe("users of applications", () => {
                 "done",
             ],
         );
-        assert.deepEqual(tends(["user a -", "admin a", "grant a readwrite AA== AA=="]), [
+        assert.deepEqual(reconcile(["user a -", "admin a", "grant a readwrite AA== AA=="]), [
             "role add client:a",
             "role grant-permission --prefix -- client:a readwrite ",
             "user add a --no-password",
@@ -53,8 +56,8 @@ describe("users of applications", () => {
         ]);
     });
 
-    it("are left as they are where nothing differs, and changed where something does", () => {
-        const rights = JSON.stringify({
+    it("are changed only where they differ from the declaration", () => {
+        const permissions = JSON.stringify({
             header: { revision: 1 },
             perm: [
                 { permType: 2, key: "AA==", range_end: "AA==" },
@@ -62,10 +65,10 @@ describe("users of applications", () => {
                 { key: b64("/a/"), range_end: b64("/a0") },
             ],
         });
-        const has = { roles: "root client:a", users: "a", rights };
+        const existing = { roles: "root client:a", users: "a", permissions };
         const same = ["user a word", "admin a", "grant a readwrite AA== AA==", `grant a write ${b64("/b")} -`];
-        assert.deepEqual(tends([...same, `grant a read ${b64("/a/")} ${b64("/a0")}`], has), ["done"]);
-        assert.deepEqual(tends(["user a word", `grant a readwrite ${b64("/b")} -`], has), [
+        assert.deepEqual(reconcile([...same, `grant a read ${b64("/a/")} ${b64("/a0")}`], existing), ["done"]);
+        assert.deepEqual(reconcile(["user a word", `grant a readwrite ${b64("/b")} -`], existing), [
             "role grant-permission -- client:a readwrite /b",
             "role revoke-permission --prefix -- client:a ",
             "role revoke-permission -- client:a /a/ /a0",
@@ -74,7 +77,7 @@ describe("users of applications", () => {
         ]);
     });
 
-    it("lose a right for good where another begins with the same key: etcd would keep it beside the new one", () => {
+    it("have a permission revoked first if another range starts at the same key, because etcd would keep both", () => {
         const [a, end] = [b64("/a"), b64("/b")];
         const perm = [
             { permType: 2, key: a },
@@ -82,24 +85,32 @@ describe("users of applications", () => {
         ];
         const list = ["user a word", "admin a", `grant a readwrite ${a} -`, `grant a read ${a} ${end}`];
         const changed = ["role revoke-permission -- client:a /a /b", "role grant-permission -- client:a read /a /b"];
-        const has = { roles: "client:a", users: "a", rights: JSON.stringify({ perm }) };
-        assert.deepEqual(tends(list, has), [...changed, "done"]);
-        const kept = { ...has, rights: JSON.stringify({ perm: [...perm, { key: a, range_end: end }] }) };
-        assert.deepEqual(tends(list, kept), [...changed, "done"], "of the time before this program knew");
-        assert.deepEqual(tends(list, { ...has, fails: "role revoke" }), ["again: busy"], "none is put beside it");
+        const existing = { roles: "client:a", users: "a", permissions: JSON.stringify({ perm }) };
+        assert.deepEqual(reconcile(list, existing), [...changed, "done"]);
+        const kept = { ...existing, permissions: JSON.stringify({ perm: [...perm, { key: a, range_end: end }] }) };
+        assert.deepEqual(
+            reconcile(list, kept),
+            [...changed, "done"],
+            "a duplicate left by an older version of this program",
+        );
+        assert.deepEqual(
+            reconcile(list, { ...existing, fails: "role revoke" }),
+            ["again: busy"],
+            "nothing is granted after a failed revoke",
+        );
     });
 
-    it("go when they are not declared, also after a kill between user and role; nobody else does", () => {
+    it("are deleted when undeclared, even after a kill between user and role, while unmanaged users stay", () => {
         const roles = "root client:a other";
-        assert.deepEqual(tends([], { roles }), ["user delete a", "role delete client:a", "done"]);
+        assert.deepEqual(reconcile([], { roles }), ["user delete a", "role delete client:a", "done"]);
         const gone = { roles, fails: "user delete", why: "etcdserver: user name not found" };
-        assert.deepEqual(tends([], gone), ["role delete client:a", "done"]);
-        assert.deepEqual(tends([], { roles, fails: "user delete" }), ["again: busy"]);
-        assert.deepEqual(tends([], { roles, fails: "role delete" }), ["user delete a", "again: busy"]);
-        assert.deepEqual(tends(["user ab word"], { roles: "root client:a", users: "ab" })[0], "user delete a");
+        assert.deepEqual(reconcile([], gone), ["role delete client:a", "done"]);
+        assert.deepEqual(reconcile([], { roles, fails: "user delete" }), ["again: busy"]);
+        assert.deepEqual(reconcile([], { roles, fails: "role delete" }), ["user delete a", "again: busy"]);
+        assert.deepEqual(reconcile(["user ab word"], { roles: "root client:a", users: "ab" })[0], "user delete a");
     });
 
-    it("are tried again whichever step fails", () => {
+    it("are retried whichever step fails", () => {
         const list = ["user a word", `grant a read ${b64("/a")} -`];
         for (const fails of [
             "ask",
@@ -111,11 +122,11 @@ describe("users of applications", () => {
             "user add",
             "user grant",
         ]) {
-            assert.match(tends(list, { fails }).at(-1)!, /^again: /, fails);
+            assert.match(reconcile(list, { fails }).at(-1)!, /^again: /, fails);
         }
-        const more = { roles: "client:a", users: "a", rights: `{"perm":[{"key":"${b64("/b")}"}]}` };
+        const more = { roles: "client:a", users: "a", permissions: `{"perm":[{"key":"${b64("/b")}"}]}` };
         for (const fails of ["role revoke", "user revoke"]) {
-            assert.equal(tends(list, { ...more, fails }).at(-1), "again: busy", fails);
+            assert.equal(reconcile(list, { ...more, fails }).at(-1), "again: busy", fails);
         }
     });
 });

@@ -1,10 +1,10 @@
-// What the Job that defragments sees of a cluster, and what it says when something does not answer.
+// What the defragmentation Job reads from a cluster, and what it reports when a read fails.
 import assert from "assert";
 
 import { client, Shell, voter } from "../support/shell/functions";
 
-/** One look at three members that are well and that set-0 leads, but for what `code` changes. */
-function looks(code = "") {
+/** Reads three healthy members led by set-0, except for what `code` overrides. */
+function read(code = "") {
     const shell = new Shell(["defrag/defragment"]);
     const { out } = shell.run(
         `etcd_serving() { printf '%s\\n' 0 1 2; }
@@ -24,37 +24,39 @@ function looks(code = "") {
         etcd_ctl() { echo 'memberID:1 alarm:NOSPACE'; }
         kube() { :; }
         ${code}
-        if databases_read; then echo "well: $VOTER tells $ALARMS"; else echo "$WHY"; fi`,
+        if databases_read; then echo "healthy: $VOTER reports $ALARMS"; else echo "$WHY"; fi`,
         [voter(0), voter(1), voter(2)],
     );
-    return { told: out.join(), databases: shell.file("state/databases")?.split("\n") };
+    return { result: out.join(), databases: shell.file("state/databases")?.split("\n") };
 }
 
-describe("a look before a member is defragmented", () => {
-    it("finds every database, and the alarms", () => {
-        assert.deepEqual(looks(), {
-            told: `well: ${client(2)} tells memberID:1 alarm:NOSPACE`,
-            databases: ["0 leader", "1 follower", "2 follower"].map((who) => `${who} 2000000 4096 2147483648 70 0`),
+describe("reading the databases", () => {
+    it("finds every database and the alarms", () => {
+        assert.deepEqual(read(), {
+            result: `healthy: ${client(2)} reports memberID:1 alarm:NOSPACE`,
+            databases: ["0 leader", "1 follower", "2 follower"].map(
+                (member) => `${member} 2000000 4096 2147483648 70 0`,
+            ),
         });
     });
 
-    it("takes a member without metrics for one that does not serve", () => {
-        assert.equal(looks("SILENT=1").told, "a member does not serve");
+    it("treats a member without metrics as not serving", () => {
+        assert.equal(read("SILENT=1").result, "a member is not serving");
     });
 
     it("fails when no member serves", () => {
-        assert.equal(looks("etcd_serving() { :; }").told, "no member serves");
+        assert.equal(read("etcd_serving() { :; }").result, "no member is serving");
     });
 
-    it("fails when members or alarms are not told", () => {
-        for (const silent of ["etcd_read_members", "ctl"]) {
-            const { told } = looks(`${silent}() { CTL_ERROR=away; return 1; }`);
-            assert.equal(told, `${client(2)} does not tell about its cluster: away`);
+    it("fails when the members or alarms cannot be read", () => {
+        for (const silent of ["etcd_read_members", "etcd_ctl"]) {
+            const { result } = read(`${silent}() { CTL_ERROR=away; return 1; }`);
+            assert.equal(result, `cannot read members and alarms from ${client(2)}: away`);
         }
     });
 
     it("fails when the StatefulSet cannot be read", () => {
-        const { told } = looks("kube_read_statefulset() { KUBE_ERROR=away; return 1; }");
-        assert.equal(told, "nobody tells how many members are wanted: away");
+        const { result } = read("kube_read_statefulset() { KUBE_ERROR=away; return 1; }");
+        assert.equal(result, "cannot read the StatefulSet: away");
     });
 });

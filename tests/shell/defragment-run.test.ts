@@ -1,4 +1,4 @@
-// Whole runs of defrag/defragment.sh against a cluster that is made up: what is asked of whom and when, and where a run ends.
+// Whole runs of defrag/defragment.sh against a simulated cluster: the commands, their timing, and how each run ends.
 import assert from "assert";
 
 import { Shell, voter } from "../support/shell/functions";
@@ -8,27 +8,35 @@ interface Cluster {
     /** Megabytes of each database, of which 10 are in use. The first member leads. */
     sizes?: number[];
     nospace?: boolean;
-    /** The command of etcdctl that fails, and its error. */
+    /** The etcdctl command that fails, and its error. */
     refuses?: [string, string];
-    /** Until which second the cluster is not well, once anything was asked of it. */
-    unwellUntil?: number;
-    /** Also before anything was. */
-    isUnwellAtFirst?: boolean;
+    /** The cluster is unhealthy from the first command until this second. */
+    unhealthyUntil?: number;
+    /** Whether it is also unhealthy before the first command. */
+    startsUnhealthy?: boolean;
     /** Whether leadership always comes back to the first member. */
-    sticks?: boolean;
+    regainsLeadership?: boolean;
     env?: Record<string, string>;
 }
 
-/** `asked` has "SECOND MEMBER COMMAND", and events. The pause between two members is 2 s, and patience lasts 4 s. */
-function runs({ sizes = [10, 10, 10], nospace, refuses, unwellUntil = 0, isUnwellAtFirst, sticks, env }: Cluster) {
+/** `calls` lists "SECOND MEMBER COMMAND" and events. The pause between members is 2 s, and the timeout is 4 s. */
+function runJob({
+    sizes = [10, 10, 10],
+    nospace,
+    refuses,
+    unhealthyUntil = 0,
+    startsUnhealthy,
+    regainsLeadership,
+    env,
+}: Cluster) {
     const shell = new Shell(["defrag/defragment"]);
     const [refused, error] = refuses ?? ["", ""];
     const { status, out } = shell.with({ VERDICT: `${shell.folder}/verdict`, PAUSE: "2", PATIENCE: "4", ...env }).run(
         `${sleepsUpTo(12)}
         exec 3>&1
         STS_REPLICAS=${sizes.length} VOTER=set-0 ALARMS=${nospace ? "alarm:NOSPACE" : ""}
-        CTL_ERROR='of a call before'
-        leads=0 calls=${isUnwellAtFirst ? 1 : 0} ${sizes.map((size, i) => `size${i}=${size}`).join(" ")}
+        CTL_ERROR='stale error'
+        leads=0 calls=${startsUnhealthy ? 1 : 0} ${sizes.map((size, i) => `size${i}=${size}`).join(" ")}
         pod_client_url() { echo "set-$1"; }
         event_emit_result() { echo "$1 $2"; }
         databases_read() {
@@ -38,7 +46,7 @@ function runs({ sizes = [10, 10, 10], nospace, refuses, unwellUntil = 0, isUnwel
                 echo "$i $role $((size$i))000000 10000000 2000000000 1 0"
             done >"$STATE_DIR/databases"
             WHY=''
-            if [ $calls -gt 0 ] && [ $CLOCK -lt ${unwellUntil} ]; then WHY='one is behind'; return 1; fi
+            if [ $calls -gt 0 ] && [ $CLOCK -lt ${unhealthyUntil} ]; then WHY='one is behind'; return 1; fi
         }
         query_etcd() {
             shift
@@ -48,117 +56,124 @@ function runs({ sizes = [10, 10, 10], nospace, refuses, unwellUntil = 0, isUnwel
                 '${refused}') CTL_ERROR='${error}'; return 1 ;;
                 endpoint) echo '[{"Status":{"header":{"revision":77}}}]' ;;
                 defrag) eval "size\${1#set-}=10" ;;
-                move-leader) leads=${sticks ? "0" : "${3#a}"} ;;
+                move-leader) leads=${regainsLeadership ? "0" : "${3#a}"} ;;
             esac
         }
         main`,
         sizes.map((_, i) => voter(i)),
     );
-    return { status, asked: out, verdict: shell.file("verdict") };
+    return { status, calls: out, verdict: shell.file("verdict") };
 }
 
-const done = (asked: string[], verdict: string) => ({ status: 0, asked, verdict });
-const failed = (asked: string[], verdict: string) => ({
+const done = (calls: string[], verdict: string) => ({ status: 0, calls, verdict });
+const failed = (calls: string[], verdict: string) => ({
     status: 1,
-    asked: [...asked, "Warning DefragmentationFailed"],
+    calls: [...calls, "Warning DefragmentationFailed"],
     verdict,
 });
 
-describe("a run of defragmentation", () => {
+describe("a defragmentation run", () => {
     const LARGE = [200, 300, 400];
     const MOVE = "0 set-0 move-leader a1";
-    const LEADS = "leader: set-0 goes on leading, so its database stays as it is";
+    const STILL_LEADER = "leader: set-0 is still the leader, so it was not defragmented";
 
-    it("touches nothing when no database is worth it", () => {
-        assert.deepEqual(runs({}), done([], "no database is worth it"));
+    it("does nothing when no database qualifies", () => {
+        assert.deepEqual(runJob({}), done([], "no database needs defragmentation"));
     });
 
-    it("takes followers first, with a pause after each, and the leader once it has handed over", () => {
+    it("defragments followers first with a pause after each, and the leader after a leadership transfer", () => {
         assert.deepEqual(
-            runs({ sizes: LARGE }),
+            runJob({ sizes: LARGE }),
             done(
                 ["0 set-2 defrag", "2 set-1 defrag", "4 set-0 move-leader a1", "4 set-0 defrag"],
-                "set-2 had 400 MB for 10 MB; set-1 had 300 MB for 10 MB; set-0 had 200 MB for 10 MB",
+                "defragmented set-2 (was 400 MB, 10 MB in use); defragmented set-1 (was 300 MB, 10 MB in use); defragmented set-0 (was 200 MB, 10 MB in use)",
             ),
         );
     });
 
-    it("takes the only member although it leads", () => {
-        assert.deepEqual(runs({ sizes: [200] }), done(["0 set-0 defrag"], "set-0 had 200 MB for 10 MB"));
-    });
-
-    it("waits beyond the pause until all is well again", () => {
-        assert.deepEqual(runs({ sizes: [10, 200, 200], unwellUntil: 4 }).asked, ["0 set-2 defrag", "4 set-1 defrag"]);
-    });
-
-    it("ends when that takes too long", () => {
-        const why = "unwell: one is behind, for 4 s. No other member was touched; the next run looks again";
-        assert.deepEqual(runs({ sizes: LARGE, unwellUntil: 5 }), failed(["0 set-2 defrag"], why));
-    });
-
-    it("touches nobody in a cluster that is not well when it begins", () => {
-        const verdict = "nothing was defragmented: one is behind. The next run looks again";
-        assert.deepEqual(runs({ sizes: LARGE, unwellUntil: 1, isUnwellAtFirst: true }), done([], verdict));
-    });
-
-    it("ends at the first member that fails", () => {
-        const why =
-            "defragment: set-2 was not defragmented: no. Its data is what it was, and no other member was touched after it";
-        assert.deepEqual(runs({ sizes: LARGE, refuses: ["defrag", "no"] }), failed(["0 set-2 defrag"], why));
-    });
-
-    it("leaves a leader alone that cannot hand over", () => {
+    it("defragments a single member although it is the leader", () => {
         assert.deepEqual(
-            runs({ sizes: [200, 10, 10], refuses: ["move-leader", "no"] }),
-            failed([MOVE], `${LEADS}: no`),
+            runJob({ sizes: [200] }),
+            done(["0 set-0 defrag"], "defragmented set-0 (was 200 MB, 10 MB in use)"),
         );
     });
 
-    it("leaves a leader alone that has got leadership back three times", () => {
-        const why = `${LEADS}: it was handed leadership again and again`;
-        assert.deepEqual(runs({ sizes: [200, 10, 10], sticks: true }), failed([MOVE, MOVE, MOVE], why));
+    it("waits beyond the pause until the cluster is healthy again", () => {
+        assert.deepEqual(runJob({ sizes: [10, 200, 200], unhealthyUntil: 4 }).calls, [
+            "0 set-2 defrag",
+            "4 set-1 defrag",
+        ]);
+    });
+
+    it("fails when the cluster stays unhealthy for too long", () => {
+        const why =
+            "unwell: one is behind (waited 4 s). The remaining members were skipped. The next run will check again";
+        assert.deepEqual(runJob({ sizes: LARGE, unhealthyUntil: 5 }), failed(["0 set-2 defrag"], why));
+    });
+
+    it("does nothing if the cluster is unhealthy at the start", () => {
+        const verdict = "nothing was defragmented: one is behind. The next run will check again";
+        assert.deepEqual(runJob({ sizes: LARGE, unhealthyUntil: 1, startsUnhealthy: true }), done([], verdict));
+    });
+
+    it("stops at the first member that fails", () => {
+        const why =
+            "defragment: set-2 was not defragmented: no. Its data is unchanged, and the remaining members were skipped";
+        assert.deepEqual(runJob({ sizes: LARGE, refuses: ["defrag", "no"] }), failed(["0 set-2 defrag"], why));
+    });
+
+    it("skips a leader that cannot transfer leadership", () => {
+        assert.deepEqual(
+            runJob({ sizes: [200, 10, 10], refuses: ["move-leader", "no"] }),
+            failed([MOVE], `${STILL_LEADER}: no`),
+        );
+    });
+
+    it("skips a leader that has regained leadership three times", () => {
+        const why = `${STILL_LEADER}: leadership kept returning to it`;
+        assert.deepEqual(runJob({ sizes: [200, 10, 10], regainsLeadership: true }), failed([MOVE, MOVE, MOVE], why));
     });
 });
 
-describe("a run of defragmentation under alarm NOSPACE", () => {
+describe("a defragmentation run under alarm NOSPACE", () => {
     const STATUS = "0 set-0 endpoint status -w json";
     const COMPACT = "0 set-0 compact --physical 77";
     const DISARM = "0 set-0 alarm disarm";
-    const BACK = "alarm NOSPACE was taken back, and writes go on";
+    const DISARMED = "alarm NOSPACE was disarmed, and writes are accepted again";
     const OFF = { COMPACTION: "off" };
-    const full = (cluster: Cluster) => runs({ nospace: true, ...cluster });
+    const full = (cluster: Cluster) => runJob({ nospace: true, ...cluster });
 
-    it("forgets history, takes every member once whatever its size, and then the alarm back", () => {
+    it("compacts, defragments every member once whatever its size, and disarms the alarm", () => {
         assert.deepEqual(
             full({ sizes: [11, 12] }),
             done(
                 [STATUS, COMPACT, "0 set-1 defrag", "2 set-0 move-leader a1", "2 set-0 defrag", "4 set-0 alarm disarm"],
-                `set-1 had 12 MB for 10 MB; set-0 had 11 MB for 10 MB; ${BACK}`,
+                `defragmented set-1 (was 12 MB, 10 MB in use); defragmented set-0 (was 11 MB, 10 MB in use); ${DISARMED}`,
             ),
         );
     });
 
-    it("keeps history where compaction is off", () => {
-        assert.deepEqual(full({ env: OFF }), done([DISARM], BACK));
+    it("keeps the history when compaction is off", () => {
+        assert.deepEqual(full({ env: OFF }), done([DISARM], DISARMED));
     });
 
-    it("goes on when history is forgotten already", () => {
+    it("continues when the history is already compacted", () => {
         const run = full({ refuses: ["compact", "mvcc: required revision has been compacted"] });
-        assert.deepEqual(run, done([STATUS, COMPACT, DISARM], BACK));
+        assert.deepEqual(run, done([STATUS, COMPACT, DISARM], DISARMED));
     });
 
-    it("changes nothing when the revision is not told", () => {
-        const why = "compaction: set-0 does not tell its revision: no. Nothing was changed";
+    it("changes nothing when the revision cannot be read", () => {
+        const why = "compaction: cannot read the revision from set-0: no. Nothing was changed";
         assert.deepEqual(full({ refuses: ["endpoint", "no"] }), failed([STATUS], why));
     });
 
-    it("ends when history cannot be forgotten", () => {
-        const why = "compaction: history was not forgotten: no. Nothing else was changed";
+    it("fails when the compaction fails", () => {
+        const why = "compaction: cannot compact the history: no. Nothing else was changed";
         assert.deepEqual(full({ refuses: ["compact", "no"] }), failed([STATUS, COMPACT], why));
     });
 
-    it("fails when the alarm stays", () => {
-        const why = "alarm: alarm NOSPACE was not taken back: no";
+    it("fails when the alarm cannot be disarmed", () => {
+        const why = "alarm: cannot disarm alarm NOSPACE: no";
         assert.deepEqual(full({ env: OFF, refuses: ["alarm", "no"] }), failed([DISARM], why));
     });
 });

@@ -1,12 +1,12 @@
-// Events of a Job: when none is written, and what becomes of one that the API server refuses.
+// Events of a Job: when none is written, and what happens when the API server rejects one.
 import assert from "assert";
 
 import { Shell } from "../support/shell/functions";
 
-describe("an event of a Job", () => {
+describe("a Job's event", () => {
     const job = (env: Record<string, string> = {}) =>
         new Shell(["job/event"]).with({ JOB_NAME: "job", JOB_UID: "uid", ...env });
-    /** Prints the verb of each call, and refuses to create for the reason in $why. */
+    /** Prints the verb of each call. `create` fails with the error in $why, if there is one. */
     const KUBE = `exec 3>&1; why=''
         kube() { echo "$1" >&3; KUBE_ERROR=$why; [ "$1" != create ] || [ -z "$why" ]; }`;
     const quietly = (...out: string[]) => ({ status: 0, out, said: "" });
@@ -17,32 +17,32 @@ describe("an event of a Job", () => {
         }
     });
 
-    it("is not emptied when there is no status", () => {
+    it("is not overwritten by an empty status", () => {
         assert.deepEqual(job().run(`${KUBE}; event_emit Normal Progress x; event_report_status`), quietly("create"));
     });
 
-    it("tells a wait unless it is known when that was told, and logs nothing", () => {
+    it("reports a wait, without logging, when the time of the last report is unknown", () => {
         for (const shell of [job(), job().has("state/reported", "? waiting: no pod")]) {
             shell.has("state/status", "waiting: no pod");
             assert.deepEqual(shell.run(`${KUBE}; QUIET_SECONDS=0; event_report_status`), quietly("create"));
         }
     });
 
-    it("takes the place of one that is said to exist already", () => {
+    it("replaces an event that already exists", () => {
         assert.deepEqual(
             job().run(`${KUBE}; why='events "x" already exists'; event_emit Normal Progress x`),
             quietly("create", "replace"),
         );
     });
 
-    it("is tried until it is taken, and each reason why not is logged once", () => {
+    it("is retried until it is accepted, and each distinct error is logged once", () => {
         const { status, out, said } = job().run(
             `${KUBE}; for why in forbidden forbidden away '' ''; do event_emit_once Normal Progress x; done`,
         );
         assert.deepEqual([status, out], [0, ["create", "create", "create", "create"]]);
         assert.equal(
             said.replaceAll(/^\S+ set-0: /gm, ""),
-            "no event was written: forbidden\nno event was written: away\n",
+            "cannot write event: forbidden\ncannot write event: away\n",
         );
     });
 });

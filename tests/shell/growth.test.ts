@@ -110,7 +110,7 @@ describe("volumes that grow", () => {
         assert.equal(holds(refused, 29).out, "waits");
         assert.match(
             holds(refused, 30).out,
-            /^gave up: claim "x" .*\. No volume and no running member was touched\. Set stor/,
+            /^gave up: claim "x" .*\. No volume or running member was changed\. Revert stor/,
         );
     });
 

@@ -1,4 +1,4 @@
-// What a Job says while it waits, and what it makes of what Kubernetes says: texts as Kubernetes 1.34 and container runtimes write them.
+// How a Job diagnoses and reports a wait. The sample messages are those of Kubernetes 1.34 and container runtimes.
 import assert from "assert";
 
 import { ADMISSION } from "../support/admission-texts";
@@ -6,9 +6,9 @@ import { Shell } from "../support/shell/functions";
 
 const ROLLOUT = ["rollout/rollout"];
 
-describe("whether what is in the way may heal by itself", () => {
+describe("the classification of Kubernetes messages", () => {
     const verdict = (kind: string, text: string) =>
-        new Shell(ROLLOUT).with({ TEXT: text }).run(`${kind}_verdict "$TEXT"`).out.join();
+        new Shell(ROLLOUT).with({ TEXT: text }).run(`classify_${kind} "$TEXT"`).out.join();
 
     const texts: [kind: string, verdict: string, text: string][] = [
         ...ADMISSION.map(([verdict, text]): [string, string, string] => [
@@ -36,31 +36,31 @@ describe("whether what is in the way may heal by itself", () => {
         ],
         ["issuer", "final", "Denied: the policy does not allow that name"],
         ["issuer", "wait", "Pending: Waiting on certificate issuance from order default/x: \\"],
-        ["class", "final", 'storageclass.storage.k8s.io "fast" not found'],
-        ["class", "wait", 'failed to provision volume with StorageClass "fast": quota is used up'],
+        ["storage_class", "final", 'storageclass.storage.k8s.io "fast" not found'],
+        ["storage_class", "wait", 'failed to provision volume with StorageClass "fast": quota is used up'],
     ];
     for (const [kind, expected, text] of texts) {
         it(`${kind}: ${expected}: ${text.slice(0, 90)}`, () => assert.equal(verdict(kind, text), expected));
     }
 });
 
-describe("why a pod is not Ready", () => {
+describe("the diagnosis of a pod that is not Ready", () => {
     const UID = "u0";
     const POD = `0 ${UID} new False`;
-    /** The line of causes for ordinal 0; `events`: what kubectl prints; `objects` likewise. */
+    /** The causes line for ordinal 0. `events` and `objects` are kubectl's output. */
     const cause = (
         {
             events = [],
             objects = [],
             pod = `${POD} no`,
-            marker = ["formed id"],
+            clusterState = ["formed id"],
             before = "0",
             resolv = "",
         }: Partial<{
             events: string[];
             objects: string[];
             pod: string;
-            marker: string[];
+            clusterState: string[];
             before: string;
             resolv: string;
         }>,
@@ -72,7 +72,7 @@ describe("why a pod is not Ready", () => {
             .has("state/events-before", before)
             .has("state/objects", objects.join("\n"))
             .has("resolv", resolv)
-            .marker(...marker);
+            .marker(...clusterState);
         shell.with({ RESOLV_CONF: `${shell.folder}/resolv` });
         return shell
             .run(
@@ -81,7 +81,7 @@ describe("why a pod is not Ready", () => {
             .out.join("|");
     };
 
-    it("counts what was there at the first look that was answered as old", () => {
+    it("treats the events of the first successful poll as old", () => {
         const shell = new Shell(ROLLOUT);
         const reads = (code: string) => {
             shell.run(`kube() { ${code}; }\nobserve_events`);
@@ -93,7 +93,7 @@ describe("why a pod is not Ready", () => {
     const refused = (why: string, rv = 7, pod = "set-0") =>
         `${rv} StatefulSet set s FailedCreate "create Pod ${pod} in StatefulSet set failed error: pods \\"${pod}\\" is forbidden: ${why}"`;
 
-    it("is known of one that may not be made, by the latest try since the first look", () => {
+    it("reports the latest admission error, as final only if it is newer than the first poll", () => {
         const events = [refused("older", 3), refused("violates PodSecurity"), refused("other", 8, "set-01")];
         const text = 'pods "set-0" is forbidden: violates PodSecurity';
         assert.equal(cause({ events, pod: "" }), `0 admission final ${text}`);
@@ -102,26 +102,28 @@ describe("why a pod is not Ready", () => {
         assert.equal(cause({ events, pod: POD.replace("False", "Going") }), "");
     });
 
-    it("is known of a claim without a class, or of one whose class does not exist", () => {
+    it("reports a PVC whose StorageClass is unset or does not exist", () => {
         const unscheduled = 'PodScheduled set-0 "0/1 nodes are available: unbound PersistentVolumeClaims"';
         const claim = (text: string) => [unscheduled, `claim datadir-set-0 ${text}`];
         assert.match(cause({ objects: claim("Pending %!q(<nil>)") }), /^0 storage final .* names no StorageClass/);
-        // Of volumes made beforehand, which somebody makes.
-        const waits = "0 scheduling wait it has no node: 0/1 nodes are available: unbound PersistentVolumeClaims";
+        // An empty class means a statically provisioned volume, which someone may still create.
+        const waits = "0 scheduling wait cannot be scheduled: 0/1 nodes are available: unbound PersistentVolumeClaims";
         assert.equal(cause({ objects: claim('Pending ""') }), waits);
         assert.equal(cause({ objects: claim('Bound "fast"') }), waits);
         assert.equal(cause({ objects: [unscheduled] }), waits);
-        const said = (text: string) => [`5 PersistentVolumeClaim datadir-set-0 c ProvisioningFailed "${text}"`];
-        const none = said('storageclass.storage.k8s.io \\"fast\\" not found');
+        const provisioningFailed = (text: string) => [
+            `5 PersistentVolumeClaim datadir-set-0 c ProvisioningFailed "${text}"`,
+        ];
+        const none = provisioningFailed('storageclass.storage.k8s.io \\"fast\\" not found');
         assert.match(
             cause({ objects: claim('Pending "fast"'), events: none }),
             /^0 storage final .* "fast" not found$/,
         );
-        const full = said("no room");
+        const full = provisioningFailed("no room");
         assert.match(cause({ objects: claim('Pending "fast"'), events: full }), /^0 storage wait .*: no room$/);
     });
 
-    it("is known of an image, as the latest pull says, and not of a revision that is to be replaced", () => {
+    it("reports the latest image pull error, as final only for a pod of the new revision", () => {
         const objects = ['waiting set-0 etcd ImagePullBackOff "Back-off pulling image \\"e\\""'];
         const events = [
             `5 Pod set-0 ${UID} Failed "Failed to pull image \\"e\\": e: not found"`,
@@ -136,56 +138,60 @@ describe("why a pod is not Ready", () => {
         assert.equal(cause({ objects: ["waiting set-0 etcd ContainerCreating %!q(<nil>)"], events: [] }), "");
     });
 
-    it("is what the member's own probe says, and final when it refuses its volume", () => {
-        const says = (text: string, uid = UID) => [
+    it("reports the probe output, as final when the member refuses its volume", () => {
+        const probeEvents = (text: string, uid = UID) => [
             `5 Pod set-0 ${uid} Unhealthy "Readiness probe failed: ${text}\\n"`,
             `9 Pod set-1 ${UID} Unhealthy "Readiness probe failed: no"`,
         ];
         const pod = `${POD} yes`;
-        assert.equal(cause({ events: says("WAITING to join"), pod }), "0 member wait WAITING to join ");
+        assert.equal(cause({ events: probeEvents("WAITING to join"), pod }), "0 member wait WAITING to join ");
         assert.match(
-            cause({ events: says("REFUSED: the volume of set-0"), pod }),
+            cause({ events: probeEvents("REFUSED: the volume of set-0"), pod }),
             /^0 foreign final REFUSED: the volume/,
         );
-        assert.equal(cause({ events: says("REFUSED: the volume of set-0", "before"), pod }), "");
-        const told = ["member-0 foreign abc"];
-        assert.match(cause({ pod, marker: told }), /^0 foreign final REFUSED: .*identity abc/);
-        assert.equal(cause({ pod, marker: [...told, "formed id"] }), "", "of before a disk was exchanged, perhaps");
+        assert.equal(cause({ events: probeEvents("REFUSED: the volume of set-0", "before"), pod }), "");
+        const reports = ["member-0 foreign abc"];
+        assert.match(cause({ pod, clusterState: reports }), /^0 foreign final REFUSED: .*identity abc/);
+        assert.equal(
+            cause({ pod, clusterState: [...reports, "formed id"] }),
+            "",
+            "the report may predate a disk replacement",
+        );
     });
 
-    it("is a domain of which there is no name, and of which the name server says so", () => {
+    it("reports a wrong domain when DNS answers NXDOMAIN", () => {
         const pod = `${POD} yes`;
         const none = `nslookup() { echo "$1" >&2; echo "** server can't find it: NXDOMAIN"; return 1; }`;
         const resolv = "search default.svc.real.example svc.real.example real.example";
         const known = cause({ pod, resolv }, none);
-        assert.match(
-            known,
-            /^0 domain final no name in the domain "cluster.local" exists, .*, which is "real.example" here$/,
-        );
-        assert.match(cause({ pod }, none), /must be the domain of this Kubernetes cluster$/);
+        assert.match(known, /^0 domain final the domain cluster.local does not resolve, .*, which is real.example$/);
+        assert.match(cause({ pod }, none), /Set clusterDomain to the DNS domain of this Kubernetes cluster$/);
         assert.equal(cause({ pod }, "nslookup() { echo 'connection timed out'; return 1; }"), "");
         assert.equal(cause({ pod }, `nslookup() { case $1 in kube*) ;; *) echo NXDOMAIN ;; esac; }`), "");
         const ready = `${POD.replace("False", "True")} yes`;
-        assert.match(cause({ pod: ready }, none), /^0 domain final/, "one that is Ready alone cannot be asked either");
+        assert.match(cause({ pod: ready }, none), /^0 domain final/, "a single Ready member is unreachable too");
         const before = [`5 Pod set-0 ${UID} Unhealthy "Readiness probe failed: REFUSED"`];
         assert.equal(cause({ pod: ready, events: before }), "");
-        assert.equal(cause({ pod: `${POD} no` }, none), "", "a pod that does not run has no name");
+        assert.equal(cause({ pod: `${POD} no` }, none), "", "a pod that is not running has no DNS record");
     });
 
-    it("is a domain that the name server is not for, while it knows the one of this pod", () => {
+    it("reports a wrong domain when DNS fails for it but resolves the pod's own domain", () => {
         const pod = `${POD} yes`;
         const resolv = "search default.svc.real.example svc.real.example real.example";
         const fails = (known: string, how = "SERVFAIL") =>
             `nslookup() { case $1 in *${known}.) echo "Name: $1" ;; *) echo "can't find: ${how}"; return 1 ;; esac; }`;
         for (const how of ["SERVFAIL", "REFUSED"]) {
-            assert.match(cause({ pod, resolv }, fails("real.example", how)), /^0 domain final .* "real.example" here$/);
+            assert.match(
+                cause({ pod, resolv }, fails("real.example", how)),
+                /^0 domain final .* which is real.example$/,
+            );
         }
-        assert.equal(cause({ pod, resolv }, fails("nowhere")), "", "it fails altogether");
+        assert.equal(cause({ pod, resolv }, fails("nowhere")), "", "DNS fails for every name");
         assert.equal(cause({ pod }, fails("real.example")), "");
         assert.equal(cause({ pod, resolv: resolv.replaceAll("real.example", "cluster.local") }, fails("svc.x")), "");
     });
 
-    it("is what keeps its containers from starting", () => {
+    it("reports what keeps the containers from starting", () => {
         const objects = ['waiting set-0 etcd CreateContainerConfigError "secret \\"x\\" not found"'];
         assert.equal(
             cause({ objects }),
@@ -198,11 +204,11 @@ describe("why a pod is not Ready", () => {
     });
 });
 
-describe("the rollout looks for causes", () => {
-    const looks = (shell: Shell, second: number, pods: string) => {
+describe("the rollout's search for causes", () => {
+    const refresh = (shell: Shell, second: number, pods: string) => {
         shell.has("state/pods", pods).marker("formed id");
         const { out } = shell.run(`clock_read() { NOW=${second}; }
-            observe_events() { echo looks; : >"$STATE_DIR/events"; }
+            observe_events() { echo polls; : >"$STATE_DIR/events"; }
             observe_conditions() { echo "at $*"; : >"$STATE_DIR/objects"; }
             cause_of_pod() { echo "$1 image wait no"; }
             cause_refresh`);
@@ -210,41 +216,41 @@ describe("the rollout looks for causes", () => {
     };
     const PODS = ["0 u0 new True yes", "1 u1 new False yes", "2 u2 new True yes"];
 
-    it("while a pod is not Ready for more than a moment, and every few seconds", () => {
+    it("runs every few seconds once a pod has been unready for a moment", () => {
         const shell = new Shell(ROLLOUT);
         const bad = PODS.join("\n");
-        const seen = [1000, 1002, 1003, 1004, 1007, 1008].map((second) => looks(shell, second, bad));
-        assert.deepEqual(seen, ["", "", "looks,at 1", "", "", "looks,at 1"]);
+        const seen = [1000, 1002, 1003, 1004, 1007, 1008].map((second) => refresh(shell, second, bad));
+        assert.deepEqual(seen, ["", "", "polls,at 1", "", "", "polls,at 1"]);
         assert.equal(shell.file("state/causes"), "1 image wait no");
-        assert.equal(looks(shell, 1020, bad.replaceAll("False", "True")), "");
+        assert.equal(refresh(shell, 1020, bad.replaceAll("False", "True")), "");
         assert.equal(shell.file("state/causes"), undefined);
-        assert.equal(looks(shell, 1021, PODS.slice(0, 1).join("\n")), "");
-        assert.equal(looks(shell, 1030, PODS.slice(0, 1).join("\n")), "looks,at 1 2");
+        assert.equal(refresh(shell, 1021, PODS.slice(0, 1).join("\n")), "");
+        assert.equal(refresh(shell, 1030, PODS.slice(0, 1).join("\n")), "polls,at 1 2");
     });
 
-    it("also while one that is Ready does not answer", () => {
-        const well = PODS.join("\n").replaceAll("False", "True");
+    it("also runs while a Ready pod does not answer", () => {
+        const healthy = PODS.join("\n").replaceAll("False", "True");
         const shell = new Shell(ROLLOUT).has("state/silent", "2").has("state/unhealthy-since", "990");
-        assert.equal(looks(shell, 1000, well), "looks,at 2");
+        assert.equal(refresh(shell, 1000, healthy), "polls,at 2");
         shell.has("state/silent", "");
-        assert.equal(looks(shell, 1010, well), "");
+        assert.equal(refresh(shell, 1010, healthy), "");
     });
 
-    /** The cause that is hopeless at that second, or nothing. */
-    const hopeless = (shell: Shell, second: number, ...causes: string[]) =>
+    /** The terminal cause at `second`, or an empty string. */
+    const terminalCause = (shell: Shell, second: number, ...causes: string[]) =>
         shell.has("state/causes", causes.join("\n")).run(`clock_read() { NOW=${second}; }\nterminal_cause`).out.join();
 
-    it("and gives up on one that only a person can mend, once it has been there for a while", () => {
+    it("yields a terminal cause once that cause has persisted", () => {
         const shell = new Shell(ROLLOUT);
         const image = ["1 member wait x", "2 image final not found"];
         assert.deepEqual(
-            [1000, 1089, 1090].map((second) => hopeless(shell, second, ...image)),
+            [1000, 1089, 1090].map((second) => terminalCause(shell, second, ...image)),
             ["", "", "2 image final not found"],
         );
-        assert.equal(hopeless(shell, 1091, "2 storage final none"), "", "another kind has its own time");
-        assert.equal(hopeless(shell, 1100, "2 storage wait none"), "");
-        assert.equal(hopeless(shell, 1185, "2 storage final none"), "");
-        assert.equal(hopeless(shell, 1275, "1 storage final none"), "1 storage final none");
+        assert.equal(terminalCause(shell, 1091, "2 storage final none"), "", "another kind restarts the timer");
+        assert.equal(terminalCause(shell, 1100, "2 storage wait none"), "");
+        assert.equal(terminalCause(shell, 1185, "2 storage final none"), "");
+        assert.equal(terminalCause(shell, 1275, "1 storage final none"), "1 storage final none");
         const of = (ordinal: number) =>
             new Shell(ROLLOUT)
                 .has("state/causes", "1 storage final none\n- image final gone")
@@ -255,9 +261,9 @@ describe("the rollout looks for causes", () => {
     });
 });
 
-describe("a Job says what it waits for", () => {
-    /** Its events, as it writes them, each as JSON; `answers`: what the API server says to one. */
-    const says = (shell: Shell, code: string, answers = ":") => {
+describe("a Job's status events", () => {
+    /** Runs `code` and returns each event write, followed by its JSON. `answers` is the API server's reaction. */
+    const eventWrites = (shell: Shell, code: string, answers = ":") => {
         const { out, status, said } = shell.with({ JOB_NAME: "job", JOB_UID: "uid" }).run(
             `kube() {
                 case $* in
@@ -273,46 +279,47 @@ describe("a Job says what it waits for", () => {
         assert.equal(status, 0, said);
         return out;
     };
-    const at = (second: number, status: string) => `clock_read() { NOW=${second}; }\nlog_status '${status}'\ntell`;
+    const at = (second: number, status: string) =>
+        `clock_read() { NOW=${second}; }\nlog_status '${status}'\nevent_report_status`;
     const messages = (out: string[]) =>
         out
             .filter((line) => line.startsWith("{"))
             .map((line) => JSON.parse(line))
             .map(({ type, reason, message, count }) => `${type} ${reason} ${count} ${message}`);
 
-    it("what is done at once and once, and a wait when it lasts, again and again", () => {
+    it("report progress once and immediately, and a lasting wait repeatedly", () => {
         const shell = new Shell(ROLLOUT);
-        const told = (second: number, status: string) => messages(says(shell, at(second, status)));
-        assert.deepEqual(told(1000, "restarting set-2"), ["Normal Progress 1 restarting set-2"]);
-        assert.deepEqual(told(1001, "restarting set-2"), []);
-        assert.deepEqual(told(1002, "waiting: no pod"), []);
-        assert.deepEqual(told(1013, "waiting: no pod"), []);
-        assert.deepEqual(told(1014, "waiting: no pod"), ["Warning Waiting 1 no pod (for 12 s)"]);
-        assert.deepEqual(told(1043, "waiting: no pod"), []);
-        assert.deepEqual(told(1044, "waiting: no pod"), ["Warning Waiting 2 no pod (for 42 s)"]);
-        assert.deepEqual(told(1046, "waiting: something else"), []);
-        assert.deepEqual(told(1049, "waiting: something else"), ["Warning Waiting 3 something else (for 47 s)"]);
-        assert.deepEqual(told(1050, "restarting set-1"), ["Normal Progress 2 restarting set-1"]);
-        assert.deepEqual(told(1055, "waiting: something else"), []);
+        const reportAt = (second: number, status: string) => messages(eventWrites(shell, at(second, status)));
+        assert.deepEqual(reportAt(1000, "restarting set-2"), ["Normal Progress 1 restarting set-2"]);
+        assert.deepEqual(reportAt(1001, "restarting set-2"), []);
+        assert.deepEqual(reportAt(1002, "waiting: no pod"), []);
+        assert.deepEqual(reportAt(1013, "waiting: no pod"), []);
+        assert.deepEqual(reportAt(1014, "waiting: no pod"), ["Warning Waiting 1 no pod (for 12 s)"]);
+        assert.deepEqual(reportAt(1043, "waiting: no pod"), []);
+        assert.deepEqual(reportAt(1044, "waiting: no pod"), ["Warning Waiting 2 no pod (for 42 s)"]);
+        assert.deepEqual(reportAt(1046, "waiting: something else"), []);
+        assert.deepEqual(reportAt(1049, "waiting: something else"), ["Warning Waiting 3 something else (for 47 s)"]);
+        assert.deepEqual(reportAt(1050, "restarting set-1"), ["Normal Progress 2 restarting set-1"]);
+        assert.deepEqual(reportAt(1055, "waiting: something else"), []);
     });
 
-    it("in one event of a reason, about itself", () => {
+    it("use one event per reason, attached to the Job", () => {
         const shell = new Shell(ROLLOUT);
-        const [first, event] = says(shell, "say Warning Waiting 'a \"b\" \\ c'");
+        const [first, event] = eventWrites(shell, "event_emit Warning Waiting 'a \"b\" \\ c'");
         assert.equal(first, "create /api/v1/namespaces/default/events");
         const { metadata, involvedObject, message, count, firstTimestamp } = JSON.parse(event!);
         assert.deepEqual(metadata, { name: "set-0.waiting", namespace: "default" });
         const job = { apiVersion: "batch/v1", kind: "Job", namespace: "default", name: "job", uid: "uid" };
         assert.deepEqual([involvedObject, message, count], [job, 'a "b" \\ c', 1]);
-        const [second, again] = says(shell, "say Warning Waiting d");
+        const [second, again] = eventWrites(shell, "event_emit Warning Waiting d");
         assert.equal(second, "replace /api/v1/namespaces/default/events/set-0.waiting");
         const { count: twice, firstTimestamp: since } = JSON.parse(again!);
         assert.deepEqual([twice, since], [2, firstTimestamp]);
     });
 
-    it("anew when the event is gone, over one that it does not know of, and not at all where it may not", () => {
+    it("recreate an expired event, replace an unknown one, and tolerate a missing permission", () => {
         const verbs = (shell: Shell, answers: string) =>
-            says(shell, "KUBE_ERROR=kept; event_emit Warning Waiting x; echo $KUBE_ERROR", answers).filter(
+            eventWrites(shell, "KUBE_ERROR=kept; event_emit Warning Waiting x; echo $KUBE_ERROR", answers).filter(
                 (line) => !line.startsWith("{"),
             );
         const short = (lines: string[]) => lines.map((line) => line.split(" ")[0]);
@@ -325,13 +332,13 @@ describe("a Job says what it waits for", () => {
         ]);
         assert.deepEqual(short(verbs(shell, failing("replace", "Error (NotFound): x"))), ["replace", "create", "kept"]);
         assert.deepEqual(short(verbs(new Shell(ROLLOUT), failing("*", "Error (Forbidden): x"))), ["create", "kept"]);
-        const nobody = new Shell(ROLLOUT).run("kube() { echo kube; }\nevent_emit Warning Waiting x");
-        assert.deepEqual([nobody.status, nobody.out], [0, []]);
+        const withoutJob = new Shell(ROLLOUT).run("kube() { echo kube; }\nevent_emit Warning Waiting x");
+        assert.deepEqual([withoutJob.status, withoutJob.out], [0, []]);
     });
 });
 
-describe("the rollout waits for its certificate", () => {
-    /** One step with what cert-manager says: conditions of each Certificate, and of the requests. */
+describe("the rollout's wait for its certificate", () => {
+    /** Runs one step with these conditions of the Certificates and CertificateRequests. */
     const step = (certificates: Record<string, string>, requests: string[] = [], files: string[] = []) => {
         const shell = new Shell(ROLLOUT);
         files.forEach((file) => shell.has(`secrets/tls/${file}`));
@@ -339,7 +346,7 @@ describe("the rollout waits for its certificate", () => {
         shell.has("requests", requests.join("\n")).marker("formed id");
         shell.with({ CERTIFICATES: Object.keys(certificates).join(" "), TLS_DIR: `${shell.folder}/secrets/tls` });
         const { out, said } = shell.run(`
-            pods_read() { echo surveys; return 1; }
+            pods_read() { echo reads pods; return 1; }
             kube() {
                 case $* in
                     'get certificates.cert-manager.io '*) cat "$STATE_DIR/../c-$3" ;;
@@ -352,7 +359,7 @@ describe("the rollout waits for its certificate", () => {
     const READY = 'Ready True Ready "fine"';
     const ISSUING = 'Ready False DoesNotExist "Issuing certificate as Secret does not exist"';
 
-    it("and says why there is none, as its latest request says", () => {
+    it("reports why the certificate is not issued, from the latest request", () => {
         const request = (at: string, text: string) => `${at} tls Pending "${text}"`;
         const missing =
             'Referenced \\"ClusterIssuer\\" not found: clusterissuer.cert-manager.io \\"company\\" not found';
@@ -368,17 +375,17 @@ describe("the rollout waits for its certificate", () => {
         const alone = step({ tls: ISSUING });
         assert.match(alone.status!, /^waiting: Certificate tls is not issued: Issuing certificate as/);
         assert.match(alone.causes!, /^- issuer wait/);
-        assert.match(step({ tls: "" }).status!, /cert-manager has not answered yet/);
-        assert.match(step({ ca: ISSUING, tls: ISSUING }).status!, /Certificate ca /, "what it needs comes first");
+        assert.match(step({ tls: "" }).status!, /cert-manager has not responded yet/);
+        assert.match(step({ ca: ISSUING, tls: ISSUING }).status!, /Certificate ca /, "the CA is reported first");
     });
 
-    it("until the kubelet has brought it", () => {
+    it("lasts until the kubelet has mounted the certificate", () => {
         const issued = step({ tls: READY });
-        assert.equal(issued.status, "waiting for the kubelet to bring the certificate");
+        assert.equal(issued.status, "waiting for the kubelet to mount the certificate");
         assert.equal(issued.shell.file("state/certified"), "yes");
-        const there = step({ tls: READY }, [], ["ca.crt", "tls.crt", "tls.key"]);
-        assert.deepEqual(there.out, ["surveys"]);
+        const mounted = step({ tls: READY }, [], ["ca.crt", "tls.crt", "tls.key"]);
+        assert.deepEqual(mounted.out, ["reads pods"]);
         assert.deepEqual(step({ tls: READY }, [], ["ca.crt", "tls.crt"]).out, []);
-        assert.deepEqual(step({}).out, ["surveys"], "no Certificate, no wait");
+        assert.deepEqual(step({}).out, ["reads pods"], "no Certificate, no wait");
     });
 });

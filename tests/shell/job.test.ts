@@ -1,39 +1,39 @@
-// How a Job asks etcd, and the one event that it leaves.
+// How a Job queries etcd, and the event that records its result.
 import assert from "assert";
 
 import { Shell } from "../support/shell/functions";
 
-describe("a Job that asks etcd", () => {
-    const asks = (etcdctl: string) =>
+describe("a Job's etcd query", () => {
+    const query = (etcdctl: string) =>
         new Shell(["job/query"]).has("secrets/root-password/password", "secret").run(`
             timeout() { ${etcdctl}; }
             if query_etcd 20 url defrag; then echo answered; else echo "failed: $CTL_ERROR"; fi`).out;
 
-    it("does so as root and for a limited time, with the password in no argument", () => {
-        assert.deepEqual(asks('echo "$ETCDCTL_USER:$ETCDCTL_PASSWORD"; echo "$*"'), [
+    it("runs as root with a timeout, and keeps the password out of the arguments", () => {
+        assert.deepEqual(query('echo "$ETCDCTL_USER:$ETCDCTL_PASSWORD"; echo "$*"'), [
             "root:secret",
             "-k 5 25 etcdctl --endpoints=url --dial-timeout=5s --command-timeout=20s defrag",
             "answered",
         ]);
     });
 
-    it("tells what etcdctl complained of", () => {
-        assert.deepEqual(asks("echo 'Error: no leader' >&2; return 1"), ["failed: Error: no leader"]);
+    it("reports etcdctl's error", () => {
+        assert.deepEqual(query("echo 'Error: no leader' >&2; return 1"), ["failed: Error: no leader"]);
     });
 
-    it("tells that the time was up, however etcdctl was ended", () => {
+    it("reports a timeout however etcdctl was killed", () => {
         for (const code of [124, 137, 143]) {
-            assert.deepEqual(asks(`echo Terminated >&2; return ${code}`), ["failed: no answer from etcd within 20 s"]);
+            assert.deepEqual(query(`echo Terminated >&2; return ${code}`), ["failed: no answer from etcd within 20 s"]);
         }
     });
 });
 
-describe("the event of a Job's run", () => {
+describe("a Job's result event", () => {
     const EVENTS = "/api/v1/namespaces/default/events";
     const [CREATE, REPLACE] = [`create ${EVENTS}`, `replace ${EVENTS}/job-1.end`];
 
-    function tells(refused: string, code = "") {
-        const shell = new Shell(["job/event", "job/event"]).with({ JOB_NAME: "job-1" });
+    function emitResult(refused: string, code = "") {
+        const shell = new Shell(["job/event"]).with({ JOB_NAME: "job-1" });
         const { status, out, said } = shell.run(`
             exec 3>&1
             date() { echo time; }
@@ -44,12 +44,12 @@ describe("the event of a Job's run", () => {
             }
             ${code}
             event_emit_result Warning Failed 'it said "no"'`);
-        assert.equal(status, 0, "no run fails for its event");
+        assert.equal(status, 0, "an event must never fail the Job");
         return { out, said, sent: shell.file("data/sent") };
     }
 
-    it("is one of the StatefulSet, and names the Job", () => {
-        const { out, said, sent } = tells("");
+    it("is attached to the StatefulSet and names the Job", () => {
+        const { out, said, sent } = emitResult("");
         assert.deepEqual([out, said], [[CREATE], ""]);
         assert.deepEqual(JSON.parse(sent!), {
             apiVersion: "v1",
@@ -72,22 +72,22 @@ describe("the event of a Job's run", () => {
         });
     });
 
-    it("replaces that of an earlier try", () => {
-        const { out, said } = tells("create");
+    it("replaces the event of an earlier attempt", () => {
+        const { out, said } = emitResult("create");
         assert.deepEqual([out, said], [[CREATE, REPLACE], ""]);
     });
 
-    it("leaves a line in the log when it is refused", () => {
-        assert.equal(tells("create replace").said, "time set-0: no event was written: no replace\n");
+    it("is logged as an error when the API server rejects it", () => {
+        assert.equal(emitResult("create replace").said, "time set-0: cannot write event: no replace\n");
     });
 
     it("is not written when the StatefulSet cannot be read", () => {
-        const { out, said } = tells("", "kube_read_statefulset() { KUBE_ERROR=away; return 1; }");
-        assert.deepEqual([out, said], [[], "time set-0: no event was written: away\n"]);
+        const { out, said } = emitResult("", "kube_read_statefulset() { KUBE_ERROR=away; return 1; }");
+        assert.deepEqual([out, said], [[], "time set-0: cannot write event: away\n"]);
     });
 
-    it("is not written by a pod of no Job", () => {
-        const { out, said } = tells("", "unset JOB_NAME");
+    it("is not written by a pod that belongs to no Job", () => {
+        const { out, said } = emitResult("", "unset JOB_NAME");
         assert.deepEqual([out, said], [[], ""]);
     });
 });

@@ -1,13 +1,13 @@
-// What a name server may answer without clusterDomain being called wrong, which would end the rollout.
+// Which DNS answers count as evidence of a wrong clusterDomain, which fails the rollout.
 import assert from "assert";
 
 import { Shell } from "../support/shell/functions";
 
-describe("the domain of the cluster", () => {
-    /** `searched`: the pod's search list. `answers`: of the name server, in turn; after them it knows every name. */
-    const isWrong = (searched: string, ...answers: string[]) => {
+describe("the cluster domain", () => {
+    /** `searchList`: from the pod's resolv.conf. `answers`: successive DNS answers; after them every name resolves. */
+    const isWrong = (searchList: string, ...answers: string[]) => {
         const shell = new Shell(["job/dns"])
-            .has("resolv", `search ${searched}`)
+            .has("resolv", `search ${searchList}`)
             .has("state/answers", answers.join("\n"));
         return shell.with({ RESOLV_CONF: `${shell.folder}/resolv` }).succeeds(
             `timeout() { read -r answer <&3 || answer="Name: $3"; echo "$answer"; }
@@ -15,16 +15,16 @@ describe("the domain of the cluster", () => {
         );
     };
 
-    it("is not wrong when the pod has a name in it", () => {
+    it("is not wrong when the pod's name resolves", () => {
         assert.equal(isWrong("svc.real.example", "Name: set-0", "NXDOMAIN"), false);
         assert.equal(isWrong("svc.real.example", "NXDOMAIN", "NXDOMAIN"), true);
     });
 
-    it("is not wrong for a name server that is silent", () => {
+    it("is not wrong when DNS times out", () => {
         assert.equal(isWrong("svc.real.example", "NXDOMAIN", "connection timed out"), false);
     });
 
-    it("is wrong for a name server that fails only where the pod is known to be in another one", () => {
+    it("is wrong on SERVFAIL only if the pod is known to be in another domain", () => {
         assert.equal(isWrong("svc.real.example", "NXDOMAIN", "SERVFAIL"), true);
         assert.equal(isWrong("svc.cluster.local", "NXDOMAIN", "SERVFAIL"), false);
         assert.equal(isWrong("company.example", "NXDOMAIN", "SERVFAIL"), false);

@@ -1,16 +1,16 @@
-// The rollout step by step: what it does about what it sees, a recovery among that, and what it says.
+// Single steps of the rollout: the action and the status for each state, including a pending recovery.
 import assert from "assert";
 
 import { Shell } from "../support/shell/functions";
 
 const ROLLOUT = ["rollout/rollout"];
-const LIFE = "2 abc";
+const REQUEST = "2 abc";
 const SINCE = "state/blocked-since";
 
-/** Runs a step of a rollout that sees nothing but what the code says; `marker`: what is in the marker. */
-function steps(code: string, marker: string[] | undefined = ["formed id"], shell = new Shell(ROLLOUT)) {
-    if (marker.length > 0) {
-        shell.marker(...marker);
+/** Runs one step with everything stubbed as healthy, except what `code` overrides. */
+function runStep(code: string, clusterState: string[] | undefined = ["formed id"], shell = new Shell(ROLLOUT)) {
+    if (clusterState.length > 0) {
+        shell.marker(...clusterState);
     }
     const { status, out, said } = shell.run(
         `VERDICT=$STATE_DIR/verdict REVISION=new
@@ -24,7 +24,7 @@ function steps(code: string, marker: string[] | undefined = ["formed id"], shell
         restart_pick_next() { :; }
         clients_reconcile() { :; }
         cause_text() { echo ill; }
-        restart_evict() { echo "stop $1"; }
+        restart_evict() { echo "restart_evict $1"; }
         ${code}
         if step; then echo done; else echo again; fi`,
     );
@@ -32,82 +32,84 @@ function steps(code: string, marker: string[] | undefined = ["formed id"], shell
         status,
         out: out.join("; "),
         said,
-        says: shell.file("state/status"),
+        statusText: shell.file("state/status"),
         verdict: shell.file("state/verdict"),
     };
 }
 
-describe("a step of the rollout", () => {
-    it("is the last when every member runs the newest revision", () => {
-        const { out, says } = steps("");
-        assert.deepEqual([out, says], ["done", "all 3 members run revision new"]);
-        const waits = steps("clients_reconcile() { CTL_ERROR=busy; return 1; }");
+describe("a rollout step", () => {
+    it("finishes when every member runs the newest revision", () => {
+        const { out, statusText } = runStep("");
+        assert.deepEqual([out, statusText], ["done", "all 3 members run revision new"]);
+        const waits = runStep("clients_reconcile() { CTL_ERROR=busy; return 1; }");
         assert.equal(waits.out, "again");
-        assert.match(waits.says!, /^waiting: all members run revision new, and users .*: busy$/);
+        assert.match(waits.statusText!, /^waiting: all members run revision new, but the client users .*: busy$/);
     });
 
-    it("restarts one pod, if the budget allows it", () => {
-        const restarts = steps("restart_pick_next() { echo 2; }");
-        assert.deepEqual([restarts.out, restarts.says], ["restart_evict 2; again", "restarting set-2"]);
-        const refused = steps("restart_pick_next() { echo 2; }\nrestart_evict() { KUBE_ERROR='not now'; return 1; }");
-        assert.deepEqual([refused.out, refused.says], ["again", "waiting to restart set-2: not now"]);
+    it("restarts one pod if the disruption budget allows it", () => {
+        const restarts = runStep("restart_pick_next() { echo 2; }");
+        assert.deepEqual([restarts.out, restarts.statusText], ["restart_evict 2; again", "restarting set-2"]);
+        const refused = runStep("restart_pick_next() { echo 2; }\nrestart_evict() { KUBE_ERROR='not now'; return 1; }");
+        assert.deepEqual([refused.out, refused.statusText], ["again", "waiting to restart set-2: not now"]);
     });
 
-    it("restarts none while anything is not well", () => {
-        const { out, says } = steps("health_problems() { echo 'one; two; '; }\nrestart_pick_next() { echo 2; }");
-        assert.deepEqual([out, says], ["again", "waiting: one; two"]);
-        const two = steps("health_split_brain() { echo 'two clusters; '; }\nrestart_pick_next() { echo 2; }");
-        assert.deepEqual([two.out, two.says], ["again", "waiting: two clusters"]);
+    it("restarts no pod while anything is unhealthy", () => {
+        const { out, statusText } = runStep(
+            "health_problems() { echo 'one; two; '; }\nrestart_pick_next() { echo 2; }",
+        );
+        assert.deepEqual([out, statusText], ["again", "waiting: one; two"]);
+        const two = runStep("health_split_brain() { echo 'two clusters; '; }\nrestart_pick_next() { echo 2; }");
+        assert.deepEqual([two.out, two.statusText], ["again", "waiting: two clusters"]);
     });
 
-    it("while volumes grow replaces only who does not run, for a disk may grow no sooner than it is mounted", () => {
+    it("replaces only stopped pods during volume expansion, because a volume may expand only while mounted", () => {
         const pods = `printf '%s\\n' '0 u old True yes' '1 u old False yes' '2 u old False no' >"$STATE_DIR/pods"`;
         const grows = `${pods}
             pvc_expand() { GROWTH=grows; return 1; }
             pods_outdated() { printf '2\\n1\\n0\\n'; }
             restart_unready_pod() { echo "replaces $*"; }`;
-        assert.equal(steps(grows).out, "replaces 2; again");
-        assert.equal(steps(grows, ["formed id", `recover-from ${LIFE}`]).out, "replaces 2; again");
-        assert.equal(steps(grows, ["formed id", "recover-from 1 abc"]).out, "replaces ; again");
+        assert.equal(runStep(grows).out, "replaces 2; again");
+        assert.equal(runStep(grows, ["formed id", `recover-from ${REQUEST}`]).out, "replaces 2; again");
+        assert.equal(runStep(grows, ["formed id", "recover-from 1 abc"]).out, "replaces ; again");
     });
 
-    it("replaces a sick pod, even while others are not well, and gives the other sick their time anew", () => {
+    it("replaces an unready pod even while others are unhealthy, and resets their timers", () => {
         const shell = new Shell(ROLLOUT).has("state/unready-u0", "1000");
         const code =
             "restart_pick_unready() { echo 2; }\nhealth_problems() { echo 'one; '; }\nkube() { echo \"kube $*\" >&2; }";
-        const { out, says, said } = steps(code, undefined, shell);
-        assert.deepEqual([out, says], ["again", "replacing set-2, which is outdated and not Ready: ill"]);
+        const { out, statusText, said } = runStep(code, undefined, shell);
+        assert.deepEqual([out, statusText], ["again", "replacing set-2, which is outdated and not Ready: ill"]);
         assert.match(said, /^kube delete pod set-2 --wait=false$/m);
         assert.equal(shell.file("state/unready-u0"), undefined);
-        const refused = steps("restart_pick_unready() { echo 2; }\nkube() { KUBE_ERROR=refused; return 1; }");
+        const refused = runStep("restart_pick_unready() { echo 2; }\nkube() { KUBE_ERROR=refused; return 1; }");
         assert.equal(refused.out, "again");
-        assert.match(refused.said, /not deleted: refused/);
+        assert.match(refused.said, /cannot delete the pod: refused/);
     });
 
-    it("does nothing while it cannot see", () => {
-        const blind = steps("pods_read() { KUBE_ERROR=refused; return 1; }\nrestart_pick_next() { echo 2; }");
-        assert.deepEqual([blind.out, blind.says, blind.verdict], ["again", "waiting: refused", undefined]);
-        const unread = steps("restart_pick_next() { echo 2; }", []);
-        assert.deepEqual([unread.out, unread.says], ["again", "waiting: unreadable"]);
+    it("does nothing while the API server is unreadable", () => {
+        const blind = runStep("pods_read() { KUBE_ERROR=refused; return 1; }\nrestart_pick_next() { echo 2; }");
+        assert.deepEqual([blind.out, blind.statusText, blind.verdict], ["again", "waiting: refused", undefined]);
+        const unread = runStep("restart_pick_next() { echo 2; }", []);
+        assert.deepEqual([unread.out, unread.statusText], ["again", "waiting: unreadable"]);
     });
 
-    it("is the last when there are more than are supported, and says how to go on", () => {
+    it("fails with a remedy when there are more replicas than supported", () => {
         const many = (count: number) =>
-            steps(`pods_read() { STS_REPLICAS=${count}; KUBE_ERROR='(Forbidden)'; return 1; }`, []);
+            runStep(`pods_read() { STS_REPLICAS=${count}; KUBE_ERROR='(Forbidden)'; return 1; }`, []);
         const { status, out, verdict } = many(10);
         assert.deepEqual([status, out], [1, ""]);
         assert.match(
             verdict ?? "",
-            /asks for 10 replicas, and 9 is the most .*kubectl scale statefulset set --replicas=9/,
+            /has 10 replicas, but at most 9 are supported.*kubectl scale statefulset set --replicas=9/,
         );
         assert.equal(many(9).out, "again");
     });
 
     it("fails when there are no members to apply a change to", () => {
-        const none = steps("pods_read() { STS_REPLICAS=0; }", []);
+        const none = runStep("pods_read() { STS_REPLICAS=0; }", []);
         assert.equal(none.status, 1);
         assert.match(none.verdict ?? "", /scaled to 0, so nothing was changed in etcd.*pulumi up --refresh/);
-        const gone = steps('pods_read() { KUBE_ERROR="Error (NotFound): no such set"; return 1; }');
+        const gone = runStep('pods_read() { KUBE_ERROR="Error (NotFound): no such set"; return 1; }');
         assert.deepEqual([gone.status, gone.out], [1, ""]);
         assert.match(gone.verdict ?? "", /^there is nothing to roll out: .*NotFound/);
     });
@@ -116,76 +118,87 @@ describe("a step of the rollout", () => {
 describe("a rollout during a recovery", () => {
     const due = "restart_pick_unready() { echo 1; }\nrestart_pick_next() { echo 2; }";
 
-    it("waits for it, and ends no pod", () => {
-        const { out, says } = steps(due, ["formed id", `recover-from ${LIFE}`]);
-        assert.deepEqual([out, says], ["again", "waiting for the recovery from ordinal 2 (ill)"]);
-        const ready = steps(`pods_field() { echo True; }\n${due}`, ["formed id", `recover-from ${LIFE}`]);
-        assert.equal(ready.says, "waiting for the recovery from ordinal 2");
+    it("waits for the recovery and stops no pod", () => {
+        const { out, statusText } = runStep(due, ["formed id", `recover-from ${REQUEST}`]);
+        assert.deepEqual([out, statusText], ["again", "waiting for the recovery from ordinal 2 (ill)"]);
+        const ready = runStep(`pods_field() { echo True; }\n${due}`, ["formed id", `recover-from ${REQUEST}`]);
+        assert.equal(ready.statusText, "waiting for the recovery from ordinal 2");
     });
 
-    it("but that of the named ordinal, when its scripts may be too old to see the request", () => {
+    it("replaces only the target pod, whose scripts may be too old to see the request", () => {
         const code = `restart_pick_unready() { echo "$*"; }\npods_is_outdated() { [ "$1" = 2 ]; }\nkube() { echo "kube $*" >&2; }`;
-        assert.match(steps(code, ["formed id", `recover-from ${LIFE}`]).said, /^kube delete pod set-2 --wait=false$/m);
-        const chosen = 'restart_pick_unready() { echo "$RECOVERS" >&2; }\npods_is_outdated() { :; }';
+        assert.match(
+            runStep(code, ["formed id", `recover-from ${REQUEST}`]).said,
+            /^kube delete pod set-2 --wait=false$/m,
+        );
+        const chosen = 'restart_pick_unready() { echo "target $(request_ordinal)" >&2; }\npods_is_outdated() { :; }';
         assert.equal(
-            steps(chosen, ["formed id", `recover-from ${LIFE}`])
+            runStep(chosen, ["formed id", `recover-from ${REQUEST}`])
                 .said.split("\n")
-                .filter((line) => line === "2").length,
+                .filter((line) => line === "target 2").length,
             1,
         );
-        assert.match(steps(chosen).said, /^$/m, "at no other time");
-        const well = steps(`${code}\nrestart_pick_unready() { :; }`, ["formed id", `recover-from ${LIFE}`]);
-        assert.equal(well.out, "again");
-        assert.doesNotMatch(well.said, /^kube/m);
-        const newest = steps(`${code}\npods_is_outdated() { return 1; }`, ["formed id", `recover-from ${LIFE}`]);
+        assert.match(runStep(chosen).said, /^target $/m, "there is no target without a request");
+        const healthy = runStep(`${code}\nrestart_pick_unready() { :; }`, ["formed id", `recover-from ${REQUEST}`]);
+        assert.equal(healthy.out, "again");
+        assert.doesNotMatch(healthy.said, /^kube/m);
+        const newest = runStep(`${code}\npods_is_outdated() { return 1; }`, ["formed id", `recover-from ${REQUEST}`]);
         assert.doesNotMatch(newest.said, /^kube/m);
     });
 
-    it("goes on after it, also when an older request was refused", () => {
+    it("continues after the recovery, even if an older request was vetoed", () => {
         const next = "restart_pick_next() { echo 2; }";
         assert.equal(
-            steps(next, ["formed id", `recover-from ${LIFE}`, `recovered ${LIFE}`]).out,
+            runStep(next, ["formed id", `recover-from ${REQUEST}`, `recovered ${REQUEST}`]).out,
             "restart_evict 2; again",
         );
-        const both = ["formed id", `recover-from ${LIFE}`, `recovered ${LIFE}`, "recovery-refused 1 xyz"];
-        assert.equal(steps(next, both).out, "restart_evict 2; again");
+        const both = ["formed id", `recover-from ${REQUEST}`, `recovered ${REQUEST}`, "recovery-refused 1 xyz"];
+        assert.equal(runStep(next, both).out, "restart_evict 2; again");
     });
 
-    it("gives up when it was refused, and says what to do", () => {
-        const { status, out, verdict } = steps(due, ["formed id", `recover-from ${LIFE}`, `recovery-refused ${LIFE}`]);
+    it("fails with a remedy when the recovery was vetoed", () => {
+        const { status, out, verdict } = runStep(due, [
+            "formed id",
+            `recover-from ${REQUEST}`,
+            `recovery-refused ${REQUEST}`,
+        ]);
         assert.deepEqual([status, out], [1, ""]);
         assert.match(verdict ?? "", /^refused to recover from ordinal 2: .* Run pulumi config rm recoverFrom/);
     });
 
-    /** Looks at a recovery at that second; "again", or the verdict. */
-    const looks = (shell: Shell, second: number, hold?: string) => {
-        const marker = ["formed id", `recover-from ${LIFE}`, ...(hold ? [`recovery-hold ${hold}`] : [])];
-        const { out, verdict } = steps(`clock_read() { NOW=${second}; }`, marker, shell);
+    /** Runs a step during a recovery at `second`. Returns "again" or the termination message. */
+    const stepAt = (shell: Shell, second: number, obstacle?: string) => {
+        const clusterState = [
+            "formed id",
+            `recover-from ${REQUEST}`,
+            ...(obstacle ? [`recovery-hold ${obstacle}`] : []),
+        ];
+        const { out, verdict } = runStep(`clock_read() { NOW=${second}; }`, clusterState, shell);
         return out || verdict;
     };
-    const HELD = `${LIFE}: no file`;
+    const OBSTACLE = `${REQUEST}: no file`;
 
-    it("gives up when it is held for a while, and says by what", () => {
+    it("fails with the obstacle when the recovery stays blocked", () => {
         const shell = new Shell(ROLLOUT);
         assert.deepEqual(
-            [1000, 1010, 1029].map((second) => looks(shell, second, HELD)),
+            [1000, 1010, 1029].map((second) => stepAt(shell, second, OBSTACLE)),
             ["again", "again", "again"],
         );
-        const verdict = looks(shell, 1030, HELD) ?? "";
+        const verdict = stepAt(shell, 1030, OBSTACLE) ?? "";
         assert.match(
             verdict,
             /^RECOVERY from ordinal 2 is held: no file\. Nothing was changed\. .* run pulumi up again/,
         );
     });
 
-    it("goes on waiting when it was held, or is another that is", () => {
-        for (const between of [undefined, "1 xyz: no file", "", `${LIFE}4: no file`]) {
+    it("keeps waiting when the obstacle has cleared or belongs to another request", () => {
+        for (const between of [undefined, "1 xyz: no file", "", `${REQUEST}4: no file`]) {
             const shell = new Shell(ROLLOUT);
-            assert.equal(looks(shell, 1000, HELD), "again");
+            assert.equal(stepAt(shell, 1000, OBSTACLE), "again");
             assert.equal(shell.file(SINCE), "1000");
-            assert.equal(looks(shell, 2000, between), "again", between);
-            assert.equal(looks(shell, 3000, HELD), "again", "the time begins anew");
-            assert.match(looks(shell, 3030, HELD) ?? "", /is held/);
+            assert.equal(stepAt(shell, 2000, between), "again", between);
+            assert.equal(stepAt(shell, 3000, OBSTACLE), "again", "the timer restarts");
+            assert.match(stepAt(shell, 3030, OBSTACLE) ?? "", /is held/);
         }
     });
 });

@@ -100,11 +100,11 @@ describe("data of the API of version 2", () => {
                 .out.join();
         assert.match(
             holds("3.6", "detected custom content in v2store"),
-            /^set-2 holds data of the v2 API \(detected .*\), beside which etcd 3\.6 does not start/,
+            /^set-2 holds v2 API data \(detected .*\), which keeps etcd 3\.6 from starting/,
         );
-        assert.match(holds("3.6", "served"), /^set-2 serves the v2 API: set version back/);
-        assert.match(holds("3.6", "unreadable"), /^set-2 cannot look through its log .* lower snapshot-count/);
-        assert.match(holds("3.6", "unchecked"), /^set-2 has yet to look for data of the v2 API/);
+        assert.match(holds("3.6", "served"), /^set-2 serves the v2 API: revert version/);
+        assert.match(holds("3.6", "unreadable"), /^set-2 cannot scan its WAL .* lower snapshot-count/);
+        assert.match(holds("3.6", "unchecked"), /^set-2 has not checked for v2 API data yet/);
         assert.equal(holds("3.6", "unchecked", "False"), "", "it may never look");
         assert.equal(holds("3.6", ""), "", "it has never served that");
         assert.equal(holds("3.5", "served"), "");

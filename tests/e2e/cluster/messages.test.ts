@@ -56,7 +56,7 @@ const cases: Case[] = [
     {
         what: "an image that is not there and may not be pulled",
         settings: { storageClass: CLASS, version: "3.6.16", image: "etcd.invalid/etcd:none", imagePullPolicy: "Never" },
-        says: /the image of etcd cannot be pulled: .*etcd\.invalid\/etcd:none.* is not present with pull policy of Never/,
+        says: /the etcd image cannot be pulled: .*etcd\.invalid\/etcd:none.* is not present with pull policy of Never/,
     },
     {
         what: "an issuer that does not exist",
@@ -67,7 +67,7 @@ const cases: Case[] = [
     {
         what: "a domain that is not the cluster's",
         settings: { storageClass: CLASS, clusterDomain: "elsewhere.example" },
-        says: /no name in the domain "elsewhere\.example" exists, .* which is "cluster\.local" here/,
+        says: /the domain elsewhere\.example does not resolve, .* which is cluster\.local/,
     },
 ];
 
