@@ -155,6 +155,7 @@ describe("mutants of the scripts", () => {
         const names = testFiles().map((file) => path.basename(file));
         assert.ok(names.includes("start.test.ts"));
         assert.ok(!names.includes("loss.test.ts") && !names.includes("static.test.ts"));
+        assert.ok(!names.includes("state-tables.test.ts"));
     });
 
     it("are caught only by a test that passes without them", async () => {

@@ -14,10 +14,13 @@ export const scripts = () =>
 /** One number for all of them. */
 export const hashOfScripts = () => hashOfFiles(SHIPPED, scriptNames(SHIPPED)).slice(0, 16);
 
-/** Those of the functions tier, by their paths in the checkout. One only reads the scripts, and would object to every changed byte. */
+/** These tests only read the scripts, and would fail on changed bytes rather than on changed behaviour. */
+const TEXT_ONLY = ["static.test.ts", "state-tables.test.ts"];
+
+/** The tests of the functions tier that run the scripts, by their paths in the checkout. */
 export const testFiles = () =>
     functionTests()
-        .filter((file) => path.basename(file) !== "static.test.ts")
+        .filter((file) => !TEXT_ONLY.includes(path.basename(file)))
         .map((file) => path.relative(CHECKOUT, file));
 
 /** One number for the content of files of the checkout. */

@@ -1,0 +1,183 @@
+// The state that the scripts keep: scripts/README.md must list all of it, and the stored names must never change.
+import assert from "assert";
+import * as fs from "fs";
+import * as path from "path";
+
+import { scriptNames, SCRIPTS, SHIPPED } from "../support/shell/directory";
+
+const scripts = scriptNames();
+const codeOf = (script: string) => fs.readFileSync(path.join(SCRIPTS, script), "utf8").replaceAll(/^\s*#.*$/gm, "");
+const codeIn = (paths: RegExp) =>
+    scripts
+        .filter((script) => paths.test(script))
+        .map(codeOf)
+        .join("\n");
+const ALL_CODE = codeIn(/./);
+
+const unique = (names: string[]) => [...new Set(names)].sort();
+/** The first group of every match. */
+const captures = (text: string, pattern: RegExp) => unique([...text.matchAll(pattern)].map(([, name]) => name!));
+
+/** Fails on a missing, a surplus or a repeated name. */
+function assertSameNames(actual: string[], expected: string[]): void {
+    assert.ok(expected.length > 0);
+    assert.deepEqual([...actual].sort(), [...expected].sort());
+}
+
+/** The cells of the table under a heading of the README, without backticks. */
+function table(heading: string): string[][] {
+    const sections = fs.readFileSync(path.join(SHIPPED, "README.md"), "utf8").split(/^#+ /m);
+    const section = sections.find((each) => each.startsWith(`${heading}\n`)) ?? assert.fail(`no heading ${heading}`);
+    const rows = section.split("\n").filter((line) => line.startsWith("| `"));
+    return rows.map((row) => row.slice(2, -2).replaceAll("`", "").split(" | "));
+}
+const namesUnder = (heading: string) => table(heading).map(([name]) => name!);
+const filesUnder = (heading: string) => namesUnder(heading).map((name) => name.replace(/\/$/, ""));
+
+/** The files that code names in a directory, with the README's placeholders for their variable parts. */
+function filesIn(directory: string, code: string): string[] {
+    const names = captures(code, new RegExp(`\\$(?:${directory})"?/([a-z][\\w.$*-]*)`, "g"));
+    return unique(
+        names.map((name) =>
+            name
+                .replace(/\.\$\$$/, ".PID")
+                .replace(/^last-.*/, "last-NAME")
+                .replace(/^unready-.*/, "unready-UID")
+                .replace(/^emitted-.*/, "emitted-REASON"),
+        ),
+    );
+}
+
+/** The keys of JSON that is written in shell strings. */
+const jsonKeys = (code: string) => captures(code, /"([a-z][\w$-]*)\\?":/gi);
+const linesWith = (code: string, pattern: RegExp) =>
+    code
+        .split("\n")
+        .filter((line) => pattern.test(line))
+        .join("\n");
+const withOrdinalAsN = (keys: string[]) => unique(keys.map((key) => key.replace(/-\$\w+$/, "-N")));
+
+/** The cluster-state keys that a script writes. Some callers of compare_and_set build their JSON in the variable `data`. */
+function keysWrittenBy(script: string): string[] {
+    const code = codeOf(script);
+    const single = captures(code, /\bcluster_state_set(?:_if_changed)? "?([a-z][\w$-]*)/g);
+    const json = code.includes("cluster_state_compare_and_set ") ? linesWith(code, /compare_and_set |\bdata=/) : "";
+    return withOrdinalAsN([...single, ...jsonKeys(json)]);
+}
+
+const writtenKeys = unique(scripts.flatMap(keysWrittenBy));
+const readKeys = withOrdinalAsN(captures(ALL_CODE, /\bcluster_state_get "?([a-z][\w$-]*)/g));
+const annotations = captures(codeOf("lib/cluster-state.sh"), /\b(etcd-cluster\/[a-z-]+)/g);
+const resultKeys = jsonKeys(linesWith(ALL_CODE, /\bresults_write "/));
+const volumeFiles = filesIn("DATA_ROOT", ALL_CODE);
+
+describe("scripts/README.md", () => {
+    it("lists the cluster-state keys, each with the modules that write it", () => {
+        const writersOf = (key: string) =>
+            scripts.filter((script) => keysWrittenBy(script).includes(key)).map((each) => path.basename(each, ".sh"));
+        assertSameNames(
+            table("Cluster-state ConfigMap").map(([key, , writers]) => `${key}: ${writers}`),
+            writtenKeys.map((key) => `${key}: ${writersOf(key).sort().join(", ")}`),
+        );
+    });
+
+    it("lists the request annotations", () => {
+        assertSameNames(namesUnder("Request ConfigMap"), annotations);
+    });
+
+    it("lists every key that the scripts read, and no other", () => {
+        const requestKeys = namesUnder("Request ConfigMap").map((name) => path.basename(name));
+        assertSameNames(
+            [...namesUnder("Cluster-state ConfigMap"), ...namesUnder("Derived keys"), ...requestKeys],
+            readKeys,
+        );
+    });
+
+    it("lists the keys of the backup results", () => {
+        assertSameNames(namesUnder("Backup results ConfigMap"), resultKeys);
+    });
+
+    it("lists the files on the volume", () => {
+        assertSameNames(filesUnder("Files on the volume"), volumeFiles);
+    });
+
+    it("lists the files in memory, by the pods that use them", () => {
+        const inMemory = (paths: RegExp) => filesIn("STATE_DIR|ROLLOUT_DIR", codeIn(paths));
+        const shared = inMemory(/^lib\//);
+        const onlyIn = (paths: RegExp) => inMemory(paths).filter((name) => !shared.includes(name));
+        assertSameNames(filesUnder("In every pod"), shared);
+        assertSameNames(filesUnder("In members"), onlyIn(/^member\/|^[^/]+$/));
+        assertSameNames(filesUnder("In Jobs"), onlyIn(/^(?!member\/).*\//));
+    });
+
+    it("lists the files in a backup's work directory", () => {
+        assertSameNames(filesUnder("Files in a backup's work directory"), filesIn("WORK_DIR", ALL_CODE));
+    });
+});
+
+describe("NOTES in member/volume.sh", () => {
+    it("is the README's volume table without the directories", () => {
+        const [, notes] = /^NOTES='(.*)'$/m.exec(codeOf("member/volume.sh"))!;
+        const files = namesUnder("Files on the volume").filter((name) => !name.endsWith("/"));
+        assertSameNames(notes!.split(" "), files);
+    });
+});
+
+// Older pods, stored data and users' alerts depend on these bytes. Add to the lists, but never rename or remove an entry.
+describe("the names that outlive a release", () => {
+    const assertPinned = (actual: string[], pinned: string) => assertSameNames(actual, pinned.trim().split(/\s+/));
+
+    it("include the cluster-state keys", () => {
+        assertPinned(
+            writtenKeys,
+            `initialClusterSize formation member-N formed root epoch-N repair downgrade storage-N v2-N
+            recovery-begun recovered recovered-members recovery-refused recovery-hold`,
+        );
+    });
+
+    it("include the request annotations", () => {
+        assertPinned(
+            annotations,
+            "etcd-cluster/size-at-formation etcd-cluster/etcd-minor etcd-cluster/recover-from etcd-cluster/accept-volumes",
+        );
+    });
+
+    it("include the files on the volume", () => {
+        assertPinned(
+            volumeFiles,
+            `default.etcd identity ordinal member-id cluster-id epoch held formation-nonce formed unlaunched joining repairs
+            set-aside life unnoted newer-life recovering forced restoring restored.part restored write-proof`,
+        );
+    });
+
+    it("include the status prefixes that members print and job/cause.sh parses", () => {
+        const pinned = ["WAITING", "HELD", "REFUSED", "RECOVERY", "CRASHED", "WAITING to join: no voter"];
+        const parser = codeOf("job/cause.sh");
+        const parsed = [...captures(parser, /\b([A-Z]{4,})\*/g), ...captures(parser, /grep -c '([A-Z][^']+)'/g)];
+        assertSameNames(parsed, pinned);
+        for (const prefix of pinned) {
+            assert.ok(new RegExp(`["']${prefix}\\b`).test(codeIn(/^member\//)), `no member prints ${prefix}`);
+        }
+    });
+
+    it("include the event reasons", () => {
+        assertPinned(
+            captures(ALL_CODE, /\bevent_emit\w* (?:Normal|Warning) (\w+)/g),
+            "Progress Waiting Failed Unprotected Restoring BackupProven BackupFailed DefragmentationFailed",
+        );
+    });
+
+    it("include the fields of a backup manifest", () => {
+        assertPinned(
+            jsonKeys(codeOf("backup/verify.sh")),
+            "file sha256 size revision hash compactRevision keys clusterId etcdVersion taken proven members agreed reason",
+        );
+    });
+
+    it("include the keys of the backup results", () => {
+        assertPinned(
+            resultKeys,
+            "running proven proven-run proven-taken proven-time proven-size proven-revision failed failed-run failed-time",
+        );
+    });
+});
