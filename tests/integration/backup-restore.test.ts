@@ -58,7 +58,7 @@ describe("a backup that is brought back", () => {
                 await cluster.allReady();
                 await cluster.etcdctl(cluster.pod(0), ["put", "kept", "yes"]);
                 const none = await Backup.fetch(cluster, store, "latest");
-                assert.match(none.verdict, /^choice: there is no proven backup of infra-etcd-cluster \(store:/);
+                assert.match(none.verdict, /^choice: there is no verified backup of infra-etcd-cluster \(store:/);
                 const backup = await Backup.make(cluster, store);
                 assert.equal(await backup.all(), undefined, backup.verdict);
                 name = backup.name;
@@ -67,11 +67,11 @@ describe("a backup that is brought back", () => {
                 const stored = path.join(backup.folder, `${name}.db`);
                 const refused = async (wanted: string, of: string, why: RegExp) =>
                     assert.match((await Backup.fetch(cluster, store, wanted, of)).verdict, why);
-                await refused("20010101T000000Z", life, /^choice: no proven backup .* the oldest is /);
-                await refused("latest", "abc", /^choice: there is no such backup of this cluster, whose ID is abc/);
+                await refused("20010101T000000Z", life, /^choice: no verified backup .* the oldest is /);
+                await refused("latest", "abc", /^choice: no backup matches this cluster \(ID abc\)/);
                 const whole = fs.readFileSync(store.file(stored));
                 await store.put(stored, whole.toString("hex"));
-                await refused(name, life, /^read-back: the store gives back something else/);
+                await refused(name, life, /^read-back: .* does not match the SHA-256 in its manifest/);
                 await store.put(stored, whole);
 
                 // All disks are gone.
@@ -101,7 +101,7 @@ describe("a backup that is brought back", () => {
             await store.stop();
             await Cluster.with({ ...OPTIONS, replicas: 1 }, async (cluster) => {
                 const { verdict } = await Backup.fetch(cluster, store, "latest");
-                assert.match(verdict, /^store: the store cannot be read: .*(refused|connect)/);
+                assert.match(verdict, /^store: cannot read the store: .*(refused|connect)/);
             });
         } finally {
             await store.stop();

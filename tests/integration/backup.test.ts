@@ -126,7 +126,7 @@ describe("a backup", () => {
         await backup.begin("copy");
         await cluster.waitFor("the upload to be under way", () => hangs > 0);
         await backup.pod.term(30);
-        assert.match(backup.verdict, /^stopped: it was ended from outside while it was at the step copy/);
+        assert.match(backup.verdict, /^stopped: the pod was terminated during step copy/);
     });
 
     it("may be on a volume", async () => {
@@ -166,11 +166,11 @@ describe("a backup", () => {
     it("is refused by its own name when the password is wrong, before and after", async () => {
         const before = await Backup.make(cluster, store);
         before.pod.mountSecrets({ "root-password/password": "quite another one" });
-        await assertFails(before, "save", /^login: user root does not accept the password/);
+        await assertFails(before, "save", /^login: etcd rejects the root password/);
         const after = await Backup.make(cluster, store);
         assert.equal(await after.all(["save", "copy"]), undefined, after.verdict);
         after.pod.mountSecrets({ "root-password/password": "quite another one" });
-        await assertFails(after, "verify", /^login: the restored etcd does not accept the password/, 2);
+        await assertFails(after, "verify", /^login: the restored etcd rejects the root password/, 2);
     });
 
     it("with another value in it is none, though every checksum is right", async () => {
@@ -183,7 +183,7 @@ describe("a backup", () => {
             "latin1",
         );
         fs.writeFileSync(file, Buffer.concat([data, createHash("sha256").update(data).digest()]));
-        await assertFails(backup, "verify", /^hash: .* 0 of 3 that answered agree; it has \d+ keys/, 2);
+        await assertFails(backup, "verify", /^hash: .* matches 0 of 3 responses; it has \d+ keys/, 2);
         // Nor is it published by whoever starts the last step all the same.
         await assertFails(backup, "publish", /^unproven: /, 3);
     });
@@ -228,7 +228,7 @@ describe("a backup", () => {
         await assertFails(refused, "copy", /^upload: .*(403|Forbidden)/);
         delete refused.pod.spec.secrets["store/secret-access-key"];
         fs.rmSync(refused.pod.path("secrets/store/secret-access-key"));
-        await assertFails(refused, "copy", /^store: the Secret of the store has no secret-access-key/, 1);
+        await assertFails(refused, "copy", /^store: the store's Secret has no secret-access-key/, 1);
 
         const hung = await Backup.make(cluster, store, { STORE_PAUSE: "3", STORE_SECONDS: "8" });
         store.intercept = ({ method }) => method === "PUT";
@@ -399,7 +399,10 @@ describe("a backup", () => {
         await frozen.ended("save");
         source.signalEtcd("SIGCONT");
         if (frozen.pod.exit!.code !== 0) {
-            assert.match(frozen.verdict, /^save: no snapshot came from .*: (nothing came for 4 s|no answer|.*)/);
+            assert.match(
+                frozen.verdict,
+                /^save: cannot save a snapshot from .*: (no data arrived for 4 s|no answer|.*)/,
+            );
             assert.ok(!fs.existsSync(frozen.pod.path("work/snapshot.db")));
         }
         await cluster.allReady();
@@ -407,7 +410,7 @@ describe("a backup", () => {
         const [one, two] = [cluster.pod(1), cluster.pod(2)];
         await Promise.all([one.vanish(), two.vanish()]);
         const backup = await Backup.make(cluster, store, { PATIENCE: "10" });
-        await assertFails(backup, "save", /^no-source: .*Without a quorum nobody can log in.*No leader/);
+        await assertFails(backup, "save", /^no-source: .*Logging in requires a quorum.*No leader/);
         await Promise.all([one.create(), two.create()]);
         await cluster.allReady();
     });

@@ -1,61 +1,72 @@
-// A snapshot on its way to the store and back: backup/copy.sh, with a store that is made up.
+// backup/copy.sh, with a fake store.
 import assert from "assert";
 
-import { CONTENT, FOLDER, rclone, SAVED, sha256Of, STEM, stemOf, step, stored } from "../support/shell/backup-step";
+import {
+    CONTENT,
+    DIRECTORY,
+    FAILURE_HINT,
+    rclone,
+    SAVED,
+    sha256Of,
+    STEM,
+    stemOf,
+    step,
+    stored,
+} from "../support/shell/backup-step";
 
 const NAME = `${STEM}.db`;
-const NO_BACKUP = "It is no backup, and has no manifest; backups of before are untouched";
+const NO_BACKUP = "It does not count as a backup";
 
-function copies(troubles = "", before: string[] = []) {
+function runCopy(faults = "", existing: string[] = []) {
     const shell = step("backup/copy", SAVED).has("work/snapshot.db", CONTENT);
-    before.forEach((name) => shell.has(`data/${FOLDER}/${name}`));
-    const { status } = shell.run(`${rclone(troubles)}\nmain`);
+    existing.forEach((name) => shell.has(`data/${DIRECTORY}/${name}`));
+    const { status } = shell.run(`${rclone(faults)}\nmain`);
     return { status, verdict: shell.file("verdict"), stored: stored(shell) };
 }
-const done = (...beside: string[]) => ({ status: 0, verdict: undefined, stored: [...beside, NAME] });
+const done = (...others: string[]) => ({ status: 0, verdict: undefined, stored: [...others, NAME] });
 
-describe("the upload of a snapshot", () => {
-    it("goes into the folder of its cluster, which need not be there yet", () => {
-        assert.deepEqual(copies(), done());
+describe("the snapshot upload", () => {
+    it("goes to the cluster's directory, which need not exist yet", () => {
+        assert.deepEqual(runCopy(), done());
     });
 
-    it("fails with the words of a store that does not take it", () => {
-        const verdict = `upload: ${NAME} was not uploaded to ${FOLDER}: denied. Backups of before are untouched`;
-        assert.deepEqual(copies("*--immutable*) denied ;;"), { status: 1, verdict, stored: [] });
+    it("fails with the store's error when the store rejects it", () => {
+        const verdict = `upload: cannot upload ${NAME} to ${DIRECTORY}: denied. ${FAILURE_HINT}`;
+        assert.deepEqual(runCopy("*--immutable*) denied ;;"), { status: 1, verdict, stored: [] });
     });
 
-    it("fails when it cannot be read back", () => {
-        const verdict = `read-back: ${NAME} was uploaded to ${FOLDER}, and cannot be read back: denied. ${NO_BACKUP}`;
-        assert.deepEqual(copies("*/back.db) denied ;;"), { status: 1, verdict, stored: [NAME] });
+    it("fails when the file cannot be read back", () => {
+        const verdict = `read-back: ${NAME} was uploaded to ${DIRECTORY} but cannot be read back: denied. ${NO_BACKUP}. ${FAILURE_HINT}`;
+        assert.deepEqual(runCopy("*/back.db) denied ;;"), { status: 1, verdict, stored: [NAME] });
     });
 
-    it("fails when something else comes back", () => {
-        const verdict = `read-back: the store gives back 6 bytes with SHA-256 ${sha256Of("other")} as ${NAME}, and was given 11 with ${SAVED.sha256}. ${NO_BACKUP}. Do not trust this store`;
-        assert.deepEqual(copies('*/back.db) echo other >"$4" ;;'), { status: 1, verdict, stored: [NAME] });
+    it("fails when the store returns different bytes", () => {
+        const verdict = `read-back: the store returned 6 bytes with SHA-256 ${sha256Of("other")} for ${NAME}, but the upload had 11 bytes with ${SAVED.sha256}. ${NO_BACKUP}. Do not trust this store. ${FAILURE_HINT}`;
+        assert.deepEqual(runCopy('*/back.db) echo other >"$4" ;;'), { status: 1, verdict, stored: [NAME] });
     });
 });
 
-describe("what earlier runs have left in the store", () => {
+describe("a snapshot left by an earlier run", () => {
     const old = `${stemOf(20)}.db`;
-    const proven = [old, `${stemOf(20)}.json`];
+    const verified = [old, `${stemOf(20)}.json`];
 
-    it("is deleted where it was never proven", () => {
-        assert.deepEqual(copies("", [...proven, `${stemOf(21)}.db`]), done(...proven));
+    it("is deleted if it was never verified", () => {
+        assert.deepEqual(runCopy("", [...verified, `${stemOf(21)}.db`]), done(...verified));
     });
 
-    it("stays when its manifest was only missing from the list", () => {
-        assert.deepEqual(copies(`'lsf --files-only ${FOLDER}') echo ${old} ;;`, proven), done(...proven));
+    it("is kept if the listing merely missed its manifest", () => {
+        assert.deepEqual(runCopy(`'lsf --files-only ${DIRECTORY}') echo ${old} ;;`, verified), done(...verified));
     });
 
-    it("stays when the list breaks off", () => {
-        assert.deepEqual(copies(`'lsf --files-only ${FOLDER}') echo ${old}; denied ;;`, [old]), done(old));
+    it("is kept if the listing fails partway", () => {
+        assert.deepEqual(runCopy(`'lsf --files-only ${DIRECTORY}') echo ${old}; denied ;;`, [old]), done(old));
     });
 
-    it("stays when the second look breaks off, for the manifest may have been next", () => {
-        assert.deepEqual(copies(`*--include*) echo ${old}; denied ;;`, [old]), done(old));
+    it("is kept if the second listing fails partway, because the manifest may have come next", () => {
+        assert.deepEqual(runCopy(`*--include*) echo ${old}; denied ;;`, [old]), done(old));
     });
 
-    it("is not in the way of a backup when it cannot be deleted", () => {
-        assert.deepEqual(copies("deletefile*) denied ;;", [old]), done(old));
+    it("does not block the backup if it cannot be deleted", () => {
+        assert.deepEqual(runCopy("deletefile*) denied ;;", [old]), done(old));
     });
 });

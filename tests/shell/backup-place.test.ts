@@ -1,14 +1,14 @@
-// What backup/place.sh waits for, for how long, and what it makes of a member that cannot be reached.
+// backup/place.sh: its waits and timeouts, and failures in the member's container.
 import assert from "assert";
 
 import { clock, SAVED, step } from "../support/shell/backup-step";
 
-const REQUEST = "1 word b.db";
+const REQUEST = "1 nonce b.db";
 
-/** `out` has the sleeps, and each program that is run in the member's container; that named in $broken fails. */
-function places(code: string, facts: Record<string, string> = {}) {
+/** `out` lists the sleeps and the programs run in the member's container. The program named in $broken fails. */
+function runPlace(code: string, facts: Record<string, string> = {}) {
     const shell = step("backup/place", { sha256: SAVED.sha256, ...facts }).with({ RECOVERY: REQUEST });
-    const { status, out } = shell.has("work/snapshot.db").has("state/place/marker", 'formed "a1"').run(`
+    const { status, out } = shell.has("work/snapshot.db").has("state/place/cluster-state", 'formed "a1"').run(`
         exec 3>&1
         broken=''
         timeout() {
@@ -28,63 +28,60 @@ function places(code: string, facts: Record<string, string> = {}) {
         ${code}`);
     return { status, out: out.join(", "), verdict: shell.file("verdict") };
 }
-const givenUp = (why: string, out = "sleep, sleep") => ({ status: 1, out, verdict: `${why}. Nothing was changed` });
+const gaveUp = (why: string, out = "sleep, sleep") => ({ status: 1, out, verdict: `${why}. Nothing was changed` });
 
-describe("the Job that brings a backup to a member", () => {
-    it("waits for the file, puts it there, and takes it away only when the member has gone on from it", () => {
-        const meanwhile = 'if [ "$slept" = 1 ]; then facts_set fetched yes; else recovered; fi';
-        assert.deepEqual(places(`${clock(1, meanwhile)}\nmain`, { begun: "yes", backup: "b" }), {
+describe("the restore Job", () => {
+    it("waits for the file, copies it, and deletes it only after the member has recovered from it", () => {
+        const onSleep = 'if [ "$slept" = 1 ]; then facts_set fetched yes; else recovered; fi';
+        assert.deepEqual(runPlace(`${clock(1, onSleep)}\nmain`, { begun: "yes", backup: "b" }), {
             status: 0,
             out: "sleep, dd, sha256sum, mv, sleep, rm",
-            verdict: "the recovery from backup b is done, or was refused",
+            verdict: "the recovery from backup b was completed or refused",
         });
     });
 
-    it("only tidies up when that was done before, though it has no backup then", () => {
-        assert.deepEqual(places(`${clock(1)}\nrecovered; rm "$SNAPSHOT"; main`), {
+    it("only cleans up, without downloading a backup, when the request is already completed", () => {
+        assert.deepEqual(runPlace(`${clock(1)}\nrecovered; rm "$SNAPSHOT"; main`), {
             status: 0,
             out: "rm",
             verdict: undefined,
         });
     });
 
-    it("gives up after ten minutes without the marker", () => {
+    it("gives up after ten minutes without the cluster-state ConfigMap", () => {
         assert.deepEqual(
-            places(`${clock(300)}\nrm "$STATE_DIR/cluster-state"; main`),
-            givenUp("patience: gave up after 600 s before the marker is read: waiting: unreadable"),
+            runPlace(`${clock(300)}\nrm "$STATE_DIR/cluster-state"; main`),
+            gaveUp("patience: timed out after 600 s waiting for the cluster-state ConfigMap: waiting: unreadable"),
         );
     });
 
-    it("gives up early when there is no such image of the store's client", () => {
+    it("gives up early when the rclone image does not exist", () => {
         const events = `kube() { echo "7 Pod $POD_NAME $POD_UID Failed \\"Failed to pull image: not found\\""; }`;
         assert.deepEqual(
-            places(`${clock(45)}\n${events}\nawait_backup`),
-            givenUp("pod: set-1: the image of backup.image cannot be pulled: Failed to pull image: not found"),
+            runPlace(`${clock(45)}\n${events}\nawait_backup`),
+            gaveUp("pod: set-1: cannot pull backup.image: Failed to pull image: not found"),
         );
     });
 
-    it("asks every five seconds why that client does not run, and blames no image unless the kubelet does", () => {
-        const { out } = places(`${clock(3)}
+    it("polls every five seconds for why fetch has not started, and blames the image only if the kubelet does", () => {
+        const { out } = runPlace(`${clock(3)}
             kube() { echo "$1 $2" >&3; }
-            for look in 1 2 3; do client_runs || sleep 1; done
+            for poll in 1 2 3; do client_runs || sleep 1; done
             cat "$STATE_DIR/causes" "$STATE_DIR/status"`);
-        assert.equal(
-            out,
-            "get events, sleep, sleep, get events, sleep, waiting: the client of the store does not run yet",
-        );
+        assert.equal(out, "get events, sleep, sleep, get events, sleep, waiting: the fetch container has not started");
     });
 
-    it("does not go by an earlier look at the pods when it cannot look now", () => {
-        const { out } = places(`pods_read
-            pods_read() { KUBE_ERROR=away; return 1; }
+    it("does not rely on an earlier pod list when the current request fails", () => {
+        const { out } = runPlace(`pods_read
+            pods_read() { KUBE_ERROR=unreachable; return 1; }
             member_runs || cat "$STATE_DIR/status"`);
-        assert.equal(out, "waiting: away");
+        assert.equal(out, "waiting: unreachable");
     });
 
-    it("gives an outdated pod half a minute to run before it has it replaced", () => {
-        const { out } = places(`${clock(15)}
+    it("gives an outdated pod 30 seconds to start before deleting it", () => {
+        const { out } = runPlace(`${clock(15)}
             pods_read() { REVISION=new; echo '1 u old False no' >"$STATE_DIR/pods"; }
-            for look in 1 2 3; do member_runs || sleep 1; done`);
+            for poll in 1 2 3; do member_runs || sleep 1; done`);
         assert.equal(out, "sleep, sleep, delete pod set-1 --wait=false, sleep");
     });
 
@@ -93,36 +90,36 @@ describe("the Job that brings a backup to a member", () => {
         ["sha256sum", "dd, sha256sum, rm"],
         ["mv", "dd, sha256sum, mv, rm"],
     ] as const) {
-        it(`tries three times when ${broken} fails in the member's container, and tells its words`, () => {
+        it(`tries three times when ${broken} fails in the member's container, and reports the error`, () => {
             assert.deepEqual(
-                places(`broken=${broken}; place`),
-                givenUp(
-                    `place: the backup did not get onto the volume of set-1: ${broken}: I/O error`,
+                runPlace(`broken=${broken}; place`),
+                gaveUp(
+                    `place: cannot copy the backup to the volume of set-1: ${broken}: I/O error`,
                     [round, round, round].join(", "),
                 ),
             );
         });
     }
 
-    it("has the member's volume enlarged before it sends anything", () => {
-        const enlarges = 'pvc_expand() { echo "enlarge $1" >&3; GROWTH=growing; [ "${slept:-0}" = 1 ]; }';
-        assert.equal(places(`${clock(1)}\n${enlarges}\nplace`).out, "enlarge 1, sleep, enlarge 1, dd, sha256sum, mv");
+    it("expands the member's volume before it copies the file", () => {
+        const expands = 'pvc_expand() { echo "expand $1" >&3; GROWTH=growing; [ "${slept:-0}" = 1 ]; }';
+        assert.equal(runPlace(`${clock(1)}\n${expands}\nplace`).out, "expand 1, sleep, expand 1, dd, sha256sum, mv");
     });
 
-    it("sends it anyway when the volume does not grow while it is in use", () => {
+    it("copies the file anyway when the volume does not expand while in use", () => {
         const never = "pvc_expand() { GROWTH=growing; return 1; }";
-        assert.equal(places(`${clock(90)}\n${never}\nplace`).out, "sleep, sleep, dd, sha256sum, mv");
+        assert.equal(runPlace(`${clock(90)}\n${never}\nplace`).out, "sleep, sleep, dd, sha256sum, mv");
     });
 
-    const leftThere = { status: 0, out: "sleep, sleep", verdict: undefined };
+    const fileKept = { status: 0, out: "sleep, sleep", verdict: undefined };
 
-    it("does not take the file away for the hold of another request", () => {
-        const hold = `echo 'recovery-hold "1 earlier a.db: it is damaged"' >"$STATE_DIR/cluster-state"`;
-        assert.deepEqual(places(`${clock(150)}\n${hold}\nawait_outcome`), leftThere);
+    it("keeps the file when a different request is blocked", () => {
+        const blocked = `echo 'recovery-hold "1 earlier a.db: it is damaged"' >"$STATE_DIR/cluster-state"`;
+        assert.deepEqual(runPlace(`${clock(150)}\n${blocked}\nawait_outcome`), fileKept);
     });
 
-    it("does not take the file away by a marker whose reading failed", () => {
+    it("keeps the file when reading the cluster state fails", () => {
         const fails = 'cluster_state_read() { cp "$STATE_DIR/cluster-state" "$STATE_DIR/cluster-state.$$"; return 1; }';
-        assert.deepEqual(places(`${clock(150)}\n${fails}\nrecovered; await_outcome`), leftThere);
+        assert.deepEqual(runPlace(`${clock(150)}\n${fails}\nrecovered; await_outcome`), fileKept);
     });
 });

@@ -1,67 +1,69 @@
-// The manifest, which makes a file a backup: backup/publish.sh, with a store that is made up.
+// backup/publish.sh, with a fake store.
 import assert from "assert";
 
-import { FOLDER, rclone, SAVED, STEM, step, stored } from "../support/shell/backup-step";
+import { DIRECTORY, FAILURE_HINT, rclone, SAVED, STEM, step, stored } from "../support/shell/backup-step";
 
-const NO_BACKUP = "It is no backup; backups of before are untouched";
+const INCOMPLETE = "The backup is incomplete";
 const BOTH = [`${STEM}.db`, `${STEM}.json`];
 
-function publishes(troubles = "", facts: Record<string, string> = {}) {
+function runPublish(faults = "", facts: Record<string, string> = {}) {
     const shell = step("backup/publish", { ...SAVED, proven: SAVED.sha256, ...facts });
     const { status } = shell
         .has("work/manifest.json", "{}")
-        .has(`data/${FOLDER}/${STEM}.db`)
-        .run(`${rclone(troubles)}\nmain`);
+        .has(`data/${DIRECTORY}/${STEM}.db`)
+        .run(`${rclone(faults)}\nmain`);
     return { status, verdict: shell.file("verdict"), stored: stored(shell) };
 }
 const withoutManifest = (verdict: string) => ({ status: 1, verdict, stored: [`${STEM}.db`] });
 
-describe("the manifest of a backup", () => {
-    it("is written beside what was proven", () => {
-        assert.deepEqual(publishes(), { status: 0, verdict: `proven: ${FOLDER}/${STEM}.db`, stored: BOTH });
+describe("the backup manifest", () => {
+    it("is written next to the verified snapshot", () => {
+        assert.deepEqual(runPublish(), { status: 0, verdict: `proven: ${DIRECTORY}/${STEM}.db`, stored: BOTH });
     });
 
-    it("is not written when another file was proven, or none", () => {
-        const refused = withoutManifest(`unproven: ${STEM} was not proven, so no manifest is written`);
-        assert.deepEqual(publishes("", { proven: "another" }), refused);
-        assert.deepEqual(publishes("", { proven: "", sha256: "" }), refused);
+    it("is not written when a different file, or no file, was verified", () => {
+        const refused = withoutManifest(`unproven: ${STEM} was not verified, so it gets no manifest. ${FAILURE_HINT}`);
+        assert.deepEqual(runPublish("", { proven: "another" }), refused);
+        assert.deepEqual(runPublish("", { proven: "", sha256: "" }), refused);
     });
 
-    it("fails the backup when the store does not take it", () => {
+    it("fails the backup when the store rejects it", () => {
         assert.deepEqual(
-            publishes("*--immutable*) denied ;;"),
-            withoutManifest(`publish: the manifest of ${STEM} was not written to ${FOLDER}: denied. ${NO_BACKUP}`),
+            runPublish("*--immutable*) denied ;;"),
+            withoutManifest(
+                `publish: cannot upload the manifest of ${STEM} to ${DIRECTORY}: denied. ${INCOMPLETE}. ${FAILURE_HINT}`,
+            ),
         );
     });
 
-    it("is taken back unless it is read back as it was written, and without a complaint", () => {
+    it("is deleted unless it is read back unchanged and without an error", () => {
         const failure = (why: string) =>
             withoutManifest(
-                `publish: the manifest of ${STEM} is not read back as it was written: ${why}. ${NO_BACKUP}`,
+                `publish: the manifest of ${STEM} was not read back intact: ${why}. ${INCOMPLETE}. ${FAILURE_HINT}`,
             );
-        assert.deepEqual(publishes('*/back.json) echo other >"$4" ;;'), failure("it is another one"));
-        assert.deepEqual(publishes('*/back.json) works "$@"; denied ;;'), failure("denied"));
+        assert.deepEqual(runPublish('*/back.json) echo other >"$4" ;;'), failure("its content differs"));
+        assert.deepEqual(runPublish('*/back.json) works "$@"; denied ;;'), failure("denied"));
     });
 
-    it("is taken back unless a whole list shows that its file is still there", () => {
+    it("is deleted unless a complete listing shows that its snapshot still exists", () => {
         const failure = (why: string) =>
-            withoutManifest(`publish: ${STEM}.db is not in ${FOLDER} any more: ${why}. ${NO_BACKUP}`);
-        assert.deepEqual(publishes(`lsf*) echo ${STEM}.json ;;`), failure("somebody deleted it"));
-        assert.deepEqual(publishes('lsf*) works "$@"; denied ;;'), failure("denied"));
+            withoutManifest(`publish: ${STEM}.db is missing from ${DIRECTORY}: ${why}. ${INCOMPLETE}. ${FAILURE_HINT}`);
+        assert.deepEqual(runPublish(`lsf*) echo ${STEM}.json ;;`), failure("it was deleted"));
+        assert.deepEqual(runPublish('lsf*) works "$@"; denied ;;'), failure("denied"));
     });
 
-    it("is named, with the first reason, when the store does not let it be taken back", () => {
-        assert.deepEqual(publishes('*/back.json) echo other >"$4" ;; deletefile*) denied ;;'), {
+    it("is named after the original error when it cannot be deleted", () => {
+        assert.deepEqual(runPublish('*/back.json) echo other >"$4" ;; deletefile*) denied ;;'), {
             status: 1,
-            verdict: `publish: the manifest of ${STEM} is not read back as it was written: it is another one. ${NO_BACKUP}. Delete ${FOLDER}/${STEM}.json, which could not be taken back: denied`,
+            verdict: `publish: the manifest of ${STEM} was not read back intact: its content differs. ${INCOMPLETE}. Delete ${DIRECTORY}/${STEM}.json, which could not be removed: denied. ${FAILURE_HINT}`,
             stored: BOTH,
         });
     });
 
-    it("stays when only the list for retention cannot be had, which is told", () => {
-        assert.deepEqual(publishes('lsf*) if [ -e listed ]; then denied; else : >listed; works "$@"; fi ;;'), {
+    it("is kept, with a reported failure, when only the listing for retention fails", () => {
+        assert.deepEqual(runPublish('lsf*) if [ -e listed ]; then denied; else : >listed; works "$@"; fi ;;'), {
             status: 0,
-            verdict: `retention: ${STEM} is there and proven, and what is too old was not deleted: denied. Nothing else is wrong; the store fills up if this goes on`,
+            verdict: `retention: ${STEM} is stored and verified, but expired backups were not deleted: denied. Check the permission to delete, or the store will fill up`,
             stored: BOTH,
         });
     });

@@ -1,4 +1,4 @@
-// Which backup is meant, and how it gets onto the volume of a member: the shipped functions, with answers that are made up.
+// How a restore chooses a backup and copies it to a member's volume, with stubbed responses.
 import assert from "assert";
 import * as path from "path";
 
@@ -8,34 +8,37 @@ const UID = "0b2c0000-0000-4000-8000-000000000000";
 const backup = (cluster: string, time: string, revision: number) => `${cluster}/${time}-${revision}-${UID}`;
 const both = (stem: string) => [`${stem}.db`, `${stem}.json`];
 
-/** What is chosen of these paths, or why nothing is. */
+/** The backup chosen from these paths, or the reason why none is. */
 function chosen(wanted: string, cluster: string, paths: string[]): string {
     const shell = new Shell(["backup/lib/choice"]).has("state/names", paths.join("\n"));
     const { out, said } = shell.run(`
-        choice_verified_backups <"$STATE_DIR/names" >"$STATE_DIR/proven"
-        if choice_resolve ${wanted} ${cluster} "$STATE_DIR/proven"; then echo "$CHOSEN"; else echo "none: $WHY"; fi`);
+        choice_verified_backups <"$STATE_DIR/names" >"$STATE_DIR/verified"
+        if choice_resolve ${wanted} ${cluster} "$STATE_DIR/verified"; then echo "$CHOSEN"; else echo "none: $WHY"; fi`);
     assert.equal(out.length, 1, said);
     return out[0]!;
 }
 
-describe("the backup that is meant", () => {
+describe("choosing a backup", () => {
     const [early, late, higher] = [
         backup("set/a1", "20261127T030000Z", 100),
         backup("set/a1", "20261127T040000Z", 200),
         backup("set/a1", "20200101T000000Z", 300),
     ] as const;
-    const unproven = `${backup("set/a1", "20261127T050000Z", 900)}.db`;
-    const all = [...[late, early].flatMap(both), unproven, "set/a1/notes.txt", "notes/a/b.json"];
+    const unverified = `${backup("set/a1", "20261127T050000Z", 900)}.db`;
+    const all = [...[late, early].flatMap(both), unverified, "set/a1/notes.txt", "notes/a/b.json"];
 
-    it("is the newest one that has its manifest", () => {
+    it("picks the newest one that has a manifest", () => {
         assert.equal(chosen("latest", "a1", all), late);
         assert.equal(chosen("latest", "none", all), late);
     });
 
-    it("is asked for where times and revisions disagree: what was given up by going back must not return unasked", () => {
+    it("asks the user when times and revisions disagree, so that discarded writes do not return by accident", () => {
         for (const wanted of ["latest", "20261127T040000Z"]) {
             const why = chosen(wanted, "a1", [...all, ...both(higher)]);
-            assert.match(why, /^none: it is not clear which .*Say which one is meant, by recoverSnapshot backup:NAME$/);
+            assert.match(
+                why,
+                /^none: the newest backup is ambiguous: .*Choose one by setting recoverSnapshot to backup:NAME$/,
+            );
             assert.ok(
                 [late, higher].every((each) => why.includes(path.basename(each))),
                 why,
@@ -44,48 +47,51 @@ describe("the backup that is meant", () => {
         assert.equal(chosen(path.basename(higher), "a1", [...all, ...both(higher)]), higher);
     });
 
-    it("is the newest one of a time or before", () => {
+    it("picks the newest one at or before a given time", () => {
         assert.equal(chosen("20261127T040000Z", "a1", all), late);
         assert.equal(chosen("20261127T035959Z", "a1", all), early);
         assert.match(
             chosen("20261127T025959Z", "a1", all),
-            /^none: no proven backup of set is of 20261127T025959Z or before; the oldest is 20261127T030000Z-100-/,
+            /^none: no verified backup of set was taken at or before 20261127T025959Z; the oldest is 20261127T030000Z-100-/,
         );
     });
 
-    it("is the one of that name, also of a cluster called otherwise, and never one without a manifest", () => {
+    it("picks a backup by name, even from a cluster with another name, but never one without a manifest", () => {
         const other = backup("other/b2", "20261127T030000Z", 7);
         assert.equal(chosen(path.basename(other), "a1", [...all, ...both(other)]), other);
-        assert.match(chosen(path.basename(unproven, ".db"), "a1", all), /^none: there is no proven backup 20261127T05/);
+        assert.match(
+            chosen(path.basename(unverified, ".db"), "a1", all),
+            /^none: there is no verified backup named 20261127T05/,
+        );
     });
 
-    it("is never guessed to be another cluster's", () => {
-        const stranger = backup("set/b2", "20261201T000000Z", 5000);
-        const mixed = [...all, ...both(stranger)];
+    it("never guesses a backup of another cluster", () => {
+        const foreign = backup("set/b2", "20261201T000000Z", 5000);
+        const mixed = [...all, ...both(foreign)];
         assert.equal(chosen("latest", "a1", mixed), late);
-        const names = (text: string) => [late, stranger].every((each) => text.includes(path.basename(each)));
+        const names = (text: string) => [late, foreign].every((each) => text.includes(path.basename(each)));
         for (const cluster of ["none", "c3"]) {
             const why = chosen("latest", cluster, mixed);
-            assert.match(why, /^none: .*Say which one is meant, by recoverSnapshot backup:NAME/);
+            assert.match(why, /^none: .*Choose one by setting recoverSnapshot to backup:NAME/);
             assert.ok(names(why), why);
         }
-        // One that formed does not take another's for its own, though there is only one.
-        assert.match(chosen("latest", "c3", all), /^none: there is no such backup of this cluster, whose ID is c3/);
-        // "1e3" and "1000" are one number, and two clusters.
+        // A cluster with a known ID does not take another cluster's backup, even if it is the only one.
+        assert.match(chosen("latest", "c3", all), /^none: no backup matches this cluster \(ID c3\)/);
+        // "1e3" and "1000" are equal as numbers, but are different cluster IDs.
         const numbers = [backup("set/1e3", "20261127T030000Z", 1), backup("set/1000", "20261127T040000Z", 2)] as const;
         assert.equal(chosen("latest", "1e3", numbers.flatMap(both)), numbers[0]);
         assert.match(
             chosen("latest", "none", both(backup("other/b2", "20261127T030000Z", 1))),
-            /^none: there is no proven backup of set; there are some of other$/,
+            /^none: there is no verified backup of set; the store has backups of other$/,
         );
-        assert.match(chosen("latest", "none", []), /^none: there is no proven backup of set$/);
+        assert.match(chosen("latest", "none", []), /^none: there is no verified backup of set$/);
     });
 });
 
-describe("the backups that are looked at", () => {
-    it("are those of this name first, for beside them there may be what nobody can read", () => {
-        const ours = backup("set/a1", "20261127T030000Z", 1);
-        const lists = both(ours).join(" ");
+describe("searching the store", () => {
+    it("starts with this cluster's name, because other directories may be unreadable", () => {
+        const own = backup("set/a1", "20261127T030000Z", 1);
+        const lists = both(own).join(" ");
         const found = (code: string) => {
             const shell = new Shell(["backup/fetch"]);
             const env = { WANTED: "latest", DESTINATION: "/backup", POD_UID: "uid", VERDICT: "/dev/null" };
@@ -97,16 +103,16 @@ describe("the backups that are looked at", () => {
             );
             return out.join();
         };
-        assert.equal(found(`store_list_by_name() { printf '%s\\n' ${lists}; }`), ours);
-        assert.equal(found(`store_list_all() { printf '%s\\n' ${lists}; }`), ours);
-        assert.equal(found(""), "store: the store cannot be read: denied");
-        assert.equal(found("store_list_by_name() { :; }"), "choice: there is no proven backup of set (/backup)");
+        assert.equal(found(`store_list_by_name() { printf '%s\\n' ${lists}; }`), own);
+        assert.equal(found(`store_list_all() { printf '%s\\n' ${lists}; }`), own);
+        assert.equal(found(""), "store: cannot read the store: denied");
+        assert.equal(found("store_list_by_name() { :; }"), "choice: there is no verified backup of set (/backup)");
     });
 });
 
-const REQUEST = "1 word backup-word.db";
+const REQUEST = "1 nonce backup-nonce.db";
 
-/** backup/place.sh for member 1, whose volume is a folder; `kubectl exec` runs the program right here. */
+/** backup/place.sh for member 1, whose volume is a local directory. `kubectl exec` runs the program locally. */
 function placing(): Shell {
     const shell = new Shell(["backup/place"], 7).has("work/snapshot.db", "the backup");
     return shell.with({
@@ -117,118 +123,127 @@ function placing(): Shell {
     });
 }
 
-const HERE = `
+const LOCAL_EXEC = `
     mkdir -p "$STATE_DIR"
-    event_emit() { echo "say $*"; }
+    event_emit() { echo "event $*"; }
     facts_set sha256 "$(sha256sum "$SNAPSHOT" | cut -c 1-64)"
     timeout() { shift 3; "$@"; }
-    spoilt=0
+    damaged=0
     kubectl() {
         echo "$*" >>"$STATE_DIR/calls"
         while [ "$1" != -- ]; do shift; done
         shift
         local applet="\${1#/toolbox/}"
         shift
-        if [ "$applet" = sh ] && [ "$(grep -c ' dd of=' "$STATE_DIR/calls")" -le "$spoilt" ]; then head -c 4; else cat; fi | "$applet" "$@"
+        if [ "$applet" = sh ] && [ "$(grep -c ' dd of=' "$STATE_DIR/calls")" -le "$damaged" ]; then head -c 4; else cat; fi | "$applet" "$@"
     }`;
 
-describe("a backup on its way to a member", () => {
-    const named = (shell: Shell) => shell.file("data/backup-word.db");
+describe("copying a backup to a member", () => {
+    const placedFile = (shell: Shell) => shell.file("data/backup-nonce.db");
 
-    it("gets its name on the volume once the member reads what was sent", () => {
+    it("renames the file only once the member reads back what was sent", () => {
         const shell = placing();
-        const { status, said } = shell.run(`${HERE}\nmember_runs() { :; }; spoilt=2; place`);
+        const { status, said } = shell.run(`${LOCAL_EXEC}\nmember_runs() { :; }; damaged=2; place`);
         assert.equal(status, 0, said);
-        assert.equal(named(shell), "the backup");
-        assert.equal(said.match(/not there at try \d of 3: it arrived damaged/g)?.length, 2, said);
+        assert.equal(placedFile(shell), "the backup");
+        assert.equal(said.match(/copy attempt \d of 3 failed: the copy has the wrong checksum/g)?.length, 2, said);
         assert.match(shell.file("state/place/calls")!, /^--namespace=default exec -i set-1 -c etcd -- \/toolbox\/sh /);
-        assert.equal(shell.file("data/backup-word.db.part"), undefined);
+        assert.equal(shell.file("data/backup-nonce.db.part"), undefined);
     });
 
-    it("is not there at all when it does not arrive, and pulumi up hears why", () => {
+    it("leaves no file and reports the reason to pulumi up when every copy is damaged", () => {
         const shell = placing();
-        const { status, out } = shell.run(`${HERE}\nmember_runs() { :; }; spoilt=3; place`);
+        const { status, out } = shell.run(`${LOCAL_EXEC}\nmember_runs() { :; }; damaged=3; place`);
         assert.equal(status, 1);
-        assert.equal(named(shell), undefined);
-        assert.equal(shell.file("data/backup-word.db.part"), undefined);
+        assert.equal(placedFile(shell), undefined);
+        assert.equal(shell.file("data/backup-nonce.db.part"), undefined);
         assert.match(
             out.at(-1)!,
-            /^say Warning Failed not restored: .*volume of set-1: it arrived damaged\. Nothing was changed/,
+            /^event Warning Failed not restored: .*volume of set-1: the copy has the wrong checksum\. Nothing was changed/,
         );
         assert.match(shell.file("work/verdict")!, /^place: .*Nothing was changed/);
     });
 
-    it("is not asked for when that was done or refused before, or a quorum lives", () => {
-        const lifeOf = (marker: string[], serving = "") => {
-            const shell = placing().has("state/place/marker", marker.join("\n"));
+    it("is skipped when the request is already completed or refused, or a quorum is serving", () => {
+        const clusterIdFact = (clusterState: string[], serving = "") => {
+            const shell = placing().has("state/place/cluster-state", clusterState.join("\n"));
             const { out, said } = shell.run(
-                `${HERE}\netcd_serving() { printf '${serving}'; }\nread_cluster_id; fact life`,
+                `${LOCAL_EXEC}\netcd_serving() { printf '${serving}'; }\nread_cluster_id; facts_get life`,
             );
             assert.equal(out.length, 1, said);
             return out[0];
         };
-        assert.equal(lifeOf(["version 1"]), "none");
-        assert.equal(lifeOf(["version 1", 'formed "a1"']), "a1");
-        assert.equal(lifeOf(["version 1", 'formed "a1"', 'recovered "1 earlier backup-earlier.db"']), "a1");
-        assert.equal(lifeOf(["version 1", 'formed "a1"', `recovered "${REQUEST}"`]), "needless");
-        assert.equal(lifeOf(["version 1", 'formed "a1"', `recovery-refused "${REQUEST}"`]), "needless");
-        assert.equal(lifeOf(["version 1", 'formed "a1"'], "2"), "needless");
+        assert.equal(clusterIdFact(["version 1"]), "none");
+        assert.equal(clusterIdFact(["version 1", 'formed "a1"']), "a1");
+        assert.equal(clusterIdFact(["version 1", 'formed "a1"', 'recovered "1 earlier backup-earlier.db"']), "a1");
+        assert.equal(clusterIdFact(["version 1", 'formed "a1"', `recovered "${REQUEST}"`]), "needless");
+        assert.equal(clusterIdFact(["version 1", 'formed "a1"', `recovery-refused "${REQUEST}"`]), "needless");
+        assert.equal(clusterIdFact(["version 1", 'formed "a1"'], "2"), "needless");
     });
 
-    it("is taken away by the next pod when one was ended half way, and the request was done or refused meanwhile", () => {
-        const shell = placing().has("data/backup-word.db").has("data/backup-word.db.part");
-        const { status, said } = shell.run(`${HERE}\nstep_begin() { :; }\nawait() { facts_set life needless; }\nmain`);
+    it("deletes the file of an interrupted pod when the request has been settled since", () => {
+        const shell = placing().has("data/backup-nonce.db").has("data/backup-nonce.db.part");
+        const { status, said } = shell.run(
+            `${LOCAL_EXEC}\nstep_begin() { :; }\nawait() { facts_set life needless; }\nmain`,
+        );
         assert.equal(status, 0, said);
-        assert.deepEqual([named(shell), shell.file("data/backup-word.db.part")], [undefined, undefined]);
+        assert.deepEqual([placedFile(shell), shell.file("data/backup-nonce.db.part")], [undefined, undefined]);
     });
 
-    it("is taken away once it was restored, refused or held, and only the last is a failure", () => {
-        const ends = (marker: string, limit = 30) => {
-            const shell = placing().has("data/backup-word.db").has("state/place/marker", marker);
-            const { status, out } = shell.run(`${HERE}\nclock_elapsed() { [ "$2" = ${limit} ]; }\nawait_outcome`);
-            return { status, said: out.join(), isThere: named(shell) !== undefined };
+    it("deletes the file once the recovery is completed, refused or blocked, and fails only if it is blocked", () => {
+        const ends = (clusterState: string, limit = 30) => {
+            const shell = placing().has("data/backup-nonce.db").has("state/place/cluster-state", clusterState);
+            const { status, out } = shell.run(`${LOCAL_EXEC}\nclock_elapsed() { [ "$2" = ${limit} ]; }\nawait_outcome`);
+            return { status, said: out.join(), fileExists: placedFile(shell) !== undefined };
         };
-        for (const marker of [`recovered "${REQUEST}"`, `recovery-refused "${REQUEST}"`]) {
-            assert.deepEqual(ends(marker), { status: 0, said: "", isThere: false });
+        for (const clusterState of [`recovered "${REQUEST}"`, `recovery-refused "${REQUEST}"`]) {
+            assert.deepEqual(ends(clusterState), { status: 0, said: "", fileExists: false });
         }
-        const held = ends(`recovery-hold "${REQUEST}: the volume lacks 3 MB"`);
-        assert.deepEqual([held.status, held.isThere], [1, false]);
-        assert.match(held.said, /not restored: set-1 holds the recovery: the volume lacks 3 MB\. Nothing was changed/);
-        assert.deepEqual(ends("version 1", 300), { status: 0, said: "", isThere: true }, "the member is still at it");
+        const blocked = ends(`recovery-hold "${REQUEST}: the volume lacks 3 MB"`);
+        assert.deepEqual([blocked.status, blocked.fileExists], [1, false]);
+        assert.match(
+            blocked.said,
+            /not restored: the recovery is blocked on set-1: the volume lacks 3 MB\. Nothing was changed/,
+        );
+        assert.deepEqual(
+            ends("version 1", 300),
+            { status: 0, said: "", fileExists: true },
+            "the member is still restoring",
+        );
     });
 
-    it("ends when the client of the store was killed, and could not say so", () => {
+    it("fails when the fetch container was killed without reporting an error", () => {
         const shell = placing();
-        const { status, out } = shell.run(`${HERE}
+        const { status, out } = shell.run(`${LOCAL_EXEC}
             facts_set begun yes
-            facts_set doing 'reading it'
+            facts_set doing 'downloading it'
             clock_elapsed() { [ "$2" = 1800 ]; }
             await_backup`);
         assert.equal(status, 1);
         assert.match(
             out.at(-1)!,
-            /the client of the store was not done within 1800 s.*: reading it\. It may have been killed/,
+            /the fetch container did not finish within 1800 s.*; it was downloading it\. It may have run out of memory/,
         );
     });
 
-    it("that cannot be read from the store ends the Job with the reason", () => {
+    it("fails with the reason when the backup cannot be downloaded", () => {
         const shell = placing();
-        const { status, out } = shell.run(`${HERE}
+        const { status, out } = shell.run(`${LOCAL_EXEC}
             facts_set begun yes
-            facts_set failed 'choice: there is no proven backup of set (store:bucket)'
+            facts_set failed 'choice: there is no verified backup of set (store:bucket)'
             await_backup`);
         assert.equal(status, 1);
         assert.match(
             out.at(-1)!,
-            /not restored: there is no proven backup of set \(store:bucket\)\. Nothing was changed/,
+            /not restored: there is no verified backup of set \(store:bucket\)\. Nothing was changed/,
         );
     });
 
-    it("has an outdated pod replaced that does not run, since nobody else does before the rollout", () => {
+    it("deletes an outdated pod that is not running, because the rollout has not started yet", () => {
         const deletes = (pod: string) => {
             const shell = placing();
             const { out } = shell.run(
-                `${HERE}
+                `${LOCAL_EXEC}
                 pods_read() { REVISION=new STS_REPLICAS=3; echo '${pod}' >"$STATE_DIR/pods"; }
                 cause_refresh() { :; }
                 kube() { echo "$*" >"$DATA_ROOT/calls"; }
@@ -244,17 +259,17 @@ describe("a backup on its way to a member", () => {
         assert.equal(deletes("1 u old False yes"), "runs");
     });
 
-    it("waits for a member that does not run, and says why; it does not when only a person can mend that", () => {
+    it("waits for a member that is not running and reports why, but gives up on a terminal cause", () => {
         const shell = placing();
-        const { status, out } = shell.run(`${HERE}
+        const { status, out } = shell.run(`${LOCAL_EXEC}
             event_report_status() { :; }
             pods_read() { : >"$STATE_DIR/pods"; }
             cause_refresh() { echo '1 storage final there is no class' >"$STATE_DIR/causes"; }
-            looks=0
-            clock_elapsed() { looks=$((looks + 1)); [ "$looks" -gt 4 ] && [ "$2" = "$TERMINAL_SECONDS" ]; }
-            await 'it runs' member_runs`);
+            polls=0
+            clock_elapsed() { polls=$((polls + 1)); [ "$polls" -gt 4 ] && [ "$2" = "$TERMINAL_SECONDS" ]; }
+            await 'it to run' member_runs`);
         assert.equal(status, 1);
         assert.match(out.at(-1)!, /not restored: set-1: there is no class\. Nothing was changed/);
-        assert.match(shell.file("state/place/status")!, /^waiting: pod set-1 does not run \(there is no class\)$/);
+        assert.match(shell.file("state/place/status")!, /^waiting: pod set-1 is not running \(there is no class\)$/);
     });
 });

@@ -1,16 +1,16 @@
-// What backup/save.sh makes of the snapshot that a member sends, or does not.
+// backup/save.sh with a complete, a missing and a truncated snapshot.
 import assert from "assert";
 import { createHash } from "crypto";
 import * as fs from "fs";
 import * as path from "path";
 
-import { SAVED, step } from "../support/shell/backup-step";
+import { FAILURE_HINT, SAVED, step } from "../support/shell/backup-step";
 
 const sha256 = (bytes: Buffer) => createHash("sha256").update(bytes).digest();
 const DATABASE = Buffer.alloc(512, "x");
-const WHOLE = Buffer.concat([DATABASE, sha256(DATABASE)]);
+const COMPLETE = Buffer.concat([DATABASE, sha256(DATABASE)]);
 
-function saves(sent?: Buffer) {
+function runSave(sent?: Buffer) {
     const shell = step("backup/save");
     if (sent) {
         fs.writeFileSync(path.join(shell.folder, "data/sent"), sent);
@@ -28,29 +28,27 @@ function saves(sent?: Buffer) {
     return { status, verdict: shell.file("verdict")?.replace(shell.folder, ""), facts };
 }
 
-describe("the snapshot that a backup takes", () => {
-    it("is described for the steps after it", () => {
+describe("saving a snapshot", () => {
+    it("records its facts for the later steps", () => {
         const facts = [
             "source follower",
             "cluster a1",
             `pod ${SAVED.pod}`,
             "size 544",
-            `sha256 ${sha256(WHOLE).toString("hex")}`,
+            `sha256 ${sha256(COMPLETE).toString("hex")}`,
             "revision 27",
             "keys 5",
         ];
-        assert.deepEqual(saves(WHOLE), { status: 0, verdict: undefined, facts });
+        assert.deepEqual(runSave(COMPLETE), { status: 0, verdict: undefined, facts });
     });
 
-    it("fails the backup when it does not come", () => {
-        const verdict =
-            "save: no snapshot came from follower: refused. Nothing was uploaded; backups of before are untouched";
-        assert.deepEqual(saves(), { status: 1, verdict, facts: [] });
+    it("fails when the member sends no snapshot", () => {
+        const verdict = `save: cannot save a snapshot from follower: refused. ${FAILURE_HINT}`;
+        assert.deepEqual(runSave(), { status: 1, verdict, facts: [] });
     });
 
-    it("goes no further when it is cut short", () => {
-        const verdict =
-            "save: /work/snapshot.db has no hash at its end: it is only a part of a snapshot, or none. It came so from follower, and was not uploaded; backups of before are untouched";
-        assert.deepEqual(saves(DATABASE), { status: 1, verdict, facts: [] });
+    it("fails when the snapshot is truncated", () => {
+        const verdict = `save: /work/snapshot.db has no hash at its end: it is only a part of a snapshot, or none. The snapshot came from follower and was not uploaded. ${FAILURE_HINT}`;
+        assert.deepEqual(runSave(DATABASE), { status: 1, verdict, facts: [] });
     });
 });

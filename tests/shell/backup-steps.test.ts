@@ -1,10 +1,10 @@
-// What the steps of a backup share: their notes, the command that they wait for, and how their results get out of the pod.
+// The modules that backup steps share: facts, the child process, and results.
 import assert from "assert";
 
 import { step } from "../support/shell/backup-step";
 
-describe("a note of a backup's step", () => {
-    it("is nothing before the first one, and then what was noted last", () => {
+describe("a backup fact", () => {
+    it("is empty until it is set, and then has the latest value", () => {
         const called = step("backup/copy").run(
             "facts_get doing; facts_set doing this; facts_set doing 'that one'; facts_set size 1; facts_get doing",
         );
@@ -12,9 +12,9 @@ describe("a note of a backup's step", () => {
     });
 });
 
-describe("the command that a backup's step waits for when it is stopped", () => {
-    /** Process 42 outlasts whatever is begun in the background. */
-    const ends = (code: string) =>
+describe("the child process of a terminated backup step", () => {
+    /** Process 42 outlives every background job. */
+    const stopChild = (code: string) =>
         step("backup/copy").run(`
             exec 3>&1
             CHILD=42 killed=0 slept=0
@@ -24,40 +24,40 @@ describe("the command that a backup's step waits for when it is stopped", () => 
             ${code}
             step_stop_child`).out;
 
-    it("is asked to end, and killed after ten seconds but no sooner", () => {
-        assert.deepEqual(ends(""), ["kill 42", "sleep 10", "kill -9 42", "wait 42"]);
-        assert.deepEqual(ends("slept=143"), ["kill 42", "sleep 10", "wait 42"]);
+    it("receives TERM, and KILL only after ten seconds", () => {
+        assert.deepEqual(stopChild(""), ["kill 42", "sleep 10", "kill -9 42", "wait 42"]);
+        assert.deepEqual(stopChild("slept=143"), ["kill 42", "sleep 10", "wait 42"]);
     });
 
-    it("is neither killed nor waited for when it has ended, or there is none", () => {
-        assert.deepEqual(ends("killed=1"), ["kill 42"]);
-        assert.deepEqual(ends("CHILD=''"), []);
+    it("is neither killed nor awaited when it has exited or does not exist", () => {
+        assert.deepEqual(stopChild("killed=1"), ["kill 42"]);
+        assert.deepEqual(stopChild("CHILD=''"), []);
     });
 });
 
-describe("the results of a backup", () => {
-    const notes = (name: string, status = 0) =>
+describe("the backup results", () => {
+    const writeResults = (name: string, status = 0) =>
         step("backup/copy").with({ RESULTS_NAME: name }).run(`
             exec 3>&1
             kube() { echo "$*" >&3; KUBE_ERROR=forbidden; return ${status}; }
             results_write '"running":"uid copy"'`);
 
-    it("are merged into their ConfigMap, where there is one", () => {
+    it("are merged into their ConfigMap, if one is configured", () => {
         const patch =
             'patch configmap results --field-manager=etcd-pods --type=merge -p {"data":{"running":"uid copy"}}';
-        assert.deepEqual(notes("results"), { status: 0, out: [patch], said: "" });
-        assert.deepEqual(notes(""), { status: 0, out: [], said: "" });
+        assert.deepEqual(writeResults("results"), { status: 0, out: [patch], said: "" });
+        assert.deepEqual(writeResults(""), { status: 0, out: [], said: "" });
     });
 
-    it("fail nothing when they cannot be written, and the log says so", () => {
-        const { status, said } = notes("results", 1);
+    it("are logged, without failing the step, when they cannot be written", () => {
+        const { status, said } = writeResults("results", 1);
         assert.equal(status, 0);
-        assert.match(said, /: ConfigMap results was not written, so others do not hear of this: forbidden\n$/);
+        assert.match(said, /: cannot record the result in ConfigMap results: forbidden\n$/);
     });
 
     it("are served by a web server that runs the script again for each request", () => {
         const shell = step("backup/serve");
-        // Nothing can stand in for what is run by `exec`: the real one ends at a port that is none.
+        // `exec` bypasses stubs, so the real httpd runs and exits on an invalid port.
         const { out, said } = shell.run("SCRIPTS_DIR=/scripts METRICS_PORT=127.0.0.1:none; main");
         assert.deepEqual(out, []);
         assert.match(said, /^httpd: bad port .*none/m);

@@ -1,10 +1,10 @@
-// The proof of a backup: backup/verify.sh, with a restored etcd and members that are made up.
+// backup/verify.sh, with a stubbed restored etcd and stubbed members.
 import assert from "assert";
 
-import { clock, SAVED, STEM, step } from "../support/shell/backup-step";
+import { clock, FAILURE_HINT, SAVED, STEM, step } from "../support/shell/backup-step";
 
-/** All is well, but for what `code` replaces. `login` and `anonymous` are reads of the restored etcd. */
-function verifies(code = "") {
+/** Everything succeeds, except for the stubs that `code` replaces. `login` and `anonymous` are reads from the restored etcd. */
+function runVerify(code = "") {
     const shell = step("backup/verify", { ...SAVED, keys: "5" }).has("secrets/root-password/password");
     const { status, out } = shell.run(`${clock(150)}
         timeout() { shift 3; "$@"; }
@@ -22,108 +22,111 @@ function verifies(code = "") {
         compare_hashes() { agree; }
         ${code}
         main`);
-    const isProven = shell.file("work/facts")!.endsWith(`proven ${SAVED.sha256}`);
+    const isVerified = shell.file("work/facts")!.endsWith(`proven ${SAVED.sha256}`);
     const { file, hash } = JSON.parse(shell.file("work/manifest.json") ?? "{}") as { file?: string; hash?: number };
-    return { status, sleeps: out.length, verdict: shell.file("verdict"), isProven, file, hash };
+    return { status, sleeps: out.length, verdict: shell.file("verdict"), isVerified, file, hash };
 }
-const proven = (sleeps = 0) => ({
+const verified = (sleeps = 0) => ({
     status: 0,
     sleeps,
     verdict: undefined,
-    isProven: true,
+    isVerified: true,
     file: `${STEM}.db`,
     hash: 77,
 });
 const refused = (why: string, sleeps = 0) => ({
     status: 1,
     sleeps,
-    verdict: `${why}. It is no backup, and has no manifest; backups of before are untouched`,
-    isProven: false,
+    verdict: `${why}. The file does not count as a backup. ${FAILURE_HINT}`,
+    isVerified: false,
     file: undefined,
     hash: undefined,
 });
 
-describe("the etcd that is restored to prove a backup", () => {
-    it("is waited for until it lets root in", () => {
-        assert.deepEqual(verifies('login() { [ "$slept" = 1 ]; }'), proven(1));
+describe("verifying the restored etcd", () => {
+    it("waits until root can log in", () => {
+        assert.deepEqual(runVerify('login() { [ "$slept" = 1 ]; }'), verified(1));
     });
 
-    it("is none when the file cannot be restored", () => {
+    it("fails when the snapshot cannot be restored", () => {
         assert.deepEqual(
-            verifies("etcdutl() { no 'Error: bad hash'; }"),
-            refused("restore: what was read back cannot be restored: Error: bad hash"),
+            runVerify("etcdutl() { no 'Error: bad hash'; }"),
+            refused("restore: cannot restore the downloaded snapshot: Error: bad hash"),
         );
     });
 
-    it("is not waited for when it refuses the password", () => {
+    it("fails at once when the password is rejected", () => {
         assert.deepEqual(
-            verifies("login() { no 'authentication failed'; }"),
+            runVerify("login() { no 'authentication failed'; }"),
             refused(
-                "login: the restored etcd does not accept the password in Secret set-root-password: authentication failed. Where the password was rotated while this backup was made, the next one will do",
+                "login: the restored etcd rejects the root password in Secret set-root-password: authentication failed. If the password was rotated during this backup, the next backup will succeed",
             ),
         );
     });
 
-    it("is not waited for when it has ended, and its last words are told", () => {
+    it("fails at once with the last log line when etcd has exited", () => {
         assert.deepEqual(
-            verifies("login() { no away; }; kill() { wait; return 1; }"),
-            refused("restore: the restored etcd does not start: panic: bad page"),
+            runVerify("login() { no unreachable; }; kill() { wait; return 1; }"),
+            refused("restore: the restored etcd failed to start: panic: bad page"),
         );
     });
 
-    it("has five minutes to answer", () => {
+    it("allows five minutes for an answer", () => {
         assert.deepEqual(
-            verifies("login() { no away; }"),
-            refused("restore: the restored etcd does not answer within 300 s: away", 2),
+            runVerify("login() { no unreachable; }"),
+            refused("restore: the restored etcd did not answer within 300 s: unreachable", 2),
         );
     });
 
-    it("must refuse a read without a password", () => {
+    it("requires that an anonymous read is rejected", () => {
         assert.deepEqual(
-            verifies("anonymous() { :; }"),
-            refused("auth-off: auth is off in what was restored: whoever restored it would have an open cluster"),
+            runVerify("anonymous() { :; }"),
+            refused("auth-off: auth is disabled in the snapshot, so a cluster restored from it would be unprotected"),
         );
     });
 
-    it("has not refused that read when it gives no answer", () => {
+    it("does not count a timeout as a rejection of that read", () => {
         assert.deepEqual(
-            verifies("anonymous() { return 143; }"),
-            refused("restore: the restored etcd does not show whether auth is on: no answer from etcd in time"),
+            runVerify("anonymous() { return 143; }"),
+            refused("restore: cannot check whether auth is enabled in the restored etcd: no answer from etcd in time"),
         );
     });
 
-    it("must tell its hash", () => {
+    it("fails when etcd reports no hash", () => {
         assert.deepEqual(
-            verifies("compare_read_revision() { CTL_ERROR=away; return 1; }"),
-            refused("restore: the restored etcd does not tell its hash: away"),
+            runVerify("compare_read_revision() { CTL_ERROR=unreachable; return 1; }"),
+            refused("restore: cannot read the hash of the restored etcd: unreachable"),
         );
     });
 });
 
-describe("the members that a backup is compared with", () => {
-    it("are asked three times, with a pause only in between", () => {
+describe("comparing a backup with the members", () => {
+    it("makes three attempts, and pauses only between them", () => {
         const agreeAfter = (sleeps: number) =>
-            verifies(`compare_hashes() { CAUSE=hash WHY='they differ'; [ "$slept" = ${sleeps} ] && agree; }`);
-        assert.deepEqual(agreeAfter(2), proven(2));
+            runVerify(`compare_hashes() { CAUSE=hash WHY='they differ'; [ "$slept" = ${sleeps} ] && agree; }`);
+        assert.deepEqual(agreeAfter(2), verified(2));
         assert.deepEqual(agreeAfter(3), refused("hash: they differ", 2));
     });
 
-    it("are those of the first member that tells its list", () => {
-        assert.deepEqual(verifies('etcd_read_members() { [ "$1" = "$(pod_client_url 1)" ] && CLUSTER=a1; }'), proven());
-    });
-
-    it("prove nothing when none serves, or none tells the list", () => {
-        assert.deepEqual(verifies("etcd_serving() { :; }"), refused("no-quorum: no member serves", 2));
+    it("uses the first member that returns the member list", () => {
         assert.deepEqual(
-            verifies("etcd_read_members() { CTL_ERROR=away; return 1; }"),
-            refused("no-quorum: set-1 does not tell the member list: away", 2),
+            runVerify('etcd_read_members() { [ "$1" = "$(pod_client_url 1)" ] && CLUSTER=a1; }'),
+            verified(),
         );
     });
 
-    it("prove nothing when they are another cluster by now", () => {
+    it("fails when no member is serving or returns the member list", () => {
+        assert.deepEqual(runVerify("etcd_serving() { :; }"), refused("no-quorum: no member is serving", 2));
         assert.deepEqual(
-            verifies("etcd_read_members() { CLUSTER=b2; }"),
-            refused("hash: the members are of cluster b2 by now, and this is of a1", 2),
+            runVerify("etcd_read_members() { CTL_ERROR=unreachable; return 1; }"),
+            refused("no-quorum: cannot read the member list from set-1: unreachable", 2),
+        );
+    });
+
+    it("fails when the members belong to a different cluster", () => {
+        assert.deepEqual(
+            runVerify("etcd_read_members() { CLUSTER=b2; }"),
+            refused("hash: the members belong to cluster b2, but the snapshot belongs to a1", 2),
         );
     });
 });

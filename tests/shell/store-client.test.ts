@@ -1,10 +1,10 @@
-// Which keys the store's client gets from the Secret, and when a file counts as sent: backup/lib/store.sh.
+// backup/lib/store.sh: the credentials that rclone receives, and when an upload counts as complete.
 import assert from "assert";
 
 import { SAVED, STEM, step } from "../support/shell/backup-step";
 
-describe("the keys of the store", () => {
-    /** What the client finds of them in its environment, or why the step fails. */
+describe("the store's credentials", () => {
+    /** The credentials in rclone's environment, or the step's failure message. */
     function given(type: string, secret: Record<string, string>) {
         const shell = step("backup/copy");
         Object.entries(secret).forEach(([key, value]) => shell.has(`secrets/store/${key}`, value));
@@ -15,11 +15,11 @@ describe("the keys of the store", () => {
     const s3 = { "access-key-id": "id", "secret-access-key": "key" };
     const both = ["RCLONE_CONFIG_STORE_ACCESS_KEY_ID=id", "RCLONE_CONFIG_STORE_SECRET_ACCESS_KEY=key"];
 
-    it("are none without a Secret", () => {
+    it("are absent without a Secret", () => {
         assert.deepEqual(given("s3", {}), []);
     });
 
-    it("are two for S3, with a token and a CA only where the Secret has them", () => {
+    it("are two keys for S3, plus a token and a CA if the Secret has them", () => {
         assert.deepEqual(given("s3", s3), both);
         assert.deepEqual(given("s3", { ...s3, "session-token": "token", "ca.crt": "ca" }), [
             "RCLONE_CA_CERT=/secrets/store/ca.crt",
@@ -28,7 +28,7 @@ describe("the keys of the store", () => {
         ]);
     });
 
-    it("are the account's for Azure, unless there is a URL, which may be one without TLS", () => {
+    it("are the account key for Azure, unless there is a SAS URL, which may use plain HTTP", () => {
         const url = "http://azurite/backups?sig=x";
         assert.deepEqual(given("azureblob", { "account-key": "key" }), ["RCLONE_CONFIG_STORE_KEY=key"]);
         assert.deepEqual(given("azureblob", { "account-key": "key", "sas-url": url }), [
@@ -36,35 +36,35 @@ describe("the keys of the store", () => {
         ]);
     });
 
-    it("are named when they are missing", () => {
-        const has = "store: the Secret of the store has";
+    it("are named in the error when they are missing", () => {
+        const has = "store: the store's Secret has";
         assert.equal(given("s3", { "secret-access-key": "key" }), `${has} no access-key-id`);
         assert.equal(given("s3", { "access-key-id": "id" }), `${has} no secret-access-key`);
         assert.equal(given("azureblob", s3), `${has} neither sas-url nor account-key`);
     });
 });
 
-describe("a file that is sent to the store", () => {
+describe("an upload", () => {
     const sends = (destination: string, { client = 0, disk = 0 } = {}) =>
         step("backup/copy", SAVED).with({ DESTINATION: destination }).run(`
             timeout() { echo denied >&2; return ${client}; }
             fsync() { echo "fsync $*"; return ${disk}; }
             if store_put "$SNAPSHOT" ${STEM}.db; then echo sent; else echo "$STORE_ERROR"; fi`).out;
 
-    it("is in a bucket when the client says so", () => {
+    it("to a bucket is complete when rclone succeeds", () => {
         assert.deepEqual(sends("store:bucket"), ["sent"]);
         assert.deepEqual(sends("store:bucket", { client: 1 }), ["denied"]);
     });
 
-    it("is on a volume only when it is on its disk", () => {
+    it("to a volume is complete only after it is synced to disk", () => {
         const flushed = `fsync /backup/set/a1/${STEM}.db`;
         assert.deepEqual(sends("/backup"), [flushed, "sent"]);
-        assert.deepEqual(sends("/backup", { disk: 1 }), [flushed, "the volume did not take it to its disk"]);
+        assert.deepEqual(sends("/backup", { disk: 1 }), [flushed, "the file could not be synced to disk"]);
     });
 
-    it("is said to have taken too long, however the client was ended", () => {
+    it("is reported as timed out, however rclone was stopped", () => {
         for (const client of [124, 137, 143]) {
-            assert.deepEqual(sends("store:bucket", { client }), ["it was not done within 1200 s"]);
+            assert.deepEqual(sends("store:bucket", { client }), ["rclone timed out after 1200 s"]);
         }
     });
 });

@@ -40,7 +40,7 @@ describe("backups", () => {
             await stack.configure({ replicas: 1 });
             const held = await stack.up();
             assert.ok(!held.ok, held.text);
-            assert.match(held.text, /nothing was changed, and no member was touched: .*upload: /, held.text);
+            assert.match(held.text, /no member was changed: .*upload: /, held.text);
             assert.deepEqual([await generation(stack), await view.pods()], before);
 
             // With one they do, and it was made before.
@@ -80,7 +80,7 @@ async function byHand(stack: EtcdStack, before: string): Promise<void> {
     const [, name] = /; proven: (\S+)$/.exec(said) ?? [];
     assert.ok(name && name !== before, said);
     const log = await stack.kubectl("logs", "job/now", "--all-containers");
-    assert.match(log, /proven: revision \d+, hash \d+; 1 of 1 members/);
+    assert.match(log, /verified: revision \d+, hash \d+; 1 of 1 members/);
     assert.ok(!log.includes(String((await stack.outputs()).rootPassword)));
     // The kubelet brings them within a minute or two.
     const metrics = async () => {

@@ -59,7 +59,7 @@ async function isRefused(stack: EtcdStack): Promise<void> {
     const { ok, text, told } = await stack.up();
     assert.equal(ok, false, text);
     const why =
-        /not restored: no proven backup of infra-etcd-cluster is of 20010101T000000Z or before; .*Nothing was changed/;
+        /not restored: no verified backup of infra-etcd-cluster was taken at or before 20010101T000000Z; .*Nothing was changed/;
     assert.ok(
         told.some((line) => why.test(line)),
         text,

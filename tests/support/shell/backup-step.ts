@@ -1,4 +1,4 @@
-// One script of a backup in the functions tier: what the steps before it have noted, a clock that only `sleep` moves, and a store that is a folder.
+// Fixtures for testing one backup script: the facts of earlier steps, a clock that only `sleep` advances, and a fake store.
 import { createHash } from "crypto";
 import * as fs from "fs";
 import * as path from "path";
@@ -6,12 +6,12 @@ import * as path from "path";
 import { Shell } from "./functions";
 
 const UID = "0b2c0000-0000-4000-8000-000000000000";
-/** The name of a backup of that day in November, without an ending. */
+/** The name of a backup taken on that day of November, without an extension. */
 export const stemOf = (day: number) => `202611${day}T030000Z-${day}-${UID}`;
-/** Of a file that `Shell.has` wrote. */
+/** The SHA-256 of a file that `Shell.has` wrote with that text. */
 export const sha256Of = (text: string) => createHash("sha256").update(`${text}\n`).digest("hex");
 
-/** The backup that is being made, and what its first step has noted. */
+/** The current backup. SAVED holds the facts that save.sh recorded for it. */
 export const STEM = stemOf(27);
 export const CONTENT = "the backup";
 export const SAVED = {
@@ -22,10 +22,13 @@ export const SAVED = {
     size: "11",
     sha256: sha256Of(CONTENT),
 };
-/** Where it goes; `rclone` keeps that below the shell's "data". */
-export const FOLDER = "store:bucket/set/a1";
+/** The cluster's directory in the store. The `rclone` stub keeps it below the shell's "data". */
+export const DIRECTORY = "store:bucket/set/a1";
 
-/** Without facts there is no file of them. What the script says last is in "verdict". */
+/** How the message of a failed backup ends. */
+export const FAILURE_HINT = "Earlier backups are unchanged. See docs/backups.md, 'When a backup fails'";
+
+/** A shell for one script. The facts file exists only if there are facts. The termination message goes to "verdict". */
 export function step(script: string, facts: Record<string, string> = {}): Shell {
     const shell = new Shell([script]);
     const work = path.join(shell.folder, "work");
@@ -42,19 +45,19 @@ export function step(script: string, facts: Record<string, string> = {}): Shell 
     });
 }
 
-/** Each sleep prints "sleep", takes that many seconds, counts in $slept and runs `meanwhile`. The sixth ends the shell with status 99. */
-export const clock = (seconds: number, meanwhile = "") => `
+/** Each sleep prints "sleep", advances the clock by `seconds`, increments $slept and runs `onSleep`. The sixth exits with 99. */
+export const clock = (seconds: number, onSleep = "") => `
     slept=0
     clock_read() { NOW=$((1000 + slept * ${seconds})); }
     sleep() {
         echo sleep
         slept=$((slept + 1))
         if [ "$slept" = 6 ]; then exit 99; fi
-        ${meanwhile}
+        ${onSleep}
     }`;
 
-/** The store's client. `troubles`: arms of a case over its arguments, which may call `works "$@"` and `denied`. */
-export const rclone = (troubles = "") => `
+/** A stub for rclone. `faults` are case branches over its arguments, which may call `works "$@"` and `denied`. */
+export const rclone = (faults = "") => `
     timeout() { shift 3; "$@"; }
     denied() { echo denied >&2; return 1; }
     works() {
@@ -74,13 +77,13 @@ export const rclone = (troubles = "") => `
         shift 2
         cd "$DATA_ROOT"
         case "$*" in
-            ${troubles}
+            ${faults}
             *) works "$@" ;;
         esac
     )`;
 
-/** The names in FOLDER, sorted. */
+/** The file names in DIRECTORY, sorted. */
 export function stored(shell: Shell): string[] {
-    const folder = path.join(shell.folder, "data", FOLDER);
-    return fs.existsSync(folder) ? fs.readdirSync(folder).sort() : [];
+    const directory = path.join(shell.folder, "data", DIRECTORY);
+    return fs.existsSync(directory) ? fs.readdirSync(directory).sort() : [];
 }

@@ -1,15 +1,15 @@
 #!/bin/sh
-# Before a change: has a backup made, and proven, while nothing of the change has reached the cluster yet. Runs as a Job, which Pulumi waits
-# for before it changes the StatefulSet. What wants one is asked of the StatefulSet itself: members that are to leave, and another image of etcd.
+# Takes a verified backup before a scale-down or a change of the etcd image. It runs as a Job that Pulumi waits for before it
+# updates the StatefulSet, and it detects those changes by reading the live StatefulSet.
 #
-#   nothing of that                    done: a first start, more members, and all other settings wait for nothing
-#   it is made                         done
-#   nobody serves, and none is to go   done, and said loudly: without a quorum there is no login, and another image may be the cure
-#   it fails, BEFORE_CHANGE=require    this Job fails, and with it `pulumi up`; the StatefulSet and its pods are as they were
-#   it fails, BEFORE_CHANGE=try        done, and said loudly
+#   any other change, or a new cluster    succeeds at once
+#   the backup is verified                succeeds
+#   no quorum, and no scale-down          succeeds with a warning: a login needs a quorum, and the new image may be the fix
+#   it fails, BEFORE_CHANGE=require       fails, and so does `pulumi up`; the StatefulSet and its pods are unchanged
+#   it fails, BEFORE_CHANGE=try           succeeds with a warning
 #
-# The backup is another Job (BACKUP_JOB), which Pulumi made and suspended: to resume one Job by its name is all the right that it takes, where
-# the right to create Jobs would be one to everything in the namespace.
+# The backup is a separate Job (BACKUP_JOB) that Pulumi creates suspended. Resuming it needs permission for that one Job, whereas
+# permission to create Jobs would give access to everything in the namespace.
 set -eu
 
 SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
@@ -23,14 +23,14 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/job/observe.sh"
 
 : "${BACKUP_JOB:?}" "${BEFORE_CHANGE:?}" "${RESULTS_NAME:?}" "${WANTED_REPLICAS:?}" "${WANTED_IMAGE:?}"
-VERDICT=${VERDICT:-/dev/termination-log}  # what it says last is shown by `kubectl describe` and by Pulumi
-TRIES=${TRIES:-2}                         # a store may be away for a moment
-ANSWER_SECONDS=${ANSWER_SECONDS:-120}     # for the API server to answer
-BEGIN_SECONDS=${BEGIN_SECONDS:-180}       # for the backup's pod to begin: its image, its volume and its Secret may be missing
-BACK_OFF=600                              # so long Kubernetes may wait before it makes the next pod of a Job whose pods have failed
-LONGEST=${LONGEST:-3600}                  # for the backup
+VERDICT=${VERDICT:-/dev/termination-log}  # shown by `kubectl describe` and by Pulumi
+TRIES=${TRIES:-2}                         # the store may be briefly unavailable
+ANSWER_SECONDS=${ANSWER_SECONDS:-120}     # timeout for the API server
+BEGIN_SECONDS=${BEGIN_SECONDS:-180}       # timeout for the backup pod to start: its image, volume or Secret may be missing
+BACK_OFF=600                              # longest delay before Kubernetes replaces a Job's failed pod
+LONGEST=${LONGEST:-3600}                  # timeout for the whole backup
 
-# main: look, and have it made if it is wanted.
+# main: runs the backup if the change needs one.
 main() {
     local why
     trap 'exit 143' TERM INT
@@ -38,19 +38,19 @@ main() {
     await_statefulset
     why=$(backup_reason)
     if [ -z "$why" ]; then
-        finish 'this change needs no backup first'
+        finish 'this change needs no backup'
         return
     fi
-    log_status "a backup is made first, for $why"
+    log_status "taking a backup first because $why"
     observe_events
     resume
     follow
 }
 
-# await_statefulset: reads it, with the image of etcd in IMAGE. One that is not there is one without replicas.
+# await_statefulset: reads the StatefulSet and sets IMAGE. A missing StatefulSet counts as zero replicas.
 await_statefulset() {
-    local began
-    began=$(clock_now)
+    local started
+    started=$(clock_now)
     until kube_read_statefulset && read_image; do
         case $KUBE_ERROR in
             *'(NotFound)'*)
@@ -58,46 +58,46 @@ await_statefulset() {
                 return
                 ;;
         esac
-        if clock_elapsed "$began" "$ANSWER_SECONDS"; then fail "the StatefulSet cannot be read: $KUBE_ERROR"; fi
+        if clock_elapsed "$started" "$ANSWER_SECONDS"; then fail "cannot read the StatefulSet: $KUBE_ERROR"; fi
         sleep 1
     done
 }
 
-# read_image: the image that members are to run as things are.
+# read_image: sets IMAGE to the etcd image in the live pod template.
 read_image() {
     kube get statefulset "$SET_NAME" -o 'jsonpath={.spec.template.spec.containers[?(@.name=="etcd")].image}' >"$STATE_DIR/answer" || return 1
     IMAGE=$(cat "$STATE_DIR/answer")
 }
 
-# backup_reason: prints what of the change is not to be done without one; nothing: none of it.
+# backup_reason: prints why this change needs a backup, or nothing.
 backup_reason() {
     if [ "$STS_REPLICAS" -eq 0 ]; then return 0; fi
     if [ "$WANTED_REPLICAS" -lt "$STS_REPLICAS" ]; then
-        printf '%s of %s members are to leave' $((STS_REPLICAS - WANTED_REPLICAS)) "$STS_REPLICAS"
+        printf '%s of %s members will be removed' $((STS_REPLICAS - WANTED_REPLICAS)) "$STS_REPLICAS"
     elif [ "$WANTED_IMAGE" != "$IMAGE" ]; then
-        printf 'members are to run %s instead of %s' "$WANTED_IMAGE" "$IMAGE"
+        printf 'the members will run %s instead of %s' "$WANTED_IMAGE" "$IMAGE"
     fi
 }
 
-# resume: lets the backup's Job run. It may run already, for a gate that was ended.
+# resume: resumes the backup Job. An interrupted gate may have resumed it already.
 resume() {
-    local began
-    began=$(clock_now)
+    local started
+    started=$(clock_now)
     until read_job && clear_results && kube patch job "$BACKUP_JOB" --field-manager=etcd-pods --type=merge -p '{"spec":{"suspend":false}}' >/dev/null; do
-        if clock_elapsed "$began" "$ANSWER_SECONDS"; then fail "its Job cannot be started: $KUBE_ERROR"; fi
+        if clock_elapsed "$started" "$ANSWER_SECONDS"; then fail "cannot start the backup Job: $KUBE_ERROR"; fi
         sleep 1
     done
     FAILED_BEFORE=$JOB_FAILED
 }
 
-# clear_results: what the backup said in an earlier `pulumi up` counts no more, but for the step that it is at, which it says only once.
+# clear_results: clears the results of an earlier `pulumi up`. A running Job keeps its step, which it reports only once.
 clear_results() {
     local data='"failed-run":""'
     if [ "$JOB_SUSPENDED" = yes ]; then data="$data,\"running\":\"\""; fi
     kube patch configmap "$RESULTS_NAME" --field-manager=etcd-pods --type=merge -p "{\"data\":{$data}}" >/dev/null
 }
 
-# read_job: sets BACKUP_UID, JOB_FAILED (how many pods have failed), JOB_DONE and JOB_SUSPENDED (yes or no).
+# read_job: sets BACKUP_UID, JOB_FAILED (the number of failed pods), JOB_DONE and JOB_SUSPENDED (yes or no).
 read_job() {
     kube get job "$BACKUP_JOB" -o 'jsonpath={.metadata.uid} f{.status.failed} c{.status.succeeded} s{.spec.suspend}' >"$STATE_DIR/answer" || return 1
     # shellcheck disable=SC2046 # four words by construction
@@ -108,19 +108,19 @@ read_job() {
     if [ "$3" = c1 ]; then JOB_DONE=yes; fi
 }
 
-# read_results: what the backup says of itself: see backup-report.sh.
+# read_results: reads the results ConfigMap; see lib/results.sh.
 read_results() {
     # shellcheck disable=SC2016 # the $ signs belong to the template
     kube get configmap "$RESULTS_NAME" -o 'go-template={{range $k, $v := .data}}{{$k}} {{$v}}{{"\n"}}{{end}}' >"$STATE_DIR/results"
 }
 
-# result KEY: one line of that, or nothing.
+# result KEY: prints one value that read_results saw, or nothing.
 result() {
     awk -v key="$1" '$1 == key { sub(/^[^ ]+ /, ""); print; exit }' "$STATE_DIR/results"
 }
 
-# are_enough_ready: prints yes or no: whether Kubernetes finds a majority of members Ready. Then it is the backup's pod that does not get through.
-# An API server that does not answer has not said no.
+# are_enough_ready: prints yes if a majority of the members is Ready, so that only the backup pod fails to reach them, or if the
+# API server does not answer. Otherwise prints no.
 are_enough_ready() {
     if ! kube get statefulset "$SET_NAME" -o 'jsonpath={.status.readyReplicas}' >"$STATE_DIR/answer"; then
         echo yes
@@ -129,50 +129,50 @@ are_enough_ready() {
     if [ "$(($(cat "$STATE_DIR/answer") + 0))" -gt $((STS_REPLICAS / 2)) ]; then echo yes; else echo no; fi
 }
 
-# follow: until the backup has ended, one way or the other.
+# follow: waits until the backup succeeds or fails.
 follow() {
-    local began step has_begun=no limit="$BEGIN_SECONDS"
-    began=$(clock_now)
+    local started step has_started=no limit="$BEGIN_SECONDS"
+    started=$(clock_now)
     if [ "$FAILED_BEFORE" -gt 0 ]; then limit=$((limit + BACK_OFF)); fi
     while :; do
         if read_job && read_results; then
-            # Proven is not done: to suspend the Job now would end its pod. One that then failed to delete old ones is a backup all the same.
+            # Suspending the Job would stop its pod, so wait for it. A verified backup counts even if retention then fails.
             if [ "$JOB_DONE" = yes ] || { [ "$(result proven-run)" = "$BACKUP_UID" ] && [ "$JOB_FAILED" -gt "$FAILED_BEFORE" ]; }; then
-                finish "backup $(result proven) is proven; the change may go on"
+                finish "backup $(result proven) is verified; the change can proceed"
                 return
             fi
-            # Members that leave while there is no quorum would make it worse.
+            # Removing members would make a lost quorum worse.
             if [ "$(result failed-run)" = "$BACKUP_UID" ] && [ "$WANTED_REPLICAS" -ge "$STS_REPLICAS" ]; then
                 case "$(are_enough_ready) $(result failed)" in
                     'no no-source:'*)
-                        warn "no backup was made before this change, for nobody can log in without a quorum: $(result failed). The change goes on, as it may be the cure"
+                        warn "no backup was taken before this change because the cluster has no quorum: $(result failed). The change proceeds, since it may be the fix"
                         return
                         ;;
                 esac
             fi
             if [ $((JOB_FAILED - FAILED_BEFORE)) -ge "$TRIES" ]; then
                 if [ "$(result failed-run)" = "$BACKUP_UID" ]; then fail "$(result failed)"; fi
-                fail "its pods failed, and did not say why: kubectl describe job $BACKUP_JOB"
+                fail "the backup pods failed without a message; see kubectl describe job $BACKUP_JOB"
             fi
             step=$(result running)
             if [ "${step%% *}" = "$BACKUP_UID" ]; then
-                has_begun=yes
-                log_status "waiting: a backup is made before this change, and is at the step ${step#* }"
-            elif [ "$has_begun" = yes ]; then
-                log_status 'waiting: a backup is made before this change, and another one beside it'
-            elif clock_elapsed "$began" "$limit"; then
-                fail "its pod has not begun within $limit s: $(pod_problem)"
+                has_started=yes
+                log_status "waiting: the backup before this change is at step ${step#* }"
+            elif [ "$has_started" = yes ]; then
+                log_status 'waiting: the backup before this change is running alongside another backup'
+            elif clock_elapsed "$started" "$limit"; then
+                fail "the backup pod did not start within $limit s: $(pod_problem)"
             else
-                log_status "waiting: a backup is to be made before this change, and its pod has not begun: $(pod_problem)"
+                log_status "waiting: the pod for the backup before this change has not started: $(pod_problem)"
             fi
         fi
-        if clock_elapsed "$began" "$LONGEST"; then fail "it was not done within $LONGEST s"; fi
+        if clock_elapsed "$started" "$LONGEST"; then fail "the backup did not finish within $LONGEST s"; fi
         event_report_status
         sleep 1
     done
 }
 
-# pod_problem: the latest that Kubernetes has to say against the backup's pod, since this script began.
+# pod_problem: prints the latest warning about the backup Job or its pod since this script started.
 pod_problem() {
     local event
     if observe_is_due; then observe_events; fi
@@ -184,13 +184,13 @@ pod_problem() {
     fi
 }
 
-# suspend_job: the backup's Job is again as Pulumi made it; a pod of it that still runs ends. One that is done stays done.
+# suspend_job: suspends the backup Job again, as Pulumi created it. This stops a running pod; a completed Job stays completed.
 suspend_job() {
     if [ -z "${BACKUP_UID:-}" ]; then return 0; fi
-    kube patch job "$BACKUP_JOB" --field-manager=etcd-pods --type=merge -p '{"spec":{"suspend":true}}' >/dev/null || log "Job $BACKUP_JOB was not suspended again: $KUBE_ERROR"
+    kube patch job "$BACKUP_JOB" --field-manager=etcd-pods --type=merge -p '{"spec":{"suspend":true}}' >/dev/null || log "cannot suspend Job $BACKUP_JOB again: $KUBE_ERROR"
 }
 
-# finish TEXT: the change may go on.
+# finish TEXT: lets the change proceed.
 finish() {
     log_status "$1"
     event_report_status
@@ -198,20 +198,20 @@ finish() {
     printf '%s\n' "$1" >"$VERDICT" || true
 }
 
-# warn TEXT: likewise, but somebody should know.
+# warn TEXT: lets the change proceed, with a warning event.
 warn() {
     event_emit Warning Unprotected "$1"
     finish "$1"
 }
 
-# fail WHY: there is no backup. Ends this script.
+# fail WHY: exits without a backup.
 fail() {
     local text
     if [ "$BEFORE_CHANGE" != require ]; then
-        warn "no backup was made before this change: $1. The change goes on, for backup.beforeChange is $BEFORE_CHANGE"
+        warn "no backup was taken before this change: $1. The change proceeds because backup.beforeChange is $BEFORE_CHANGE"
         exit 0
     fi
-    text="nothing was changed, and no member was touched: a backup is to be there before members leave or run another version, and none could be made: $1. Mend that, and run pulumi up again; or do without one: pulumi config set --path backup.beforeChange try"
+    text="no member was changed: a scale-down or a new etcd image requires a backup, and the backup failed: $1. Fix that and run pulumi up again, or proceed without a backup: pulumi config set --path backup.beforeChange try"
     log "$text"
     event_emit Warning Failed "$text"
     suspend_job

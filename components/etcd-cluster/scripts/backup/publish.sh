@@ -1,6 +1,5 @@
 #!/bin/sh
-# Last step of a backup: writes the manifest beside what was proven, which makes it a backup, and then deletes those that are too old. The
-# steps are told in lib/backup-steps.sh.
+# Backup step 4 (see lib/step.sh): uploads the manifest, which makes the verified file a backup, and deletes expired backups.
 set -eu
 
 SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
@@ -17,54 +16,55 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/backup/lib/store.sh"
 . "$SCRIPTS_DIR/backup/lib/retention.sh"
 
-# main: publish, then retention.
+# main: publishes the backup and applies retention.
 main() {
     local name
     step_begin
     name=$(step_backup_name)
     if [ -z "$(facts_get proven)" ] || [ "$(facts_get proven)" != "$(facts_get sha256)" ]; then
-        step_fail unproven "$name was not proven, so no manifest is written"
+        step_fail unproven "$name was not verified, so it gets no manifest. $FAILURE_HINT"
     fi
     store_open
     write_manifest "$name"
-    log "backup $(store_directory)/$name.db: revision $(facts_get revision), $(facts_get size) bytes, proven"
+    log "backup $(store_directory)/$name.db: revision $(facts_get revision), $(facts_get size) bytes, verified"
     results_record_success "$(store_directory)/$name.db"
     if ! apply_retention "$name"; then
-        # It does not fail: another try would make another backup, and could delete no more.
-        step_report_failure retention "$name is there and proven, and what is too old was not deleted: $STORE_ERROR. Nothing else is wrong; the store fills up if this goes on"
+        # The step succeeds, because a retry would only add another backup.
+        step_report_failure retention "$name is stored and verified, but expired backups were not deleted: $STORE_ERROR. Check the permission to delete, or the store will fill up"
         return
     fi
     printf 'proven: %s\n' "$(store_directory)/$name.db" >"$VERDICT" || true
-    event_emit_result Normal BackupProven "$(store_directory)/$name.db was restored once, and holds what the members hold"
+    event_emit_result Normal BackupProven "$(store_directory)/$name.db was verified: a test restore matches the live members"
 }
 
-# write_manifest NAME: the manifest, read back as well. Another run may have taken the file for one that was left behind, if clocks differ by hours.
+# write_manifest NAME: uploads the manifest and reads it back. Also checks that the snapshot still exists: another run, whose
+# clock is hours ahead, may have deleted it as abandoned.
 write_manifest() {
     if ! store_put "$WORK_DIR/manifest.json" "$1.json"; then
-        step_fail publish "the manifest of $1 was not written to $(store_directory): $STORE_ERROR. It is no backup; backups of before are untouched"
+        step_fail publish "cannot upload the manifest of $1 to $(store_directory): $STORE_ERROR. The backup is incomplete. $FAILURE_HINT"
     fi
     if ! store_get "$1.json" "$WORK_DIR/back.json" || ! cmp -s "$WORK_DIR/manifest.json" "$WORK_DIR/back.json"; then
-        retract_manifest "$1" "the manifest of $1 is not read back as it was written: ${STORE_ERROR:-it is another one}"
+        retract_manifest "$1" "the manifest of $1 was not read back intact: ${STORE_ERROR:-its content differs}"
     fi
     if ! store_list >"$WORK_DIR/names" || ! grep -Fqx -e "$1.db" "$WORK_DIR/names"; then
-        retract_manifest "$1" "$1.db is not in $(store_directory) any more: ${STORE_ERROR:-somebody deleted it}"
+        retract_manifest "$1" "$1.db is missing from $(store_directory): ${STORE_ERROR:-it was deleted}"
     fi
 }
 
-# retract_manifest NAME WHY: takes a manifest back, as far as the store lets it, and fails the step.
+# retract_manifest NAME WHY: tries to delete the manifest, and fails the step.
 retract_manifest() {
     local left=''
-    store_delete "$1.json" || left=". Delete $(store_directory)/$1.json, which could not be taken back: $STORE_ERROR"
-    step_fail publish "$2. It is no backup; backups of before are untouched$left"
+    store_delete "$1.json" || left=". Delete $(store_directory)/$1.json, which could not be removed: $STORE_ERROR"
+    step_fail publish "$2. The backup is incomplete$left. $FAILURE_HINT"
 }
 
-# apply_retention NAME: deletes what is too old; fails with STORE_ERROR. Somebody else may delete the same.
+# apply_retention NAME: deletes expired backups; fails with STORE_ERROR. Another run may be deleting the same files.
 apply_retention() {
     local each
     store_list >"$WORK_DIR/names" || return 1
     retention_expired "$1" <"$WORK_DIR/names" >"$WORK_DIR/too-old"
     while read -r each; do
-        log "deleting $each: too old"
+        log "deleting $each: expired"
         if store_delete "$each"; then continue; fi
         if ! store_list >"$WORK_DIR/left" || grep -Fqx -e "$each" "$WORK_DIR/left"; then return 1; fi
     done <"$WORK_DIR/too-old"

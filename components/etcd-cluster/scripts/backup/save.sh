@@ -1,6 +1,5 @@
 #!/bin/sh
-# First step of a backup: takes a snapshot from a follower, and examines it. It writes nothing anywhere but in its own pod. The steps are
-# told in lib/backup-steps.sh.
+# Backup step 1 (see lib/step.sh): takes a snapshot from a follower and checks its integrity.
 set -eu
 
 SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
@@ -22,7 +21,7 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 
 : "${POD_UID:?}"
 
-# main: one snapshot.
+# main: saves one snapshot in the work directory.
 main() {
     local problem
     step_begin
@@ -32,15 +31,15 @@ main() {
     facts_set time "$(date -u +%s)"
     log "saving from $SOURCE"
     if ! source_save_snapshot; then
-        step_fail save "no snapshot came from $SOURCE: $CTL_ERROR. Nothing was uploaded; backups of before are untouched"
+        step_fail save "cannot save a snapshot from $SOURCE: $CTL_ERROR. $FAILURE_HINT"
     fi
     problem=$(snapshot_check "$SNAPSHOT")
-    if [ -n "$problem" ]; then step_fail save "$problem. It came so from $SOURCE, and was not uploaded; backups of before are untouched"; fi
+    if [ -n "$problem" ]; then step_fail save "$problem. The snapshot came from $SOURCE and was not uploaded. $FAILURE_HINT"; fi
     record_snapshot
     log "saved $(facts_get size) bytes, revision $(facts_get revision), $(facts_get keys) keys"
 }
 
-# record_snapshot: what the other steps compare with.
+# record_snapshot: records the facts that the later steps need.
 record_snapshot() {
     facts_set source "$SOURCE"
     facts_set cluster "$CLUSTER"

@@ -1,14 +1,14 @@
 #!/bin/sh
 # shellcheck disable=SC2034 # other modules read these globals
-# Which backup is meant. Pure: names of files in, one of them out.
+# Resolves the backup that a restore requests, from file names alone.
 #
-# Below the destination a backup is NAME/CLUSTER/STEM.db with its manifest STEM.json: the name and the ID of the cluster that it is of. That ID is
-# another one after each recovery, and several clusters may have one name; so a time says which backup is meant only within one ID.
+# A backup is NAME/CLUSTER_ID/STEM.db with the manifest STEM.json. Every recovery changes the cluster ID, and several clusters may
+# share a name, so a time identifies a backup only within one ID.
 #
 # Sets: CHOSEN WHY
 
-# choice_verified_backups: reads the paths of files, prints "REVISION TIME PATH" for each backup that has its manifest, the newest last; PATH has no ending.
-# Which is newest the revision says, as a clock may have been wrong.
+# choice_verified_backups: reads file paths and prints "REVISION TIME PATH" for each backup that has a manifest. PATH has no
+# extension. Sorts by revision, because a clock may have been wrong.
 choice_verified_backups() {
     awk '
         /^[^\/]+\/[0-9a-f]+\/[0-9]{8}T[0-9]{6}Z-[0-9]+-[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}[.](db|json)$/ {
@@ -20,68 +20,69 @@ choice_verified_backups() {
         }' | sort -k 1,1n -k 2,2
 }
 
-# choice_resolve WANTED CLUSTER FILE: sets CHOSEN, a path, by the lines of `choice_verified_backups` in that file; fails with WHY. WANTED is latest, a time like
-# 20261127T030000Z, or the name of a backup. CLUSTER is the ID of the cluster that is to go on, or `none` if the marker knows none.
+# choice_resolve WANTED CLUSTER FILE: sets CHOSEN to a path from FILE, the output of choice_verified_backups; fails with WHY.
+# WANTED is latest, a time like 20261127T030000Z, or a backup name. CLUSTER is the ID of the cluster to restore, or `none` if
+# unknown.
 choice_resolve() {
-    local wanted="$1" cluster="$2" all="$3" ours candidates clusters
+    local wanted="$1" cluster="$2" all="$3" own candidates clusters
     CHOSEN=$(awk -v stem="$wanted" '{ n = split($3, part, "/") } part[n] == stem { print $3 }' "$all")
     if [ -n "$CHOSEN" ]; then return 0; fi
-    ours=$(awk -v set="$SET_NAME" '{ split($3, part, "/") } part[1] == set' "$all")
-    if [ -z "$ours" ]; then
-        WHY="there is no proven backup of $SET_NAME$(choice_other_names "$all")"
+    own=$(awk -v set="$SET_NAME" '{ split($3, part, "/") } part[1] == set' "$all")
+    if [ -z "$own" ]; then
+        WHY="there is no verified backup of $SET_NAME$(choice_other_names "$all")"
         return 1
     fi
     case $wanted in
-        latest) candidates=$ours ;;
-        ????????T??????Z) candidates=$(printf '%s\n' "$ours" | awk -v time="$wanted" '$2 <= time ""') ;;
+        latest) candidates=$own ;;
+        ????????T??????Z) candidates=$(printf '%s\n' "$own" | awk -v time="$wanted" '$2 <= time ""') ;;
         *)
-            WHY="there is no proven backup $wanted; the newest is $(printf '%s\n' "$ours" | choice_backup_names | tail -n 1)"
+            WHY="there is no verified backup named $wanted; the newest is $(printf '%s\n' "$own" | choice_backup_names | tail -n 1)"
             return 1
             ;;
     esac
     if [ -z "$candidates" ]; then
-        WHY="no proven backup of $SET_NAME is of $wanted or before; the oldest is $(printf '%s\n' "$ours" | sort -k 2,2 | choice_backup_names | head -n 1)"
+        WHY="no verified backup of $SET_NAME was taken at or before $wanted; the oldest is $(printf '%s\n' "$own" | sort -k 2,2 | choice_backup_names | head -n 1)"
         return 1
     fi
     clusters=$(printf '%s\n' "$candidates" | awk '{ split($3, part, "/") } !seen[part[2]]++ { print part[2] }')
     if [ "$cluster" = none ] && [ "$(printf '%s\n' "$clusters" | wc -l)" -eq 1 ]; then cluster=$clusters; fi
-    ours=$(printf '%s\n' "$candidates" | awk -v id="$cluster" '{ split($3, part, "/") } part[2] == id ""')
-    CHOSEN=$(printf '%s\n' "$ours" | awk '{ path = $3 } END { print path }')
+    own=$(printf '%s\n' "$candidates" | awk -v id="$cluster" '{ split($3, part, "/") } part[2] == id ""')
+    CHOSEN=$(printf '%s\n' "$own" | awk '{ path = $3 } END { print path }')
     if [ -n "$CHOSEN" ]; then
-        choice_is_newest_by_time "$ours"
+        choice_is_newest_by_time "$own"
         return
     fi
     if [ "$cluster" = none ]; then
-        WHY="there are backups of several clusters called $SET_NAME"
+        WHY="the store has backups of several clusters named $SET_NAME"
     else
-        WHY="there is no such backup of this cluster, whose ID is $cluster, but of others called $SET_NAME, or of itself before a recovery"
+        WHY="no backup matches this cluster (ID $cluster); the matches predate a recovery or belong to other clusters named $SET_NAME"
     fi
-    WHY="$WHY. Say which one is meant, by recoverSnapshot backup:NAME; the newest of each: $(choice_newest_per_cluster "$candidates")"
+    WHY="$WHY. Choose one by setting recoverSnapshot to backup:NAME. Newest per cluster: $(choice_newest_per_cluster "$candidates")"
     return 1
 }
 
-# choice_is_newest_by_time LINES: whether the last one, which has the highest revision, was made last as well. Where volumes were put back, or one member
-# went on alone, revisions went back too, and what was given up then must not return unasked. Fails with WHY.
+# choice_is_newest_by_time LINES: whether the backup with the highest revision is also the latest; fails with WHY. A volume
+# rollback or a recovery from one member lowers the revision, and the writes discarded then must not return by accident.
 choice_is_newest_by_time() {
     local highest latest
     highest=$(printf '%s\n' "$1" | tail -n 1 | choice_backup_names)
     latest=$(printf '%s\n' "$1" | sort -s -k 2,2 | tail -n 1 | choice_backup_names)
     if [ "${highest%%-*}" = "${latest%%-*}" ]; then return 0; fi
-    WHY="it is not clear which backup is the newest: $latest was made last, and $highest has more revisions. So the cluster went back in time between them (volumes that were put back, a member that went on alone), or a clock did. Say which one is meant, by recoverSnapshot backup:NAME"
+    WHY="the newest backup is ambiguous: $latest was taken last, but $highest has a higher revision. Between them, volumes were rolled back, the cluster was recovered from one member, or a clock was wrong. Choose one by setting recoverSnapshot to backup:NAME"
     return 1
 }
 
-# choice_other_names FILE: whose backups there are instead.
+# choice_other_names FILE: prints the cluster names that do have backups, as the end of a sentence.
 choice_other_names() {
-    awk '{ split($3, part, "/") } !seen[part[1]]++ { printf "%s%s", (n++ ? ", " : "; there are some of "), part[1] }' "$1"
+    awk '{ split($3, part, "/") } !seen[part[1]]++ { printf "%s%s", (n++ ? ", " : "; the store has backups of "), part[1] }' "$1"
 }
 
-# choice_backup_names: reads lines of `choice_verified_backups`, prints for each the name of the backup.
+# choice_backup_names: reads lines of choice_verified_backups and prints the backup names.
 choice_backup_names() {
     awk '{ n = split($3, part, "/"); print part[n] }'
 }
 
-# choice_newest_per_cluster LINES: the name of the newest backup of each cluster ID, in one line.
+# choice_newest_per_cluster LINES: prints the newest backup of each cluster ID, on one line.
 choice_newest_per_cluster() {
     printf '%s\n' "$1" | awk '
         { n = split($3, part, "/"); newest[part[2]] = part[n] }

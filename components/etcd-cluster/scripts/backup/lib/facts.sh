@@ -3,14 +3,14 @@
 #
 # Sets: no globals
 
-WORK_DIR=${WORK_DIR:-/work}               # on the node's disk, lives as long as the pod
+WORK_DIR=${WORK_DIR:-/work}               # on the node's disk; deleted with the pod
 
-# facts_set KEY VALUE: keeps what the steps after this one need.
+# facts_set KEY VALUE: records a value for the other containers.
 facts_set() {
     printf '%s %s\n' "$1" "$2" >>"$WORK_DIR/facts"
 }
 
-# facts_get KEY: prints what was noted last, or nothing.
+# facts_get KEY: prints the latest value, or nothing.
 facts_get() {
     if [ -e "$WORK_DIR/facts" ]; then awk -v key="$1" '$1 == key { sub(/^[^ ]+ /, ""); value = $0 } END { print value }' "$WORK_DIR/facts"; fi
 }

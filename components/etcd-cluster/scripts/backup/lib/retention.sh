@@ -1,15 +1,15 @@
 #!/bin/sh
-# Which backups are too old. Pure: names in, names out.
+# Decides which backups to delete, from file names alone.
 #
-# Kept are the newest KEEP_LAST, and the newest of each of the last KEEP_HOURLY hours, KEEP_DAILY days and KEEP_WEEKLY weeks that have one,
-# in UTC. Never too old is the one that was just made, the one with the newest time, and the one with the highest revision: of these two, one
-# is the newest whatever a wrong clock made of the names. Where the one just made is not in the list, the list is not to be trusted, and
-# nothing is too old.
+# It keeps the newest KEEP_LAST backups, and the newest one in each of the last KEEP_HOURLY hours, KEEP_DAILY days and KEEP_WEEKLY
+# weeks (UTC) that have a backup. It always keeps the current backup, the one with the latest time and the one with the highest
+# revision, so the newest survives a wrong clock. If the listing lacks the current backup, it is unreliable and nothing is
+# deleted.
 #
 # Sets: no globals
 
-# For awk: whether a file is called like one of a backup, and the moment in such a name, in days and in seconds.
-NAMES='
+# awk functions that recognize a backup's file name and convert its timestamp to days or seconds.
+NAME_FUNCTIONS='
         function is_backup(name) {
             return name ~ /^[0-9]{8}T[0-9]{6}Z-[0-9]+-[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}[.](db|json)$/
         }
@@ -23,45 +23,45 @@ NAMES='
         }
 '
 
-# retention_abandoned NAME: reads the names of a folder, prints the files without a manifest that are three hours older than NAME: no run takes that long,
-# so nobody is going to prove them.
+# retention_abandoned NAME: reads file names and prints the snapshots that have no manifest and are over three hours older than
+# NAME. No Job runs that long, so they will never be verified.
 retention_abandoned() {
-    awk -v now="$1" "$NAMES"'
+    awk -v now="$1" "$NAME_FUNCTIONS"'
         { name = $0; sub(/[.][a-z]*$/, "", name); has[$0] = 1 }
         is_backup($0) && /db$/ && seconds(name) + 10800 < seconds(now) { old[name] = 1 }
         END { for (name in old) if (!((name ".json") in has)) print name ".db" }'
 }
 
-# retention_expired NAME: reads the names of a folder, prints those to delete; NAME is the backup just made, without an ending. A manifest comes
-# before its file: killed in between, that is a file without a manifest. What is not named like a backup is somebody else's.
+# retention_expired NAME: reads file names and prints those to delete. NAME is the current backup, without an extension. A
+# manifest precedes its snapshot, so an interruption leaves no manifest without one. Files not named like backups are ignored.
 retention_expired() {
-    sort -r | awk -v made="$1" -v last="${KEEP_LAST:-6}" -v hourly="${KEEP_HOURLY:-24}" -v daily="${KEEP_DAILY:-7}" -v weekly="${KEEP_WEEKLY:-4}" "$NAMES"'
-        function is_first(kind, span, most) {
+    sort -r | awk -v current="$1" -v last="${KEEP_LAST:-6}" -v hourly="${KEEP_HOURLY:-24}" -v daily="${KEEP_DAILY:-7}" -v weekly="${KEEP_WEEKLY:-4}" "$NAME_FUNCTIONS"'
+        function is_first(kind, span, limit) {
             if ((kind, span) in seen) return 0
             seen[kind, span] = 1
-            return ++spans[kind] <= most
+            return ++spans[kind] <= limit
         }
         function revision(stem,   part) { split(stem, part, "-"); return part[2] + 0 }
         is_backup($0) {
             stem = $0; sub(/[.].*$/, "", stem)
-            if (!(stem in there)) { there[stem] = 1; stems[++n] = stem }
+            if (!(stem in listed)) { listed[stem] = 1; stems[++n] = stem }
             has[$0] = 1
         }
         END {
             for (i = 1; i <= n; i++) {
                 stem = stems[i]
-                proven[stem] = has[stem ".db"] && has[stem ".json"]
-                if (proven[stem] && (highest == "" || revision(stem) > revision(highest))) highest = stem
+                verified[stem] = has[stem ".db"] && has[stem ".json"]
+                if (verified[stem] && (highest == "" || revision(stem) > revision(highest))) highest = stem
             }
-            if (!proven[made]) exit
+            if (!verified[current]) exit
             for (i = 1; i <= n; i++) {
                 stem = stems[i]
-                if (!proven[stem]) continue
+                if (!verified[stem]) continue
                 keep = ++rank <= last || rank == 1
                 if (is_first("hour", substr(stem, 1, 11), hourly)) keep = 1
                 if (is_first("day", substr(stem, 1, 8), daily)) keep = 1
                 if (is_first("week", int((days(stem) + 1) / 7), weekly)) keep = 1
-                if (!keep && stem != made && stem != highest) remove(stem)
+                if (!keep && stem != current && stem != highest) remove(stem)
             }
         }
         function remove(stem) {

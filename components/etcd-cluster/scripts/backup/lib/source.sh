@@ -1,43 +1,43 @@
 #!/bin/sh
 # shellcheck disable=SC2034 # other modules read these globals
-# From which member a snapshot is taken, and how it is taken.
+# Chooses the member to take a snapshot from, and saves the snapshot.
 #
 # Sets: CTL_ERROR SOURCE STALLED
 
-PATIENCE=${PATIENCE:-60}                  # seconds for a quorum and a follower to be there
-SAVE_SECONDS=${SAVE_SECONDS:-900}         # longest snapshot
-STALL_SECONDS=${STALL_SECONDS:-60}        # longest pause in which nothing of it arrives
+PATIENCE=${PATIENCE:-60}                  # seconds to wait for a quorum and a follower
+SAVE_SECONDS=${SAVE_SECONDS:-900}         # timeout for the whole snapshot
+STALL_SECONDS=${STALL_SECONDS:-60}        # timeout without progress
 
-# source_await: sets SOURCE, the client URL of a follower that serves, and LIST and CLUSTER. The leader is taken only when there is no other
-# voter. Fails the step when nobody serves: with auth on a snapshot needs a login, and that a quorum.
+# source_await: sets SOURCE (the client URL of a serving follower, or of the only voter), LIST and CLUSTER. Fails the step if no
+# member serves: a snapshot needs a login, and a login needs a quorum.
 source_await() {
     local since
     since=$(clock_now)
     until source_choose; do
         if query_is_wrong_password; then
-            # One that was just rotated opens etcd once members have it too, which takes the kubelet a minute or two.
+            # A rotated password works only after the kubelet has delivered it to the members, which takes a minute or two.
             if [ -e "$SECRETS_DIR/root-password/previous" ] && ! clock_elapsed "$since" $((PATIENCE * 3)); then
                 sleep 2
                 continue
             fi
-            step_fail login "user root does not accept the password in Secret $SET_NAME-root-password ($CTL_ERROR). Nothing was saved; backups of before are untouched. See docs/troubleshooting.md, 'Wrong root password'"
+            step_fail login "etcd rejects the root password in Secret $SET_NAME-root-password ($CTL_ERROR). Earlier backups are unchanged. See docs/troubleshooting.md, 'Wrong root password'"
         fi
         if clock_elapsed "$since" "$PATIENCE"; then
-            # shellcheck disable=SC2046 # one word an ordinal
+            # shellcheck disable=SC2046 # one word per ordinal
             if [ -n "$(etcd_serving --ignore-corruption $(pod_ordinals "$MOST_REPLICAS"))" ]; then
-                step_fail corrupt "members serve, and alarm CORRUPT is on: the data of one of them may be wrong. Nothing was saved; backups of before are untouched. See docs/troubleshooting.md, 'Alarm CORRUPT'"
+                step_fail corrupt "no snapshot was taken because alarm CORRUPT is active: a member may have corrupt data. Earlier backups are unchanged. See docs/troubleshooting.md, 'Alarm CORRUPT'"
             fi
-            step_fail no-source "no snapshot can be taken: $CTL_ERROR. Without a quorum nobody can log in. Nothing was saved; backups of before are untouched. See docs/troubleshooting.md, 'No leader'"
+            step_fail no-source "cannot take a snapshot: $CTL_ERROR. Logging in requires a quorum. Earlier backups are unchanged. See docs/troubleshooting.md, 'No leader'"
         fi
         sleep 2
     done
 }
 
-# source_choose: one look; fails with CTL_ERROR.
+# source_choose: makes one attempt to set SOURCE; fails with CTL_ERROR.
 source_choose() {
     local i ready followers='' voter=''
-    CTL_ERROR='no member serves'
-    # shellcheck disable=SC2046 # one word an ordinal
+    CTL_ERROR='no member is serving'
+    # shellcheck disable=SC2046 # one word per ordinal
     ready=$(etcd_serving $(pod_ordinals "$MOST_REPLICAS"))
     for i in $ready; do
         if [ -z "$voter" ] && etcd_read_members "$(pod_client_url "$i")"; then voter=$i; fi
@@ -46,33 +46,33 @@ source_choose() {
     if [ -z "$voter" ]; then return 1; fi
     if [ -z "$followers" ] && [ "$(query_voter_urls | wc -l)" -eq 1 ]; then followers=$voter; fi
     if [ -z "$followers" ]; then
-        CTL_ERROR='no follower serves'
+        CTL_ERROR='no follower is serving'
         return 1
     fi
     SOURCE=$(pod_client_url "${followers##* }")
-    # What was acknowledged before this moment is in the snapshot: a read that is linearizable makes the member as new as that.
+    # A linearizable read makes the member catch up, so the snapshot contains every write acknowledged so far.
     query_etcd 10 "$SOURCE" get --limit=1 --keys-only / >/dev/null
 }
 
-# source_is_follower ORDINAL: whether that member is a voter with a leader that it is not itself.
+# source_is_follower ORDINAL: whether that member is a voter that follows a leader.
 source_is_follower() {
     etcd_read_metrics "$(pod_metrics_url "$1")" && [ "$HAS_LEADER $IS_LEADER $IS_LEARNER" = '1 0 0' ]
 }
 
-# source_check_free_space: fails the step when the node's disk has no room for two copies and what etcd writes beside the second one. The same answer tells
-# the member's version, which is not that of this image while an upgrade waits for the backup.
+# source_check_free_space: fails the step unless the node has space for two copies of the database and the restored etcd's files.
+# Also records the member's version, which differs from this image's while an upgrade waits for the backup.
 source_check_free_space() {
     local size free
-    query_etcd 10 "$SOURCE" endpoint status -w json >"$STATE_DIR/answer.$$" || step_fail save "$SOURCE does not tell its size: $CTL_ERROR. Nothing was saved; backups of before are untouched"
+    query_etcd 10 "$SOURCE" endpoint status -w json >"$STATE_DIR/answer.$$" || step_fail save "cannot read the database size from $SOURCE: $CTL_ERROR. $FAILURE_HINT"
     size=$(text_json_number "$STATE_DIR/answer.$$" dbSize)
     facts_set version "$(grep -o '"version":"[^"]*"' "$STATE_DIR/answer.$$" | head -n 1 | cut -d '"' -f 4)"
     free=$(df -Pk "$WORK_DIR" | awk 'NR == 2 { print $4 }')
     if [ "$free" -lt $((${size:-0} / 512 + RESTORE_OVERHEAD_KB)) ]; then
-        step_fail room "the node has $((free / 1024)) MB for the work of a backup, and a database of $((size / 1048576)) MB needs $((size / 524288 + RESTORE_OVERHEAD_KB / 1024)) MB. Nothing was saved; backups of before are untouched"
+        step_fail room "the node has $((free / 1024)) MB of free disk space, but backing up a database of $((size / 1048576)) MB needs $((size / 524288 + RESTORE_OVERHEAD_KB / 1024)) MB. $FAILURE_HINT"
     fi
 }
 
-# source_save_snapshot: writes $SNAPSHOT, or nothing. etcdctl itself never gives up on a member that stops answering half way.
+# source_save_snapshot: writes SNAPSHOT completely or not at all; fails with CTL_ERROR.
 source_save_snapshot() {
     local child code=0
     rm -f "$SNAPSHOT" "$SNAPSHOT.part"
@@ -86,14 +86,14 @@ source_save_snapshot() {
     if [ "$code" = 0 ] && [ -s "$SNAPSHOT" ]; then return 0; fi
     rm -f "$SNAPSHOT" "$SNAPSHOT.part"
     if [ "$STALLED" = yes ]; then
-        CTL_ERROR="nothing came for $STALL_SECONDS s"
+        CTL_ERROR="no data arrived for $STALL_SECONDS s"
     else
         CTL_ERROR=$(etcd_ctl_error)
     fi
     return 1
 }
 
-# source_watch_progress PID: ends it when nothing arrives any more; returns when it has ended.
+# source_watch_progress PID: waits for etcdctl and stops it if the transfer stalls, because etcdctl itself would wait forever.
 source_watch_progress() {
     local size='' seen='' since
     since=$(clock_now)

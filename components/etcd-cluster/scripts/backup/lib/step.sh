@@ -1,47 +1,46 @@
 #!/bin/sh
 # shellcheck disable=SC2034 # other modules read these globals
-# What the four steps of a backup share: what one has found out for the next, how it fails, how etcd is asked.
-# Each step is a container of the same pod, and they run one after the other:
+# Startup, termination and failure handling for the steps of a backup. Each step is a container, and they run in this order:
 #
-#   backup-save      takes a snapshot from a follower                  etcd's image
-#   backup-copy      sends it to the store, and reads it back          rclone's image, with the keys of the store
-#   backup-verify    restores what was read back, and compares         etcd's image
-#   backup-publish   writes the manifest, and deletes what is too old  rclone's image, with the keys of the store
+#   save.sh      takes a snapshot from a follower                  etcd image
+#   copy.sh      uploads it and reads it back                      rclone image, with the store's credentials
+#   verify.sh    restores the downloaded copy and compares it      etcd image
+#   publish.sh   writes the manifest and deletes expired backups   rclone image, with the store's credentials
 #
-# A file of the store without a manifest is no backup. The manifest is written last, and only about what was restored.
+# A file in the store is a backup only if it has a manifest, which is written last and only for a verified file.
 #
-# Two more bring one back, side by side: backup-fetch reads it from the store, in rclone's image and with the keys of the store, and
-# backup-place puts it onto the volume of a member.
+# A restore runs two containers side by side: fetch.sh downloads a backup, and place.sh copies it to a member's volume.
 #
 # Sets: CHILD
 
-VERDICT=${VERDICT:-/dev/termination-log}  # what it says last is shown by `kubectl describe`
-SNAPSHOT=$WORK_DIR/snapshot.db            # what was taken; from backup-copy on what was read back
-CHILD=''                                  # the command that is waited for
+VERDICT=${VERDICT:-/dev/termination-log}  # shown by `kubectl describe`
+SNAPSHOT=$WORK_DIR/snapshot.db            # copy.sh replaces it with the downloaded copy
+CHILD=''                                  # PID of the command that step_run_bounded waits for
+FAILURE_HINT="Earlier backups are unchanged. See docs/backups.md, 'When a backup fails'"
 
-# step_begin: what each step does first. Process 1 hears TERM only by a trap, and runs it only between commands or in `wait`.
+# step_begin: starts a step. PID 1 receives TERM only through a trap, which runs only between commands or during `wait`.
 step_begin() {
     trap step_on_term TERM INT
     mkdir -p "$STATE_DIR" "$WORK_DIR"
     results_record_step
 }
 
-# step_on_term: somebody ended the pod, which has half a minute left: the Job's deadline, a person, or whoever empties the node.
+# step_on_term: fails the step within the pod's grace period of 30 seconds.
 step_on_term() {
     trap '' TERM INT
     step_stop_child
-    step_fail stopped "it was ended from outside while it was at the step $(results_step_name): its time was up, or its node was emptied, or somebody deleted it. Backups of before are untouched"
+    step_fail stopped "the pod was terminated during step $(results_step_name): the Job timed out, the node was drained, or the pod was deleted. $FAILURE_HINT"
 }
 
-# step_stop_child: asks the command that is waited for to end, and gives it ten seconds: rclone takes back the parts of a file that it was sending, which
-# a bucket would keep otherwise, and show to nobody.
+# step_stop_child: gives the running command ten seconds to stop, so that rclone can abort a multipart upload. The bucket would
+# otherwise keep the parts without listing them.
 step_stop_child() {
     if [ -z "$CHILD" ] || ! kill "$CHILD" 2>/dev/null; then return 0; fi
     { sleep 10 && kill -9 "$CHILD"; } >/dev/null 2>&1 &
     wait "$CHILD" || true
 }
 
-# step_report_failure CAUSE TEXT...: tells wherever people look. CAUSE is one word, for alerts; the text says what happened, what is safe and what to do.
+# step_report_failure CAUSE TEXT...: reports to the log, the termination message and the results. CAUSE is one word, for alerts.
 step_report_failure() {
     local cause="$1"
     shift
@@ -50,20 +49,19 @@ step_report_failure() {
     results_record_failure "$cause" "$*" || true
 }
 
-# step_fail CAUSE TEXT...: the same, and ends the step.
+# step_fail CAUSE TEXT...: reports the failure and exits.
 step_fail() {
     step_report_failure "$@"
     exit 1
 }
 
-# step_backup_name: the name of this backup without its ending, below the folder of the cluster. No other pod has this UID, so that two that
-# run in the same second never meet.
+# step_backup_name: prints this backup's file name without an extension. The pod UID separates backups taken in the same second.
 step_backup_name() {
     printf '%s-%s-%s' "$(facts_get taken | tr -d ':-')" "$(facts_get revision)" "$(facts_get pod)"
 }
 
-# step_run_bounded SECONDS COMMAND...: a command that is ended when it takes longer; a stop of the pod is heard meanwhile. Its result is the
-# command's, or 143 (TERM) or 137 (KILL) when it was ended.
+# step_run_bounded SECONDS COMMAND...: runs a command with a timeout, without blocking the TERM trap. Returns the command's
+# status, or 143 (TERM) or 137 (KILL) after a timeout.
 step_run_bounded() {
     local limit="$1" code=0
     shift
