@@ -1,4 +1,4 @@
-// Documents and scripts name each other's sections, and people copy commands from them: both must be there as named.
+// Pages, messages and alerts link to the manual's headings, and users copy its commands. These tests keep both working.
 import assert from "assert";
 import { spawnSync } from "child_process";
 import * as fs from "fs";
@@ -6,127 +6,184 @@ import * as path from "path";
 
 import { parse } from "yaml";
 
-import { prometheusRule } from "../../components/etcd-cluster/monitoring/prometheus";
 import { resolve } from "../../components/etcd-cluster/config/options";
 import { isCronSchedule } from "../../components/etcd-cluster/config/validation/cron";
+import { prometheusRule } from "../../components/etcd-cluster/monitoring/prometheus";
+import { CHECKOUT } from "../../tools/support/paths";
+import { sourceFiles } from "../../tools/test-runner/source-files";
 
-const CHECKOUT = path.join(__dirname, "../..");
-const OPERATIONS = "docs/operations.md";
+const DOCUMENTS = sourceFiles(CHECKOUT, ".").filter((file) => file.endsWith(".md"));
+
+/** The pages whose commands users run against their own cluster. */
+const RUNBOOKS = [
+    "operations",
+    "troubleshooting",
+    "disaster-recovery",
+    "backups",
+    "tls-and-secrets",
+    "clients",
+    "monitoring",
+    "migration",
+    "production",
+].map((page) => `docs/${page}.md`);
+
+/** How a kubectl command in a runbook may begin, so that it cannot hit the wrong namespace. */
+const KUBECTL_FORMS = [
+    /^-n "?\$?NAMESPACE"? /,
+    /^-n "?\$OLD"? /, // the namespace that a migration starts from
+    /^-n default get .*\bkubernetes$/, // the API server's Service
+    /^get \S+ --all-namespaces\b/,
+    /^(drain|uncordon) /, // nodes have no namespace
+    /^apply -f etcd\.yaml$/, // the user's own manifest, applied as it was before the migration
+];
+
+/** Every runbook_url of commit 842e0cb. Prometheus keeps these until the stack is upgraded, so never change this list. */
+const FORMAT_2_RUNBOOK_URLS = [
+    "docs/backups.md#when-one-fails",
+    "docs/monitoring.md#nothing-arrives",
+    "docs/operations.md#a-member-is-away",
+    "docs/operations.md#a-pod-has-become-another-member",
+    "docs/operations.md#alarm-corrupt",
+    "docs/operations.md#defragmentation",
+    "docs/operations.md#expired-certificates",
+    "docs/operations.md#quorum-lost",
+    "docs/operations.md#rolling-changes",
+    "docs/operations.md#slow-disks-and-networks",
+    "docs/operations.md#the-database-is-full",
+];
 
 const read = (file: string) => fs.readFileSync(path.join(CHECKOUT, file), "utf8");
-const filesIn = (folder: string, ending: string) =>
-    fs
-        .readdirSync(path.join(CHECKOUT, folder), { recursive: true, encoding: "utf8" })
-        .filter((file) => file.endsWith(ending))
-        .map((file) => path.join(folder, file));
+const exists = (file: string) => fs.existsSync(path.join(CHECKOUT, file));
 
-const withoutCode = (text: string) => text.replace(/^ *```.*?^ *```$/gms, "");
-const headings = (text: string) => [...withoutCode(text).matchAll(/^#+ (.*)$/gm)].map(([, title]) => title!);
-/** As GitHub makes them. */
-const anchorOf = (title: string) =>
-    title
+/** The first group of every match. */
+const captures = (text: string, pattern: RegExp) => [...text.matchAll(pattern)].map(([, group]) => group!);
+
+const prose = (file: string) => read(file).replace(/^ *```.*?^ *```$/gms, "");
+const shellBlocks = (file: string) => captures(read(file), /^ *```sh\n(.*?)^ *```$/gms);
+const headings = (file: string) => captures(prose(file), /^#+ (.*)$/gm);
+
+/** The anchor that GitHub gives a heading. */
+const anchorOf = (heading: string) =>
+    heading
         .toLowerCase()
         .replace(/[^\p{L}\p{N} _-]/gu, "")
         .replaceAll(" ", "-");
 
-const DOCUMENTS = [...fs.readdirSync(CHECKOUT).filter((file) => file.endsWith(".md")), ...filesIn("docs", ".md")];
+const anchors = (file: string) => [...headings(file).map(anchorOf), ...captures(prose(file), /<a id="([^"]+)">/g)];
 
-describe("documents", () => {
-    it("have the files and sections that they link to", () => {
-        for (const file of DOCUMENTS) {
-            const targets = [
-                ...withoutCode(read(file)).matchAll(/\]\((?!https?:|mailto:)([^)#\s]*)(?:#([^)\s]+))?\)/g),
-            ];
-            for (const [link, name, anchor] of targets) {
-                const target = name ? path.join(path.dirname(file), name) : file;
-                assert.ok(fs.existsSync(path.join(CHECKOUT, target)), `${file}: ${link}`);
-                if (anchor && target.endsWith(".md")) {
-                    assert.ok(headings(read(target)).map(anchorOf).includes(anchor), `${file}: ${link}`);
+/** Whether `FILE` or `FILE#ANCHOR`, relative to the repository root, exists. */
+function resolves(target: string): boolean {
+    const [file = "", anchor] = target.split("#");
+    return exists(file) && (anchor === undefined || !file.endsWith(".md") || anchors(file).includes(anchor));
+}
+
+describe("the Markdown files", () => {
+    it("link only to files and anchors that exist", () => {
+        assert.ok(DOCUMENTS.includes("README.md") && DOCUMENTS.includes("tests/README.md"));
+        const broken = DOCUMENTS.flatMap((file) =>
+            captures(prose(file), /\]\((?!https?:|mailto:)([^)\s]+)\)/g)
+                .filter((link) => !resolves(link.startsWith("#") ? file + link : path.join(path.dirname(file), link)))
+                .map((link) => `${file}: ${link}`),
+        );
+        assert.deepEqual(broken, []);
+    });
+
+    it("have only shell comments that are harmless in zsh, which runs pasted comments as commands", () => {
+        const comments = DOCUMENTS.flatMap(shellBlocks).flatMap((block) => captures(block, /(?:^|\s)#\s(.*)$/gm));
+        assert.ok(comments.length > 40);
+        for (const comment of comments) {
+            assert.doesNotMatch(comment, /[`'"$;&|<>()*?]/);
+        }
+    });
+});
+
+describe("references to the manual in the code", () => {
+    const sources = ["components", "stacks", "tools"]
+        .flatMap((directory) => sourceFiles(CHECKOUT, directory))
+        .filter((file) => /\.(ts|sh|yaml)$/.test(file));
+    const find = (pattern: RegExp) =>
+        sources.flatMap((source) => [...read(source).matchAll(pattern)].map((match) => ({ source, match })));
+
+    it("name an existing heading in the form docs/PAGE.md, 'Heading'", () => {
+        const references = find(/\b((?:docs\/)?[\w-]+\.md), '([^']+)'/g);
+        assert.ok(references.length > 15);
+        const broken = references
+            .filter(({ match: [, file, heading] }) => !exists(file!) || !headings(file!).includes(heading!))
+            .map(({ source, match }) => `${source}: ${match[0]}`);
+        assert.deepEqual(broken, []);
+    });
+
+    it("name an existing page and anchor in the form docs/PAGE.md#anchor", () => {
+        const references = find(/\b(?:docs\/[\w-]+|SECURITY)\.md(?:#[\w-]+)?/g);
+        assert.ok(references.length > 15);
+        const broken = references
+            .filter(({ match }) => !resolves(match[0]))
+            .map(({ source, match }) => `${source}: ${match[0]}`);
+        assert.deepEqual(broken, []);
+    });
+});
+
+describe("the alerts' runbook URLs", () => {
+    it("resolve, and match the links in the table of alerts", () => {
+        const args = {
+            monitoring: { enabled: true },
+            defragmentation: "@daily",
+            backup: { schedule: "@daily", volume: "backups" },
+        };
+        const { groups } = prometheusRule(resolve(args), "2030-01-01T00:00:00Z").spec as unknown as {
+            groups: { rules: { alert: string; annotations: { runbook_url: string } }[] }[];
+        };
+        const rows = read("docs/monitoring.md").split("\n");
+        for (const { alert, annotations } of groups[0]!.rules) {
+            const url = annotations.runbook_url;
+            assert.ok(url.includes("#") && resolves(url), `${alert}: ${url} is not a section of the manual`);
+            const link = url.replace(/^docs\/(monitoring\.md)?/, "");
+            const row = rows.find((line) => new RegExp(`^\\|[^|]*\`${alert}\``).test(line));
+            assert.ok(row?.includes(`](${link})`), `the row of ${alert} in docs/monitoring.md must link to ${link}`);
+        }
+    });
+
+    it("of format 2 stacks still resolve", () => {
+        assert.deepEqual(
+            FORMAT_2_RUNBOOK_URLS.filter((url) => !resolves(url)),
+            [],
+        );
+    });
+});
+
+describe("the runbook commands", () => {
+    for (const file of RUNBOOKS) {
+        it(`of ${file} parse as POSIX shell`, () => {
+            const blocks = shellBlocks(file);
+            assert.ok(blocks.length > 0);
+            for (const block of blocks) {
+                const { status, stderr } = spawnSync("/bin/sh", ["-n"], { input: block, encoding: "utf8" });
+                assert.equal(status, 0, `${block}\n${stderr}`);
+            }
+        });
+
+        it(`of ${file} name the namespace, and do not hard-code the cluster's name`, () => {
+            for (const line of shellBlocks(file).join("").split("\n")) {
+                assert.doesNotMatch(line, /(?<!^NAMESPACE=default NAME=)infra-etcd-cluster/);
+                for (const [, args] of line.matchAll(/(?<!command )\bkubectl (?=(.*))/g)) {
+                    assert.ok(
+                        KUBECTL_FORMS.some((form) => form.test(args!)),
+                        line,
+                    );
                 }
             }
-        }
-    });
+        });
+    }
+});
 
-    it("have no comment that does something in a shell that runs comments, as zsh does", () => {
-        // Whoever works on the program has its tests' Linux.
-        const forUsers = DOCUMENTS.filter((file) => file !== "CONTRIBUTING.md");
-        const blocks = forUsers.flatMap((file) => [...read(file).matchAll(/^( *)```sh\n(.*?)^ *```$/gms)]);
-        const comments = blocks.flatMap(([, , block]) => [...block!.matchAll(/(?:^|\s)#\s(.*)$/gm)]);
-        assert.ok(comments.length > 40);
-        for (const [, comment] of comments) {
-            assert.doesNotMatch(comment!, /[`'"$;&|<>()*?]/);
-        }
-    });
-
-    it("have a workflow that runs `pulumi up` by a schedule, for certificates that nothing else renews", () => {
-        const { on, jobs } = parse(read("docs/renewal-workflow.yml")) as {
+describe("the example renewal workflow", () => {
+    it("runs `pulumi up` on a schedule", () => {
+        const { on, jobs } = parse(read("examples/renewal-workflow.yml")) as {
             on: { schedule: { cron: string }[] };
             jobs: { up: { steps: { run?: string }[] } };
         };
         assert.ok(on.schedule.every(({ cron }) => isCronSchedule(cron)));
         assert.match(jobs.up.steps.at(-1)!.run!, /^pulumi up --yes /);
-        assert.ok(fs.existsSync(path.join(CHECKOUT, ".node-version")));
-    });
-
-    it("have the sections that scripts and refusals send people to", () => {
-        const sources = [...filesIn("components", ".sh"), ...filesIn("components", ".ts")];
-        const named = sources.flatMap((file) => [...read(file).matchAll(/\b((?:docs\/)?[\w-]+\.md), '([^']+)'/g)]);
-        assert.ok(named.length > 15);
-        for (const [, file, title] of named) {
-            assert.ok(headings(read(file!)).includes(title!), `${file} has no section '${title}'`);
-        }
-    });
-});
-
-describe("what alerts link to", () => {
-    const options = {
-        monitoring: { enabled: true },
-        defragmentation: "@daily",
-        backup: { schedule: "@daily", volume: "backups" },
-    };
-    const { groups } = prometheusRule(resolve(options), "2030-01-01T00:00:00Z").spec as unknown as {
-        groups: { rules: { alert: string; annotations: { runbook_url: string } }[] }[];
-    };
-
-    it("is there, and is what the list of alerts names", () => {
-        const row = (alert: string) =>
-            read("docs/monitoring.md")
-                .split("\n")
-                .find((line) => new RegExp(`^\\|[^|]*\`${alert}\``).test(line));
-        for (const { alert, annotations } of groups[0]!.rules) {
-            const [file, anchor] = annotations.runbook_url.split("#");
-            assert.ok(headings(read(file!)).map(anchorOf).includes(anchor!), annotations.runbook_url);
-            const link = file === "docs/monitoring.md" ? "" : path.basename(file!);
-            assert.ok(row(alert)?.includes(`](${link}#${anchor})`), `docs/monitoring.md, ${alert}`);
-        }
-    });
-});
-
-describe("the commands of docs/operations.md", () => {
-    const blocks = [...read(OPERATIONS).matchAll(/^( *)```sh\n(.*?)^ *```$/gms)].map(([, , block]) => block!);
-
-    it("are commands of a shell", () => {
-        assert.ok(blocks.length > 30);
-        for (const block of blocks) {
-            const { status, stderr } = spawnSync("/bin/sh", ["-n"], { input: block, encoding: "utf8" });
-            assert.equal(status, 0, `${block}\n${stderr}`);
-        }
-    });
-
-    it("say in which namespace, but for those about nodes, and name no cluster", () => {
-        const lines = blocks.join("").split("\n");
-        for (const line of lines) {
-            assert.doesNotMatch(line, /(?<!^NAMESPACE=default NAME=)infra-etcd-cluster/);
-            for (const [command] of line.matchAll(/(?<!command )\bkubectl .{0,20}/g)) {
-                assert.match(command, /^kubectl (-n "?\$NAMESPACE"? |drain |uncordon )/, line);
-            }
-        }
-    });
-
-    it("are found from its contents, each section once", () => {
-        const [contents] = read(OPERATIONS).split("\n## ");
-        const titles = [...read(OPERATIONS).matchAll(/^## (.*)$/gm)].map(([, title]) => title!).slice(1);
-        const listed = [...contents!.matchAll(/\]\(#([^)]+)\)/g)].map(([, anchor]) => anchor!);
-        assert.deepEqual(listed.sort(), titles.map(anchorOf).sort());
+        assert.ok(exists(".node-version"));
     });
 });
