@@ -1,4 +1,5 @@
 #!/bin/sh
+# shellcheck disable=SC2119 # store_list's arguments are optional
 # Backup step 4 (see lib/step.sh): uploads the manifest, which makes the verified file a backup, and deletes expired backups.
 set -eu
 
