@@ -1,17 +1,17 @@
 #!/bin/sh
-# etcdctl as user root, for people: kubectl exec POD -c etcd -- /toolbox/sh /scripts/etcdctl.sh endpoint status --cluster -w table
+# Runs etcdctl as root. Usage: kubectl exec POD -c etcd -- /toolbox/sh /scripts/etcdctl.sh endpoint status --cluster -w table
 #
-# Takes what etcdctl takes, in every mode of TLS, and asks the etcd of this pod unless --endpoints names others. Standard input and the
-# exit status are etcdctl's own. The password travels in the environment of that one process, never in its arguments; a cluster whose
-# auth is off ignores it. What is given as an argument counts: --user, --password, --endpoints, or a certificate of one's own.
+# It takes etcdctl's arguments in every TLS mode, and passes on standard input and the exit status. By default it connects to this
+# pod's etcd. The password is passed in the environment, never in the arguments; a cluster with auth disabled ignores it. --user,
+# --password, --endpoints and the certificate options override the defaults.
 set -eu
 
 SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/lib/env.sh"
 
-# main ARGS...: becomes etcdctl. It refuses to be told the same by a variable and by an argument.
+# main ARGS...: executes etcdctl, which rejects an option that is set both as a variable and as an argument.
 main() {
-    # A login may take longer than the two seconds that etcdctl has for it, where CPU is scarce.
+    # With little CPU, a login can take longer than etcdctl's default of two seconds.
     if ! is_given dial-timeout "$@"; then export ETCDCTL_DIAL_TIMEOUT=10s; fi
     if is_given cacert "$@"; then unset ETCDCTL_CACERT; fi
     if is_given cert "$@"; then unset ETCDCTL_CERT; fi
@@ -37,7 +37,7 @@ is_given() {
     return 1
 }
 
-# find_password: the one of the Secret; while that is being rotated the one before, as long as only that opens etcd.
+# find_password: exports the password in the Secret, or during a rotation the previous one while etcd rejects the new one.
 find_password() {
     local previous="$SECRETS_DIR/root-password/previous"
     ETCDCTL_PASSWORD=$(cat "$PASSWORD_FILE")
@@ -45,7 +45,7 @@ find_password() {
     if [ -e "$previous" ] && is_refused; then ETCDCTL_PASSWORD=$(cat "$previous"); fi
 }
 
-# is_refused: whether etcd does not know this password. Standard input is not for this question.
+# is_refused: whether etcd rejects the password. It must not consume standard input.
 is_refused() {
     ETCDCTL_ENDPOINTS=$LOCAL_CLIENT_URL etcdctl get --limit=1 --keys-only / 2>&1 >/dev/null </dev/null | grep -q 'authentication failed'
 }

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Prints the members of the cluster as a table. Read-only; for people: kubectl exec POD -c etcd -- /toolbox/sh /scripts/members.sh
+# Prints the cluster's members as a table. Read-only. Usage: kubectl exec POD -c etcd -- /toolbox/sh /scripts/members.sh
 set -eu
 
 SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
@@ -14,43 +14,43 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/lib/membership.sh"
 . "$SCRIPTS_DIR/member/expiry.sh"
 
-# any_list: LIST from the local member, or from whichever voter answers.
-any_list() {
+# read_members: sets LIST from the local member, or from any voter that answers.
+read_members() {
     etcd_read_members "$LOCAL_CLIENT_URL" || { kube_read_statefulset && etcd_ask_others "$STS_REPLICAS"; }
 }
 
-# find_alarms: ALARMS, one line for each: the member's ID as the list has it, and the alarm. etcdctl prints the ID as a decimal number.
-# A pod is Ready and /readyz passes with alarm NOSPACE, so nothing else would show it.
+# find_alarms: sets ALARMS to one "ID ALARM" line per alarm, with the ID converted to hex. Under alarm NOSPACE a pod stays Ready
+# and /readyz passes, so the health check would not show it.
 find_alarms() {
     local id alarm
     ALARMS=$(etcd_ctl "$LOCAL_CLIENT_URL" alarm list | sed -n 's/^memberID:\([0-9]*\)  *alarm:\([A-Z]*\).*/\1 \2/p' |
         while read -r id alarm; do printf '%s %s\n' "$(text_hex "$id")" "$alarm"; done) || ALARMS=''
 }
 
-# alarm_of ID: the alarm of that member, or nothing.
+# alarm_of ID: prints that member's alarm, or nothing.
 alarm_of() {
     printf '%s\n' "$ALARMS" | awk -v id="$1" '$1 == id "" { print $2; exit }'
 }
 
-# explain_alarms: below the table, what an alarm means for all and where the way out is.
+# explain_alarms: prints what each active alarm means and where to find the remedy.
 explain_alarms() {
     case $ALARMS in *' NOSPACE'*)
-        echo "alarm NOSPACE: a database is full, and all members refuse writes. Reads and deletes go on. See docs/troubleshooting.md, 'The database is full'." ;;
+        echo "alarm NOSPACE: a database is full, and all members refuse writes. Reads and deletes still work. See docs/troubleshooting.md, 'The database is full'." ;;
     esac
     case $ALARMS in *' CORRUPT'*)
-        echo "alarm CORRUPT: members do not hold the same data. See docs/troubleshooting.md, 'Alarm CORRUPT'." ;;
+        echo "alarm CORRUPT: members have inconsistent data. See docs/troubleshooting.md, 'Alarm CORRUPT'." ;;
     esac
 }
 
-# row LINE: one member, from the list and from what its own metrics port says. An alarm comes before all else that can be said of it.
+# row LINE: prints one member, from the list and its metrics. An alarm replaces any other health value.
 row() {
     local name url health=unreachable role=- version=- size=- alarm
     name=$(membership_field 3 "$1")
     url=$(metrics_url_in "$1")
     if [ -n "$url" ] && etcd_http_get "$url/metrics" >"$STATE_DIR/metrics.$$"; then
-        figures >"$STATE_DIR/figures.$$"
+        parse_metrics >"$STATE_DIR/figures.$$"
         read -r role version size <"$STATE_DIR/figures.$$"
-        # One that catches up serves nobody yet, and nothing is wrong with it.
+        # A learner does not serve yet, which is normal.
         if [ "$role" = learner ]; then health=learner; else health=unhealthy; fi
         if etcd_http_get "$url/readyz" >/dev/null; then health=healthy; fi
     fi
@@ -59,13 +59,13 @@ row() {
     print_row "${name:-(not started)}" "$(membership_field 1 "$1")" "$role" "$version" "$size" "$health"
 }
 
-# metrics_url_in LINE: the metrics port beside its first client URL, or nothing when it has none. It never speaks TLS.
+# metrics_url_in LINE: prints the plaintext metrics URL for the member's first client URL, or nothing.
 metrics_url_in() {
     membership_field 5 "$1" | cut -d , -f 1 | sed "s/^https:/http:/; s/:$CLIENT_PORT\$/:$METRICS_PORT/"
 }
 
-# figures: role, version and size of the database, in the metrics just fetched.
-figures() {
+# parse_metrics: prints the role, version and database size from the metrics just fetched.
+parse_metrics() {
     awk '
         $1 == "etcd_server_is_leader" { leader = $2 }
         $1 == "etcd_server_is_learner" { learner = $2 }
@@ -77,15 +77,15 @@ figures() {
         }' "$STATE_DIR/metrics.$$"
 }
 
-# print_row NAME ID ROLE VERSION SIZE HEALTH: one line of the table.
+# print_row NAME ID ROLE VERSION SIZE HEALTH: prints one line of the table.
 print_row() {
     printf '%-36s %-17s %-9s %-9s %-8s %s\n' "$@"
 }
 
-# main: the table.
+# main: prints the table and any alarms.
 main() {
     local line
-    if ! any_list; then
+    if ! read_members; then
         echo "no member answers: ${CTL_ERROR:-$KUBE_ERROR}" >&2
         exit 1
     fi
@@ -95,7 +95,7 @@ main() {
     while read -r line; do row "$line"; done <"$STATE_DIR/table.$$"
     explain_alarms
     if expiry_has_passed; then
-        echo "alarm CERTIFICATE: it has ended: new connections fail, and so does a member that restarts. See docs/tls-and-secrets.md, 'Expired certificates'."
+        echo "alarm CERTIFICATE: the certificate has expired, so new connections and member restarts fail. See docs/tls-and-secrets.md, 'Expired certificates'."
     fi
     rm -f "$STATE_DIR"/*."$$"
 }

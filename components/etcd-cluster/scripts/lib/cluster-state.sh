@@ -6,10 +6,10 @@
 # Sets: CLUSTER_STATE_SEEN KUBE_ERROR STS_SEEN
 
 RECOVER_FROM=etcd-cluster/recover-from    # must match the annotation in the request ConfigMap
-CLUSTER_STATE_SEEN=no STS_SEEN=no                # which objects the last cluster_state_read_with_statefulset found
+CLUSTER_STATE_SEEN=no STS_SEEN=no         # which objects the last cluster_state_read_with_statefulset found
 
-# cluster_state_read_with_statefulset: cluster_state_read and kube_read_statefulset in one call: each call takes a tenth of a second of CPU, however little it asks for. Fails
-# when either is not there, and leaves in CLUSTER_STATE_SEEN and STS_SEEN which is.
+# cluster_state_read_with_statefulset: cluster_state_read and kube_read_statefulset in one call, because every kubectl call costs
+# 0.1 s of CPU. Fails if either object is missing; CLUSTER_STATE_SEEN and STS_SEEN say which was found.
 cluster_state_read_with_statefulset() {
     local answer
     CLUSTER_STATE_SEEN=no STS_SEEN=no
@@ -23,27 +23,25 @@ cluster_state_read_with_statefulset() {
     [ "$CLUSTER_STATE_SEEN" = yes ] && [ "$STS_SEEN" = yes ]
 }
 
-# cluster_state_await WHAT: cluster_state_read_with_statefulset, for as long as it takes; says meanwhile what waits for them.
+# cluster_state_await STATUS: retries cluster_state_read_with_statefulset until it succeeds, and reports STATUS meanwhile.
 cluster_state_await() {
     until cluster_state_read_with_statefulset; do
         log_phase waiting
-        log_status "$1; now ConfigMap $MARKER_NAME or the StatefulSet cannot be read: $KUBE_ERROR. What was deleted is made anew by pulumi up --refresh."
+        log_status "$1; ConfigMap $MARKER_NAME or the StatefulSet cannot be read: $KUBE_ERROR. If it was deleted, run pulumi up --refresh to recreate it."
         sleep 2
     done
 }
 
-# cluster_state_read: fetches marker and request in one call; cluster_state_get KEY then reads them. Fails, with KUBE_ERROR, when the marker cannot be
-# read, or the API server does not answer. Beside what pods wrote there it has `version` and `announced`, the request that a pod has
-# passed on; of the request `size-at-formation`, `etcd-minor`, the minor of etcd that is wanted, and `recover-from` and `accept-volumes` when
-# Pulumi was told to ask for that. No request
-# object, or no right to read it, is no request: it went with a change of the program that is being taken back. A pod may write into the
-# marker whatever it wants, and must not be able to ask for anything by it: its keys never pass for those of the request, and values are
-# quoted, so that none has a second line.
+# cluster_state_read: fetches both ConfigMaps for cluster_state_get. Sets KUBE_ERROR and fails if the cluster state is unreadable.
+# Besides the keys that pods wrote, it provides `version` and `announced` (the request as a pod relayed it), and from the request
+# `size-at-formation`, `etcd-minor`, `recover-from` and `accept-volumes`. A missing or forbidden request ConfigMap counts as no
+# request: that happens while an upgrade of this program is reverted. Pods can write anything to the cluster state and must not be
+# able to forge a request, so reserved keys are dropped, and values are quoted to keep them on one line.
 cluster_state_read() {
     cluster_state_fetch
 }
 
-# cluster_state_fetch [OBJECT]: does it, and fetches the StatefulSet as well if that is named.
+# cluster_state_fetch [OBJECT]: implements cluster_state_read, and also fetches the StatefulSet if OBJECT names it.
 cluster_state_fetch() {
     local template code=0
     # shellcheck disable=SC2016 # the $ signs belong to the template
@@ -52,12 +50,12 @@ cluster_state_fetch() {
         template=$template' g{{with .status.observedGeneration}}{{.}}{{end}} p{{with .status.replicas}}{{.}}{{end}}'
         template=$template' d{{with .metadata.deletionTimestamp}}{{.}}{{end}}'
         template=$template' s{{with .metadata.annotations}}{{with index . "'$STORAGE_SIZE'"}}{{.}}{{end}}{{end}}{{"\n"}}'
-        template=$template'{{else}}{{$marker := eq .metadata.name "'$MARKER_NAME'"}}'
-        template=$template'{{if $marker}}{{"version "}}{{.metadata.resourceVersion}}{{"\n"}}{{range $k, $v := .data}}'
+        template=$template'{{else}}{{$state := eq .metadata.name "'$MARKER_NAME'"}}'
+        template=$template'{{if $state}}{{"version "}}{{.metadata.resourceVersion}}{{"\n"}}{{range $k, $v := .data}}'
         template=$template'{{if not (eq $k "version" "announced" "recover-from" "accept-volumes" "size-at-formation" "etcd-minor" "statefulset")}}{{$k}} {{printf "%q" $v}}{{"\n"}}{{end}}{{end}}{{end}}'
         template=$template'{{range $k, $v := .metadata.annotations}}{{if eq $k "'$RECOVER_FROM'"}}'
-        template=$template'{{if $marker}}announced{{else}}recover-from{{end}} {{printf "%q" $v}}{{"\n"}}{{end}}'
-        template=$template'{{if not $marker}}{{if eq $k "etcd-cluster/size-at-formation"}}size-at-formation {{$v}}{{"\n"}}{{end}}'
+        template=$template'{{if $state}}announced{{else}}recover-from{{end}} {{printf "%q" $v}}{{"\n"}}{{end}}'
+        template=$template'{{if not $state}}{{if eq $k "etcd-cluster/size-at-formation"}}size-at-formation {{$v}}{{"\n"}}{{end}}'
         template=$template'{{if eq $k "etcd-cluster/etcd-minor"}}etcd-minor {{$v}}{{"\n"}}{{end}}'
         template=$template'{{if eq $k "etcd-cluster/accept-volumes"}}accept-volumes {{$v}}{{"\n"}}{{end}}{{end}}{{end}}{{end}}{{end}}'
     }
@@ -69,14 +67,14 @@ cluster_state_fetch() {
         esac
     fi
     if [ -z "$(cluster_state_get version)" ]; then
-        # Without any rights kubectl complains of both, and of the request last.
+        # Without any permissions kubectl reports both objects, and the request comes last.
         KUBE_ERROR=$(grep -m 1 -F "\"$MARKER_NAME\"" "$STATE_DIR/kube-error.$$" | cut -c 1-300)
         KUBE_ERROR=${KUBE_ERROR:-"Error from server (NotFound): configmaps \"$MARKER_NAME\" not found"}
         return 1
     fi
 }
 
-# cluster_state_get KEY: prints the value that the last cluster_state_read saw, or nothing.
+# cluster_state_get KEY: prints the value from the last cluster_state_read, or nothing.
 cluster_state_get() {
     awk -v key="$1" '$1 == key {
         sub(/^[^ ]+ /, "")
@@ -86,40 +84,40 @@ cluster_state_get() {
     }' "$STATE_DIR/cluster-state.$$"
 }
 
-# cluster_state_patch JSON: changes part of it. Pods write under a name of their own: Pulumi's Kubernetes plugin takes over what writers called
-# kubectl-... have written.
+# cluster_state_patch JSON: applies a merge patch. Pods use their own field manager, because Pulumi's Kubernetes provider takes
+# over the fields of managers named kubectl-*.
 cluster_state_patch() {
     kube patch configmap "$MARKER_NAME" --field-manager=etcd-pods --type=merge -p "$1" >/dev/null
 }
 
-# cluster_state_set KEY VALUE [VERSION]: writes one key. With VERSION it fails when anybody wrote since that version was read.
+# cluster_state_set KEY VALUE [VERSION]: writes one key. With VERSION, it fails if the ConfigMap has changed since that version.
 cluster_state_set() {
     local precondition=''
     if [ -n "${3:-}" ]; then precondition="\"metadata\":{\"resourceVersion\":\"$3\"},"; fi
     cluster_state_patch "{$precondition\"data\":{\"$1\":\"$2\"}}"
 }
 
-# cluster_state_compare_and_set DATA: writes several keys, as JSON without its braces, into the marker just read; fails when anybody wrote since.
+# cluster_state_compare_and_set DATA: writes keys (JSON without braces). Fails if the ConfigMap has changed since the last read.
 cluster_state_compare_and_set() {
     cluster_state_patch "{\"metadata\":{\"resourceVersion\":\"$(cluster_state_get version)\"},\"data\":{$1}}"
 }
 
-# cluster_state_set_if_changed KEY VALUE: a line of the marker, written only when it differs.
+# cluster_state_set_if_changed KEY VALUE: writes the key only if its value differs.
 cluster_state_set_if_changed() {
     if [ "$(cluster_state_get "$1")" != "$2" ]; then cluster_state_set "$1" "$2" || true; fi
 }
 
-# cluster_state_is_initialized: whether any pod has written into the marker just read what belongs there first; see bootstrap_init_cluster_state.
+# cluster_state_is_initialized: whether a pod has written the initial keys; see bootstrap_init_cluster_state.
 cluster_state_is_initialized() {
     [ -n "$(cluster_state_get formed)" ] || text_is_number "$(cluster_state_get initialClusterSize)"
 }
 
-# cluster_state_cluster_id: prints the ID of the cluster that the marker just read says has formed; nothing when it does not know it.
+# cluster_state_cluster_id: prints the ID of the bootstrapped cluster, or nothing if none is recorded.
 cluster_state_cluster_id() {
     cluster_state_get formed | grep -x '[0-9a-f]*' || true
 }
 
-# cluster_state_max_members: how many ordinals may hold a voter now.
+# cluster_state_max_members: prints how many ordinals may hold a voter.
 cluster_state_max_members() {
     local size initial
     size=$STS_REPLICAS

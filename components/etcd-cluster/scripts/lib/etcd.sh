@@ -1,23 +1,23 @@
 #!/bin/sh
 # shellcheck disable=SC2034 # other modules read these globals
-# How etcd is asked: the local one and the other members, with a login and without.
+# Requests to the local etcd and to other members, with and without a login.
 #
 # Sets: CLUSTER CTL_ERROR HAS_LEADER IS_LEADER IS_LEARNER LIST SERVER_ID SERVER_VERSION VOTER
 
 CTL_ERROR=''      # why the last call failed
 
-# etcd_http_get URL [SECONDS]: prints what a local or peer HTTP endpoint answers; fails on any status but 200, and after SECONDS (default 3).
+# etcd_http_get URL [SECONDS]: prints the response body. Fails on any status but 200, or after SECONDS (default 3).
 etcd_http_get() {
     timeout "${2:-3}" wget -q -O - "$1" 2>/dev/null
 }
 
-# etcd_ctl ENDPOINT ARGS...: etcdctl as root against one endpoint. The password travels in the environment of that one
-# process, never in its arguments. A cluster whose auth is still off ignores it.
+# etcd_ctl ENDPOINT ARGS...: runs etcdctl as root against one endpoint. The password is passed in the environment of that process,
+# never in its arguments. A cluster with auth disabled ignores it.
 etcd_ctl() {
     etcd_ctl_with_password "$PASSWORD_FILE" "$@"
 }
 
-# etcd_ctl_with_password FILE ENDPOINT ARGS...: the same with the root password in FILE.
+# etcd_ctl_with_password FILE ENDPOINT ARGS...: etcd_ctl with the root password in FILE.
 etcd_ctl_with_password() {
     local file="$1" endpoint="$2" code=0
     shift 2
@@ -32,15 +32,15 @@ etcd_ctl_with_password() {
     return 1
 }
 
-# etcd_ctl_error: the last line that etcdctl printed as an error, without its client library's JSON log.
+# etcd_ctl_error: prints etcdctl's last error line, skipping the JSON log of its client library.
 etcd_ctl_error() {
     local text
     text=$(grep -v '^{' "$STATE_DIR/ctl-error.$$" | tail -n 1 | cut -c 1-300)
     printf '%s' "${text:-no answer from etcd in time}"
 }
 
-# etcd_read_members ENDPOINT: sets LIST, linearizable, from one voter, and CLUSTER, the ID of the cluster that it is about. Before 3.5 the list
-# itself may be stale; a linearizable read on the same endpoint first makes it as new as that read.
+# etcd_read_members ENDPOINT: sets LIST (the linearizable member list) and CLUSTER (the cluster ID) from one voter. Before etcd
+# 3.5 the list may be stale, so a linearizable read on the same endpoint comes first.
 etcd_read_members() {
     case ${SERVER_VERSION:=$(etcd --version | awk '/^etcd Version:/ { print $3 }')}${JOIN_EXISTING:+ foreign} in
         3.4.* | *foreign) etcd_ctl "$1" get --limit=1 --keys-only / >/dev/null || return 1 ;;
@@ -50,14 +50,14 @@ etcd_read_members() {
     LIST=$(etcd_parse_members <"$STATE_DIR/list.$$" | etcd_ids_to_hex)
 }
 
-# etcd_ids_to_hex: lines of a list whose IDs are decimal, with IDs as etcd prints them.
+# etcd_ids_to_hex: converts the decimal IDs in a member list to hex, as etcd prints them.
 etcd_ids_to_hex() {
     local id rest
     while IFS=, read -r id rest; do printf '%s,%s\n' "$(text_hex "$id")" "$rest"; done
 }
 
-# etcd_parse_members: what `member list -w fields` prints of each member as one line; see membership.sh. IDs stay decimal: they are too
-# long for the numbers of awk.
+# etcd_parse_members: converts `member list -w fields` to one line per member; see membership.sh. IDs stay decimal, because they
+# are too large for awk.
 etcd_parse_members() {
     awk '
         function flush() {
@@ -73,9 +73,9 @@ etcd_parse_members() {
         END { flush() }'
 }
 
-# etcd_serves ORDINAL [OPTION]: whether that member is a voter with a quorum behind it, as it says itself; three seconds at most. One that was made by hand,
-# and is being adopted, says so at its client port alone. Under alarm CORRUPT nobody does, lest a new member copies the wrong data; but members can
-# still leave, and who counts votes for that passes --ignore-corruption. --quick waits for one second only.
+# etcd_serves ORDINAL [OPTION]: whether that member reports, within 3 s (--quick: 1 s), that it is a voter with a quorum. A member
+# that is being adopted reports this only on its client port. Under alarm CORRUPT no member serves, so that a new member cannot
+# copy bad data. Members may still leave, so callers that count votes pass --ignore-corruption.
 etcd_serves() {
     local check=readyz seconds=3
     case ${2:-} in
@@ -86,8 +86,7 @@ etcd_serves() {
         { [ -n "${ADOPT:-}" ] && etcd_http_get "$(pod_client_url "$1")/health" "$seconds" | grep -q '"health": *"true"'; }
 }
 
-# etcd_serving [OPTION] ORDINALS...: prints those of these members that serve, in order. All are asked at the same time, so that it takes three
-# seconds however many are silent.
+# etcd_serving [OPTION] ORDINALS...: prints the ordinals that serve, sorted. It asks in parallel, so it takes at most 3 s.
 etcd_serving() {
     local i option=''
     case ${1:-} in
@@ -101,40 +100,39 @@ etcd_serving() {
     } | sort -n
 }
 
-# etcd_has_quorum: whether this member can prove that a quorum is behind it: a leader that is suddenly alone calls itself one for another second or
-# two, and what is written into the marker is for good. etcd itself is asked, without a name server.
+# etcd_has_quorum: whether the local member can confirm a quorum, without DNS. An isolated leader still calls itself leader for a
+# second or two, and writes to the cluster state are permanent.
 etcd_has_quorum() {
     etcd_http_get "$LOCAL_METRICS_URL/readyz?exclude=data_corruption" >/dev/null
 }
 
-# etcd_others_have_quorum COUNT: whether any other of so many ordinals serves, and so has a quorum behind it. It says so without a login: who
-# has another password is a quorum all the same.
+# etcd_others_have_quorum COUNT: whether another ordinal below COUNT serves, which implies a quorum. It needs no login, so a
+# quorum with a different password counts too.
 etcd_others_have_quorum() {
-    # shellcheck disable=SC2046 # one word an ordinal
+    # shellcheck disable=SC2046 # one word per ordinal
     [ -n "$(etcd_serving $(pod_other_ordinals "$1"))" ]
 }
 
-# etcd_ask_others COUNT [CLUSTER_ID [OPTION]]: sets LIST, CLUSTER and VOTER (the endpoint that answered), asking the other ordinals below COUNT, and then
-# members of the foreign cluster that is to be joined, if there is one; a learner cannot answer, so whoever does is a voter and has a quorum
-# behind it. An answer is evidence only about the cluster that gave it, so with CLUSTER_ID only members of that one count. Fails, with
-# CTL_ERROR, if nobody does.
+# etcd_ask_others COUNT [CLUSTER_ID [OPTION]]: sets LIST, CLUSTER and VOTER (the endpoint that answered). Asks the other ordinals
+# below COUNT, then the JOIN_EXISTING members. Learners cannot answer, so an answer comes from a voter with a quorum. It is
+# evidence only about that cluster, so with CLUSTER_ID other clusters are skipped. Sets CTL_ERROR and fails if no member answers.
 etcd_ask_others() {
     local asked
     asked=$(pod_other_ordinals "$1")
     CTL_ERROR='there is no other member to ask'
     if [ -z "$asked${JOIN_EXISTING:-}" ]; then return 1; fi
     CTL_ERROR='no other member serves'
-    # shellcheck disable=SC2046,SC2086 # one word an ordinal, and a URL
+    # shellcheck disable=SC2046,SC2086 # one word per ordinal and per URL
     for VOTER in $(pod_client_urls $(etcd_serving ${3:-} $asked)) ${JOIN_EXISTING:-}; do
         if ! etcd_read_members "$VOTER"; then continue; fi
         if [ -z "${2:-}" ] || [ "$CLUSTER" = "$2" ]; then return 0; fi
-        CTL_ERROR="$VOTER is of another cluster, $CLUSTER"
+        CTL_ERROR="$VOTER belongs to another cluster, $CLUSTER"
     done
     return 1
 }
 
-# etcd_read_metrics [URL]: sets HAS_LEADER, IS_LEADER, IS_LEARNER (0 or 1) and SERVER_ID (hex) of the etcd whose metrics are there, which is the
-# local one if none is named. Needs no login.
+# etcd_read_metrics [URL]: sets HAS_LEADER, IS_LEADER, IS_LEARNER (0 or 1) and SERVER_ID (hex) from the metrics at URL, by default
+# the local ones. Needs no login.
 etcd_read_metrics() {
     etcd_http_get "${1:-$LOCAL_METRICS_URL}/metrics" >"$STATE_DIR/metrics.$$" || return 1
     # shellcheck disable=SC2046 # four words by construction

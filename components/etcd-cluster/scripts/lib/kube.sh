@@ -1,18 +1,17 @@
 #!/bin/sh
 # shellcheck disable=SC2034 # other modules read these globals
-# The three objects that a pod may see: its StatefulSet (get), the formation marker (get, patch), in which pods write and Pulumi
-# does not, and the recovery request (get), in which Pulumi writes and pods do not.
-# kubectl verifies the server's certificate with the pod's own CA bundle. It must get no override flag: with one it
-# forgets the in-cluster configuration, so the time-out is the shell's.
+# Calls to the Kubernetes API, and this pod's StatefulSet.
+# kubectl verifies the server with the pod's CA bundle. Any override flag makes it drop the in-cluster configuration, so the
+# timeout is applied by the shell.
 #
 # Sets: KUBE_ERROR STS_LIVE STS_PODS STS_REPLICAS STS_SETTLED STS_SIZE STS_UID
 
-STORAGE_SIZE=etcd-cluster/storage-size    # kept in step with manifests/stateful-set.ts
+STORAGE_SIZE=etcd-cluster/storage-size    # must match members/stateful-set.ts
 
 KUBE_ERROR=''                             # why the last call failed
 
-# kube ARGS...: kubectl, bounded. The last error is kept for the message of whoever gives up. It ends before its memory needs collecting, and
-# to do so all the same takes a third of its CPU time.
+# kube ARGS...: runs kubectl with a timeout, and sets KUBE_ERROR on failure. Garbage collection is off: kubectl exits before it
+# needs any, and it would take a third of the CPU time.
 kube() {
     local code=0
     GOGC=off GOMEMLIMIT=64MiB timeout 5 kubectl --namespace="$POD_NAMESPACE" "$@" 2>"$STATE_DIR/kube-error.$$" || code=$?
@@ -24,9 +23,8 @@ kube() {
     return 1
 }
 
-# kube_read_statefulset: sets STS_UID, STS_LIVE (yes|no), STS_REPLICAS, STS_PODS, STS_SETTLED (yes when the controller has
-# seen the newest spec), and STS_SIZE, which is empty but for volumes that have grown: see growth.sh. Fails, with KUBE_ERROR, when the API
-# does not answer or the answer makes no sense.
+# kube_read_statefulset: sets STS_UID, STS_LIVE (yes|no), STS_REPLICAS, STS_PODS, STS_SETTLED (yes once the controller has seen
+# the latest spec) and STS_SIZE (see pvc.sh). Sets KUBE_ERROR and fails if there is no valid response.
 kube_read_statefulset() {
     local fields
     fields='{.metadata.uid} {.spec.replicas} {.metadata.generation} g{.status.observedGeneration} p{.status.replicas} d{.metadata.deletionTimestamp}'
@@ -36,10 +34,10 @@ kube_read_statefulset() {
     kube_parse_statefulset $(cat "$STATE_DIR/statefulset.$$")
 }
 
-# kube_parse_statefulset WORDS...: sets them from such an answer.
+# kube_parse_statefulset WORDS...: sets those globals from a response.
 kube_parse_statefulset() {
     if [ $# -ne 7 ] || ! text_is_number "$2" || ! text_is_number "$3"; then
-        KUBE_ERROR="the API server's answer about StatefulSet $SET_NAME makes no sense"
+        KUBE_ERROR="the API server sent an invalid response for StatefulSet $SET_NAME"
         return 1
     fi
     STS_UID=$1 STS_REPLICAS=$2 STS_PODS=${5#p} STS_SIZE=${7#s} STS_LIVE=yes STS_SETTLED=no
@@ -48,9 +46,8 @@ kube_parse_statefulset() {
     if ! text_is_number "$STS_PODS"; then STS_PODS=0; fi
 }
 
-# kube_remember_statefulset: keeps the UID of the StatefulSet, just read, that this pod belongs to; preStop compares it, so that a pod
-# never leaves on the word of another StatefulSet of the same name. One that lives for a while beside another was orphaned, and
-# adopted by that one.
+# kube_remember_statefulset: records the UID of this pod's StatefulSet. preStop compares it, so that another StatefulSet with the
+# same name cannot make the member leave. A pod that runs for 30 s under a new UID was orphaned and then adopted.
 kube_remember_statefulset() {
     local known
     known=$(file_read "$STATE_DIR/statefulset-uid")
@@ -60,13 +57,13 @@ kube_remember_statefulset() {
         return
     fi
     if clock_elapsed "$(clock_first_seen "$STATE_DIR/adopted-by" "$STS_UID")" 30; then
-        log "StatefulSet $SET_NAME is another one ($STS_UID), and has adopted this pod"
+        log "StatefulSet $SET_NAME was recreated (UID $STS_UID) and has adopted this pod"
         file_write "$STATE_DIR/statefulset-uid" "$STS_UID"
         rm -f "$STATE_DIR/adopted-by"
     fi
 }
 
-# kube_is_conflict: whether the last write failed because somebody wrote since the marker was read: then the next look will do.
+# kube_is_conflict: whether the last write failed because the object changed after it was read, so that a retry may succeed.
 kube_is_conflict() {
     case $KUBE_ERROR in
         *'(Conflict)'*) return 0 ;;

@@ -3,14 +3,13 @@
 #
 # Sets: no globals
 
-# log TEXT...: one line with the time, to stderr (stdout belongs to results).
+# log TEXT...: writes a timestamped line to stderr (stdout is for results).
 log() {
     printf '%s %s: %s\n' "$(date -u +%Y-%m-%dT%H:%M:%SZ)" "$POD_NAME" "$*" >&2
 }
 
-# log_status TEXT...: says what this pod is doing; the readiness probe prints it into `kubectl describe pod`.
-# Logged only when it changes, so an hour's wait is one line. A hook and the duties may say something at the same time, so each writes a
-# file of its own first.
+# log_status TEXT...: records what this pod is doing; the readiness probe shows it in `kubectl describe pod`. Only changes are
+# logged. A hook and the reconcile loop may call it at the same time, so each process uses its own temporary file.
 log_status() {
     file_first_line "$STATE_DIR/status"
     if [ "$*" != "$LINE" ]; then
@@ -20,7 +19,7 @@ log_status() {
     fi
 }
 
-# log_phase waiting|starting|running: what the liveness probe may expect of etcd.
+# log_phase waiting|starting|running: tells the liveness probe what to expect of etcd.
 log_phase() {
     file_write "$STATE_DIR/phase" "$1"
 }

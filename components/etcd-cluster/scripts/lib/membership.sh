@@ -1,14 +1,14 @@
 #!/bin/sh
 # shellcheck disable=SC2034 # other modules read these globals
-# The member list: how it is compared and changed.
-# A list is the output of `etcdctl member list`, one member a line, fields parted by ", ":
+# Queries on the member list, and member removal.
+# LIST has the format of `etcdctl member list`: one member per line, with fields separated by ", ":
 #   1 ID (hex)  2 started|unstarted  3 name  4 peer URLs  5 client URLs  6 true for a learner
-# Fields are compared whole: "started" is also a part of "unstarted", and etcd-1 of etcd-10. IDs are compared as text (`id ""`):
-# to awk 25678963e534404 is a number, infinite, and busybox finds it unequal to itself.
+# Whole fields are compared, because "unstarted" contains "started" and etcd-10 contains etcd-1. IDs are compared as text (`id
+# ""`): awk reads 25678963e534404 as an infinite number, which busybox finds unequal to itself.
 #
 # Sets: CTL_ERROR LEAVER LEAVER_ID LEAVER_STATE
 
-# membership_by_url URL, membership_by_id ID, membership_by_name NAME: the line of LIST that has it, or nothing.
+# membership_by_url URL, membership_by_id ID, membership_by_name NAME: print the matching line of LIST, or nothing.
 membership_by_url() {
     printf '%s\n' "$LIST" | awk -F ', ' -v url="$1" '{ n = split($4, urls, ","); for (i = 1; i <= n; i++) if (urls[i] == url) { print; exit } }'
 }
@@ -19,23 +19,23 @@ membership_by_name() {
     printf '%s\n' "$LIST" | awk -F ', ' -v name="$1" '$3 == name { print; exit }'
 }
 
-# membership_field N LINE: the Nth field of a line of the list.
+# membership_field N LINE: prints the Nth field of a line of the list.
 membership_field() {
     printf '%s\n' "$2" | awk -F ', ' -v n="$1" '{ print $n }'
 }
 
-# membership_is_learner LINE: whether that entry is one without a vote.
+# membership_is_learner LINE: whether that member is a learner.
 membership_is_learner() {
     [ "$(membership_field 6 "$1")" = true ]
 }
 
-# membership_own_members: "ORDINAL ID" for each entry of LIST that belongs to one of our pods, highest ordinal first.
+# membership_own_members: prints "ORDINAL ID" for each member in LIST that belongs to this StatefulSet, highest ordinal first.
 membership_own_members() {
     printf '%s\n' "$LIST" | membership_to_ordinals | sort -rn
 }
 
-# membership_to_ordinals: "ORDINAL ID" for each line of standard input that carries the name of one of our pods; a member that never started
-# has no name yet, so the host of its peer URL stands in. Foreign names are left out, whatever they look like.
+# membership_to_ordinals: prints "ORDINAL ID" for each input line that names a pod of this StatefulSet, and skips foreign members.
+# An unstarted member has no name yet, so the host of its peer URL is used.
 membership_to_ordinals() {
     awk -F ', ' -v set="$SET_NAME" '
         {
@@ -47,8 +47,8 @@ membership_to_ordinals() {
         }'
 }
 
-# membership_initial_cluster: LIST as a value for --initial-cluster. etcd matches peer URLs, names only have to differ; members
-# that never started have none, so every name is taken from the URL's host and the line number.
+# membership_initial_cluster: prints LIST as a value for --initial-cluster. etcd matches peer URLs and only needs distinct names.
+# Unstarted members have no name, so names are built from the URL's host and the line number.
 membership_initial_cluster() {
     printf '%s\n' "$LIST" | awk -F ', ' -v me="$POD_NAME" -v mine="$(pod_peer_url "$ORDINAL")" '
         {
@@ -61,8 +61,8 @@ membership_initial_cluster() {
         }'
 }
 
-# membership_quorum_survives ID: whether the voters that remain without that member, as far as they serve at this moment, are a quorum of
-# the remaining voters. Learners do not vote, so removing one is always safe. All are asked at the same time.
+# membership_quorum_survives ID: whether a majority of the voters that would remain without that member serve right now. Removing
+# a learner is always safe.
 membership_quorum_survives() {
     local serving
     if membership_is_learner "$(membership_by_id "$1")"; then return 0; fi
@@ -71,13 +71,13 @@ membership_quorum_survives() {
     [ "$serving" -gt $(($(wc -l <"$STATE_DIR/voters.$$") / 2)) ]
 }
 
-# membership_voters_without ID: the lines of LIST of all voters but that one.
+# membership_voters_without ID: prints the lines of LIST for all other voters.
 membership_voters_without() {
     printf '%s\n' "$LIST" | awk -F ', ' -v id="$1" '$1 != id "" && $6 != "true"'
 }
 
-# membership_voter_serves LINE: whether that voter is started and serves. A foreign member cannot be asked; started counts. Alarm CORRUPT is
-# ignored, because it takes no vote away.
+# membership_voter_serves LINE: whether that voter is started and serves. A foreign member cannot be asked, so being started is
+# enough. Alarm CORRUPT is ignored, because it takes no vote away.
 membership_voter_serves() {
     local i
     if [ "$(membership_field 2 "$1")" != started ]; then return 1; fi
@@ -85,9 +85,9 @@ membership_voter_serves() {
     [ -z "$i" ] || etcd_serves "$i" --ignore-corruption
 }
 
-# membership_next_to_leave COUNT: sets LEAVER, LEAVER_ID and LEAVER_STATE (silent or serves) for the entry of LIST that goes next of those whose
-# ordinal is not below COUNT: first those that do not serve, since they only make the quorum larger, then the highest ordinal. Fails
-# when there is none.
+# membership_next_to_leave COUNT: picks the next member to remove among the ordinals from COUNT up, and sets LEAVER, LEAVER_ID and
+# LEAVER_STATE (silent or serves). Silent members go first, because they only raise the quorum; then the highest ordinal. Fails if
+# there is none.
 membership_next_to_leave() {
     local i id
     membership_own_members | awk -v count="$1" '$1 >= count' >"$STATE_DIR/members.$$"
@@ -101,11 +101,11 @@ membership_next_to_leave() {
     read -r LEAVER_STATE LEAVER LEAVER_ID <"$STATE_DIR/leavers.$$"
 }
 
-# membership_remove ENDPOINT ID: the only place that removes. Refuses when LIST says that the quorum would go; etcd's own
-# strict-reconfig-check asks the same of the living connections.
+# membership_remove ENDPOINT ID: the only function that removes a member. It refuses if the quorum would be lost; etcd's
+# strict-reconfig-check does the same based on live connections.
 membership_remove() {
     if ! membership_quorum_survives "$2"; then
-        CTL_ERROR="member $2 is not removed: the voters that remain and serve would be no quorum"
+        CTL_ERROR="member $2 was not removed: the remaining healthy voters would not have a quorum"
         return 1
     fi
     log "removing member $2 from $(printf '%s\n' "$LIST" | awk -F ', ' '{ printf "%s%s %s %s", sep, $3 == "" ? $4 : $3, $1, $6 == "true" ? "learner" : $2; sep = "; " }')"

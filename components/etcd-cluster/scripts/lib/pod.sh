@@ -3,13 +3,13 @@
 #
 # Sets: no globals
 
-# pod_host ORDINAL: the DNS name of that ordinal's pod, stable over restarts.
+# pod_host ORDINAL: prints the stable DNS name of that pod.
 pod_host() {
     printf '%s-%s.%s.%s.svc.%s' "$SET_NAME" "$1" "$SERVICE_NAME" "$POD_NAMESPACE" "$CLUSTER_DOMAIN"
 }
 
-# pod_peer_url ORDINAL, pod_client_url ORDINAL, pod_metrics_url ORDINAL: byte-identical everywhere, so etcd need not resolve
-# names to compare them. Health and metrics are no secret and never speak TLS.
+# pod_peer_url ORDINAL, pod_client_url ORDINAL, pod_metrics_url ORDINAL: print URLs that are byte-identical everywhere, so etcd
+# can compare them without DNS. Health and metrics are not secret and never use TLS.
 pod_peer_url() {
     printf '%s://%s:%s' "$SCHEME" "$(pod_host "$1")" "$PEER_PORT"
 }
@@ -20,18 +20,18 @@ pod_metrics_url() {
     printf 'http://%s:%s' "$(pod_host "$1")" "$METRICS_PORT"
 }
 
-# pod_client_urls ORDINALS...: prints the client URL of each, one a line.
+# pod_client_urls ORDINALS...: prints one client URL per line.
 pod_client_urls() {
     local i
     for i in "$@"; do printf '%s\n' "$(pod_client_url "$i")"; done
 }
 
-# pod_ordinals COUNT: 0 .. COUNT-1, one a line; nothing for 0.
+# pod_ordinals COUNT: prints 0 to COUNT-1, one per line.
 pod_ordinals() {
     seq 0 $(($1 - 1))
 }
 
-# pod_other_ordinals COUNT: prints the ordinals below COUNT but our own.
+# pod_other_ordinals COUNT: prints the ordinals below COUNT, except this pod's.
 pod_other_ordinals() {
     local i
     for i in $(pod_ordinals "$1"); do

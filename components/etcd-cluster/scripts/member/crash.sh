@@ -3,12 +3,12 @@
 #
 # Sets: no globals
 
-VISIBLE_CRASHES=${VISIBLE_CRASHES:-3}     # so many end the container; after that CrashLoopBackOff would delay a repair or a restore by minutes
-MAX_REPAIRS=3                            # per volume: a disk that keeps corrupting data must be replaced
+VISIBLE_CRASHES=${VISIBLE_CRASHES:-3}     # this many end the container; later, CrashLoopBackOff would delay repairs and restores
+MAX_REPAIRS=3                             # per volume: a disk that keeps corrupting data must be replaced
 VERDICT=${VERDICT:-/dev/termination-log}  # shown by `kubectl describe pod`, and read by the rollout
 
-# crash_relay_log: copies etcd's log to the container's, and keeps the first lines that say why it died: fatal entries in each of its log
-# formats, Go's panics, and a frame of bbolt in the goroutine that panicked. All are anchored, so that no key or value can pass for one.
+# crash_relay_log: copies etcd's log to the container log, and keeps the first lines that explain a crash: fatal entries in each
+# log format, Go panics, and a bbolt frame in the panicking goroutine. The patterns are anchored, so no key or value can match.
 crash_relay_log() {
     awk -v kept="$STATE_DIR/fatal" '
         { print; fflush() }
@@ -19,7 +19,7 @@ crash_relay_log() {
         }' >&2
 }
 
-# crash_is_failure STATUS: whether etcd failed. With 0 it was removed from the cluster, and with 143 a duty stopped it.
+# crash_is_failure STATUS: whether etcd failed. 0 means that the member was removed, 143 that the reconcile loop stopped it.
 crash_is_failure() {
     case $1 in
         '' | 0 | 143) return 1 ;;
@@ -54,18 +54,18 @@ crash_message() {
         memory) text="etcd was killed (exit $2), probably out of memory: the limit is ${MEMORY_LIMIT_MIB:-?}Mi. The data is safe. Raise resources.limits.memory and run pulumi up" ;;
         disk) text="the volume is full or cannot be written$error. The data is safe. If it is full, raise storageSize and run pulumi up" ;;
         flag) text="etcd rejects a flag$error. The data is safe. Correct etcdFlags and run pulumi up" ;;
-        version) text="this etcd version does not fit the data or the other members$error. The data is safe. Set version back and run pulumi up" ;;
-        inconsistent) text="etcd found data inconsistency with peers: one member holds other data than the rest. Nothing was changed. Find it as in docs/troubleshooting.md, 'Alarm CORRUPT'" ;;
+        version) text="this etcd version is incompatible with the data or the other members$error. The data is safe. Revert version and run pulumi up" ;;
+        inconsistent) text="etcd found data inconsistency with peers: one member differs from the rest. Nothing was changed. To find it, follow docs/troubleshooting.md, 'Alarm CORRUPT'" ;;
         corrupt) text="the WAL or database on this volume is corrupt$error. $(crash_repair_outlook)" ;;
         *) text="etcd exited with status $2$error. Nothing was changed. Read kubectl logs $POD_NAME -c etcd" ;;
     esac
     printf '%s' "CRASHED: $text. See docs/troubleshooting.md, 'etcd keeps crashing'."
 }
 
-# crash_repair_outlook: prints what will become of corrupt data.
+# crash_repair_outlook: prints what will happen to corrupt data.
 crash_repair_outlook() {
     if [ "$(crash_repair_count)" -lt "$MAX_REPAIRS" ]; then
-        printf 'Once the other members have a quorum, which takes a cluster of three, corrupt ones are rebuilt one at a time; until then its data is left alone'
+        printf 'Corrupt members are rebuilt one at a time once the others have a quorum, which needs at least three members; until then the data is left alone'
     else
         printf 'It was rebuilt %s times already, so the disk is suspect: delete PVC datadir-%s and the pod' "$MAX_REPAIRS" "$POD_NAME"
     fi
@@ -77,12 +77,12 @@ crash_repair_count() {
     if text_is_number "$LINE"; then echo "$LINE"; else echo 0; fi
 }
 
-# crash_report STATUS SECONDS: etcd has failed after that long. Ends the container for the first few crashes, so that the kubelet counts
-# them. Like the kubelet, it starts counting again after ten good minutes.
+# crash_report STATUS SECONDS: reports that etcd failed after SECONDS. The first few crashes end the container, so that the
+# kubelet counts them. Like the kubelet, it resets the count after ten minutes without a crash.
 crash_report() {
     local cause count=0 previous='' earlier
     cause=$(crash_cause "$1")
-    # A join that lost a race against another is retried, and is no fault.
+    # A join that lost a race against another join is retried, and is not a crash.
     if [ "$cause" = unknown ] && [ ! -d "$DATA_DIR/member/wal" ]; then return 0; fi
     # shellcheck disable=SC2034 # the cause before the previous one drops out
     if [ "$2" -lt 600 ] && [ -e "$STATE_DIR/crashes" ]; then read -r count previous earlier <"$STATE_DIR/crashes"; fi
@@ -93,8 +93,8 @@ crash_report() {
     exit "$1"
 }
 
-# crash_claim_repair: succeeds when the data here is to be quarantined as corrupt: etcd said so at two crashes in a row, a quorum serves without
-# it, and no other member is being repaired. A learner's crashes are for data_join_failed.
+# crash_claim_repair: succeeds if this data is to be quarantined as corrupt: two crashes in a row reported corruption, a quorum
+# serves without it, and no other member is being repaired. data_join_failed handles a learner's crashes.
 crash_claim_repair() {
     local count causes last
     if ! crash_is_failure "$(file_read "$STATE_DIR/exited")" || [ ! -e "$STATE_DIR/crashes" ] || [ -e "$DATA_ROOT/joining" ] || [ -e "$DATA_ROOT/recovering" ]; then return 1; fi
@@ -102,7 +102,7 @@ crash_claim_repair() {
     if [ "$causes" != 'corrupt corrupt' ] || [ "$(crash_repair_count)" -ge "$MAX_REPAIRS" ] || ! disk_ask_cluster; then return 1; fi
     last=$(cluster_state_get repair)
     if text_is_number "$last" && [ "$last" != "$ORDINAL" ] && [ "$last" -lt "$STS_REPLICAS" ] && ! etcd_serves "$last"; then
-        log "the repair of $POD_NAME waits until $SET_NAME-$last, which is being repaired, serves"
+        log "the repair of $POD_NAME is waiting for the repair of $SET_NAME-$last to finish"
         return 1
     fi
     cluster_state_set repair "$ORDINAL" "$(cluster_state_get version)" && file_write_durable "$DATA_ROOT/repairs" $(($(crash_repair_count) + 1)) || return 1
@@ -110,7 +110,7 @@ crash_claim_repair() {
     log "the data of $POD_NAME is corrupt and the others have a quorum: quarantining it to rejoin as a learner"
 }
 
-# crash_release_repair: a duty of a voter, with a marker just read: its own repair is over.
+# crash_release_repair: lets the next repair start. A voter's reconcile loop calls it after reading the cluster state.
 crash_release_repair() {
     if [ "$(cluster_state_get repair)" = "$ORDINAL" ]; then cluster_state_set repair '' || true; fi
 }

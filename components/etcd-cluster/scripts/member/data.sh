@@ -1,23 +1,25 @@
 #!/bin/sh
-# The data on this pod's disk: whether there is any, whether it still counts, and what becomes of it when it does not. Silence, a name, a URL or a line of the marker never makes data void. It takes a quorum that answers at that moment: of the same
-# cluster, whose list lacks its ID; of a life that this disk was not part of (life.sh); or, where the disk went back in time (epoch.sh) or
-# its recovery was refused (recovery.sh), of those that kept what it may have forgotten. Or a join that never came to a vote,
-# or data that etcd found corrupt (crash.sh).
+# Decides whether the data on this volume is obsolete, and quarantines it. Silence, a name, a URL or the cluster state alone never
+# makes data obsolete. That takes a quorum that answers right now, and one of these:
+#   - the quorum belongs to the same cluster, and its member list lacks this member ID
+#   - it belongs to a recovery generation that this volume was not part of (recovery/generation.sh)
+#   - this volume was rolled back (recovery/epoch.sh), or its recovery was refused (recovery/recovery.sh)
+#   - the join failed before the member became a voter, or etcd found the data corrupt (crash.sh)
 #
 # Sets: no globals
 
-# data_is_obsolete: whether the data counts no more.
+# data_is_obsolete: whether the data must be quarantined.
 data_is_obsolete() {
     data_member_was_removed || data_join_failed || [ -e "$STATE_DIR/superseded" ] || crash_claim_repair
 }
 
-# data_mark_superseded WHY: a quorum that has just answered goes on without the data here.
+# data_mark_superseded REASON: records that a quorum, which has just answered, continues without this data.
 data_mark_superseded() {
     log "$1"
     file_write "$STATE_DIR/superseded" yes
 }
 
-# data_member_was_removed: whether etcd has just ended by itself and the other members' linearizable list lacks the ID of this data.
+# data_member_was_removed: whether etcd has just exited and the other members' linearizable list lacks this member ID.
 data_member_was_removed() {
     local id
     id=$(file_read "$DATA_ROOT/member-id")
@@ -25,14 +27,14 @@ data_member_was_removed() {
     cluster_state_read_with_statefulset && data_member_is_unlisted "$id"
 }
 
-# data_member_is_unlisted ID: whether a quorum of the cluster that the data here is of answers now, and has no such member. Needs marker and StatefulSet, as
-# last read.
+# data_member_is_unlisted ID: whether a quorum of this data's cluster answers and has no such member. Read the cluster state and
+# the StatefulSet first.
 data_member_is_unlisted() {
     etcd_ask_others "$(cluster_state_max_members)" "$(disk_cluster_id)" && [ -n "$LIST" ] && [ -z "$(membership_by_id "$1")" ]
 }
 
-# data_join_failed: whether etcd crashed three times as a learner that, says the list, was never promoted. It has never voted, so
-# its data may go and the join starts over (etcd has open bugs that panic a fresh learner).
+# data_join_failed: whether etcd crashed three times and the list still shows it as a learner. A learner has never voted, so its
+# data can go and the join can start over (etcd has open bugs that make a new learner panic).
 data_join_failed() {
     local failures
     failures=$(file_read "$DATA_ROOT/joining")
@@ -41,16 +43,16 @@ data_join_failed() {
     membership_is_learner "$(membership_by_id "$(file_read "$DATA_ROOT/member-id")")"
 }
 
-# data_quarantine: keeps the newest copy of data that counts no more, unless the volume is too small for it. What a learner had the others have as
-# well, and that of before may be the only copy of something. The notes by which that was found out go last, so that a run that is killed here is
-# taken up again.
+# data_quarantine: moves obsolete data to `set-aside`, or deletes it if space is short. A learner's data never replaces an earlier
+# copy: the voters have it too, while the earlier copy may be unique. The state files that led here are removed last, so that an
+# interrupted run is repeated.
 data_quarantine() {
     local used free
     if [ -e "$DATA_ROOT/joining" ] && [ -d "$DATA_ROOT/set-aside" ]; then
-        log "deleting what member $(file_read "$DATA_ROOT/member-id") had got as a learner"
+        log "deleting the data that member $(file_read "$DATA_ROOT/member-id") received as a learner"
         rm -rf "$DATA_DIR"
     else
-        log "setting aside the data of member $(file_read "$DATA_ROOT/member-id")"
+        log "quarantining the data of member $(file_read "$DATA_ROOT/member-id")"
         rm -rf "$DATA_ROOT/set-aside"
         used=$(du -sk "$DATA_DIR" | cut -f 1)
         free=$(df -Pk "$DATA_ROOT" | awk 'NR == 2 { print $4 }')
@@ -60,14 +62,14 @@ data_quarantine() {
     rm -f "$DATA_ROOT/life" "$DATA_ROOT/unnoted" "$STATE_DIR/exited" "$STATE_DIR/fenced" "$STATE_DIR/superseded"
 }
 
-# data_prune_quarantine: the set-aside copy of removed data goes as soon as the volume fills up.
+# data_prune_quarantine: deletes the quarantined data when the volume fills up.
 data_prune_quarantine() {
     local used
     if [ ! -e "$DATA_ROOT/set-aside" ]; then return 0; fi
     clock_every 60 prune-quarantine || return 0
     used=$(df -P "$DATA_ROOT" | awk 'NR == 2 { sub(/%/, "", $5); print $5 }')
     if text_is_number "$used" && [ "$used" -ge 70 ]; then
-        log "the volume is $used% full: deleting the set-aside copy of old data"
+        log "the volume is $used% full: deleting the quarantined data in set-aside"
         rm -rf "$DATA_ROOT/set-aside"
     fi
 }

@@ -3,8 +3,8 @@
 #
 # Sets: no globals
 
-# disk_has_wal: whether etcd has ever started on this disk. This, not the folder, is what etcd itself means by "initialised". Waits while
-# that cannot be told.
+# disk_has_wal: whether etcd has ever started on this volume. etcd also goes by the WAL, not by the directory. Waits while the
+# volume is unreadable.
 disk_has_wal() {
     local wal
     volume_await_readable
@@ -14,35 +14,35 @@ disk_has_wal() {
     return 1
 }
 
-# disk_expected_identity: what this cluster's data must carry.
+# disk_expected_identity: prints the identity that this cluster's data must have.
 disk_expected_identity() {
     printf '%s' "$INITIAL_CLUSTER_TOKEN" | sha256sum | cut -c 1-64
 }
 
-# disk_record_owner: the data on the volume is this cluster's and this pod's.
+# disk_record_owner: records that the data belongs to this cluster and this ordinal.
 disk_record_owner() {
     file_write "$DATA_ROOT/identity" "$(disk_expected_identity)" && file_write "$DATA_ROOT/ordinal" "$ORDINAL"
 }
 
-# disk_record_member ID: from now on this disk is that member's, of this cluster. Without a WAL nothing in the data folder ever counted.
+# disk_record_member ID: assigns this volume to that member. The data directory has no WAL at this point, so it can be deleted.
 disk_record_member() {
     rm -rf "$DATA_DIR"
     rm -f "$DATA_ROOT/cluster-id"
     disk_record_owner && file_write_durable "$DATA_ROOT/member-id" "$1"
 }
 
-# disk_record_member_id: the ID that the data really carries; taken from etcd itself, so data from elsewhere has one too.
+# disk_record_member_id: records the member ID that etcd reports, so that adopted data has one too.
 disk_record_member_id() {
     file_first_line "$DATA_ROOT/member-id"
     if [ "$LINE" != "$SERVER_ID" ]; then file_write_durable "$DATA_ROOT/member-id" "$SERVER_ID"; fi
 }
 
-# disk_forget_member: the notes about the member whose data is here no more.
+# disk_forget_member: removes the state files of a member whose data is gone.
 disk_forget_member() {
     rm -f "$DATA_ROOT/member-id" "$DATA_ROOT/cluster-id" "$DATA_ROOT/epoch" "$DATA_ROOT/held" "$DATA_ROOT/newer-life" "$DATA_ROOT/joining" "$DATA_ROOT/recovering" "$DATA_ROOT/forced"
 }
 
-# disk_nonce: prints the random number that tells this disk from any other, made when first asked.
+# disk_nonce: prints the random value that identifies this volume, and creates it on first use.
 disk_nonce() {
     if [ ! -s "$DATA_ROOT/formation-nonce" ]; then
         file_write_durable "$DATA_ROOT/formation-nonce" "$(head -c 16 /dev/urandom | sha256sum | cut -c 1-32)"
@@ -50,30 +50,29 @@ disk_nonce() {
     cat "$DATA_ROOT/formation-nonce"
 }
 
-# disk_generation: prints the request that the life on this disk came of, or nothing.
+# disk_generation: prints the recovery request that started this volume's generation, or nothing.
 disk_generation() {
     file_read "$DATA_ROOT/life"
 }
 
-# disk_cluster_id: prints the ID of the cluster that the data here is of; where that was never noted, the one of the marker just read.
+# disk_cluster_id: prints the ID of the data's cluster. If the volume does not record one, the cluster state's ID is used.
 disk_cluster_id() {
     local id
     id=$(file_read "$DATA_ROOT/cluster-id")
     printf '%s' "${id:-$(cluster_state_cluster_id)}"
 }
 
-# disk_recovery_started: whether a recovery has just begun here.
+# disk_recovery_started: whether a recovery or restore is in progress on this volume.
 disk_recovery_started() {
     [ -e "$DATA_ROOT/recovering" ] || [ -e "$DATA_ROOT/restoring" ]
 }
 
-# disk_ask_cluster: etcd_ask_others of all ordinals that may hold a voter of the cluster that the data here is of, as marker and StatefulSet, which
-# are read for it, know them.
+# disk_ask_cluster: reads the cluster state and the StatefulSet, then calls etcd_ask_others for the data's cluster.
 disk_ask_cluster() {
     cluster_state_read_with_statefulset && etcd_ask_others "$(cluster_state_max_members)" "$(disk_cluster_id)"
 }
 
-# disk_record_cluster_id: the ID of the cluster that the data here is of, taken from etcd itself.
+# disk_record_cluster_id: records the cluster ID that etcd reports.
 disk_record_cluster_id() {
     local id
     id=$(disk_query_cluster_id)
@@ -81,7 +80,8 @@ disk_record_cluster_id() {
     file_write_durable "$DATA_ROOT/cluster-id" "$id"
 }
 
-# disk_query_cluster_id: as etcd's peers tell it each other, without a login. With TLS they tell nobody else; there it is asked as root.
+# disk_query_cluster_id: prints the local etcd's cluster ID. The peer port reports it without a login; with TLS that port is open
+# only to peers, so it logs in as root.
 disk_query_cluster_id() {
     local decimal
     if [ -n "$TLS_DIR" ]; then

@@ -1,11 +1,11 @@
 #!/bin/sh
-# Whether certificates are the cause, which etcd tells its log alone: members that refuse each other look like a lost quorum, and one whose
-# certificate has ended is Ready as long as its connections last.
+# Detects certificate problems, which etcd reports only in its log. Members that reject each other look like a lost quorum, and a
+# member with an expired certificate stays Ready as long as its connections last.
 #
 # Sets: no globals
 
-# expiry_has_passed: whether the certificate of this pod, as the kubelet has it here now, is over. The first two times in it are its begin and its
-# end; from 2050 on the year has four digits.
+# expiry_has_passed: whether the mounted certificate has expired. Its first two timestamps are notBefore and notAfter; from 2050
+# on, the year has four digits.
 expiry_has_passed() {
     local end
     if [ -z "$TLS_DIR" ]; then return 1; fi
@@ -14,8 +14,8 @@ expiry_has_passed() {
     text_is_number "${end%Z}" && [ "$(date -u +%Y%m%d%H%M%S)" -gt "${end%Z}" ]
 }
 
-# expiry_tls_error COUNT: prints why this pod refuses the certificate of one of so many members, itself included, or nothing. All are asked at the same
-# time, without a login, for there may be no quorum.
+# expiry_tls_error COUNT: prints why this pod rejects the certificate of an ordinal below COUNT, including its own, or nothing. It
+# asks in parallel and without a login, because there may be no quorum.
 expiry_tls_error() {
     local i
     if [ -z "$TLS_DIR" ]; then return 0; fi
@@ -24,8 +24,8 @@ expiry_tls_error() {
     sort "$STATE_DIR/refusals.$$" | head -n 1
 }
 
-# expiry_tls_error_of ORDINAL: the same of one member, at its peer port: to clients nobody speaks who has never had a leader. What changes from look to look,
-# such as the time, is left out.
+# expiry_tls_error_of ORDINAL: the same for one member. It uses the peer port, because a member that never had a leader does not
+# answer clients. Parts that vary, such as the time, are cut off.
 expiry_tls_error_of() {
     timeout 4 etcdctl --endpoints="$(pod_peer_url "$1")" --dial-timeout=2s --command-timeout=2s member list 2>&1 |
         grep -om 1 'x509: [^"\\:]*' || true

@@ -3,13 +3,13 @@
 #
 # Sets: no globals
 
-# plan_write STATE LIST [TOKEN]: how etcd is to be started: new, existing or restart, and the values for --initial-cluster and, where etcd is to
-# make IDs of it, --initial-cluster-token.
+# plan_write STATE LIST [TOKEN]: records how to start etcd (new, existing or restart), with the values for --initial-cluster and,
+# if etcd derives IDs from it, --initial-cluster-token.
 plan_write() {
     printf '%s\n%s\n%s\n' "$1" "$2" "${3:-$INITIAL_CLUSTER_TOKEN}" >"$STATE_DIR/plan"
 }
 
-# plan_exists: whether it is decided how etcd starts.
+# plan_exists: whether a plan was written.
 plan_exists() {
     [ -s "$STATE_DIR/plan" ]
 }

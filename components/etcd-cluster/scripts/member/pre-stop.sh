@@ -1,11 +1,10 @@
 #!/bin/sh
-# Runs before TERM whenever the pod is stopped: for a restart it hands leadership over, for a scale-down it also takes
-# the member out of the cluster. Which of the two is decided by the StatefulSet's spec.replicas, asked of the API server;
-# any doubt that lasts means restart.
+# The preStop hook. On a restart it transfers leadership; on a scale-down it also removes the member. The StatefulSet's
+# spec.replicas, read from the API server, decides which applies. If that stays unclear, the stop is a restart.
 #
-# A pod that is deleted dies at the end of its grace period, whatever it wants. So those that leave do not wait for each other: who
-# does not serve goes first, then the highest ordinal, and whose turn does not come by itself is taken out by the others. All of it
-# ends LIMIT seconds after its begin, however silent others are, so that etcd has 30 of the 180 of the grace period.
+# A deleted pod is killed when its grace period ends, so departing members cannot wait long for each other. Silent members go
+# first, then the highest ordinal, and a member that misses its turn is removed by the others. The hook ends after LIMIT seconds
+# at the latest, which leaves etcd 30 s of the 180 s grace period.
 set -eu
 
 SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
@@ -18,38 +17,38 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/lib/kube.sh"
 . "$SCRIPTS_DIR/lib/etcd.sh"
 . "$SCRIPTS_DIR/lib/membership.sh"
-# What a hook prints is shown nowhere; the container's own log is.
+# Kubernetes does not show a hook's output, so it goes to the container log.
 CONSOLE=${CONSOLE:-/proc/1/fd/2}
 if (: >>"$CONSOLE") 2>/dev/null; then exec 2>>"$CONSOLE"; fi
 
-LIMIT=${LIMIT:-145}       # all of it
-TURN=${TURN:-20}          # how long others that leave get to do so by themselves, from the begin
-DOUBT=${DOUBT:-60}        # how long an API server that does not answer is asked, while the leader, which it may answer, takes this member out
+LIMIT=${LIMIT:-145}       # seconds for the whole hook
+TURN=${TURN:-20}          # seconds in which other departing members may remove themselves
+DOUBT=${DOUBT:-60}        # seconds to retry the API server; meanwhile the leader may reach it and remove this member
 BEGIN=$(clock_now)
 
-# has_time_left: whether there is time for another step; its last call may take as long as that.
+# has_time_left: whether there is time for another step, whose last call may take 15 s.
 has_time_left() {
     ! clock_elapsed "$BEGIN" $((LIMIT - 15))
 }
 
-# is_surplus: whether the StatefulSet just read wants fewer members than that this one could be one of them.
+# is_surplus: whether the StatefulSet was scaled down below this ordinal.
 is_surplus() {
     [ "$STS_LIVE" = yes ] && [ "$STS_REPLICAS" -gt 0 ] && [ "$ORDINAL" -ge "$STS_REPLICAS" ]
 }
 
-# is_ours: whether the StatefulSet just read is the one that this pod belongs to.
+# is_ours: whether the StatefulSet just read is the one that owns this pod.
 is_ours() {
     [ "$STS_UID" = "$(file_read "$STATE_DIR/statefulset-uid")" ]
 }
 
-# should_leave: whether this pod is to leave for good. Where that cannot be told for the moment it is asked again for a while: who stops as a
-# voter that nobody wants may take the quorum with it.
+# should_leave: whether this member must leave the cluster. It retries for a while if that is unclear, because a surplus voter
+# that just stops may cost the cluster its quorum.
 should_leave() {
     local why
     while :; do
         if ! kube_read_statefulset; then
             why=$KUBE_ERROR
-            # It went before its pods.
+            # The StatefulSet was deleted before its pods.
             case $why in
                 *'(NotFound)'*) break ;;
             esac
@@ -59,7 +58,7 @@ should_leave() {
         elif is_ours; then
             return 0
         else
-            why='the StatefulSet is not the one that this pod was started by'
+            why='the StatefulSet is not the one that started this pod'
         fi
         if clock_elapsed "$BEGIN" "$DOUBT" || is_removed; then break; fi
         sleep 1
@@ -68,27 +67,27 @@ should_leave() {
     return 1
 }
 
-# is_removed: whether the others' list no longer has this member.
+# is_removed: whether the other members' list lacks this member.
 is_removed() {
     local id
     id=$(file_read "$DATA_ROOT/member-id")
     ask_cluster && [ -z "$(membership_by_id "${id:-none}")" ]
 }
 
-# ask_cluster: etcd_ask_others of all that may serve, and are of the cluster that the data here is of.
+# ask_cluster: calls etcd_ask_others for all ordinals that may serve, and accepts only this data's cluster.
 ask_cluster() {
     etcd_ask_others "$(max_pods)" "$(file_read "$DATA_ROOT/cluster-id")" --ignore-corruption
 }
 
-# max_pods: how many ordinals may serve, as far as it is known.
+# max_pods: prints how many ordinals may serve, as far as is known.
 max_pods() {
-    local most=$((ORDINAL + 1))
-    if [ "${STS_PODS:-0}" -gt "$most" ]; then most=$STS_PODS; fi
-    if [ "${STS_REPLICAS:-0}" -gt "$most" ]; then most=$STS_REPLICAS; fi
-    echo "$most"
+    local count=$((ORDINAL + 1))
+    if [ "${STS_PODS:-0}" -gt "$count" ]; then count=$STS_PODS; fi
+    if [ "${STS_REPLICAS:-0}" -gt "$count" ]; then count=$STS_REPLICAS; fi
+    echo "$count"
 }
 
-# transfer_leadership: if this member leads, another started voter that is ready takes over before the clients are cut off.
+# transfer_leadership: if this member is the leader, moves leadership to a serving voter before clients are disconnected.
 transfer_leadership() {
     local began line id i serving
     began=$(clock_now)
@@ -96,7 +95,7 @@ transfer_leadership() {
     etcd_read_members "$LOCAL_CLIENT_URL" || return 0
     # Lowest ordinal first: it is the last one to be scaled away.
     membership_own_members | sort -n >"$STATE_DIR/members.$$"
-    # shellcheck disable=SC2046 # one word an ordinal
+    # shellcheck disable=SC2046 # one word per ordinal
     serving=" $(etcd_serving --ignore-corruption $(cut -d ' ' -f 1 "$STATE_DIR/members.$$") | tr '\n' ' ')"
     while read -r i id && ! clock_elapsed "$began" 20; do
         line=$(membership_by_id "$id")
@@ -106,22 +105,22 @@ transfer_leadership() {
             *) continue ;;
         esac
         if etcd_ctl "$LOCAL_CLIENT_URL" move-leader "$id" >/dev/null; then
-            log "handed leadership to $SET_NAME-$i"
+            log "transferred leadership to $SET_NAME-$i"
             return 0
         fi
-        log "leadership not handed to $SET_NAME-$i: $CTL_ERROR"
+        log "cannot transfer leadership to $SET_NAME-$i: $CTL_ERROR"
     done <"$STATE_DIR/members.$$"
 }
 
-# leave: step by step, until this pod's member is out of the list, wanted again, or the time is over. The list decides whether a
-# removal worked, for one that timed out may be committed.
+# leave: loops until this member is removed, the ordinal is desired again, or time runs out. The member list decides whether a
+# removal worked, because a call that timed out may still have been committed.
 leave() {
     local id mine
     id=$(file_read "$DATA_ROOT/member-id")
     while has_time_left; do
         if ! ask_cluster; then
-            log_status "leaving the cluster, but not yet: $CTL_ERROR"
-            # Out of the list etcd ends, and may be the only one that could have told.
+            log_status "cannot leave the cluster yet: $CTL_ERROR"
+            # etcd exits once it is removed, and there may be no other member left to confirm the removal.
             if [ "$(file_read "$STATE_DIR/phase")" = waiting ]; then return 0; fi
         else
             mine=$(membership_by_id "${id:-none}")
@@ -129,7 +128,7 @@ leave() {
                 log 'left the cluster'
                 return 0
             fi
-            # Asked as late as can be: what is out cannot be taken back. That its StatefulSet was made anew meanwhile is no reason to stay.
+            # Checked as late as possible, because a removal is irreversible. A recreated StatefulSet is no reason to stay.
             if kube_read_statefulset && ! is_surplus; then
                 cancel_leaving
                 return 0
@@ -141,29 +140,29 @@ leave() {
     log 'not removed in time; another member will remove it'
 }
 
-# remove_next ID: one step: removes from LIST whose turn it is, for ID is this pod's own member.
+# remove_next ID: removes the member whose turn it is. ID is this pod's own member.
 remove_next() {
     membership_next_to_leave "$STS_REPLICAS" || return 0
     if [ "$LEAVER_ID" = "$1" ]; then
         transfer_leadership
-        # Another list, since leadership was handed over.
+        # Reread the list after the leadership transfer.
         etcd_read_members "$VOTER" || return 0
     elif [ "$LEAVER_STATE" = serves ] && ! clock_elapsed "$BEGIN" "$TURN"; then
         return 0
     fi
     if ! membership_remove "$VOTER" "$LEAVER_ID"; then
-        log_status "leaving the cluster, but not yet: $CTL_ERROR. Bring back the members that stay and do not serve, or scale up again."
+        log_status "cannot leave the cluster yet: $CTL_ERROR. Bring back the remaining members that are down, or scale up again."
     fi
 }
 
-# cancel_leaving: the StatefulSet wants this ordinal again, before its member was removed.
+# cancel_leaving: the ordinal is desired again, and its member has not been removed yet.
 cancel_leaving() {
     rm -f "$STATE_DIR/leaving"
     log "not leaving after all: the StatefulSet asks for $STS_REPLICAS replicas; stopping as a restart"
     transfer_leadership
 }
 
-# stop_member: first the flag, so that nothing adds the member again once it is out.
+# stop_member: restarts or leaves. The `leaving` flag is written first, so that nothing adds the member again after its removal.
 stop_member() {
     if ! should_leave; then
         transfer_leadership
@@ -174,13 +173,13 @@ stop_member() {
     leave
 }
 
-# kill_at_deadline PID: ends that process when the time is over.
+# kill_at_deadline PID: stops that process after LIMIT seconds.
 kill_at_deadline() {
     until clock_elapsed "$BEGIN" "$LIMIT"; do sleep 1; done
     kill "$1"
 }
 
-# main: all of it, in time. Whoever runs the hook waits until nobody holds its output any more.
+# main: runs stop_member with a deadline. Output is redirected, because the hook's caller waits until every process closes it.
 main() {
     local worker watcher result=0
     stop_member >/dev/null &
@@ -188,7 +187,7 @@ main() {
     kill_at_deadline "$worker" >/dev/null 2>&1 &
     watcher=$!
     wait "$worker" || result=$?
-    if [ "$result" != 0 ]; then log "the hook ended with status $result; etcd is stopped"; fi
+    if [ "$result" != 0 ]; then log "the preStop hook exited with status $result; stopping etcd"; fi
     kill "$watcher" 2>/dev/null || true
 }
 

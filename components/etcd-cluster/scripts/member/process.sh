@@ -1,34 +1,30 @@
 #!/bin/sh
 # shellcheck disable=SC2034 # other modules read these globals
-# Process 1 and its children: how TERM reaches all of them at every point, and how process 1 waits. Sourced by start.sh before
-# anything else, never run.
+# Signal handling and waiting for process 1. start.sh sources this module first.
 #
-# Process 1 only waits. Beside it run one child, CHILD (the decision how to start, then etcd, then the pause before it is started
-# again), and next to etcd the RECONCILER and the relay of its log. The kubelet tells process 1 and nobody else:
+# Process 1 only waits. It has one CHILD at a time (the start decision, then etcd, then the pause before a restart). The
+# RECONCILER and the log relay run beside etcd. The kubelet signals only process 1:
 #
-#   when                         who        signal   to whom                what for
-#   preStop is over              kubelet    TERM     process 1              process_on_term: from now on TERMINATING is yes
-#   then, ten times a second     terminate  TERM     the duties, the child  until both are gone
-#                                                    - duties, a decision, a pause end at once: they change nothing any more
-#                                                    - etcd hands its leadership over, and ends
-#   TERM came while the child    process_run_child  TERM     the child              process_on_term could not know it yet
-#   was being started
-#   etcd has ended, whyever      launch     TERM     the duties             they are about this etcd
-#   etcd must be started anew    a duty     TERM     etcd                   a recovery; process 1 then decides again
-#   180 s after preStop began    kubelet    KILL     everything             what has not ended by then; 60 s if liveness ends it
+#   when                        sender             signal  receiver           effect
+#   preStop has finished        kubelet            TERM    process 1          process_on_term sets TERMINATING
+#   then, ten times a second    process_terminate  TERM    RECONCILER, CHILD  scripts exit at once and change nothing more;
+#                                                                             etcd transfers leadership and exits
+#   TERM arrived during a fork  process_run_child  TERM    CHILD              reaches a child that process_on_term missed
+#   etcd has exited             launch_etcd        TERM    RECONCILER         the loop belongs to that etcd process
+#   a recovery needs a restart  RECONCILER         TERM    etcd               process 1 decides again
+#   180 s after preStop began   kubelet            KILL    everything         after 60 s if the liveness probe failed
 #
-# Two habits of a shell stand in the way. A trapped signal interrupts `wait`, which then returns although the process goes on:
-# process_wait asks again. And for a moment after a fork a child still has the trap of its parent, which swallows the signal: terminate
-# repeats it.
+# Two shell quirks matter. A trapped signal interrupts `wait` although the process still runs, so process_wait waits again. Right
+# after a fork, a child still has its parent's trap and swallows the signal, so process_terminate repeats it.
 #
 # Sets: CHILD RECONCILER TERMINATING
 
 TERMINATING=no
 CHILD=''
 RECONCILER=''
-ETCD=''      # for the duties
+ETCD=''      # etcd's PID, for the reconcile loop
 
-# process_terminate PIDS...: sends TERM to children until all of them have ended. Whoever calls this puts it into the background.
+# process_terminate PIDS...: sends TERM until all of these children have exited. Run it in the background.
 process_terminate() {
     local pid alive=yes
     while [ "$alive" = yes ]; do
@@ -40,15 +36,14 @@ process_terminate() {
     done
 }
 
-# process_on_term: the kubelet asks to stop. Nothing is forked here before there is somebody to tell, lest whoever has just forked finds another
-# process in $!.
+# process_on_term: handles TERM. It forks only if there is a child to signal, or it would overwrite $! for code that just forked.
 process_on_term() {
     TERMINATING=yes
-    # shellcheck disable=SC2086 # either may be none
+    # shellcheck disable=SC2086 # either may be empty
     if [ -n "$RECONCILER$CHILD" ]; then process_terminate $RECONCILER $CHILD & fi
 }
 
-# process_wait PID: waits until that child has ended, whatever signals come meanwhile; its exit status is the result.
+# process_wait PID: waits for that child despite any signals, and returns its exit status.
 process_wait() {
     local result
     while :; do
@@ -58,7 +53,7 @@ process_wait() {
     done
 }
 
-# process_run_child PID: makes it the child that TERM is passed on to, and waits for it; its exit status is the result.
+# process_run_child PID: waits for that child, forwards TERM to it, and returns its exit status.
 process_run_child() {
     local result=0
     CHILD=$1
@@ -68,12 +63,12 @@ process_run_child() {
     return "$result"
 }
 
-# process_stop_reconcile: etcd has ended, and what was done beside it ends as well.
+# process_stop_reconcile: stops the reconcile loop after etcd has exited.
 process_stop_reconcile() {
     process_terminate "$RECONCILER" &
     process_wait "$RECONCILER" || true
     RECONCILER=''
 }
 
-# At once: process 1 is not told of a signal that it has no trap for.
+# Set as early as possible: process 1 does not receive signals for which it has no trap.
 trap process_on_term TERM INT

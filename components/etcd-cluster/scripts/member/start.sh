@@ -1,36 +1,33 @@
 #!/bin/sh
-# Process 1 of the etcd container: decides how etcd may start, runs it, and judges why it ended.
+# Process 1 of the etcd container: decides how etcd may start, runs it, and handles its exit.
 #
-#      what is found                                      what is done
-#   0  what cannot be listed or read                      wait; it is not taken for empty
-#   1  a WAL, of another identity                         wait beside it, untouched
-#   2  etcd ended by itself, its data is there, and a     restore that
-#      snapshot is to be restored here instead
-#   3  the restore of a snapshot was begun                carry it on
-#   4  the word was given to go on alone                  claim it in the marker, if it still counts, until etcd starts
-#                                                         that way; data that a refused one has changed is held, and
-#                                                         set aside once a quorum answers
-#   5  a WAL, but for row 6                               one look at the marker, if there is an API server: hold, where it
-#                                                         names another life of the cluster, or a later time of this disk;
-#                                                         else start; ask nobody
-#   6  a WAL that counts no more, and a quorum that       set it aside, and go on as without one
-#      says so now: its own ID is absent from the list
-#      of its own cluster; a life that it was not part
-#      of serves; the disk went back in time; the
-#      join failed; or etcd found the data corrupt
-#   7  none, and the marker is unreadable                 wait
-#   8  none, and a snapshot is to be restored             restore it if it is here, else wait
-#   9  none, never formed, all disks empty                start `new`
-#  10  none, never formed, otherwise                      wait
-#  11  none, formed or to join a foreign cluster, and no  wait; never form a new one
-#      voter answers
-#  12  none, formed, my URL not in the list               add as a learner, start `existing`
-#  13  none, formed, my entry is the one made for this    start under that entry
-#      disk and no etcd ever ran on it
-#  14  none, formed, my entry otherwise                   remove it (if a quorum stays), then 12
+#      condition                                           action
+#   0  the volume cannot be listed or read                 wait; never treat it as empty
+#   1  a WAL with another identity                         wait, and leave the data alone
+#   2  etcd exited, its data exists, and a snapshot        restore the snapshot
+#      is to be restored on this ordinal
+#   3  a snapshot restore was started                      resume it
+#   4  a recovery from this member's data was started      claim it in the cluster state if it is still valid, until etcd
+#                                                          starts; if it was refused after it changed the data, stay fenced
+#                                                          and quarantine the data once a quorum answers
+#   5  a WAL, except for row 6                             read the cluster state once, if the API server answers; fence if it
+#                                                          shows another recovery generation or a volume rollback; else start
+#   6  a WAL, and a serving quorum confirms that it is     quarantine it, and continue without a WAL
+#      obsolete: member removed, generation superseded,
+#      volume rolled back, join failed, or data corrupt
+#   7  no WAL, cluster state unreadable                    wait
+#   8  no WAL, a snapshot is to be restored                restore it if it is on this volume, else wait
+#   9  no WAL, never bootstrapped, all volumes empty       start `new`
+#  10  no WAL, never bootstrapped, otherwise               wait
+#  11  no WAL, a cluster exists (ours or a foreign one     wait; never bootstrap
+#      to join), no voter answers
+#  12  no WAL, this pod is not in the member list          add it as a learner, start `existing`
+#  13  no WAL, its entry was created for this volume       start with that entry
+#      and etcd never ran with it
+#  14  no WAL, any other entry for this pod                remove the entry if a quorum remains, then row 12
 #
-# 9 and 10 are `bootstrap_step` (lib/formation.sh), 11 to 14 `join_step` (lib/join.sh). Deciding and duties run in the background, so that TERM
-# is answered at once at every point.
+# Rows 9 and 10 are bootstrap_step, and rows 11 to 14 are join_step. The decision and the reconcile loop run in the background, so
+# that TERM is always handled at once.
 set -eu
 
 SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
@@ -78,7 +75,7 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/member/reconcile/surplus.sh"
 . "$SCRIPTS_DIR/member/reconcile/reconcile.sh"
 
-# main: decide, launch, judge, for ever.
+# main: decides, launches etcd and handles its exit, until the pod is stopped.
 main() {
     local result began
     mkdir -p "$STATE_DIR"
@@ -108,20 +105,19 @@ main() {
     done
 }
 
-# decide: walks the rows of the table, again and again, until one of them has planned how etcd starts. A row that finds nothing, or
-# has done its part, leaves the rest to those below. Not in functions of their own whose result is asked for: there errexit would not
-# hold, and what cannot be written must end all this.
+# decide: walks the table until a row writes a plan. The rows are not separate functions whose status is tested, because errexit
+# would be off in them, and a failed write must abort the decision.
 decide() {
-    local looks=0
-    AGAIN=no          # what was just written may be all that was missing
-    # What makes data void is asked anew each time.
+    local attempts=0
+    AGAIN=no          # set after a write that may unblock the next attempt
+    # Whether the data is superseded must be confirmed again for every start.
     rm -f "$STATE_DIR/superseded"
     forget_lost_data
     while :; do
         volume_await_readable                                              # 0
-        identity_refuse_foreign_data                                                # 1
+        identity_refuse_foreign_data                                       # 1
         if should_restore_snapshot; then recovery_begin; fi                # 2
-        if [ -e "$DATA_ROOT/restoring" ]; then restore_resume; fi       # 3
+        if [ -e "$DATA_ROOT/restoring" ]; then restore_resume; fi          # 3
         if [ -e "$DATA_ROOT/recovering" ]; then                            # 4
             fence_confirm_recovery
             if [ ! -e "$DATA_ROOT/recovering" ] || [ -e "$DATA_ROOT/restoring" ]; then continue; fi
@@ -137,44 +133,44 @@ decide() {
                 plan_write restart "$SET_NAME-$ORDINAL=$(pod_peer_url "$ORDINAL")"
                 return
             fi
-            data_quarantine                                                      # 6
+            data_quarantine                                                # 6
         fi
-        if start_without_data && plan_exists; then return; fi               # 7 to 14
+        if start_without_data && plan_exists; then return; fi              # 7 to 14
         if [ "$AGAIN" = yes ]; then
             AGAIN=no
             continue
         fi
-        looks=$((looks + 1))
-        # Each look takes from the processor what others need to come up; a pod that waits for long asks less often.
-        if [ "$looks" -lt 60 ]; then sleep 0.5; else sleep 2; fi
+        attempts=$((attempts + 1))
+        # Polling takes CPU from members that are starting, so it slows down after a while.
+        if [ "$attempts" -lt 60 ]; then sleep 0.5; else sleep 2; fi
     done
 }
 
-# forget_lost_data: notes about data that is no more, lest they are taken for notes about what comes.
+# forget_lost_data: removes state files about data that is gone, so that they are not applied to new data.
 forget_lost_data() {
     if ! disk_has_wal; then rm -f "$STATE_DIR/exited" "$STATE_DIR/fenced"; fi
 }
 
-# should_restore_snapshot: whether this is the member to restore a snapshot, and its etcd ended by itself: one that cannot even
-# start never gets to its duties, and wrecked data is what snapshots are for.
+# should_restore_snapshot: whether etcd exited and this member is to restore a snapshot. The reconcile loop cannot check this when
+# the data is too damaged for etcd to start, which is when a snapshot is needed.
 should_restore_snapshot() {
     if [ ! -e "$STATE_DIR/exited" ] || ! disk_has_wal || [ -e "$DATA_ROOT/restoring" ]; then return 1; fi
     cluster_state_read && request_wants_snapshot && preflight_recovery
 }
 
-# start_without_data: one look by a pod that has none. Succeeds when etcd may start, or a restore was begun.
+# start_without_data: one attempt by a pod without data. Succeeds if etcd may start or a restore was started.
 start_without_data() {
     if ! volume_is_writable; then return 1; fi
     if ! cluster_state_read; then
-        log_status "WAITING: cannot read ConfigMap $MARKER_NAME: $KUBE_ERROR. Without it nobody knows whether the cluster ever formed, and this pod has no data; nothing is started."
+        log_status "WAITING: cannot read ConfigMap $MARKER_NAME: $KUBE_ERROR. This pod has no data and cannot tell whether a cluster exists, so etcd is not started."
         return 1
     fi
     if ! cluster_state_is_initialized; then
-        # Whoever joins has data soon, and before the marker knows it.
+        # A pod that joins an existing cluster must not report empty: it has data before the cluster state shows it.
         if bootstrap_init_cluster_state "$([ -n "${JOIN_EXISTING:-}" ] || echo empty)"; then AGAIN=yes; fi
         return 1
     fi
-    # Also in a cluster that never formed: nothing does before the snapshot is there.
+    # A pending restore also blocks the bootstrap.
     if request_wants_snapshot; then
         restore_or_wait
     elif [ -n "$(cluster_state_get formed)${JOIN_EXISTING:-}" ]; then
@@ -184,7 +180,7 @@ start_without_data() {
     fi
 }
 
-# handle_exit STATUS SECONDS: etcd has ended after that long. Returns when it is to be started again in this container.
+# handle_exit STATUS SECONDS: handles etcd's exit after SECONDS. Returns if etcd is to be restarted in this container.
 handle_exit() {
     rm -f "$STATE_DIR/auth-verified"
     if [ "$TERMINATING" = yes ]; then
@@ -197,27 +193,27 @@ handle_exit() {
     if [ "$2" -ge 60 ]; then PAUSE=1; fi
     data_prune_quarantine || true
     log_phase waiting
-    log_status "etcd ended by itself with status $1 after $2 s"
+    log_status "etcd exited on its own with status $1 after $2 s"
     if crash_is_failure "$1"; then crash_report "$1" "$2"; fi
     sleep "$PAUSE" &
     process_run_child $! || true
     if [ "$PAUSE" -lt 15 ]; then PAUSE=$((PAUSE * 2)); fi
 }
 
-# record_clean_stop: a copy of the volume from before this moment is older than what the member acknowledged.
+# record_clean_stop: raises the epoch, because any earlier copy of the volume may lack writes that the member acknowledged.
 record_clean_stop() {
     if epoch_increment; then epoch_publish || true; fi
 }
 
-# count_failed_join STATUS: a learner that crashes before it is a voter; see data_join_failed.
+# count_failed_join STATUS: counts a learner's crashes for data_join_failed.
 count_failed_join() {
     local failures
     failures=$(file_read "$DATA_ROOT/joining")
     if text_is_number "$failures" && [ "$1" -ne 0 ]; then file_write "$DATA_ROOT/joining" $((failures + 1)) || true; fi
 }
 
-# idle_after_leaving: this member has left the cluster; nothing may start until the kubelet ends the pod. It may have had another end: a container
-# that is restarted while `replicas` is lower for a moment takes the flag along, and the pod lives on.
+# idle_after_leaving: keeps etcd stopped until the kubelet ends the pod. That may never happen: if only the container restarted
+# while `replicas` was briefly lower, the pod lives on with the `leaving` flag set.
 idle_after_leaving() {
     log_status 'left the cluster; waiting for the pod to be stopped'
     log_phase waiting
@@ -229,13 +225,13 @@ idle_after_leaving() {
     done
 }
 
-# cancel_leaving: takes the flag back when the pod lives well past its grace period, and its ordinal is wanted.
+# cancel_leaving: clears the flag if the pod has long outlasted its grace period and its ordinal is desired.
 cancel_leaving() {
     local since
     since=$(file_read "$STATE_DIR/leaving")
     if ! clock_elapsed "$since" 240 || ! kube_read_statefulset; then return 0; fi
     if [ "$STS_LIVE" = yes ] && [ "$ORDINAL" -lt "$STS_REPLICAS" ]; then
-        log "this pod was to leave, was not stopped, and is wanted (replicas $STS_REPLICAS): starting again"
+        log "this pod was leaving but was never stopped, and is needed (replicas $STS_REPLICAS): starting again"
         rm -f "$STATE_DIR/leaving"
     fi
 }

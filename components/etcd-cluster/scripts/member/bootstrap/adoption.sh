@@ -1,16 +1,16 @@
 #!/bin/sh
-# What differs while a cluster of before is taken over: one whose members were made by hand (ADOPT), or a foreign one that ours join
-# (JOIN_EXISTING has URLs of its members).
+# Special cases while an existing cluster is taken over: a StatefulSet that this program did not create (ADOPT), or a foreign
+# cluster that these pods join (JOIN_EXISTING lists its client URLs).
 #
 # Sets: no globals
 
-# adoption_in_progress: whether auth is left off where it is: clients of a cluster that is taken over have no password yet. They need one when the setting
-# is taken out.
+# adoption_in_progress: whether a cluster is being taken over. Auth is not enabled until the setting is removed, because that
+# cluster's clients have no password yet.
 adoption_in_progress() {
     [ -n "${ADOPT:-}${JOIN_EXISTING:-}" ]
 }
 
-# adoption_name_conflicts: prints the names of members in LIST that are called like our pods, and are elsewhere.
+# adoption_name_conflicts: prints the members in LIST that have the name of one of our pods but another peer URL.
 adoption_name_conflicts() {
     local i id line
     membership_own_members | while read -r i id; do
@@ -19,13 +19,13 @@ adoption_name_conflicts() {
     done
 }
 
-# adoption_learner_flag: prints the flag by which a member is added without a vote; nothing while there are members of etcd 3.3, as may be while a cluster
-# is adopted. They know no learners, and would not agree with the others on who may vote.
+# adoption_learner_flag: prints --learner, unless the adopted cluster still has etcd 3.3 members. Those do not support learners,
+# and would disagree with the others about who may vote.
 adoption_learner_flag() {
     if [ -z "${ADOPT:-}" ] || ! etcd_http_get "$VOTER/version" | grep -q '"etcdcluster":"3[.][0-3][.]'; then echo --learner; fi
 }
 
-# adoption_await_compatible_version: before etcd starts on data that was adopted: waits while members run a version from which etcd does not upgrade to this one.
+# adoption_await_compatible_version: delays a start on adopted data while the members run an incompatible version.
 adoption_await_compatible_version() {
     local i
     if [ -z "${ADOPT:-}" ]; then return 0; fi
@@ -37,8 +37,8 @@ adoption_await_compatible_version() {
     done
 }
 
-# adoption_is_compatible URL: whether the cluster of that member is of this etcd's own minor, or of the one before; says so where not. Members of still older ones
-# end for good when they meet what this one writes. Yes where nothing is taken over, or nobody answers.
+# adoption_is_compatible URL: whether that member's cluster runs this etcd's minor version or the previous one; if not, it sets
+# the status. Older members crash permanently on what this version writes. Also succeeds without an adoption or an answer.
 adoption_is_compatible() {
     local own theirs
     if ! adoption_in_progress; then return 0; fi
@@ -48,6 +48,6 @@ adoption_is_compatible() {
     case $((${own#*.} - ${theirs#*.})) in
         0 | 1) return 0 ;;
     esac
-    log_status "WAITING: this is etcd $own, and the cluster that is taken over is of $theirs. etcd is upgraded one minor at a time, so nothing is started. Set version to the minor of that cluster, or to the next one."
+    log_status "WAITING: this is etcd $own, but the existing cluster runs $theirs. etcd must be upgraded one minor version at a time, so it was not started. Set version to that minor version or the next one."
     return 1
 }

@@ -1,28 +1,28 @@
 #!/bin/sh
-# How a cluster begins: `--initial-cluster-state new` needs proof that no data exists anywhere.
+# Bootstraps a new cluster. `--initial-cluster-state new` requires evidence that no data exists anywhere.
 #
-# "Nobody answered" is no proof. The proof is the marker, a ConfigMap outside every disk: it says that the cluster never
-# formed, and every ordinal, also one that joins later, has reported there that its disk is empty. Each report carries a nonce that lies on
-# that disk. Before etcd starts for the first time the report becomes "started"; from then on this ordinal may use `new`
-# only on the same disk. So a disk lost half way never votes again under its old ID.
+# Silence is not evidence. The cluster-state ConfigMap must show that no cluster ever existed, and that every ordinal, including
+# those that join later, has reported an empty volume. Each report carries a nonce that is stored on that volume. Before etcd
+# first starts, the report changes to "started", and from then on the ordinal may use `new` only with the same volume. So a member
+# that loses its volume halfway never votes again under its old ID.
 #
 # Sets: no globals
 
-# bootstrap_token: what etcd derives the IDs of cluster and members from: the stack's token, and the number of this formation in the marker
-# just read, so that no two formations have an ID in common. A marker from before has none, and neither have the IDs of its cluster.
+# bootstrap_token: prints the token from which etcd derives cluster and member IDs: the stack's token plus this bootstrap's random
+# number, so that no two bootstraps share IDs. Clusters created by older versions have no such number.
 bootstrap_token() {
     local number
     number=$(cluster_state_get formation)
     printf '%s' "$INITIAL_CLUSTER_TOKEN${number:+ $number}"
 }
 
-# bootstrap_member_id: the ID that etcd gives this ordinal when the cluster forms: the first 8 bytes of SHA-1 over its peer
-# URL and the token, in hex without leading zeros.
+# bootstrap_member_id: prints the ID that etcd gives this ordinal at bootstrap: the first 8 bytes of the SHA-1 of its peer URL and
+# the token, in hex without leading zeros.
 bootstrap_member_id() {
     printf '%s%s' "$(pod_peer_url "$ORDINAL")" "$(bootstrap_token)" | sha1sum | cut -c 1-16 | sed 's/^0*//'
 }
 
-# bootstrap_initial_cluster COUNT: the static list of the first COUNT ordinals for --initial-cluster.
+# bootstrap_initial_cluster COUNT: prints --initial-cluster for the first COUNT ordinals.
 bootstrap_initial_cluster() {
     local i sep=''
     for i in $(pod_ordinals "$1"); do
@@ -31,7 +31,7 @@ bootstrap_initial_cluster() {
     done
 }
 
-# bootstrap_step: one step towards a new cluster, with an unformed marker just read. Succeeds when etcd may start.
+# bootstrap_step: one step towards a new cluster, after the cluster state showed that none exists. Succeeds if etcd may start.
 bootstrap_step() {
     local size nonce
     size=$(cluster_state_get initialClusterSize)
@@ -40,60 +40,59 @@ bootstrap_step() {
     case $(cluster_state_get "member-$ORDINAL") in
         "started ${nonce:-none}") bootstrap_plan "$size" ;;
         'started '*)
-            log_status "WAITING: the disk of $POD_NAME was replaced after formation had begun. Nothing was ever acknowledged to a client. The pod joins as soon as the other members have formed the cluster; if they cannot, see docs/troubleshooting.md, 'Bootstrap is stuck'."
+            log_status "WAITING: the volume of $POD_NAME was replaced after the bootstrap began. No write was ever acknowledged. The pod joins once the other members have bootstrapped the cluster. If they cannot, see docs/troubleshooting.md, 'Bootstrap is stuck'."
             return 1
             ;;
         *) report_empty && bootstrap_when_all_empty "$size" "$nonce" ;;
     esac
 }
 
-# bootstrap_no_restore_running: whether no disk is becoming the cluster out of a snapshot that is asked for no more: one that has begun ends that, or takes it
-# back. The ordinal that was to, and knows nothing of it, has another disk by now.
+# bootstrap_no_restore_running: fails while a volume may still be restoring a snapshot whose request was withdrawn; that pod must
+# finish or cancel first. If the claim names this ordinal, its volume was replaced since, so the claim is cleared.
 bootstrap_no_restore_running() {
     local begun
     begun=$(cluster_state_get recovery-begun)
     if [ -z "$begun" ]; then return 0; fi
     if [ "${begun%% *}" = "$ORDINAL" ]; then cluster_state_compare_and_set '"recovery-begun":null' || true; fi
-    log_status "WAITING to form a cluster until ordinal ${begun%% *} has ended, or taken back, the recovery that it had begun"
+    log_status "WAITING to bootstrap until ordinal ${begun%% *} finishes or cancels its recovery"
     return 1
 }
 
-# bootstrap_when_all_empty SIZE NONCE: this disk is reported as empty, and so must be all others before it is started. Succeeds when
-# etcd may start.
+# bootstrap_when_all_empty SIZE NONCE: succeeds, with a plan, once all other volumes are reported empty too.
 bootstrap_when_all_empty() {
     local missing
     if [ "$ORDINAL" -ge "$1" ]; then
-        log_status "waiting for ordinals 0 to $(($1 - 1)) to form the cluster; $POD_NAME joins after that"
+        log_status "waiting for ordinals 0 to $(($1 - 1)) to bootstrap the cluster; $POD_NAME joins afterwards"
         return 1
     fi
     missing=$(report_missing "$1")
     if [ -z "$missing" ]; then
         if ! kube_read_statefulset; then
-            log_status "WAITING to form a cluster: cannot read StatefulSet $SET_NAME: $KUBE_ERROR"
+            log_status "WAITING to bootstrap: cannot read StatefulSet $SET_NAME: $KUBE_ERROR"
             return 1
         fi
         missing=$(report_missing "$(cluster_state_max_members)")
     fi
     if [ -z "$missing" ]; then missing=$(report_unreported_pvcs); fi
     if [ -n "$missing" ]; then
-        log_status "WAITING to form a cluster of $1: ${missing%; }. No new cluster is made while data may exist. See docs/troubleshooting.md, 'Bootstrap is waiting'."
+        log_status "WAITING to bootstrap a cluster of $1: ${missing%; }. No new cluster is created while data may exist. See docs/troubleshooting.md, 'Bootstrap is waiting'."
         return 1
     fi
-    # Whoever wrote since the marker was read may have told of data.
+    # A concurrent write may have reported data.
     until cluster_state_set "member-$ORDINAL" "started $2" "$(cluster_state_get version)"; do
         if ! kube_is_conflict || ! cluster_state_read || [ -n "$(cluster_state_get formed)$(cluster_state_get recovery-begun)$(report_missing "$(cluster_state_max_members)")" ]; then return 1; fi
     done
     bootstrap_plan "$1"
 }
 
-# bootstrap_init_cluster_state [empty]: what belongs into a marker first, all at once, by whoever comes first; with the report of this disk, if that is empty. The
-# size that Pulumi asks for, which from then on all pods form a cluster of, whatever Pulumi is told meanwhile. A number that makes the IDs of this formation its own. And a request to go
-# on from a member's data, if there is one already: it was left over in the stack, so it is refused, and only a later one counts.
+# bootstrap_init_cluster_state [empty]: the first pod writes the initial keys in one patch: the bootstrap size, which later
+# changes in Pulumi do not affect; the random number for bootstrap_token; and with `empty`, this volume's report. A request to
+# recover from a member's data that already exists is a leftover in the stack, so it is recorded as refused.
 bootstrap_init_cluster_state() {
     local size request data
     size=$(cluster_state_get size-at-formation)
     if ! text_is_number "$size"; then
-        log_status "WAITING: ConfigMap $REQUEST_NAME has no size at formation; is it the one that Pulumi made?"
+        log_status "WAITING: ConfigMap $REQUEST_NAME has no size-at-formation annotation; was it created by Pulumi?"
         return 1
     fi
     data="\"initialClusterSize\":\"$size\",\"formation\":\"$(head -c 8 /dev/urandom | sha256sum | cut -c 1-16)\""
@@ -101,13 +100,13 @@ bootstrap_init_cluster_state() {
     request=$(cluster_state_get recover-from)
     if [ -n "$request" ] && [ -z "$(request_snapshot_name "$request")" ]; then data="$data,\"recovery-refused\":\"$request\""; fi
     if cluster_state_compare_and_set "$data" || kube_is_conflict; then return 0; fi
-    log_status "WAITING: cannot note the size of the cluster in ConfigMap $MARKER_NAME: $KUBE_ERROR"
+    log_status "WAITING: cannot record the cluster size in ConfigMap $MARKER_NAME: $KUBE_ERROR"
     return 1
 }
 
-# bootstrap_plan SIZE: etcd is to start with the static list.
+# bootstrap_plan SIZE: plans a start with the static member list.
 bootstrap_plan() {
-    log_status "forming a new cluster of $1 members"
+    log_status "bootstrapping a new cluster of $1 members"
     disk_record_member "$(bootstrap_member_id)" || return 1
     plan_write new "$(bootstrap_initial_cluster "$1")" "$(bootstrap_token)"
 }

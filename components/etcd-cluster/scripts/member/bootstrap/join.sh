@@ -1,11 +1,11 @@
 #!/bin/sh
 # shellcheck disable=SC2034 # other modules read these globals
-# How a pod without data becomes a member of a formed cluster: always as a learner, under an ID that the cluster has
-# never known. Every step looks at the list again, so each may be killed and repeated.
+# Joins a pod without data to an existing cluster, as a learner with an ID that the cluster has never seen. Every step rereads the
+# member list, so it can be killed and repeated.
 #
 # Sets: AGAIN
 
-# join_step: one step, with a formed marker just read. Succeeds when etcd may start.
+# join_step: one step towards joining, after the cluster state was read. Succeeds if etcd may start.
 join_step() {
     local mine
     if ! kube_read_statefulset; then
@@ -14,7 +14,7 @@ join_step() {
     fi
     kube_remember_statefulset
     if ! join_is_desired; then
-        log_status "not joining: StatefulSet $SET_NAME asks for $STS_REPLICAS replicas and $POD_NAME is beyond them"
+        log_status "not joining: StatefulSet $SET_NAME asks for $STS_REPLICAS replicas, so $POD_NAME is surplus"
         return 1
     fi
     if [ -n "$(request_pending)" ]; then
@@ -27,16 +27,16 @@ join_step() {
             log_status "WAITING to join the cluster that joinExisting names: $CTL_ERROR. Nothing was changed there."
             return 1
         fi
-        log_status "WAITING to join: no voter with a quorum answers ($CTL_ERROR). The cluster has formed before, so no new one is made, and what the other members' volumes hold is left as it is. Find out why the other pods are down: see docs/troubleshooting.md, 'No leader'."
+        log_status "WAITING to join: no voter with a quorum answers ($CTL_ERROR). A cluster already exists, so no new one is created and no data is changed. Find out why the other pods are down. See docs/troubleshooting.md, 'No leader'."
         return 1
     fi
     if [ -n "${JOIN_EXISTING:-}" ] && [ -n "$(adoption_name_conflicts)" ]; then
-        log_status "WAITING to join: the cluster that joinExisting names has members called $(adoption_name_conflicts | tr '\n' ' ')already, which this program would take for its own. Nothing was changed there. Make this stack anew with another name."
+        log_status "WAITING to join: the cluster that joinExisting names already has members named $(adoption_name_conflicts | tr '\n' ' ')like the pods of this stack. Nothing was changed there. Recreate this stack with another name."
         return 1
     fi
     if ! adoption_is_compatible "$VOTER"; then return 1; fi
     mine=$(membership_by_url "$(pod_peer_url "$ORDINAL")")
-    # Under another URL (another cluster domain, say) it is still the entry of this pod, and its data is as lost.
+    # An entry with another URL (another cluster domain, say) still belongs to this pod, and its data is lost too.
     if [ -z "$mine" ]; then mine=$(membership_by_name "$POD_NAME"); fi
     if [ -z "$mine" ]; then
         join_add_learner
@@ -50,13 +50,13 @@ join_step() {
     fi
 }
 
-# join_is_desired: whether the StatefulSet still wants this ordinal. A pod whose preStop has begun is never wanted.
+# join_is_desired: whether the StatefulSet includes this ordinal, and preStop has not begun to remove the member.
 join_is_desired() {
     [ ! -e "$STATE_DIR/leaving" ] && [ "$STS_LIVE" = yes ] && [ "$ORDINAL" -lt "$STS_REPLICAS" ]
 }
 
-# join_volume_is_expanded: gives the volume of this pod a minute to become as large as the others': Kubernetes makes it as large as the first ones were. What the
-# others hold may fit all the same, so then it is tried.
+# join_volume_is_expanded: waits up to a minute for this PVC, which was created with the original size, to be expanded. After that
+# the join is tried anyway, because the data may fit.
 join_volume_is_expanded() {
     if pvc_expand "$ORDINAL"; then
         rm -f "$STATE_DIR/growing"
@@ -66,43 +66,42 @@ join_volume_is_expanded() {
     fi
 }
 
-# join_is_late_for_bootstrap LINE: whether that is the entry which the others counted on when they formed the cluster, and no etcd ever ran
-# under it: they were quicker, that is all.
+# join_is_late_for_bootstrap LINE: whether that is this pod's unused bootstrap entry: the other members just started sooner.
 join_is_late_for_bootstrap() {
     join_has_bootstrap_id "$1" && join_never_served "$1" && join_was_reported_empty
 }
 
-# join_has_bootstrap_id LINE: whether the entry has the ID that formation gave this ordinal.
+# join_has_bootstrap_id LINE: whether the entry has the ID that the bootstrap gave this ordinal.
 join_has_bootstrap_id() {
     [ "$(membership_field 1 "$1")" = "$(bootstrap_member_id)" ]
 }
 
-# join_never_served LINE: whether no etcd has told the cluster that it runs under that entry. One of formation has its name from the
-# beginning, so that it looks started; client URLs are what a member adds itself.
+# join_never_served LINE: whether no etcd has announced itself under that entry. A bootstrap entry has a name from the beginning,
+# so it looks started; only the member itself publishes client URLs.
 join_never_served() {
     [ -z "$(membership_field 5 "$1")" ]
 }
 
-# join_was_reported_empty: whether the marker says that this very disk was empty. An ordinal says "started" before its first etcd, so none
-# ever ran on it.
+# join_was_reported_empty: whether this same volume is still reported empty. The report changes before etcd first starts, so etcd
+# never ran on it.
 join_was_reported_empty() {
     [ "$(cluster_state_get "member-$ORDINAL")" = "empty $(disk_nonce)" ]
 }
 
-# join_plan_late_start: etcd is to start under the ID that formation gave this ordinal, in the cluster that the others formed.
+# join_plan_late_start: plans a start in the existing cluster with this ordinal's bootstrap ID.
 join_plan_late_start() {
-    log_status 'the others have formed the cluster; starting as the member that they counted on'
+    log_status 'the other members have bootstrapped the cluster; starting as one of its initial members'
     disk_record_member "$(bootstrap_member_id)" || return 1
     plan_write existing "$(membership_initial_cluster)"
 }
 
-# join_never_launched LINE: whether this disk itself added that entry and no etcd ran under it yet. An entry that this disk
-# does not know may have been acknowledged things on a disk that is lost, and one that was started on a disk that this is a copy of.
+# join_never_launched LINE: whether this volume added that entry and etcd never ran with it. An unknown entry may have
+# acknowledged writes on a lost volume, and a started one on the volume that this one was copied from.
 join_never_launched() {
     [ "$(file_read "$DATA_ROOT/unlaunched")" = "$(membership_field 1 "$1")" ] && [ "$(membership_field 2 "$1")" = unstarted ]
 }
 
-# join_replace_member LINE: my URL is taken by an ID whose data is lost. It must go before I come back under another ID, and not before I can.
+# join_replace_member LINE: removes this pod's old entry, whose data is lost, but only once the learner slot is free to rejoin.
 join_replace_member() {
     local id
     id=$(membership_field 1 "$1")
@@ -115,8 +114,8 @@ join_replace_member() {
     fi
 }
 
-# join_add_learner: adds this pod, or waits for its turn: etcd takes one learner at a time, which is what keeps joins apart.
-# The list, not the answer, says whether it worked: an add that timed out may have been committed.
+# join_add_learner: adds this pod as a learner, or waits for its turn: etcd allows one learner, which serializes joins. The member
+# list decides whether it worked, because a call that timed out may still have been committed.
 join_add_learner() {
     local mine
     if ! learner_slot_is_free none; then return 1; fi
@@ -124,7 +123,7 @@ join_add_learner() {
     # shellcheck disable=SC2046 # one flag, or none
     if ! etcd_ctl "$VOTER" member add "$POD_NAME" $(adoption_learner_flag) --peer-urls="$(pod_peer_url "$ORDINAL")" >/dev/null; then
         case $CTL_ERROR in
-            *'unhealthy cluster'*) log_status "WAITING to join: too many of the voters do not serve, and etcd adds no member then ($CTL_ERROR). Bring them back, or give up the volume and the pod of one that is lost; see docs/operations.md, 'Scale up while a member is down'." ;;
+            *'unhealthy cluster'*) log_status "WAITING to join: too many voters are down for etcd to add a member ($CTL_ERROR). Bring them back, or delete the PVC and pod of a voter that is lost. See docs/operations.md, 'Scale up while a member is down'." ;;
             *) log_status "waiting for a turn to join: $CTL_ERROR" ;;
         esac
         return 1
@@ -136,7 +135,7 @@ join_add_learner() {
     join_plan "$(membership_field 1 "$mine")"
 }
 
-# join_plan ID: etcd is to start as that fresh entry. Of which life that is the marker says as it is now: the leader may have corrected it since.
+# join_plan ID: plans a start as that new member. It rereads the recovery generation, which the leader may have corrected.
 join_plan() {
     log_status "joining the cluster as member $1"
     file_write "$DATA_ROOT/unlaunched" "$1" && cluster_state_read && file_write_durable "$DATA_ROOT/life" "$(generation_current)" &&
@@ -145,8 +144,8 @@ join_plan() {
     plan_write existing "$(membership_initial_cluster)"
 }
 
-# join_promote: makes the local learner a voter once it is started and healthy but for being a learner. etcd would promote
-# one that has not published its name yet, and count a voter that serves nobody; so the list must show it as started.
+# join_promote: promotes the local learner once it is started and otherwise healthy. etcd would also promote a learner that has
+# not published its name, and so count a voter that does not serve.
 join_promote() {
     local mine i
     if [ "${ORPHANED:-no}" = no ]; then log_status "member $SERVER_ID is a learner, catching up"; fi
@@ -154,7 +153,7 @@ join_promote() {
     if ! cluster_state_read_with_statefulset || ! join_is_desired || ! etcd_ask_others "$(cluster_state_max_members)" "$(cluster_state_cluster_id)"; then return 1; fi
     mine=$(membership_by_id "$SERVER_ID")
     if [ "$(membership_field 2 "$mine")" != started ]; then return 1; fi
-    # The leader decides; before 3.5.28 and 3.6.6 a follower cannot pass the call on when auth is on. So each is asked.
+    # Try every member: before 3.5.28 and 3.6.6, a follower cannot forward this call to the leader when auth is on.
     for i in $(pod_other_ordinals "$(cluster_state_max_members)"); do
         if join_promote_via "$(pod_client_url "$i")"; then return; fi
     done
@@ -164,7 +163,7 @@ join_promote() {
     log "not promoted yet: $CTL_ERROR"
 }
 
-# join_promote_via ENDPOINT: whether that member has just made this one a voter.
+# join_promote_via ENDPOINT: asks that member to promote this one.
 join_promote_via() {
     etcd_ctl "$1" member promote "$SERVER_ID" >/dev/null && log 'promoted to voter'
 }

@@ -1,10 +1,10 @@
 #!/bin/sh
-# The one place that etcd has for a learner.
+# The learner slot: etcd allows one learner at a time.
 #
 # Sets: no globals
 
-# learner_slot_is_free ID: whether LIST has no learner but that one, for etcd takes one at a time. One whose pod does not answer at all for a
-# minute gives its place up: it has no vote, so that this is always safe, and joins anew when it comes back. One that answers keeps it.
+# learner_slot_is_free ID: whether LIST has no learner other than ID. It removes a learner whose pod has been silent for a minute.
+# That is always safe, because a learner has no vote, and the pod joins again when it returns.
 learner_slot_is_free() {
     local line id i since
     line=$(printf '%s\n' "$LIST" | awk -F ', ' -v id="$1" '$6 == "true" && $1 != id "" { print; exit }')
@@ -17,7 +17,7 @@ learner_slot_is_free() {
     fi
     id=$(membership_field 1 "$line")
     since=$(clock_first_seen "$STATE_DIR/silent-learner" "$id")
-    log_status "waiting for a turn to join: learner $id of $SET_NAME-$i has the place, and does not answer; it is taken out after a minute of that"
+    log_status "waiting for a turn to join: learner $id of $SET_NAME-$i holds the learner slot and does not answer; it is removed after a minute of silence"
     if clock_elapsed "$since" 60; then
         membership_remove "$VOTER" "$id" || log "not removed: $CTL_ERROR"
         rm -f "$STATE_DIR/silent-learner"

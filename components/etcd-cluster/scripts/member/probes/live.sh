@@ -1,6 +1,6 @@
 #!/bin/sh
-# Liveness: an etcd that once served still answers by itself, and one that starts does something. Needs no quorum and no password, and
-# never fails for a pod that waits by design or replays a long WAL.
+# Liveness probe: a running etcd must answer, and a starting one must use CPU. It needs no quorum and no password, and never fails
+# for a pod that waits by design or replays a long WAL.
 set -eu
 
 SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
@@ -11,16 +11,15 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/lib/pod.sh"
 . "$SCRIPTS_DIR/lib/etcd.sh"
 
-# cpu_ticks PID: the processor time that it has used, in hundredths of a second.
+# cpu_ticks PID: prints the CPU time of that process, in hundredths of a second.
 cpu_ticks() {
     awk '{ print $14 + $15 }' "/proc/$1/stat" 2>/dev/null
 }
 
-# is_hung: whether the etcd that was started, and has not answered yet, has used no processor time for five minutes. One that reads
-# a log uses plenty, however long it is.
+# is_hung: whether a starting etcd has used almost no CPU for five minutes. Replaying a WAL uses plenty, however long it takes.
 is_hung() {
     local pid ticks since='' before='' used=''
-    # Not every busybox knows -s.
+    # Not every busybox supports pidof -s.
     pid=$(pidof etcd) || return 1
     pid=${pid%% *}
     ticks=$(cpu_ticks "$pid")
@@ -34,8 +33,8 @@ is_hung() {
     return 1
 }
 
-# is_rebuilding: whether etcd writes its database anew, or takes in the one that the leader has sent, for ten minutes at most. It answers nobody
-# meanwhile, but for its metrics.
+# is_rebuilding: whether etcd is defragmenting or applying a snapshot from the leader, for at most ten minutes. Meanwhile it
+# serves only metrics.
 is_rebuilding() {
     if ! etcd_http_get "$LOCAL_METRICS_URL/metrics" | grep -qE '^(etcd_disk_defrag_inflight|etcd_server_snapshot_apply_in_progress_total) 1$'; then
         rm -f "$STATE_DIR/rebuilding"
@@ -58,7 +57,7 @@ main() {
     case $(file_read "$STATE_DIR/phase") in
         starting)
             if is_hung; then
-                echo 'etcd has done nothing for 300 s since it was started'
+                echo 'etcd hangs at startup: it has been idle for 300 s'
                 exit 1
             fi
             ;;

@@ -1,7 +1,6 @@
 #!/bin/sh
-# Readiness: etcd serves linearizable reads, is a voter, its peers reach it by name, and auth has been proven since it started.
-# Cheap, needs no
-# password. When it fails, `kubectl describe pod` shows the line that it prints.
+# Readiness probe: etcd is a voter that serves linearizable reads, its peers reach it by name, and auth was verified since it
+# started. It is cheap and needs no password. `kubectl describe pod` shows the output of a failed probe.
 set -eu
 
 SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
@@ -12,13 +11,13 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/lib/pod.sh"
 . "$SCRIPTS_DIR/member/expiry.sh"
 
-# answers SECONDS PATH: whether the etcd of this pod says yes there, within that time.
+# answers SECONDS PATH: whether that local health endpoint succeeds within SECONDS.
 answers() {
     timeout "$1" wget -q -O /dev/null "$LOCAL_METRICS_URL/$2" 2>/dev/null
 }
 
-# has_corrupt_alarm, has_full_alarm: whether etcd, which has just answered, has raised that alarm. No login is needed, and busybox shows no
-# answer that says no, so both ask for all else as well.
+# has_corrupt_alarm, has_full_alarm: whether etcd has raised that alarm. They need no login. busybox wget hides the body of an
+# error response, so each also makes a request that the alarm does not affect.
 has_corrupt_alarm() {
     answers 1 livez && ! answers 1 readyz/data_corruption
 }
@@ -27,10 +26,10 @@ has_full_alarm() {
     ! answers 1 "$health" && answers 1 "$health&"'exclude=NOSPACE' && ! answers 1 "$health"
 }
 
-# warnings: what is wrong while the pod serves all the same, or nothing.
+# warnings: prints problems that do not stop the pod from serving, or nothing.
 warnings() {
     if expiry_has_passed; then
-        echo "the certificate has ended: new connections fail, and so does a member that restarts. The pod stays Ready for those that there are. Nothing is lost: see docs/tls-and-secrets.md, 'Expired certificates'."
+        echo "the certificate has expired, so new connections and member restarts fail. The pod stays Ready for open connections. The data is safe. See docs/tls-and-secrets.md, 'Expired certificates'."
     fi
     if has_full_alarm; then
         echo "alarm NOSPACE: a database is full, and all members refuse writes. The pod stays Ready for reads and deletes. See docs/troubleshooting.md, 'The database is full'."
@@ -39,26 +38,26 @@ warnings() {
 
 # main: exits 0 when ready.
 main() {
-    local began said
+    local began text
     if [ -e "$STATE_DIR/leaving" ] || [ ! -e "$STATE_DIR/auth-verified" ]; then
         file_read "$STATE_DIR/status"
         exit 1
     fi
     began=$(clock_now)
     if ! answers 7 readyz; then
-        # Whoever is slow is not asked more: the kubelet waits for eight seconds.
+        # Skip further requests to a slow etcd: the kubelet waits only eight seconds.
         if ! clock_elapsed "$began" 4 && has_corrupt_alarm; then
-            echo "alarm CORRUPT: members do not hold the same data, and writes are refused. See docs/troubleshooting.md, 'Alarm CORRUPT'."
+            echo "alarm CORRUPT: members have inconsistent data, and writes are refused. See docs/troubleshooting.md, 'Alarm CORRUPT'."
         else
             echo "etcd's /readyz fails: no leader, or too slow to answer. $(file_read "$STATE_DIR/status")"
         fi
         exit 1
     fi
-    # One failed probe is an event of the pod, and it takes two in a row to make it unready.
+    # One failed probe creates a pod event; only two in a row make the pod unready.
     if clock_elapsed "$began" 4 || ! clock_every 60 alarm; then return 0; fi
-    said=$(warnings)
-    if [ -n "$said" ]; then
-        printf '%s\n' "$said"
+    text=$(warnings)
+    if [ -n "$text" ]; then
+        printf '%s\n' "$text"
         exit 1
     fi
 }

@@ -1,6 +1,6 @@
 #!/bin/sh
-# Startup: waits for a few seconds itself, so that the readiness probe, which asks less often, begins at the right moment. Each failure is an event
-# of the pod, and the kubelet allows few. Never ends a container: after a minute it says yes whatever there is, and the other two probes go on.
+# Startup probe: lets the less frequent readiness probe begin as soon as it can pass. Each run waits a few seconds, because every
+# failure is a pod event and the kubelet allows few. It never ends a container: after a minute it always succeeds.
 set -eu
 
 SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
@@ -9,7 +9,7 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/lib/file.sh"
 . "$SCRIPTS_DIR/lib/clock.sh"
 
-# main: exits 0 when this is over.
+# main: exits 0 once auth is verified or the minute is over.
 main() {
     local began
     began=$(clock_now)
