@@ -96,7 +96,7 @@ describe("a backup that is brought back", () => {
                 assert.ok(fetched.file, fetched.verdict);
                 await restoreInto(cluster, 1, fetched.file);
                 await assertServes(cluster, "kept", "yes", old);
-                assert.ok(cluster.pods.every((pod) => !/forming a new cluster/.test(pod.said)));
+                assert.ok(cluster.pods.every((pod) => !/bootstrapping a new cluster/.test(pod.said)));
             });
             await store.stop();
             await Cluster.with({ ...OPTIONS, replicas: 1 }, async (cluster) => {

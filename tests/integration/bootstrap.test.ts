@@ -33,7 +33,7 @@ describe("formation", () => {
             await late.api.set("up");
             await cluster.allReady();
             await cluster.settledAt(3);
-            assert.match(late.said, /starting as the member that they counted on/);
+            assert.match(late.said, /starting as one of its initial members/);
             cluster.pods.forEach((pod) => assert.doesNotMatch(pod.said, /removing member|learner/));
         });
     });
@@ -43,7 +43,7 @@ describe("formation", () => {
             await cluster.createPods();
             await cluster.allReady();
             await cluster.settledAt(3);
-            assert.match(cluster.pod(0).log, /forming a new cluster of 1 members/);
+            assert.match(cluster.pod(0).log, /bootstrapping a new cluster of 1 members/);
             assert.match(cluster.pod(1).log, /promoted to voter/);
             assert.match(cluster.pod(2).log, /promoted to voter/);
         });

@@ -72,7 +72,7 @@ describe("a member with other data than the rest", () => {
             await wrong.create();
 
             const [look, replace] = commands as [string[][], string[][]];
-            await cluster.saysUnready(first, /^alarm CORRUPT: members do not hold the same data.*'Alarm CORRUPT'/, 120);
+            await cluster.saysUnready(first, /^alarm CORRUPT: members have inconsistent data.*'Alarm CORRUPT'/, 120);
             await cluster.saysUnready(wrong, /^alarm CORRUPT: /);
             assert.match(await typed(cluster, first, look[0]!), new RegExp(`^${wrong.name} .* CORRUPT$`, "m"));
             const hashes = [...(await typed(cluster, first, look[1]!)).matchAll(/\/\/([\w-]+)\.\S+ \| +(\d+) \|/g)];

@@ -111,7 +111,7 @@ describe("a member whose etcd crashes", () => {
         const [id, before] = [pod.file("data/member-id"), hashOfWal(pod.path("data"))];
         await pod.create();
         await crashesMoreThan(pod, 4);
-        await cluster.saysUnready(pod, /^CRASHED: .* is corrupt .*until then its data is left alone/);
+        await cluster.saysUnready(pod, /^CRASHED: .* is corrupt .*until then the data is left alone/);
         const { output } = await cluster.saysUnready(survivor, /has no leader/);
         assert.doesNotMatch(output, /Quorum lost|recoverFrom/);
         assert.equal(hashOfWal(pod.path("data")), before);

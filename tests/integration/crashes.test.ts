@@ -35,13 +35,13 @@ describe("after a crash", () => {
             assert.equal(pod.file("data/member-id"), first);
             pod.signalEtcd("SIGKILL");
             // It is counted, and then said: by then the status of before is gone.
-            const said = () => pod.said.match(/etcd ended by itself with status/g)?.length;
+            const said = () => pod.said.match(/etcd exited on its own with status/g)?.length;
             await cluster.waitFor("the crash to be told", () => said() === Number(crash));
             assert.equal(pod.file("data/joining"), crash);
         }
         await pod.api.set("up");
         await cluster.allReady();
-        assert.match(pod.said, new RegExp(`setting aside the data of member ${first}`));
+        assert.match(pod.said, new RegExp(`quarantining the data of member ${first}`));
         const members = await cluster.settledAt(2);
         assert.ok(!members.some(({ id }) => id === first), `${first} is back`);
         assert.equal(pod.restarts, 3);
@@ -55,7 +55,7 @@ describe("after a crash", () => {
         await pod.start();
         await cluster.allReady();
         assert.ok((await cluster.settledAt(2)).some((member) => member.id === id));
-        assert.doesNotMatch(pod.said, new RegExp(`setting aside the data of member ${id}`));
+        assert.doesNotMatch(pod.said, new RegExp(`quarantining the data of member ${id}`));
         await cluster.waitFor("the note to be gone", () => pod.file("data/joining") === "");
     });
 

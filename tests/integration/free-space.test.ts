@@ -29,7 +29,7 @@ describe("a copy of old data", () => {
                 await pod.kill9();
                 await pod.start();
                 await cluster.waitFor("the copy to be gone", () => !fs.existsSync(pod.path("data/set-aside")));
-                assert.match(pod.said, /the volume is \d+% full: deleting the set-aside copy/);
+                assert.match(pod.said, /the volume is \d+% full: deleting the quarantined data/);
                 await cluster.allReady();
             } finally {
                 await pod.vanish();

@@ -80,7 +80,7 @@ describe("larger volumes", () => {
         assert.equal(job.exit!.code, 1, job.said);
         assert.match(
             job.file("state/verdict"),
-            /^gave up: PersistentVolumeClaim datadir-.*-2 cannot be enlarged to 5Gi: .*only dynamically provisioned pvc/,
+            /^gave up: PersistentVolumeClaim datadir-.*-2 cannot be expanded to 5Gi: .*only dynamically provisioned pvc/,
         );
         assert.deepEqual(Object.values(await driver.asked()), ["1Gi", "1Gi", "1Gi"]);
     });
@@ -89,7 +89,7 @@ describe("larger volumes", () => {
         await cluster.kubectl("delete", "pvc", claim(2));
         await makeClaim(2, classes[1]!);
         const job = await rollOut();
-        await said(job, /waiting: the volume of datadir-.*-0 is being enlarged to 5Gi/);
+        await said(job, /waiting: the volume of datadir-.*-0 is being expanded to 5Gi/);
         assert.deepEqual(Object.values(await driver.asked()), ["5Gi", "5Gi", "5Gi"]);
         await driver.enlarge();
         await cluster.waitFor("the rollout to end", () => job.exit);
@@ -104,7 +104,7 @@ describe("larger volumes", () => {
         await cluster.kubectl("delete", "pvc", claim(2));
         await makeClaim(2, classes[1]!);
         await lost.create();
-        await cluster.saysUnready(lost, /^WAITING to join: the volume of datadir-.*-2 is being enlarged to 5Gi/);
+        await cluster.saysUnready(lost, /^WAITING to join: the volume of datadir-.*-2 is being expanded to 5Gi/);
         await driver.enlarge();
         await cluster.allReady(2);
         await cluster.settledAt(3);

@@ -43,8 +43,8 @@ describe("beside a member that hangs", () => {
         }
         await hanging([cluster.pod(0)], async () => {
             assert.equal((await last.preStop()).code, 0);
-            assert.match(last.said, new RegExp(`handed leadership to ${cluster.pod(1).name}$`, "m"));
-            assert.doesNotMatch(last.said, /leadership not handed/);
+            assert.match(last.said, new RegExp(`transferred leadership to ${cluster.pod(1).name}$`, "m"));
+            assert.doesNotMatch(last.said, /cannot transfer leadership/);
         });
         await cluster.allReady();
     });
@@ -80,7 +80,7 @@ describe("beside a member that hangs", () => {
             hooks.forEach((hook) => assert.equal(hook.code, 0, hook.output));
         });
         for (const pod of leaving) {
-            assert.match(pod.said, /not yet: member \w+ is not removed: .* would be no quorum/);
+            assert.match(pod.said, /cannot leave the cluster yet: member \w+ was not removed: .* would not have a quorum/);
             assert.match(pod.said, /not removed in time; another member will remove it/);
         }
         assert.deepEqual(await cluster.waitFor("the list", list), members);

@@ -72,8 +72,8 @@ describe("a lost disk", () => {
             cluster.pod(0).wipeData();
             cluster.pod(1).wipeData();
             await cluster.createPods();
-            await cluster.saysUnready(cluster.pod(0), /WAITING to join.*no new one is made/);
-            await cluster.saysUnready(cluster.pod(1), /WAITING to join.*no new one is made/);
+            await cluster.saysUnready(cluster.pod(0), /WAITING to join.*no new one is created/);
+            await cluster.saysUnready(cluster.pod(1), /WAITING to join.*no new one is created/);
             await cluster.saysUnready(cluster.pod(2), /no leader/);
             await sleep(3000);
             assert.equal(etcdRuns(cluster.pod(0)) || etcdRuns(cluster.pod(1)), false);

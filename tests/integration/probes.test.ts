@@ -84,7 +84,7 @@ describe("probes", () => {
         fs.writeFileSync(pod.path("state/starting"), `${[Number(since) - 301, ...rest].join(" ")}\n`);
         const probe = await pod.live();
         assert.equal(probe.code, 1, probe.output);
-        assert.match(probe.output, /has done nothing for 300 s/);
+        assert.match(probe.output, /has been idle for 300 s/);
         // What the kubelet does then.
         assert.equal((await pod.preStop()).code, 0);
         await pod.term(5);

@@ -81,7 +81,7 @@ describe("recovery from a snapshot", () => {
             const file = await snapshotOf(cluster);
             const seen = await revisionOf(cluster, cluster.pod(0));
             await loseDisks(cluster, 0, 1, 2);
-            await cluster.saysUnready(cluster.pod(0), /WAITING to join.*no new one is made/);
+            await cluster.saysUnready(cluster.pod(0), /WAITING to join.*no new one is created/);
             await place(cluster.pod(0), file);
             await cluster.ask(`0 first ${NAME}`);
             await cluster.saysUnready(cluster.pod(0), /RECOVERY from the snapshot .*\(revision \d+, \d+ keys\)/);
@@ -177,7 +177,7 @@ describe("recovery from a snapshot", () => {
                 }
                 await cluster.saysUnready(
                     pod,
-                    new RegExp(`RECOVERY from ordinal \\d is held: .*${reason.source}.*Nothing was changed`),
+                    new RegExp(`RECOVERY from ordinal \\d is blocked: .*${reason.source}.*Nothing was changed`),
                 );
                 assert.match((await cluster.readMarker())["recovery-hold"] ?? "", reason);
             }
@@ -204,7 +204,7 @@ describe("recovery from a snapshot", () => {
             pod.spec.env = { ...pod.spec.env, RESTORE_OVERHEAD_KB: String(2 ** 40) };
             await pod.create();
             await cluster.ask(`0 fifth ${NAME}`);
-            await cluster.saysUnready(pod, /RECOVERY from ordinal \d is held: the volume lacks \d+ MB/);
+            await cluster.saysUnready(pod, /RECOVERY from ordinal \d is blocked: the volume lacks \d+ MB/);
             assert.equal(etcdRuns(pod), false);
         });
     });
@@ -232,7 +232,7 @@ describe("recovery from a snapshot", () => {
             await cluster.createPods(2);
             await assertRestored(cluster, `1 sixth ${NAME}`);
             // It says so before it does; killed in between, it says so again.
-            const aside = [...pod.said.matchAll(/setting aside the data of member (\S*)/g)].map(([, id]) => id);
+            const aside = [...pod.said.matchAll(/quarantining the data of member (\S*)/g)].map(([, id]) => id);
             assert.deepEqual([...new Set(aside)], [old]);
             for (const left of ["restoring", "restored", "restored.part"]) {
                 assert.ok(!fs.existsSync(pod.path("data", left)), left);
@@ -300,11 +300,11 @@ describe("recovery from a snapshot", () => {
         await Cluster.with(OPTIONS, async (cluster) => {
             await cluster.ask(`1 ninth ${NAME}`);
             await cluster.createPods();
-            await cluster.saysUnready(cluster.pod(1), /RECOVERY from ordinal \d is held: .* does not exist/);
+            await cluster.saysUnready(cluster.pod(1), /RECOVERY from ordinal \d is blocked: .* does not exist/);
             await cluster.saysUnready(cluster.pod(0), /until the recovery from ordinal 1 is done/);
             await place(cluster.pod(1), file);
             await assertRestored(cluster, `1 ninth ${NAME}`);
-            assert.ok(cluster.pods.every((pod) => !/forming a new cluster/.test(pod.said)));
+            assert.ok(cluster.pods.every((pod) => !/bootstrapping a new cluster/.test(pod.said)));
         });
     });
 });

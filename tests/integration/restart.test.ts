@@ -28,7 +28,7 @@ describe("restart", () => {
         assert.deepEqual(await cluster.settledAt(3), members);
         for (const pod of cluster.pods) {
             assert.equal(await cluster.clusterId(pod), clusterId);
-            assert.doesNotMatch(pod.said, /removing member|left the cluster|added as learner|setting aside/);
+            assert.doesNotMatch(pod.said, /removing member|left the cluster|added as learner|quarantining/);
         }
     }
 
@@ -70,7 +70,7 @@ describe("restart", () => {
         const leader = await cluster.leader();
         const hook = await leader.preStop();
         assert.equal(hook.code, 0);
-        assert.match(leader.said, /handed leadership to/);
+        assert.match(leader.said, /transferred leadership to/);
         assert.notEqual((await cluster.leader()).name, leader.name);
         await unchanged();
     });

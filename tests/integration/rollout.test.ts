@@ -73,7 +73,7 @@ describe("the rollout", () => {
         await cluster.waitFor("the rollout to be done", () => job.exit);
         assert.equal(job.exit?.code, 0, job.said);
         assert.match(job.file("state/verdict"), /^all 3 members run revision new$/);
-        assert.match(cluster.pod(2).said, /handed leadership to/);
+        assert.match(cluster.pod(2).said, /transferred leadership to/);
     });
 
     it("does not end a pod that has taken the place of the one it looked at", async () => {

@@ -68,7 +68,7 @@ describe("scaling", () => {
             await cluster.allReady();
             const members = await cluster.settledAt(3);
             assert.ok(!members.some((member) => member.id === old), `${old} is back`);
-            assert.match(cluster.pod(2).said, /setting aside the data of member/);
+            assert.match(cluster.pod(2).said, /quarantining the data of member/);
             assert.equal(cluster.pod(2).restarts, 0);
             assert.equal(await cluster.etcdctl(cluster.pod(2), ["get", "meanwhile", "--print-value-only"]), "written");
             await cluster.sameData();

@@ -94,7 +94,7 @@ describe("stopping", () => {
                 died = await cluster.waitFor("etcd to run", runs);
                 pod.signalEtcd("SIGKILL");
             }
-            await cluster.waitFor("the pause", () => pod.said.match(/ended by itself/g)?.length === 2);
+            await cluster.waitFor("the pause", () => pod.said.match(/exited on its own/g)?.length === 2);
             assert.equal(etcdRuns(pod), false);
             await endsAtOnce(pod);
         });

@@ -75,7 +75,7 @@ describe("a pod whose volume", () => {
             // What no user can read, whoever it is.
             fs.symlinkSync("wal", log);
             await pod.create();
-            await cluster.saysUnready(pod, /the volume of \S+ cannot be read .*not taken for empty/);
+            await cluster.saysUnready(pod, /the volume of \S+ cannot be read .*not treated as empty/);
             await sleep(5000);
             assert.deepEqual(await cluster.memberList(cluster.pod(0)), members);
             fs.rmSync(log);
@@ -104,7 +104,7 @@ describe("a learner that never comes back", () => {
             await lost.vanish();
             lost.wipeData();
             await lost.create();
-            await cluster.saysUnready(lost, /learner \w+ of \S+-3 has the place, and does not answer/);
+            await cluster.saysUnready(lost, /learner \w+ of \S+-3 holds the learner slot and does not answer/);
             assert.equal((await cluster.memberList(cluster.pod(0))).filter(({ learner }) => !learner).length, 3);
             await cluster.waitFor("the place", () => /removing member \w+ from .*learner/.test(lost.said), 120);
             await cluster.allReady(0, 1, 2);

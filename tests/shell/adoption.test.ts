@@ -97,7 +97,7 @@ describe("a cluster that is to be joined", () => {
         assert.match(joins([], false), /^WAITING to join the cluster that joinExisting names: nobody\. Nothing was/);
         assert.match(
             joins([theirs("etcd-0")], true, "formed c2"),
-            /no voter with a quorum answers .* is of another cluster, c1/,
+            /no voter with a quorum answers .* belongs to another cluster, c1/,
         );
     });
 

@@ -49,7 +49,7 @@ describe("an answer", () => {
         assert.equal(about("uid 3 7 g7 p d2026-01-01 s"), "uid 3 0 no yes");
         assert.equal(about("uid 3 7 g7 p3 d s", 1), "refused");
         for (const odd of ["uid 3 7 g7 p3 d", "uid x 7 g7 p3 d s", "uid 3 x gx p3 d s", ""]) {
-            assert.match(about(odd) ?? "", /makes no sense/, odd);
+            assert.match(about(odd) ?? "", /sent an invalid response/, odd);
         }
     });
 
@@ -96,7 +96,7 @@ describe("an answer", () => {
             ).out[0];
         const [marker, set] = ["version 7\\n", "statefulset uid 3 7 g7 p3 d s\\n"];
         assert.equal(reads(marker + set), "uid 3 3 yes yes");
-        assert.match(reads(`${marker}statefulset uid x 7 g7 p3 d s\\n`) ?? "", /makes no sense/);
+        assert.match(reads(`${marker}statefulset uid x 7 g7 p3 d s\\n`) ?? "", /sent an invalid response/);
         assert.match(reads(marker) ?? "", /\(NotFound\): statefulsets.apps "set" not found/);
         assert.match(reads(set) ?? "", /\(NotFound\): configmaps "marker" not found/);
     });

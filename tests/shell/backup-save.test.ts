@@ -48,7 +48,7 @@ describe("saving a snapshot", () => {
     });
 
     it("fails when the snapshot is truncated", () => {
-        const verdict = `save: /work/snapshot.db has no hash at its end: it is only a part of a snapshot, or none. The snapshot came from follower and was not uploaded. ${FAILURE_HINT}`;
+        const verdict = `save: /work/snapshot.db has no hash at its end: it is truncated or not a snapshot. The snapshot came from follower and was not uploaded. ${FAILURE_HINT}`;
         assert.deepEqual(runSave(DATABASE), { status: 1, verdict, facts: [] });
     });
 });

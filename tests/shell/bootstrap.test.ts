@@ -55,7 +55,7 @@ describe("formation, step by step", () => {
         assert.equal(forms(pod("member-1 started nonce")).out, "plan_write new token; may start");
         const replaced = forms(pod("member-1 started other"));
         assert.equal(replaced.out, "waits");
-        assert.match(replaced.said, /was replaced after formation had begun/);
+        assert.match(replaced.said, /was replaced after the bootstrap began/);
     });
 
     it("waits for those that have not reported, or hold data", () => {
@@ -149,7 +149,7 @@ describe("formation, step by step", () => {
         assert.match(claims("kube() { KUBE_ERROR=slow; return 1; }"), /are not known: slow/);
         const waits = forms(pod(...empty), "report_unreported_pvcs() { echo 'a claim; '; }");
         assert.equal(waits.out, "waits");
-        assert.match(waits.said, /WAITING to form a cluster of 3: a claim\. /);
+        assert.match(waits.said, /WAITING to bootstrap a cluster of 3: a claim\. /);
     });
 
     it("tells this disk by a number that is drawn once", () => {
@@ -502,17 +502,17 @@ describe("recovery, step by step", () => {
             "etcd_serves() { return 1; }; veto_announce() { :; }; snapshot_file_problem() { echo 'f is not there'; }; preflight_recovery || echo waits",
         );
         assert.deepEqual(out, ["cluster_state_set recovery-hold 1 a f: f is not there", "waits"]);
-        assert.match(said, /RECOVERY from ordinal \d is held: f is not there/);
+        assert.match(said, /RECOVERY from ordinal \d is blocked: f is not there/);
         assert.equal(shell.file("state/recovery-since"), "held");
         const full = shell.run(
             "etcd_serves() { return 1; }; veto_announce() { :; }; volume_test_write() { return 1; }; preflight_recovery || echo waits",
         );
-        assert.match(full.said, /RECOVERY from ordinal 1 is held: the volume of set-1 is not writable/);
+        assert.match(full.said, /RECOVERY from ordinal 1 is blocked: the volume of set-1 is not writable/);
         const joining = new Shell(LIBRARIES, 1)
             .marker("formed id", "recover-from 1 a")
             .has("data/joining", "0")
             .run("etcd_serves() { return 1; }; veto_announce() { :; }; preflight_recovery || echo waits");
-        assert.match(joining.said, /is held: set-1 was still joining and never became a voter/);
+        assert.match(joining.said, /is blocked: set-1 was still joining and never became a voter/);
         const right = shell.run(
             "etcd_serves() { return 1; }; veto_announce() { :; }; snapshot_file_problem() { :; }; preflight_recovery || echo waits",
         );

@@ -241,7 +241,7 @@ describe("before etcd starts on data", () => {
         assert.equal(held.out, "waits");
         assert.match(
             held.said,
-            /HELD: the cluster was recovered from another member's disk, .*; now ConfigMap marker .* cannot be read/,
+            /HELD: the cluster was recovered from another member's disk, .*; ConfigMap marker .* cannot be read/,
         );
     });
 

@@ -28,7 +28,7 @@ describe("volumes that grow", () => {
 
     it("are asked for by their claims, after it was asked whether all would be taken", () => {
         const { said, asked } = grows(["set-0 1Gi 1Gi <none>", "set-1 1Gi 1Gi <none>"]);
-        assert.equal(said, "the volume of set-0 is being enlarged to 5Gi");
+        assert.equal(said, "the volume of set-0 is being expanded to 5Gi");
         const size = '":{"storage":"5Gi"}}}}';
         assert.deepEqual(asked, [
             ...["set-0", "set-1"].map((claim) => `${claim} --dry-run=server ${size}`),
@@ -38,7 +38,7 @@ describe("volumes that grow", () => {
 
     it("are waited for until they have it, with the reason that Kubernetes gives", () => {
         const waits = grows(["set-0 5Gi 5Gi <none>", "set-1 5Gi 1Gi Waiting for user to (re-)start a pod"]);
-        assert.equal(waits.said, "the volume of set-1 is being enlarged to 5Gi: Waiting for user to (re-)start a pod");
+        assert.equal(waits.said, "the volume of set-1 is being expanded to 5Gi: Waiting for user to (re-)start a pod");
         assert.deepEqual(waits.asked, []);
         assert.equal(grows(["set-0 5Gi 5Gi <none>", "set-1 5Gi 6Gi <none>"]).said, "large");
         assert.equal(grows(["set-0 1Gi <none> <none>"]).said, "large", "one that is not bound yet cannot grow");
@@ -49,14 +49,14 @@ describe("volumes that grow", () => {
     it("are told of by the one that was just asked for, before one that is growing already", () => {
         assert.equal(
             grows(["set-0 5Gi 1Gi <none>", "set-1 1Gi 1Gi <none>"]).said,
-            "the volume of set-1 is being enlarged to 5Gi",
+            "the volume of set-1 is being expanded to 5Gi",
         );
     });
 
     it("are none when Kubernetes refuses one, or does not answer", () => {
         const rows = ["set-0 1Gi 1Gi <none>", "set-1 1Gi 1Gi <none>"];
         const refused = grows(rows, { refuses: "set-1 --type=merge --dry-run=server" });
-        assert.match(refused.said, /^PersistentVolumeClaim set-1 cannot be enlarged to 5Gi: .* is forbidden: only dyn/);
+        assert.match(refused.said, /^PersistentVolumeClaim set-1 cannot be expanded to 5Gi: .* is forbidden: only dyn/);
         assert.deepEqual(
             refused.asked.filter((line) => !line.includes("--dry-run=server")),
             [],
@@ -64,7 +64,7 @@ describe("volumes that grow", () => {
         const later = grows(rows, { refuses: "set-0 --type=merge --dry-run=none" });
         assert.match(
             later.said,
-            /^PersistentVolumeClaim set-0 cannot be enlarged/,
+            /^PersistentVolumeClaim set-0 cannot be expanded/,
             "also one that it would have taken",
         );
         assert.match(grows(rows, { refuses: "get" }).said, /^the sizes of the volumes are not known: /);
@@ -104,8 +104,8 @@ describe("volumes that grow", () => {
 
     it("hold the rollout, and end it when Kubernetes goes on refusing", () => {
         assert.deepEqual(holds("", 99), { out: "goes on", status: undefined, since: undefined });
-        const growing = holds("the volume is being enlarged", 99);
-        assert.deepEqual(growing, { out: "waits", status: "waiting: the volume is being enlarged", since: undefined });
+        const growing = holds("the volume is being expanded", 99);
+        assert.deepEqual(growing, { out: "waits", status: "waiting: the volume is being expanded", since: undefined });
         const refused = 'claim "x" is forbidden: only dynamically provisioned pvc can be resized';
         assert.equal(holds(refused, 29).out, "waits");
         assert.match(

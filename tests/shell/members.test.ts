@@ -50,7 +50,7 @@ describe("the member list", () => {
             );
         assert.match(removal("none").said, /ctl endpoint member remove a2/);
         assert.deepEqual(removal("none").out, ["removed"]);
-        assert.match(removal("1").out.join(), /would be no quorum/);
+        assert.match(removal("1").out.join(), /would not have a quorum/);
         assert.doesNotMatch(removal("1").said, /ctl/);
     });
 
@@ -112,7 +112,7 @@ describe("the member list", () => {
         assert.deepEqual(asked("c1"), [client(1)]);
         assert.deepEqual(asked("c2"), [client(2)]);
         assert.deepEqual(asked(""), [client(1)]);
-        assert.deepEqual(asked("c3"), [`${client(2)} is of another cluster, c2`]);
+        assert.deepEqual(asked("c3"), [`${client(2)} belongs to another cluster, c2`]);
     });
 
     it("is told by what etcd says of itself, or by nothing", () => {

@@ -66,7 +66,7 @@ describe("the report that etcd is started for the first time", () => {
         const { said } = new Shell(START)
             .marker(...EMPTY.slice(0, 2))
             .run(`${failing("kube_read_statefulset")}\ncluster_state_read\nbootstrap_when_all_empty 3 n`);
-        assert.match(said, /WAITING to form a cluster of 3: ordinal 2 has not reported\./);
+        assert.match(said, /WAITING to bootstrap a cluster of 3: ordinal 2 has not reported\./);
     });
 
     it("waits for no claims where there can be no higher ordinal: without names kubectl would list all", () => {

@@ -187,7 +187,7 @@ describe("a rollout during a recovery", () => {
         const verdict = stepAt(shell, 1030, OBSTACLE) ?? "";
         assert.match(
             verdict,
-            /^RECOVERY from ordinal 2 is held: no file\. Nothing was changed\. .* run pulumi up again/,
+            /^RECOVERY from ordinal 2 is blocked: no file\. Nothing was changed\. .* run pulumi up again/,
         );
     });
 
@@ -198,7 +198,7 @@ describe("a rollout during a recovery", () => {
             assert.equal(shell.file(SINCE), "1000");
             assert.equal(stepAt(shell, 2000, between), "again", between);
             assert.equal(stepAt(shell, 3000, OBSTACLE), "again", "the timer restarts");
-            assert.match(stepAt(shell, 3030, OBSTACLE) ?? "", /is held/);
+            assert.match(stepAt(shell, 3030, OBSTACLE) ?? "", /is blocked/);
         }
     });
 });

@@ -21,7 +21,7 @@ describe("a snapshot's file", () => {
 
     it("cannot when it is not there, cut short, a mere database, damaged, or nothing that etcd can read", () => {
         assert.equal(problem(null).why, "f does not exist");
-        const part = /f has no hash at its end: it is only a part of a snapshot, or none/;
+        const part = /f has no hash at its end: it is truncated or not a snapshot/;
         assert.match(problem(WHOLE.subarray(0, 2000)).why, part);
         assert.match(problem(CONTENT).why, part);
         assert.match(problem(Buffer.alloc(0)).why, part);
@@ -33,7 +33,7 @@ describe("a snapshot's file", () => {
         const unread = (error: string) => problem(WHOLE, `etcdutl() { printf '${error}' >&2; return 1; }`).why;
         assert.equal(unread("{log}\\nError: invalid database\\nusage"), "f cannot be read: Error: invalid database");
         assert.equal(unread("{log}\\npanic: x\\ngoroutine 1"), "f cannot be read: panic: x");
-        assert.equal(unread("{log}\\n"), "f cannot be read: it was not said why");
+        assert.equal(unread("{log}\\n"), "f cannot be read: no error was reported");
     });
 
     it("is read by etcdutl, and by etcdctl where there is no etcdutl yet", () => {

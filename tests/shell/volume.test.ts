@@ -66,7 +66,7 @@ describe("what is on the volume", () => {
             'sleep() { echo waits; rm "$DATA_DIR/member/wal"; mkdir "$DATA_DIR/member/wal"; : >"$DATA_DIR/member/wal/0.wal"; }';
         const { out, said } = shell.run(`${mends}\nif disk_has_wal; then echo log; else echo none; fi`);
         assert.deepEqual(out, ["waits", "log"]);
-        assert.match(said, /WAITING: the volume of set-0 cannot be read .*not taken for empty/);
+        assert.match(said, /WAITING: the volume of set-0 cannot be read .*not treated as empty/);
         assert.equal(shell.file("state/phase"), "waiting");
         const none = new Shell(START).run("if disk_has_wal; then echo log; else echo none; fi");
         assert.deepEqual([none.out, none.said], [["none"], ""]);

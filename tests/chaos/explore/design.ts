@@ -69,7 +69,7 @@ export function byDesign({ history, statuses, holds }: Rest): string | undefined
     if (/REFUSED: the volume/.test(said)) {
         return "a volume holds data of another cluster";
     }
-    if (/was replaced after formation had begun/.test(said) && history.acks.length === 0) {
+    if (/was replaced after the bootstrap began/.test(said) && history.acks.length === 0) {
         return "formation got stuck";
     }
     if (history.rolledBack.some(({ unseen }) => unseen)) {

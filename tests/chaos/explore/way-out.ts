@@ -55,7 +55,7 @@ async function bringUpHolders(world: World): Promise<void> {
 
 /** A snapshot waits for the disks of pods that are not wanted: who restores one can do without them. Whether there were any. */
 async function deleteUnreported(world: World, { statuses }: Health): Promise<boolean> {
-    const told = statuses.join("\n").matchAll(/PersistentVolumeClaim \S+-(\d+), whose disk [^;]* or delete it/g);
+    const told = statuses.join("\n").matchAll(/PersistentVolumeClaim \S+-(\d+) has no pod [^;]* or delete it/g);
     const ordinals = new Set([...told].map(([, ordinal]) => Number(ordinal)));
     for (const ordinal of ordinals) {
         await loseDisk(world, ordinal);

@@ -37,7 +37,7 @@ describe("volumes", () => {
                 );
                 const refused = await stack.up();
                 assert.ok(!refused.ok);
-                assert.match(refused.told.join("\n"), /cannot be enlarged to 2Gi: .*only dynamically provisioned pvc/);
+                assert.match(refused.told.join("\n"), /cannot be expanded to 2Gi: .*only dynamically provisioned pvc/);
                 assert.equal(await sizes(), "1Gi 1Gi");
 
                 await kubectl("patch", "storageclass", storageClass, "-p", '{"allowVolumeExpansion":true}');

@@ -21,7 +21,7 @@ describe("restarts", () => {
                     const log = await deleted(stack, view, ordinal);
                     assert.match(log, says);
                     if (ordinal === leader) {
-                        assert.match(log, /handed leadership to/);
+                        assert.match(log, /transferred leadership to/);
                     }
                     assert.deepEqual(await view.settled(3), members);
                     await killed(view, ordinal);

@@ -89,7 +89,7 @@ export const COMING_BACK: Case[] = [
                 await describes(
                     world,
                     ordinal,
-                    /WAITING to form.*this cluster, which must come up first.*No new cluster/,
+                    /WAITING to bootstrap.*this cluster, which must come up first.*No new cluster/,
                 );
                 const { containerId } = await podOf(world, ordinal);
                 assert.throws(() => etcdOf(containerId), /no etcd runs/, "an etcd without data was started");

@@ -50,7 +50,7 @@ export const DISKS: Case[] = [
                 return pod.uid !== uid ? pod.containerId : "";
             });
             await cutOff(container, ["input", "output"], () => seconds(20));
-            assert.doesNotMatch(await saidBy(world, 0), /forming a new cluster/);
+            assert.doesNotMatch(await saidBy(world, 0), /bootstrapping a new cluster/);
             await renewed(world, [0]);
         },
     },
@@ -97,7 +97,7 @@ export const DISKS: Case[] = [
             await loseDisk(world, 0);
             await loseDisk(world, 1);
             await describes(world, 2, /no leader; fewer than a quorum/);
-            await describes(world, 0, /WAITING to join.*no new one is made/);
+            await describes(world, 0, /WAITING to join.*no new one is created/);
             await world.stack.configure({ recoverFrom: 2 });
             await world.stack.upped();
             await renewed(world, [0, 1]);
@@ -136,11 +136,11 @@ export const DISKS: Case[] = [
             for (const ordinal of [0, 1, 2]) {
                 await loseDisk(world, ordinal);
             }
-            await describes(world, 1, /WAITING to join.*no new one is made/);
+            await describes(world, 1, /WAITING to join.*no new one is created/);
             await world.stack.configure({ recoverFrom: 1, recoverSnapshot: "snapshot.db" });
             const held = await world.stack.up();
             assert.equal(held.ok, false);
-            assert.match(held.text, /RECOVERY from ordinal 1 is held: .*snapshot.db does not exist/);
+            assert.match(held.text, /RECOVERY from ordinal 1 is blocked: .*snapshot.db does not exist/);
             await putSnapshot(world, 1, file);
             await world.stack.upped();
             await renewed(world, [0, 1, 2]);

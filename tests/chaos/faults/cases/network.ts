@@ -108,7 +108,7 @@ export const NETWORK: Case[] = [
             const wait = async () => {
                 await loseDisk(world, 0);
                 await seconds(TEN_MINUTES);
-                await describes(world, 0, /WAITING to join.*no new one is made/);
+                await describes(world, 0, /WAITING to join.*no new one is created/);
                 await describes(world, 1, /no leader; fewer than a quorum/);
                 await describes(world, 2, /no leader; fewer than a quorum/);
             };

@@ -186,7 +186,7 @@ export const SCALING: Case[] = [
             assert.equal(await claims(), volumes, "the volumes are not those that were kept");
             for (const ordinal of [3, 4]) {
                 assert.ok(!then.includes(now[ordinal]!), `ordinal ${ordinal} came back under an ID that was removed`);
-                assert.match(await saidBy(world, ordinal), /setting aside the data of member/);
+                assert.match(await saidBy(world, ordinal), /quarantining the data of member/);
             }
             await world.view.sameData();
             await scaled(world, 3);
