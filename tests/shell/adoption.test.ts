@@ -1,4 +1,4 @@
-// A cluster of before that is taken over: members made by hand, a foreign cluster that is joined, and auth that stays off meanwhile.
+// Taking over an existing cluster: adopted members, joining a foreign cluster, and leaving auth off meanwhile.
 import assert from "assert";
 
 import { client, Shell, url, voter } from "../support/shell/functions";
@@ -6,13 +6,13 @@ import { client, Shell, url, voter } from "../support/shell/functions";
 const FOREIGN = "http://etcd-0.old:2379";
 const theirs = (name: string) => `f1, started, ${name}, http://${name}.old:2380, http://${name}.old:2379, false`;
 
-describe("a member that was made by hand", () => {
+describe("a member that this program did not create", () => {
     const serves = (answers: string, env: Record<string, string> = { ADOPT: "yes" }) =>
         new Shell(["member/start"])
             .with(env)
             .succeeds(`etcd_http_get() { case $1 in ${answers} *) return 1 ;; esac; }; etcd_serves 1`);
 
-    it("serves when its client port says so, but only while it is adopted", () => {
+    it("serves if its client port reports health, but only during an adoption", () => {
         const healthy = `${client(1)}/health) echo '{"health":"true"}' ;;`;
         assert.equal(serves(healthy), true);
         assert.equal(serves(healthy, {}), false);
@@ -20,7 +20,7 @@ describe("a member that was made by hand", () => {
         assert.equal(serves(""), false);
     });
 
-    it("knows no learners before 3.4, so whoever joins beside it has a vote at once", () => {
+    it("does not support learners before 3.4, so a new member joins as a voter", () => {
         const flag = (cluster: string, env: Record<string, string> = { ADOPT: "yes" }) =>
             new Shell(["member/start"])
                 .with(env)
@@ -36,30 +36,30 @@ describe("a member that was made by hand", () => {
 });
 
 describe("the version of a cluster that is taken over", () => {
-    const close = (own: string, theirs: string, env: Record<string, string> = { ADOPT: "yes" }) =>
+    const compatible = (own: string, theirs: string, env: Record<string, string> = { ADOPT: "yes" }) =>
         new Shell(["member/start"])
             .with(env)
             .succeeds(
                 `etcd() { echo 'etcd Version: ${own}'; }; etcd_http_get() { echo '{"etcdcluster":"${theirs}"}'; }; adoption_is_compatible http://any`,
             );
 
-    it("is that of this etcd, or the minor before: members of older ones would end for good", () => {
+    it("must be this etcd's minor version or the previous one, because older members would crash", () => {
         assert.deepEqual(
-            [close("3.4.45", "3.3.0"), close("3.4.45", "3.4.0"), close("3.10.1", "3.9.0")],
+            [compatible("3.4.45", "3.3.0"), compatible("3.4.45", "3.4.0"), compatible("3.10.1", "3.9.0")],
             [true, true, true],
         );
         assert.deepEqual(
-            [close("3.5.33", "3.3.0"), close("3.6.16", "3.4.0"), close("3.5.33", "3.6.0")],
+            [compatible("3.5.33", "3.3.0"), compatible("3.6.16", "3.4.0"), compatible("3.5.33", "3.6.0")],
             [false, false, false],
         );
-        assert.equal(close("3.6.16", "3.3.0", {}), true, "nothing is taken over");
+        assert.equal(compatible("3.6.16", "3.3.0", {}), true, "nothing is taken over");
     });
 
-    it("is not counted in minors by the first etcd of the next major", () => {
-        assert.equal(close("4.0.0", "3.7.0"), true);
+    it("is not compared across major versions", () => {
+        assert.equal(compatible("4.0.0", "3.7.0"), true);
     });
 
-    it("is waited for before etcd starts on adopted data, and on no other", () => {
+    it("delays the start of etcd on adopted data only", () => {
         const waits = (env: Record<string, string>) =>
             new Shell(["member/start"])
                 .with(env)
@@ -76,7 +76,7 @@ describe("the version of a cluster that is taken over", () => {
     });
 });
 
-describe("a cluster that is to be joined", () => {
+describe("a foreign cluster", () => {
     const joins = (list: string[], answers = true, marker = "version 1") =>
         new Shell(["member/start"], 1)
             .with({ JOIN_EXISTING: FOREIGN })
@@ -92,7 +92,7 @@ describe("a cluster that is to be joined", () => {
             )
             .out.join("\n");
 
-    it("is asked by its own URLs, and nothing is formed beside it", () => {
+    it("is contacted at its own URLs, and no cluster is bootstrapped beside it", () => {
         assert.equal(joins([theirs("etcd-0")]), `joins ${FOREIGN}`);
         assert.match(joins([], false), /^WAITING to join the cluster that joinExisting names: nobody\. Nothing was/);
         assert.match(
@@ -101,31 +101,31 @@ describe("a cluster that is to be joined", () => {
         );
     });
 
-    it("is left alone when its members are called like ours: they would be taken for lost ones", () => {
-        assert.match(joins([theirs("set-2")]), /^WAITING to join: .* has members called set-2 already/);
-        assert.equal(joins([voter(0), theirs("etcd-0")]), `joins ${FOREIGN}`, "ours are where ours are");
+    it("is not joined if its members have our pods' names, because they would be treated as lost", () => {
+        assert.match(joins([theirs("set-2")]), /^WAITING to join: .* already has members named set-2 /);
+        assert.equal(joins([voter(0), theirs("etcd-0")]), `joins ${FOREIGN}`, "our own member is no conflict");
         assert.ok(url(0));
     });
 });
 
 describe("auth of a cluster that is taken over", () => {
-    const proves = (reads: string, env: Record<string, string>) => {
+    const verify = (reads: string, env: Record<string, string>) => {
         const shell = new Shell(["member/start"]).has("secrets/root-password/password", "secret").with(env);
         const { status } = shell.run(
             `auth_anonymous_read() { echo ${reads}; }; auth_enable() { log turned on; }; etcd_ctl() { :; }; auth_verify`,
         );
-        return { ready: status === 0, proof: shell.file("state/auth-verified") };
+        return { ready: status === 0, verified: shell.file("state/auth-verified") };
     };
 
-    it("stays off until the setting is taken out, and the pod is Ready all the same", () => {
+    it("stays off until the setting is removed, and the pod still becomes Ready", () => {
         for (const env of [{ ADOPT: "yes" }, { JOIN_EXISTING: FOREIGN }] as Record<string, string>[]) {
-            assert.deepEqual(proves("allowed", env), { ready: true, proof: "open" });
-            assert.match(proves("refused", env).proof!, /^[0-9a-f]{64}/, "where it is on it is proven");
+            assert.deepEqual(verify("allowed", env), { ready: true, verified: "open" });
+            assert.match(verify("refused", env).verified!, /^[0-9a-f]{64}/, "auth that is on is verified");
         }
-        assert.deepEqual(proves("allowed", {}), { ready: false, proof: undefined });
+        assert.deepEqual(verify("allowed", {}), { ready: false, verified: undefined });
     });
 
-    it("is looked at again and again, for somebody may turn it on", () => {
+    it("is checked periodically, because a user may enable it", () => {
         const again = (code: string) =>
             new Shell(["member/start"])
                 .has("secrets/root-password/password", "secret")
@@ -139,7 +139,7 @@ describe("auth of a cluster that is taken over", () => {
         assert.match(again("return 0"), /^[0-9a-f]{64}/);
     });
 
-    it("is turned on beside users of applications that the program has made already", () => {
+    it("can be enabled when the only other users are clients that the program created", () => {
         const foreign = (...users: string[]) =>
             new Shell(["member/start"])
                 .run(
@@ -148,7 +148,7 @@ describe("auth of a cluster that is taken over", () => {
                 )
                 .out.join();
         assert.equal(foreign("root", "orders"), "");
-        assert.equal(foreign("orders", "somebody", "root"), "somebody", "its role is that of another one");
+        assert.equal(foreign("orders", "somebody", "root"), "somebody", "it has another client's role");
         assert.equal(foreign("orders", "root "), "root ");
     });
 });

@@ -1,14 +1,14 @@
-// What the scripts make of the answers of etcd and Kubernetes, and what they do about auth.
+// How the scripts handle responses from etcd and Kubernetes, and how they enable and verify auth.
 import assert from "assert";
 import { createHash } from "crypto";
 
 import { Shell } from "../support/shell/functions";
 
-const LIBRARIES = ["member/start"];
+const START = ["member/start"];
 
-describe("an answer", () => {
+describe("a request", () => {
     const calls = (call: string, error: string, status: number, ...output: string[]) =>
-        new Shell(LIBRARIES)
+        new Shell(START)
             .has("secrets/root-password/password", "secret")
             .run(
                 `timeout() { echo "${error}" >&2; ${output.map((line) => `echo '${line}';`).join(" ")} return ${status}; }
@@ -16,16 +16,16 @@ describe("an answer", () => {
             )
             .out.join(" ");
 
-    it("of etcd is taken, or the reason for none is kept", () => {
-        assert.equal(calls("ctl endpoint get /", "", 0, "value"), "value yes ");
-        assert.equal(calls("ctl endpoint get /", "Error: refused", 1), "no Error: refused");
-        assert.equal(calls("ctl endpoint get /", "{json}", 1), "no no answer from etcd in time");
+    it("to etcd returns the output, or records why it failed", () => {
+        assert.equal(calls("etcd_ctl endpoint get /", "", 0, "value"), "value yes ");
+        assert.equal(calls("etcd_ctl endpoint get /", "Error: refused", 1), "no Error: refused");
+        assert.equal(calls("etcd_ctl endpoint get /", "{json}", 1), "no no answer from etcd in time");
         for (const killed of [124, 143]) {
-            assert.equal(calls("ctl endpoint get /", "Terminated", killed), "no no answer from etcd within 9 s");
+            assert.equal(calls("etcd_ctl endpoint get /", "Terminated", killed), "no no answer from etcd within 9 s");
         }
     });
 
-    it("of the API server is taken, or the reason for none is kept", () => {
+    it("to the API server returns the output, or records why it failed", () => {
         assert.equal(calls("kube get x", "", 0, "value"), "value yes ");
         assert.equal(calls("kube get x", "Error: forbidden", 1), "no Error: forbidden");
         for (const killed of [124, 143]) {
@@ -34,34 +34,34 @@ describe("an answer", () => {
         }
     });
 
-    // The functions themselves, which are replaced elsewhere.
+    // Restores the real functions, which Shell stubs.
     const REAL_READ = '. "$SCRIPTS_DIR/lib/kube.sh"; . "$SCRIPTS_DIR/lib/cluster-state.sh"';
     const VARIABLES = '"$STS_UID $STS_REPLICAS $STS_PODS $STS_LIVE $STS_SETTLED$STS_SIZE"';
-    const about = (answer: string, status = 0) =>
-        new Shell(LIBRARIES).run(
+    const statefulSet = (answer: string, status = 0) =>
+        new Shell(START).run(
             `${REAL_READ}
             kube() { KUBE_ERROR=refused; echo '${answer}'; return ${status}; }
             if kube_read_statefulset; then echo ${VARIABLES}; else echo "$KUBE_ERROR"; fi`,
         ).out[0];
-    it("about the StatefulSet is understood, or is none", () => {
-        assert.equal(about("uid 3 7 g7 p3 d s"), "uid 3 3 yes yes");
-        assert.equal(about("uid 3 7 g6 p5 d s5Gi"), "uid 3 5 yes no5Gi");
-        assert.equal(about("uid 3 7 g7 p d2026-01-01 s"), "uid 3 0 no yes");
-        assert.equal(about("uid 3 7 g7 p3 d s", 1), "refused");
+    it("for the StatefulSet parses a valid response and rejects any other", () => {
+        assert.equal(statefulSet("uid 3 7 g7 p3 d s"), "uid 3 3 yes yes");
+        assert.equal(statefulSet("uid 3 7 g6 p5 d s5Gi"), "uid 3 5 yes no5Gi");
+        assert.equal(statefulSet("uid 3 7 g7 p d2026-01-01 s"), "uid 3 0 no yes");
+        assert.equal(statefulSet("uid 3 7 g7 p3 d s", 1), "refused");
         for (const odd of ["uid 3 7 g7 p3 d", "uid x 7 g7 p3 d s", "uid 3 x gx p3 d s", ""]) {
-            assert.match(about(odd) ?? "", /sent an invalid response/, odd);
+            assert.match(statefulSet(odd) ?? "", /sent an invalid response/, odd);
         }
     });
 
-    it("about the StatefulSet's identity is kept from the first one on", () => {
-        const shell = new Shell(LIBRARIES);
+    it("for the StatefulSet keeps the first UID that it saw", () => {
+        const shell = new Shell(START);
         shell.run("STS_UID=first; kube_remember_statefulset; STS_UID=second; kube_remember_statefulset");
         assert.equal(shell.file("state/statefulset-uid"), "first");
     });
 
-    it("about the marker is taken with the request, or without one that is not there or may not be read", () => {
+    it("for the cluster state tolerates a missing or forbidden request ConfigMap", () => {
         const reads = (answer: string, error = "") => {
-            const { out } = new Shell(LIBRARIES).run(
+            const { out } = new Shell(START).run(
                 `${REAL_READ}
                 kube() {
                     printf '%s' '${error}' >"$STATE_DIR/kube-error.$$"
@@ -74,45 +74,45 @@ describe("an answer", () => {
             return out.join();
         };
         const forbidden = (name: string) => `Error from server (Forbidden): configmaps "${name}" is forbidden`;
-        const marker = "version 7\\nformed id\\n";
-        assert.equal(reads(`${marker}recover-from 1 a\\n`), "id,1 a");
-        assert.equal(reads(marker), "id");
-        assert.equal(reads(marker, forbidden("request")), "id", "the program before it is on its way back");
-        assert.equal(reads(marker, "Unable to connect"), "Unable to connect");
-        assert.equal(reads(marker, forbidden("marker")), forbidden("marker"));
+        const state = "version 7\\nformed id\\n";
+        assert.equal(reads(`${state}recover-from 1 a\\n`), "id,1 a");
+        assert.equal(reads(state), "id");
+        assert.equal(reads(state, forbidden("request")), "id", "an upgrade of the program is being reverted");
+        assert.equal(reads(state, "Unable to connect"), "Unable to connect");
+        assert.equal(reads(state, forbidden("marker")), forbidden("marker"));
         const both = `${forbidden("marker")}\n${forbidden("request")}`;
-        assert.equal(reads("", both), forbidden("marker"), "who may read neither is not told that there is none");
+        assert.equal(reads("", both), forbidden("marker"), "Forbidden is not reported as NotFound");
         assert.match(reads("", forbidden("request")), /\(NotFound\): configmaps "marker" not found/);
         assert.match(reads("recover-from 1 a\\n"), /\(NotFound\): configmaps "marker" not found/);
         assert.match(reads(""), /NotFound/);
     });
 
-    it("about both and the StatefulSet takes one call", () => {
+    it("for both ConfigMaps and the StatefulSet takes one call", () => {
         const reads = (answer: string) =>
-            new Shell(LIBRARIES).run(
+            new Shell(START).run(
                 `${REAL_READ}
                 kube() { printf '${answer}'; : >"$STATE_DIR/kube-error.$$"; }
                 if cluster_state_read_with_statefulset; then echo ${VARIABLES}; else echo "$KUBE_ERROR"; fi`,
             ).out[0];
-        const [marker, set] = ["version 7\\n", "statefulset uid 3 7 g7 p3 d s\\n"];
-        assert.equal(reads(marker + set), "uid 3 3 yes yes");
-        assert.match(reads(`${marker}statefulset uid x 7 g7 p3 d s\\n`) ?? "", /sent an invalid response/);
-        assert.match(reads(marker) ?? "", /\(NotFound\): statefulsets.apps "set" not found/);
+        const [state, set] = ["version 7\\n", "statefulset uid 3 7 g7 p3 d s\\n"];
+        assert.equal(reads(state + set), "uid 3 3 yes yes");
+        assert.match(reads(`${state}statefulset uid x 7 g7 p3 d s\\n`) ?? "", /sent an invalid response/);
+        assert.match(reads(state) ?? "", /\(NotFound\): statefulsets.apps "set" not found/);
         assert.match(reads(set) ?? "", /\(NotFound\): configmaps "marker" not found/);
     });
 
-    it("passed on to scripts of before is an annotation of the marker, and can be taken back", () => {
+    it("to announce a recovery to older scripts sets an annotation that can be cleared", () => {
         const writes = (call: string) =>
-            new Shell(LIBRARIES).run(`${REAL_READ}\nkube() { echo "$*" >&3; }\n${call} 3>&1`).out.join();
+            new Shell(START).run(`${REAL_READ}\nkube() { echo "$*" >&3; }\n${call} 3>&1`).out.join();
         const annotations = (text: string) =>
             `patch configmap marker --field-manager=etcd-pods --type=merge -p {"metadata":{"annotations":{"etcd-cluster/recover-from":${text}}}}`;
-        assert.equal(writes("announce '1 a'"), annotations('"1 a"'));
-        assert.equal(writes("withdraw"), annotations("null"));
+        assert.equal(writes("veto_announce '1 a'"), annotations('"1 a"'));
+        assert.equal(writes("veto_clear_announcement"), annotations("null"));
     });
 
-    it("into the marker is written under the version that was read, when one was", () => {
+    it("to write the cluster state has a resourceVersion precondition only if one is given", () => {
         const writes = (args: string) =>
-            new Shell(LIBRARIES)
+            new Shell(START)
                 .run(`${REAL_READ}\nkube() { echo "$*" >&3; }\ncluster_state_set ${args} 3>&1`)
                 .out.join();
         assert.match(writes("key value 7"), /-p \{"metadata":\{"resourceVersion":"7"\},"data":\{"key":"value"\}\}$/);
@@ -120,10 +120,10 @@ describe("an answer", () => {
     });
 });
 
-describe("a script", () => {
-    const lib = () => new Shell(["member/data"]);
+describe("the shared helpers", () => {
+    const lib = () => new Shell(START);
 
-    it("says what it waits for once", () => {
+    it("log a status only when it changes", () => {
         const shell = lib();
         const { said } = shell.run("log_status one; log_status one; log_status two; log_status one");
         assert.deepEqual(
@@ -135,13 +135,13 @@ describe("a script", () => {
         );
     });
 
-    it("reads a file that is there, and nothing of one that is not", () => {
+    it("read a file, and print nothing for a missing one", () => {
         assert.deepEqual(lib().has("state/x", "text").run('file_read "$STATE_DIR/x"').out, ["text"]);
         const missing = lib().run('file_read "$STATE_DIR/x"; file_read "$STATE_DIR"');
         assert.deepEqual(missing, { status: 0, out: [], said: "" });
     });
 
-    it("counts ordinals, and knows numbers and data", () => {
+    it("list ordinals, recognize numbers and detect a WAL", () => {
         assert.deepEqual(lib().run("pod_ordinals 3").out, ["0", "1", "2"]);
         assert.deepEqual(lib().run("pod_ordinals 0"), { status: 0, out: [], said: "" });
         assert.deepEqual(
@@ -154,52 +154,52 @@ describe("a script", () => {
     });
 });
 
-describe("auth, step by step", () => {
-    /** Of a file with nothing but "secret" and the end of the line. */
+describe("auth", () => {
+    /** The hash of the password file, including its newline. */
     const HASH = createHash("sha256").update("secret\n").digest("hex");
-    const pod = () => new Shell(LIBRARIES).has("secrets/root-password/password", "secret");
-    const proves = (code: string, shell = pod()) => {
+    const pod = () => new Shell(START).has("secrets/root-password/password", "secret");
+    const verify = (code: string, shell = pod()) => {
         const { out, said } = shell.run(
             `auth_anonymous_read() { echo refused; }
             etcd_ctl() { echo login; }
             etcd_ctl_error() { echo unreachable; }
             auth_enable() { echo enables; }
             ${code}
-            if auth_verify; then echo proven; else echo not; fi`,
+            if auth_verify; then echo verified; else echo not; fi`,
         );
-        return { out: out.join(" "), said, proof: shell.file("state/auth-verified")?.split(" ")[0] };
+        return { out: out.join(" "), said, hash: shell.file("state/auth-verified")?.split(" ")[0] };
     };
 
-    it("is proven once for each password", () => {
+    it("is verified once per password", () => {
         const shell = pod();
-        assert.deepEqual({ ...proves("", shell), said: "" }, { out: "proven", said: "", proof: HASH });
+        assert.deepEqual({ ...verify("", shell), said: "" }, { out: "verified", said: "", hash: HASH });
         const asked = "auth_anonymous_read() { echo asked >&2; echo refused; }";
-        assert.deepEqual(proves(asked, shell), { out: "proven", said: "", proof: HASH });
-        const other = proves(asked, shell.has("secrets/root-password/password", "other"));
-        assert.equal(other.out, "proven");
+        assert.deepEqual(verify(asked, shell), { out: "verified", said: "", hash: HASH });
+        const other = verify(asked, shell.has("secrets/root-password/password", "other"));
+        assert.equal(other.out, "verified");
         assert.match(other.said, /^asked/);
-        assert.notEqual(other.proof, HASH);
+        assert.notEqual(other.hash, HASH);
     });
 
-    it("is not proven by a Secret that is not there", () => {
-        const { out, proof, said } = proves("", new Shell(LIBRARIES));
-        assert.deepEqual([out, proof], ["not", undefined]);
+    it("is not verified without the Secret", () => {
+        const { out, hash, said } = verify("", new Shell(START));
+        assert.deepEqual([out, hash], ["not", undefined]);
         assert.match(said, /NOT READY: the Secret .* has no key 'password'/);
     });
 
-    it("stays proven while the Secret holds another password that etcd does not accept, which is tried every few seconds", () => {
+    it("stays verified while etcd rejects a new password, which is retried every few seconds", () => {
         const wrong =
             "clock_read() { NOW=100; }\netcd_ctl() { CTL_ERROR='Error: authentication failed, x'; return 1; }";
-        const shell = pod().has("state/auth-verified", "of before");
-        const first = proves(wrong, shell);
-        assert.deepEqual([first.out, first.proof], ["not", "of"]);
+        const shell = pod().has("state/auth-verified", "old hash");
+        const first = verify(wrong, shell);
+        assert.deepEqual([first.out, first.hash], ["not", "old"]);
         assert.match(first.said, /does not accept the password in Secret/);
-        const next = proves(`${wrong}\nauth_anonymous_read() { echo asked >&2; echo refused; }`, shell);
-        assert.deepEqual([next.out, next.said, next.proof], ["not", "", "of"]);
+        const next = verify(`${wrong}\nauth_anonymous_read() { echo asked >&2; echo refused; }`, shell);
+        assert.deepEqual([next.out, next.said, next.hash], ["not", "", "old"]);
     });
 
     const rotates = (password: string, previous?: string, code?: string) => rotation(password, previous, code).out;
-    const rotation = (password: string, previous?: string, code = "etcd_ctl() { :; }") => {
+    const rotation = (password: string, previous?: string, code = "etcd_ctl_with_password() { :; }") => {
         const shell = pod().has("secrets/root-password/password", password);
         if (previous !== undefined) {
             shell.has("secrets/root-password/previous", previous);
@@ -210,48 +210,48 @@ describe("auth, step by step", () => {
         );
     };
 
-    it("is kept by whoever may log in with the password before", () => {
+    it("rotates the root password by logging in with the previous one", () => {
         const passwd = "user passwd root --interactive=false as old, to new";
-        const tells = `etcd_ctl() { shift; echo "$* as $(cat "$PASSWORD_FILE"), to $(cat)" >&2; }`;
-        const { out, said } = rotation("new", "old", tells);
+        const logsCall = `etcd_ctl_with_password() { file=$1; shift 2; echo "$* as $(cat "$file"), to $(cat)" >&2; }`;
+        const { out, said } = rotation("new", "old", logsCall);
         assert.deepEqual(out, ["done", "new"]);
         assert.ok(said.startsWith(`${passwd}\n`), said);
-        assert.deepEqual(rotates("new", "old", "etcd_ctl() { return 1; }"), ["not", "new"]);
+        assert.deepEqual(rotates("new", "old", "etcd_ctl_with_password() { return 1; }"), ["not", "new"]);
         assert.deepEqual(rotates("new", undefined), ["not", "new"]);
         // Only the part before the space would become the password.
         assert.deepEqual(rotates("new one", "old"), ["not", "new one"]);
     });
 
-    it("is no cause for alarm while the password changes, and proven by another look", () => {
+    it("reports no error during a rotation, and leaves the verification to the next round", () => {
         const refused = "etcd_ctl() { CTL_ERROR='Error: authentication failed, x'; return 1; }";
-        const rotated = proves(`${refused}; auth_rotate_password() { :; }`);
-        assert.deepEqual(rotated, { out: "not", said: "", proof: undefined });
+        const rotated = verify(`${refused}; auth_rotate_password() { :; }`);
+        assert.deepEqual(rotated, { out: "not", said: "", hash: undefined });
     });
 
-    it("is turned on where it is off, and proven by another look", () => {
-        assert.deepEqual(proves("auth_anonymous_read() { echo allowed; }"), {
+    it("is enabled if it is off, and verified in the next round", () => {
+        assert.deepEqual(verify("auth_anonymous_read() { echo allowed; }"), {
             out: "enables not",
             said: "",
-            proof: undefined,
+            hash: undefined,
         });
     });
 
-    it("is not proven while nobody can tell", () => {
-        const unknown = proves("auth_anonymous_read() { echo unknown; }");
-        assert.deepEqual([unknown.out, unknown.proof], ["not", undefined]);
+    it("is not verified by an inconclusive or rejected login", () => {
+        const unknown = verify("auth_anonymous_read() { echo unknown; }");
+        assert.deepEqual([unknown.out, unknown.hash], ["not", undefined]);
         assert.match(unknown.said, /cannot tell yet whether auth is on: unreachable/);
-        const slow = proves("etcd_ctl() { CTL_ERROR='no answer'; return 1; }");
-        assert.deepEqual([slow.out, slow.proof], ["not", undefined]);
+        const slow = verify("etcd_ctl() { CTL_ERROR='no answer'; return 1; }");
+        assert.deepEqual([slow.out, slow.hash], ["not", undefined]);
         assert.match(slow.said, /cannot tell yet whether the root user accepts its password: no answer/);
-        const wrong = proves("etcd_ctl() { CTL_ERROR='Error: authentication failed, x'; return 1; }");
-        assert.deepEqual([wrong.out, wrong.proof], ["not", undefined]);
+        const wrong = verify("etcd_ctl() { CTL_ERROR='Error: authentication failed, x'; return 1; }");
+        assert.deepEqual([wrong.out, wrong.hash], ["not", undefined]);
         assert.match(wrong.said, /does not accept the password in Secret/);
         assert.doesNotMatch(wrong.said, /cannot tell/);
     });
 
-    it("is refused to whoever has no login, and only that counts as refusal", () => {
+    it("counts only a missing user name as a refused anonymous read", () => {
         const reads = (error: string, status: number) =>
-            new Shell(LIBRARIES)
+            new Shell(START)
                 .run(`timeout() { echo '${error}' >&2; return ${status}; }\nauth_anonymous_read`)
                 .out.join();
         assert.equal(reads("", 0), "allowed");
@@ -259,8 +259,8 @@ describe("auth, step by step", () => {
         assert.equal(reads("Error: context deadline exceeded", 1), "unknown");
     });
 
-    const enables = (users: string, marker: string[], code = "") => {
-        const { out, said } = new Shell(LIBRARIES).marker(...marker).run(
+    const enables = (users: string, state: string[], code = "") => {
+        const { out, said } = new Shell(START).marker(...state).run(
             `etcd_ctl() { shift; case $* in 'user list') printf '${users}' ;; *) echo "$*" >&3 ;; esac; }
             cluster_state_set() { echo "cluster_state_set $*" >&3; }
             auth_set_password() { echo "password $1" >&3; }
@@ -271,36 +271,36 @@ describe("auth, step by step", () => {
     };
     const REST = "role add root; user grant-role root root; auth enable; on";
 
-    it("makes user root, after the marker says so", () => {
+    it("creates the root user after recording that in the cluster state", () => {
         assert.equal(enables("", ["version 7"]).out, `cluster_state_set root made 7; password add; ${REST}`);
         assert.equal(enables("", ["root made"]).out, `password add; ${REST}`);
         assert.equal(enables("root\\n", ["root made"]).out, `password changepw; ${REST}`);
     });
 
-    it("goes on over steps that another pod has done", () => {
+    it("continues past steps that another pod has completed", () => {
         const done = 'etcd_ctl() { shift; CTL_ERROR=exists; echo "$*" >&3; [ "$*" = \'user list\' ]; }';
         const { out, said } = enables("", ["root made"], done);
         assert.equal(out, `user list; password add; ${REST}`);
         assert.match(said, /role root: exists[^]*grant role root: exists[^]*auth enable: exists/);
     });
 
-    it("touches nothing that somebody else made, or that it cannot tell", () => {
+    it("is not enabled if an unknown user exists or a step fails", () => {
         const foreign = enables("root\\nmallory\\n", ["root made"]);
         assert.equal(foreign.out, "user get mallory; off");
         assert.match(foreign.said, /a user 'mallory'/);
         const root = enables("root\\n", ["version 7"]);
         assert.equal(root.out, "off");
         assert.match(root.said, /a user 'root' that this program did not create/);
-        const blind = enables("", [], "cluster_state_read() { KUBE_ERROR=refused; return 1; }");
-        assert.equal(blind.out, "off");
-        assert.match(blind.said, /cannot be read: refused/);
+        const unreadable = enables("", [], "cluster_state_read() { KUBE_ERROR=refused; return 1; }");
+        assert.equal(unreadable.out, "off");
+        assert.match(unreadable.said, /cannot be read: refused/);
         assert.equal(enables("", [], "etcd_ctl() { return 1; }").out, "off");
         assert.equal(enables("", ["version 7"], "cluster_state_set() { return 1; }").out, "off");
         assert.equal(enables("", ["root made"], "auth_set_password() { return 1; }").out, "off");
     });
 
-    it("sets the password from a file that is gone afterwards", () => {
-        const shell = new Shell(LIBRARIES).has("secrets/root-password/password", 'a"b\\c');
+    it("sets the password from a file that is deleted afterwards", () => {
+        const shell = new Shell(START).has("secrets/root-password/password", 'a"b\\c');
         const sets = (status: number) =>
             shell.run(
                 `timeout() { cat "$STATE_DIR/password.json"; echo; echo refused >&2; return ${status}; }

@@ -38,7 +38,7 @@ describe("the cause of a crash", () => {
         });
     }
 
-    it("is never corruption after a kill or on a volume that takes no data", () => {
+    it("is never corruption after a kill or on an unwritable volume", () => {
         assert.deepEqual(causeOf(CRC, 137).out, ["memory"]);
         assert.deepEqual(causeOf(CRC, 1, "volume_test_write() { return 1; }").out, ["disk"]);
     });
@@ -49,7 +49,7 @@ describe("a crash", () => {
     const member = (crashes: string) =>
         new Shell(["member/start"]).has("data/default.etcd/member/wal/0.wal").has("state/crashes", crashes);
 
-    it("ends the container up to the third, and again after ten good minutes", () => {
+    it("ends the container the first three times, and again after ten minutes without one", () => {
         assert.deepEqual([report(member("2")), report(member("3")), report(member("9"), 600)], [2, 0, 2]);
     });
 
@@ -65,7 +65,7 @@ describe("corrupt data", () => {
     const claims = (shell: Shell, code = "") =>
         shell.succeeds(`disk_ask_cluster() { cluster_state_read; }\n${code}\ncrash_claim_repair`);
 
-    it("is quarantined once per two crashes that say so, and the volume counts it", () => {
+    it("is quarantined after two corruption crashes in a row, and the repair is counted on the volume", () => {
         const shell = corrupt().has("data/repairs", "2");
         assert.deepEqual([claims(shell), shell.file("data/repairs"), shell.file("state/crashes")], [true, "3", "2"]);
         assert.deepEqual(
@@ -85,7 +85,7 @@ describe("corrupt data", () => {
         assert.equal(claims(corrupt().has("data/recovering")), false);
     });
 
-    it("no longer keeps others waiting once its member is up", () => {
+    it("releases the repair claim once its member is up", () => {
         const released = (last: number) =>
             corrupt().marker(`repair "${last}"`).run("cluster_state_read; crash_release_repair").out;
         assert.deepEqual([released(1), released(2)], [["cluster_state_set repair "], []]);

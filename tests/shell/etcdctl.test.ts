@@ -1,4 +1,4 @@
-// What etcdctl.sh tells etcdctl by environment and what it leaves to its caller; the real one is asked in etcdctl.test.ts.
+// The defaults that etcdctl.sh passes to a stub etcdctl. tests/integration/etcdctl.test.ts runs the real one.
 import assert from "assert";
 
 import { Shell } from "../support/shell/functions";
@@ -7,28 +7,28 @@ import { Shell } from "../support/shell/functions";
 const ETCDCTL = `#!/bin/sh
 env | grep '^ETCDCTL_' | sed 's/^ETCDCTL_//' | sort | tr '\\n' ' '
 echo "$@"`;
-/** Instead of the real one. */
-const GIVEN = 'chmod +x "$DATA_ROOT/etcdctl"\nPATH="$DATA_ROOT:$PATH"';
+/** Puts the stub first on PATH. */
+const USE_STUB = 'chmod +x "$DATA_ROOT/etcdctl"\nPATH="$DATA_ROOT:$PATH"';
 
-describe("etcdctl for people", () => {
+describe("etcdctl.sh", () => {
     const TLS = { TLS_DIR: "/tls" };
     const runs = (args: string, env: Record<string, string> = {}) =>
         new Shell(["etcdctl"])
             .with(env)
             .has("data/etcdctl", ETCDCTL)
             .has("secrets/root-password/password", "secret")
-            .run(`${GIVEN}\nmain ${args}`)
+            .run(`${USE_STUB}\nmain ${args}`)
             .out.join("|");
     const LOCAL = "DIAL_TIMEOUT=10s ENDPOINTS=http://127.0.0.1:2379";
     const ROOT = "PASSWORD=secret USER=root";
 
-    it("is root at the pod's own etcd", () => {
+    it("logs in as root at the pod's own etcd", () => {
         assert.equal(runs("member list"), `${LOCAL} ${ROOT} member list`);
         const [files, own] = ["CACERT=/tls/ca.crt CERT=/tls/tls.crt", "ENDPOINTS=http://127.0.0.1:2378"];
         assert.equal(runs("get 'a b'", TLS), `${files} DIAL_TIMEOUT=10s ${own} KEY=/tls/tls.key ${ROOT} get a b`);
     });
 
-    it("leaves to its caller what that says itself", () => {
+    it("lets arguments override its defaults", () => {
         for (const flag of ["--endpoints=x", "--endpoints x"]) {
             assert.equal(runs(`${flag} get`), `DIAL_TIMEOUT=10s ${ROOT} ${flag} get`);
         }
@@ -40,18 +40,18 @@ describe("etcdctl for people", () => {
         assert.equal(runs(own, TLS), `ENDPOINTS=http://127.0.0.1:2378 ${ROOT} ${own}`);
     });
 
-    it("has the password before, as long as only that opens etcd", () => {
+    it("uses the previous password while etcd rejects the new one", () => {
         const logsIn = (error: string, previous = "secrets/root-password/previous") =>
             new Shell(["etcdctl"])
                 .has("data/etcdctl", `#!/bin/sh\necho "$ETCDCTL_PASSWORD $*"\necho '${error}' >&2`)
                 .has("secrets/root-password/password", "secret")
                 .has(previous, "earlier")
-                .run(`${GIVEN}\nmain put key`)
+                .run(`${USE_STUB}\nmain put key`)
                 .out.join();
         assert.equal(logsIn(""), "secret put key");
         assert.equal(logsIn("Error: etcdserver: authentication failed, invalid user"), "earlier put key");
         const none = logsIn("Error: etcdserver: authentication failed, invalid user", "secrets/elsewhere");
-        assert.equal(none, "secret put key", "where there is none, etcdctl itself says what is wrong");
+        assert.equal(none, "secret put key", "without a previous password, etcdctl reports the error");
         assert.equal(logsIn("Error: context deadline exceeded"), "secret put key");
     });
 });

@@ -1,4 +1,4 @@
-// A volume that takes no more: a file is whole or what it was, and etcd does not start on a disk that cannot note what it is.
+// On a full volume, files keep their old content, and etcd does not start until its state is recorded.
 import assert from "assert";
 import * as fs from "fs";
 import * as path from "path";
@@ -7,23 +7,23 @@ import { Shell, voter } from "../support/shell/functions";
 
 const START = ["member/start"];
 
-/** Makes that file of the volume impossible to write. */
-const lacks = (shell: Shell, name: string) => {
+/** Makes writes to that file on the volume fail. */
+const unwritable = (shell: Shell, name: string) => {
     fs.mkdirSync(path.join(shell.folder, `data/${name}.tmp`), { recursive: true });
     return shell;
 };
 
-describe("a file on a volume that is full", () => {
+describe("a file write", () => {
     const writes = (name: string, code = "") => {
         const shell = new Shell(["lib/env"]).has("data/x", "old");
         const done = shell.succeeds(`${code}\n${name} "$DATA_ROOT/x" new`);
-        // Not by following links: from /dev/full one could read for ever.
+        // Do not follow links: reading /dev/full never ends.
         const plain = fs.lstatSync(path.join(shell.folder, "data/x")).isFile();
         return { done, x: plain ? shell.file("data/x") : "no file" };
     };
     const FULL = 'ln -s /dev/full "$DATA_ROOT/x.tmp"';
 
-    it("is what it was, and whoever writes it knows", () => {
+    it("keeps the old content and fails when the volume is full", () => {
         for (const name of ["file_write", "file_write_durable"]) {
             assert.deepEqual(writes(name), { done: true, x: "new" });
             assert.deepEqual(writes(name, FULL), { done: false, x: "old" });
@@ -31,14 +31,14 @@ describe("a file on a volume that is full", () => {
         }
     });
 
-    it("is on the disk before it takes the place of the old one, and so is its name at the end", () => {
+    it("flushes the file before the rename, and the directory after it", () => {
         const syncs = (fails: string) =>
             writes("file_write_durable", `file_flush() { case $1 in ${fails}) return 1 ;; esac; }`);
         assert.deepEqual(syncs("*/x.tmp"), { done: false, x: "old" });
         assert.deepEqual(syncs("*/data"), { done: false, x: "new" });
     });
 
-    it("is flushed alone: by fsync where there is one, whose sync would flush the whole node", () => {
+    it("prefers fsync, because that busybox build's sync flushes the whole node", () => {
         const flushes = (code: string) =>
             new Shell(START).run(`${code}\nsync() { echo "sync $*"; }\nfile_flush a b`).out.join();
         assert.equal(flushes('fsync() { echo "fsync $*"; }'), "fsync a b");
@@ -50,30 +50,30 @@ describe("etcd is not started", () => {
     const plans = (code: string, name?: string) => {
         const shell = new Shell(START, 1).marker("recovered 0 z");
         if (name) {
-            lacks(shell, name);
+            unwritable(shell, name);
         }
         return shell
             .run(`plan_write() { echo "plan $1"; }\ncluster_state_read\n${code} || echo waits`, [voter(0), voter(1)])
             .out.join();
     };
 
-    it("before the disk says which member it is", () => {
-        for (const [code, plan, notes] of [
+    it("before the volume records its member", () => {
+        for (const [code, plan, files] of [
             ["bootstrap_plan 3", "plan new", []],
             ["join_plan_late_start", "plan existing", []],
             ["join_plan a1", "plan existing", ["formed", "joining", "life", "unlaunched"]],
         ] as const) {
             assert.equal(plans(code), plan);
-            for (const name of [...notes, "identity", "member-id"]) {
+            for (const name of [...files, "identity", "member-id"]) {
                 assert.equal(plans(code, name), "waits", `${code} without ${name}`);
             }
         }
     });
 
-    it("alone, before the disk says that this was done", () => {
+    it("with --force-new-cluster before the volume records that", () => {
         const launches = (name?: string) => {
             const shell = new Shell(START).has("state/plan", "restart\nset-0=url").has("data/recovering", "0 a");
-            const { out } = (name ? lacks(shell, name) : shell).run(
+            const { out } = (name ? unwritable(shell, name) : shell).run(
                 `etcd() { touch "$STATE_DIR/started"; return 7; }
                 reconcile_loop() { :; }
                 result=0; launch_etcd || result=$?; echo "$result"`,
@@ -85,11 +85,11 @@ describe("etcd is not started", () => {
     });
 });
 
-describe("a recovery on a volume that is full", () => {
-    it("is not over", () => {
+describe("a recovery on a full volume", () => {
+    it("does not finish", () => {
         const finishes = (name?: string) => {
             const shell = new Shell(START).has("data/recovering", "0 a").has("data/forced");
-            const done = (name ? lacks(shell, name) : shell).succeeds("recovery_finish");
+            const done = (name ? unwritable(shell, name) : shell).succeeds("recovery_finish");
             return [done, shell.file("data/recovering"), shell.file("data/forced"), shell.file("data/life")];
         };
         assert.deepEqual(finishes(), [true, undefined, undefined, "0 a"]);

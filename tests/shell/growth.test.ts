@@ -1,78 +1,78 @@
-// Volumes that are to be larger than the claim template says: which are asked for more, when that is over, and what is said meanwhile.
+// PVC expansion: which PVCs are patched, when the expansion is complete, and what is reported meanwhile.
 import assert from "assert";
 
 import { Shell } from "../support/shell/functions";
 
-/** `claims`: a line each, as kubectl prints them. `refuses`: to which of its calls the API server says no. */
-function grows(claims: string[], { wanted = "5Gi", refuses = "nothing", code = "" } = {}) {
+/** `claims`: kubectl's output, one PVC per line. `refuses`: text of the call that the API server rejects. */
+function expand(claims: string[], { desired = "5Gi", refuses = "nothing", code = "" } = {}) {
     const shell = new Shell(["rollout/rollout"]).has("state/rows", claims.join("\n"));
     const { out } = shell.run(
-        `STS_SIZE=${wanted}
+        `STS_SIZE=${desired}
         kube() {
             case "$*" in
                 *"${refuses}"*) KUBE_ERROR='persistentvolumeclaims "x" is forbidden: only dynamically provisioned pvc can be resized'; return 1 ;;
                 get*) cat "$STATE_DIR/rows" ;;
-                *) echo "$3 $5 \${7#*requests}" >>"$STATE_DIR/asked" ;;
+                *) echo "$3 $5 \${7#*requests}" >>"$STATE_DIR/patches" ;;
             esac
         }
         ${code}
         if pvc_expand 0 1; then echo large; else echo "$GROWTH"; fi`,
     );
-    return { said: out.join(), asked: shell.file("state/asked")?.split("\n") ?? [] };
+    return { said: out.join(), patches: shell.file("state/patches")?.split("\n") ?? [] };
 }
 
-describe("volumes that grow", () => {
-    it("are none where the StatefulSet says nothing of that", () => {
-        assert.deepEqual(grows([], { wanted: "''", code: "kube() { exit 3; }" }), { said: "large", asked: [] });
+describe("PVC expansion", () => {
+    it("does nothing if the StatefulSet has no size annotation", () => {
+        assert.deepEqual(expand([], { desired: "''", code: "kube() { exit 3; }" }), { said: "large", patches: [] });
     });
 
-    it("are asked for by their claims, after it was asked whether all would be taken", () => {
-        const { said, asked } = grows(["set-0 1Gi 1Gi <none>", "set-1 1Gi 1Gi <none>"]);
+    it("patches the PVCs after a dry run for all of them", () => {
+        const { said, patches } = expand(["set-0 1Gi 1Gi <none>", "set-1 1Gi 1Gi <none>"]);
         assert.equal(said, "the volume of set-0 is being expanded to 5Gi");
         const size = '":{"storage":"5Gi"}}}}';
-        assert.deepEqual(asked, [
+        assert.deepEqual(patches, [
             ...["set-0", "set-1"].map((claim) => `${claim} --dry-run=server ${size}`),
             ...["set-0", "set-1"].map((claim) => `${claim} --dry-run=none ${size}`),
         ]);
     });
 
-    it("are waited for until they have it, with the reason that Kubernetes gives", () => {
-        const waits = grows(["set-0 5Gi 5Gi <none>", "set-1 5Gi 1Gi Waiting for user to (re-)start a pod"]);
+    it("waits for the capacity, and reports the reason that Kubernetes gives", () => {
+        const waits = expand(["set-0 5Gi 5Gi <none>", "set-1 5Gi 1Gi Waiting for user to (re-)start a pod"]);
         assert.equal(waits.said, "the volume of set-1 is being expanded to 5Gi: Waiting for user to (re-)start a pod");
-        assert.deepEqual(waits.asked, []);
-        assert.equal(grows(["set-0 5Gi 5Gi <none>", "set-1 5Gi 6Gi <none>"]).said, "large");
-        assert.equal(grows(["set-0 1Gi <none> <none>"]).said, "large", "one that is not bound yet cannot grow");
-        assert.equal(grows(["set-0 8Gi 8Gi <none>"]).said, "large", "somebody has made it larger still");
-        assert.equal(grows(["set-0 50Gi 5Gi no room"]).said, "large", "more was asked for once, and never came");
+        assert.deepEqual(waits.patches, []);
+        assert.equal(expand(["set-0 5Gi 5Gi <none>", "set-1 5Gi 6Gi <none>"]).said, "large");
+        assert.equal(expand(["set-0 1Gi <none> <none>"]).said, "large", "an unbound PVC cannot expand");
+        assert.equal(expand(["set-0 8Gi 8Gi <none>"]).said, "large", "it is already larger");
+        assert.equal(expand(["set-0 50Gi 5Gi no room"]).said, "large", "more was patches for once, and never came");
     });
 
-    it("are told of by the one that was just asked for, before one that is growing already", () => {
+    it("reports a PVC that was just patched before one that is already expanding", () => {
         assert.equal(
-            grows(["set-0 5Gi 1Gi <none>", "set-1 1Gi 1Gi <none>"]).said,
+            expand(["set-0 5Gi 1Gi <none>", "set-1 1Gi 1Gi <none>"]).said,
             "the volume of set-1 is being expanded to 5Gi",
         );
     });
 
-    it("are none when Kubernetes refuses one, or does not answer", () => {
+    it("fails when the API server refuses a patch or does not answer", () => {
         const rows = ["set-0 1Gi 1Gi <none>", "set-1 1Gi 1Gi <none>"];
-        const refused = grows(rows, { refuses: "set-1 --type=merge --dry-run=server" });
+        const refused = expand(rows, { refuses: "set-1 --type=merge --dry-run=server" });
         assert.match(refused.said, /^PersistentVolumeClaim set-1 cannot be expanded to 5Gi: .* is forbidden: only dyn/);
         assert.deepEqual(
-            refused.asked.filter((line) => !line.includes("--dry-run=server")),
+            refused.patches.filter((line) => !line.includes("--dry-run=server")),
             [],
         );
-        const later = grows(rows, { refuses: "set-0 --type=merge --dry-run=none" });
+        const later = expand(rows, { refuses: "set-0 --type=merge --dry-run=none" });
         assert.match(
             later.said,
             /^PersistentVolumeClaim set-0 cannot be expanded/,
-            "also one that it would have taken",
+            "even after a successful dry run",
         );
-        assert.match(grows(rows, { refuses: "get" }).said, /^the sizes of the volumes are not known: /);
+        assert.match(expand(rows, { refuses: "get" }).said, /^cannot read the PVC sizes: /);
     });
 
-    it("are compared by what quantities mean", () => {
+    it("compares quantities by value", () => {
         const rows = (size: string) => [`set-0 ${size} ${size} <none>`];
-        for (const [has, wanted] of [
+        for (const [has, desired] of [
             ["1Gi", "1025Mi"],
             ["1G", "1Gi"],
             ["1e9", "1Gi"],
@@ -81,19 +81,19 @@ describe("volumes that grow", () => {
             ["900Gi", "1Ti"],
             ["999k", "1M"],
         ] as const) {
-            assert.notEqual(grows(rows(has), { wanted }).said, "large", `${has} < ${wanted}`);
-            assert.equal(grows(rows(wanted), { wanted: has }).said, "large", `${wanted} > ${has}`);
-            assert.equal(grows(rows(has), { wanted: has }).said, "large");
+            assert.notEqual(expand(rows(has), { desired }).said, "large", `${has} < ${desired}`);
+            assert.equal(expand(rows(desired), { desired: has }).said, "large", `${desired} > ${has}`);
+            assert.equal(expand(rows(has), { desired: has }).said, "large");
         }
     });
 
-    const holds = (growth: string, seconds: number) => {
+    const rollout = (growth: string, seconds: number) => {
         const shell = new Shell(["rollout/rollout"]).has("state/expansion-refused-since", "1000");
         const { out } = shell.run(
             `clock_read() { NOW=$((1000 + ${seconds})); }
             pvc_expand() { GROWTH='${growth}'; [ -z "$GROWTH" ]; }
             abort_with() { echo "$1"; exit; }
-            if wait_for_volumes; then echo goes on; else echo waits; fi`,
+            if wait_for_volumes; then echo continues; else echo waits; fi`,
         );
         return {
             out: out.join(),
@@ -102,19 +102,19 @@ describe("volumes that grow", () => {
         };
     };
 
-    it("hold the rollout, and end it when Kubernetes goes on refusing", () => {
-        assert.deepEqual(holds("", 99), { out: "goes on", status: undefined, since: undefined });
-        const growing = holds("the volume is being expanded", 99);
+    it("blocks the rollout, and fails it if Kubernetes keeps refusing", () => {
+        assert.deepEqual(rollout("", 99), { out: "continues", status: undefined, since: undefined });
+        const growing = rollout("the volume is being expanded", 99);
         assert.deepEqual(growing, { out: "waits", status: "waiting: the volume is being expanded", since: undefined });
         const refused = 'claim "x" is forbidden: only dynamically provisioned pvc can be resized';
-        assert.equal(holds(refused, 29).out, "waits");
+        assert.equal(rollout(refused, 29).out, "waits");
         assert.match(
-            holds(refused, 30).out,
+            rollout(refused, 30).out,
             /^gave up: claim "x" .*\. No volume or running member was changed\. Revert stor/,
         );
     });
 
-    it("hold a pod whose volume was made anew for a minute, and not for ever", () => {
+    it("delays the join of a pod with a new PVC for at most a minute", () => {
         const joins = (seconds: number, code = "pvc_expand() { GROWTH=grows; return 1; }") => {
             const shell = new Shell(["member/start"]).has("state/growing", "1000");
             return shell.run(

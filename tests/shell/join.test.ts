@@ -1,4 +1,4 @@
-// What keeps a pod from joining, who promotes it, and what becomes of a learner's data.
+// What delays a join, how a learner is promoted, and what happens to a learner's data.
 import assert from "assert";
 
 import { fresh, learner, Shell, voter } from "../support/shell/functions";
@@ -6,7 +6,7 @@ import { failing, named } from "../support/shell/stubs";
 
 const START = ["member/start"];
 
-describe("a pod that is not in the list yet", () => {
+describe("a pod that is not in the member list", () => {
     const joins = (code: string, list = [voter(0), voter(1)]) =>
         new Shell(START, 2).marker("formed c1").run(
             `etcd_ask_others() { :; }
@@ -20,32 +20,32 @@ describe("a pod that is not in the list yet", () => {
             list,
         ).out;
 
-    it("is added, and starts", () => {
+    it("is added and starts", () => {
         assert.deepEqual(joins(""), ["member add", "plan_write"]);
     });
 
-    it("is not added while its volume grows, the versions are far apart, or another learner has the place", () => {
+    it("is not added while its volume expands, the versions are incompatible, or the learner slot is taken", () => {
         assert.deepEqual(joins(failing("join_volume_is_expanded")), ["waits"]);
         assert.deepEqual(joins(failing("adoption_is_compatible")), ["waits"]);
         assert.deepEqual(joins("", [voter(0), learner(1)]), ["waits"]);
     });
 
-    it("does not start before list and marker were read again", () => {
+    it("does not start until it has reread the member list and the cluster state", () => {
         assert.deepEqual(joins(failing("etcd_read_members")), ["member add", "waits"]);
         assert.deepEqual(joins(failing("cluster_state_read")), ["member add", "waits"]);
     });
 
-    it("does not start before its volume says whose it is", () => {
+    it("does not start until its volume records the owner", () => {
         assert.deepEqual(joins('mkdir "$DATA_ROOT/ordinal.tmp"'), ["member add", "waits"]);
     });
 });
 
-describe("a member without a vote", () => {
-    it("says that it catches up, unless its voters are gone", () => {
-        const says = (orphaned: string) =>
+describe("a learner", () => {
+    it("reports that it is catching up, unless its voters are gone", () => {
+        const logs = (orphaned: string) =>
             new Shell(START).run(`${failing("etcd_http_get")}\nORPHANED=${orphaned}\njoin_promote`).said;
-        assert.match(says("no"), /member a0 is a learner, catching up/);
-        assert.equal(says("yes"), "");
+        assert.match(logs("no"), /member a0 is a learner, catching up/);
+        assert.equal(logs("yes"), "");
     });
 
     it("asks the members of a foreign cluster in turn, until one promotes it", () => {
@@ -63,7 +63,7 @@ describe("a member without a vote", () => {
         assert.deepEqual(out, ["first member promote a0", "second member promote a0"]);
     });
 
-    it("has its data set aside, unless that would take the place of an older copy", () => {
+    it("has its data quarantined, unless that would replace an older copy", () => {
         const kept = (shell: Shell) => {
             shell.has("data/joining", "3").has("data/default.etcd/db", "learned");
             shell.run("df() { printf 'head\\nx 1 1 99999\\n'; }\ndata_quarantine");

@@ -1,10 +1,10 @@
-// What the table of members shows people of a cluster that is not well.
+// What members.sh prints for an unhealthy cluster.
 import assert from "assert";
 
 import { Shell, voter } from "../support/shell/functions";
 
-describe("the member table of a cluster whose certificate has ended", () => {
-    it("calls a voter that does not serve unhealthy, and names the cause below", () => {
+describe("the member table of a cluster with an expired certificate", () => {
+    it("shows a voter that does not serve as unhealthy, and names the cause below", () => {
         const { status, out } = new Shell(["members"]).run(
             `etcd_read_members() { :; }; etcd_ctl() { :; }; expiry_has_passed() { :; }
             etcd_http_get() { case $1 in */metrics) echo 'etcd_server_is_learner 0' ;; *) return 1 ;; esac; }
@@ -16,7 +16,7 @@ describe("the member table of a cluster whose certificate has ended", () => {
             out.slice(1).map((row) => row.replaceAll(/ +/g, " ")),
             [
                 "set-0 a0 follower - 0.0MB unhealthy",
-                "alarm CERTIFICATE: it has ended: new connections fail, and so does a member that restarts. See docs/tls-and-secrets.md, 'Expired certificates'.",
+                "alarm CERTIFICATE: the certificate has expired, so new connections and member restarts fail. See docs/tls-and-secrets.md, 'Expired certificates'.",
             ],
         );
     });

@@ -1,48 +1,48 @@
-// What the scripts make of member lists: whom they ask, whom they may remove, what they join as.
+// How the scripts use the member list: which members they ask, which they may remove, and how a pod joins.
 import assert from "assert";
 
 import { client, fresh, learner, Shell, url, voter } from "../support/shell/functions";
 
-const LIBRARIES = ["member/start"];
+const START = ["member/start"];
 const three = [voter(0), voter(1), voter(2)];
 
 describe("the member list", () => {
-    it("leaves a quorum when a member goes, or the member stays", () => {
+    it("allows a removal only if the remaining voters keep a quorum", () => {
         const stays = (id: string, list: string[], dead: string) =>
-            new Shell(LIBRARIES).succeeds(
+            new Shell(START).succeeds(
                 `etcd_serves() { case $1 in ${dead}) return 1 ;; esac; }; membership_quorum_survives ${id}`,
                 list,
             );
         assert.equal(stays("a2", three, "none"), true);
-        assert.equal(stays("a2", three, "2"), true, "whoever goes need not serve");
+        assert.equal(stays("a2", three, "2"), true, "the removed member need not serve");
         assert.equal(stays("a2", three, "1"), false);
         assert.equal(stays("a2", [...three, voter(3)], "1"), true);
         assert.equal(stays("a2", [...three, voter(3)], "1 | 3"), false);
         assert.equal(stays("a0", [voter(0)], "none"), false, "the last one");
         assert.equal(stays("a3", [...three, learner(3)], "0 | 1 | 2"), true, "a learner has no vote");
-        assert.equal(stays("a0", [voter(0), voter(1), learner(2)], "2"), true, "nor does it count");
-        // Whoever is not of this set cannot be asked, so that being started must do.
+        assert.equal(stays("a0", [voter(0), voter(1), learner(2)], "2"), true, "a learner does not count towards the quorum");
+        // A foreign member cannot be asked, so being started is enough.
         const foreign = "f1, started, other-1, http://other-1:2380, http://other-1:2379, false";
         assert.equal(stays("a2", [voter(0), foreign, voter(2)], "none"), true);
         assert.equal(stays("a2", [voter(0), foreign.replace("started", "unstarted"), voter(2)], "none"), false);
     });
 
-    it("knows its members by their IDs, also by those that could be numbers", () => {
+    it("compares IDs as text, even those that look like numbers", () => {
         const entry = (id: string, list: string[]) =>
-            new Shell(LIBRARIES).run(
+            new Shell(START).run(
                 `membership_by_id ${id}; if membership_quorum_survives ${id}; then echo stays; fi`,
                 list,
             ).out;
         const list = ["25678963e534404", "1000000000000000", "1e15", "a1"].map((id) => `${id}, started, , , , false`);
         list.forEach((line, i) => assert.deepEqual(entry(line.split(",")[0]!, list), [list[i], "stays"]));
         const two = ["25678963e534404, started, , , , false", "a1, unstarted, , , , false"];
-        assert.deepEqual(entry("25678963e534404", two), [two[0]], "whoever goes is not one of those that stay");
+        assert.deepEqual(entry("25678963e534404", two), [two[0]], "the removed member is not initial");
         assert.deepEqual(entry("1e3", ["1000, started, , , , false"]), ["stays"], "another ID of the same value");
     });
 
     it("is never changed without a quorum", () => {
         const removal = (dead: string) =>
-            new Shell(LIBRARIES).run(
+            new Shell(START).run(
                 `etcd_serves() { case $1 in ${dead}) return 1 ;; esac; }
                 etcd_ctl() { echo "ctl $*" >&2; }
                 membership_remove endpoint a2 && echo removed || echo "$CTL_ERROR"`,
@@ -54,9 +54,9 @@ describe("the member list", () => {
         assert.doesNotMatch(removal("1").said, /ctl/);
     });
 
-    it("is asked of the others, of the first that serves and answers", () => {
+    it("comes from the first other member that serves and answers", () => {
         const asked = (serving: string, answering: string, ordinal = 0) =>
-            new Shell(LIBRARIES, ordinal).run(
+            new Shell(START, ordinal).run(
                 `etcd_serves() { echo "serves $1" >&2; case $1 in ${serving}) ;; *) return 1 ;; esac; }
                 etcd_read_members() { case $1 in *set-[${answering}].*) LIST=new ;; *) CTL_ERROR='no answer'; return 1 ;; esac; }
                 if etcd_ask_others 3; then echo "$VOTER $LIST"; else echo "$CTL_ERROR"; fi`,
@@ -67,14 +67,14 @@ describe("the member list", () => {
         assert.match(asked("0 | 1 | 2", "2").out.join(), /set-2\..* new/);
         assert.deepEqual(asked("0 | 1 | 2", "0").out, ["no answer"]);
         assert.deepEqual(asked("0", "012").out, ["no other member serves"]);
-        assert.deepEqual(new Shell(LIBRARIES).run('etcd_ask_others 1 || echo "$CTL_ERROR"').out, [
+        assert.deepEqual(new Shell(START).run('etcd_ask_others 1 || echo "$CTL_ERROR"').out, [
             "there is no other member to ask",
         ]);
     });
 
-    it("is as new as a read before it, also where the list alone may be old", () => {
+    it("is preceded by a linearizable read where it could be stale", () => {
         const read = (version: string, fails: string) =>
-            new Shell(LIBRARIES).run(
+            new Shell(START).run(
                 `SERVER_VERSION=${version}
                 etcd_ctl() { echo "$2" >&2; if [ "$2" = '${fails}' ]; then return 1; fi; echo '"ClusterID" : 10'; }
                 if etcd_read_members endpoint; then echo "$CLUSTER"; else echo failed; fi`,
@@ -85,14 +85,14 @@ describe("the member list", () => {
         assert.deepEqual(read("3.5.9", "member"), { status: 0, out: ["failed"], said: "member\n" });
     });
 
-    it("is what etcd prints by field, a member a line, with IDs too long for awk in hex", () => {
+    it("is parsed from etcd's fields into one line per member, with long IDs in hex", () => {
         const fields = [
             ['"ClusterID" : 14841639068965178418', '"MemberID" : 1', '"RaftTerm" : 2'],
             ['"ID" : 10276657743932975437', '"Name" : "set-0"', `"PeerURL" : "${url(0)}"`, `"PeerURL" : "http://b:1"`],
             [`"ClientURL" : "${client(0)}"`, '"IsLearner" : false', ""],
             ['"ID" : 161', '"Name" : ""', `"PeerURL" : "${url(1)}"`, '"IsLearner" : true', ""],
         ].flat();
-        const { out } = new Shell(LIBRARIES).run(
+        const { out } = new Shell(START).run(
             `SERVER_VERSION=3.6.0; etcd_ctl() { cat <<'EOF'\n${fields.join("\n")}\nEOF\n}\netcd_read_members endpoint; echo "$CLUSTER"; echo "$LIST"`,
         );
         assert.deepEqual(out, [
@@ -102,9 +102,9 @@ describe("the member list", () => {
         ]);
     });
 
-    it("counts only from the cluster that it is asked of", () => {
+    it("is accepted only from the expected cluster", () => {
         const asked = (cluster: string) =>
-            new Shell(LIBRARIES).run(
+            new Shell(START).run(
                 `etcd_serves() { :; }
                 etcd_read_members() { case $1 in *set-1.*) CLUSTER=c1 ;; *) CLUSTER=c2 ;; esac; }
                 etcd_ask_others 3 '${cluster}' && echo "$VOTER" || echo "$CTL_ERROR"`,
@@ -115,9 +115,9 @@ describe("the member list", () => {
         assert.deepEqual(asked("c3"), [`${client(2)} belongs to another cluster, c2`]);
     });
 
-    it("is told by what etcd says of itself, or by nothing", () => {
+    it("is complemented by metrics, which must include the server ID", () => {
         const metrics = (text: string, status = 0) =>
-            new Shell(LIBRARIES).run(
+            new Shell(START).run(
                 `etcd_http_get() { printf '${text}'; return ${status}; }
                 if etcd_read_metrics; then echo "$HAS_LEADER $IS_LEADER $IS_LEARNER $SERVER_ID"; else echo failed; fi`,
             ).out;
@@ -128,15 +128,15 @@ describe("the member list", () => {
         assert.deepEqual(metrics(id, 1), ["failed"]);
     });
 
-    it("names the members of this set by name, or before they have one by their URL", () => {
+    it("identifies this StatefulSet's members by name, or by URL if they are unstarted", () => {
         const list = [voter(10, "b"), fresh(2), "c, started, set-x, http://set-1:2380, , false", voter(1)];
         list.push("d, started, settle-1, http://settle-1:2380, , false", "e, started, set-01, http://x:1, , false");
-        assert.deepEqual(new Shell(LIBRARIES).run("membership_own_members", list).out, ["10 b", "2 a2", "1 a1"]);
+        assert.deepEqual(new Shell(START).run("membership_own_members", list).out, ["10 b", "2 a2", "1 a1"]);
     });
 });
 
 describe("joining", () => {
-    const JOIN = LIBRARIES;
+
     const acts = ["join_add_learner", "join_plan_late_start", "join_plan", "join_replace_member"];
     const stubs = [
         ...acts.map((act) => `${act}() { echo "${act} $*"; }`),
@@ -151,26 +151,26 @@ describe("joining", () => {
         );
         return { out: out.join("; "), said };
     };
-    const pod = () => new Shell(JOIN, 1).marker("version 7", "formed id", "initialClusterSize 3");
+    const pod = () => new Shell(START, 1).marker("version 7", "formed id", "initialClusterSize 3");
 
-    it("adds whom the list does not have", () => {
+    it("adds a pod that is not in the list", () => {
         assert.equal(joins(pod(), [voter(0), voter(2)]).out, "join_add_learner ; may start");
     });
 
-    it("asks the StatefulSet first, and does nothing without its answer", () => {
+    it("reads the StatefulSet first, and waits if that fails", () => {
         const refused = joins(pod(), [voter(0)], "kube_read_statefulset() { KUBE_ERROR=refused; return 1; }");
         assert.equal(refused.out, "waits");
         assert.match(refused.said, /WAITING to join: cannot read StatefulSet set: refused/);
     });
 
-    it("does nothing for a pod that is not wanted", () => {
+    it("does nothing for a pod that is surplus or leaving", () => {
         assert.match(joins(pod(), [voter(0)], "STS_REPLICAS=1").said, /not joining/);
         assert.equal(joins(pod(), [voter(0)], "STS_REPLICAS=1").out, "waits");
         assert.equal(joins(pod(), [voter(0)], "STS_LIVE=no").out, "waits");
         assert.equal(joins(pod().has("state/leaving"), [voter(0)]).out, "waits");
     });
 
-    it("waits for a recovery that was asked for, and for a voter that answers", () => {
+    it("waits for a pending recovery, and for a voter that answers", () => {
         const asked = joins(pod().marker("formed id", "recover-from 0 first"), [voter(0)]);
         assert.equal(asked.out, "waits");
         assert.match(asked.said, /until the recovery from ordinal 0 is done/);
@@ -179,13 +179,13 @@ describe("joining", () => {
         assert.match(silent.said, /no voter with a quorum answers \(silence\)/);
     });
 
-    it("replaces an entry whose data is lost, under whatever URL", () => {
+    it("replaces an entry whose data is lost, whatever its URL", () => {
         assert.equal(joins(pod(), three).out, `join_replace_member ${voter(1)}; waits`);
         const moved = voter(1).replaceAll("cluster.local", "elsewhere");
         assert.equal(joins(pod(), [voter(0), moved]).out, `join_replace_member ${moved}; waits`);
     });
 
-    it("starts under the entry that this disk itself added, and no other", () => {
+    it("starts only with an entry that this volume added", () => {
         assert.equal(
             joins(pod().has("data/unlaunched", "b1"), [voter(0), fresh(1, "b1")]).out,
             "join_plan b1; may start",
@@ -196,31 +196,31 @@ describe("joining", () => {
         assert.equal(
             copy.out,
             `join_replace_member ${voter(1)}; waits`,
-            "a copy of the disk from before it was started",
+            "a copy of the volume taken before etcd started",
         );
     });
 
-    it("starts late under the entry of formation only while that never served and the disk was empty", () => {
-        const counted = voter(1).replace(/http\S*:2379/, "");
+    it("starts late with the bootstrap entry only if it never served and the volume was reported empty", () => {
+        const initial = voter(1).replace(/http\S*:2379/, "");
         const empty = () => pod().marker("version 7", "formed id", "member-1 empty nonce");
-        const late = joins(empty(), [voter(0), counted]);
+        const late = joins(empty(), [voter(0), initial]);
         assert.equal(late.out, "cluster_state_set member-1 started nonce 7; join_plan_late_start ; may start");
         assert.match(joins(empty(), [voter(0), voter(1)]).out, /join_replace_member/, "it has served");
         assert.match(
-            joins(empty(), [voter(0), counted.replace("a1", "b1")]).out,
+            joins(empty(), [voter(0), initial.replace("a1", "b1")]).out,
             /join_replace_member/,
-            "not of formation",
+            "not the bootstrap ID",
         );
         const started = pod().marker("version 7", "formed id", "member-1 started nonce");
-        assert.match(joins(started, [voter(0), counted]).out, /join_replace_member/, "it was started");
-        const lost = joins(empty(), [voter(0), counted], "cluster_state_set() { return 1; }");
-        assert.equal(lost.out, "waits", "somebody else wrote meanwhile");
+        assert.match(joins(started, [voter(0), initial]).out, /join_replace_member/, "it was started");
+        const lost = joins(empty(), [voter(0), initial], "cluster_state_set() { return 1; }");
+        assert.equal(lost.out, "waits", "a conflicting write");
     });
 
     it("asks all ordinals that may hold a voter", () => {
-        const size = (code: string, ...marker: string[]) =>
+        const size = (code: string, ...state: string[]) =>
             pod()
-                .marker(...marker)
+                .marker(...state)
                 .run(`${code}\ncluster_state_read\ncluster_state_max_members`).out;
         assert.deepEqual(size("STS_REPLICAS=3 STS_PODS=3"), ["3"]);
         assert.deepEqual(size("STS_REPLICAS=3 STS_PODS=5"), ["5"]);
@@ -232,10 +232,10 @@ describe("joining", () => {
 });
 
 describe("a learner", () => {
-    const JOIN = LIBRARIES;
-    const pod = () => new Shell(JOIN, 1).marker("formed id", "initialClusterSize 3");
 
-    it("is added, and starts only under an entry that the list shows as new", () => {
+    const pod = () => new Shell(START, 1).marker("formed id", "initialClusterSize 3");
+
+    it("is added, and starts only with an entry that the list shows as unstarted", () => {
         const adds = (answers: string, list: string[]) =>
             pod().run(
                 `etcd_ctl() { echo "ctl $3" >&2; ${answers}; }
@@ -250,20 +250,20 @@ describe("a learner", () => {
             `etcd_ctl() { :; }\netcd_read_members() { return 1; }\njoin_plan() { :; }\njoin_add_learner || echo waits`,
             [voter(0), fresh(1, "b1")],
         );
-        assert.deepEqual(old.out, ["waits"], "the list is as old as the question");
+        assert.deepEqual(old.out, ["waits"], "the list predates the add");
         assert.deepEqual(adds(":", [voter(0)]), ["waits"]);
         assert.deepEqual(adds(":", [voter(0), voter(1, "b1")]), ["waits"]);
     });
 
-    it("says what to do where etcd takes none because members are down", () => {
+    it("says what to do when etcd refuses it because members are down", () => {
         const refused = (error: string) =>
             pod().run(`etcd_ctl() { CTL_ERROR='${error}'; return 1; }\njoin_add_learner || echo waits`, [voter(0)])
                 .said;
-        assert.match(refused("etcdserver: unhealthy cluster"), /WAITING to join: too many of the voters do not serve/);
+        assert.match(refused("etcdserver: unhealthy cluster"), /WAITING to join: too many voters are down/);
         assert.match(refused("too many learners"), /waiting for a turn to join: too many learners/);
     });
 
-    it("is promoted once it is wanted, caught up and started, by whoever can", () => {
+    it("is promoted once it is desired, caught up and started, through any member that can", () => {
         const promotes = (code: string, list = [voter(0), learner(1), voter(2)]) => {
             const { out } = pod().run(
                 `etcd_http_get() { :; }
@@ -286,10 +286,10 @@ describe("a learner", () => {
         assert.equal(promotes('etcd_ctl() { echo "asked $1" >&3; return 1; }'), "set-0,set-2");
     });
 
-    const slot = (list: string[], code: string, moments: number[], shell = pod(), mine = "none") =>
-        moments.map((moment) => {
+    const slot = (list: string[], code: string, times: number[], shell = pod(), mine = "none") =>
+        times.map((time) => {
             const { out } = shell.run(
-                `clock_read() { NOW=${moment}; }
+                `clock_read() { NOW=${time}; }
                 etcd_http_get() { return 1; }
                 membership_remove() { echo "remove $2"; }
                 ${code}
@@ -299,17 +299,17 @@ describe("a learner", () => {
             return out.join(" ");
         });
 
-    it("has the one place, until its pod has not answered at all for a minute", () => {
+    it("keeps the learner slot until its pod has been silent for a minute", () => {
         const joining = [voter(0), fresh(2)];
         assert.deepEqual(slot([voter(0), voter(2)], "", [1000]), ["free"]);
         assert.deepEqual(slot(joining, "", [1000, 1059, 1060]), ["waits", "waits", "remove a2 waits"]);
         const silent = pod();
         slot(joining, "", [1000], silent);
         assert.deepEqual(slot(joining, "etcd_http_get() { echo $1 >&2; }", [1061], silent), ["waits"]);
-        assert.deepEqual(slot(joining, "", [1062, 1121, 1122], silent), ["waits", "waits", "remove a2 waits"], "anew");
+        assert.deepEqual(slot(joining, "", [1062, 1121, 1122], silent), ["waits", "waits", "remove a2 waits"], "the timer restarts");
         const another = pod();
         slot(joining, "", [1000], another);
-        assert.deepEqual(slot([voter(0), fresh(2, "b2")], "", [1061], another), ["waits"], "another one");
+        assert.deepEqual(slot([voter(0), fresh(2, "b2")], "", [1061], another), ["waits"], "another learner");
         const answers = "etcd_http_get() { case $1 in http://set-2.*:2381/metrics) ;; *) return 1 ;; esac; }";
         assert.deepEqual(slot(joining, answers, [1000, 1061]), ["waits", "waits"]);
         const foreign = [voter(0), fresh(2).replaceAll("set-2", "other")];
@@ -321,15 +321,15 @@ describe("a learner", () => {
         assert.equal(gone.file("state/silent-learner"), undefined);
     });
 
-    it("is not added, nor is an entry replaced, before the place is free", () => {
-        const code = `learner_slot_is_free() { echo "looks $1"; return 1; }
+    it("is not added, and no entry is replaced, until the learner slot is free", () => {
+        const code = `learner_slot_is_free() { echo "checks $1"; return 1; }
             etcd_ctl() { echo ctl; }
             membership_remove() { echo removes; }`;
-        assert.deepEqual(pod().run(`${code}\njoin_add_learner || echo waits`, [voter(0)]).out, ["looks none", "waits"]);
-        assert.deepEqual(pod().run(`${code}\njoin_replace_member '${voter(1)}'`, [voter(0)]).out, ["looks a1"]);
+        assert.deepEqual(pod().run(`${code}\njoin_add_learner || echo waits`, [voter(0)]).out, ["checks none", "waits"]);
+        assert.deepEqual(pod().run(`${code}\njoin_replace_member '${voter(1)}'`, [voter(0)]).out, ["checks a1"]);
     });
 
-    it("whose data is lost goes only if a quorum stays, and its pod says so", () => {
+    it("replaces a member with lost data only if a quorum remains, and reports that", () => {
         const replaces = (result: number) =>
             pod().run(
                 `membership_remove() { CTL_ERROR='no quorum'; echo "$*"; return ${result}; }\njoin_replace_member '${voter(1)}'`,

@@ -1,11 +1,11 @@
-// The probes as time passes: how long they wait, from when they count, and what they leave out for an etcd that is slow.
+// Timing of the probes: how long they wait, when their timers start, and what they skip for a slow etcd.
 import assert from "assert";
 
 import { Shell } from "../support/shell/functions";
 
 describe("the startup probe", () => {
-    /** A probe that begins at that second, the first one having begun at 1000; a pause takes a second. */
-    const probes = (second: number, provenAt = 0) => {
+    /** Runs a probe at that second. The first probe began at 1000, and each sleep takes a second. */
+    const probes = (second: number, verifiedAt = 0) => {
         const { status, out } = new Shell(["member/probes/started"])
             .has("state/begun", "1000")
             .has("state/status", "joining")
@@ -14,7 +14,7 @@ describe("the startup probe", () => {
                 clock_read() { NOW=$second; }
                 sleep() {
                     second=$((second + 1))
-                    case $second in ${provenAt}) : >"$STATE_DIR/auth-verified" ;; ${second + 9}) exit 9 ;; esac
+                    case $second in ${verifiedAt}) : >"$STATE_DIR/auth-verified" ;; ${second + 9}) exit 9 ;; esac
                 }
                 trap 'echo "at $second"' EXIT
                 main`,
@@ -22,22 +22,22 @@ describe("the startup probe", () => {
         return [status, ...out];
     };
 
-    it("says yes as soon as auth is proven", () => {
+    it("passes as soon as auth is verified", () => {
         assert.deepEqual(probes(1000, 1002), [0, "at 1002"]);
     });
 
-    it("says after five seconds what the pod is doing", () => {
+    it("fails with the pod's status after five seconds", () => {
         assert.deepEqual(probes(1000), [1, "joining", "at 1005"]);
     });
 
-    it("says yes after a minute whatever there is, lest the container is ended", () => {
+    it("always passes after a minute, so that it never ends the container", () => {
         assert.deepEqual(probes(1058), [0, "at 1060"]);
     });
 });
 
-describe("the liveness probe of an etcd that starts", () => {
-    /** What is noted after a probe at second 1000, which passes without a word. */
-    const notes = (before: string | undefined, ticks = "50") => {
+describe("the liveness probe of a starting etcd", () => {
+    /** Returns the record after a probe at second 1000, which must pass silently. */
+    const record = (before: string | undefined, ticks = "50") => {
         const shell = new Shell(["member/probes/live"]).has("state/phase", "starting");
         if (before) {
             shell.has("state/starting", before);
@@ -49,19 +49,19 @@ describe("the liveness probe of an etcd that starts", () => {
         return shell.file("state/starting");
     };
 
-    it("counts from now where nothing is noted, only a part, or a moment of another boot", () => {
+    it("restarts its timer if the record is missing, incomplete or from another boot", () => {
         for (const before of [undefined, "100 7", "9000 7 50"]) {
-            assert.equal(notes(before), "1000 7 50", before);
+            assert.equal(record(before), "1000 7 50", before);
         }
     });
 
-    it("notes nothing of a process that has just ended", () => {
-        assert.equal(notes("100 7 50", ""), "100 7 50");
+    it("records nothing for a process that has just exited", () => {
+        assert.equal(record("100 7 50", ""), "100 7 50");
     });
 });
 
 describe("the readiness probe", () => {
-    /** Its exit status and its words up to the colon. etcd gives these answers in turn, each after so many seconds. */
+    /** Returns the exit status and the output up to the colon. etcd gives `answers` in turn, each after `seconds`. */
     const probes = (seconds: number, ...answers: boolean[]) => {
         const { status, out } = new Shell(["member/probes/ready"])
             .has("state/auth-verified")
@@ -75,7 +75,7 @@ describe("the readiness probe", () => {
         return [status, ...out.map((line) => line.split(":")[0])];
     };
 
-    it("asks for no alarm once half of the kubelet's time is gone", () => {
+    it("skips the alarm checks once half of the kubelet's timeout has passed", () => {
         const corrupt = [false, true, false];
         assert.deepEqual(probes(3, ...corrupt), [1, "alarm CORRUPT"]);
         assert.deepEqual(probes(4, ...corrupt), [1, "etcd's /readyz fails"]);
@@ -84,7 +84,7 @@ describe("the readiness probe", () => {
         assert.deepEqual(probes(4, ...full), [0]);
     });
 
-    it("does not take one answer that is missing for a full database", () => {
+    it("does not mistake one failed request for a full database", () => {
         assert.deepEqual(probes(0, true, false, true, true), [0]);
         assert.deepEqual(probes(0, true, true, true, false), [0]);
     });

@@ -1,4 +1,4 @@
-// The processes of a pod: what waits for what, and how TERM reaches all of them at every point.
+// The processes of a pod: which waits for which, and how TERM reaches all of them at any point.
 import assert from "assert";
 
 import { Shell } from "../support/shell/functions";
@@ -6,7 +6,7 @@ import { Shell } from "../support/shell/functions";
 const START = ["member/start"];
 
 describe("TERM", () => {
-    it("ends the duties, so that they change nothing any more, and then etcd", () => {
+    it("stops the reconcile loop first, so that it changes nothing more, and then etcd", () => {
         const ends = (code: string) =>
             new Shell(START).run(`kill() { echo "kill $1"; false; }\n${code}\nprocess_on_term\nwait`).out.join();
         assert.equal(ends("RECONCILER=5 CHILD=6"), "kill 5,kill 6");
@@ -14,10 +14,10 @@ describe("TERM", () => {
         assert.equal(ends("RECONCILER=5"), "kill 5");
         assert.equal(ends(""), "", "before anything runs");
         const forked = new Shell(START).run('process_on_term; echo "${!:-nothing}"; wait').out;
-        assert.deepEqual(forked, ["nothing"], "who has just started something would take that for it");
+        assert.deepEqual(forked, ["nothing"], "a fork would overwrite $! for the interrupted code");
     });
 
-    it("does not end the waiting for a process that goes on, as etcd does while it hands over", () => {
+    it("does not interrupt the wait for a process that keeps running, like etcd during a leadership transfer", () => {
         const { out } = new Shell(START).run(
             `(
                 for i in 1 2 3 4; do command sleep 0.1; kill -TERM $$; done
@@ -30,7 +30,7 @@ describe("TERM", () => {
         assert.deepEqual(out, ["7 yes"]);
     });
 
-    it("reaches also what was started just before it came", () => {
+    it("reaches a child that was started just before it arrived", () => {
         const { out } = new Shell(START).run(
             `TERMINATING=yes
             command sleep 8 &
@@ -40,10 +40,10 @@ describe("TERM", () => {
         assert.deepEqual(out, ["143"]);
     });
 
-    /** Waits for a child that has written this file, so that it has no trap of the shell any more. */
+    /** Waits until the child has written this file, which shows that it has dropped the parent's trap. */
     const RUNS = 'runs() { until [ -e "$STATE_DIR/runs" ]; do command sleep 0.05; done; }';
 
-    /** Swallows TERM twice, as a child may that was forked a moment ago. */
+    /** Swallows TERM twice, as a child may right after a fork. */
     const DEAF = `deaf() {
         trap 'trap "trap - TERM" TERM' TERM
         : >"$STATE_DIR/runs"
@@ -58,13 +58,13 @@ describe("TERM", () => {
         assert.deepEqual(came(`(command sleep 0.2; kill -TERM $$) &\n${watched}`), ["143"], "while it was");
     });
 
-    it("is what the duties send to etcd when it has to start anew", () => {
+    it("is sent to etcd by the reconcile loop when a recovery needs a restart", () => {
         const { out } = new Shell(START).has("state/plan", "restart\nset-0=url\ntoken").run(
             `${RUNS}
             etcd() { : >"$STATE_DIR/runs"; command sleep 8; }
             preflight_recovery() { :; }
             recovery_begin() { :; }
-            # Like the real ones, they ask for nothing before etcd has answered.
+            # Like the real loop, it does nothing before etcd has answered.
             reconcile_loop() { runs; reconcile_try_remediation; command sleep 8; }
             result=0; launch_etcd || result=$?
             echo "$result"`,
@@ -72,7 +72,7 @@ describe("TERM", () => {
         assert.deepEqual(out, ["143"]);
     });
 
-    it("is what etcd gets when the duties end, as a shell does that cannot fork: a member without them would go unnoticed", () => {
+    it("is sent to etcd when the reconcile loop dies, which would otherwise go unnoticed", () => {
         const { out } = new Shell(START).has("state/plan", "restart\nset-0=url\ntoken").run(
             `${RUNS}
             etcd() { : >"$STATE_DIR/runs"; command sleep 3; }
@@ -84,7 +84,7 @@ describe("TERM", () => {
         assert.deepEqual(out, ["143"]);
     });
 
-    it("ends the duties when etcd has ended, also if they swallow it", () => {
+    it("stops the reconcile loop after etcd exits, even if the loop swallows it", () => {
         const { out } = new Shell(START).has("state/plan", "restart\nset-0=url\ntoken").run(
             `${DEAF}
             etcd() { runs; }
@@ -95,8 +95,8 @@ describe("TERM", () => {
         assert.deepEqual(out, ["ended"]);
     });
 
-    it("is all that a member which has left waits for", () => {
-        const rests = (code: string) => {
+    it("is all that a member waits for after it has left", () => {
+        const idles = (code: string) => {
             const shell = new Shell(START).has("state/leaving", "5");
             const { out, status } = shell.run(
                 `n=0
@@ -106,18 +106,18 @@ describe("TERM", () => {
             );
             return { out, status, phase: shell.file("state/phase") };
         };
-        assert.deepEqual(rests(""), { out: ["waits", "waits"], status: 0, phase: "waiting" });
-        assert.deepEqual(rests("TERMINATING=yes"), { out: [], status: 0, phase: "waiting" });
+        assert.deepEqual(idles(""), { out: ["waits", "waits"], status: 0, phase: "waiting" });
+        assert.deepEqual(idles("TERMINATING=yes"), { out: [], status: 0, phase: "waiting" });
         const forgets = 'process_run_child() { echo waits; rm -f "$STATE_DIR/leaving"; }';
-        assert.deepEqual(rests(forgets), { out: ["waits", "waits"], status: 0, phase: "waiting" });
+        assert.deepEqual(idles(forgets), { out: ["waits", "waits"], status: 0, phase: "waiting" });
     });
 
-    it("comes for a pod that was to leave within its grace period; one that lives on, and is wanted, does not leave", () => {
+    it("is overdue after the grace period, so a pod that is still desired cancels leaving", () => {
         const keeps = (code: string, since = "1000", ordinal = 1) => {
             const shell = new Shell(START, ordinal).has("state/leaving", since);
             const { said } = shell.run(`clock_read() { NOW=1240; }\n${code}\ncancel_leaving`);
             const kept = shell.file("state/leaving") !== undefined;
-            assert.equal(/was to leave, was not stopped, and is wanted/.test(said), !kept);
+            assert.equal(/was leaving but was never stopped, and is needed/.test(said), !kept);
             return kept;
         };
         assert.equal(keeps(""), false);
@@ -125,28 +125,28 @@ describe("TERM", () => {
         assert.equal(keeps("STS_REPLICAS=1"), true);
         assert.equal(keeps("STS_LIVE=no"), true);
         assert.equal(keeps("kube_read_statefulset() { return 1; }"), true);
-        assert.equal(keeps("", "9999"), true, "of another boot");
+        assert.equal(keeps("", "9999"), true, "a timestamp from another boot");
     });
 });
 
-describe("member/start.sh goes on", () => {
+describe("member/start.sh", () => {
     const mains = (code: string) =>
         new Shell(START).run(
             `decide() { echo new >"$STATE_DIR/plan"; }
-            handle_exit() { echo "judge $1"; exit; }
+            handle_exit() { echo "exit $1"; exit; }
             sleep() { exit; }
             ${code}
             main`,
         );
 
-    it("by the status of etcd, and by whether there is a plan", () => {
-        assert.deepEqual(mains("launch_etcd() { return 3; }").out, ["judge 3"]);
-        assert.deepEqual(mains("launch_etcd() { :; }").out, ["judge 0"]);
+    it("acts on etcd's exit status and on whether a plan exists", () => {
+        assert.deepEqual(mains("launch_etcd() { return 3; }").out, ["exit 3"]);
+        assert.deepEqual(mains("launch_etcd() { :; }").out, ["exit 0"]);
         assert.match(mains("decide() { exit 7; }").said, /deciding how to start failed with status 7; trying again/);
         assert.match(mains("decide() { :; }").said, /deciding how to start failed with status 0; trying again/);
         const planned = 'decide() { echo new >"$STATE_DIR/plan"; exit 7; }\nlaunch_etcd() { :; }';
-        assert.deepEqual(mains(planned).out, ["judge 0"]);
-        // A learner's crashes are counted by it.
+        assert.deepEqual(mains(planned).out, ["exit 0"]);
+        // The status is needed to count a learner's crashes.
         const ends = (status: number) =>
             new Shell(START)
                 .has("state/plan", "restart\nset-0=url\ntoken")
@@ -157,8 +157,8 @@ describe("member/start.sh goes on", () => {
     });
 });
 
-describe("the duties", () => {
-    it("begin when etcd lives, and pause for longer once everything is settled", () => {
+describe("the reconcile loop", () => {
+    it("begins when etcd answers, and sleeps longer once everything is settled", () => {
         const shell = new Shell(START);
         const { out } = shell.run(
             `n=0 rounds=0
@@ -173,23 +173,23 @@ describe("the duties", () => {
     });
 });
 
-describe("what preStop says", () => {
-    const says = (shell: Shell) => ({
+describe("the preStop log", () => {
+    const logs = (shell: Shell) => ({
         said: shell.run("log hello").said,
         console: shell.file("nowhere/console") ?? "",
     });
     const pod = () => new Shell(["member/pre-stop"]);
 
-    it("stands in the container's log, where it can be written to", () => {
-        const able = says(pod().has("nowhere/console", "etcd's own"));
-        assert.equal(able.said, "");
-        assert.match(able.console, /^etcd's own\n.*set-0: hello$/);
-        assert.match(says(pod()).said, /set-0: hello/);
+    it("goes to the container log if that is writable", () => {
+        const writable = logs(pod().has("nowhere/console", "etcd's own"));
+        assert.equal(writable.said, "");
+        assert.match(writable.console, /^etcd's own\n.*set-0: hello$/);
+        assert.match(logs(pod()).said, /set-0: hello/);
     });
 });
 
-describe("the status of a pod", () => {
-    it("may be told by a hook and the duties at the same time, and neither ends by that", () => {
+describe("a pod's status", () => {
+    it("can be written by a hook and the reconcile loop at the same time", () => {
         const shell = new Shell(["lib/env"]);
         const { out, said } = shell.run(
             `mv() {
@@ -198,9 +198,9 @@ describe("the status of a pod", () => {
                 mv "$@"
             }
             log_status 'this one'
-            echo goes on`,
+            echo continues`,
         );
-        assert.deepEqual(out, ["goes on"], said);
+        assert.deepEqual(out, ["continues"], said);
         assert.equal(shell.file("state/status"), "this one");
     });
 });

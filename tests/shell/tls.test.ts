@@ -1,4 +1,4 @@
-// What TLS changes for the scripts: where they ask, and what etcd is started with.
+// What TLS changes in the scripts: URLs, etcd's flags and the certificate checks.
 import assert from "assert";
 import { X509Certificate } from "crypto";
 import * as path from "path";
@@ -16,14 +16,14 @@ describe("with TLS", () => {
     const urls = (env: Record<string, string>) =>
         shell(env).run('echo "$(pod_peer_url 1) $(pod_client_url 1) $(pod_metrics_url 1) $LOCAL_CLIENT_URL"').out[0];
 
-    it("members speak https to each other, and the pod has a way of its own", () => {
+    it("members use https, and the pod has a plaintext port for itself", () => {
         const metrics = `http://${host}:2381`;
         const local = "http://127.0.0.1";
         assert.equal(urls(TLS), `https://${host}:2380 https://${host}:2379 ${metrics} ${local}:2378`);
         assert.equal(urls({}), `http://${host}:2380 http://${host}:2379 ${metrics} ${local}:2379`);
     });
 
-    it("etcdctl shows the pod's certificate to the other members", () => {
+    it("etcdctl presents the pod's certificate to other members", () => {
         const shown = (env: Record<string, string>) =>
             shell(env)
                 .has("secrets/root-password/password", "secret")
@@ -43,11 +43,11 @@ describe("with TLS", () => {
         );
         return (pod.file("state/etcd") ?? "").split("\n");
     };
-    const about = (all: string[], what: RegExp) => all.filter((flag) => what.test(flag)).sort();
+    const matching = (all: string[], what: RegExp) => all.filter((flag) => what.test(flag)).sort();
 
-    it("etcd listens with certificates, and takes peers for what theirs say", () => {
+    it("etcd listens with certificates and verifies its peers", () => {
         const peers = ["--peer-cert-allowed-hostname=svc.default.svc", "--peer-cert-file=/tls/tls.crt"];
-        assert.deepEqual(about(flags(TLS), /cert|key-file|-ca-/), [
+        assert.deepEqual(matching(flags(TLS), /cert|key-file|-ca-/), [
             "--cert-file=/tls/tls.crt",
             "--key-file=/tls/tls.key",
             ...peers,
@@ -56,18 +56,18 @@ describe("with TLS", () => {
             "--peer-trusted-ca-file=/tls/ca.crt",
         ]);
         const listens = /listen-client|listen-peer/;
-        assert.deepEqual(about(flags(TLS), listens), [
+        assert.deepEqual(matching(flags(TLS), listens), [
             "--listen-client-urls=https://0.0.0.0:2379,http://127.0.0.1:2378",
             "--listen-peer-urls=https://0.0.0.0:2380",
         ]);
-        assert.deepEqual(about(flags({}), /cert|key-file|-ca-|listen-client|listen-peer/), [
+        assert.deepEqual(matching(flags({}), /cert|key-file|-ca-|listen-client|listen-peer/), [
             "--listen-client-urls=http://0.0.0.0:2379",
             "--listen-peer-urls=http://0.0.0.0:2380",
         ]);
     });
 
-    it("clients need a certificate when it was asked for, and only then", () => {
-        const asks = (env: Record<string, string>) => about(flags(env), /^--client-cert-auth|^--trusted-ca/);
+    it("clients need a certificate only if client auth is enabled", () => {
+        const asks = (env: Record<string, string>) => matching(flags(env), /^--client-cert-auth|^--trusted-ca/);
         const both = ["--client-cert-auth", "--trusted-ca-file=/tls/ca.crt"];
         assert.deepEqual(asks({ ...TLS, TLS_CLIENT_AUTH: "yes" }), both);
         assert.deepEqual(asks({ ...TLS, TLS_CLIENT_AUTH: "no" }), []);
@@ -75,10 +75,10 @@ describe("with TLS", () => {
         assert.deepEqual(asks({ TLS_CLIENT_AUTH: "yes" }), []);
     });
 
-    // The function itself, which is replaced elsewhere.
+    // Restores the real function, which Shell stubs.
     const clusterId = (env: Record<string, string>, code: string) =>
         shell(env)
-            .run(`. "${path.join(SCRIPTS, "member/reconcile/publish.sh")}"\n${code}\ndisk_query_cluster_id`)
+            .run(`. "${path.join(SCRIPTS, "member/disk.sh")}"\n${code}\ndisk_query_cluster_id`)
             .out.join();
     const status = (id: string) =>
         `etcd_ctl() { if [ "$1 $2 $3" = "http://127.0.0.1:2378 endpoint status" ]; then printf '"ClusterID" : %s\\n"MemberID" : 7\\n' ${id}; fi; }
@@ -87,7 +87,7 @@ describe("with TLS", () => {
         `timeout() { printf '  HTTP/1.1 200 OK\\r\\n  ${header}\\r\\n' >&2; }
         etcd_ctl() { exit 9; }`;
 
-    it("the cluster's ID is asked of etcd itself, without TLS of the peer port; both print it the same way", () => {
+    it("the cluster ID comes from the client port instead of the peer port, in the same format", () => {
         const id = "ef37ad9dc622a7c4";
         assert.equal(clusterId(TLS, status("17237436991929493444")), id);
         assert.equal(clusterId(TLS, status("26")), "1a");
@@ -96,39 +96,39 @@ describe("with TLS", () => {
         assert.equal(clusterId({}, members("Server: other")), "unknown");
     });
 
-    it("a certificate that has ended is told from one that goes on, also beyond 2049 and beside its CA", async () => {
+    it("an expired certificate is detected, also after 2049 and in a bundle with its CA", async () => {
         const ca = await TestCa.make();
         const files = await ca.sign({ commonName: "etcd", dnsNames: ["etcd"], ipAddresses: [] });
         const end = new Date(new X509Certificate(files["tls.crt"]).validTo).toISOString().replaceAll(/[-:T]|\..*/g, "");
-        const hasEnded = (now: string, content = files["tls.crt"] + ca.pem) => {
+        const hasExpired = (now: string, content = files["tls.crt"] + ca.pem) => {
             const pod = new Shell(["member/expiry"]);
             pod.has("tls/tls.crt", content).with({ TLS_DIR: path.join(pod.folder, "tls") });
             return pod.succeeds(`date() { echo ${now}; }\nexpiry_has_passed`);
         };
         assert.deepEqual(
-            [end, String(BigInt(end) + 1n)].map((now) => hasEnded(now)),
+            [end, String(BigInt(end) + 1n)].map((now) => hasExpired(now)),
             [false, true],
         );
-        // The same with times of four digits for the year.
+        // The same with four-digit years.
         const times = (...all: string[]) =>
             `-----BEGIN CERTIFICATE-----\n${Buffer.from(`\0${all.join("\x18\x0f")}\0`).toString("base64")}\n-----END CERTIFICATE-----`;
         const late = times("20490101000000Z", "20510101000000Z");
         assert.deepEqual(
-            ["20501231000000", "20510101000001"].map((now) => hasEnded(now, late)),
+            ["20501231000000", "20510101000001"].map((now) => hasExpired(now, late)),
             [false, true],
         );
-        assert.equal(hasEnded("20510101000001", "nothing"), false);
+        assert.equal(hasExpired("20510101000001", "nothing"), false);
         assert.equal(new Shell(["member/expiry"]).succeeds("expiry_has_passed"), false);
     });
 
-    it("members that refuse certificates are named as the cause, and none is where there is no TLS", () => {
+    it("a rejected certificate is reported as the cause, but never without TLS", () => {
         const etcdctl = `etcdctl() {
             case $1 in *set-1.*) echo 'desc = "tls: x509: certificate has expired or is not yet valid: current time 2026"' ;; *) echo 'no leader' ;; esac
             return 1
         }
         timeout() { shift; "$@"; }`;
-        const refusal = (env: Record<string, string>) => shell(env).run(`${etcdctl}\nexpiry_tls_error 3`).out;
-        assert.deepEqual(refusal(TLS), ["x509: certificate has expired or is not yet valid"]);
-        assert.deepEqual(refusal({}), []);
+        const tlsError = (env: Record<string, string>) => shell(env).run(`${etcdctl}\nexpiry_tls_error 3`).out;
+        assert.deepEqual(tlsError(TLS), ["x509: certificate has expired or is not yet valid"]);
+        assert.deepEqual(tlsError({}), []);
     });
 });
