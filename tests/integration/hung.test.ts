@@ -80,7 +80,10 @@ describe("beside a member that hangs", () => {
             hooks.forEach((hook) => assert.equal(hook.code, 0, hook.output));
         });
         for (const pod of leaving) {
-            assert.match(pod.said, /cannot leave the cluster yet: member \w+ was not removed: .* would not have a quorum/);
+            assert.match(
+                pod.said,
+                /cannot leave the cluster yet: member \w+ was not removed: .* would not have a quorum/,
+            );
             assert.match(pod.said, /not removed in time; another member will remove it/);
         }
         assert.deepEqual(await cluster.waitFor("the list", list), members);

@@ -112,9 +112,7 @@ describe("a request", () => {
 
     it("to write the cluster state has a resourceVersion precondition only if one is given", () => {
         const writes = (args: string) =>
-            new Shell(START)
-                .run(`${REAL_READ}\nkube() { echo "$*" >&3; }\ncluster_state_set ${args} 3>&1`)
-                .out.join();
+            new Shell(START).run(`${REAL_READ}\nkube() { echo "$*" >&3; }\ncluster_state_set ${args} 3>&1`).out.join();
         assert.match(writes("key value 7"), /-p \{"metadata":\{"resourceVersion":"7"\},"data":\{"key":"value"\}\}$/);
         assert.match(writes("key value"), /-p \{"data":\{"key":"value"\}\}$/);
     });

@@ -43,7 +43,7 @@ describe("PVC expansion", () => {
         assert.equal(expand(["set-0 5Gi 5Gi <none>", "set-1 5Gi 6Gi <none>"]).said, "large");
         assert.equal(expand(["set-0 1Gi <none> <none>"]).said, "large", "an unbound PVC cannot expand");
         assert.equal(expand(["set-0 8Gi 8Gi <none>"]).said, "large", "it is already larger");
-        assert.equal(expand(["set-0 50Gi 5Gi no room"]).said, "large", "more was patches for once, and never came");
+        assert.equal(expand(["set-0 50Gi 5Gi no room"]).said, "large", "a larger request was never satisfied");
     });
 
     it("reports a PVC that was just patched before one that is already expanding", () => {
@@ -62,11 +62,7 @@ describe("PVC expansion", () => {
             [],
         );
         const later = expand(rows, { refuses: "set-0 --type=merge --dry-run=none" });
-        assert.match(
-            later.said,
-            /^PersistentVolumeClaim set-0 cannot be expanded/,
-            "even after a successful dry run",
-        );
+        assert.match(later.said, /^PersistentVolumeClaim set-0 cannot be expanded/, "even after a successful dry run");
         assert.match(expand(rows, { refuses: "get" }).said, /^cannot read the PVC sizes: /);
     });
 

@@ -20,7 +20,11 @@ describe("the member list", () => {
         assert.equal(stays("a2", [...three, voter(3)], "1 | 3"), false);
         assert.equal(stays("a0", [voter(0)], "none"), false, "the last one");
         assert.equal(stays("a3", [...three, learner(3)], "0 | 1 | 2"), true, "a learner has no vote");
-        assert.equal(stays("a0", [voter(0), voter(1), learner(2)], "2"), true, "a learner does not count towards the quorum");
+        assert.equal(
+            stays("a0", [voter(0), voter(1), learner(2)], "2"),
+            true,
+            "a learner does not count towards the quorum",
+        );
         // A foreign member cannot be asked, so being started is enough.
         const foreign = "f1, started, other-1, http://other-1:2380, http://other-1:2379, false";
         assert.equal(stays("a2", [voter(0), foreign, voter(2)], "none"), true);
@@ -136,7 +140,6 @@ describe("the member list", () => {
 });
 
 describe("joining", () => {
-
     const acts = ["join_add_learner", "join_plan_late_start", "join_plan", "join_replace_member"];
     const stubs = [
         ...acts.map((act) => `${act}() { echo "${act} $*"; }`),
@@ -232,7 +235,6 @@ describe("joining", () => {
 });
 
 describe("a learner", () => {
-
     const pod = () => new Shell(START, 1).marker("formed id", "initialClusterSize 3");
 
     it("is added, and starts only with an entry that the list shows as unstarted", () => {
@@ -306,7 +308,11 @@ describe("a learner", () => {
         const silent = pod();
         slot(joining, "", [1000], silent);
         assert.deepEqual(slot(joining, "etcd_http_get() { echo $1 >&2; }", [1061], silent), ["waits"]);
-        assert.deepEqual(slot(joining, "", [1062, 1121, 1122], silent), ["waits", "waits", "remove a2 waits"], "the timer restarts");
+        assert.deepEqual(
+            slot(joining, "", [1062, 1121, 1122], silent),
+            ["waits", "waits", "remove a2 waits"],
+            "the timer restarts",
+        );
         const another = pod();
         slot(joining, "", [1000], another);
         assert.deepEqual(slot([voter(0), fresh(2, "b2")], "", [1061], another), ["waits"], "another learner");
@@ -325,7 +331,10 @@ describe("a learner", () => {
         const code = `learner_slot_is_free() { echo "checks $1"; return 1; }
             etcd_ctl() { echo ctl; }
             membership_remove() { echo removes; }`;
-        assert.deepEqual(pod().run(`${code}\njoin_add_learner || echo waits`, [voter(0)]).out, ["checks none", "waits"]);
+        assert.deepEqual(pod().run(`${code}\njoin_add_learner || echo waits`, [voter(0)]).out, [
+            "checks none",
+            "waits",
+        ]);
         assert.deepEqual(pod().run(`${code}\njoin_replace_member '${voter(1)}'`, [voter(0)]).out, ["checks a1"]);
     });
 

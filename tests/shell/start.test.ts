@@ -59,11 +59,11 @@ describe("data on the volume", () => {
 
     it("is quarantined if the volume has enough free space", () => {
         const quarantine = (free: number, file = "unlaunched") => {
-            const shell = new Shell(START).has("data/default.etcd/db", "data").has("data/set-quarantine/db", "older");
+            const shell = new Shell(START).has("data/default.etcd/db", "data").has("data/set-aside/db", "older");
             shell.has(`data/${file}`);
             shell.run(`du() { echo 1000; }\ndf() { printf 'head\\n/dev/x 1 1 ${free} 1%% /\\n'; }\ndata_quarantine`);
             assert.equal(shell.file("data/joining") ?? shell.file("data/default.etcd/db"), undefined);
-            return shell.file("data/set-quarantine/db");
+            return shell.file("data/set-aside/db");
         };
         assert.equal(quarantine(2001), "data");
         assert.equal(quarantine(2000), undefined);
@@ -104,7 +104,10 @@ describe("member/start.sh decides", () => {
     it("to recover once the request is confirmed, and starts transfer if it is cancelled", () => {
         const recovering = () => new Shell(START).has("data/recovering", "1 a");
         const checks = `${wal}\nfence_await_generation() { STATE_WAS_READ=no; echo checks; }`;
-        assert.equal(decides(`${checks}\nfence_confirm_recovery() { echo confirms; }`, recovering()), "confirms plan restart");
+        assert.equal(
+            decides(`${checks}\nfence_confirm_recovery() { echo confirms; }`, recovering()),
+            "confirms plan restart",
+        );
         const dropped = `${checks}\nfence_confirm_recovery() { echo drops; rm "$DATA_ROOT/recovering"; }`;
         assert.equal(decides(dropped, recovering()), "drops checks plan restart");
         const given = `${wal}
@@ -145,7 +148,9 @@ describe("member/start.sh decides", () => {
     it("from the cluster state whether to bootstrap, join or wait", () => {
         const starts = (shell: Shell) =>
             shell
-                .run("join_step() { echo join; }\nbootstrap_step() { echo bootstrap; }\nstart_without_data || echo waits")
+                .run(
+                    "join_step() { echo join; }\nbootstrap_step() { echo bootstrap; }\nstart_without_data || echo waits",
+                )
                 .out.join();
         assert.equal(starts(new Shell(START).marker("initialClusterSize 3")), "bootstrap");
         assert.equal(starts(new Shell(START).marker("formed id")), "join");
@@ -204,9 +209,16 @@ describe("member/start.sh runs etcd", () => {
         assert.equal(gates("etcd_serves() { :; }", {}), "");
         const shell = planned("restart").with({ COMPARE_AT_START: variable });
         launches(shell, asked);
-        assert.deepEqual(shell.file("state/asked")?.split("\n").sort(), ["1 --quick", "2 --quick", "3 --quick", "4 --quick"]);
-const timeouts = new Shell(START).run('etcd_http_get() { echo "$2" >&2; }; etcd_serves 1 --quick; etcd_serves 1');
-assert.equal(timeouts.said, "1\n3\n");
+        assert.deepEqual(shell.file("state/asked")?.split("\n").sort(), [
+            "1 --quick",
+            "2 --quick",
+            "3 --quick",
+            "4 --quick",
+        ]);
+        const timeouts = new Shell(START).run(
+            'etcd_http_get() { echo "$2" >&2; }; etcd_serves 1 --quick; etcd_serves 1',
+        );
+        assert.equal(timeouts.said, "1\n3\n");
     });
 
     const handleExit = (status: number, seconds: number, pause: number, shell = new Shell(START), code = "") => {
@@ -321,7 +333,11 @@ describe("member/pre-stop.sh", () => {
         assert.equal(asks(refused("refused")), "waits waits waits waits waits waits restarts");
         assert.equal(asks(`${refused("refused")}\nsleep() { kube_read_statefulset() { :; }; }`), "leaves");
         assert.equal(asks(refused("refused"), "a9"), "restarts", "it was removed");
-        assert.equal(asks(refused("Error from server (NotFound): no")), "restarts", "the StatefulSet was deleted first");
+        assert.equal(
+            asks(refused("Error from server (NotFound): no")),
+            "restarts",
+            "the StatefulSet was deleted first",
+        );
         assert.equal(asks("STS_UID=another"), "waits waits waits waits waits waits restarts", "it may be adopted");
         assert.equal(asks("STS_REPLICAS=4"), "restarts");
     });
@@ -393,23 +409,36 @@ describe("member/pre-stop.sh", () => {
         const never = leave("LIMIT=45; membership_remove() { echo tries; return 1; }");
         assert.equal(never.out, "transfer tries transfer tries transfer tries");
         assert.match(never.said, /not removed in time/);
-        assert.match(leave("etcd_ask_others() { CTL_ERROR=silence; return 1; }").said, /cannot leave the cluster yet: silence/);
+        assert.match(
+            leave("etcd_ask_others() { CTL_ERROR=silence; return 1; }").said,
+            /cannot leave the cluster yet: silence/,
+        );
         assert.match(leave("etcd_ask_others() { LIST=; return 1; }").said, /not removed in time/, "the list is old");
     });
 
     it("removes dead members first, then the highest ordinal, including members that miss their turn", () => {
         const five = [voter(0), voter(1), voter(2), voter(3), voter(4)];
         const waits = "sleep() { echo waits; BEGIN=$((BEGIN - 10)); }";
-        assert.equal(leave(waits, five).out, "waits waits remove a4 waits transfer remove a3 waits", "the other member gets its turn");
+        assert.equal(
+            leave(waits, five).out,
+            "waits waits remove a4 waits transfer remove a3 waits",
+            "the other member gets its turn",
+        );
         assert.equal(leave("DEAD=4; clock_elapsed() { return 1; }", five).out, "remove a4 transfer remove a3");
         const low = [voter(0), voter(1), voter(2)];
         assert.equal(
             leave("STS_REPLICAS=1 DEAD=1; clock_elapsed() { return 1; }", low, 2).out,
             "remove a1 transfer remove a2",
         );
-        assert.equal(leave("STS_REPLICAS=1 DEAD='1 2'; clock_elapsed() { return 1; }", low, 2).out, "transfer remove a2");
+        assert.equal(
+            leave("STS_REPLICAS=1 DEAD='1 2'; clock_elapsed() { return 1; }", low, 2).out,
+            "transfer remove a2",
+        );
         const joining = [voter(0), voter(1), voter(2), fresh(3)];
-        assert.equal(leave("STS_REPLICAS=2; clock_elapsed() { return 1; }", joining, 2).out, "remove a3 transfer remove a2");
+        assert.equal(
+            leave("STS_REPLICAS=2; clock_elapsed() { return 1; }", joining, 2).out,
+            "remove a3 transfer remove a2",
+        );
     });
 
     it("cancels leaving if the ordinal is desired again, but not after an API error or for a recreated StatefulSet", () => {

@@ -128,7 +128,7 @@ describe("a volume for a new member", () => {
 
     it("is tested again after ten seconds", () => {
         const tries = (time: number) => {
-            const code = `${free(99999)}\nvolume_test_write() { echo tries; }\nclock_read() { NOW=$TIME; }\nMOMENT=1000; volume_is_writable; TIME=${time}`;
+            const code = `${free(99999)}\nvolume_test_write() { echo tries; }\nclock_read() { NOW=$TIME; }\nTIME=1000; volume_is_writable; TIME=${time}`;
             return writable(code).out;
         };
         assert.equal(tries(1009), "tries yes");
