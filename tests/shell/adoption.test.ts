@@ -77,10 +77,10 @@ describe("the version of a cluster that is taken over", () => {
 });
 
 describe("a foreign cluster", () => {
-    const joins = (list: string[], answers = true, marker = "version 1") =>
+    const joins = (list: string[], answers = true, state = "version 1") =>
         new Shell(["member/start"], 1)
             .with({ JOIN_EXISTING: FOREIGN })
-            .marker(marker)
+            .marker(state)
             .run(
                 `etcd_serves() { return 1; }
                 volume_is_writable() { :; }; cluster_state_is_initialized() { :; }; pvc_expand() { :; }

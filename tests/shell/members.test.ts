@@ -40,7 +40,7 @@ describe("the member list", () => {
         const list = ["25678963e534404", "1000000000000000", "1e15", "a1"].map((id) => `${id}, started, , , , false`);
         list.forEach((line, i) => assert.deepEqual(entry(line.split(",")[0]!, list), [list[i], "stays"]));
         const two = ["25678963e534404, started, , , , false", "a1, unstarted, , , , false"];
-        assert.deepEqual(entry("25678963e534404", two), [two[0]], "the removed member is not initial");
+        assert.deepEqual(entry("25678963e534404", two), [two[0]], "the removed member is not counted");
         assert.deepEqual(entry("1e3", ["1000, started, , , , false"]), ["stays"], "another ID of the same value");
     });
 
