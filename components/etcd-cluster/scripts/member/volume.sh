@@ -7,7 +7,7 @@
 WAL_KB=$((64 * 1024))      # one WAL segment, which etcd preallocates
 
 # The small files on the volume that decide how etcd starts. All must be readable.
-VOLUME_FILES='identity ordinal member-id cluster-id epoch held newer-life formation-nonce formed unlaunched joining repairs restoring recovering forced life unnoted'
+NOTES='identity ordinal member-id cluster-id epoch held newer-life formation-nonce formed unlaunched joining repairs restoring recovering forced life unnoted'
 
 # volume_await_readable: waits until every file that decides how etcd starts can be listed and read. An unreadable volume is not a
 # lost one: the cause may be permissions, a detached file system or a transient disk error.
@@ -30,7 +30,7 @@ volume_read_problem() {
         echo "$entries"
         return 0
     }
-    for name in $VOLUME_FILES; do
+    for name in $NOTES; do
         if text_has_line "$name" "$entries"; then volume_is_readable "$path/$name" || return 0; fi
     done
     for name in default.etcd member wal; do
