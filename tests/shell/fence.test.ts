@@ -1,4 +1,4 @@
-// Data that is held for another life of the cluster: what is noted about that on the volume, and in a marker that was made anew.
+// A member that is fenced for another recovery generation: what it records on its volume and in a recreated ConfigMap.
 import assert from "assert";
 
 import { Shell } from "../support/shell/functions";
@@ -6,30 +6,30 @@ import { at, failing, named } from "../support/shell/stubs";
 
 const START = ["member/start"];
 
-describe("a member that is held", () => {
-    const held = (...marker: string[]) =>
+describe("a fenced member", () => {
+    const fenced = (...state: string[]) =>
         new Shell(START)
             .has("data/life", "0 a")
             .has("data/newer-life", "1 b")
-            .marker(...marker);
+            .marker(...state);
 
-    it("waits no longer once its data is void", () => {
-        const called = held("formed c1", "recovered 1 b")
+    it("stops waiting once its data is superseded", () => {
+        const called = fenced("formed c1", "recovered 1 b")
             .has("state/superseded")
             .run(`${failing("etcd_http_get")}\nsleep() { exit; }\nfence_await_generation\necho returns`);
         assert.deepEqual(called, { status: 0, out: ["returns"], said: "" });
     });
 
-    it("notes each newer life once, and keeps the note when the marker names none", () => {
-        const notes = (...marker: string[]) =>
-            held("formed c1", ...marker).run(
-                'file_write_durable() { echo "notes $2"; }\ncluster_state_read\nfence_record_generation',
+    it("records each newer generation once, and keeps the record when the ConfigMap names none", () => {
+        const record = (...state: string[]) =>
+            fenced("formed c1", ...state).run(
+                'file_write_durable() { echo "records $2"; }\ncluster_state_read\nfence_record_generation',
             ).out;
-        assert.deepEqual([notes("recovered 2 c"), notes("recovered 1 b"), notes()], [["notes 2 c"], [], []]);
+        assert.deepEqual([record("recovered 2 c"), record("recovered 1 b"), record()], [["records 2 c"], [], []]);
     });
 
-    it("leaves the status to a recovery that is being considered", () => {
-        const { out } = held("formed c1")
+    it("leaves the status to a pending recovery", () => {
+        const { out } = fenced("formed c1")
             .has("state/recovery-since")
             .run(
                 `${failing("preflight_recovery")}\n${named("fence_report_generation")}\ncluster_state_read\nfence_try_recovery fence_report_generation || echo waits`,
@@ -37,45 +37,47 @@ describe("a member that is held", () => {
         assert.deepEqual(out, ["waits"]);
     });
 
-    const OPEN = "initialClusterSize 3";
-    const TOLD = ['cluster_state_compare_and_set "formed":"unknown","recovered":"1 b"'];
-    const tells = (shell: Shell, code = "") => shell.run(`cluster_state_read\n${code}\nfence_publish`).out;
+    const INITIALIZED = "initialClusterSize 3";
+    const PUBLISHED = ['cluster_state_compare_and_set "formed":"unknown","recovered":"1 b"'];
+    const publish = (shell: Shell, code = "") => shell.run(`cluster_state_read\n${code}\nfence_publish`).out;
 
-    it("tries every 15 seconds to tell a new marker which life goes on", () => {
-        const shell = held(OPEN);
+    it("tries every 15 seconds to publish the current generation to a new ConfigMap", () => {
+        const shell = fenced(INITIALIZED);
         assert.deepEqual(
-            [1000, 1014, 1015].map((second) => tells(shell, at(second))),
-            [TOLD, [], TOLD],
+            [1000, 1014, 1015].map((second) => publish(shell, at(second))),
+            [PUBLISHED, [], PUBLISHED],
         );
     });
 
-    it("tells it only after it was opened, read again, and still does not know", () => {
-        assert.deepEqual(tells(held(), "bootstrap_init_cluster_state() { :; }"), TOLD);
-        for (const opens of [
+    it("publishes it only if the ConfigMap still lacks it after being initialized and read again", () => {
+        assert.deepEqual(publish(fenced(), "bootstrap_init_cluster_state() { :; }"), PUBLISHED);
+        for (const initialize of [
             "return 1",
             'rm "$STATE_DIR/cluster-state"',
             'echo formed c1 >"$STATE_DIR/cluster-state"',
         ]) {
-            assert.deepEqual(tells(held(), `bootstrap_init_cluster_state() { ${opens}; }`), [], opens);
+            assert.deepEqual(publish(fenced(), `bootstrap_init_cluster_state() { ${initialize}; }`), [], initialize);
         }
     });
 
-    it("refuses a request that was left over, but no later one, nor that of its own life", () => {
-        assert.deepEqual(tells(held(OPEN, "recover-from 2 c")), [
+    it("refuses a leftover request, but not a later one or the one that started its own generation", () => {
+        assert.deepEqual(publish(fenced(INITIALIZED, "recover-from 2 c")), [
             'cluster_state_compare_and_set "formed":"unknown","recovery-refused":"2 c","recovered":"1 b"',
         ]);
-        assert.deepEqual(tells(held("formed unknown", "recover-from 2 c")), TOLD);
-        assert.deepEqual(tells(held(OPEN, "recover-from 0 a")), TOLD);
+        assert.deepEqual(publish(fenced("formed unknown", "recover-from 2 c")), PUBLISHED);
+        assert.deepEqual(publish(fenced(INITIALIZED, "recover-from 0 a")), PUBLISHED);
     });
 
-    it("that knows of no other life says no more than that the cluster has formed", () => {
-        assert.deepEqual(tells(new Shell(START).marker(OPEN)), ['cluster_state_compare_and_set "formed":"unknown"']);
-        assert.deepEqual(tells(new Shell(START).marker("formed unknown")), []);
+    it("publishes only that the cluster exists when it knows of no other generation", () => {
+        assert.deepEqual(publish(new Shell(START).marker(INITIALIZED)), [
+            'cluster_state_compare_and_set "formed":"unknown"',
+        ]);
+        assert.deepEqual(publish(new Shell(START).marker("formed unknown")), []);
     });
 });
 
-describe("the life that the marker names", () => {
-    it("stays the newest after a later request was refused and taken out", () => {
+describe("the generation in the ConfigMap", () => {
+    it("stays current after a later request was refused and unset", () => {
         assert.deepEqual(
             new Shell(START)
                 .marker("formed c1", "recovered 1 b", "recovery-refused 2 c")
@@ -84,24 +86,24 @@ describe("the life that the marker names", () => {
         );
     });
 
-    it("is not backed by Pulumi where neither names a request", () => {
+    it("does not match Pulumi's request when both are empty", () => {
         assert.equal(
             new Shell(START).marker("formed c1").succeeds("cluster_state_read; generation_matches_request"),
             false,
         );
     });
 
-    it("is written onto the disk of a member of it, unless it is there already, or is none", () => {
-        const learns = (life: string) =>
+    it("is adopted by a listed member, unless it is empty or the member already has it", () => {
+        const adopt = (generation: string) =>
             new Shell(START)
                 .has("data/member-id", "a0")
                 .has("data/life", "0 a")
-                .marker(`recovered "${life}"`, `recovered-members ${life}|0 a: a0 a1`)
-                .run('file_write_durable() { echo "notes $2"; }\ncluster_state_read\ngeneration_adopt').out;
-        assert.deepEqual(["1 b", "0 a", ""].map(learns), [["notes 1 b"], [], []]);
+                .marker(`recovered "${generation}"`, `recovered-members ${generation}|0 a: a0 a1`)
+                .run('file_write_durable() { echo "records $2"; }\ncluster_state_read\ngeneration_adopt').out;
+        assert.deepEqual(["1 b", "0 a", ""].map(adopt), [["records 1 b"], [], []]);
     });
 
-    it("stops no member of it that cannot note so", () => {
+    it("does not stop a listed member that fails to record it", () => {
         const { out } = new Shell(START)
             .has("data/member-id", "a0")
             .marker("recovered 1 b", "recover-from 1 b", "recovered-members 1 b|: a0")

@@ -1,11 +1,11 @@
-// A member is Ready only once its peers reach it by its name.
+// A member is Ready only once its peers can reach it by name.
 import assert from "assert";
 
 import { Shell } from "../support/shell/functions";
 
 const active = (value: number, id = "a0") => `etcd_network_active_peers{Local="b",Remote="${id}"} ${value}`;
 
-/** The second in which ordinal 0 counts as reachable. `metrics`: shell code that prints what set-2 says at $NOW. */
+/** The second at which ordinal 0 counts as reachable. `metrics`: shell code that prints the metrics of set-2 at $NOW. */
 function reachableAt(metrics: string): number {
     const { out } = new Shell(["member/start"]).run(`
         second=0 REACHABLE=no
@@ -18,26 +18,26 @@ function reachableAt(metrics: string): number {
 }
 
 describe("a member counts as reachable", () => {
-    it("when all peers have been connected to it for longer than a dial takes to time out", () => {
+    it("when all peers have been connected to it for longer than the dial timeout", () => {
         assert.equal(reachableAt(`echo '${active(1)}'`), 3);
     });
 
-    it("not while a peer dials its old address, although that peer saw it connect at first", () => {
+    it("only after a peer stops dialing its old address, even if that peer saw it connect at first", () => {
         const stale = `if [ $NOW -ge 2 ] && [ $NOW -lt 30 ]; then echo '${active(0)}'; else echo '${active(1)}'; fi`;
         assert.equal(reachableAt(stale), 33);
     });
 
-    it("without the word of a peer that is down", () => {
+    it("without confirmation from a peer that is down", () => {
         assert.equal(reachableAt("return 1"), 3);
     });
 
-    it("after 45 s although a peer never connects", () => {
+    it("after 45 s, even if a peer never connects", () => {
         assert.equal(reachableAt(`echo '${active(1, "a01")}'`), 45);
     });
 });
 
 describe("a member that is not reachable yet", () => {
-    const proves = (code: string) => {
+    const verify = (code: string) => {
         const shell = new Shell(["member/start"]).has("secrets/root-password/password");
         const { out } = shell.run(`
             address_is_reachable() { return 1; }
@@ -49,8 +49,8 @@ describe("a member that is not reachable yet", () => {
         return [...out, shell.file("state/auth-verified")];
     };
 
-    it("turns auth on at once, and is not Ready; nor is it while auth stays off", () => {
-        assert.deepEqual(proves(""), ["enabled", "unready", undefined]);
-        assert.deepEqual(proves("adoption_in_progress() { :; }"), ["unready", undefined]);
+    it("enables auth at once but stays unready, and is also unready while auth stays off", () => {
+        assert.deepEqual(verify(""), ["enabled", "unready", undefined]);
+        assert.deepEqual(verify("adoption_in_progress() { :; }"), ["unready", undefined]);
     });
 });

@@ -1,4 +1,4 @@
-// A request to recover: what is in its way, what a refusal leaves, and what is noted when it is done.
+// Recovery requests: what blocks one, what a veto leaves behind, and what is recorded on completion.
 import assert from "assert";
 
 import { Shell } from "../support/shell/functions";
@@ -8,13 +8,13 @@ const START = ["member/start"];
 const WAL = "data/default.etcd/member/wal/0.wal";
 const NOTHING = { status: 0, out: [], said: "" };
 
-describe("a request to recover", () => {
-    it("that is done is not objected to", () => {
+describe("a recovery request", () => {
+    it("is not vetoed once it is complete", () => {
         const shell = new Shell(START).has("data/life", "0 a").marker("formed c1", "recover-from 0 a", "recovered 0 a");
         assert.deepEqual(shell.run("etcd_http_get() { :; }\ncluster_state_read\nveto_recovery"), NOTHING);
     });
 
-    it("that is done is not claimed again", () => {
+    it("is not claimed again once it is complete", () => {
         const shell = new Shell(START).marker("formed c1", "recover-from 0 a", "recovered 0 a");
         assert.equal(
             shell.succeeds(`${failing("etcd_http_get")}\nsleep() { exit; }\nREQUEST='0 a'\nrecovery_claim`),
@@ -22,7 +22,7 @@ describe("a request to recover", () => {
         );
     });
 
-    it("that was never announced is not withdrawn", () => {
+    it("has no announcement to clear if it was never announced", () => {
         const shell = new Shell(START).marker("formed c1", "size-at-formation 3", "recover-from 0 a");
         assert.deepEqual(
             shell.run(`${named("veto_clear_announcement")}\ncluster_state_read\nveto_clear_stale_announcement`),
@@ -30,7 +30,7 @@ describe("a request to recover", () => {
         );
     });
 
-    it("forms no cluster of a snapshot while another disk holds data", () => {
+    it("does not create a cluster from a snapshot while another disk holds data", () => {
         const { out, said } = new Shell(START)
             .marker(
                 "initialClusterSize 3",
@@ -46,7 +46,7 @@ describe("a request to recover", () => {
         assert.match(said, /WAITING to restore f: ordinal 2 holds data of this cluster/);
     });
 
-    it("is rid of what was wrong with its snapshot only when another file lies there", () => {
+    it("has its snapshot problem cleared only when the file is replaced", () => {
         const after = (code: string) =>
             new Shell(START).has("data/f").marker("recovery-hold 0 a f: damaged").run(`snapshot_file_problem() { :; }
                     snapshot_file_fingerprint "$DATA_ROOT/f" >"$STATE_DIR/snapshot-mark"
@@ -59,7 +59,7 @@ describe("a request to recover", () => {
         assert.deepEqual(after('rm "$DATA_ROOT/f"'), []);
     });
 
-    it("can be taken back while the old data lies beside the restored", () => {
+    it("can be withdrawn while the old data is still beside the restored data", () => {
         const shell = new Shell(START).has("data/restored/db");
         assert.equal(shell.succeeds("recovery_is_irreversible"), true);
         assert.equal(shell.has(WAL).succeeds("recovery_is_irreversible"), false);
@@ -73,7 +73,7 @@ describe("a recovery that was refused after etcd had started alone", () => {
             .has("data/forced")
             .marker("formed c1", "recover-from 0 a", "recovery-refused 0 a");
 
-    it("ends when a quorum serves, and keeps the data that a killed run has set aside", () => {
+    it("is cancelled when a quorum serves, and keeps the data that a killed run quarantined", () => {
         const shell = refused().has("data/set-aside/db", "old");
         const { out, said, status } = shell.run(
             `etcd_ask_others() { :; }\n${failing("etcd_http_get")}\nsleep() { exit 1; }\nfence_confirm_recovery`,
@@ -83,7 +83,7 @@ describe("a recovery that was refused after etcd had started alone", () => {
         assert.deepEqual([shell.file("data/set-aside/db"), shell.file("data/recovering")], ["old", undefined]);
     });
 
-    it("leaves the status to a new request that is being considered", () => {
+    it("leaves the status to a new pending request", () => {
         const shell = refused().has("state/recovery-since");
         assert.deepEqual(
             shell.run(`${failing("etcd_ask_others", "preflight_recovery")}\ncluster_state_read\nfence_after_veto`),
@@ -92,14 +92,14 @@ describe("a recovery that was refused after etcd had started alone", () => {
     });
 });
 
-describe("the end of a recovery", () => {
-    it("keeps the new life when it was killed between the removal of its two notes", () => {
+describe("a completed recovery", () => {
+    it("keeps the new generation if it was killed between removing its two records", () => {
         const shell = new Shell(START).has("data/forced").has("data/life", "0 a");
         assert.deepEqual(shell.run("recovery_finish"), NOTHING);
         assert.equal(shell.file("data/life"), "0 a");
     });
 
-    it("is not told to the marker before the disk is of that life", () => {
+    it("is not published before the disk has that generation", () => {
         const shell = new Shell(START).has("data/unnoted", "0 a").marker("formed c1", "recovery-begun 0 a");
         assert.deepEqual(shell.run("cluster_state_read\nrecovery_publish"), NOTHING);
     });

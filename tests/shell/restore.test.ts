@@ -1,4 +1,4 @@
-// How a volume gets from its old data to the restored snapshot, wherever that was stopped.
+// How a volume gets from its old data to the restored snapshot, wherever the restore was interrupted.
 import assert from "assert";
 import * as fs from "fs";
 import * as path from "path";
@@ -7,54 +7,54 @@ import { Shell } from "../support/shell/functions";
 import { NEEDED, volume, WHOLE } from "../support/e2e/snapshot-volume";
 
 describe("a restore", () => {
-    const beside = (code: string, free = 1000) => {
+    const stage = (code: string, free = 1000) => {
         const { shell, given } = volume(WHOLE, free, 100);
-        const made = shell.succeeds(`${given}\nREQUEST='1 a f'\n${code}\nrestore_to_staging "$DATA_ROOT/f"`);
-        const [restored, old, aside] = ["restored", "default.etcd", "set-aside"].map((name) =>
+        const staged = shell.succeeds(`${given}\nREQUEST='1 a f'\n${code}\nrestore_to_staging "$DATA_ROOT/f"`);
+        const [restored, old, quarantined] = ["restored", "default.etcd", "set-aside"].map((name) =>
             shell.file(`data/${name}/db`),
         );
-        assert.equal(old, "old", "not touched before the new is there");
-        return { made, restored, aside };
+        assert.equal(old, "old", "the old data is untouched until the new data exists");
+        return { staged, restored, quarantined };
     };
 
-    it("gives way for nothing but room: then the copy that was set aside goes", () => {
-        assert.deepEqual(beside(""), { made: true, restored: "new", aside: "older" });
-        assert.deepEqual(beside("", NEEDED), { made: true, restored: "new", aside: "older" });
-        assert.deepEqual(beside("", NEEDED - 1), { made: true, restored: "new", aside: undefined });
+    it("deletes quarantined data only when it needs the space", () => {
+        assert.deepEqual(stage(""), { staged: true, restored: "new", quarantined: "older" });
+        assert.deepEqual(stage("", NEEDED), { staged: true, restored: "new", quarantined: "older" });
+        assert.deepEqual(stage("", NEEDED - 1), { staged: true, restored: "new", quarantined: undefined });
     });
 
-    it("goes on with revisions that nobody has seen, whatever was restored before", () => {
-        const begins = (revision: number | string, seconds: number) => {
+    it("starts at a revision that no client has seen, whatever was restored before", () => {
+        const firstRevision = (revision: number | string, seconds: number) => {
             const shell = new Shell(["member/start"]).has("state/snapshot-status", `fe01cf57, ${revision}, 7, 2.1 MB`);
             const code = `date() { echo ${seconds}; }\nsnapshot_file_problem() { :; }\nrestore_revision_bump file`;
             return Number(revision) + Number(shell.run(code).out[0]);
         };
-        const first = begins(29, 1_800_000_000);
+        const first = firstRevision(29, 1_800_000_000);
         assert.equal(first, 1.8e15);
-        assert.ok(begins(4, 1_800_000_060) > first + 50_000_000, "from an older snapshot, after many writes");
-        assert.equal(begins(first, 1_800_000_060), begins(4, 1_800_000_060));
-        assert.equal(begins(first, 0), first + 1e9, "a clock that is far behind");
+        assert.ok(firstRevision(4, 1_800_000_060) > first + 50_000_000, "from an older snapshot, after many writes");
+        assert.equal(firstRevision(first, 1_800_000_060), firstRevision(4, 1_800_000_060));
+        assert.equal(firstRevision(first, 0), first + 1e9, "a clock that is far behind");
     });
 
-    it("is not done before it is on the disk, and begins anew where it was cut off", () => {
+    it("is not complete until it is on the disk, and starts over if it was interrupted", () => {
         assert.equal(
-            beside('mkdir "$DATA_ROOT/restored.part"; echo half >"$DATA_ROOT/restored.part/db"').restored,
+            stage('mkdir "$DATA_ROOT/restored.part"; echo half >"$DATA_ROOT/restored.part/db"').restored,
             "new",
         );
         for (const name of ["etcdutl", "find", "mv"]) {
-            const { made, restored } = beside(`${name}() { return 1; }`);
-            assert.deepEqual([made, restored], [false, undefined], name);
+            const { staged, restored } = stage(`${name}() { return 1; }`);
+            assert.deepEqual([staged, restored], [false, undefined], name);
         }
-        assert.equal(beside("file_flush() { return 1; }").made, false);
+        assert.equal(stage("file_flush() { return 1; }").staged, false);
     });
 
-    it("gets its name only after its files are synced, and counts only when that name is", () => {
-        const files = beside('file_flush() { [ "$1" = "$DATA_ROOT" ]; }');
-        assert.deepEqual([files.made, files.restored], [false, undefined]);
-        assert.equal(beside('file_flush() { [ "$1" != "$DATA_ROOT" ]; }').made, false);
+    it("renames the directory only after syncing its files, and succeeds only after syncing the rename", () => {
+        const files = stage('file_flush() { [ "$1" = "$DATA_ROOT" ]; }');
+        assert.deepEqual([files.staged, files.restored], [false, undefined]);
+        assert.equal(stage('file_flush() { [ "$1" != "$DATA_ROOT" ]; }').staged, false);
     });
 
-    it("goes by the clock alone where the revision of the snapshot makes no sense", () => {
+    it("uses the clock alone when the snapshot's revision is invalid", () => {
         const shell = new Shell(["member/start"]).has("state/snapshot-status", "fe01cf57, 2.1 MB");
         assert.deepEqual(
             shell.run("date() { echo 7; }\nsnapshot_file_problem() { :; }\nrestore_revision_bump file").out,
@@ -63,12 +63,12 @@ describe("a restore", () => {
     });
 
     const REQUEST = "1 a f";
-    const asked = ["formed id", "recover-from 1 a f"];
-    const NOTES = ["recovering", "forced", "joining", "unlaunched", "formed", "member-id", "cluster-id"];
-    const carries = (prepared: (shell: Shell) => void, marker = asked, code = "") => {
+    const requested = ["formed id", "recover-from 1 a f"];
+    const RECORDS = ["recovering", "forced", "joining", "unlaunched", "formed", "member-id", "cluster-id"];
+    const resume = (prepare: (shell: Shell) => void, state = requested, code = "") => {
         const { shell, given } = volume();
-        shell.has("data/restoring", REQUEST).marker(...marker);
-        prepared(shell);
+        shell.has("data/restoring", REQUEST).marker(...state);
+        prepare(shell);
         const { out, said, status } = shell.run(
             `${given}\netcd_serves() { return 1; }\ncluster_state_compare_and_set() { :; }\n${code}\nrestore_resume\necho done`,
         );
@@ -77,86 +77,98 @@ describe("a restore", () => {
         assert.equal(shell.file("data/restoring"), undefined);
         assert.equal(fs.existsSync(path.join(shell.folder, "data/restored")), false);
         assert.equal(fs.existsSync(path.join(shell.folder, "data/restored.part")), false);
-        const [data, aside] = ["default.etcd", "set-aside"].map((name) => shell.file(`data/${name}/db`));
-        return { shell, said, data, aside, life: shell.file("data/life"), calls: shell.file("state/calls") };
+        const [data, quarantined] = ["default.etcd", "set-aside"].map((name) => shell.file(`data/${name}/db`));
+        return {
+            shell,
+            said,
+            data,
+            quarantined,
+            generation: shell.file("data/life"),
+            calls: shell.file("state/calls"),
+        };
     };
-    const drops = (shell: Shell) => fs.rmSync(path.join(shell.folder, "data/default.etcd"), { recursive: true });
+    const deleteData = (shell: Shell) => fs.rmSync(path.join(shell.folder, "data/default.etcd"), { recursive: true });
 
-    it("ends with the new data in its place, the old set aside, and no note of the life before", () => {
-        const { shell, said, ...rest } = carries(
-            (shell) => NOTES.forEach((name) => shell.has(`data/${name}`)),
-            [...asked, "epoch-1 a1 50"],
+    it("ends with the new data in place, the old data quarantined and no records of the previous generation", () => {
+        const { shell, said, ...rest } = resume(
+            (shell) => RECORDS.forEach((name) => shell.has(`data/${name}`)),
+            [...requested, "epoch-1 a1 50"],
         );
-        assert.deepEqual(rest, { data: "new", aside: "old", life: REQUEST, calls: "etcdutl status\netcdutl restore" });
+        assert.deepEqual(rest, {
+            data: "new",
+            quarantined: "old",
+            generation: REQUEST,
+            calls: "etcdutl status\netcdutl restore",
+        });
         assert.deepEqual(
-            NOTES.filter((name) => shell.file(`data/${name}`) !== undefined),
+            RECORDS.filter((name) => shell.file(`data/${name}`) !== undefined),
             [],
         );
         assert.equal(shell.file("data/unnoted"), REQUEST);
-        assert.equal(shell.file("data/epoch"), "51", "or it would pass for an old copy");
+        assert.equal(shell.file("data/epoch"), "51", "otherwise the volume would look rolled back");
         assert.match(shell.file("data/identity") ?? "", /^[0-9a-f]{64}$/);
         assert.match(said, /restored .*f: set-1 is a cluster of one/);
     });
 
-    it("on a volume without data keeps what was set aside before", () => {
-        const { data, aside } = carries((shell) => {
-            drops(shell);
+    it("keeps previously quarantined data on a volume without data", () => {
+        const { data, quarantined } = resume((shell) => {
+            deleteData(shell);
             shell.has("data/set-aside/db", "older");
         });
-        assert.deepEqual([data, aside], ["new", "older"]);
+        assert.deepEqual([data, quarantined], ["new", "older"]);
     });
 
-    it("leaves everything as it was when it was refused, or taken back", () => {
-        for (const marker of [[], [...asked, "recovery-refused 1 a f"], ["formed id", "recover-from 1 b f"]]) {
-            const { said, ...rest } = carries((shell) => shell.has("data/restored/db", "new"), marker);
+    it("changes nothing when the request was refused or withdrawn", () => {
+        for (const state of [[], [...requested, "recovery-refused 1 a f"], ["formed id", "recover-from 1 b f"]]) {
+            const { said, ...rest } = resume((shell) => shell.has("data/restored/db", "new"), state);
             assert.deepEqual(
                 { ...rest, shell: 0 },
-                { shell: 0, data: "old", aside: undefined, life: undefined, calls: undefined },
+                { shell: 0, data: "old", quarantined: undefined, generation: undefined, calls: undefined },
             );
             assert.match(said, /not restoring .*Nothing was changed/);
         }
     });
 
-    it("leaves everything as it was, and says why, when etcd cannot restore the file", () => {
+    it("changes nothing and reports why when etcd cannot restore the file", () => {
         const fails = 'etcdutl() { mkdir "$DATA_ROOT/restored.part"; echo "Error: bad hash"; return 1; }';
-        const { shell, data, life } = carries(() => {}, asked, fails);
-        assert.deepEqual([data, life], ["old", undefined]);
+        const { shell, data, generation } = resume(() => {}, requested, fails);
+        assert.deepEqual([data, generation], ["old", undefined]);
         const why = shell.run(`${volume().given}\nsnapshot_file_problem f`).out.join();
-        assert.match(why, /f cannot be restored: Error: bad hash/, "until another file lies there");
+        assert.match(why, /f cannot be restored: Error: bad hash/, "until the file is replaced");
     });
 
-    it("blames no file for a volume that was full", () => {
+    it("does not blame the file for a full volume", () => {
         const fails = "etcdutl() { echo 'Error: write x: no space left on device'; return 1; }";
-        const { shell } = carries(() => {}, asked, `clock_read() { NOW=1000; }\n${fails}`);
+        const { shell } = resume(() => {}, requested, `clock_read() { NOW=1000; }\n${fails}`);
         const problem = (second: number) =>
             shell.run(`clock_read() { NOW=${second}; }\n${volume().given}\nsnapshot_file_problem f`).out.join();
         assert.match(problem(1059), /f cannot be restored: .* no space left on device/);
-        assert.equal(problem(1060), "", "it is tried again");
+        assert.equal(problem(1060), "", "the restore is retried");
     });
 
-    it("goes on where it was stopped", () => {
-        const restored = carries((shell) => shell.has("data/restored/db", "made before"));
-        assert.deepEqual([restored.data, restored.calls], ["made before", undefined]);
-        // From its new life on there is no way back, whatever the marker says.
-        for (const marker of [asked, ["recover-from 1 a f", "recovered 1 a f"]]) {
-            const alive = carries((shell) => {
-                drops(shell);
-                shell.has("data/restored/db", "made before").has("data/life", REQUEST);
-            }, marker);
-            assert.deepEqual([alive.data, alive.life, alive.calls], ["made before", REQUEST, undefined]);
-            const inPlace = carries((shell) => shell.has("data/life", REQUEST), marker);
-            assert.deepEqual([inPlace.data, inPlace.aside, inPlace.calls], ["old", undefined, undefined]);
+    it("resumes where it stopped", () => {
+        const restored = resume((shell) => shell.has("data/restored/db", "staged earlier"));
+        assert.deepEqual([restored.data, restored.calls], ["staged earlier", undefined]);
+        // Once the new generation has started, the restore cannot be undone, whatever the ConfigMap says.
+        for (const state of [requested, ["recover-from 1 a f", "recovered 1 a f"]]) {
+            const started = resume((shell) => {
+                deleteData(shell);
+                shell.has("data/restored/db", "staged earlier").has("data/life", REQUEST);
+            }, state);
+            assert.deepEqual([started.data, started.generation, started.calls], ["staged earlier", REQUEST, undefined]);
+            const inPlace = resume((shell) => shell.has("data/life", REQUEST), state);
+            assert.deepEqual([inPlace.data, inPlace.quarantined, inPlace.calls], ["old", undefined, undefined]);
         }
-        // Nor when the old data has made way for it.
-        const begun = carries(
+        // The same holds once the old data was moved away.
+        const begun = resume(
             (shell) => {
-                drops(shell);
-                shell.has("data/restored/db", "made before");
+                deleteData(shell);
+                shell.has("data/restored/db", "staged earlier");
             },
             ["formed id", "recovery-begun 1 a f"],
         );
-        assert.deepEqual([begun.data, begun.life], ["made before", REQUEST]);
-        const earlier = carries((shell) => shell.has("data/life", "0 z"));
-        assert.deepEqual([earlier.data, earlier.life], ["new", REQUEST], "another life is over");
+        assert.deepEqual([begun.data, begun.generation], ["staged earlier", REQUEST]);
+        const earlier = resume((shell) => shell.has("data/life", "0 z"));
+        assert.deepEqual([earlier.data, earlier.generation], ["new", REQUEST], "an earlier generation is replaced");
     });
 });

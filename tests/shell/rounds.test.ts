@@ -1,4 +1,4 @@
-// What the duties leave out of a round, when they look at the marker, and what they say without a leader.
+// Which steps the reconcile loop skips, when it polls the cluster-state ConfigMap, and what it reports without a leader.
 import assert from "assert";
 
 import { Shell } from "../support/shell/functions";
@@ -6,7 +6,7 @@ import { at, failing, named } from "../support/shell/stubs";
 
 const START = ["member/start"];
 
-describe("the duties of a member with a leader", () => {
+describe("a member with a leader", () => {
     const round = (code: string) =>
         new Shell(START).run(`etcd_read_metrics() { HAS_LEADER=1; }
             publish_bootstrapped() { :; }; auth_verify() { :; }; epoch_reconcile() { :; }; address_update_peer_url() { :; }; surplus_reconcile() { :; }
@@ -15,35 +15,35 @@ describe("the duties of a member with a leader", () => {
             ${code}
             reconcile_round`).out;
 
-    it("act on the marker only in a round that has read it", () => {
+    it("acts on the ConfigMap only in a round that has read it", () => {
         assert.deepEqual(round("cluster_state_read() { :; }"), ["publish_reconcile", "downgrade_reconcile"]);
         assert.deepEqual(round(failing("cluster_state_read")), []);
     });
 
-    it("look for a way out only for a learner that does not get on", () => {
+    it("tries remediation only as a learner that is not promoted", () => {
         assert.deepEqual(round("IS_LEARNER=1"), ["join_promote"]);
         assert.deepEqual(round(`IS_LEARNER=1\n${failing("join_promote")}`), ["reconcile_stuck_learner"]);
     });
 
-    const looks = (code: string) =>
+    const pollCount = (code: string) =>
         new Shell(START).run(
             `reconcile_peer_is_missing() { :; }\n${named("cluster_state_read_with_statefulset")}\n${code}\n${at(1000)}\nreconcile_poll\n${at(1002)}\nreconcile_poll`,
         ).out.length;
 
-    it("read the marker again at the next round when it could not be read", () => {
-        assert.equal(looks(""), 1);
-        assert.equal(looks("cluster_state_read_with_statefulset() { echo tries; return 1; }"), 2);
+    it("reads the ConfigMap again in the next round after a failed read", () => {
+        assert.equal(pollCount(""), 1);
+        assert.equal(pollCount("cluster_state_read_with_statefulset() { echo tries; return 1; }"), 2);
     });
 
-    it("never read it less often because a member is missing", () => {
-        assert.equal(looks("VETO_SECONDS=5"), 2);
+    it("never polls less often because a member is missing", () => {
+        assert.equal(pollCount("VETO_SECONDS=5"), 2);
     });
 });
 
-describe("the duties of a member without a leader", () => {
+describe("a member without a leader", () => {
     const pod = () => new Shell(START).marker("formed c1");
 
-    it("tell of refused certificates, for which they ask twice a minute", () => {
+    it("reports rejected certificates, which it checks twice a minute", () => {
         const { out } = pod().run(`cluster_state_read
             expiry_tls_error() { echo "x509 at $NOW"; }
             log_status() { echo "$*"; }
@@ -54,7 +54,7 @@ describe("the duties of a member without a leader", () => {
         );
     });
 
-    it("leave the status to preStop when the member leaves", () => {
+    it("leaves the status to the preStop hook while it is leaving", () => {
         assert.deepEqual(pod().has("state/leaving").run("cluster_state_read\nreconcile_report_leaderless"), {
             status: 0,
             out: [],
@@ -62,13 +62,13 @@ describe("the duties of a member without a leader", () => {
         });
     });
 
-    it("step aside only for a life that the marker names", () => {
-        const looks = (cluster: string) =>
+    it("stops etcd only for a generation that the ConfigMap names", () => {
+        const remediate = (cluster: string) =>
             pod()
                 .has("data/cluster-id", cluster)
                 .run(
                     `${failing("preflight_recovery", "data_member_is_unlisted")}\n${named("generation_stop_etcd")}\ngeneration_is_superseded() { :; }\ncluster_state_read\nreconcile_try_remediation`,
                 ).out;
-        assert.deepEqual([looks("c0"), looks("c1")], [["generation_stop_etcd"], []]);
+        assert.deepEqual([remediate("c0"), remediate("c1")], [["generation_stop_etcd"], []]);
     });
 });

@@ -1,10 +1,10 @@
-// What the scripts make of a snapshot's file, before anything is touched.
+// How a snapshot file is checked before anything is changed.
 import assert from "assert";
 
 import type { Shell } from "../support/shell/functions";
 import { CONTENT, NEEDED, place, volume, WHOLE } from "../support/e2e/snapshot-volume";
 
-describe("a snapshot's file", () => {
+describe("a snapshot file", () => {
     const problem = (file: Buffer | null, code = "") => {
         const { shell, given } = volume(file);
         const { out, said } = shell.run(`${given}\n${code}\nsnapshot_file_problem f`);
@@ -13,13 +13,13 @@ describe("a snapshot's file", () => {
     };
     const contentOf = (shell: Shell) => shell.file("state/snapshot-content")?.replace(`${shell.folder}/data/`, "");
 
-    it("can be restored when it is whole, and what it holds is known", () => {
+    it("can be restored when it is intact, and its content is reported", () => {
         const { shell, why } = problem(WHOLE);
         assert.equal(why, "");
         assert.equal(contentOf(shell), "f (revision 17, 4 keys)");
     });
 
-    it("cannot when it is not there, cut short, a mere database, damaged, or nothing that etcd can read", () => {
+    it("is rejected when it is missing, truncated, a plain database, damaged, or unreadable for etcd", () => {
         assert.equal(problem(null).why, "f does not exist");
         const part = /f has no hash at its end: it is truncated or not a snapshot/;
         assert.match(problem(WHOLE.subarray(0, 2000)).why, part);
@@ -29,30 +29,33 @@ describe("a snapshot's file", () => {
         damaged.writeUInt8(0, 7);
         const { shell, why } = problem(damaged);
         assert.match(why, /f is damaged/);
-        assert.equal(shell.file("state/calls"), undefined, "etcd's tool crashes of some damaged files");
-        const unread = (error: string) => problem(WHOLE, `etcdutl() { printf '${error}' >&2; return 1; }`).why;
-        assert.equal(unread("{log}\\nError: invalid database\\nusage"), "f cannot be read: Error: invalid database");
-        assert.equal(unread("{log}\\npanic: x\\ngoroutine 1"), "f cannot be read: panic: x");
-        assert.equal(unread("{log}\\n"), "f cannot be read: no error was reported");
+        assert.equal(shell.file("state/calls"), undefined, "etcdutl crashes on some damaged files");
+        const unreadable = (error: string) => problem(WHOLE, `etcdutl() { printf '${error}' >&2; return 1; }`).why;
+        assert.equal(
+            unreadable("{log}\\nError: invalid database\\nusage"),
+            "f cannot be read: Error: invalid database",
+        );
+        assert.equal(unreadable("{log}\\npanic: x\\ngoroutine 1"), "f cannot be read: panic: x");
+        assert.equal(unreadable("{log}\\n"), "f cannot be read: no error was reported");
     });
 
-    it("is read by etcdutl, and by etcdctl where there is no etcdutl yet", () => {
+    it("is read with etcdutl, or with etcdctl in versions without etcdutl", () => {
         const reads = (code: string) => volume().shell.run(`${code}\nsnapshot_etcdutl snapshot status f`).out.join();
         const etcdctl = 'etcdctl() { echo "etcdctl $*"; }';
         assert.equal(reads(`${etcdctl}\netcdutl() { echo "etcdutl $*"; }`), "etcdutl snapshot status f");
         assert.equal(reads(etcdctl), "etcdctl snapshot status f");
     });
 
-    it("is read once, and again when another lies there", () => {
+    it("is read once, and again when it is replaced", () => {
         const { shell, given } = volume();
-        const looks = () => shell.run(`${given}\nsnapshot_file_problem f`).out.join();
+        const check = () => shell.run(`${given}\nsnapshot_file_problem f`).out.join();
         const reads = () => (shell.file("state/calls") ?? "").split("\n").length;
-        assert.deepEqual([looks(), looks(), reads()], ["", "", 1]);
+        assert.deepEqual([check(), check(), reads()], ["", "", 1]);
         place(shell, CONTENT);
-        assert.match(looks(), /no hash/);
-        assert.match(looks(), /no hash/, "what was found is kept as well");
+        assert.match(check(), /no hash/);
+        assert.match(check(), /no hash/, "a problem is cached too");
         place(shell, WHOLE);
-        assert.deepEqual([looks(), reads()], ["", 2]);
+        assert.deepEqual([check(), reads()], ["", 2]);
     });
 
     it("is not read again merely because time has passed", () => {
@@ -61,14 +64,14 @@ describe("a snapshot's file", () => {
         assert.equal(shell.file("state/calls"), "etcdutl status");
     });
 
-    it("needs room beside the data, for which the copy that was set aside may go", () => {
-        const lacks = (free: number, aside?: number) => {
-            const { shell, given } = volume(WHOLE, free, aside);
+    it("needs free space beside the data, and quarantined data counts as free", () => {
+        const spaceProblem = (free: number, quarantined?: number) => {
+            const { shell, given } = volume(WHOLE, free, quarantined);
             return shell.run(`${given}\nsnapshot_file_problem f`).out.join();
         };
-        assert.equal(lacks(NEEDED), "");
-        assert.match(lacks(NEEDED - 1), /the volume lacks 1 MB to restore .*f beside the existing data/);
-        assert.equal(lacks(NEEDED - 100, 100), "");
-        assert.match(lacks(NEEDED - 101, 100), /lacks/);
+        assert.equal(spaceProblem(NEEDED), "");
+        assert.match(spaceProblem(NEEDED - 1), /the volume lacks 1 MB to restore .*f beside the existing data/);
+        assert.equal(spaceProblem(NEEDED - 100, 100), "");
+        assert.match(spaceProblem(NEEDED - 101, 100), /lacks/);
     });
 });

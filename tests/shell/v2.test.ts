@@ -1,20 +1,20 @@
-// The API of version 2: when its auth is touched, what a member says of its data, and whom the rollout leaves alone for that.
+// The v2 API: when its auth is changed, what a member reports about its v2 data, and which pods the rollout holds back.
 import assert from "assert";
 
 import { Shell } from "../support/shell/functions";
 
-describe("auth of the API of version 2", () => {
-    /** What is asked of an etcd that answers so; `auth`: whether that is on, `word`: the password that opens it. */
-    const proves = ({ auth = "on", guest = "no", word = "current", users = "", code = "" }, served = "true") => {
+describe("v2 auth", () => {
+    /** Returns the write requests to a fake etcd. `auth`: whether v2 auth is on; `password`: the one that it accepts. */
+    const verify = ({ auth = "on", guest = "no", password = "current", users = "", code = "" }, served = "true") => {
         const shell = new Shell(["member/start"]).with({ ETCD_ENABLE_V2: served });
         shell.has("secrets/root-password/password", "current").has("secrets/root-password/previous", "before");
         const { out } = shell.run(
-            `AUTH=${auth} GUEST=${guest} WORD=${word}
+            `AUTH=${auth} GUEST=${guest} ACCEPTED=${password}
             v2_request() {
                 CODE=401 ANSWER=''
                 local login=none
                 if [ -n "\${3:-}" ]; then login=$(cat "$3"); fi
-                if [ "$AUTH" = off ] || [ "$login" = "$WORD" ]; then CODE=200; fi
+                if [ "$AUTH" = off ] || [ "$login" = "$ACCEPTED" ]; then CODE=200; fi
                 case "$1 $2" in
                     'GET /v2/keys/') if [ "$GUEST" = yes ]; then CODE=200; fi ;;
                     'GET /v2/auth/users') ANSWER='{"users":[{"user":"root"}${users}]}' ;;
@@ -25,88 +25,88 @@ describe("auth of the API of version 2", () => {
                         case $2 in
                             */enable) AUTH=on ;;
                             */guest) GUEST=no ;;
-                            */root) WORD=current ;;
+                            */root) ACCEPTED=current ;;
                         esac
                         ;;
                 esac
             }
             ${code}
-            if v2_verify_auth; then echo proven; else echo not; fi`,
+            if v2_verify_auth; then echo verified; else echo not; fi`,
         );
         return { out: out.join(", "), status: shell.file("state/status") ?? "" };
     };
-    const ALL = "DELETE roles/guest, PUT roles/guest, PUT users/root, PUT enable, proven";
+    const ALL = "DELETE roles/guest, PUT roles/guest, PUT users/root, PUT enable, verified";
 
-    it("is turned on where it is off, and the role guest is taken away from everybody", () => {
-        assert.equal(proves({ auth: "off" }).out, ALL);
-        assert.equal(proves({ guest: "yes" }).out, ALL);
+    it("is enabled when it is off, and the guest role loses its permissions", () => {
+        assert.equal(verify({ auth: "off" }).out, ALL);
+        assert.equal(verify({ guest: "yes" }).out, ALL);
     });
 
-    it("is left alone where it is as it should be, is not served, or is another member's turn", () => {
-        assert.equal(proves({}).out, "proven");
-        assert.equal(proves({ auth: "off" }, "").out, "proven");
-        assert.equal(proves({ auth: "off", code: "IS_LEADER=0" }).out, "not");
+    it("is left alone when it is correct, v2 is not served, or it is another member's turn", () => {
+        assert.equal(verify({}).out, "verified");
+        assert.equal(verify({ auth: "off" }, "").out, "verified");
+        assert.equal(verify({ auth: "off", code: "IS_LEADER=0" }).out, "not");
     });
 
-    it("gets the new password by the one before it, or says that neither opens", () => {
-        assert.equal(proves({ word: "before" }).out, "PUT users/root, PUT enable, proven");
-        const wrong = proves({ word: "another" });
+    it("is rotated with the previous password, or reports that neither password works", () => {
+        assert.equal(verify({ password: "before" }).out, "PUT users/root, PUT enable, verified");
+        const wrong = verify({ password: "another" });
         assert.equal(wrong.out, "not");
         assert.match(wrong.status, /^NOT READY: the v2 API's root user does not accept the password/);
     });
 
-    it("lets nobody in who was made while it was off", () => {
+    it("is not enabled if an unknown user was created while it was off", () => {
         const users = ',{"user":"mallory","roles":[{"role":"root"}]}';
-        const found = proves({ auth: "off", users });
+        const found = verify({ auth: "off", users });
         assert.equal(found.out, "not");
         assert.match(found.status, /a user 'mallory' that this program did not create/);
-        assert.equal(proves({ guest: "yes", users }).out, ALL, "of a cluster that had auth before");
+        assert.equal(verify({ guest: "yes", users }).out, ALL, "the cluster already had auth");
     });
 });
 
-describe("data of the API of version 2", () => {
-    /** What becomes of what the marker says of a member, when the look ends so. */
-    const looks = (wanted: string, known: string, says = "", code = 0, env: Record<string, string> = {}) => {
+describe("v2 data", () => {
+    /** Returns what the member publishes as v2-0, given the current value and etcdutl's output and exit code. */
+    const publish = (desired: string, known: string, output = "", code = 0, env: Record<string, string> = {}) => {
         const { out } = new Shell(["member/start"])
             .with(env)
             .marker("version 1", ...(known ? [`v2-0 ${known}`] : []))
-            .run(`timeout() { echo '${says}' >&2; return ${code}; }\ncluster_state_read; v2_publish ${wanted}`);
+            .run(`timeout() { echo '${output}' >&2; return ${code}; }\ncluster_state_read; v2_publish ${desired}`);
         return out.join().replace("cluster_state_set v2-0 ", "");
     };
 
-    it("is looked for where that was ever served, when a newer etcd is wanted", () => {
-        assert.equal(looks("3.6", ""), "", "never served");
-        assert.equal(looks("3.5", "", "", 0, { ETCD_ENABLE_V2: "true" }), "served");
-        assert.equal(looks("3.6", "none", "", 0, { ADOPT: "true" }), "served", "by the etcd of before");
-        assert.equal(looks("3.6", "served"), "unchecked", "no more");
-        assert.equal(looks("3.5", "unchecked"), "", "nobody wants to know");
-        assert.equal(looks("3.6", "unchecked", "No custom content found"), "none");
-        assert.equal(looks("3.6", "none", "Error: detected custom", 1), "", "where there was none, none comes");
+    it("is checked only if v2 was ever served and a newer etcd is desired", () => {
+        assert.equal(publish("3.6", ""), "", "never served");
+        assert.equal(publish("3.5", "", "", 0, { ETCD_ENABLE_V2: "true" }), "served");
+        assert.equal(publish("3.6", "none", "", 0, { ADOPT: "true" }), "served", "the adopted etcd may have served it");
+        assert.equal(publish("3.6", "served"), "unchecked", "v2 was turned off");
+        assert.equal(publish("3.5", "unchecked"), "", "no upgrade is desired");
+        assert.equal(publish("3.6", "unchecked", "No custom content found"), "none");
+        assert.equal(publish("3.6", "none", "Error: detected custom", 1), "", "a clean result is final");
     });
 
-    it("is told as etcd tells it", () => {
+    it("is reported in etcd's own words", () => {
         const error = "Error: detected custom v2 content in WAL records";
-        assert.equal(looks("3.6", "unchecked", error, 1), "detected custom v2 content in WAL records");
-        assert.equal(looks("3.6", "unchecked", "Error: custom", 1), "detected custom content");
-        assert.equal(looks("3.6", "unchecked", "fatal error: out of memory", 2), "unreadable");
+        assert.equal(publish("3.6", "unchecked", error, 1), "detected custom v2 content in WAL records");
+        assert.equal(publish("3.6", "unchecked", "Error: custom", 1), "detected custom content");
+        assert.equal(publish("3.6", "unchecked", "fatal error: out of memory", 2), "unreadable");
     });
 
-    it("keeps a member from being restarted with an etcd that would not start beside it", () => {
-        const holds = (minor: string, found: string, ready = "True") =>
+    it("keeps a member from being restarted with an etcd that would not start on it", () => {
+        const blockers = (minor: string, found: string, ready = "True") =>
             new Shell(["rollout/rollout"])
                 .marker(`etcd-minor ${minor}`, "v2-1 none", ...(found ? [`v2-2 ${found}`] : []))
                 .has("state/pods", `2 uid old ${ready} yes\n`)
                 .run("cluster_state_read; version_v2_blockers 1 2")
                 .out.join();
         assert.match(
-            holds("3.6", "detected custom content in v2store"),
+            blockers("3.6", "detected custom content in v2store"),
             /^set-2 holds v2 API data \(detected .*\), which keeps etcd 3\.6 from starting/,
         );
-        assert.match(holds("3.6", "served"), /^set-2 serves the v2 API: revert version/);
-        assert.match(holds("3.6", "unreadable"), /^set-2 cannot scan its WAL .* lower snapshot-count/);
-        assert.match(holds("3.6", "unchecked"), /^set-2 has not checked for v2 API data yet/);
-        assert.equal(holds("3.6", "unchecked", "False"), "", "it may never look");
-        assert.equal(holds("3.6", ""), "", "it has never served that");
-        assert.equal(holds("3.5", "served"), "");
+        assert.match(blockers("3.6", "served"), /^set-2 serves the v2 API: revert version/);
+        assert.match(blockers("3.6", "unreadable"), /^set-2 cannot scan its WAL .* lower snapshot-count/);
+        assert.match(blockers("3.6", "unchecked"), /^set-2 has not checked for v2 API data yet/);
+        assert.equal(blockers("3.6", "unchecked", "False"), "", "an unready member may never run the check");
+        assert.equal(blockers("3.6", ""), "", "it has never served v2");
+        assert.equal(blockers("3.5", "served"), "");
     });
 });
