@@ -18,12 +18,12 @@ import { marker, WRITTEN_BY_PODS } from "./members/cluster-state";
 import { egressPolicy, networkPolicy } from "./members/network-policy";
 import { recoveryRequest } from "./members/request";
 import { rollout } from "./rollout/job";
-import { hashOf, readJobScripts, readScripts, scriptsConfigMap } from "./shared/scripts";
+import { registerScripts, scriptsFor } from "./shared/scripts";
 import { jwtKeySecret, rootPasswordSecret, tlsSecret } from "./shared/secret";
 import { clientService, headlessService } from "./members/services";
 import { podTemplate, statefulSet } from "./members/stateful-set";
 import { monitoring } from "./monitoring";
-import { clusterUrl, jwtKeyName, memberUrl, namesOf, schemeOf, scriptsName, tlsName } from "./names";
+import { clusterUrl, jwtKeyName, memberUrl, namesOf, schemeOf, tlsName } from "./names";
 import { withProtection } from "./shared/protection";
 import { issuedCertificate } from "./tls";
 import { generatedCertificates } from "./tls/generated-certificates";
@@ -97,7 +97,6 @@ export class EtcdCluster extends pulumi.ComponentResource {
         const size = volumeSize(name, options, noted, this);
         const claims = size.grown.apply(claimVerbs);
 
-        const scripts = readScripts();
         const request = new k8s.core.v1.ConfigMap(`${name}-recovery`, recoveryRequest(options, recovery), children);
         const needs = [
             new k8s.core.v1.Service(`${name}-headless`, headlessService(options), children),
@@ -111,7 +110,7 @@ export class EtcdCluster extends pulumi.ComponentResource {
                   ]
                 : []),
             // The engine deletes the one before it last of all, when the rollout has ended well.
-            new k8s.core.v1.ConfigMap(scriptsName(name, hashOf(scripts)), scriptsConfigMap(options, scripts), children),
+            registerScripts(name, options, "member", this),
             // Likewise.
             new k8s.core.v1.Secret(
                 jwtKeyName(name, options.jwtKeyGeneration),
@@ -160,15 +159,13 @@ export class EtcdCluster extends pulumi.ComponentResource {
         );
 
         // Made last and deleted first: what a pod needs must outlive it.
-        const template = podTemplate(options, scripts, secrets.initialClusterToken, certificates?.ca);
-        const jobs = readJobScripts();
-        const hasJobs = options.backup !== undefined || options.defragmentation !== "off";
-        const steps = hasJobs
-            ? [new k8s.core.v1.ConfigMap(scriptsName(name, hashOf(jobs)), scriptsConfigMap(options, jobs), children)]
-            : [];
-        const withSteps = { ...children, dependsOn: [...needs, ...steps] };
-        const gate = backups(name, options, secrets.initialClusterToken, withSteps);
-        upkeep(name, options, secrets.initialClusterToken, withSteps);
+        const template = podTemplate(options, scriptsFor("member"), secrets.initialClusterToken, certificates?.ca);
+        const backupScripts = options.backup ? [registerScripts(name, options, "backup", this)] : [];
+        const gate = backups(name, options, secrets.initialClusterToken, {
+            ...children,
+            dependsOn: [...needs, ...backupScripts],
+        });
+        upkeep(name, options, secrets.initialClusterToken, { ...children, dependsOn: needs });
         const set = new k8s.apps.v1.StatefulSet(name, statefulSet(options, template, size), {
             ...children,
             // With `--target` nobody refuses what cannot be changed: to replace it fails then, and no pod is lost.
@@ -178,7 +175,7 @@ export class EtcdCluster extends pulumi.ComponentResource {
         // Before the rollout, which would only find that there is nothing to recover from.
         const restored = broughtBack(name, options, secrets.initialClusterToken, recovery, {
             ...children,
-            dependsOn: [set, ...steps],
+            dependsOn: [set, ...backupScripts],
         });
         // Ends when the wanted members, and no others, run the template and are Ready, and with it `pulumi up`.
         const { acceptVolumes } = options;
@@ -197,13 +194,14 @@ export class EtcdCluster extends pulumi.ComponentResource {
         const applications = clients(name, options, this, certificates, this);
         const job = new k8s.batch.v1.Job(
             `${name}-rollout`,
-            rollout(options, scripts, secrets.initialClusterToken, occasion),
+            rollout(options, scriptsFor("rollout"), secrets.initialClusterToken, occasion),
             {
                 ...children,
                 dependsOn: [
                     set,
                     ...restored,
                     ...applications.list,
+                    registerScripts(name, options, "rollout", this),
                     ...account(`${name}-rollout`, rolloutAccess(options, claims), children),
                 ],
             },

@@ -6,7 +6,7 @@ import * as pulumi from "@pulumi/pulumi";
 
 import { EtcdCluster, type EtcdClusterArgs } from "../../components";
 import { EACH_SETTING } from "../../components/etcd-cluster/config/settings";
-import { hashOf, readJobScripts, readScripts } from "../../components/etcd-cluster/shared/scripts";
+import { hashOf, scriptsFor } from "../../components/etcd-cluster/shared/scripts";
 import { mockEngine, settled, valueOf, type Answers, type Registered } from "../support/unit/mocks";
 
 const CLIENT = "kubernetes:core/v1:Service";
@@ -44,7 +44,9 @@ describe("EtcdCluster", () => {
             "kubernetes:batch/v1:Job etcd-rollout",
             "kubernetes:core/v1:ConfigMap etcd-formation",
             "kubernetes:core/v1:ConfigMap etcd-recovery",
-            `kubernetes:core/v1:ConfigMap etcd-scripts-${hashOf(readScripts())}`,
+            ...[scriptsFor("member"), scriptsFor("rollout")]
+                .map((scripts) => `kubernetes:core/v1:ConfigMap etcd-scripts-${hashOf(scripts)}`)
+                .sort(),
             "kubernetes:core/v1:Secret etcd-jwt-key",
             "kubernetes:core/v1:Secret etcd-root-password",
             "kubernetes:core/v1:Secret etcd-tls",
@@ -84,7 +86,7 @@ describe("EtcdCluster", () => {
                 "kubernetes:batch/v1:Job etcd-backup-gate",
                 "kubernetes:batch/v1:Job etcd-before-change",
                 "kubernetes:core/v1:ConfigMap etcd-backup",
-                `kubernetes:core/v1:ConfigMap etcd-scripts-${hashOf(readJobScripts())}`,
+                `kubernetes:core/v1:ConfigMap etcd-scripts-${hashOf(scriptsFor("backup"))}`,
                 "kubernetes:core/v1:ServiceAccount etcd-backup",
                 "kubernetes:rbac.authorization.k8s.io/v1:Role etcd-backup",
                 "kubernetes:rbac.authorization.k8s.io/v1:RoleBinding etcd-backup",
@@ -99,7 +101,7 @@ describe("EtcdCluster", () => {
         const [, registered] = await make({ defragmentation: "@hourly" });
         const names = (all: Registered[]) => all.map(({ type, name }) => `${type.split(":").at(-1)} ${name}`);
         const more = names(registered).filter((name) => !names(without).includes(name));
-        const scripts = `ConfigMap etcd-scripts-${hashOf(readJobScripts())}`;
+        const scripts = `ConfigMap etcd-scripts-${hashOf(scriptsFor("defrag"))}`;
         const ours = ["CronJob", "Role", "RoleBinding", "ServiceAccount"].map((type) => `${type} etcd-defrag`);
         assert.deepEqual(more.sort(), [scripts, ...ours].sort());
         const set = (all: Registered[]) => all.find(({ type }) => type.endsWith(":StatefulSet"))!.inputs.spec;
@@ -370,7 +372,14 @@ describe("EtcdCluster", () => {
         // The rollout waits for the StatefulSet, its account and its rights.
         const rollout = of("Job")[0]!.dependsOn;
         const access = ["etcd-rollout", "etcd-rollout", "etcd-rollout"];
-        assert.deepEqual(rollout, ["etcd", "etcd-cluster-token", "etcd-recovery", ...access, "etcd-storage-size"]);
+        assert.deepEqual(rollout, [
+            "etcd",
+            "etcd-cluster-token",
+            "etcd-recovery",
+            ...access,
+            `etcd-scripts-${hashOf(scriptsFor("rollout"))}`,
+            "etcd-storage-size",
+        ]);
     });
 
     it("has a policy of what pods connect to where egress is restricted, made before the pods", async () => {
@@ -634,7 +643,7 @@ describe("EtcdCluster", () => {
         const [cluster, registered] = await make({ replicas: 5 }, {}, true);
         assert.equal(await isKnown(cluster.rootPassword), false);
         assert.equal(await isKnown(cluster.initialClusterToken), false);
-        assert.equal(registered.length, 28);
+        assert.equal(registered.length, 29);
         assert.equal((await valueOf(cluster.endpoints)).length, 5);
     });
 

@@ -11,7 +11,7 @@ import { marker } from "../../components/etcd-cluster/members/cluster-state";
 import { recoveryRequest } from "../../components/etcd-cluster/members/request";
 import { egressPolicy, networkPolicy } from "../../components/etcd-cluster/members/network-policy";
 import { rollout } from "../../components/etcd-cluster/rollout/job";
-import { hashOf, readScripts, scriptsConfigMap } from "../../components/etcd-cluster/shared/scripts";
+import { hashOf, scriptsFor, scriptsConfigMap } from "../../components/etcd-cluster/shared/scripts";
 import { clientService, headlessService, memberService } from "../../components/etcd-cluster/members/services";
 import { podTemplate, statefulSet } from "../../components/etcd-cluster/members/stateful-set";
 import { resolve } from "../../components/etcd-cluster/config/options";
@@ -21,7 +21,7 @@ const LABELS = { "k8s-app": "infra-etcd-cluster", app: "etcd" };
 const SCRIPTS = path.join(__dirname, "../../components/etcd-cluster/scripts");
 
 /* eslint-disable @typescript-eslint/no-explicit-any -- plain objects, read at any depth */
-const template = (args: EtcdClusterArgs) => podTemplate(resolve(args), readScripts(), "token");
+const template = (args: EtcdClusterArgs) => podTemplate(resolve(args), scriptsFor("member"), "token");
 const set = (args: EtcdClusterArgs = {}) => statefulSet(resolve(args), template(args)) as any;
 const pod = (args: EtcdClusterArgs = {}) => set(args).spec.template.spec;
 const etcd = (args: EtcdClusterArgs = {}) => pod(args).containers[0];
@@ -40,7 +40,7 @@ describe("the StatefulSet", () => {
             [{ tls: "cert-manager", tlsIssuer: "ClusterIssuer/ca", tlsClientAuth: true }, "infra-etcd-cluster-tls"],
             [{ tls: "secret", tlsSecret: "mine", tlsClientAuth: true }, "mine"],
         ] as [EtcdClusterArgs, string][]) {
-            const job = rollout(resolve(args), readScripts(), "token", { generation: 1 }) as any;
+            const job = rollout(resolve(args), scriptsFor("rollout"), "token", { generation: 1 }) as any;
             const member = pod(args);
             for (const spec of [member, job.spec.template.spec]) {
                 const [container] = spec.containers;
@@ -110,10 +110,10 @@ describe("the StatefulSet", () => {
     });
 
     it("ships every script byte for byte, in a ConfigMap of the revision", () => {
-        const { metadata, immutable, data } = scriptsConfigMap(resolve({}), readScripts()) as any;
+        const { metadata, immutable, data } = scriptsConfigMap(resolve({}), scriptsFor("member")) as any;
         const files = fs
             .readdirSync(SCRIPTS, { recursive: true, encoding: "utf8" })
-            .filter((file) => /\.sh$/.test(file) && !/(^|\/)(backup-|defragment|job-)/.test(file));
+            .filter((file) => /\.sh$/.test(file) && !/^(backup|defrag|job|rollout)\//.test(file));
         assert.ok(files.includes("member/start.sh"));
         assert.equal(immutable, true);
         const { configMap } = pod().volumes.find(({ name }: { name: string }) => name === "scripts");
@@ -129,7 +129,7 @@ describe("the StatefulSet", () => {
     });
 
     it("names the scripts by their content: other scripts are another ConfigMap", () => {
-        const scripts = readScripts();
+        const scripts = scriptsFor("member");
         assert.match((scriptsConfigMap(resolve({}), scripts) as any).metadata.name, /-scripts-[0-9a-f]{10}$/);
         assert.equal(hashOf({ ...scripts }), hashOf(scripts));
         assert.notEqual(hashOf({ ...scripts, "member/start.sh": `${scripts["member/start.sh"]}\n` }), hashOf(scripts));
@@ -189,7 +189,7 @@ describe("the StatefulSet", () => {
         assert.deepEqual(told({ autoCompaction: "90m" }), ["periodic", "90m"]);
         assert.deepEqual(told({ autoCompaction: "off" }), []);
         // etcd ends at once when it is given a flag both ways.
-        Object.values(readScripts()).forEach((script) => assert.doesNotMatch(script, /auto-compaction/));
+        Object.values(scriptsFor("member")).forEach((script) => assert.doesNotMatch(script, /auto-compaction/));
     });
 
     it("has the quota in its template, a number of bytes that etcd can read, and nothing that could contradict it", () => {
@@ -202,9 +202,9 @@ describe("the StatefulSet", () => {
             assert.match(quotaOf({ storageSize, quotaBackendBytes: "9999999999" }), /^[0-9]+$/, storageSize);
         }
         // etcd ends at once when it is given a flag both ways.
-        Object.values(readScripts()).forEach((script) => assert.doesNotMatch(script, /quota-backend-bytes/));
+        Object.values(scriptsFor("member")).forEach((script) => assert.doesNotMatch(script, /quota-backend-bytes/));
         // The pods of the rollout run no etcd.
-        const job = rollout(resolve({}), readScripts(), "token", { generation: 1 }) as any;
+        const job = rollout(resolve({}), scriptsFor("rollout"), "token", { generation: 1 }) as any;
         assert.doesNotMatch(JSON.stringify(job.spec.template.spec.containers[0].env), /ETCD_/);
     });
 
@@ -377,7 +377,7 @@ describe("the objects around it", () => {
         assert.deepEqual(members.from, [{ podSelector: spec.podSelector }]);
         assert.deepEqual(ports(members), ["TCP 2379", "TCP 2380", "TCP 2381"]);
         // The pod of the Job, as it is made, and no member.
-        const made = rollout(options, readScripts(), "token", { generation: 1 }) as any;
+        const made = rollout(options, scriptsFor("rollout"), "token", { generation: 1 }) as any;
         const [{ podSelector }] = rollouts.from;
         selects(podSelector.matchLabels, made.spec.template.metadata.labels);
         assert.throws(() => selects(podSelector.matchLabels, set().spec.template.metadata.labels));
@@ -403,7 +403,7 @@ describe("the objects around it", () => {
         const { podSelector, policyTypes, egress } = egressOf({ egress: "restricted" });
         assert.deepEqual(policyTypes, ["Egress"]);
         selects(podSelector.matchLabels, set().spec.template.metadata.labels);
-        const made = rollout(options, readScripts(), "token", { generation: 1 }) as any;
+        const made = rollout(options, scriptsFor("rollout"), "token", { generation: 1 }) as any;
         selects(podSelector.matchLabels, made.spec.template.metadata.labels);
         const ports = ({ ports }: any) => ports.map(({ protocol, port }: any) => `${protocol} ${port}`);
         const [dns, api, members, ...more] = egress;
@@ -438,7 +438,7 @@ describe("the objects around it", () => {
 
 describe("the rollout", () => {
     const job = (args: EtcdClusterArgs = {}, generation = 1) =>
-        rollout(resolve(args), readScripts(), "token", { generation }) as any;
+        rollout(resolve(args), scriptsFor("rollout"), "token", { generation }) as any;
     const hash = async (args: EtcdClusterArgs = {}, generation = 1) => {
         const { env } = job(args, generation).spec.template.spec.containers[0];
         const { value } = env.find((each: any) => each.name === "OCCASION");
@@ -459,7 +459,7 @@ describe("the rollout", () => {
         const [most] = template.spec.containers[0].env.filter(({ name }: any) => name === "MOST_REPLICAS");
         assert.deepEqual(most, { name: "MOST_REPLICAS", value: "9" });
         assert.match(
-            Object.values(readScripts()).join("\n"),
+            Object.values(scriptsFor("member")).join("\n"),
             /^MOST_REPLICAS=\$\{MOST_REPLICAS:-9\}/m,
             "the members' part",
         );

@@ -11,7 +11,7 @@ import { backupResults } from "./results";
 import { WRITTEN_BY_PODS } from "../members/cluster-state";
 import { backupMetricsPolicy } from "../members/network-policy";
 import { restore } from "./restore";
-import { readJobScripts } from "../shared/scripts";
+import { scriptsFor } from "../shared/scripts";
 import type { EtcdOptions } from "../config/options";
 import { backupWanted } from "../config/settings/recovery";
 
@@ -45,7 +45,7 @@ export function backups(
     if (!backup) {
         return [];
     }
-    const steps = readJobScripts();
+    const steps = scriptsFor("backup");
     const alone = { parent: children.parent };
     const needs = [
         ...account(`${name}-backup`, backupAccess(options), alone),
@@ -97,6 +97,6 @@ export function broughtBack(
     const access = account(`${name}-restore`, restoreAccess(options, recoverFrom), { parent: children.parent });
     const dependsOn = [children.dependsOn ?? [], access].flat() as pulumi.Resource[];
     const asked = { wanted, request: recovery };
-    const job = restore(options, backup, readJobScripts(), initialClusterToken, asked);
+    const job = restore(options, backup, scriptsFor("backup"), initialClusterToken, asked);
     return [new k8s.batch.v1.Job(`${name}-restore`, job, { ...children, dependsOn })];
 }

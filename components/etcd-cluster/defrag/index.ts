@@ -5,7 +5,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import { account } from "../shared/service-account";
 import { defragmentationAccess } from "../shared/rbac";
 import { defragmentation } from "./cron-job";
-import { readJobScripts } from "../shared/scripts";
+import { registerScripts, scriptsFor } from "../shared/scripts";
 import type { EtcdOptions } from "../config/options";
 
 /** `children`: the options of its objects, with what its pods mount in `dependsOn`. */
@@ -18,8 +18,9 @@ export function upkeep(
     if (options.defragmentation === "off") {
         return;
     }
+    const scripts = registerScripts(name, options, "defrag", children.parent);
     const access = account(`${name}-defrag`, defragmentationAccess(options), { parent: children.parent });
-    const dependsOn = [children.dependsOn ?? [], access].flat() as pulumi.Resource[];
-    const job = defragmentation(options, readJobScripts(), initialClusterToken);
+    const dependsOn = [children.dependsOn ?? [], scripts, access].flat() as pulumi.Resource[];
+    const job = defragmentation(options, scriptsFor("defrag"), initialClusterToken);
     new k8s.batch.v1.CronJob(`${name}-defrag`, job, { ...children, dependsOn });
 }

@@ -3,7 +3,8 @@
  * So they belong to a revision of the pod template like its image does: other scripts are another ConfigMap, and a pod that is
  * made anew half way through a rollout mounts the one of its own revision. The one before goes when the rollout has ended well.
  */
-import type * as k8s from "@pulumi/kubernetes";
+import * as k8s from "@pulumi/kubernetes";
+import type * as pulumi from "@pulumi/pulumi";
 import { createHash } from "crypto";
 import * as fs from "fs";
 import * as path from "path";
@@ -36,10 +37,6 @@ export function scriptsFor(workload: Workload): Scripts {
     return Object.fromEntries(files.map((file) => [file, fs.readFileSync(path.join(FOLDER, file), "utf8")]));
 }
 
-export const readScripts = (): Scripts => ({ ...scriptsFor("member"), ...scriptsFor("rollout") });
-
-export const readJobScripts = (): Scripts => ({ ...scriptsFor("backup"), ...scriptsFor("defrag") });
-
 /** Tells these scripts from any others. */
 export const hashOf = (scripts: Scripts) =>
     createHash("sha256").update(JSON.stringify(scripts)).digest("hex").slice(0, 10);
@@ -53,6 +50,19 @@ export function scriptsConfigMap(options: EtcdOptions, scripts: Scripts): k8s.co
         immutable: true,
         data: Object.fromEntries(Object.entries(scripts).map(([file, content]) => [keyOf(file), content])),
     };
+}
+
+/** The resource name includes the hash, so the engine deletes the previous ConfigMap last, after the rollout has succeeded. */
+export function registerScripts(
+    name: string,
+    options: EtcdOptions,
+    workload: Workload,
+    parent: pulumi.Resource | undefined,
+): pulumi.Resource {
+    const scripts = scriptsFor(workload);
+    return new k8s.core.v1.ConfigMap(scriptsName(name, hashOf(scripts)), scriptsConfigMap(options, scripts), {
+        parent,
+    });
 }
 
 export function scriptsVolume(options: EtcdOptions, scripts: Scripts): k8s.types.input.core.v1.Volume {

@@ -1,7 +1,7 @@
 // What a person has to read: the objects of a cluster show themselves, and not the scripts that they run.
 import assert from "assert";
 
-import { readScripts } from "../../../components/etcd-cluster/shared/scripts";
+import { scriptsFor } from "../../../components/etcd-cluster/shared/scripts";
 import type { EtcdStack } from "./stack";
 
 /** Every kind of which the program, or a controller on its behalf, makes one. */
@@ -14,7 +14,7 @@ interface Listed {
 
 /**
  * Bounds for what is shown of three members, and of the stack that made them. Two init containers, nine volumes and their mounts are
- * most of what is left; the scripts, which were 2,000 lines of each pod, are in one object. Errors: an AssertionError that says what is larger.
+ * most of what is left; the scripts, which were 2,000 lines of each pod, are in one ConfigMap per workload. Errors: an AssertionError that says what is larger.
  */
 export async function assertReadable(stack: EtcdStack): Promise<void> {
     const pod = `${stack.name}-0`;
@@ -28,19 +28,20 @@ export async function assertReadable(stack: EtcdStack): Promise<void> {
     assert.ok(bytes <= 20_000, `a pod is ${bytes} bytes of JSON`);
 
     const { items } = JSON.parse(await stack.kubectl("get", KINDS, "-o", "json")) as { items: Listed[] };
-    for (const [file, script] of Object.entries(readScripts())) {
+    const workloads = [scriptsFor("member"), scriptsFor("rollout")];
+    for (const [file, script] of workloads.flatMap((scripts) => Object.entries(scripts))) {
         // As it is in JSON; the first line is the same in all of them.
         const begin = JSON.stringify(script.split("\n").slice(1).join("\n").slice(0, 100)).slice(1, -1);
         const holders = items.filter((item) => JSON.stringify(item).includes(begin));
         assert.deepEqual(
             holders.map(({ kind, metadata }) => [kind, metadata.name.startsWith(`${stack.name}-scripts-`)]),
-            [["ConfigMap", true]],
+            workloads.filter((scripts) => file in scripts).map(() => ["ConfigMap", true]),
             file,
         );
     }
     // As it is stored; `pulumi stack export` indents it. It has each ConfigMap three times: as given, as it is, and as it was last applied.
     const state = JSON.stringify(JSON.parse(await stack.exported())).length;
-    const scripts = 3 * JSON.stringify(readScripts()).length;
+    const scripts = 3 * JSON.stringify(workloads).length;
     assert.ok(state - scripts <= 200_000, `the stack's state is ${state} bytes, the scripts' part of it ${scripts}`);
     console.log(
         `      conditions on line ${conditions}, events on line ${events}, a pod ${bytes} bytes, the state ${state} bytes`,

@@ -10,7 +10,7 @@ import { backupGate, beforeChangeJob } from "../../../components/etcd-cluster/ba
 import { restoreAccess } from "../../../components/etcd-cluster/shared/rbac";
 import { networkPolicy } from "../../../components/etcd-cluster/members/network-policy";
 import { restore } from "../../../components/etcd-cluster/backup/restore";
-import { hashOf, readJobScripts, readScripts } from "../../../components/etcd-cluster/shared/scripts";
+import { hashOf, scriptsFor } from "../../../components/etcd-cluster/shared/scripts";
 import { podTemplate } from "../../../components/etcd-cluster/members/stateful-set";
 import { resolve } from "../../../components/etcd-cluster/config/options";
 import { longestPause } from "../../../components/etcd-cluster/config/validation/cron";
@@ -24,7 +24,7 @@ const ONTO_VOLUME: EtcdClusterArgs = { backup: { schedule: "0 * * * *", volume: 
 /** The CronJob of these arguments, as plain objects. */
 const cronJob = (args: EtcdClusterArgs) => {
     const options = resolve(args);
-    return backupCronJob(options, options.backup!, readJobScripts(), "token") as any;
+    return backupCronJob(options, options.backup!, scriptsFor("backup"), "token") as any;
 };
 const podOf = (args: EtcdClusterArgs) => cronJob(args).spec.jobTemplate.spec.template.spec;
 const steps = (args: EtcdClusterArgs) => [...podOf(args).initContainers, ...podOf(args).containers] as any[];
@@ -33,7 +33,7 @@ const mountsOf = (container: any) => container.volumeMounts.map(({ name }: any) 
 describe("the Job that brings a backup back", () => {
     const args: EtcdClusterArgs = { ...INTO_S3, recoverFrom: 2, recoverSnapshot: "backup:latest" };
     const options = resolve(args);
-    const job = restore(options, options.backup!, readJobScripts(), "token", {
+    const job = restore(options, options.backup!, scriptsFor("backup"), "token", {
         wanted: "latest",
         request: "2 word file",
     }) as any;
@@ -180,11 +180,12 @@ describe("the backups", () => {
     });
 
     it("change nothing of a member, not by being there and not by their scripts", () => {
-        const template = (args: EtcdClusterArgs) => JSON.stringify(podTemplate(resolve(args), readScripts(), "token"));
+        const template = (args: EtcdClusterArgs) =>
+            JSON.stringify(podTemplate(resolve(args), scriptsFor("member"), "token"));
         assert.equal(template(INTO_S3), template({}));
-        assert.ok(Object.keys(readScripts()).every((file) => !file.includes("backup")));
-        assert.ok(Object.keys(readJobScripts()).includes("backup/save.sh"));
-        assert.notEqual(hashOf(readScripts()), hashOf(readJobScripts()));
+        assert.ok(Object.keys(scriptsFor("member")).every((file) => !file.includes("backup")));
+        assert.ok(Object.keys(scriptsFor("backup")).includes("backup/save.sh"));
+        assert.notEqual(hashOf(scriptsFor("member")), hashOf(scriptsFor("backup")));
     });
 
     it("are let in to members where there are any, and are no target of a Service", () => {
@@ -244,7 +245,7 @@ describe("the backups", () => {
 describe("the backup before a change", () => {
     const jobs = (args: EtcdClusterArgs) => {
         const options = resolve({ ...INTO_S3, ...args });
-        const parts = [options, options.backup!, readJobScripts(), "token"] as const;
+        const parts = [options, options.backup!, scriptsFor("backup"), "token"] as const;
         return { backup: beforeChangeJob(...parts) as any, gate: backupGate(...parts) as any };
     };
 

@@ -12,7 +12,7 @@ import { disruptionBudget } from "../../../components/etcd-cluster/members/disru
 import { marker } from "../../../components/etcd-cluster/members/cluster-state";
 import { egressPolicy, networkPolicy } from "../../../components/etcd-cluster/members/network-policy";
 import { rollout } from "../../../components/etcd-cluster/rollout/job";
-import { readScripts } from "../../../components/etcd-cluster/shared/scripts";
+import { scriptsFor } from "../../../components/etcd-cluster/shared/scripts";
 import { clientService, headlessService } from "../../../components/etcd-cluster/members/services";
 import { podTemplate, statefulSet } from "../../../components/etcd-cluster/members/stateful-set";
 import { resolve } from "../../../components/etcd-cluster/config/options";
@@ -22,7 +22,7 @@ import { warningsOf } from "../../../components/etcd-cluster/config/validation/w
 import { arbitraryArgs, SEED } from "../../support/unit/arbitrary-args";
 
 const RUNS = 1000;
-const scripts = readScripts();
+const scripts = scriptsFor("member");
 
 /** How many problems the one error lists, or nothing when the arguments are accepted. */
 function refusalOf(args: EtcdClusterArgs): number | undefined {
