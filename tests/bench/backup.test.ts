@@ -1,4 +1,5 @@
-// What a backup takes, and what clients notice of it: `npm run bench:backup`. Figures for docs/performance.md; nothing here asserts one.
+// `npm run bench:backup` measures the cost of a backup and its effect on write latency, for docs/performance.md. It
+// asserts no figure.
 import { randomBytes } from "crypto";
 import * as fs from "fs";
 import * as path from "path";
@@ -12,16 +13,16 @@ import { shown, writesDuring } from "../support/e2e/write-gaps";
 
 const MEGABYTES = (process.env.BENCH_MEGABYTES ?? "10,100,1000").split(",").map(Number);
 const VALUE = 100_000;
-/** As long as nothing else happens, for comparison. */
+/** How long to measure writes without a backup, as a baseline. */
 const QUIET_SECONDS = 20;
 
-/** Seconds of processor time of all processes that ended and were waited for by this one, with theirs. */
+/** CPU seconds used by this process's reaped children and their descendants. */
 function cpuOfEnded(): number {
     const fields = fs
         .readFileSync("/proc/self/stat", "utf8")
         .replace(/^.*\) /, "")
         .split(" ");
-    // cutime and cstime, in hundredths.
+    // cutime and cstime, in hundredths of a second.
     return (Number(fields[13]) + Number(fields[14])) / 100;
 }
 

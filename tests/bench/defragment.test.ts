@@ -1,12 +1,14 @@
-// What clients notice while databases are defragmented, and how that would be in place, member by member as `etcdctl defrag --cluster` goes:
-// `npm run bench:defragment`. Figures for docs/performance.md; nothing here asserts one.
+// `npm run bench:defragment` measures how defragmentation affects clients, for docs/performance.md. It compares the Job
+// with in-place defragmentation, one member at a time, as `etcdctl defrag --cluster` does. It asserts no figure.
 import { randomBytes } from "crypto";
 
 import { call, login, put } from "../support/shell/client";
 import { Cluster } from "../support/shell/cluster";
 import { shown, writesDuring, type Writes } from "../support/e2e/write-gaps";
 
-/** What is left in each database; as much again and a little more is taken out before, so that it is worth it. */
+/**
+ * The live data in each database. Slightly more than this is written and deleted first, so there is space to reclaim.
+ */
 const MEGABYTES = (process.env.BENCH_MEGABYTES ?? "100,1000").split(",").map(Number);
 const VALUE = 100_000;
 const LATER = 1.1;
@@ -22,7 +24,7 @@ describe("defragmentation of", function () {
 
     after(() => cluster?.destroy());
 
-    /** Writes that much under a prefix, by several writers. */
+    /** Writes that many megabytes under a prefix, with several concurrent writers. */
     async function fill(prefix: string, megabytes: number): Promise<void> {
         const { clientUrl } = cluster.pod(0);
         const token = await login(clientUrl, cluster.password, 60_000);
@@ -35,7 +37,7 @@ describe("defragmentation of", function () {
         await Promise.all(Array.from({ length: 8 }, writer));
     }
 
-    /** Deletes that, and forgets it. */
+    /** Deletes the keys under a prefix and compacts the history. */
     async function forget(prefix: string): Promise<void> {
         const { clientUrl } = cluster.pod(0);
         const token = await login(clientUrl, cluster.password, 60_000);

@@ -1,4 +1,5 @@
-// What a DNS cache costs: `npm run bench:dns`. Figures for docs/performance.md; nothing here asserts one.
+// `npm run bench:dns` measures how much a DNS cache slows planned changes, for docs/performance.md. It asserts no
+// figure.
 import { setDnsCache } from "../../../tools/dev-cluster/kubernetes/dns";
 import { seed } from "../../support/e2e/data";
 import { EtcdView } from "../../support/e2e/etcd";
@@ -7,7 +8,10 @@ import { EtcdStack } from "../../support/e2e/stack";
 import { drainAllNodes, restartLoop } from "../../support/e2e/planned-restarts";
 import { call, base64, Gap, login } from "../../support/shell/client";
 
-/** Starts a write every 50 ms, to these URLs in turn, whether or not earlier ones have returned. Returns how to stop and get the longest gap. */
+/**
+ * Starts a write every 50 ms, round-robin over the URLs, without waiting for earlier writes. Returns a function that
+ * stops writing and returns the longest gap in seconds.
+ */
 function watchGap(urls: string[], token: string): () => number {
     const gap = new Gap();
     let turn = 0;

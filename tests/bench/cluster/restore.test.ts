@@ -1,4 +1,5 @@
-// How long a backup and a restore take on a real cluster: `npm run bench:restore`, with `--size` in MB. Only the data is asserted.
+// `npm run bench:restore` times a backup and a restore on a real cluster (`--size` is in MB). It asserts only that the
+// data is intact.
 import assert from "assert";
 
 import { Bucket } from "../../support/bucket";
@@ -8,7 +9,7 @@ import { EtcdView } from "../../support/e2e/etcd";
 import { EtcdStack } from "../../support/e2e/stack";
 
 const MEGABYTES = (process.env.BENCH_MEGABYTES ?? "1000").split(",").map(Number);
-/** What the quota of the default volume holds. */
+/** The megabytes that fit within the quota of the default volume. */
 const FITS_DEFAULT = 260;
 
 async function secondsOf(work: () => Promise<unknown>): Promise<number> {

@@ -1,5 +1,5 @@
-// Whether the quota is the first limit with default settings, and what the derived flags cost: `npm run bench:sizing`. Figures for
-// docs/performance.md. Outcomes are asserted, times are not.
+// `npm run bench:sizing` checks that the quota is the first limit a default cluster hits, and measures the cost of the
+// derived flags, for docs/performance.md. It asserts outcomes, not times.
 import assert from "assert";
 import * as fs from "fs";
 import * as path from "path";
@@ -16,7 +16,7 @@ import { waitFor } from "../../support/shell/wait";
 
 const OVERWRITE = { seconds: 120, bytesPerSecond: 10e6, mostPerSecond: 1000 };
 
-/** A new cluster, and etcd's own load generator for it. */
+/** Creates the cluster, and returns a function that runs etcd's load generator against it. */
 async function start(stack: EtcdStack) {
     await stack.upped();
     const view = await EtcdView.of(stack);

@@ -1,4 +1,4 @@
-// Three processes of etcd by themselves, one in the network of each node: what is left without Kubernetes, TLS and password.
+// The baseline without Kubernetes, TLS or auth: three etcd processes, one in each node's network namespace.
 import { spawn, type ChildProcess } from "child_process";
 import { once } from "events";
 import * as fs from "fs";
@@ -10,11 +10,11 @@ import { home } from "../../support/e2e/processes";
 import { waitFor } from "../../support/shell/wait";
 import type { Target } from "./figures";
 
-/** Others than those of the control plane's etcd. */
+/** These ports differ from those of the control plane's etcd. */
 const CLIENT_PORT = 32479;
 const PEER_PORT = 32480;
 
-/** Runs them while `work` lasts. */
+/** Runs the three processes until `work` ends. */
 export async function withBareEtcd(work: (target: Target) => Promise<void>): Promise<void> {
     const folder = fs.mkdtempSync(path.join(process.env.TEST_WORK!, "bare-"));
     const nodes = nodesOf(3).map((node) => ({
@@ -37,7 +37,7 @@ export async function withBareEtcd(work: (target: Target) => Promise<void>): Pro
                 "log-level": "fatal",
             };
             const etcd = ["etcd", ...Object.entries(flags).map(([flag, value]) => `--${flag}=${value}`)];
-            // The tests themselves run in the network of the first node.
+            // The tests already run in the first node's network namespace.
             const space = `--net=/proc/${findSandbox(home())!.pid}/root/run/netns/${name}`;
             const [program, ...args] = own ? ["nsenter", space, "--", ...etcd] : etcd;
             running.push(spawn(program!, args, { stdio: ["ignore", "ignore", "inherit"] }));

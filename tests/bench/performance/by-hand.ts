@@ -1,4 +1,4 @@
-// What the StatefulSet that people wrote by hand takes for the same: see support/by-hand.ts.
+// Times the same operations on the legacy plain-YAML StatefulSet in tests/support/e2e/plain-yaml.ts.
 import { byHand } from "../../support/e2e/plain-yaml";
 import { kubectl, kubectlWith } from "../../support/e2e/kubectl";
 import { waitFor } from "../../support/shell/wait";
@@ -7,12 +7,12 @@ import type { Figures } from "./report";
 const NAMESPACE = "etcd-by-hand";
 const NAME = "etcd";
 const PORT = 32379;
-/** Later members come after a minute of sleep. */
+/** Members beyond the first three sleep for a minute before they join. */
 const PATIENCE = { limit: 600, interval: 200 };
 
 const inside = (...args: string[]) => kubectl("--namespace", NAMESPACE, ...args);
 
-/** Waits until so many members are in the list, and serve. */
+/** Waits until that many members are in the member list and healthy. */
 const serving = (replicas: number) =>
     waitFor(
         `${replicas} members`,
@@ -29,7 +29,7 @@ const serving = (replicas: number) =>
         PATIENCE,
     );
 
-/** The same names of figures as for this program, so that they stand beside each other. */
+/** `names` are the measurement names used for this program, so that both results share a table row. */
 export async function measureByHand(
     figures: Figures,
     names: { made: string; up: string; down: string },

@@ -1,4 +1,4 @@
-// What is measured of a cluster of etcd that is up: operations by etcd's own load generator, and processor time at rest.
+// Measurements of a running etcd cluster: throughput and latency from etcd's load generator, and idle CPU use.
 import { execFile } from "child_process";
 import { promisify } from "util";
 
@@ -7,18 +7,18 @@ import { sleep } from "../../support/shell/wait";
 
 const run = promisify(execFile);
 
-/** How to reach it. */
+/** How to connect to the cluster. */
 export interface Target {
     endpoints: string[];
-    /** File with its CA, and root's password, where it has them. */
+    /** The CA file and the root password, if the cluster has them. */
     ca?: string;
     password?: string;
 }
 
-/** A member that follows passes a write on to the leader, and applies it later: so who leads would decide what one client sees. */
+/** A follower forwards writes and applies them later, so a single client's result would depend on who is the leader. */
 const AT_THE_LEADER = "--target-leader";
 
-/** Operations a second of one kind, by so many clients at the same time: one asks the leader, many are spread over all members. */
+/** Operations per second. A single client connects to the leader; several clients are spread over all members. */
 export async function throughput(target: Target, kind: "put" | "range", clients: number): Promise<number> {
     const total = clients === 1 ? 1500 : 15_000;
     const what = {
@@ -29,11 +29,11 @@ export async function throughput(target: Target, kind: "put" | "range", clients:
     return found(await benchmark(target, [...connections, ...what[kind]]), /Requests\/sec:\s+([\d.]+)/);
 }
 
-/** Milliseconds from the start of a write until the event of a watch on it, on average. */
+/** The average milliseconds from the start of a write to its watch event. */
 export async function watchLatency(target: Target): Promise<number> {
     const load = ["--put-total=2000", "--put-rate=200", "--val-size=256", "--streams=4", "--watchers-per-stream=4"];
     const text = await benchmark(target, [AT_THE_LEADER, "watch-latency", "--precise", ...load]);
-    // The time until the answer, and from there to the event; one that comes before the answer counts as if with it.
+    // Write latency plus the time from the response to the event. An event that precedes the response counts as zero.
     const [writes, events] = text.split("Watch events summary:") as [string, string];
     return 1000 * (found(writes, /Average:\s+(\S+)/) + found(events, /Average:\s+(\S+)/));
 }
@@ -51,13 +51,13 @@ function found(text: string, pattern: RegExp): number {
     return Number(number);
 }
 
-/** Processor time in a container and that of its etcd, in seconds. cgroups have counted in nanoseconds first, then in microseconds. */
+/** Prints the CPU seconds of a container and of its etcd. cgroup v1 counts nanoseconds, and v2 microseconds. */
 const USAGE = `
 if [ -e /sys/fs/cgroup/cpu.stat ]; then awk '$1 == "usage_usec" { printf "%f ", $2 / 1e6 }' /sys/fs/cgroup/cpu.stat
 else awk '{ printf "%f ", $1 / 1e9 }' /sys/fs/cgroup/cpuacct/cpuacct.usage; fi
 awk '{ print ($14 + $15) / 100 }' /proc/$(pidof etcd)/stat`;
 
-/** What all else in a member's container takes of a processor while nobody asks anything, in percent. */
+/** The percentage of one CPU that everything except etcd uses in an idle member's container. */
 export async function besideEtcd(stack: EtcdStack, ordinal: number, seconds = 30): Promise<number> {
     const look = async () => {
         const pod = `${stack.name}-${ordinal}`;

@@ -1,4 +1,4 @@
-// How the engine's work grows with the number of clusters in one program.
+// Measures how Pulumi's run time grows with the number of clusters in one program.
 import * as fs from "fs";
 import * as path from "path";
 
@@ -6,14 +6,14 @@ import { EtcdStack } from "../../support/e2e/stack";
 import type { Figures } from "./report";
 
 const CHECKOUT = path.join(__dirname, "../../..");
-/** As many as are only previewed, and as this machine can run. */
+/** Cluster counts to preview, and the smaller counts that one machine can run. */
 const PREVIEWED = [1, 10, 50];
 const RUN = [1, 10];
 
-/** A program of so many clusters of one member each. */
+/** Writes a program with that many single-member clusters, and returns its directory. */
 function programOf(count: number, namespace: string): string {
     const folder = fs.mkdtempSync(path.join(process.env.TEST_WORK!, "many-"));
-    // The same packages, so that the engine's own module is there once.
+    // Share the checkout's packages, so that the Pulumi SDK is loaded only once.
     fs.symlinkSync(path.join(CHECKOUT, "node_modules"), path.join(folder, "node_modules"));
     fs.writeFileSync(path.join(folder, "package.json"), JSON.stringify({ main: "index.js" }));
     const [project] = /^name: .*$/m.exec(fs.readFileSync(path.join(CHECKOUT, "Pulumi.yaml"), "utf8"))!;

@@ -20,12 +20,12 @@ const LOADS = [
     ["range", 64, "linearizable reads, 64 clients"],
 ] as const;
 
-const MADE = "StatefulSet made until three members are Ready";
+const MADE = "from StatefulSet creation until three members are Ready";
 const UP = "from three members to five, all Ready";
 const DOWN = "from five to three";
-const RUNS = "a pod whose disk was lost runs its etcd, on an empty one";
+const RUNS = "from disk loss until the new pod runs";
 
-describe("the program beside a plain StatefulSet", function () {
+describe("the program compared with a plain StatefulSet", function () {
     this.timeout(0);
     const figures = new Figures();
 
@@ -70,10 +70,10 @@ describe("the program beside a plain StatefulSet", function () {
                 if (round % 2 === 1) {
                     continue;
                 }
-                // Ours is there.
+                // In even rounds this program's StatefulSet was created last, so it is still running.
                 for (const ordinal of [0, 1, 2]) {
                     const beside = await besideEtcd(stack, ordinal);
-                    figures.note("processor time beside etcd at rest, of a member", "%", "ours", beside);
+                    figures.note("idle CPU use of a member, excluding etcd", "%", "ours", beside);
                 }
                 await figures.seconds(UP, "ours", scaled(5));
                 await figures.seconds(DOWN, "ours", scaled(3));
@@ -83,9 +83,9 @@ describe("the program beside a plain StatefulSet", function () {
         });
     });
 
-    it("and one made by hand", () => measureByHand(figures, { made: MADE, up: UP, down: DOWN }));
+    it("is compared with the legacy YAML", () => measureByHand(figures, { made: MADE, up: UP, down: DOWN }));
 
-    it("with many clusters in one program", () => measureMany(figures));
+    it("is measured with many clusters in one program", () => measureMany(figures));
 
     after(() => figures.table(ROUNDS).forEach((line) => console.log(`    ${line}`)));
 });

@@ -1,5 +1,5 @@
-// What is compared: the members of this program, and the same etcd with the same flags, certificates, volumes and images in a StatefulSet whose
-// whole script is one line. Both take turns under the same names, so that nothing else differs.
+// The two systems under comparison: this program's members, and a StatefulSet that runs etcd directly with the same
+// flags, certificates, volumes and images. They take turns under the same names, so that nothing else differs.
 import { AppsV1Api, KubeConfig } from "@kubernetes/client-node";
 
 import { loseDiskOf } from "../../support/e2e/disks";
@@ -10,7 +10,7 @@ import { sleep, waitFor } from "../../support/shell/wait";
 
 /* eslint-disable @typescript-eslint/no-explicit-any -- objects as kubectl prints them */
 
-/** What of an object somebody else can make it of. */
+/** The fields of a live object that are needed to recreate it. */
 function template({ apiVersion, kind, metadata, spec, data }: any): any {
     const { name, namespace, labels } = metadata;
     return { apiVersion, kind, metadata: { name, namespace, labels }, ...(spec && { spec }), ...(data && { data }) };
@@ -24,10 +24,10 @@ export class Systems {
         private readonly api: AppsV1Api,
     ) {}
 
-    /** Of a stack that is up. */
+    /** The stack must be up. */
     static async of(stack: EtcdStack): Promise<Systems> {
         const set = template(JSON.parse(await stack.kubectl("get", "statefulset", stack.name, "-o", "json")));
-        // What etcd was started with says more than any list of ours.
+        // Read the flags from the running etcd, so that they cannot drift from the product's.
         const read = "tr '\\0' '\\n' </proc/$(pidof etcd)/cmdline";
         const line = await stack.kubectl("exec", `${stack.name}-0`, "-c", "etcd", "--", "/toolbox/sh", "-c", read);
         const config = new KubeConfig();
@@ -35,13 +35,13 @@ export class Systems {
         return new Systems(stack, set, line.split("\n").slice(1), config.makeApiClient(AppsV1Api));
     }
 
-    /** Makes our cluster anew, with empty volumes; seconds until all are Ready. */
+    /** Recreates this program's cluster with empty volumes. Returns the seconds until all pods are Ready. */
     async ours(): Promise<number> {
         await this.clear();
         return this.create(this.set);
     }
 
-    /** The same without scripts, probes but for etcd's own, and guards. */
+    /** Like {@link ours}, but without scripts or guards, and with only etcd's own readiness endpoint as a probe. */
     async plain(password: string, url: string): Promise<number> {
         await this.clear();
         const set = structuredClone(this.set);
@@ -60,10 +60,10 @@ export class Systems {
         return seconds;
     }
 
-    /** Deletes the disk of a member, and waits until its next pod has started etcd, or what is to start it. */
+    /** Deletes a member's disk, and waits until the etcd container of the replacement pod has started. */
     async loseDisk(ordinal: number): Promise<void> {
         const look = ["get", "pod", `${this.stack.name}-${ordinal}`, "--ignore-not-found", "-o"];
-        // Plain etcd ends at once on an empty disk: who looks for one that runs may look for minutes.
+        // Plain etcd exits at once on an empty disk, so polling only for a running container could take minutes.
         const starts = ["state.running", "state.terminated", "lastState.terminated"]
             .map((state) => `{.status.containerStatuses[?(@.name=='etcd')].${state}.startedAt}`)
             .join("");
@@ -71,7 +71,7 @@ export class Systems {
         const [before] = (await this.stack.kubectl(...look, fields)).split(" ");
         await loseDiskOf(this.stack, ordinal);
         await waitFor(
-            "a new pod that runs",
+            "the new pod to start",
             async () => {
                 const [uid, since] = (await this.stack.kubectl(...look, fields)).split(" ");
                 return uid !== before && Boolean(since);
@@ -80,7 +80,7 @@ export class Systems {
         );
     }
 
-    /** Takes pods, volumes and the marker's memory of them away. */
+    /** Deletes the pods and volumes, and empties the cluster-state ConfigMap. */
     private async clear(): Promise<void> {
         const { stack } = this;
         const marker = template(
@@ -100,7 +100,7 @@ export class Systems {
         return (performance.now() - begun) / 1000;
     }
 
-    /** Waits for so many Ready pods, and no others. */
+    /** Waits until there are exactly that many pods, all Ready. */
     async ready(replicas: number): Promise<void> {
         const { name, namespace } = this.stack;
         await waitFor(
@@ -114,7 +114,7 @@ export class Systems {
     }
 }
 
-/** As the scripts leave it, by the steps that a person takes. */
+/** Enables auth through the API, with the same result as the member scripts. */
 async function authOn(url: string, password: string): Promise<boolean> {
     await call(url, "auth/user/add", { name: "root", password }).catch(() => undefined);
     await call(url, "auth/role/add", { name: "root" }).catch(() => undefined);

@@ -1,4 +1,5 @@
-// Planned restarts behind a DNS cache. How long writes pause is for `npm run bench:dns`; the rolling change is part of the journey.
+// Planned restarts behind a DNS cache. `npm run bench:dns` measures the write gaps, and the journey covers a rolling
+// change.
 import assert from "assert";
 
 import { EtcdStack } from "../../support/e2e/stack";
@@ -7,7 +8,7 @@ import { drainAllNodes, restartLoop } from "../../support/e2e/planned-restarts";
 import { readyMeansReachable } from "../../support/reachability";
 
 describe("behind a DNS cache of 30 s", () => {
-    it("the documented restart loop and node drains never find a member Ready before its name leads to it", () =>
+    it("a member is never Ready before its name resolves to it, in the documented restart loop or a node drain", () =>
         EtcdStack.with({ affinity: "hard" }, async (stack) => {
             const { view } = await firstUp(stack, 3);
             const members = await view.members();

@@ -1,4 +1,4 @@
-// Backups by real Jobs, as a user asks for them: by hand, and by a change that wants one first.
+// Backups by real Jobs: on demand, and before a change that requires one.
 import assert from "assert";
 
 import { progressOf, type PodOfBackup } from "../../../tools/cli/backup";
@@ -9,22 +9,22 @@ import { EtcdView } from "../../support/e2e/etcd";
 import { EtcdStack } from "../../support/e2e/stack";
 import { waitFor } from "../../support/shell/wait";
 
-/** Where nobody listens. */
+/** A store whose endpoint refuses connections. */
 const AWAY = { schedule: "0 0 1 1 *", s3: { bucket: "away", secret: "keys", endpoint: "http://127.0.0.1:9" } };
 
-/** What their pods have noted. */
+/** The results that the backup pods recorded. */
 async function results(stack: EtcdStack): Promise<Record<string, string>> {
     const json = await stack.kubectl("get", "configmap", `${stack.name}-backup`, "-o", "json");
     return (JSON.parse(json) as { data?: Record<string, string> }).data ?? {};
 }
 
-/** What a change must not touch when it is refused: the StatefulSet's spec, and its pods. */
+/** The StatefulSet's UID and generation, which a refused change must leave alone. */
 const generation = (stack: EtcdStack) =>
     stack.kubectl("get", "statefulset", stack.name, "-o", "jsonpath={.metadata.uid} {.metadata.generation}");
 
 describe("backups", () => {
-    it("are made before members leave, and by hand, onto a volume: restored, compared, and proven", async () => {
-        // A first start waits for no backup, and neither its store nor its volume has to be there.
+    it("are written to a volume and verified, before a scale-down and on demand", async () => {
+        // The first `pulumi up` takes no backup, so the store and the volume need not exist.
         await EtcdStack.with({ replicas: 2 }, async (stack) => {
             await stack.configureAll({ backup: AWAY });
             await stack.upped();
@@ -33,7 +33,7 @@ describe("backups", () => {
             await seed(view);
             assert.deepEqual(await results(stack), {});
 
-            // Without a store nobody leaves.
+            // While the store is unreachable, no member is removed.
             const before = [await generation(stack), await view.pods()];
             const keys = ["access-key-id", "secret-access-key"].map((key) => `--from-literal=${key}=x`);
             await stack.kubectl("create", "secret", "generic", "keys", ...keys);
@@ -43,7 +43,7 @@ describe("backups", () => {
             assert.match(held.text, /no member was changed: .*upload: /, held.text);
             assert.deepEqual([await generation(stack), await view.pods()], before);
 
-            // With one they do, and it was made before.
+            // With a working store, the scale-down proceeds after a backup.
             await createBackupClaim(stack);
             await stack.unset("backup");
             await stack.configureAll({ backup: ON_VOLUME });
@@ -58,14 +58,14 @@ describe("backups", () => {
             assert.match(
                 describeResults(made),
                 /^newest verified backup: .* taken \d+ (s|min) ago$/,
-                "and no failure since",
+                "no failure is reported after the verified backup",
             );
             await byHand(stack, made.proven!);
         });
     });
 });
 
-/** As `npm run backup` does it; `before`: the newest one so far. */
+/** Takes a backup as `npm run backup` does. `before` is the name of the newest existing backup. */
 async function byHand(stack: EtcdStack, before: string): Promise<void> {
     await stack.kubectl("create", "job", "now", `--from=cronjob/${stack.name}-backup`);
     const said = await waitFor(
@@ -82,7 +82,7 @@ async function byHand(stack: EtcdStack, before: string): Promise<void> {
     const log = await stack.kubectl("logs", "job/now", "--all-containers");
     assert.match(log, /verified: revision \d+, hash \d+; 1 of 1 members/);
     assert.ok(!log.includes(String((await stack.outputs()).rootPassword)));
-    // The kubelet brings them within a minute or two.
+    // The kubelet takes a minute or two to update the mounted results.
     const metrics = async () => {
         const get = ["get", "pods", "--selector=app=etcd-backup-metrics", "-o", "jsonpath={.items[0].status.podIP}"];
         const text = await (await fetch(`http://${await stack.kubectl(...get)}:2381/metrics`)).text();

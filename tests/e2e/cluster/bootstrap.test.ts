@@ -1,5 +1,5 @@
-// The first `pulumi up`: one cluster, all of it voters, auth on, nobody restarted. Other tests begin with it as well, at the sizes that
-// they need; here is what needs objects made beforehand, and the largest.
+// The first `pulumi up` yields one cluster of voters, with auth on and no restarts. Other tests check that at their own
+// sizes; this file covers the largest size and the cases that need existing objects.
 import assert from "assert";
 import * as fs from "fs";
 
@@ -15,11 +15,11 @@ import { trust } from "../../support/trust";
 
 const HOST = "172.30.0.1";
 
-describe("formation", () => {
-    it("forms one cluster of 5 in one go, which goes down to 3 and can be read by a person", () =>
+describe("bootstrap", () => {
+    it("creates a cluster of 5 in one update, scales it to 3, and keeps its objects readable", () =>
         onSharedStack(assertReadable));
 
-    it("takes volumes made beforehand by their labels and a certificate of one's own, and is reached from outside", async () => {
+    it("uses existing volumes by label and a supplied certificate, and is reachable from outside", async () => {
         const labels = { "k8s.cloud/storage-type": "ceph-rbd" };
         const volumes = [0, 1].map((n) => `made-beforehand-${process.pid}-${n}`);
         const settings = {
@@ -47,7 +47,7 @@ describe("formation", () => {
     });
 });
 
-/** Each URL for clients outside leads to the member of that ordinal, and to no other. */
+/** Asserts that each external URL reaches the member with that ordinal. */
 async function assertEachReached(stack: EtcdStack): Promise<void> {
     const { externalEndpoints: urls, rootPassword } = await stack.outputs();
     assert.ok((urls as string[]).every((url) => url.startsWith(`https://${HOST}:`)));
@@ -60,7 +60,10 @@ async function assertEachReached(stack: EtcdStack): Promise<void> {
     }
 }
 
-/** A certificate made out as docs/operations.md asks for it, by a CA that these tests trust from now on; the name of its Secret. */
+/**
+ * Creates a Secret with a certificate as docs/tls-and-secrets.md specifies, and trusts its CA. Returns the Secret's
+ * name.
+ */
 async function secretFor({ namespace, name }: EtcdStack): Promise<string> {
     const ca = await TestCa.make();
     const service = `${name}.${namespace}.svc`;
@@ -81,7 +84,7 @@ async function secretFor({ namespace, name }: EtcdStack): Promise<string> {
     return "own-tls";
 }
 
-/** hostPath volumes that any user may write. */
+/** Runs `work` with world-writable hostPath volumes. */
 async function withVolumes(names: string[], labels: Record<string, string>, work: () => Promise<void>): Promise<void> {
     const folders = names.map(() => fs.mkdtempSync("/tmp/etcd-volume-"));
     const items = folders.map((folder, n) => {

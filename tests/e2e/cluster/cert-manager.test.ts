@@ -1,5 +1,5 @@
-// TLS with a certificate that cert-manager is asked for. cert-manager itself does not run here: its definitions are on the API
-// server, which judges the objects by them, and its part is played by hand.
+// TLS with a certificate from cert-manager. cert-manager itself does not run: the API server validates the objects
+// against its CRDs, and the test simulates the controller.
 import assert from "assert";
 import * as fc from "fast-check";
 import * as fs from "fs";
@@ -27,7 +27,7 @@ import { waitFor } from "../../support/shell/wait";
 
 const NAME = "infra-etcd-cluster";
 
-/** What the API server says to these objects, with nothing dropped in silence. */
+/** Submits the objects in a server-side dry run that rejects unknown fields. */
 const tried = (items: object[]) =>
     kubectlWith(
         JSON.stringify({ apiVersion: "v1", kind: "List", items }),
@@ -37,20 +37,20 @@ const tried = (items: object[]) =>
 const objectsOf = (args: EtcdClusterArgs) => {
     const options = resolve({ ...args, namespace: "default", tls: "cert-manager" });
     const ofCluster = [selfSignedIssuer, caCertificate, caIssuer, memberCertificate].map((make) => make(options));
-    // In the one namespace that is there.
+    // Only the default namespace exists.
     const applications = options.clients.map((each) => ({ ...each, namespace: undefined }));
     return [...ofCluster, ...applications.map((each) => clientCertificate(options, each, `${each.name}-1a2b3c4d`))];
 };
 
-/** The order in which the engine went about them. */
+/** The deleted resources, in the order in which Pulumi deleted them. */
 const deleted = ({ steps }: Outcome) =>
     steps.filter(({ op }) => op === "delete").map(({ type, name }) => `${type.split(":").pop()} ${name}`);
 
-describe("TLS by cert-manager", () => {
+describe("TLS with cert-manager", () => {
     beforeEach(removeDefinitions);
     after(removeDefinitions);
 
-    it("asks in words that its definitions have", async () => {
+    it("creates objects that are valid under cert-manager's CRDs", async () => {
         await installDefinitions();
         const issued = plausibleArgs.map((args) => ({ ...args, tls: "cert-manager" as const, tlsSecret: undefined }));
         const fine = issued.filter((args) => problemsOf(args).length === 0);
@@ -77,13 +77,13 @@ describe("TLS by cert-manager", () => {
         }
     });
 
-    it("is one error where there is no cert-manager, forms when the Secret is there, and takes up a renewal", async () => {
+    it("fails with one error without cert-manager, bootstraps once the Secret exists, and picks up a renewal", async () => {
         const folder = fs.mkdtempSync(path.join(os.tmpdir(), "etcd-issued-"));
         const file = path.join(folder, "ca.crt");
         try {
             await EtcdStack.with({ replicas: 2, tls: "cert-manager" }, async (stack) => {
                 const get = (what: string) => stack.kubectl("get", what, "--ignore-not-found", "-o", "name");
-                // A preview cannot tell: the definitions might come with the same update.
+                // A preview cannot fail on this, because the same update might install the CRDs.
                 assert.ok((await stack.preview()).ok);
                 const without = await stack.up();
                 assert.ok(!without.ok);
@@ -91,7 +91,7 @@ describe("TLS by cert-manager", () => {
                 const names = new Set(failed.map(([, name]) => name));
                 assert.deepEqual([...names], [`${stack.namespace}/${NAME}-self-signed`], without.text);
                 assert.match(without.text, /no matches for kind "Issuer" in version "cert-manager\.io\/v1"/);
-                // Nothing is left that the engine would wait for: ten minutes behind a Service whose pods do not come.
+                // Nothing is created that Pulumi would wait for: a Service without pods would block it for ten minutes.
                 assert.equal(await get("statefulset,job"), "");
                 assert.equal(await get(`service/${NAME}-client`), "");
 
@@ -108,7 +108,7 @@ describe("TLS by cert-manager", () => {
 
                 const outputs = await stack.outputs();
                 assert.equal(outputs.caCert, "");
-                // As docs/operations.md says.
+                // Read the CA from the Secret, as the manual describes.
                 const encoded = await stack.kubectl(
                     ...["get", "secret", `${NAME}-tls`, "-o", "jsonpath={.data.ca\\.crt}"],
                 );
@@ -131,7 +131,7 @@ describe("TLS by cert-manager", () => {
                 const [before, first] = [await pods(), await servedTo(ca.pem, endpoints[1]!)];
                 await played.renew(`${NAME}-tls`);
                 for (const url of endpoints) {
-                    // The kubelet brings new content of a Secret within a minute or two.
+                    // The kubelet takes a minute or two to update a mounted Secret.
                     const renewed = async () => (await servedTo(ca.pem, url)) !== first;
                     await waitFor(`the new certificate of ${url}`, renewed, { limit: 240, interval: 1000 });
                 }
@@ -163,7 +163,7 @@ describe("TLS by cert-manager", () => {
                         "Issuer etcd-self-signed",
                     ],
                 );
-                // The Secret is not ours to delete.
+                // The Secret belongs to cert-manager, so it stays.
                 const left = await get("secret,issuers.cert-manager.io,certificates.cert-manager.io");
                 assert.equal(left, `secret/${NAME}-tls`);
             });

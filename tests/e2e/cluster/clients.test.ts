@@ -1,4 +1,5 @@
-// An application's user: declared in the stack, made by the rollout, found in a Secret, and gone with its declaration.
+// An application's user is declared in the stack, created by the rollout, published in a Secret, and removed with its
+// declaration.
 import assert from "assert";
 
 import { secretOf } from "../../support/e2e/application-secret";
@@ -8,7 +9,7 @@ import { waitFor } from "../../support/shell/wait";
 import { onSharedStack } from "../../support/e2e/shared-stack";
 
 describe("applications", () => {
-    it("log in with what is in their Secret, do what is declared, and lose it; no member restarts", async () => {
+    it("log in with their Secret, get the declared access and lose it on removal, with no member restart", async () => {
         await onSharedStack(async (stack) => {
             const uids = () =>
                 stack.kubectl("get", "pods", "-l", "app=etcd", "-o", "jsonpath={.items[*].metadata.uid}");
@@ -24,11 +25,11 @@ describe("applications", () => {
             }
             assert.deepEqual(changed(await stack.upped()), {});
 
-            // A change that was not carried through is taken back: the list of before is still there.
+            // An interrupted change is reverted while the previous client list still exists.
             const lists = async () =>
                 (await stack.kubectl("get", "secrets", "-o", "name")).match(/-clients-/g)?.length ?? 0;
             await stack.configureAt("clients.orders.access[0].prefix", "/sales/");
-            await stack.upStoppedAt(() => waitFor("the other list", async () => (await lists()) === 2));
+            await stack.upStoppedAt(() => waitFor("the second client list", async () => (await lists()) === 2));
             await stack.configureAt("clients.orders.access[0].prefix", "/orders/");
             await stack.upped();
             assert.equal(await lists(), 1);

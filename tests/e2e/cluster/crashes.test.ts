@@ -1,4 +1,4 @@
-// Members that keep crashing, with the real kubelet and kernel: what kubectl and `pulumi up` say, and the way out.
+// Crash-looping members on a real kubelet and kernel: what kubectl and `pulumi up` report, and how to recover.
 import assert from "assert";
 
 import { backUp, createBackupClaim, ON_VOLUME, restoreIntoNewStack, restoreLatest } from "../../support/e2e/backups";
@@ -12,10 +12,12 @@ import { firstUp } from "../../support/e2e/first-up";
 import { waitFor } from "../../support/shell/wait";
 
 const restarted = (view: EtcdView, times: number) =>
-    waitFor(`${times} restarts of all`, async () => (await view.pods()).every(({ restarts }) => restarts >= times));
+    waitFor(`every pod to restart ${times} times`, async () =>
+        (await view.pods()).every(({ restarts }) => restarts >= times),
+    );
 
 describe("members that keep crashing", () => {
-    it("out of memory show restarts and the limit to raise, and come back with a larger one", () => {
+    it("show restarts and the limit to raise when out of memory, and recover with a higher limit", () => {
         const tight = { resources: { limits: { memory: "256Mi" } }, etcdFlags: { "snapshot-count": "10000" } };
         return EtcdStack.with(
             { replicas: 1, quotaBackendBytes: "700Mi", storageSize: "2Gi", ...tight },
@@ -38,7 +40,7 @@ describe("members that keep crashing", () => {
         );
     });
 
-    it("with all three WALs corrupt touch nothing, say so, and are restored from a volume; so is a new stack", () =>
+    it("report three corrupt WALs without changing them, and a backup volume restores this stack and a new one", () =>
         EtcdStack.with({ backup: ON_VOLUME }, async (stack) => {
             await createBackupClaim(stack);
             await stack.upped();

@@ -1,5 +1,5 @@
-// What the engine does beside making things: nothing when there is nothing to do, one clear sentence when it cannot, and never a
-// deletion that was not asked for.
+// Pulumi's behaviour apart from creating resources: a repeated update changes nothing, an impossible one fails with a
+// clear error, and nothing is deleted unless the user asks for it.
 import assert from "assert";
 import * as fs from "fs";
 import * as os from "os";
@@ -10,7 +10,7 @@ import { ApiServer } from "../../support/shell/api";
 import { onSharedStack } from "../../support/e2e/shared-stack";
 
 describe("engine behaviour", () => {
-    it("finds nothing to do a second time, and refuses what cannot be changed in place", async () => {
+    it("changes nothing on a second update, and refuses settings that cannot be changed in place", async () => {
         await onSharedStack(async (stack) => {
             for (const outcome of [await stack.up(), await stack.refresh(), await stack.preview()]) {
                 assert.ok(outcome.ok, outcome.text);
@@ -59,13 +59,13 @@ describe("engine behaviour", () => {
         });
     });
 
-    it("stays on its Kubernetes cluster, whichever is current, and makes nothing on another", async () => {
+    it("stays on its Kubernetes cluster whatever the current context is, and creates nothing on another", async () => {
         const folder = fs.mkdtempSync(path.join(os.tmpdir(), "other-cluster-"));
         const other = new ApiServer(folder, 16443);
         try {
             await other.start();
             await onSharedStack(async (stack) => {
-                // The first file says which context is current.
+                // The first file sets the current context.
                 const KUBECONFIG = [other.kubeconfig, process.env.TEST_KUBECONFIG].join(path.delimiter);
                 const switched = stack.withEnvironment({ KUBECONFIG });
                 for (const outcome of [await switched.up(), await switched.up("--refresh")]) {
@@ -91,7 +91,7 @@ describe("engine behaviour", () => {
                     await other.kubectl(["get", "statefulsets,configmaps", "-n", "default", "-o", "name"]),
                     "",
                 );
-                // A person may say that it is the same one, under another CA.
+                // The user can declare that it is the same Kubernetes cluster with a new CA.
                 await stack.configure({ "stack:kubernetesCluster": reason.exec(refused[0]!.text)![2]! });
                 const believed = await switched.preview();
                 assert.ok(believed.ok, believed.text);
@@ -114,7 +114,7 @@ describe("engine behaviour", () => {
         }
     });
 
-    it("lists all bad settings in one error at preview, and makes nothing; nor without a cluster to be reached", async () => {
+    it("lists all invalid settings in one error, and creates nothing then or when Kubernetes is unreachable", async () => {
         await EtcdStack.with({ replicas: 0, storageSize: "big", version: "3.3.27" }, async (stack) => {
             await stack.configure({ clientServiceType: "Internal" });
             for (const outcome of [await stack.preview(), await stack.up()]) {

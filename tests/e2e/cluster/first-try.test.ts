@@ -1,4 +1,4 @@
-// The first `pulumi up` with a mistake that cannot be changed afterwards: the commands of the refusal, as printed.
+// A first `pulumi up` with a mistake in an immutable setting. The test runs the commands that the refusal prints.
 import assert from "assert";
 import { execFile } from "child_process";
 import * as path from "path";
@@ -10,15 +10,15 @@ import { waitFor } from "../../support/shell/wait";
 
 const CHECKOUT = path.join(__dirname, "../../..");
 
-describe("a first try with a mistake", () => {
-    it("goes by the commands that the refusal prints, and they remove nothing of a cluster that formed", async () => {
+describe("a first pulumi up with a wrong immutable setting", () => {
+    it("is undone by the commands that the refusal prints, which delete nothing once a cluster has bootstrapped", async () => {
         await EtcdStack.with({ replicas: 2, tls: "generated" }, async (stack) => {
             const { name } = stack;
             const marker = () => stack.kubectl("get", "configmap", `${name}-formation`, "-o", "jsonpath={.data}");
 
             await stack.configure({ storageClass: "misspelt" });
             await stack.upStoppedAt(() =>
-                waitFor("claims", async () => (await claims(stack)).includes("-1"), { limit: 120 }),
+                waitFor("the PVCs", async () => (await claims(stack)).includes("-1"), { limit: 120 }),
             );
             await stack.unset("storageClass");
             await stack.configure({ clusterDomain: "misspelt.local" });
@@ -36,7 +36,7 @@ describe("a first try with a mistake", () => {
             await stack.upped();
             const view = await EtcdView.of(stack);
             const members = await view.settled(2);
-            // The same commands, kept in a shell's history.
+            // The user runs the same commands again from the shell history.
             await assert.rejects(typed(stack, printed), /There is or was data/);
             assert.deepEqual(await view.settled(2), members);
         });
@@ -47,7 +47,7 @@ let printed = "";
 
 const claims = (stack: EtcdStack) => stack.kubectl("get", "pvc", "-o", "name");
 
-/** `preview` is refused for that reason; then types what it prints. */
+/** Asserts that `preview` is refused for that reason, then runs the commands that it prints. */
 async function refusedWith(stack: EtcdStack, reason: RegExp): Promise<void> {
     const { ok, text } = await stack.preview();
     assert.ok(!ok);
@@ -57,7 +57,7 @@ async function refusedWith(stack: EtcdStack, reason: RegExp): Promise<void> {
     await typed(stack, printed);
 }
 
-/** In a shell in the checkout, where kubectl and pulumi work; `pulumi destroy` is said yes to by environment. */
+/** Runs commands in a shell in the checkout. An environment variable confirms `pulumi destroy`. */
 async function typed({ environment }: EtcdStack, commands: string): Promise<void> {
     const env = { ...environment, PULUMI_SKIP_CONFIRMATIONS: "true" };
     await promisify(execFile)("/bin/sh", ["-c", commands], { cwd: CHECKOUT, env, maxBuffer: 1 << 24 }).catch(

@@ -1,4 +1,5 @@
-// `storageSize` rises: the real engine leaves StatefulSet and pods where they are, the real Kubernetes says whether a claim may grow.
+// Raising `storageSize`: Pulumi leaves the StatefulSet and its pods in place, and Kubernetes decides whether a PVC may
+// grow.
 import assert from "assert";
 
 import { PROVISIONER } from "../../../tools/dev-cluster/kubernetes/addons";
@@ -7,7 +8,7 @@ import { changed, EtcdStack } from "../../support/e2e/stack";
 import { firstUp } from "../../support/e2e/first-up";
 
 describe("volumes", () => {
-    it("grow by `pulumi up` where their class can, around running pods; where it cannot nothing is touched", async () => {
+    it("grow under running pods if their StorageClass allows it, and are left alone if it does not", async () => {
         const storageClass = `grows-${process.pid}`;
         const object = {
             apiVersion: "storage.k8s.io/v1",
@@ -18,7 +19,7 @@ describe("volumes", () => {
         };
         await kubectlWith(JSON.stringify(object), "apply", "-f", "-");
         try {
-            // With a quota and a snapshot-count of its own nobody has to restart.
+            // With an explicit quota and snapshot-count, the new size restarts no member.
             const etcdFlags = { "snapshot-count": "100" };
             const settings = { replicas: 1, storageClass, quotaBackendBytes: "200Mi", etcdFlags };
             await EtcdStack.with(settings, async (stack) => {

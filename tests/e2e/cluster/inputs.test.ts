@@ -1,5 +1,5 @@
-// The component in a program with other resources: a namespace and a Secret that the same program makes, and what is wrong with an
-// output is told before anything of the cluster is made.
+// The component in a program that also creates its namespace and Secret. An invalid Output is reported before any of
+// the cluster's resources is created.
 import assert from "assert";
 import { randomBytes } from "crypto";
 
@@ -14,7 +14,7 @@ import { waitFor } from "../../support/shell/wait";
 const IMAGE = "gcr.io/etcd-development/etcd:v3.6.16";
 const NAMES = [0, 1].map((n) => `composed-${randomBytes(4).toString("hex")}-${n}`);
 
-/** Its own namespace, password and image, all of them known only when they are made. */
+/** A program whose namespace, password and image are Outputs of other resources. */
 const program = (name: string, image: string, more: EtcdClusterArgs, opts?: pulumi.ComponentResourceOptions) => () => {
     const labels = { "pod-security.kubernetes.io/enforce": "restricted" };
     const namespace = new k8s.core.v1.Namespace("apps", { metadata: { name, labels } });
@@ -27,7 +27,7 @@ const program = (name: string, image: string, more: EtcdClusterArgs, opts?: pulu
         tls: "off",
         version: "3.6.16",
         namespace: namespace.metadata.name,
-        // No preview knows it, as with what a registry of the same program would tell.
+        // Unknown at preview, like the image name from a registry in the same program.
         image: namespace.metadata.uid.apply(() => image),
         rootPasswordSecret: password.metadata.name,
         ...more,
@@ -36,7 +36,7 @@ const program = (name: string, image: string, more: EtcdClusterArgs, opts?: pulu
     return { endpoint: cluster.endpoint, password: cluster.rootPassword.apply((text) => text ?? "not read") };
 };
 
-/** What a team lays over the component from outside: it changes the StatefulSet, and the component never hears of it. */
+/** A user's transform, which changes the StatefulSet without the component's knowledge. */
 const tolerates: pulumi.ResourceTransform = ({ type, props, opts }) => {
     if (type !== "kubernetes:apps/v1:StatefulSet") {
         return undefined;
@@ -53,7 +53,7 @@ describe("outputs of other resources as arguments", () => {
         Promise.all(NAMES.map((name) => kubectl("delete", "namespace", name, "--wait=false", "--ignore-not-found"))),
     );
 
-    it("are checked before anything of the cluster is made, and then used; what is frozen stays so", async () => {
+    it("are validated before the cluster is created, and cannot change an immutable setting", async () => {
         const [name, other] = NAMES as [string, string];
         const later = (text: string) => new Promise<string>((resolve) => setImmediate(() => resolve(text)));
         const bad: EtcdClusterArgs = { storageClass: later("Fast") as pulumi.Input<string> };
@@ -64,7 +64,7 @@ describe("outputs of other resources as arguments", () => {
             const refused = await stack.up();
             assert.ok(!refused.ok);
             assert.match(refused.text, /has 2 problems:\s+image is "UPPER:v3.6.16"; .*\s+storageClass is "Fast"; /);
-            // The last one is the component itself, at which it was refused.
+            // The last entry is the component itself, where the update was refused.
             const made = madeBy(refused).filter((each) => !each.startsWith("default_"));
             assert.deepEqual(made, ["apps", "password", "etcd"]);
             assert.doesNotMatch(stack.stateFile(), /EtcdCluster|random/);
@@ -96,7 +96,7 @@ describe("outputs of other resources as arguments", () => {
     });
 });
 
-/** The password of the user's Secret, which is written without Pulumi: the new one beside the one before. */
+/** Rotates the password in the user's Secret without Pulumi, by storing the new one beside the previous one. */
 async function rotatesIn(namespace: string): Promise<void> {
     const etcdctl = (user: string) => {
         const script = `ETCDCTL_USER=root ETCDCTL_PASSWORD=${user} etcdctl get --limit=1 --keys-only /`;
@@ -126,7 +126,7 @@ async function rotatesIn(namespace: string): Promise<void> {
         "--patch",
         JSON.stringify(patch),
     );
-    await waitFor("the new password to open the cluster", () => etcdctl("second-password").then(() => true), {
+    await waitFor("the new password to work", () => etcdctl("second-password").then(() => true), {
         limit: 240,
         interval: 2000,
     });

@@ -1,5 +1,5 @@
-// `pulumi up` on clusters on which etcd cannot come up: it says what it waits for while it does, and ends when that will not change.
-// All of them wait most of the time, so they do so side by side.
+// When etcd cannot start, `pulumi up` reports what it is waiting for, and fails if waiting cannot help. The cases are
+// mostly idle, so they run concurrently.
 import assert from "assert";
 
 import { installDefinitions, issuerIsMissing, removeDefinitions } from "../../support/e2e/cert-manager";
@@ -13,16 +13,16 @@ const DEFAULT = "storageclass.kubernetes.io/is-default-class";
 interface Case {
     what: string;
     settings: Settings;
-    /** What is in the way. */
+    /** The cause that must be reported. */
     says: RegExp;
-    /** Puts something in the way; `meanwhile` does so while `up` runs. */
+    /** Sets up the obstacle before `up`; `meanwhile` does so while `up` runs. */
     before?: (stack: EtcdStack) => Promise<unknown>;
     meanwhile?: (stack: EtcdStack) => Promise<unknown>;
-    /** The rollout has no pod, so that the program speaks for it. */
+    /** The rollout has no pod, so the program must report the cause for it. */
     speechless?: true;
 }
 
-/** Limits for the containers of a namespace. */
+/** Creates a LimitRange for the namespace's containers. */
 const limitRange = (limits: object) => (stack: EtcdStack) =>
     kubectlWith(
         JSON.stringify({
@@ -41,20 +41,20 @@ const cases: Case[] = [
         says: /PersistentVolumeClaim datadir-\S+-0 names no StorageClass, and this Kubernetes cluster has no default one/,
     },
     {
-        what: "members that may not be made",
+        what: "member pods that admission rejects",
         settings: { storageClass: CLASS },
         says: /maximum memory usage per Container is 512Mi, but limit is 1Gi/,
         before: limitRange({ max: { memory: "512Mi" } }),
     },
     {
-        what: "a rollout whose own pod may not be made",
+        what: "a rollout pod that admission rejects",
         settings: { storageClass: CLASS },
         says: /minimum memory usage per Container is 32Mi, but request is 16Mi/,
         before: limitRange({ min: { memory: "32Mi" } }),
         speechless: true,
     },
     {
-        what: "an image that is not there and may not be pulled",
+        what: "a missing image that may not be pulled",
         settings: { storageClass: CLASS, version: "3.6.16", image: "etcd.invalid/etcd:none", imagePullPolicy: "Never" },
         says: /the etcd image cannot be pulled: .*etcd\.invalid\/etcd:none.* is not present with pull policy of Never/,
     },
@@ -65,7 +65,7 @@ const cases: Case[] = [
         meanwhile: ({ namespace }) => issuerIsMissing(namespace, `${NAME}-tls`, "company"),
     },
     {
-        what: "a domain that is not the cluster's",
+        what: "a wrong cluster domain",
         settings: { storageClass: CLASS, clusterDomain: "elsewhere.example" },
         says: /the domain elsewhere\.example does not resolve, .* which is cluster\.local/,
     },
@@ -78,16 +78,16 @@ async function tries({ settings, says, before, meanwhile, speechless }: Case): P
         const holds = (isSo: boolean, otherwise: string) => assert.ok(isSo, [otherwise, ...told].join("\n"));
         const lines = (form: RegExp) => [...new Set(told.filter((text) => form.test(text) && says.test(text)))];
         holds(!ok, "it succeeded");
-        // The plugin's own words. What it passes on from the kubelet may tell of a mount or a probe that timed out.
-        holds(!told.some((text) => /timed out waiting to be Ready/.test(text)), "the plugin had to end it");
-        // By its event or by its pod's last words: an event is lost when the API server is slow.
+        // Match the provider's exact words, because kubelet events that it relays can also mention timeouts.
+        holds(!told.some((text) => /timed out waiting to be Ready/.test(text)), "the provider timed out first");
+        // Either the event or the pod's termination message counts, because a slow API server can lose an event.
         holds(lines(/gave up: .*run pulumi up again/).length > 0, "it did not say why it gave up");
-        // Each time with how long it has lasted.
-        holds(speechless ?? lines(/^warning Waiting: /).length >= 2, "it did not say twice what it waits for");
+        // The lines differ because each includes the elapsed time.
+        holds(speechless ?? lines(/^warning Waiting: /).length >= 2, "it did not report the wait twice");
     });
 }
 
-describe("pulumi up where etcd cannot come up", () => {
+describe("pulumi up when etcd cannot start", () => {
     const setDefault = (value: boolean) =>
         kubectl("annotate", "--overwrite", "storageclass", CLASS, `${DEFAULT}=${value}`);
 
@@ -100,12 +100,12 @@ describe("pulumi up where etcd cannot come up", () => {
         await removeDefinitions();
     });
 
-    it("says why, again and again, and ends by itself", async () => {
+    it("reports the cause repeatedly, and then fails by itself", async () => {
         const ended = await Promise.allSettled(cases.map(tries));
         const failed = ended.flatMap((one, index) =>
             one.status === "rejected" ? [`${cases[index]!.what}: ${(one.reason as Error).message}`] : [],
         );
-        // No diff: it is cut short, and a run's summary has only the first line.
+        // Avoid a diff: it would be truncated, and the run's summary shows only the first line.
         assert.ok(failed.length === 0, failed.join("\n\n"));
     });
 });

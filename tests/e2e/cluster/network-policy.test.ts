@@ -1,4 +1,5 @@
-// NetworkPolicies that are enforced: a cluster forms in a namespace that denies all traffic, with what the settings open and nothing more.
+// With NetworkPolicies enforced, a cluster bootstraps in a default-deny namespace and allows only the configured
+// traffic.
 import assert from "assert";
 import * as fs from "fs";
 import * as path from "path";
@@ -21,8 +22,8 @@ const PEER = 2380;
 const METRICS = 2381;
 const API_SERVER = "kubernetes.default.svc 443";
 
-describe("network policies", () => {
-    it("that are enforced let a cluster form where all traffic is denied, and let in whom the settings name, and nobody else", async function () {
+describe("enforced network policies", () => {
+    it("let a cluster bootstrap in a default-deny namespace, and admit only the configured sources", async function () {
         const reason = enforcementUnavailable();
         if (reason !== undefined) {
             console.log(`      did not run: ${reason}`);
@@ -48,7 +49,7 @@ interface Namespaces {
     elsewhere: string;
 }
 
-/** Clients' namespace denies all as well, but for what the documentation opens; the others deny nothing. */
+/** The clients' namespace also denies all traffic except for the documented policy. The other two deny nothing. */
 async function withNamespaces(stack: EtcdStack, work: (namespaces: Namespaces) => Promise<void>): Promise<void> {
     const of = (name: string) => `${stack.namespace}-${name}`;
     const namespaces = { apps: of("apps"), monitoring: of("monitoring"), elsewhere: of("elsewhere") };
@@ -68,25 +69,30 @@ async function withNamespaces(stack: EtcdStack, work: (namespaces: Namespaces) =
     }
 }
 
-/** The NetworkPolicy of docs/production.md, as a person would copy it. */
+/** The NetworkPolicy printed in docs/production.md. */
 function documented(namespace: string): string {
     const text = fs.readFileSync(path.join(__dirname, "../../../docs/production.md"), "utf8");
     const section = text.split(/^## /m).find((each) => each.startsWith("A namespace that denies all traffic\n"))!;
     return /```yaml\n(.*?)```/s.exec(section)![1]!.replace("NAMESPACE", namespace);
 }
 
-/** Members, the rollout's Job, DNS and the API server, by the program's own policies. */
+/** The program's own policies must allow the members, the rollout Job, DNS and the API server. */
 async function formsWhereAllIsDenied(stack: EtcdStack, { apps, monitoring }: Namespaces): Promise<void> {
-    await becomes("a stranger beside the members", reachingPod(stack.namespace), [API_SERVER, "10.96.0.1 443"], []);
-    await becomes("the same elsewhere", reachingPod(monitoring), [API_SERVER], [API_SERVER]);
+    await becomes(
+        "an unrelated pod in the members' namespace",
+        reachingPod(stack.namespace),
+        [API_SERVER, "10.96.0.1 443"],
+        [],
+    );
+    await becomes("an unrelated pod in another namespace", reachingPod(monitoring), [API_SERVER], [API_SERVER]);
     await stack.configureAll({ egress: "restricted", clientNamespaces: [apps], monitoringNamespace: monitoring });
     await firstUp(stack, 2);
 }
 
-/** Looks in a row that must agree: one connection that is merely slow looks like one that is dropped. */
+/** Consecutive checks that must agree, because a slow connection looks like a dropped one. */
 const LOOKS = 3;
 
-/** Waits until it reaches exactly these, and does so at several looks. */
+/** Waits until the source reaches exactly the expected targets in several consecutive checks. */
 async function becomes(what: string, source: Source, targets: string[], expected: string[]): Promise<void> {
     let agreed = 0;
     const right = async () => {
@@ -111,8 +117,8 @@ async function letsIn(stack: EtcdStack, namespaces: Namespaces, members: string[
     const all = [service, ...on(CLIENT), ...on(PEER), ...on(METRICS)];
     await becomes("a client", reachingPod(namespaces.apps), all, [service, ...on(CLIENT)]);
     await becomes("monitoring", reachingPod(namespaces.monitoring), all, on(METRICS));
-    await becomes("a stranger elsewhere", reachingPod(namespaces.elsewhere), all, []);
-    await becomes("a stranger beside the members", reachingPod(stack.namespace), all, []);
+    await becomes("an unrelated pod in another namespace", reachingPod(namespaces.elsewhere), all, []);
+    await becomes("an unrelated pod in the members' namespace", reachingPod(stack.namespace), all, []);
     const member = memberOf(stack);
     await becomes("a member", member, [...on(CLIENT), ...on(PEER), ...on(METRICS)], all.slice(1));
 }
@@ -130,7 +136,7 @@ async function letsOut(stack: EtcdStack, { monitoring, elsewhere }: Namespaces, 
     const stranger = `${address} ${OPEN_PORT}`;
     await becomes("monitoring", reachingPod(monitoring), [stranger], [stranger]);
     await becomes("a member", memberOf(stack), [API_SERVER, stranger], [API_SERVER]);
-    // By the API server's addresses instead of its ports.
+    // Allow the API server by address instead of by port.
     const [api] = (
         await kubectl("get", "endpoints", "kubernetes", "-o", "jsonpath={.subsets[*].addresses[*].ip}")
     ).split(" ");
@@ -142,13 +148,13 @@ async function letsOut(stack: EtcdStack, { monitoring, elsewhere }: Namespaces, 
     await becomes("a member", memberOf(stack), [API_SERVER, stranger], [API_SERVER]);
 }
 
-/** Without the policy of its own nothing of that is left. */
+/** Without the program's egress policy, the namespace's deny-all policy blocks the members' egress. */
 async function isOpened(stack: EtcdStack, { apps }: Namespaces): Promise<void> {
     await stack.unset("apiServerCidrs");
     await stack.configure({ egress: "open" });
     assert.deepEqual(changed(await stack.upped()), { delete: 1 });
     await becomes("a member", memberOf(stack), [API_SERVER], []);
-    // Who may connect to members is another matter.
+    // The ingress policy is unaffected.
     const service = `${stack.name}-client.${stack.namespace}.svc ${CLIENT}`;
     await becomes("a client", reachingPod(apps), [service], [service]);
 }

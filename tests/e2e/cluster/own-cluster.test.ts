@@ -1,4 +1,5 @@
-// The commands on a cluster of the user's, which is the one of these tests: used as it is named, and left with its volumes.
+// The npm commands on a user's own Kubernetes cluster, played by the test cluster. They use the named cluster and keep
+// its volumes.
 import assert from "assert";
 import * as fs from "fs";
 import * as path from "path";
@@ -14,7 +15,7 @@ const on =
     (...args: string[]) =>
         runWith(changes, ...args);
 
-describe("the commands on a cluster of the user's", () => {
+describe("the commands on a user's own Kubernetes cluster", () => {
     before(createCache);
 
     it("use the cluster that KUBECONFIG names, and keep its volumes", async () => {
@@ -25,7 +26,7 @@ describe("the commands on a cluster of the user's", () => {
         assert.equal(stdout.match(/ healthy$/gm)?.length, 3);
         await healthy(3, async () => (await own("status")).stdout);
 
-        // Named by --context, while another is selected: also for a kubectl that is typed.
+        // --context overrides the current context, also for a kubectl that is run in the shell.
         const named = on({ KUBECONFIG: selectingAnother(KUBECONFIG) });
         const typed = await named("shell", "--context", "local", "kubectl get statefulset -A -o name");
         assert.match(typed.stdout, /^statefulset.apps\/infra-etcd-cluster$/m);
@@ -42,7 +43,7 @@ describe("the commands on a cluster of the user's", () => {
     });
 });
 
-/** A copy of the kubeconfig in which a cluster that does not exist is selected. */
+/** A copy of the kubeconfig whose current context names a cluster that does not exist. */
 function selectingAnother(kubeconfig: string): string {
     const config = new KubeConfig();
     config.loadFromFile(kubeconfig);
@@ -54,7 +55,7 @@ function selectingAnother(kubeconfig: string): string {
     return file;
 }
 
-/** A PATH with every program that there is but one. */
+/** A PATH with every available program except one. */
 function pathWithout(program: string): string {
     const folder = fs.mkdtempSync(path.join(cache, "path-"));
     const folders = process.env.PATH!.split(":").filter((each) => fs.existsSync(each));

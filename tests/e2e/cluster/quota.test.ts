@@ -1,4 +1,4 @@
-// Large values with default settings. `npm run bench:sizing` goes on to the quota, with several sizes.
+// Large values with default settings. `npm run bench:sizing` fills the whole quota, with several value sizes.
 import assert from "assert";
 
 import { hashOfData, seed } from "../../support/e2e/data";

@@ -1,4 +1,5 @@
-// A recovery as docs/operations.md tells it: what it leaves in the marker, which is the pods', and how a snapshot gets onto a volume.
+// A recovery as in docs/disaster-recovery.md. Pulumi must preserve the data that pods write to the cluster-state
+// ConfigMap, and the runbook must copy a snapshot to a volume intact.
 import assert from "assert";
 import { createHash, randomBytes } from "crypto";
 import * as fs from "fs";
@@ -9,7 +10,7 @@ import { EtcdView } from "../../support/e2e/etcd";
 import { changed, EtcdStack } from "../../support/e2e/stack";
 import { runbook, typedIn } from "../../support/runbook";
 
-/** As large as a snapshot of which earlier lines of the runbook brought one hundredth. */
+/** Large enough to expose a truncated copy: a naive one transferred a hundredth of a snapshot of this size. */
 const BYTES = 24_600_000;
 const TRIES = 5;
 
@@ -19,7 +20,10 @@ interface Recorded {
     outputs: { __inputs: Record<string, unknown>; metadata: { name: string } };
 }
 
-/** Makes the stack's state the one of a version before; what the plugin does with that: tests/tooling/providers/ignored-data.test.ts. */
+/**
+ * Rewrites the stack's state as an older version recorded it. tests/tooling/providers/ignored-data.test.ts covers the
+ * provider's side.
+ */
 async function spoil(stack: EtcdStack, initialClusterSize: string, live: object): Promise<void> {
     const state = JSON.parse(await stack.exported()) as { deployment: { resources: Recorded[] } };
     const { resources } = state.deployment;
@@ -32,8 +36,8 @@ async function spoil(stack: EtcdStack, initialClusterSize: string, live: object)
     await stack.imported(JSON.stringify(state));
 }
 
-describe("recovery by hand", () => {
-    it("leaves the marker what it is, asked for and taken back, and with labels of its own", async () => {
+describe("manual recovery", () => {
+    it("preserves the cluster-state ConfigMap when a request is set and unset or a label is added", async () => {
         await EtcdStack.with({ replicas: 1 }, async (stack) => {
             await stack.upped();
             const view = await EtcdView.of(stack);
@@ -65,7 +69,8 @@ describe("recovery by hand", () => {
             assert.deepEqual(changed(await stack.upped("--refresh")), {});
             assert.deepEqual(await marker(), refused);
 
-            // As a version of before left it: Pulumi made the marker with data, and an update recorded what pods had written.
+            // Older versions created the cluster-state ConfigMap with data, and an update recorded what the pods had
+            // written.
             await spoil(stack, before.data.initialClusterSize, refused.data);
             const healed = await stack.upped();
             assert.deepEqual(changed(healed), { update: 1 }, healed.text);

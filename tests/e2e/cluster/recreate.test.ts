@@ -1,5 +1,5 @@
-// `pulumi destroy` keeps the volumes; what comes back on them is the old data with a password that works, or a refusal. Never a
-// second cluster beside old data.
+// `pulumi destroy` keeps the volumes. A new stack on them either serves the old data with a working password or is
+// refused. It never bootstraps a second cluster beside the old data.
 import assert from "assert";
 import * as fs from "fs";
 import * as os from "os";
@@ -10,8 +10,8 @@ import { EtcdStack } from "../../support/e2e/stack";
 import { login, put, readPrefix } from "../../support/shell/client";
 import { waitFor } from "../../support/shell/wait";
 
-describe("destroy, and come back", () => {
-    it("keeps just the volumes, refuses them under another identity, and revives them under their own", async () => {
+describe("destroy and recreate", () => {
+    it("keeps only the volumes, refuses them under another identity, and reuses them under their own", async () => {
         await EtcdStack.with({ replicas: 3 }, async (stack) => {
             await stack.upped();
             const old = await EtcdView.of(stack);
@@ -35,7 +35,7 @@ describe("destroy, and come back", () => {
                 ],
             );
 
-            // A new identity, one of the disks lost: nobody starts, and each pod says why.
+            // With a new identity and one lost disk, no member starts, and each pod reports why.
             await stack.kubectl("delete", "pvc", "datadir-infra-etcd-cluster-2");
             const stranger = stack.up();
             await refusal(stack, 0, /another cluster|another identity/i);
@@ -54,7 +54,8 @@ describe("destroy, and come back", () => {
             await stranger;
             await destroyed(stack);
 
-            // The old identity and password: two of three disks are a quorum, the third is made anew.
+            // With the old identity and password, two of the three disks form a quorum, and the third member is
+            // replaced.
             await stack.configure({ initialClusterToken: String(initialClusterToken) });
             await stack.configureSecret("rootPassword", old.password);
             await stack.upped();
@@ -66,11 +67,11 @@ describe("destroy, and come back", () => {
             assert.equal((await readPrefix(revived.endpoint, "greeting", token)).get("greeting"), "hello");
             await revived.sameData();
 
-            // All disks and the old identity: the same members go on.
+            // With all disks and the old identity, the same members continue.
             const cluster = await revived.clusterId();
             await destroyed(stack);
             await stack.upped();
-            // By another CA.
+            // The new stack has a new CA.
             const back = await EtcdView.of(stack);
             assert.deepEqual(await back.settled(3), now);
             assert.equal(await back.clusterId(), cluster);
@@ -80,7 +81,7 @@ describe("destroy, and come back", () => {
     });
 });
 
-/** `pulumi destroy`, while another cluster is current: it goes to the one that the stack names. */
+/** Runs `pulumi destroy` with another current context. It must use the context that the stack names. */
 async function destroyed(stack: EtcdStack): Promise<void> {
     const elsewhere = path.join(fs.mkdtempSync(path.join(os.tmpdir(), "elsewhere-")), "kubeconfig");
     const cluster = { name: "elsewhere", cluster: { server: "https://127.0.0.1:1" } };
@@ -93,11 +94,11 @@ async function destroyed(stack: EtcdStack): Promise<void> {
     assert.ok(outcome.ok, outcome.text);
 }
 
-/** Waits until the pod's readiness probe says that. */
+/** Waits until the pod's events show that reason from the readiness probe. */
 async function refusal(stack: EtcdStack, ordinal: number, reason: RegExp): Promise<void> {
     const pod = `infra-etcd-cluster-${ordinal}`;
     await waitFor(
-        `${pod} to say ${String(reason)}`,
+        `${pod} to report ${String(reason)}`,
         async () => {
             const text = await stack.kubectl("describe", "pod", pod);
             const events = text.slice(text.indexOf("Events:"));

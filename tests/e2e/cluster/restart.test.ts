@@ -1,5 +1,5 @@
-// A restart is never a membership change: leader and follower, deleted and killed in turn under writes, with the API server at hand
-// and cut off.
+// A restart is never a membership change. The leader and a follower are deleted and killed in turn under writes, with
+// and without access to the API server.
 import assert from "assert";
 
 import { EtcdView } from "../../support/e2e/etcd";
@@ -42,13 +42,13 @@ describe("restarts", () => {
     });
 });
 
-/** Deletes a pod and waits for the next one; returns what the old one logged to its end. */
+/** Deletes a pod and waits for its replacement. Returns the old pod's complete log. */
 async function deleted(stack: EtcdStack, view: EtcdView, ordinal: number): Promise<string> {
     const uid = (await view.pods())[ordinal]!.uid;
     const log = await stack.follow(ordinal);
     await stack.kubectl("delete", "pod", `${stack.name}-${ordinal}`);
     await waitFor(
-        `pod ${ordinal} anew`,
+        `pod ${ordinal} to be recreated`,
         async () => {
             const pod = (await view.pods())[ordinal];
             return pod && pod.uid !== uid && pod.ready;
@@ -62,7 +62,7 @@ async function killed(view: EtcdView, ordinal: number): Promise<void> {
     const { containerId, restarts } = (await view.pods())[ordinal]!;
     killContainer(containerId);
     await waitFor(
-        `container ${ordinal} anew`,
+        `container ${ordinal} to restart`,
         async () => {
             const pod = (await view.pods())[ordinal]!;
             return pod.restarts > restarts && pod.ready;

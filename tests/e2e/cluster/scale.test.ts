@@ -1,5 +1,5 @@
-// Scaling under writes, by Pulumi's config and by kubectl: joins one at a time, nobody else restarted, nothing lost, and Pulumi
-// and Kubernetes agree afterwards.
+// Scaling under writes, through Pulumi config and through kubectl. Members join one at a time, no other member
+// restarts, no write is lost, and Pulumi and Kubernetes agree afterwards.
 import assert from "assert";
 
 import { servedTo } from "../../support/certificates";
@@ -25,7 +25,7 @@ describe("scaling", () => {
                 () => view.members(),
                 async () => {
                     grown = await stack.upped();
-                    // `pulumi up` has waited for them.
+                    // No polling: `pulumi up` has already waited for the members.
                     await view.complete(5);
                 },
             );
@@ -33,7 +33,7 @@ describe("scaling", () => {
             await unchanged(view, pods, members);
             await view.sameData();
             await agreed(stack);
-            // One certificate for all, also for those that were not born yet: scaling makes none.
+            // One certificate covers all members, including future ones, so scaling creates none.
             const made = grown.steps.filter(({ type, op }) => type.startsWith("tls:") && op !== "same");
             assert.deepEqual(made, []);
             const last = view.endpoints[0]!.replace(`${stack.name}-0`, `${stack.name}-4`);
@@ -41,11 +41,11 @@ describe("scaling", () => {
 
             await stack.kubectl("scale", "statefulset", stack.name, "--replicas=3");
             assert.deepEqual(await view.settled(3), members);
-            // kubectl owns the number now; Pulumi takes it back without a conflict. The leavers' old volumes come back to life as new
-            // members.
+            // kubectl owns the replica count at this point, and Pulumi must reclaim it without a conflict. The removed
+            // members' volumes are reused by new members.
             const back = await stack.upped("--refresh");
             assert.equal(changed(back).update, 1, back.text);
-            // It was rolled out, so that they are there when `up` ends.
+            // The update ran a rollout, so the members are ready when `up` ends.
             await view.complete(5);
             await unchanged(view, pods, members);
 
@@ -54,7 +54,7 @@ describe("scaling", () => {
             assert.deepEqual(await view.complete(3), members);
             await agreed(stack);
 
-            // Likewise those that nobody wants are gone, whoever wanted them.
+            // Likewise, surplus members are gone when `up` ends, even if kubectl added them.
             await stack.kubectl("scale", "statefulset", stack.name, "--replicas=4");
             await view.settled(4);
             await stack.upped("--refresh");
@@ -71,10 +71,10 @@ describe("scaling", () => {
     });
 });
 
-/** The pods and members of the beginning are the same ones, and were not restarted. */
+/** Asserts that the original pods and members are still there and were not restarted. */
 async function unchanged(view: EtcdView, pods: Pod[], members: Member[]): Promise<void> {
-    // On a busy machine a late answer to a probe makes one unready for a while; after a restart it would never be the same again.
-    await waitFor("the pods of the beginning", async () => {
+    // On a busy machine a slow probe can make a pod briefly unready. A restart changes it for good, so waiting is safe.
+    await waitFor("the original pods", async () => {
         assert.deepEqual((await view.pods()).slice(0, pods.length), pods);
         return true;
     });

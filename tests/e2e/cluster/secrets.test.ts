@@ -1,5 +1,4 @@
-// The password is where it must be and nowhere else: with characters that every kind of quoting gets wrong, watched all through
-// up, scale and down.
+// The root password must not leak during up, scale or destroy. It contains characters that break every kind of quoting.
 import assert from "assert";
 
 import { EtcdView } from "../../support/e2e/etcd";
@@ -13,7 +12,7 @@ import { inStrictNamespace, refusedIn } from "../../support/e2e/strict-namespace
 const PASSWORD = `a$HOME:b'c"d%20 e\\f ` + "`id`g";
 
 describe("the root password", () => {
-    it("opens the cluster and shows nowhere, also where a strict namespace makes every pod and object fit in", async () => {
+    it("works and never leaks, in a strict namespace that constrains every pod and object", async () => {
         const watch = new LeakWatch();
         try {
             watch.forbid(PASSWORD);
@@ -53,7 +52,7 @@ describe("the root password", () => {
         }
     });
 
-    it("is generated: long, the only way in, and shows nowhere", async () => {
+    it("is long and required when it is generated, and never leaks", async () => {
         const watch = new LeakWatch();
         try {
             await EtcdStack.with({ replicas: 2, tls: "off" }, async (stack) => {
@@ -76,14 +75,14 @@ describe("the root password", () => {
     });
 });
 
-/** A stack with every setting of the pods' shape, in a namespace that takes nothing else. */
+/** A stack that uses every pod-shaping setting, in a namespace that admits nothing less. */
 const inStrictStack = (work: (stack: EtcdStack) => Promise<void>) =>
     EtcdStack.with({ replicas: 1 }, async (stack) => {
         await stack.configureAll(EVERY_SHAPE);
         await inStrictNamespace(stack.namespace, () => work(stack));
     });
 
-/** What the settings come to in a pod that runs; that it runs at all in such a namespace says the rest. */
+/** Checks the settings in a running pod. Admission to the strict namespace covers the others. */
 async function isShaped(stack: EtcdStack): Promise<void> {
     const pod = `${stack.name}-0`;
     const { metadata, spec } = JSON.parse(await stack.kubectl("get", "pod", pod, "-o", "json")) as Shaped;
@@ -93,7 +92,7 @@ async function isShaped(stack: EtcdStack): Promise<void> {
     assert.ok(spec.tolerations.some(({ key }) => key === "dedicated"));
     const user = await stack.kubectl("exec", pod, "-c", "etcd", "--", "/toolbox/id", "-u");
     assert.equal(user, String(PLATFORM_UID));
-    // etcd took the flags, and what it logs beside that is of their level.
+    // etcd accepted the flags, and logs nothing else at info level.
     const log = await stack.kubectl("logs", pod, "-c", "etcd");
     const lines = log.split("\n").filter((line) => line.includes('"level":"info"'));
     const taken = lines.filter((line) => line.includes("recognized and used environment variable"));
@@ -108,7 +107,9 @@ interface Shaped {
     spec: { priorityClassName: string; tolerations: { key: string }[] };
 }
 
-/** Another password instead of the generated one: refused at first, then etcd and the Secret have it when `pulumi up` ends. */
+/**
+ * Replaces the generated password. That is refused without previousRootPassword, and in effect when `pulumi up` ends.
+ */
 async function rotates(stack: EtcdStack, before: EtcdView, watch: LeakWatch): Promise<void> {
     const password = "a$HOME:new'\"%20\\password";
     watch.forbid(password);
@@ -129,7 +130,7 @@ async function rotates(stack: EtcdStack, before: EtcdView, watch: LeakWatch): Pr
     assert.equal(await pod(), started, "the member was restarted");
 }
 
-/** All that tells of a running cluster: logs, objects, events, and the state of the stack. */
+/** Every place where a password could leak: logs, objects, events and the stack's state. */
 async function everything(stack: EtcdStack): Promise<string[]> {
     return [
         await stack.kubectl("logs", "--selector", "app=etcd", "--all-containers", "--tail=-1"),
@@ -139,7 +140,7 @@ async function everything(stack: EtcdStack): Promise<string[]> {
     ];
 }
 
-/** Reads and writes with the password, and neither without. */
+/** Asserts that a write succeeds with the password, and that reads and writes fail without it. */
 async function opens(view: EtcdView): Promise<void> {
     const token = await login(view.endpoint, view.password);
     await put(view.endpoint, "greeting", "hello", token);

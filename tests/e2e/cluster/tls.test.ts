@@ -1,5 +1,5 @@
-// TLS with certificates of the program's own making, from the first `up` to their renewal: the real engine makes them, a real
-// Kubernetes mounts them and gives the addresses and names by which etcd judges its peers.
+// Generated certificates, from the first `up` to their renewal. A real Kubernetes mounts them and provides the
+// addresses and names that etcd checks for its peers.
 import assert from "assert";
 import * as fs from "fs";
 import * as os from "os";
@@ -12,7 +12,7 @@ import { waitFor } from "../../support/shell/wait";
 import { onSharedStack } from "../../support/e2e/shared-stack";
 
 describe("TLS", () => {
-    it("generated: for clients and peers, renewed without a restart", async () => {
+    it("secures clients and peers with generated certificates, which are renewed without a restart", async () => {
         const folder = fs.mkdtempSync(path.join(os.tmpdir(), "etcd-tls-"));
         const file = path.join(folder, "ca.crt");
         try {
@@ -45,7 +45,7 @@ describe("TLS", () => {
                 assert.equal(changed(renewal).replace, 2, renewal.text);
                 assert.equal((await stack.outputs()).caCert, ca);
                 for (const url of endpoints) {
-                    // The kubelet brings new content of a Secret within a minute or two.
+                    // The kubelet takes a minute or two to update a mounted Secret.
                     const renewed = async () => (await servedTo(ca, url)) !== first;
                     await waitFor(`the new certificate of ${url}`, renewed, { limit: 240, interval: 1000 });
                 }

@@ -1,4 +1,4 @@
-// A StatefulSet that somebody wrote by hand for etcd 3.3 is taken over while clients write, by the lines of docs/migration.md.
+// Adopts a plain-YAML StatefulSet of etcd 3.3 while a client writes, with the commands in docs/migration.md.
 import assert from "assert";
 import * as fs from "fs";
 import * as path from "path";
@@ -17,7 +17,7 @@ const DOCUMENT = "docs/migration.md";
 
 const base64 = (text: string) => Buffer.from(text).toString("base64");
 
-/** Writes without a password, by the API that 3.3 and 3.4 have in common, to whichever member takes it. */
+/** Writes to the members in turn without a password, through the API that 3.3 and 3.4 share. */
 class Client {
     readonly acknowledged: string[] = [];
     gap = new Gap();
@@ -49,7 +49,7 @@ class Client {
     }
 }
 
-/** All keys below that prefix, by the API that 3.3 and 3.4 have in common. */
+/** All keys that the client wrote, read through the API that 3.3 and 3.4 share. */
 async function keysOf(url: string): Promise<Set<string>> {
     const range = { key: base64("before/"), range_end: base64("before0"), keys_only: true };
     const answer = await fetch(`${url}/v3beta/kv/range`, { method: "POST", body: JSON.stringify(range) });
@@ -59,29 +59,29 @@ async function keysOf(url: string): Promise<Set<string>> {
     return new Set(kvs.map(({ key }) => Buffer.from(key, "base64").toString()));
 }
 
-/** One that people run, with a client that writes, and a stack that could take it over. */
+/** A running legacy cluster, a client that writes to it, and a stack that can adopt it. */
 interface Old {
     stack: EtcdStack;
-    /** What people keep it in. */
+    /** The legacy cluster's manifests. */
     objects: string;
     urls: string[];
     client: Client;
-    /** Types commands into a shell, in a folder of the person's. */
+    /** Runs commands in a shell in the user's directory. */
     type: (...blocks: string[]) => Promise<string>;
 }
 
 async function withOld(port: number, work: (old: Old) => Promise<void>): Promise<void> {
     const oldest = Object.keys(OTHER_ETCDS).sort()[0]!;
-    // None of 3.4 that is supported is published as a module.
+    // No supported 3.4 patch is published as a Go module.
     const settings = { replicas: 3, image: IMAGES[otherTag(oldest)]!.name, clientServiceType: "NodePort" };
     await EtcdStack.with({ ...settings, nodePort: port, externalHost: "node.example" }, async (stack) => {
         const { namespace, name } = stack;
-        // It runs as root.
+        // The legacy StatefulSet runs as root.
         await stack.kubectl("label", "namespace", namespace, "pod-security.kubernetes.io/enforce-", "--overwrite");
         const objects = JSON.stringify({ apiVersion: "v1", kind: "List", items: byHand(name, namespace, port) });
         await kubectlWith(objects, "apply", "-f", "-");
         const urls = [0, 1, 2].map((i) => `http://${name}-${i}.${name}.${namespace}.svc.cluster.local:2379`);
-        await waitFor("the cluster made by hand", async () =>
+        await waitFor("the legacy cluster", async () =>
             (await Promise.all(urls.map((url) => fetch(`${url}/health`)))).every(({ ok }) => ok),
         );
         const folder = fs.mkdtempSync(path.join(process.env.TEST_WORK!, "adoption-"));
@@ -94,7 +94,7 @@ async function withOld(port: number, work: (old: Old) => Promise<void>): Promise
     });
 }
 
-/** Begins to take it over; whoever does it is interrupted when the first member is another one. Gives what was still to be typed. */
+/** Starts the adoption and interrupts it when the first pod is replaced. Returns the commands that remain to be run. */
 async function takenHalfWay({ stack, type }: Old): Promise<string> {
     const [snapshot, configure, take] = runbook("Adopt the StatefulSet", DOCUMENT);
     assert.match(await type(snapshot!), /complete/);
@@ -103,11 +103,13 @@ async function takenHalfWay({ stack, type }: Old): Promise<string> {
     await type(objects!);
     const pods = () => stack.kubectl("get", "pods", "-l", "app=etcd", "-o", "jsonpath={.items[*].metadata.uid}");
     const before = await pods();
-    await stack.upStoppedAt(() => waitFor("another pod", async () => (await pods()) !== before, { limit: 300 }));
+    await stack.upStoppedAt(() =>
+        waitFor("a pod to be replaced", async () => (await pods()) !== before, { limit: 300 }),
+    );
     return up!;
 }
 
-/** Whatever a client was told is written is there. */
+/** Asserts that every acknowledged write is present. */
 async function keptAll({ client }: Old, url: string): Promise<void> {
     await client.stop();
     const there = await keysOf(url);
@@ -116,13 +118,13 @@ async function keptAll({ client }: Old, url: string): Promise<void> {
         [],
     );
     const gap = (client.gap.longest / 1000).toFixed(1);
-    console.log(`      ${client.acknowledged.length} writes, the longest time without one ${gap} s`);
+    console.log(`      ${client.acknowledged.length} writes, longest write gap ${gap} s`);
 }
 
-describe("a StatefulSet made by hand", function () {
+describe("a plain-YAML StatefulSet", function () {
     this.timeout(1_800_000);
 
-    it("is taken over with its data while clients write, and gets a password last", () =>
+    it("is adopted with its data while clients write, and auth is enabled last", () =>
         withOld(30379, async (old) => {
             const { stack, type } = old;
             const up = await takenHalfWay(old);
@@ -136,7 +138,7 @@ describe("a StatefulSet made by hand", function () {
             await view.complete(3);
         }));
 
-    it("is taken back half way, with all that was written", () =>
+    it("keeps every write when the adoption is rolled back halfway", () =>
         withOld(30380, async (old) => {
             await takenHalfWay(old);
             const [back] = runbook("Roll back the adoption", DOCUMENT);

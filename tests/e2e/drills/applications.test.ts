@@ -1,4 +1,5 @@
-// An application that never stops: members begin to ask for certificates, and its login is exchanged, in the order that docs/clients.md gives.
+// An application keeps writing while members start to require client certificates and its credentials are rotated, in
+// the order that docs/clients.md gives.
 import assert from "assert";
 import * as fs from "fs";
 import * as path from "path";
@@ -10,7 +11,7 @@ import { sleep } from "../../support/shell/wait";
 
 const CLIENT = "orders";
 
-/** Writes with etcdctl as a pod would that mounts the Secret, one key after the other. */
+/** Writes continuously with etcdctl, like a pod that mounts the Secret. */
 class Application {
     written = 0;
     readonly failures: string[] = [];
@@ -24,7 +25,7 @@ class Application {
         await this.loop;
     }
 
-    /** What etcdctl says to one write; `shows`: whether it shows its certificate. */
+    /** Returns etcdctl's output for one write. `shows` says whether to present the client certificate. */
     async write(shows = true): Promise<string> {
         const file = (name: string) => path.join(this.folder, name);
         const text = (name: string) => fs.readFileSync(file(name), "utf8");
@@ -55,7 +56,7 @@ class Application {
 }
 
 describe("an application", () => {
-    it("goes on while members begin to ask for certificates, and while it gets another login", async function () {
+    it("keeps working while client certificates become required and its credentials are rotated", async function () {
         this.timeout(1_800_000);
         const clients = { [CLIENT]: { access: [{ prefix: "/orders/" }] } };
         await EtcdStack.with({ replicas: 3, clients }, async (stack) => {
@@ -72,11 +73,11 @@ describe("an application", () => {
             };
             try {
                 assert.equal(await application.write(false), "OK");
-                await goesOn("members ask for certificates", async () => {
+                await goesOn("members require certificates", async () => {
                     await stack.configure({ tlsClientAuth: "true" });
                     await stack.upped();
                 });
-                assert.notEqual(await application.write(false), "OK", "nobody asks for a certificate");
+                assert.notEqual(await application.write(false), "OK", "no certificate is required");
 
                 const before = fs.readFileSync(path.join(folder, "username"), "utf8");
                 const generations =
@@ -86,13 +87,13 @@ describe("an application", () => {
                         await stack.configureAll({ clients: { [CLIENT]: { generations: numbers } } });
                         await stack.upped();
                     };
-                await goesOn("a second login beside the first", generations(2, 1));
-                await goesOn("the application takes it up", async () => {
+                await goesOn("a second login is added", generations(2, 1));
+                await goesOn("the application switches to the second login", async () => {
                     await mount();
                     await sleep(3000);
                 });
                 assert.notEqual(fs.readFileSync(path.join(folder, "username"), "utf8"), before);
-                await goesOn("the first one goes", generations(2));
+                await goesOn("the first login is removed", generations(2));
             } finally {
                 await application.stop();
             }

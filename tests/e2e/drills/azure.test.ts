@@ -1,4 +1,4 @@
-// Backups in Azure's Blob Storage, as its emulator serves it beside the cluster's node.
+// Backups to Azure Blob Storage, against the Azurite emulator on the cluster's node.
 import assert from "assert";
 import { spawn, type ChildProcess } from "child_process";
 import { randomBytes } from "crypto";
@@ -15,7 +15,7 @@ const ACCOUNT = "acme";
 const CONTAINER = "backups";
 const SERVICE = `http://${NODE_ADDRESS}:${PORT}/${ACCOUNT}`;
 
-describe("Azure's storage", () => {
+describe("Azure Blob Storage", () => {
     const key = randomBytes(64).toString("base64");
     const folder = fs.mkdtempSync(path.join(process.env.TEST_WORK!, "azure-"));
     const log = path.join(folder, "log");
@@ -31,7 +31,7 @@ describe("Azure's storage", () => {
     const options = ["--location", folder, "--skipApiVersionCheck", "--disableTelemetry"];
     let server: ChildProcess | undefined;
 
-    // Here, for a run that leaves this test out would never end it.
+    // Start the emulator in a hook: a run that filters this test out would never stop it otherwise.
     before(() => {
         const output = fs.openSync(log, "a");
         server = spawn(process.env.TEST_AZURITE!, [...listen, ...options], {
@@ -41,7 +41,7 @@ describe("Azure's storage", () => {
     });
     after(() => server?.kill("SIGKILL"));
 
-    it("holds a backup that was proven, and gives it back", async () => {
+    it("stores a verified backup and its manifest", async () => {
         const makeContainer = () => rclone("copyto", __filename, `store:${CONTAINER}/first`).then(() => true);
         await waitFor("the container", makeContainer, {
             limit: 120,

@@ -1,4 +1,4 @@
-// From a cluster as Bitnami's chart lays it out into a new stack, by the lines of docs/migration.md.
+// Migrates a cluster laid out like the Bitnami chart's to a new stack, with the commands in docs/migration.md.
 import assert from "assert";
 import * as fs from "fs";
 import * as path from "path";
@@ -12,10 +12,10 @@ import { waitFor } from "../../support/shell/wait";
 
 const DOCUMENT = "docs/migration.md";
 const ROOT = "password-of-the-chart";
-/** As many as a transaction may have. */
+/** Few enough to fit in one transaction. */
 const KEYS = 100;
 
-/** Names, URLs, data folder and environment are the chart's; the image is etcd's own, which gets a shell from busybox. */
+/** The chart's names, URLs, data directory and environment, with etcd's own image and a shell from busybox. */
 function chart(namespace: string): object[] {
     const labels = { "app.kubernetes.io/name": "etcd" };
     const domain = `etcd-headless.${namespace}.svc.cluster.local`;
@@ -91,17 +91,17 @@ function chart(namespace: string): object[] {
     ];
 }
 
-/** Runs commands in one of its pods, once it serves. */
+/** Runs commands in one of the chart's pods once the cluster is healthy. */
 async function inside(stack: EtcdStack, ...commands: string[]): Promise<void> {
     const exec = ["exec", "etcd-0", "-c", "etcd", "--", "sh", "-euc"];
     await waitFor("the chart's cluster to serve", () => stack.kubectl(...exec, "etcdctl endpoint health --cluster"));
     await stack.kubectl(...exec, commands.join("\n"));
 }
 
-// Compares nothing, puts them all, and does nothing else.
+// A transaction with no comparison, a put for every key, and no failure branch.
 const FILLED = `{ echo; for n in $(seq ${KEYS}); do echo "put /orders/$n paid"; done; echo; echo; } | etcdctl txn >/dev/null`;
 
-/** Users as the chart makes them, and one of an application. */
+/** Creates the chart's root user and an application's user, and enables auth. */
 const CLOSED = [
     `etcdctl user add root:${ROOT}`,
     "etcdctl user grant-role root root",
@@ -112,7 +112,10 @@ const CLOSED = [
     "etcdctl auth enable",
 ];
 
-/** Has a chart's cluster, with some keys, in the namespace of a new stack. `type`: into a shell, in a folder of the person's. */
+/**
+ * Runs `work` with the chart's cluster and some keys in a new stack's namespace. `type` runs commands in the user's
+ * shell.
+ */
 async function withChart(
     setUp: string[],
     work: (stack: EtcdStack, type: (block: string) => Promise<string>) => Promise<void>,
@@ -126,12 +129,12 @@ async function withChart(
     });
 }
 
-/** Ours join it, clients write all the while, and theirs leave. */
+/** The stack's members join the chart's cluster and the chart's members leave, while clients write. */
 async function goOver(stack: EtcdStack, type: (block: string) => Promise<string>, password?: string) {
     const theirs = [0, 1, 2].map((i) => `http://etcd-${i}.etcd-headless.${stack.namespace}.svc.cluster.local:2379`);
     const before = new Writer(() => theirs, password);
     const [join, leave] = runbook("Migrate without downtime", DOCUMENT) as [string, string];
-    // Where there is none, nobody can hand it over.
+    // A cluster without auth has no root password to copy.
     await type(password ? join : join.replace(/^kubectl .* rootPassword\n/m, ""));
     const view = await EtcdView.of(stack);
     const after = new Writer(() => view.endpoints, password, "after/");
@@ -143,15 +146,15 @@ async function goOver(stack: EtcdStack, type: (block: string) => Promise<string>
         assert.ok(writer.acknowledged.size > 20);
         assert.deepEqual(await writer.lost(view.endpoint, view.password), []);
         const gap = (writer.longestGap / 1000).toFixed(1);
-        console.log(`      ${writer.acknowledged.size} writes, the longest time without one ${gap} s`);
+        console.log(`      ${writer.acknowledged.size} writes, longest write gap ${gap} s`);
     }
     return view;
 }
 
-describe("a cluster of Bitnami's chart", function () {
+describe("a cluster from the Bitnami chart", function () {
     this.timeout(1_800_000);
 
-    it("moves into a new stack with its keys and users, as documented", () =>
+    it("migrates with a snapshot, and keeps its keys and users", () =>
         withChart(CLOSED, async (stack, type) => {
             const blocks = runbook("Migrate with a snapshot", DOCUMENT);
             assert.equal(blocks.length, 3);
@@ -169,14 +172,14 @@ describe("a cluster of Bitnami's chart", function () {
             await view.complete(3);
         }));
 
-    it("goes over without a stop, with its keys and users", () =>
+    it("migrates without downtime, and keeps its keys and users", () =>
         withChart(CLOSED, async (stack, type) => {
             const view = await goOver(stack, type, ROOT);
             const orders = await login(view.endpoint, "password-of-orders", undefined, "orders");
             assert.equal((await readPrefix(view.endpoint, "/orders/", orders)).size, KEYS);
         }));
 
-    it("goes over without a stop when it has no auth, and gets a password last", () =>
+    it("migrates without downtime when it has no auth, and auth is enabled last", () =>
         withChart([], async (stack, type) => {
             const view = await goOver(stack, type);
             await assert.rejects(readPrefix(view.endpoint, "/orders/"), /user name is empty/);

@@ -1,11 +1,11 @@
-// The certificates of all members have ended, and every pod restarts: nobody has a leader, and it looks like a lost quorum.
+// All members' certificates have expired and every pod restarts. There is no leader, so it looks like a lost quorum.
 import { endingTomorrow } from "../../support/certificates";
 import { EtcdStack } from "../../support/e2e/stack";
 import { firstUp } from "../../support/e2e/first-up";
 import { TestCa } from "../../support/shell/tls";
 import { waitFor } from "../../support/shell/wait";
 
-/** The CA's certificate and key in a stack's state, of which secrets are shown. */
+/** The CA's certificate and key, from a state that was exported with --show-secrets. */
 function caIn(state: string): { pem: string; key: string } {
     const { deployment } = JSON.parse(state) as { deployment: { resources: { type: string; outputs: object }[] } };
     const { outputs } = deployment.resources.find(({ type }) => type.endsWith(":SelfSignedCert"))!;
@@ -13,8 +13,8 @@ function caIn(state: string): { pem: string; key: string } {
     return { pem: certPem, key: JSON.parse(privateKeyPem.plaintext) as string };
 }
 
-describe("members whose certificate has ended", () => {
-    it("come back by `pulumi up` alone, with members that restarted meanwhile", async () => {
+describe("members with an expired certificate", () => {
+    it("recover with `pulumi up` alone, even after they have restarted", async () => {
         await EtcdStack.with({ replicas: 3 }, async (stack) => {
             const { view } = await firstUp(stack, 3);
             const { pem, key } = caIn(await stack.exported("--show-secrets"));

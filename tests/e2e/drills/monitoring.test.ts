@@ -1,5 +1,5 @@
-// What Prometheus and Grafana are given, beside a real Prometheus that reads the members: a Kubernetes cluster without the operator is told
-// so, no alert fires while members come, go and restart, and every panel of the dashboard shows something.
+// Monitoring against a real Prometheus. A missing Prometheus operator is reported, no alert fires while members join,
+// leave and restart, and every dashboard panel has data.
 import type { Dashboard } from "@grafana/grafana-foundation-sdk/dashboard";
 import assert from "assert";
 import * as fs from "fs";
@@ -12,17 +12,17 @@ import { onSharedStack } from "../../support/e2e/shared-stack";
 
 const TYPES = ["podmonitors", "prometheusrules"].map((kind) => `${kind}.monitoring.coreos.com`);
 
-/** Of kube-state-metrics, which does not run here. */
+/** Metrics from kube-state-metrics, which does not run here. */
 const ELSEWHERE = /^kube_/;
-/** A busy machine is slow, and that is then rightly said. */
+/** Alerts that may correctly fire on a busy test machine. */
 const OF_THE_MACHINE = /^EtcdSlow/;
 
 describe("monitoring", () => {
     beforeEach(() => undefine(TYPES));
     after(() => undefine(TYPES));
 
-    it("needs the operator and says so, then watches members come, go and restart without an alert", async function () {
-        // Alerts take their time, and so does a busy machine.
+    it("reports a missing operator, and fires no alert while members join, leave and restart", async function () {
+        // Alerts are slow to evaluate, especially on a busy machine.
         this.timeout(1_800_000);
         await onSharedStack(async (stack, view) => {
             const members = await view.settled(3);
@@ -49,7 +49,8 @@ describe("monitoring", () => {
                 await waitFor("five members", async () => (await prometheus.query("sum(up)"))[0]?.value === 5);
                 await everyPanelHasData(prometheus, await dashboardOf(stack));
 
-                // Members leave, and all others restart. The key stays as it is then; nobody minds.
+                // Two members leave and the others restart. The new token key can stay for later tests of the shared
+                // stack.
                 await stack.configure({ replicas: 3, jwtKeyGeneration: 1 });
                 await stack.upped();
                 assert.deepEqual(await view.settled(3), members);
@@ -63,11 +64,11 @@ describe("monitoring", () => {
                     [],
                 );
                 await everyMetricWasThere(prometheus);
-                // Nor would one later, by what removed members have left behind.
+                // No alert may fire later either, because of series that the removed members left behind.
                 const rules = prometheus.rules!.filter(({ alert }) => !OF_THE_MACHINE.test(alert!));
                 assert.ok(rules.length > 10);
                 for (const { alert, expr } of rules) {
-                    await waitFor(`the end of ${alert}`, async () => {
+                    await waitFor(`${alert} to clear`, async () => {
                         assert.deepEqual(await prometheus.query(String(expr)), []);
                         return true;
                     });
@@ -84,8 +85,8 @@ describe("monitoring", () => {
 });
 
 /**
- * The metrics that alerts look at are there, by these names and labels: an alert on others would be silent for ever. Some come with the first
- * member that restarts.
+ * Asserts that every metric selector in the alerts matches a series, because an alert with a wrong name or label never
+ * fires. Some series appear only after a member has restarted.
  */
 async function everyMetricWasThere(prometheus: Prometheus): Promise<void> {
     const selectors = new Set(prometheus.rules!.flatMap(({ expr }) => String(expr).match(/\b[a-z_]+\{[^}]*\}/g) ?? []));
@@ -124,7 +125,7 @@ async function everyPanelHasData(prometheus: Prometheus, dashboard: Dashboard): 
     }
 }
 
-/** What the panels show, for the picture in docs/monitoring.md. */
+/** Records the panels' data, for the picture in docs/monitoring.md. */
 async function record(prometheus: Prometheus, dashboard: Dashboard, file: string): Promise<void> {
     const panels = [];
     for (const { title, fieldConfig, targets } of panelsOf(dashboard)) {

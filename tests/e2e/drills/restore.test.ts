@@ -1,4 +1,4 @@
-// Restores from S3 by the lines of docs/backups.md, beyond the one of the journey.
+// The restores from S3 that the journey does not cover, with the commands in docs/disaster-recovery.md.
 import assert from "assert";
 
 import { Bucket } from "../../support/bucket";
@@ -10,14 +10,14 @@ import { runbook, typed } from "../../support/runbook";
 import { login, put } from "../../support/shell/client";
 
 const MEMBERS = 2;
-/** More than the first size of the volumes has room to restore. */
+/** Too much to restore onto volumes of the initial size. */
 const MEGABYTES = 60;
 
 describe("a restore", () => {
-    it("goes back in time onto volumes that have grown, into a new stack, and says when it leaves the cluster down", async function () {
+    it("rolls back on resized volumes, fills a new stack, and reports when it leaves the cluster down", async function () {
         this.timeout(2_400_000);
         await Bucket.with(async (bucket) => {
-            // With a quota and flags of its own no member restarts for the larger volumes.
+            // With an explicit quota and flags, the larger volumes restart no member.
             const etcdFlags = { "snapshot-count": "100", "snapshot-catchup-entries": "100" };
             const small = { replicas: MEMBERS, storageSize: "300Mi", quotaBackendBytes: "200Mi", etcdFlags };
             await EtcdStack.with(small, async (stack) => {
@@ -39,7 +39,7 @@ describe("a restore", () => {
                 assert.doesNotMatch(await stack.kubectl(...exec), /backup-/, "the file was not deleted");
                 const log = await stack.kubectl("logs", `job/${stack.name}-restore`, "--all-containers");
                 for (const text of [log, await stack.exported()]) {
-                    assert.ok(!text.includes(bucket.keys.secret), "a key of the store shows");
+                    assert.ok(!text.includes(bucket.keys.secret), "the store's secret key leaked");
                 }
                 await unsetRestore(stack);
 
@@ -53,7 +53,7 @@ describe("a restore", () => {
     });
 });
 
-/** `up` says why and ends; the members wait as they did. */
+/** `up` fails with the reason, and the members keep waiting. */
 async function isRefused(stack: EtcdStack): Promise<void> {
     await stack.configure({ recoverFrom: 0, recoverSnapshot: "backup:2001-01-01T00:00:00Z" });
     const { ok, text, told } = await stack.up();
@@ -76,7 +76,7 @@ async function staysDown(stack: EtcdStack): Promise<void> {
     assert.match(text, /the cluster is down: no pod has data, no other member answers/);
 }
 
-/** As documented for a cluster that serves, and whose data was spoiled. */
+/** Rolls a serving cluster with damaged data back to a backup, as documented. */
 async function goesBack(stack: EtcdStack, view: EtcdView, hash: string): Promise<void> {
     await put(view.endpoint, "seed/000000", "spoiled", await login(view.endpoint, view.password));
     const [lines] = runbook("Roll back to an earlier backup", "docs/disaster-recovery.md") as [string];
@@ -85,7 +85,7 @@ async function goesBack(stack: EtcdStack, view: EtcdView, hash: string): Promise
     assert.equal(await hashOfData(view), hash);
 }
 
-/** As documented for a new stack; what the old password opened, the new stack's does now. */
+/** Restores into a new stack as documented. The new stack's root password replaces the old one. */
 async function isRestoredInto(stack: EtcdStack, bucket: Bucket, old: string, hash: string): Promise<void> {
     await bucket.giveKeysTo(stack.namespace);
     await stack.configureAll({ backup: bucket.backup });

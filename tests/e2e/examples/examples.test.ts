@@ -1,4 +1,4 @@
-// The programs of examples/ bring a cluster up, each in its language, and an application logs in.
+// Each program in examples/ creates a cluster, and an application logs in to it.
 import assert from "assert";
 import { execFile } from "child_process";
 import * as fs from "fs";
@@ -16,7 +16,7 @@ const STACK = "test";
 
 const UP = ["pulumi", "up", "--yes", "--skip-preview", "--non-interactive"];
 
-/** How each is brought up: by the CLI where there is a host for its language, else within its own process. */
+/** How to deploy each example: with the CLI if its language host is available, and otherwise as an inline program. */
 const HOW: Record<string, string[]> = {
     "several-clusters": UP,
     typescript: UP,
@@ -24,13 +24,13 @@ const HOW: Record<string, string[]> = {
     python: ["venv/bin/python", "run_inline.py", "up", STACK, "etcd-from-python"],
     go: ["./inline", "-test.v"],
 };
-/** The clusters that it makes, and the application of each. */
+/** The clusters that an example creates, each with its application. */
 const MADE: Record<string, Record<string, string>> = {
     "several-clusters": { "etcd-orders": "orders", "etcd-sessions": "sessions" },
 };
 const ONE = { "infra-etcd-cluster": "orders" };
 
-/** The Secret of an application opens its keys, and no others. */
+/** Asserts that an application's Secret gives access to its own keys and no others. */
 async function assertOpens(namespace: string, cluster: string, application: string): Promise<void> {
     const secret = await secretOf({ namespace, name: cluster }, application);
     const { endpoint, username, password } = secret;
@@ -45,7 +45,7 @@ describe("examples", function () {
     const folder = process.env.TEST_EXAMPLES!;
 
     for (const [name, command] of Object.entries(HOW)) {
-        it(`${name} brings up what it says`, async () => {
+        it(`${name} creates its clusters, and their applications can log in`, async () => {
             const namespace = `examples-${name}`;
             const cwd = path.join(folder, name);
             const project = /^name: (.*)$/m.exec(fs.readFileSync(path.join(cwd, "Pulumi.yaml"), "utf8"))![1]!;

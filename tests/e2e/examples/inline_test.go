@@ -1,4 +1,4 @@
-// Runs the program in this folder within this process: for machines where Pulumi's host for Go cannot be had.
+// Runs the program in this directory inline, for machines where Pulumi's Go language host is unavailable.
 package main
 
 import (

@@ -1,4 +1,4 @@
-"""Runs the Python program in this folder within this process: for machines where Pulumi's host for Python cannot be had."""
+"""Runs the Python program in this directory inline, for machines where Pulumi's Python language host is unavailable."""
 
 import runpy
 import sys

@@ -1,4 +1,4 @@
-// The life of one cluster with real data, by the documented commands. Each step continues where the one before ended.
+// The lifecycle of one cluster with real data, using the documented commands. Each step builds on the previous one.
 import assert from "assert";
 import * as fs from "fs";
 

@@ -1,4 +1,5 @@
-// The API server of this run's cluster, for what tests look at all the time: each call of kubectl takes a tenth of a second of CPU from the members.
+// Direct reads from the test cluster's API server, for frequent polling. Each kubectl call would take a tenth of a
+// second of CPU from the members.
 import * as fs from "fs";
 import { Agent, request } from "undici";
 
@@ -22,7 +23,7 @@ function open() {
     };
 }
 
-/** The object, or list, at that path. Errors: any other answer. */
+/** Gets the object or list at that path. Throws on any status but 200. */
 export async function read(path: string, query: Record<string, string>): Promise<unknown> {
     const { server, ...options } = (access ??= open());
     const { statusCode, body } = await request(`${server}${path}`, { ...options, query });

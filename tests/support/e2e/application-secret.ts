@@ -1,4 +1,4 @@
-// What an application finds in the Secret that the program makes for it.
+// Reads the Secret that the program creates for an application.
 import * as fs from "fs";
 import * as path from "path";
 
@@ -8,11 +8,11 @@ import { decode } from "../shell/client";
 
 interface Place {
     namespace: string;
-    /** Of the cluster. */
+    /** The etcd cluster's name. */
     name: string;
 }
 
-/** Of one that logs in by password, with `tls: generated`. */
+/** The keys for a client that logs in with a password, with `tls: generated`. */
 export type ApplicationSecret = Record<"username" | "password" | "endpoint" | "endpoints" | "ca.crt", string>;
 
 export async function secretOf({ namespace, name }: Place, client: string): Promise<ApplicationSecret> {
@@ -21,7 +21,7 @@ export async function secretOf({ namespace, name }: Place, client: string): Prom
     return Object.fromEntries(Object.entries(data).map(([key, text]) => [key, decode(text)])) as ApplicationSecret;
 }
 
-/** As files, as a pod would mount it. */
+/** Writes the Secret's keys to files, as a volume mount would. */
 export async function mountSecret(place: Place, client: string, folder: string): Promise<void> {
     fs.mkdirSync(folder, { recursive: true });
     for (const [key, text] of Object.entries(await secretOf(place, client))) {

@@ -1,10 +1,10 @@
-// Backups and restores on the local cluster, as docs/backups.md has them.
+// Backups and restores on the local cluster, as docs/backups.md and docs/disaster-recovery.md describe them.
 import { kubectlWith } from "./kubectl";
 import type { EtcdStack } from "./stack";
 import { runbook, typed } from "../runbook";
 import { waitFor } from "../shell/wait";
 
-/** Once a year: tests ask for their backups. */
+/** The schedule is yearly, because tests start their own backups. */
 export const ON_VOLUME = { schedule: "0 0 1 1 *", volume: "backups" };
 
 /** The manifest of the PVC that {@link ON_VOLUME} names. */
@@ -20,7 +20,7 @@ export async function createBackupClaim({ namespace }: EtcdStack, storage?: stri
     await kubectlWith(backupClaim(storage), "--namespace", namespace, "apply", "-f", "-");
 }
 
-/** Takes a backup now. Errors: it was not verified. */
+/** Takes a backup now. Throws if it was not verified. */
 export async function backUp(stack: EtcdStack, job: string): Promise<void> {
     await stack.kubectl("create", "job", job, `--from=cronjob/${stack.name}-backup`);
     const conditions = () => stack.kubectl("get", "job", job, "-o", "jsonpath={.status.conditions[*].type}");
@@ -37,18 +37,18 @@ export async function loseAllVolumes(stack: EtcdStack): Promise<void> {
     await stack.kubectl("delete", "pod", ...all, "--grace-period=0", "--force");
 }
 
-/** Types the commands that restore the latest backup. */
+/** Runs the documented commands that restore the latest backup. */
 export const restoreLatest = (stack: EtcdStack) =>
     typed(stack, runbook("Restore a backup", "docs/disaster-recovery.md")[0]!);
 
-/** Types the commands that unset the request afterwards. */
+/** Runs the documented commands that unset the request afterwards. */
 export const unsetRestore = (stack: EtcdStack) =>
     typed(stack, runbook("Restore a backup", "docs/disaster-recovery.md")[1]!);
 
-/** Types the commands for a new stack. `password`: that of root when the backup was taken. */
+/** Runs the documented commands for a new stack. `password` is the root password at the time of the backup. */
 export async function restoreIntoNewStack(stack: EtcdStack, password: string): Promise<void> {
     const [lines] = runbook("Restore into a new stack", "docs/disaster-recovery.md") as [string];
-    // This one prompts.
+    // This command would prompt for the password.
     const [prompt] = /^pulumi config set --secret previousRootPassword.*\n/m.exec(lines)!;
     await stack.configureSecret("previousRootPassword", password);
     await typed(stack, lines.replace(prompt, ""));

@@ -1,5 +1,5 @@
-// cert-manager, as far as a cluster without it needs it: its definitions on the API server, and its part played by hand. What it
-// is asked for is read from the API server, so that nothing but the objects themselves says what the Secret must hold.
+// A simulated cert-manager: its CRDs on the API server, and a minimal controller. The controller reads requests from
+// the API server, so only the objects themselves determine the Secret's content.
 import * as crypto from "crypto";
 
 import { kubectl, kubectlWith } from "./kubectl";
@@ -10,13 +10,13 @@ import { sleep, waitFor } from "../shell/wait";
 const TYPES = ["issuers", "certificates"].map((kind) => `${kind}.cert-manager.io`);
 const DEFINED = [...TYPES, "certificaterequests.cert-manager.io"];
 
-/** The API server knows Issuers, Certificates and requests for them from now on. */
+/** Installs the CRDs for Issuer, Certificate and CertificateRequest. */
 export const installDefinitions = () => define(process.env.TEST_CERT_MANAGER!, DEFINED);
 
-/** It knows them no more, and all of them are gone. */
+/** Removes the CRDs and all their objects. */
 export const removeDefinitions = () => undefine(DEFINED);
 
-/** What cert-manager says of a Certificate that names an issuer which does not exist, for as long as it does not. */
+/** Creates the pending CertificateRequest that cert-manager leaves when a Certificate's issuer does not exist. */
 export async function issuerIsMissing(namespace: string, certificate: string, issuer: string): Promise<void> {
     const inNamespace = ["--namespace", namespace];
     await waitFor(`Certificate ${certificate}`, () =>
@@ -66,17 +66,17 @@ interface CertificateSpec {
 }
 
 export class PlayedCertManager {
-    /** What was answered, in this order. */
+    /** The objects that were marked Ready, in order. */
     readonly answered: string[] = [];
 
-    /** `before`: called with each object before it is answered. */
+    /** `before` is called with each object before it is marked Ready. */
     constructor(
         readonly namespace: string,
         readonly ca: TestCa,
         private readonly before: (object: CertManagerObject) => Promise<void> = async () => {},
     ) {}
 
-    /** Answers for every object that there is or will be, until `work` has ended. */
+    /** Reconciles every Issuer and Certificate until `work` ends. */
     async during<T>(work: Promise<T>): Promise<T> {
         let over = false;
         const ended = work.finally(() => (over = true));
@@ -90,7 +90,7 @@ export class PlayedCertManager {
         return result;
     }
 
-    /** Issues the certificate anew, with another key, as at a renewal. */
+    /** Reissues the certificate with a new key, as a renewal does. */
     async renew(name: string): Promise<void> {
         await this.issue(JSON.parse(await this.kubectl("get", TYPES[1]!, name, "-o", "json")) as CertManagerObject);
     }
@@ -130,7 +130,7 @@ export class PlayedCertManager {
         this.answered.push(`${kind} ${metadata.name}`);
     }
 
-    /** The Secret as cert-manager makes it: three keys, the private one in the encoding that is asked for. */
+    /** Creates the Secret as cert-manager does: three entries, with the private key in the requested encoding. */
     private async issue({ spec }: CertManagerObject): Promise<void> {
         const files = await this.ca.sign(spec);
         const type = spec.privateKey.encoding === "PKCS8" ? "pkcs8" : "sec1";

@@ -7,7 +7,7 @@ import { base64, call, decode, login, type KeyValue } from "../shell/client";
 const CLIENTS = 4;
 const PAGE = 20;
 
-/** Writes that many MB that cannot be compressed. Returns the hash that {@link hashOfData} must give. */
+/** Writes that many MB of incompressible data. Returns the hash that {@link hashOfData} must return. */
 export async function seed({ endpoint, password }: EtcdView, megabytes = 20, valueBytes = 250_000): Promise<string> {
     const token = await login(endpoint, password);
     const count = Math.ceil((megabytes * 1e6) / valueBytes);

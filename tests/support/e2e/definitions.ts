@@ -1,27 +1,27 @@
-// Kinds of others that the API server knows for a while: definitions of custom resources.
+// Installs and removes third-party CustomResourceDefinitions.
 import * as path from "path";
 
 import { kubectl } from "./kubectl";
 import { waitFor } from "../shell/wait";
 
-/** The API server knows these kinds from now on. `types` are `plural.group`; in `folder` each is a file called `group_plural.yaml`. */
+/** Installs CRDs. Each of `types` is `plural.group`, and has a file named `group_plural.yaml` in the directory. */
 export async function define(folder: string, types: string[]): Promise<void> {
     const files = types.flatMap((type) => {
         const [plural, ...group] = type.split(".");
         return ["-f", path.join(folder, `${group.join(".")}_${plural}.yaml`)];
     });
     await kubectl("apply", "--server-side", ...files);
-    // kubectl gives up at once on a definition that is so new that it has no conditions at all.
+    // Retry, because `kubectl wait` fails at once on a CRD that has no conditions yet.
     const established = async () => {
         await kubectl("wait", "--for=condition=Established", "--timeout=60s", ...types.map((type) => `crd/${type}`));
-        // Discovery tells of them a moment later.
+        // Discovery lists the kinds a moment later.
         await kubectl("get", types.join(), "--all-namespaces");
         return true;
     };
     await waitFor(`the definitions of ${types.join(", ")}`, established, { interval: 1000 });
 }
 
-/** It knows them no more, and all of them are gone. */
+/** Removes the CRDs and all their objects. */
 export async function undefine(types: string[]): Promise<void> {
     await kubectl("delete", "crd", "--ignore-not-found", ...types);
 }

@@ -1,4 +1,4 @@
-// Volumes of the local test cluster: where they are, and how they are lost or filled.
+// Locates, deletes and fills volumes of the local test cluster.
 import { spawnSync } from "child_process";
 import * as fs from "fs";
 import * as path from "path";
@@ -7,7 +7,7 @@ import { findSandbox } from "../../../tools/dev-cluster/kubernetes/sandbox";
 import { home } from "./processes";
 import type { EtcdStack } from "./stack";
 
-/** The root of a member's volume. It is mounted in the cluster's own namespace, and reached through that one's first process. */
+/** The root of a member's volume. It is mounted in the cluster's mount namespace, so the path goes through /proc. */
 export async function volumeOf(stack: EtcdStack, ordinal: number): Promise<string> {
     const claim = `datadir-${stack.name}-${ordinal}`;
     const volume = await stack.kubectl("get", "pvc", claim, "-o", "jsonpath={.spec.volumeName}");
@@ -15,19 +15,19 @@ export async function volumeOf(stack: EtcdStack, ordinal: number): Promise<strin
     return path.join(`/proc/${findSandbox(home())!.pid}/root`, place);
 }
 
-/** Deletes the volume of a member with its pod, whose successor begins with an empty one. */
+/** Deletes a member's PVC and pod, so that the replacement pod starts with an empty volume. */
 export async function loseDiskOf(stack: EtcdStack, ordinal: number): Promise<void> {
     const pod = `${stack.name}-${ordinal}`;
     await stack.kubectl("delete", "pvc", `datadir-${pod}`, "--wait=false");
     await stack.kubectl("delete", "pod", pod, "--grace-period=0", "--force");
 }
 
-/** The folder in which a node has mounted a ConfigMap for a pod. */
+/** The directory in which a node has mounted a ConfigMap for a pod. */
 export function mountedIn(node: string, uid: string, volume: string): string {
     return path.join(home(), node, "kubelet/pods", uid, "volumes/kubernetes.io~configmap", volume);
 }
 
-/** Fills a disk to its last byte; gives the file that does. */
+/** Fills a disk completely. Returns the path of the ballast file. */
 export function fill(disk: string): string {
     const file = path.join(disk, "ballast");
     // XFS releases reserved blocks when it runs out, so a smaller request may succeed after a larger one has failed.

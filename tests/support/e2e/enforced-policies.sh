@@ -1,7 +1,7 @@
 #!/bin/sh
-# Runs a program that knows the API server only as a pod does: with a token and a CA where a service account has them, in a mount
-# namespace that ends with the program.
-# Arguments: folder with token and ca.crt, the program and its arguments.
+# Runs a program with a pod's view of the API server: a token and a CA at the service account path, in a mount namespace
+# that ends with the program.
+# Arguments: a directory with token and ca.crt, then the program and its arguments.
 set -eu
 if [ "${1-}" != --inside ]; then
     exec unshare --mount --propagation slave /bin/sh "$0" --inside "$@"

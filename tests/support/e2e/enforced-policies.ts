@@ -1,6 +1,6 @@
-// NetworkPolicies that hold: the network of the local cluster enforces none by itself, so while a test wants it a program of the
-// Kubernetes project judges each new connection of a pod (sigs.k8s.io/kube-network-policies). Its rules are in the network namespace
-// of the cluster's first node and go with it.
+// Enforces NetworkPolicies during a test. The local cluster's network does not enforce them, so
+// sigs.k8s.io/kube-network-policies checks each new pod connection. Its rules are in the first node's network namespace
+// and disappear with it.
 import assert from "assert";
 import { spawn, spawnSync } from "child_process";
 import * as fs from "fs";
@@ -16,9 +16,9 @@ const PROGRAM = "kube-network-policies";
 const QUEUE = 100;
 
 /**
- * What is handed to the program: what pods send to pods, and what they send to the node, where DNS and the API server are. By iptables,
- * because the program's own rules want a part of the kernel (CONFIG_NFT_QUEUE) that is often left out, and miss what goes to the node.
- * The node itself is not judged, as Kubernetes wants it.
+ * The traffic that is queued for the enforcer: pod to pod, and pod to node, where DNS and the API server run. These are
+ * iptables rules because the enforcer's own rules need CONFIG_NFT_QUEUE, which many kernels lack, and miss traffic to
+ * the node. Traffic from the node is exempt, as Kubernetes specifies.
  */
 const QUEUED = [["FORWARD"], ["INPUT", "-i", "cni0"]].map((where) => [
     ...where,
@@ -32,7 +32,9 @@ function tried([program, ...args]: string[]): string | undefined {
     return status === 0 ? undefined : (error?.message ?? stderr.trim().split("\n")[0]);
 }
 
-/** Why this machine's kernel cannot hand packets to a program, tried in a network that is made for it; or undefined. */
+/**
+ * Returns why this kernel cannot queue packets for a program, or undefined. Probes in a temporary network namespace.
+ */
 export function enforcementUnavailable(): string | undefined {
     const [problem] = rules("-I").flatMap((rule) => tried(["unshare", "--net", ...rule]) ?? []);
     return problem && `iptables with NFQUEUE: ${problem}`;
@@ -53,7 +55,10 @@ export async function withEnforcedPolicies(work: () => Promise<void>): Promise<v
     }
 }
 
-/** Starts the program; gives what ends it, with all that it set. It is in the cluster's groups, so that it ends with the cluster at the latest. */
+/**
+ * Starts the enforcer, and returns a function that stops it and removes its rules. It runs in the cluster's cgroups, so
+ * it cannot outlive the cluster.
+ */
 function start(folder: string): () => Promise<void> {
     const { server, token, ca } = administrator();
     fs.writeFileSync(path.join(folder, "token"), token, { mode: 0o600 });
@@ -80,17 +85,17 @@ function start(folder: string): () => Promise<void> {
     const ended = new Promise((resolve) => child.once("close", resolve));
     return async () => {
         rules("-D").forEach(tried);
-        // At its own end it stays for seconds that nobody needs.
+        // A graceful shutdown would take several seconds.
         child.kill("SIGKILL");
         await ended;
-        // Where the kernel took its own rules.
+        // This table exists only if the kernel accepted the enforcer's own rules.
         tried(["nft", "delete", "table", "inet", PROGRAM]);
     };
 }
 
 const logOf = (folder: string) => fs.readFileSync(path.join(folder, "log"), "utf8");
 
-/** The kernel lists the queues that somebody reads. */
+/** The kernel lists only queues that have a reader. */
 function isEnforced(): boolean {
     const queues = fs.readFileSync("/proc/net/netfilter/nfnetlink_queue", "utf8");
     return new RegExp(`^ *${QUEUE} `, "m").test(queues);

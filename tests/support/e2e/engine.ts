@@ -1,5 +1,5 @@
-// Stacks for tests that need the real Pulumi engine: a temporary state folder, inline programs, and what the engine
-// reported as plain data. The stand-in plugins come first on PATH, so that the tests judge them and nothing else.
+// Stacks for tests that need the real Pulumi engine: a temporary state directory, inline programs, and the engine's
+// events as plain data. The stand-in providers come first on PATH, so the tests exercise no other provider.
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import * as path from "node:path";
@@ -7,12 +7,12 @@ import * as automation from "@pulumi/pulumi/automation";
 import * as settings from "@pulumi/pulumi/runtime/settings";
 import { STAND_INS, standIns } from "../../../tools/toolchain/stand-ins";
 
-/** `TEST_PLUGINS` names a folder of other plugins: the same tests, run by hand with the official ones, say whether a stand-in does alike. */
+/** `TEST_PLUGINS` names a directory of other providers. Use it to compare the stand-ins with the official ones. */
 export const PLUGINS = process.env["TEST_PLUGINS"] ?? standIns(STAND_INS);
 const PROJECT = "plugin-test";
 
-// Every engine listens on a port of its own, which may be one that an ended engine had. Connections of inline programs are kept by
-// address for the whole process: the program would meet the old one's, broken, register nothing, and end as if all were well.
+// A new engine may reuse the port of one that has exited, and gRPC caches connections by address for the whole process.
+// An inline program would get the broken connection, register nothing, and appear to succeed.
 const { grpcClientOptions } = settings as unknown as { grpcClientOptions: Record<string, number> };
 grpcClientOptions["grpc.use_local_subchannel_pool"] = 1;
 
@@ -20,9 +20,9 @@ export interface Step {
     readonly op: string;
     readonly type: string;
     readonly name: string;
-    /** Property paths with their kind of change, as the plugin gave them. */
+    /** The kind of change for each property path, as the provider reported it. */
     readonly diff: Readonly<Record<string, string>>;
-    /** What makes it a replacement. */
+    /** The properties that force a replacement. */
     readonly keys: readonly string[];
 }
 
@@ -48,7 +48,7 @@ export type Program = () => Promise<Record<string, unknown> | void> | Record<str
 export interface StackOptions {
     readonly env?: Record<string, string>;
     readonly config?: Record<string, string>;
-    /** Folders of packages by their names. */
+    /** Package directories by package name. */
     readonly packages?: Record<string, string>;
 }
 
@@ -179,14 +179,14 @@ export class TestStack {
         return readFileSync(path.join(this.folder, ".pulumi", "stacks", PROJECT, "test.json"), "utf8");
     }
 
-    /** Forgets all resources, as a deployment that died half way would. */
+    /** Drops all resources from the state, as a deployment that crashed halfway would. */
     async forget(): Promise<void> {
         const state = await this.stack.exportStack();
         state.deployment.resources = [];
         await this.stack.importStack(state);
     }
 
-    /** Changes the state of the one resource of that type behind the engine's back. */
+    /** Edits the recorded outputs of the resource of that type, without an update. */
     async edit(type: string, change: (outputs: Record<string, unknown>) => void): Promise<void> {
         const state = await this.stack.exportStack();
         const resources = state.deployment.resources as { type: string; outputs: Record<string, unknown> }[];
@@ -199,7 +199,7 @@ export class TestStack {
     }
 }
 
-/** Operations of the resources of one type, in the order in which they were done. */
+/** The operations on resources of one type, in order. */
 export function operations(outcome: Outcome, type: string): string[] {
     return outcome.steps.filter((step) => step.type === type).map((step) => step.op);
 }

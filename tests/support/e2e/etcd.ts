@@ -1,4 +1,4 @@
-// What a test asks of the etcd cluster that a stack made: members, identity, equal data, who leads, what pods were restarted.
+// Inspects a stack's etcd cluster: members, cluster ID, data consistency, leader and pod restarts.
 import { read } from "./api";
 import type { EtcdStack } from "./stack";
 import { call, login, Writer } from "../shell/client";
@@ -47,17 +47,17 @@ export class EtcdView {
         return new EtcdView(stack, endpoint as string, endpoints as string[], rootPassword as string);
     }
 
-    /** Client URL of one pod, without a name server. */
+    /** A pod's client URL by IP address, which avoids DNS. */
     urlOf({ address }: { address: string }): string {
         return `${new URL(this.endpoint).protocol}//${address}:2379`;
     }
 
-    /** Logs in. Just after a fault a member may still have to find out who leads. */
+    /** Logs in, with retries: just after a fault a member may not know the leader yet. */
     private token(url = this.endpoint): Promise<string> {
         return waitFor(`a login at ${url}`, () => login(url, this.password));
     }
 
-    /** A linearizable member list, by name. */
+    /** A linearizable member list, sorted by name. */
     async members(): Promise<Member[]> {
         const token = await this.token();
         const { members } = (await call(this.endpoint, "cluster/member/list", { linearizable: true }, token)) as {
@@ -68,12 +68,14 @@ export class EtcdView {
             .sort((a, b) => (a.name < b.name ? -1 : 1));
     }
 
-    /** Waits for exactly the ordinals 0 to n-1, all started voters, all pods Ready; returns them. */
+    /** Waits until {@link complete} succeeds, and returns the members. */
     async settled(replicas: number): Promise<Member[]> {
         return waitFor(`${replicas} started voters`, () => this.complete(replicas), { limit: 240, interval: 500 });
     }
 
-    /** The members, if they are at this moment exactly the ordinals 0 to n-1, started voters with Ready pods; or an error. */
+    /**
+     * Returns the members. Throws unless they are exactly the ordinals 0 to n-1, all started voters with Ready pods.
+     */
     async complete(replicas: number): Promise<Member[]> {
         const wanted = Array.from({ length: replicas }, (_, ordinal) => `${this.stack.name}-${ordinal}`);
         const members = await this.members();
@@ -86,7 +88,7 @@ export class EtcdView {
         return members;
     }
 
-    /** The cluster ID, the same on each Ready member, or an error. */
+    /** Returns the cluster ID. Throws if the members disagree. */
     async clusterId(): Promise<string> {
         const ids = new Set<string>();
         for (const pod of await this.pods()) {
@@ -96,12 +98,12 @@ export class EtcdView {
             ids.add((status as { header: { cluster_id: string } }).header.cluster_id);
         }
         if (ids.size !== 1) {
-            throw new Error(`not one cluster but ${[...ids].join(", ")}`);
+            throw new Error(`the members have different cluster IDs: ${[...ids].join(", ")}`);
         }
         return [...ids][0]!;
     }
 
-    /** Waits until all members hold the same data as of one revision; writes may go on meanwhile. */
+    /** Waits until all members have the same data at one revision. Writes may continue meanwhile. */
     async sameData(): Promise<void> {
         await waitFor("equal hashkv", async () => {
             const pods = await this.pods();
@@ -163,7 +165,7 @@ export class EtcdView {
         return ordinal;
     }
 
-    /** Pods that are not on their way out, by name. */
+    /** The pods that are not terminating, sorted by name. */
     async pods(): Promise<Pod[]> {
         const labelSelector = `app=etcd,k8s-app=${this.stack.name}`;
         const { items } = (await read(`/api/v1/namespaces/${this.stack.namespace}/pods`, { labelSelector })) as {
@@ -183,7 +185,7 @@ export class EtcdView {
             .sort((a, b) => (a.name < b.name ? -1 : 1));
     }
 
-    /** Writes without pause to the client Service. */
+    /** Starts a client that writes continuously to the client Service. */
     writer(): Writer {
         return new Writer(() => [this.endpoint], this.password);
     }

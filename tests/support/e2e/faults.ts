@@ -1,5 +1,5 @@
-// Faults on the local test cluster: a container's process killed, the pods' way to the API server cut. Only what this run's own
-// network namespace and containers hold is touched.
+// Faults on the local test cluster: killing a container, and cutting pods off from the API server. They affect only
+// this run's own network namespace and containers.
 import { execFileSync } from "child_process";
 
 import { signal } from "../../../tools/support/signal";

@@ -1,4 +1,4 @@
-// What must hold as soon as the first `pulumi up` has ended, whatever the cluster is like.
+// The checks that every cluster must pass right after its first `pulumi up`.
 import assert from "assert";
 
 import { seed } from "./data";
@@ -6,7 +6,7 @@ import { EtcdView } from "./etcd";
 import type { EtcdStack, Outcome } from "./stack";
 import { put } from "../shell/client";
 
-/** `up`, and then: one cluster, all of it voters with the same data, auth on at every URL, nobody restarted. It gets data then. */
+/** Runs `up` and asserts one cluster of voters with equal data, auth on every URL, and no restarts. Then seeds data. */
 export async function firstUp(
     stack: EtcdStack,
     replicas: number,
@@ -14,7 +14,7 @@ export async function firstUp(
 ): Promise<Outcome & { view: EtcdView }> {
     const outcome = await stack.upped();
     const view = await EtcdView.of(stack);
-    // `pulumi up` has waited for them.
+    // No polling: `pulumi up` has already waited for the members.
     await view.complete(replicas);
     await view.clusterId();
     await view.sameData();

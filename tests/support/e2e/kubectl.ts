@@ -1,4 +1,4 @@
-// kubectl on the cluster of this run, and on no other: it is named by TEST_KUBECONFIG, never by what a user has selected.
+// Runs kubectl only on the test cluster that TEST_KUBECONFIG names, never on the user's current context.
 import { execFile, spawn } from "child_process";
 import { promisify } from "util";
 
@@ -10,9 +10,9 @@ export function kubectl(...args: string[]): Promise<string> {
     return kubectlWith("", ...args);
 }
 
-/** kubectl with something on its standard input. */
+/** Runs kubectl with `input` on its standard input. */
 export async function kubectlWith(input: string | Buffer, ...args: string[]): Promise<string> {
-    // It ends before its memory needs collecting.
+    // kubectl exits too soon to need garbage collection.
     const env = { ...process.env, GOGC: "off", GOMEMLIMIT: "256MiB" };
     const command = run("kubectl", [...onTestCluster(), ...args], { env, maxBuffer: 1 << 28 });
     feed(command.child, input);
@@ -20,8 +20,8 @@ export async function kubectlWith(input: string | Buffer, ...args: string[]): Pr
 }
 
 /**
- * Follows the log of a pod's etcd container; a pod that is deleted takes its log along. Returns once something has been read;
- * the call of what it returns waits for the container's end and gives all that it has logged.
+ * Follows the log of a pod's etcd container, because deleting the pod deletes its log. Resolves after the first output,
+ * to a function that waits for the container to exit and returns the whole log.
  */
 export async function follow(namespace: string, pod: string): Promise<() => Promise<string>> {
     const argv = [...onTestCluster(), "--namespace", namespace, "logs", "--follow", pod, "--container", "etcd"];

@@ -1,5 +1,5 @@
-// Limits of a member's control groups, lowered for a while: memory, so that the kernel itself kills, and writes a second to the
-// disk. For both versions of control groups, and tried at run time whether they work.
+// Temporarily lowers a member's cgroup limits: memory, to cause a real OOM kill, and disk writes per second. Supports
+// cgroup v1 and v2, and probes at run time whether each limit works.
 import { spawnSync } from "child_process";
 import * as fs from "fs";
 import * as path from "path";
@@ -10,7 +10,7 @@ import { home } from "./processes";
 const MOUNT = "/sys/fs/cgroup";
 const isV2 = () => fs.existsSync(path.join(MOUNT, "cgroup.controllers"));
 
-/** The folder of a process's group in the hierarchy of that controller of version 1, or in the one of version 2. */
+/** The directory of a process's cgroup: in that controller's hierarchy for v1, or in the unified hierarchy for v2. */
 function groupOf(pid: number, controller: string): string {
     for (const line of fs.readFileSync(`/proc/${pid}/cgroup`, "utf8").trim().split("\n")) {
         const [, controllers, place] = /^\d+:([^:]*):(.*)$/.exec(line)!;
@@ -18,10 +18,10 @@ function groupOf(pid: number, controller: string): string {
             return path.join(MOUNT, isV2() ? "" : controller, place!);
         }
     }
-    throw new Error(`process ${pid} is in no group of ${controller}`);
+    throw new Error(`process ${pid} is in no ${controller} cgroup`);
 }
 
-/** A group beside those of the daemons and pods, for trying; it goes with the cluster. */
+/** A cgroup for probing, beside those of the daemons and pods. It is removed with the cluster. */
 function trialGroup(controller: string): string {
     const [cluster] = groupDirectories(home()).filter(
         (folder) => isV2() || folder.startsWith(`${MOUNT}/${controller}/`),
@@ -31,26 +31,31 @@ function trialGroup(controller: string): string {
     return folder;
 }
 
-/** Runs a command line as a member of a group. */
+/** Runs a command line in a cgroup. */
 const runIn = (group: string, command: string) =>
     spawnSync("/bin/sh", ["-c", `echo $$ >"$1"/cgroup.procs && ${command}`, "sh", group], { timeout: 60_000 });
 
 const memoryLimit = () => (isV2() ? "memory.max" : "memory.limit_in_bytes");
 const memoryUsage = () => (isV2() ? "memory.current" : "memory.usage_in_bytes");
 
-/** As little memory as the kernel grants without killing at once; version 1 refuses less than what cannot be given up. */
+/**
+ * Lowers the memory limit to 16 MiB, or else to the current usage: v1 refuses a limit below the unreclaimable memory.
+ */
 function squeeze(group: string): void {
     for (const bytes of [() => String(16 << 20), () => fs.readFileSync(path.join(group, memoryUsage()))]) {
         try {
             fs.writeFileSync(path.join(group, memoryLimit()), bytes());
             return;
         } catch {
-            // Busy, or gone.
+            // The cgroup is busy or gone.
         }
     }
 }
 
-/** Takes memory away from a process's group until that process is gone; `use` makes it ask for more. The group goes with its container. */
+/**
+ * Lowers a cgroup's memory limit until the process is killed. `use` makes it allocate. The limit ends with the
+ * container.
+ */
 export async function outOfMemory(pid: number, use: () => Promise<unknown>): Promise<void> {
     const group = groupOf(pid, "memory");
     const end = Date.now() + 120_000;
@@ -63,7 +68,7 @@ export async function outOfMemory(pid: number, use: () => Promise<unknown>): Pro
     }
 }
 
-/** Why the kernel kills nobody for want of memory here, tried; or undefined. */
+/** Probes for OOM kills. Returns why they do not work on this machine, or undefined. */
 export function outOfMemoryUnavailable(): string | undefined {
     const group = trialGroup("memory");
     fs.writeFileSync(path.join(group, memoryLimit()), String(16 << 20));
@@ -71,13 +76,13 @@ export function outOfMemoryUnavailable(): string | undefined {
     return signal === "SIGKILL" ? undefined : `64 MiB were used in a group of 16 MiB (status ${status})`;
 }
 
-/** The disk that holds a file, as control groups call it. */
+/** The major:minor number of the device that holds a file. */
 function deviceOf(file: string): string {
     const { dev } = fs.statSync(file);
     return `${(dev >> 8) & 0xfff}:${(dev & 0xff) | ((dev >> 12) & 0xfff00)}`;
 }
 
-/** At most so many writes a second of a group to a disk; 0: any number. */
+/** Limits a cgroup's writes per second to a device. 0 removes the limit. */
 function limitWrites(group: string, device: string, count: number): void {
     if (isV2()) {
         fs.writeFileSync(path.join(group, "io.max"), `${device} wiops=${count || "max"}`);
@@ -86,7 +91,7 @@ function limitWrites(group: string, device: string, count: number): void {
     }
 }
 
-/** A process and those beside it in its group write at most so often a second to the disk of `file`, while `work` lasts. */
+/** Limits the process's cgroup to `count` writes per second on the disk of `file` while `work` runs. */
 export async function slowDisk(pid: number, file: string, count: number, work: () => Promise<void>): Promise<void> {
     const group = groupOf(pid, "blkio");
     limitWrites(group, deviceOf(file), count);
@@ -99,7 +104,7 @@ export async function slowDisk(pid: number, file: string, count: number, work: (
     }
 }
 
-/** Why a disk cannot be made slow here, tried; or undefined. */
+/** Probes for disk throttling. Returns why it does not work on this machine, or undefined. */
 export function slowDiskUnavailable(): string | undefined {
     const group = trialGroup("blkio");
     const file = path.join(home(), "trial");

@@ -1,4 +1,4 @@
-// The cluster as a user sees it from outside: the members' own table, and etcdctl with what the stack's outputs give.
+// The cluster as a user sees it: the member table, and etcdctl configured from the stack's outputs.
 import assert from "assert";
 
 import { collect, type Outcome } from "../../../tools/support/run";
@@ -9,7 +9,7 @@ import { waitFor } from "../shell/wait";
 export const tableOf = (stack: EtcdStack): Promise<string> =>
     stack.kubectl("exec", `${stack.name}-0`, "-c", "etcd", "--", "/toolbox/sh", "/scripts/members.sh");
 
-/** Waits until the table calls just so many members healthy: it asks each of them once, and a busy one may answer late. */
+/** Waits until the table shows exactly that many healthy members. It queries each once, and a busy one may time out. */
 export async function healthy(count: number, table: () => Promise<string>): Promise<void> {
     let shown = "";
     const all = async () => {
@@ -27,7 +27,7 @@ export function etcdctlWith(rootPassword: string): Etcdctl {
     return (url, ...args) => collect(["etcdctl", "--command-timeout=5s", "--endpoints", url, ...args], { env });
 }
 
-/** Waits until a write through that URL is acknowledged, to somebody who trusts the CAs in that file. */
+/** Waits until a write through that URL is acknowledged. `ca` is the file of trusted CAs. */
 export async function writable(etcdctl: Etcdctl, url: string, ca: string): Promise<void> {
     await waitFor(`a write through ${url}`, async () => {
         const { stdout, stderr } = await etcdctl(url, "--cacert", ca, "put", "greeting", "hello");

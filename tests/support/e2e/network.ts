@@ -1,14 +1,14 @@
-// The network of single pods of the local test cluster, made worse for a while: packets dropped, some of them or all, delayed,
-// queued. Everything is set in the pods' own network namespaces.
+// Temporarily impairs the network of individual pods in the local test cluster by dropping, delaying or queueing
+// packets. All rules are set in the pods' own network namespaces.
 import { execFileSync, spawnSync } from "child_process";
 import * as fs from "fs";
 
 import { containerProcesses } from "./processes";
 
-/** Runs a command in a pod's network; gives its output. */
+/** Runs a command in a pod's network namespace, and returns its output. */
 type Run = (argv: string[], input?: string) => string;
 
-/** What is done to a pod's network, what undoes it, and how many packets it has met so far. */
+/** How to apply and undo a network fault, and how to count the packets that it has affected. */
 interface Impairment {
     begin(run: Run): void;
     end(run: Run): void;
@@ -16,8 +16,8 @@ interface Impairment {
 }
 
 /**
- * Impairs the network of all these containers' pods while `work` lasts; gives for each how many packets were met. Whatever ends
- * in a pod meanwhile, its namespace is held open, and what was impaired is mended again.
+ * Impairs the network of these containers' pods while `work` runs, and returns the affected packets per pod. The
+ * namespaces are held open, so the fault is undone even if a container exits meanwhile.
  */
 async function impaired(containerIds: string[], how: Impairment, work: () => Promise<void>): Promise<number[]> {
     const spaces = containerIds.map(openNetwork);
@@ -56,7 +56,7 @@ function runIn(space: number): Run {
 const TABLE = "table inet etcd_test_cut";
 type Hook = "input" | "output";
 
-/** Drops what `rule` says, at those hooks, but for what a pod sends itself. */
+/** Drops the packets that match `rule` at those hooks, except on loopback. */
 function dropping(hooks: Hook[], rule: string): Impairment {
     const chains = hooks.map((hook) => {
         const device = hook === "input" ? "iif" : "oif";
@@ -69,7 +69,7 @@ function dropping(hooks: Hook[], rule: string): Impairment {
     };
 }
 
-/** A queueing discipline of that kind for all that a pod sends. */
+/** Applies a queueing discipline to a pod's outgoing traffic. */
 function queueing(...discipline: string[]): Impairment {
     return {
         begin: (run) => run(["tc", "qdisc", "add", "dev", "eth0", "root", ...discipline]),
@@ -81,24 +81,24 @@ function queueing(...discipline: string[]): Impairment {
 const sum = (text: string, pattern: RegExp) =>
     [...text.matchAll(pattern)].reduce((total, [, count]) => total + Number(count), 0);
 
-/** All packets of a pod are dropped while `work` lasts: those that come in, those that go out, or both. */
+/** Drops all of a pod's incoming packets, outgoing packets or both while `work` runs. */
 export async function cutOff(containerId: string, hooks: Hook[], work: () => Promise<void>): Promise<void> {
     await impaired([containerId], dropping(hooks, ""), work);
 }
 
-/** Of all packets that reach these pods so many of a hundred are lost, at random; gives how many were, for each. */
+/** Randomly drops that percentage of the pods' incoming packets. Returns the number dropped per pod. */
 export const losing = (percent: number, containerIds: string[], work: () => Promise<void>) =>
     impaired(containerIds, dropping(["input"], `numgen random mod 100 < ${percent}`), work);
 
-/** The pods send no more than that rate; what exceeds it queues, and is dropped when the queue is that long. */
+/** Limits the pods' sending rate. Excess packets are queued, and dropped if they would wait longer than `longest`. */
 export const throttled = (rate: string, longest: string, containerIds: string[], work: () => Promise<void>) =>
     impaired(containerIds, queueing("tbf", "rate", rate, "burst", "8kb", "latency", longest), work);
 
-/** The pods' packets are delayed, out of order, and lost, as the kernel's network emulator does it. */
+/** Delays, reorders or drops the pods' packets with netem, the kernel's network emulator. */
 export const emulated = (settings: string[], containerIds: string[], work: () => Promise<void>) =>
     impaired(containerIds, queueing("netem", ...settings), work);
 
-/** Why this machine cannot do that to a network, tried in one that is made for it; or undefined. */
+/** Each returns why this machine cannot inject the fault, or undefined. They probe in a temporary network namespace. */
 export const lossUnavailable = () =>
     tried(["nft", "-f", "-"], `${TABLE} { chain input { numgen random mod 2 < 1 drop; }; }\n`);
 export const throttleUnavailable = () => tried(tc("tbf", "rate", "1mbit", "burst", "8kb", "latency", "100ms"));

@@ -1,9 +1,9 @@
-// A StatefulSet as people wrote them by hand when etcd 3.3 was new: a fixed list of the first three members, later ones that add themselves
-// after a minute, no probes, no auth, user root. What this program takes over, and is compared with.
+// A legacy plain-YAML StatefulSet for etcd 3.3, for the adoption tests and benchmarks. It has a fixed list of three
+// initial members, further members add themselves after a minute, and it runs as root without probes or auth.
 import { IMAGES } from "../../../tools/dev-cluster/kubernetes/images";
 import { ADOPTED_ETCD } from "../../../tools/toolchain/pins";
 
-/** How many form the cluster. */
+/** The number of members that bootstrap the cluster. */
 const FIRST = 3;
 
 const FUNCTIONS = `
@@ -43,7 +43,7 @@ if [ "$ordinal" -ge ${FIRST} ]; then
 fi
 `;
 
-/** Its objects; `port` is the one on every node. */
+/** The Services and the StatefulSet. `port` is the NodePort. */
 export function byHand(name: string, namespace: string, port: number): object[] {
     const labels = { "k8s-app": name, app: "etcd" };
     const ports = [

@@ -1,5 +1,5 @@
-// Processes and network namespaces of the local test cluster, found by control group: only what this run's own cluster started
-// is ever signalled.
+// Processes and network namespaces of the local test cluster. Processes are found by cgroup, so only those of this
+// run's own cluster are ever signalled.
 import { execFileSync } from "child_process";
 import * as fs from "fs";
 import * as path from "path";
@@ -11,12 +11,12 @@ import { findSandbox } from "../../../tools/dev-cluster/kubernetes/sandbox";
 import { signal } from "../../../tools/support/signal";
 import { sleep } from "../shell/wait";
 
-/** Folder of the cluster that this run made. */
+/** The directory of this run's cluster. */
 export function home(): string {
     const folder = process.env.TEST_CLUSTER_HOME;
     if (!folder) {
         throw new Error(
-            "TEST_CLUSTER_HOME must name the folder of the test cluster: run `npm test` or one of its tiers",
+            "TEST_CLUSTER_HOME must name the directory of the test cluster: run `npm test` or one of its tiers",
         );
     }
     return folder;
@@ -38,7 +38,7 @@ function programOf(pid: number): string {
     }
 }
 
-/** Processes of one container; none, when it has not started and has no ID yet. */
+/** The processes of a container, or none if it has not started and has no ID yet. */
 export function containerProcesses(id: string): number[] {
     if (id === "") {
         return [];
@@ -46,7 +46,7 @@ export function containerProcesses(id: string): number[] {
     return groupProcesses(home()).filter((pid) => read(`/proc/${pid}/cgroup`).includes(id));
 }
 
-/** The etcd of one container. Errors: it does not run. */
+/** The PID of a container's etcd. Throws if etcd is not running. */
 export function etcdOf(containerId: string): number {
     const pid = containerProcesses(containerId).find((each) => programOf(each) === "etcd");
     if (pid === undefined) {
@@ -55,7 +55,7 @@ export function etcdOf(containerId: string): number {
     return pid;
 }
 
-/** Stops processes from running (they keep their sockets) while `work` lasts. */
+/** Suspends the processes while `work` runs. Their sockets stay open. */
 export async function frozen(pids: number[], work: () => Promise<void>): Promise<void> {
     pids.forEach((pid) => signal(pid, "SIGSTOP"));
     try {
@@ -65,7 +65,7 @@ export async function frozen(pids: number[], work: () => Promise<void>): Promise
     }
 }
 
-/** Daemons of the cluster by name; pods' processes of the same name are in groups of their own. `nodes`: the kubelets of these. */
+/** The PIDs of the cluster's daemons with that name, excluding pod processes. `nodes` selects those nodes' kubelets. */
 export function daemons(name: string, nodes?: string[]): number[] {
     const isOfThem = (pid: number) => {
         const words = read(`/proc/${pid}/cmdline`).split("\0");
@@ -76,13 +76,13 @@ export function daemons(name: string, nodes?: string[]): number[] {
     );
 }
 
-/** Ends a daemon of a node with a signal, and starts it again. */
+/** Stops a node's daemon with a signal, and starts it again. */
 export async function restartOn(node: string, daemon: "kubelet" | "containerd", signal: NodeJS.Signals): Promise<void> {
     const where = nodesOf(MAX_NODES).find(({ name }) => name === node);
     await restartDaemon(findSandbox(home())!, daemon, where!, signal);
 }
 
-/** Cuts a further node off from all others while `work` lasts; its pods keep running. */
+/** Disconnects a node other than the first while `work` runs. Its pods keep running. */
 export async function nodeCutOff(node: string, work: () => Promise<void>): Promise<void> {
     execFileSync("ip", ["link", "set", node, "down"]);
     try {
@@ -92,5 +92,5 @@ export async function nodeCutOff(node: string, work: () => Promise<void>): Promi
     }
 }
 
-/** Lets a fault last. */
+/** Waits while a fault is in effect. */
 export const seconds = (count: number) => sleep(count * 1000);

@@ -1,5 +1,6 @@
-// Debian's Prometheus, told what the Prometheus operator would tell it. That build knows nothing of Kubernetes, so whom the PodMonitor
-// means is looked up here, with the labels that the operator gives them (its pkg/prometheus/promcfg.go).
+// Runs Debian's Prometheus, configured as the Prometheus operator would configure it. That build has no Kubernetes
+// discovery, so this file resolves the PodMonitor's targets and adds the operator's labels (see its
+// pkg/prometheus/promcfg.go).
 import type { IPodMonitor } from "@kubernetes-models/prometheus-operator/monitoring.coreos.com/v1/PodMonitor";
 import type { IPrometheusRule } from "@kubernetes-models/prometheus-operator/monitoring.coreos.com/v1/PrometheusRule";
 import { spawn, type ChildProcess } from "child_process";
@@ -11,9 +12,9 @@ import type { EtcdStack } from "./stack";
 import { sleep, waitFor } from "../shell/wait";
 
 const PORT = 19_090;
-/** Often, so that a test need not be long. */
+/** A short interval keeps the tests short. */
 const INTERVAL = "3s";
-/** What Grafana takes for the span of a rate, and alerts take five minutes for. */
+/** Replaces Grafana's rate interval and the alerts' five-minute range. */
 const SPAN = "30s";
 
 export interface Sample {
@@ -23,7 +24,7 @@ export interface Sample {
 
 export interface Curve {
     metric: Record<string, string>;
-    /** Times in seconds since 1970, and values. */
+    /** Pairs of a Unix time in seconds and a value. */
     values: [number, number][];
 }
 
@@ -35,7 +36,7 @@ export class Prometheus {
 
     private constructor(readonly rules: NonNullable<IPrometheusRule["spec"]["groups"]>[number]["rules"]) {}
 
-    /** Reads the members of the stack, and judges its alerts, while `work` runs. */
+    /** Scrapes the stack's members and evaluates its alerts while `work` runs. */
     static async with(stack: EtcdStack, work: (prometheus: Prometheus) => Promise<void>): Promise<void> {
         const object = async (kind: string) =>
             JSON.parse(await stack.kubectl("get", kind, stack.name, "-o", "json")) as unknown;
@@ -54,10 +55,10 @@ export class Prometheus {
         }
     }
 
-    /** Keeps the list of whom to read up to date. */
+    /** Keeps the target list up to date. */
     private async discover(monitor: IPodMonitor, stack: EtcdStack): Promise<void> {
         while (!this.over) {
-            // An API server that does not answer for once changes nothing.
+            // Keep the previous targets if the API server does not answer.
             await targetsOf(monitor, stack).then(
                 (targets) => this.write("targets.json", targets),
                 () => {},
@@ -66,7 +67,7 @@ export class Prometheus {
         }
     }
 
-    /** In one piece, as it may be read at any time. */
+    /** Writes atomically, because Prometheus may read the file at any time. */
     private write(name: string, content: object): void {
         const file = path.join(this.folder, name);
         fs.writeFileSync(`${file}.new`, JSON.stringify(content));
@@ -88,7 +89,7 @@ export class Prometheus {
         });
     }
 
-    /** What an expression comes to now. */
+    /** Runs an instant query. */
     async query(expr: string): Promise<Sample[]> {
         const result = (await this.ask("query", { query: brief(expr) })) as {
             metric: Record<string, string>;
@@ -97,7 +98,7 @@ export class Prometheus {
         return result.map(({ metric, value }) => ({ metric, value: Number(value[1]) }));
     }
 
-    /** What it came to in the last so many seconds. */
+    /** Runs a range query over the last `seconds`. */
     async curves(expr: string, seconds: number): Promise<Curve[]> {
         const end = Date.now() / 1000;
         const range = { start: String(end - seconds), end: String(end), step: INTERVAL };
@@ -125,7 +126,7 @@ export class Prometheus {
     }
 }
 
-/** With short spans: what was read is a few minutes old at most. */
+/** Shortens the ranges in an expression, because there are only a few minutes of data. */
 const brief = (expr: string) => expr.replace(/\[(5m|\$__rate_interval)\]/g, `[${SPAN}]`);
 
 const configuration = {
@@ -140,7 +141,7 @@ interface Pod {
     status: { phase: string; podIP?: string };
 }
 
-/** Whom a PodMonitor means: pods that have these labels and an address, and have not ended; Ready or not. */
+/** A PodMonitor's targets: pods that match its labels, have an IP address and have not terminated, Ready or not. */
 async function targetsOf({ spec }: IPodMonitor, stack: EtcdStack): Promise<object[]> {
     const [endpoint] = spec.podMetricsEndpoints!;
     const selector = Object.entries(spec.selector.matchLabels!).map(([name, value]) => `${name}=${value}`);

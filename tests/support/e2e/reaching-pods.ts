@@ -1,12 +1,13 @@
-// Pods that do nothing but connect where a test says, and take connections on one port: who reaches whom, with names that stay the same.
+// Pods for connectivity tests. Each has a fixed name, listens on one port, and connects to the targets that a test
+// gives.
 import { kubectl, kubectlWith } from "./kubectl";
 
-/** The port on which such a pod takes connections. */
+/** The port on which these pods listen. */
 export const OPEN_PORT = 8080;
 
 const BUSYBOX = "/bin/busybox";
 
-/** Makes them, one in each of these namespaces, and waits until they run. */
+/** Creates one pod in each namespace, and waits until all are Ready. */
 export async function makeReachingPods(namespaces: string[]): Promise<void> {
     const items = namespaces.map((namespace) => ({
         apiVersion: "v1",
@@ -33,7 +34,7 @@ export async function makeReachingPods(namespaces: string[]): Promise<void> {
     }
 }
 
-/** A pod, and where its container has busybox. */
+/** A pod, and the path of busybox in its container. */
 export interface Source {
     namespace: string;
     pod: string;
@@ -42,7 +43,7 @@ export interface Source {
 
 export const reachingPod = (namespace: string): Source => ({ namespace, pod: "reaching", busybox: BUSYBOX });
 
-/** Which of these targets, "HOST PORT", it can connect to, in their order. One that cannot be resolved is not reached. */
+/** The "HOST PORT" targets that the pod can connect to, in order. An unresolvable host counts as unreachable. */
 export async function reached({ namespace, pod, busybox }: Source, targets: string[]): Promise<string[]> {
     const script = `b=$1; shift
 for target; do ( $b nc -w 2 $target -e $b true </dev/null >/dev/null 2>&1 && echo "$target" ) & done; wait`;

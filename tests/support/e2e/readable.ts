@@ -1,10 +1,10 @@
-// What a person has to read: the objects of a cluster show themselves, and not the scripts that they run.
+// Checks that a cluster's objects stay small enough to read, and do not embed the scripts.
 import assert from "assert";
 
 import { scriptsFor } from "../../../components/etcd-cluster/shared/scripts";
 import type { EtcdStack } from "./stack";
 
-/** Every kind of which the program, or a controller on its behalf, makes one. */
+/** Every kind that the program creates, directly or through a controller. */
 const KINDS = "all,configmap,secret,controllerrevision,pvc,pdb,networkpolicy,role,rolebinding,serviceaccount,event";
 
 interface Listed {
@@ -15,6 +15,8 @@ interface Listed {
 /**
  * Bounds for what is shown of three members, and of the stack that made them. Two init containers, nine volumes and their mounts are
  * most of what is left; the scripts, which were 2,000 lines of each pod, are in one ConfigMap per workload. Errors: an AssertionError that says what is larger.
+ * Asserts size limits for a three-member cluster's pods and for the stack's state, and that each script is stored in
+ * only one object. Two init containers, nine volumes and their mounts account for most of a pod's size.
  */
 export async function assertReadable(stack: EtcdStack): Promise<void> {
     const pod = `${stack.name}-0`;
@@ -23,14 +25,14 @@ export async function assertReadable(stack: EtcdStack): Promise<void> {
     assert.ok(conditions > 0 && conditions <= 130, `kubectl describe pod has its conditions on line ${conditions}`);
     const events = described.findIndex((line) => line.startsWith("Events:"));
     assert.ok(events > 0 && events <= 185, `kubectl describe pod has its events on line ${events}`);
-    // As the API server keeps and sends it; kubectl indents it.
+    // Measure compact JSON, as the API server sends it. kubectl indents it.
     const bytes = JSON.stringify(JSON.parse(await stack.kubectl("get", "pod", pod, "-o", "json"))).length;
     assert.ok(bytes <= 20_000, `a pod is ${bytes} bytes of JSON`);
 
     const { items } = JSON.parse(await stack.kubectl("get", KINDS, "-o", "json")) as { items: Listed[] };
     const workloads = [scriptsFor("member"), scriptsFor("rollout")];
     for (const [file, script] of workloads.flatMap((scripts) => Object.entries(scripts))) {
-        // As it is in JSON; the first line is the same in all of them.
+        // Search for the JSON-escaped text. Skip the first line, which all scripts share.
         const begin = JSON.stringify(script.split("\n").slice(1).join("\n").slice(0, 100)).slice(1, -1);
         const holders = items.filter((item) => JSON.stringify(item).includes(begin));
         assert.deepEqual(
@@ -39,7 +41,7 @@ export async function assertReadable(stack: EtcdStack): Promise<void> {
             file,
         );
     }
-    // As it is stored; `pulumi stack export` indents it. It has each ConfigMap three times: as given, as it is, and as it was last applied.
+    // Measure compact JSON, as it is stored. The state holds each ConfigMap three times: inputs, live and last applied.
     const state = JSON.stringify(JSON.parse(await stack.exported())).length;
     const scripts = 3 * JSON.stringify(workloads).length;
     assert.ok(state - scripts <= 200_000, `the stack's state is ${state} bytes, the scripts' part of it ${scripts}`);

@@ -1,17 +1,17 @@
-// One cluster for the tests that leave it as they found it: three members, TLS by the program's own certificates. The first test that
-// asks makes it, all others of the run go on with it; one that fails has had it for itself, and the next makes another.
+// A three-member cluster with generated certificates, shared by tests that leave it as they found it. The first test
+// creates it. After a test fails, the cluster is discarded and the next test creates another.
 import { EtcdView } from "./etcd";
 import { EtcdStack } from "./stack";
 import { firstUp } from "./first-up";
 
-/** How many it has while nobody uses it. */
+/** The number of members between tests. */
 const REPLICAS = 3;
-/** With how many it begins: more than form it, so that others join before the first `up` has ended. */
+/** The initial number of members. It exceeds the bootstrap size, so some members join during the first `up`. */
 const AT_FIRST = 5;
 
 let shared: EtcdStack | undefined;
 
-after("the cluster of several tests", forget);
+after("remove the shared stack", forget);
 
 async function forget(): Promise<void> {
     const stack = shared;
@@ -26,7 +26,7 @@ async function make(): Promise<void> {
     await shared.upped();
 }
 
-/** Runs `work` on it while it has exactly its three members, all well. */
+/** Runs `work` on the shared stack, which must have exactly three healthy members before and after. */
 export async function onSharedStack(work: (stack: EtcdStack, view: EtcdView) => Promise<void>): Promise<void> {
     try {
         if (!shared) {

@@ -1,18 +1,20 @@
-// A volume with a snapshot on it, for calling the functions of snapshot.sh one by one.
+// A volume with a snapshot file, for testing the shell functions that handle snapshots one at a time.
 import { createHash } from "crypto";
 import * as fs from "fs";
 import * as path from "path";
 
 import { Shell } from "../shell/functions";
 
-/** What a snapshot holds, and the whole file: the SHA-256 of that follows it. */
+/** A snapshot's content, and the whole file: the content followed by its SHA-256. */
 export const CONTENT = Buffer.alloc(2048, "etcd");
 export const WHOLE = Buffer.concat([CONTENT, createHash("sha256").update(CONTENT).digest()]);
 
-/** The KB that must be free beside a snapshot as long as WHOLE. */
+/** The free KB that restoring WHOLE requires. */
 export const NEEDED = 502;
 
-/** Puts the file there, if any, and old data; `free`: KB that are not taken; `aside`: KB that were set aside earlier, if anything was. */
+/**
+ * Creates a volume with old data and the file, if any. `free` is the free KB, and `aside` the KB of quarantined data.
+ */
 export function volume(file: Buffer | null = WHOLE, free = 1000, aside?: number): { shell: Shell; given: string } {
     const shell = new Shell(["member/start"], 1).has("data/default.etcd/db", "old");
     if (file) {
@@ -28,7 +30,7 @@ export function volume(file: Buffer | null = WHOLE, free = 1000, aside?: number)
 
 export const place = (shell: Shell, file: Buffer) => fs.writeFileSync(path.join(shell.folder, "data/f"), file);
 
-/** Notes what it is called for. */
+/** A stub that records its calls. */
 const ETCDUTL = `
     etcdutl() {
         echo "etcdutl $2" >>"$STATE_DIR/calls"

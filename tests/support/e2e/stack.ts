@@ -1,5 +1,6 @@
-// The real program, the real engine, a real Kubernetes: one stack and one namespace for a test, with settings and state in a
-// temporary folder, so that the checkout is what a user has. What the engine did is read from its own events.
+// Runs the real program with the real Pulumi engine on a real Kubernetes, with one stack and one namespace per test.
+// Config and state are in a temporary directory, so the checkout stays unchanged. Results are read from the engine's
+// event log.
 import { execFile, spawn } from "child_process";
 import * as crypto from "crypto";
 import * as fs from "fs";
@@ -19,12 +20,12 @@ export interface Step {
 
 export interface Outcome {
     ok: boolean;
-    /** Resources by operation; those that stayed the same included. */
+    /** Resource counts by operation, including unchanged resources. */
     changes: Record<string, number>;
     steps: Step[];
-    /** What plugins told while they worked, also what is shown for the moment only: "warning TEXT". */
+    /** The providers' diagnostics, including ephemeral ones, in the form "warning TEXT". */
     told: string[];
-    /** Everything that was shown. */
+    /** The command's whole output. */
     text: string;
 }
 
@@ -52,7 +53,7 @@ export class EtcdStack {
         delete this.env.PULUMI_CONFIG_PASSPHRASE_FILE;
     }
 
-    /** Makes a namespace that takes nothing but restricted pods, and an empty stack for it. */
+    /** Creates a namespace that admits only restricted pods, and an empty stack for it. */
     static async create(settings: Settings = {}): Promise<EtcdStack> {
         const namespace = `etcd-${crypto.randomBytes(4).toString("hex")}`;
         await kubectl("create", "namespace", namespace);
@@ -83,7 +84,7 @@ export class EtcdStack {
         });
     }
 
-    /** The engine runs the program of that folder from now on; this checkout's, if none is named. */
+    /** Switches to the program in that directory. The default is this checkout. */
     programIs(folder = CHECKOUT): void {
         this.program = folder;
     }
@@ -116,7 +117,7 @@ export class EtcdStack {
         }
     }
 
-    /** Settings of any depth, in one command. */
+    /** Sets nested settings in one command. */
     async configureAll(settings: object): Promise<void> {
         const values = leaves("", settings).flatMap(([where, value]) => ["--plaintext", `${where}=${value}`]);
         await this.pulumi(["config", "set-all", "--path", ...values]);
@@ -156,12 +157,12 @@ export class EtcdStack {
         return this.operate("destroy", ["--yes", "--skip-preview"]);
     }
 
-    /** What that command would do, without doing it. */
+    /** Previews a refresh or a destroy. */
     only(command: "refresh" | "destroy"): Promise<Outcome> {
         return this.operate(command, ["--preview-only"]);
     }
 
-    /** `up` whose engine is killed after that many seconds. */
+    /** Runs `up` and kills the engine after that many seconds. */
     async upFor(seconds: number): Promise<void> {
         const engine = this.engine();
         const timer = setTimeout(() => engine.kill(), seconds * 1000);
@@ -169,28 +170,28 @@ export class EtcdStack {
         clearTimeout(timer);
     }
 
-    /** `up` whose engine is killed when `moment` has come. */
+    /** Runs `up` and kills the engine when `moment` resolves. */
     async upUntil(moment: () => Promise<unknown>): Promise<void> {
         const engine = this.engine();
         await moment().finally(() => engine.kill());
         await engine.ended;
     }
 
-    /** `up` that a person ends when `moment` has come, as by Ctrl-C: the engine notes what it has made. */
+    /** Runs `up` and sends Ctrl-C when `moment` resolves, so the engine records what it has created. */
     async upStoppedAt(moment: () => Promise<unknown>): Promise<void> {
         const engine = this.engine();
         await moment().finally(() => engine.kill("SIGINT"));
         await engine.ended;
     }
 
-    /** Goes on after that, as docs/operations.md says. */
+    /** Resumes an interrupted `up`, as docs/troubleshooting.md describes. */
     async takenUp(): Promise<void> {
         await this.pulumi(["cancel", "--yes"]);
         await this.kubectl("delete", "job", `${this.name}-rollout`, "--ignore-not-found");
         await this.upped("--refresh");
     }
 
-    /** `up` that must succeed. */
+    /** Runs `up`, and throws if it fails. */
     async upped(...args: string[]): Promise<Outcome> {
         const outcome = await this.up(...args);
         if (!outcome.ok) {
@@ -208,19 +209,19 @@ export class EtcdStack {
         return (await this.pulumi(["stack", "export", ...args])).stdout;
     }
 
-    /** The stack's state from now on. */
+    /** Replaces the stack's state. */
     async imported(state: string): Promise<void> {
         await this.pulumi(["stack", "import"], this.program, state);
     }
 
-    /** Another environment for the engine, e.g. a kubeconfig that leads nowhere. */
+    /** The same stack with other environment variables, such as a kubeconfig for an unreachable cluster. */
     withEnvironment(changes: Record<string, string>): EtcdStack {
         return Object.assign(Object.create(EtcdStack.prototype) as EtcdStack, this, {
             env: { ...this.env, ...changes },
         });
     }
 
-    /** What the engine and its plugins see; see tests/support/runbook.ts. */
+    /** The environment of the engine and its providers; see tests/support/runbook.ts. */
     get environment(): NodeJS.ProcessEnv {
         return { ...this.env };
     }
@@ -235,7 +236,7 @@ export class EtcdStack {
         return follow(this.namespace, `${this.name}-${ordinal}`);
     }
 
-    /** What a person would look at when something went wrong. */
+    /** Diagnostics for a failed test: pods, PVCs, the cluster-state ConfigMap, logs and events. */
     async report(): Promise<string> {
         const look = (...args: string[]) => this.kubectl(...args).catch((error: Error) => error.message);
         const logs = ["logs", "--selector", "app=etcd", "--container", "etcd", "--prefix", "--tail", "400"];
@@ -247,13 +248,13 @@ export class EtcdStack {
         );
     }
 
-    /** All of it goes with its namespace, while others go on; `pulumi destroy` is what some tests are about. */
+    /** Deletes the namespace without waiting. Tests that cover `pulumi destroy` call it themselves. */
     async remove(): Promise<void> {
         await kubectl("delete", "namespace", this.namespace, "--wait=false").catch(() => undefined);
         fs.rmSync(this.folder, { recursive: true, force: true });
     }
 
-    /** `up` on its own, to be killed. */
+    /** Starts `up` in the background, so that it can be killed. */
     private engine() {
         const args = ["up", "--yes", "--skip-preview", "--non-interactive"];
         const engine = spawn("pulumi", args, { cwd: this.program, env: this.env, stdio: "ignore" });
@@ -291,7 +292,7 @@ export class EtcdStack {
     }
 }
 
-/** Each value with the path to it. */
+/** Flattens a value into pairs of a config path and a string. */
 function leaves(where: string, value: unknown): [where: string, value: string][] {
     if (typeof value !== "object" || value === null) {
         return [[where, String(value)]];
@@ -325,7 +326,7 @@ function readEvents(log: string): Omit<Outcome, "ok" | "text"> {
     return { steps, told, changes: events.find((event) => event.summaryEvent)?.summaryEvent?.resourceChanges ?? {} };
 }
 
-/** Operations other than "nothing to do". */
+/** The operation counts, without unchanged resources. */
 export function changed(outcome: Outcome): Record<string, number> {
     return Object.fromEntries(Object.entries(outcome.changes).filter(([op]) => op !== "same"));
 }

@@ -1,5 +1,5 @@
-// A namespace in which nothing is made but what a strict platform takes: a quota that wants requests and limits of every container, labels
-// on every object, and users of a range. All by the API server's own admission, so that it is what a real cluster says.
+// A namespace with a strict platform's rules: a quota that requires requests and limits on every container, a label on
+// every object, and UIDs within a range. The API server's own admission enforces them, as on a real cluster.
 import { PLATFORM_UID } from "../unit/every-shape";
 import { kubectl, kubectlWith } from "./kubectl";
 import { waitFor } from "../shell/wait";
@@ -21,7 +21,7 @@ const PODS: object[] = [{ apiGroups: [""], apiVersions: ["v1"], resources: ["pod
 const LAST_UID = PLATFORM_UID + 9_999;
 const inRange = (value: string) => `(!has(${value}) || (${value} >= ${PLATFORM_UID} && ${value} <= ${LAST_UID}))`;
 
-/** Refuses objects that are made in the namespace without what the expressions ask for. */
+/** A policy that rejects new objects in the namespace unless they satisfy the expressions. */
 function policy(name: string, namespace: string, rules: object[], expressions: [string, string][]): object[] {
     const operations = { operations: ["CREATE"] };
     return [
@@ -76,7 +76,7 @@ function objects(namespace: string): object[] {
     ];
 }
 
-/** Runs `work` while the namespace is strict, once each rule is seen to refuse what it is for. */
+/** Runs `work` while the namespace is strict, after checking that each rule rejects a violation. */
 export async function inStrictNamespace(namespace: string, work: () => Promise<void>): Promise<void> {
     const list = (items: object[]) => JSON.stringify({ apiVersion: "v1", kind: "List", items });
     const made = list(objects(namespace));
@@ -91,7 +91,7 @@ export async function inStrictNamespace(namespace: string, work: () => Promise<v
     }
 }
 
-/** Waits until a pod that nobody shaped is refused with that; a policy takes effect a while after it was made. */
+/** Waits until a non-compliant pod is rejected for that reason. A new policy takes a while to apply. */
 async function refuses(namespace: string, { user }: { user?: number }, reason: RegExp): Promise<void> {
     const confined = { allowPrivilegeEscalation: false, capabilities: { drop: ["ALL"] } };
     const pod = {
@@ -115,7 +115,7 @@ async function refuses(namespace: string, { user }: { user?: number }, reason: R
     );
 }
 
-/** What admission refused while the namespace was strict, from the events of the controllers. */
+/** The controllers' events about objects that admission rejected. */
 export const refusedIn = (namespace: string) =>
     kubectl(
         "--namespace",

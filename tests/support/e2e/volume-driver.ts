@@ -1,5 +1,5 @@
-// A storage driver that enlarges volumes, as far as Kubernetes sees one: nothing on any disk becomes larger. Whether a claim may ask for more
-// is the API server's to say.
+// Simulates a storage driver that expands volumes. It only updates PVC status, so no disk grows. The API server still
+// decides whether a PVC may request more.
 interface Claim {
     metadata: { name: string };
     spec: { resources: { requests: { storage: string } } };
@@ -7,16 +7,16 @@ interface Claim {
 }
 
 export class VolumeDriver {
-    /** `kubectl`: in the namespace of the claims. */
+    /** `kubectl` must run in the PVCs' namespace. */
     constructor(private readonly kubectl: (...args: string[]) => Promise<string>) {}
 
-    /** What each claim asks for, by name. */
+    /** The requested size of each PVC, by name. */
     async asked(): Promise<Record<string, string>> {
         const claims = await this.claims();
         return Object.fromEntries(claims.map(({ metadata, spec }) => [metadata.name, spec.resources.requests.storage]));
     }
 
-    /** Gives each claim what it asks for. */
+    /** Sets each PVC's capacity to its requested size. */
     async enlarge(): Promise<void> {
         for (const { metadata, spec, status } of await this.claims()) {
             const { storage } = spec.resources.requests;
@@ -26,7 +26,7 @@ export class VolumeDriver {
         }
     }
 
-    /** Writes into a claim's status. */
+    /** Patches a PVC's status. */
     async tell(claim: string, status: object): Promise<void> {
         const patch = JSON.stringify({ status });
         await this.kubectl("patch", "pvc", claim, "--subresource=status", "--type=merge", "-p", patch);

@@ -1,17 +1,17 @@
-// What clients notice of work on a cluster, for the figures of `npm run bench:…`: nothing here asserts one.
+// Measures write latency and write gaps during an operation, for the `npm run bench:…` commands.
 import { login, put } from "../shell/client";
 import type { Cluster } from "../shell/cluster";
 import type { FakePod } from "../shell/pod";
 import { sleep } from "../shell/wait";
 
 export interface Writes {
-    /** Milliseconds of each write, in order of length. */
+    /** The latency of each write in milliseconds, in ascending order. */
     latencies: number[];
-    /** The longest time in which no write ended well, whichever member was asked, in milliseconds. */
+    /** The longest time without a successful write on any member, in milliseconds. */
     gap: number;
 }
 
-/** Writes small values, one after the other through each of these members, until `work` has ended. */
+/** Writes small values continuously through each of these members until `work` ends. */
 export async function writesDuring(cluster: Cluster, pods: FakePod[], work: () => Promise<unknown>): Promise<Writes> {
     const token = await login(pods[0]!.clientUrl, cluster.password, 60_000);
     const latencies: number[] = [];
@@ -38,6 +38,6 @@ export async function writesDuring(cluster: Cluster, pods: FakePod[], work: () =
     return { latencies: latencies.sort((a, b) => a - b), gap };
 }
 
-/** p50, p99 and the longest. */
+/** Formats p50, p99 and the maximum. */
 export const shown = (sorted: number[]) =>
     [0.5, 0.99, 1].map((part) => Math.round(sorted[Math.ceil(part * sorted.length) - 1] ?? NaN)).join(" / ");
