@@ -1,34 +1,36 @@
-/** What a case of the matrix is. Cases are told apart by the number that the literature of this project gives them. */
+/** The definition of a fault matrix case. */
 import type { Settings } from "../../support/e2e/stack";
 import type { World } from "./world";
 
 export interface Case {
-    /** Stable, short: names the case in the report and for `--only`. */
+    /** A short, stable ID that names the case in the report and for `--only`. */
     id: string;
-    /** What happens, in a few words. */
+    /** The fault, in a few words. */
     title: string;
-    /** How it is done. */
+    /** How the fault is injected. */
     injected: string;
-    /** Part of `npm run test:all`. */
+    /** Whether `npm run test:all` runs the case. */
     core?: boolean;
-    /** Of the cluster; the default is three members. Cases with equal settings share a cluster, one after the other. */
+    /** The cluster's settings; the default is three members. Consecutive cases with equal settings share a cluster. */
     settings?: Settings;
-    /** Whether the case needs a cluster of its own, because it leaves another one behind or expects a fresh one. */
+    /** Whether the case needs its own cluster, because it expects a fresh one or leaves a different one behind. */
     alone?: boolean;
-    /** The clients stop a second before: what a lost quorum acknowledged last cannot be told from what it did not. */
+    /**
+     * Stops the clients a second before the fault, because a cluster that loses its quorum may lose its last writes.
+     */
     quiet?: boolean;
-    /** Folder of the program that makes the cluster; the default is this checkout. */
+    /** The directory of the program that creates the cluster; the default is this checkout. */
     program?: string;
-    /** Why it cannot run on this machine, or undefined. */
+    /** Returns the reason if the case cannot run on this machine. */
     unavailable?: () => string | undefined;
     /**
-     * Injects the fault, heals what was broken, and asserts what is particular to it. The rest is asserted for all. Gives what the report
-     * is to say beside the figures, if anything.
+     * Injects the fault, heals it, and asserts what is specific to this case; `World` asserts the common invariants.
+     * May return a note for the report.
      */
     run(world: World): Promise<string | void>;
 }
 
-/** A case that this machine or this version of the project cannot run; it stays in the report. */
+/** A case that cannot run on this machine or with this version of the project. The report still lists it. */
 export function notRun(id: string, title: string, reason: string): Case {
     return { id, title, injected: "—", unavailable: () => reason, run: async () => {} };
 }

@@ -1,37 +1,37 @@
-/** What the clients of a load did and saw, one JSON line an operation: the input of the judge (tests/chaos/faults/judge). */
+/** The clients' operations, one JSON line each. This is the input of the checker (tests/chaos/faults/judge). */
 import * as fs from "fs";
 import * as path from "path";
 
-/** What a client asks of one key. Keys hold nothing at first, and no value is written to a key twice. */
+/** A request for one key. Every key starts absent, and no value is written to the same key twice. */
 export type Request = { client: number; key: string } & (
     | { op: "get" }
     | { op: "put"; value: string }
-    /** Replaces `expect` by `value`; null: makes the key, if there is none. */
+    /** Replaces `expect` with `value`. If `expect` is null, creates the key unless it exists. */
     | { op: "cas"; value: string; expect: string | null }
 );
 
 export interface Answer {
     /** Whether a cas wrote. */
     swapped?: boolean;
-    /** What a get saw, or a cas that did not swap; null: the key was absent. */
+    /** The value that a get or an unsuccessful cas read; null if the key was absent. */
     found?: string | null;
 }
 
-/** Times by {@link clock}, before the request was sent and after its answer was read. */
+/** `call` and `return` are {@link clock} times, taken before sending the request and after reading the response. */
 export type Operation = Request &
     Answer & {
         call: number;
-        /** null: maybe. Nobody knows whether this write happened, or will. */
+        /** null if the outcome is unknown: the write may have happened, or may still happen. */
         return: number | null;
     };
 
-/** Lines are written together, so that the file system does not set the pace of the clients. */
+/** Lines are written in batches, so that the file system does not slow the clients down. */
 const LINES = 500;
 
-/** Nanoseconds on the clock that never jumps; one clock for all processes of a machine. */
+/** Nanoseconds on the monotonic clock, which all processes on a machine share. */
 export const clock = () => Number(process.hrtime.bigint());
 
-/** Appends to a file. What lies there already belongs to an earlier run and goes. */
+/** Appends operations to a file. Any content from an earlier run is discarded. */
 export class History {
     readonly keys = new Set<string>();
     private lines: string[] = [];
@@ -50,8 +50,9 @@ export class History {
     }
 
     /**
-     * The cluster went back to what it held at some instant between these two times: what was not answered before is a maybe, if it
-     * was a write that may be in it, and else has never been. Nobody may add anything meanwhile.
+     * Adjusts the history after a restore of a snapshot that was taken between `from` and `to`. Operations that
+     * finished before `from` are kept. Other writes that began before `to` get an unknown outcome, and the rest are
+     * dropped. No client may add operations meanwhile.
      */
     rewind(from: number, to: number): void {
         this.flush();
@@ -69,7 +70,6 @@ export class History {
         this.flush();
     }
 
-    /** Everything so far is in the file. */
     flush(): void {
         fs.appendFileSync(this.file, this.lines.join(""));
         this.lines = [];

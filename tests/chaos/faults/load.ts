@@ -1,6 +1,6 @@
 /**
- * Load for a cluster that is being broken: clients whose history goes to the judge (tests/chaos/faults/verdict.ts), and beside them
- * a steady stream of writes, for the acknowledged ones that are missing and for the time in which none got through.
+ * The client load during a fault. Register clients record a history for the checker (verdict.ts). A steady stream of
+ * writes detects lost writes and measures the longest write gap.
  */
 import { randomBytes } from "crypto";
 
@@ -16,22 +16,26 @@ import { isDenied, Trespasser } from "./trespasser";
 
 export interface LoadOptions {
     /**
-     * Client URLs as of now: the client Service, and behind it the members, by ordinal. Client n keeps to number n modulo their count,
-     * so some clients are balanced and some are pinned to one member each. Asked before each request, as addresses change.
+     * Returns the client URLs: first the client Service, then the members by ordinal. Client n uses URL n modulo their
+     * count, so some clients are load-balanced and the others are pinned to a member. Called before each request,
+     * because addresses change.
      */
     targets: () => string[];
-    /** Of root. Several: clients do not know which is right, see {@link asRoot}. */
+    /** Root passwords. If there are several, the clients try each one; see {@link asRoot}. */
     passwords: string[];
-    /** Half of the clients are an application that may use {@link APPLICATION_KEYS} and nothing else; one more tries other keys. */
+    /**
+     * If set, half of the clients log in as an application that may use only {@link APPLICATION_KEYS}, and an extra
+     * client tries a key outside them.
+     */
     application?: () => Promise<Credentials>;
-    /** Where the history goes. */
+    /** The history file. */
     file: string;
     clients?: number;
-    /** Milliseconds that a client rests after each operation. Above 60 the stream of writes slows down with it. */
+    /** Milliseconds that a client sleeps after each operation. Values above 60 also slow the write stream. */
     pause?: number;
 }
 
-/** Prefixes of all keys of a load. */
+/** The prefixes of all keys that a load writes. */
 export const APPLICATION_KEYS = ["r/", "w/"];
 
 export class Load {
@@ -46,7 +50,7 @@ export class Load {
 
     private constructor(private readonly options: LoadOptions) {
         const { targets, file, clients = 6, pause = 15 } = options;
-        // Keys of this load alone: the judge takes them to be absent at first.
+        // Each load uses its own keys, because the checker assumes that they start absent.
         const name = randomBytes(4).toString("hex");
         const running = () => this.running;
         const placeOf = (n: number) => n % Math.max(1, targets().length);
@@ -63,7 +67,7 @@ export class Load {
         this.registers = new Registers(`r/${name}/`, this.history, this.tally);
         this.stream = new Stream(`w/${name}/`, sessions, this.tally);
         const loops = sessions.map((session, n) => this.registers.run(n, session, pause, running));
-        // Each time another member.
+        // Each request goes to the next target.
         let turn = 0;
         const anywhere = () => targets()[turn++ % Math.max(1, targets().length)];
         this.trespasser = application && new Trespasser(`x/${name}`, new Session(anywhere, application));
@@ -71,7 +75,7 @@ export class Load {
         this.work = Promise.all([...loops, stream, this.trespasser?.run(running)]);
     }
 
-    /** Starts the clients, and waits until writes get through. */
+    /** Starts the clients and waits for the first acknowledged write. */
     static async start(options: LoadOptions): Promise<Load> {
         const load = new Load(options);
         try {
@@ -84,28 +88,28 @@ export class Load {
         return load;
     }
 
-    /** So far. */
+    /** The totals so far. */
     get figures(): Figures {
         return this.tally.figures;
     }
 
-    /** So far, one by one. */
+    /** The failed operations so far. */
     get failures(): readonly Failure[] {
         return this.tally.failures;
     }
 
-    /** What an application did that it may not, and what was denied to somebody who may; so far. */
+    /** The forbidden operations that succeeded so far, and the permitted operations that were denied. */
     get wrongRights(): string[] {
         const denials = this.failures.filter(({ reason }) => isDenied(reason)).map(({ reason }) => reason);
         return [...(this.trespasser?.done ?? []), ...denials];
     }
 
-    /** How often an application was told so far that it may not do something. */
+    /** How many forbidden operations were denied so far. */
     get denied(): number {
         return this.trespasser?.denied ?? 0;
     }
 
-    /** Ends all clients; what is under way is waited for. */
+    /** Stops all clients and waits for requests in flight. */
     async stop(): Promise<void> {
         this.running = false;
         await this.work;
@@ -114,15 +118,15 @@ export class Load {
     }
 
     /**
-     * After the end: the cluster was taken back to a snapshot made between these two times. What was acknowledged before must be in
-     * it, what was asked for later must not.
+     * Call after `stop` if the cluster was restored from a snapshot taken between `from` and `to`. The cluster must
+     * then hold the writes acknowledged before `from`, and none requested after `to`.
      */
     rewind(from: number, to: number): void {
         this.history.rewind(from, to);
         this.stream.rewind(from);
     }
 
-    /** After the end: a linearizable read of every shared key, so that a write that was lost shows to the judge. */
+    /** Call after `stop`. Reads every shared key linearizably, so that the checker notices a lost write. */
     async finalReads(url: string): Promise<void> {
         const session = new Session(() => url, asRoot(this.options.passwords));
         for (const key of this.history.keys) {
@@ -132,7 +136,7 @@ export class Load {
         this.history.flush();
     }
 
-    /** The streamed writes that were acknowledged and that the cluster does not hold. */
+    /** The acknowledged stream writes that are missing from the cluster. */
     async lost(url: string): Promise<string[]> {
         const found = await readPrefix(url, this.stream.prefix, await login(url, this.options.passwords.at(-1)!));
         return [...this.stream.acknowledged].filter(([key, value]) => found.get(key) !== value).map(([key]) => key);

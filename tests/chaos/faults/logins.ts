@@ -1,17 +1,17 @@
-/** How clients of a load get their tokens: as root, whose password may change, or as an application with a Secret. */
+/** How load clients get tokens: as root, whose password may change, or as an application with a Secret. */
 import { login, Refusal } from "../../support/shell/client";
 import { sleep } from "../../support/shell/wait";
 
-/** Gets a token from the member at that URL, within so many milliseconds. */
+/** Gets a token from the member at `url`, with a timeout in milliseconds. */
 export type Login = (url: string, patience: number) => Promise<string>;
 
 const isWrong = (error: unknown) => error instanceof Refusal && /authentication failed/.test(error.reason);
 
-/** Of several passwords, which the owner may change, it shows one after the other until one is taken. */
+/** Tries each password until one is accepted, because a case may rotate the root password. */
 export function asRoot(passwords: readonly string[]): Login {
     return (url, patience) => {
         const [newest, ...others] = [...passwords].reverse();
-        // Once more the newest: the change may have come in between.
+        // Try the newest password again at the end: the rotation may have happened between two attempts.
         const further = others.length > 0 ? [...others, newest!] : [];
         let answer = login(url, newest!, patience);
         for (const password of further) {
@@ -31,10 +31,10 @@ export interface Credentials {
     password: string;
 }
 
-/** Milliseconds between two looks for a Secret that is not there. */
+/** Milliseconds between attempts to read a missing Secret. */
 const LOOK_EVERY = 2000;
 
-/** It reads its Secret, and once more when that opens nothing any more: after a destroy there are other users. */
+/** Reads the Secret, and reads it again when its password is rejected: a destroy replaces the users. */
 export function asApplication(read: () => Promise<Credentials>): Login {
     let secret: Promise<Credentials> | undefined;
     const reading = () =>

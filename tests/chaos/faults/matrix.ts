@@ -1,4 +1,4 @@
-/** All cases, in the order in which they run: those that share a cluster stand together. */
+/** All cases, in the order in which they run. Cases that share a cluster are adjacent. */
 import type { Case } from "./case";
 import { BACKUPS } from "./cases/backups";
 import { BESIDE } from "./cases/beside";

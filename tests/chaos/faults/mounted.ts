@@ -1,7 +1,7 @@
-/** The Secrets that members mount. */
+/** Reads the Secrets that members mount. */
 import type { World } from "./world";
 
-/** A Secret of some kind, as the newest template names it. */
+/** The name of the Secret behind a volume of the newest pod template. */
 export const mountedOf = ({ stack }: World, volume: string) =>
     stack.kubectl(
         ...["get", "statefulset", stack.name, "-o"],

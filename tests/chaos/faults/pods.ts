@@ -1,4 +1,4 @@
-/** What cases do to pods, and how they wait for the end of it. */
+/** Helpers that act on pods and wait for the result. */
 import assert from "assert";
 import * as fs from "fs";
 import * as path from "path";
@@ -9,7 +9,7 @@ import { kubectl } from "../../support/e2e/kubectl";
 import { waitFor } from "../../support/shell/wait";
 import type { World } from "./world";
 
-/** Seconds for a pod to come back: liveness alone takes a minute to be sure. */
+/** Seconds to wait for a pod to return. The liveness probe alone takes a minute to fail. */
 const LIMIT = 300;
 
 export const nameOf = ({ stack }: World, ordinal: number) => `${stack.name}-${ordinal}`;
@@ -20,10 +20,10 @@ export async function podOf(world: World, ordinal: number): Promise<Pod> {
     );
 }
 
-/** Waits until the pod is another one than that, and Ready. */
+/** Waits until the pod has a UID other than `uid` and is Ready. */
 export async function replaced(world: World, ordinal: number, uid: string): Promise<void> {
     await waitFor(
-        `pod ${ordinal} anew`,
+        `pod ${ordinal} to be replaced`,
         async () => {
             const pod = await podOf(world, ordinal);
             return pod.uid !== uid && pod.ready;
@@ -32,10 +32,10 @@ export async function replaced(world: World, ordinal: number, uid: string): Prom
     );
 }
 
-/** Waits until the container was started once more than that, and is Ready. */
+/** Waits until the container's restart count exceeds `restarts` and the pod is Ready. */
 export async function restarted(world: World, ordinal: number, restarts: number): Promise<void> {
     await waitFor(
-        `container ${ordinal} anew`,
+        `container ${ordinal} to restart`,
         async () => {
             const pod = await podOf(world, ordinal);
             return pod.restarts > restarts && pod.ready;
@@ -44,14 +44,14 @@ export async function restarted(world: World, ordinal: number, restarts: number)
     );
 }
 
-/** `kubectl delete pod`, and its successor Ready. */
+/** Runs `kubectl delete pod` and waits until the replacement is Ready. */
 export async function deletePod(world: World, ordinal: number, ...options: string[]): Promise<void> {
     const { uid } = await podOf(world, ordinal);
     await world.stack.kubectl("delete", "pod", nameOf(world, ordinal), ...options);
     await replaced(world, ordinal, uid);
 }
 
-/** `kubectl scale`; what follows is waited for by the caller. */
+/** Runs `kubectl scale` without waiting for the result. */
 export const scale = ({ stack }: World, replicas: number) =>
     stack.kubectl("scale", "statefulset", stack.name, `--replicas=${replicas}`);
 
@@ -60,7 +60,7 @@ export async function scaled(world: World, replicas: number): Promise<void> {
     await world.view.settled(replicas);
 }
 
-/** No pod can go to these nodes while `work` lasts. */
+/** Cordons the nodes while `work` runs. */
 export async function cordoned(nodes: string[], work: () => Promise<void>): Promise<void> {
     try {
         await kubectl("cordon", ...nodes);
@@ -70,13 +70,13 @@ export async function cordoned(nodes: string[], work: () => Promise<void>): Prom
     }
 }
 
-/** The nodes of these members. */
+/** The nodes that these members run on. */
 export async function nodesOf(world: World, ordinals: number[]): Promise<string[]> {
     const pods = await Promise.all(ordinals.map((ordinal) => podOf(world, ordinal)));
     return [...new Set(pods.map(({ node }) => node))];
 }
 
-/** Deletes pods of cordoned nodes. Their successors are Pending then, since a volume of this kind belongs to one node. */
+/** Deletes pods on cordoned nodes. Their replacements stay Pending, because each volume is local to one node. */
 export async function sendAway(world: World, ordinals: number[]): Promise<void> {
     const before = await Promise.all(ordinals.map((ordinal) => podOf(world, ordinal)));
     await world.stack.kubectl("delete", "pod", ...before.map(({ name }) => name));
@@ -86,7 +86,7 @@ export async function sendAway(world: World, ordinals: number[]): Promise<void> 
     }
 }
 
-/** The members are Pending while `work` lasts. */
+/** Keeps the members' pods Pending while `work` runs. */
 export async function away(world: World, ordinals: number[], work: () => Promise<void>): Promise<void> {
     await cordoned(await nodesOf(world, ordinals), async () => {
         await sendAway(world, ordinals);
@@ -94,7 +94,7 @@ export async function away(world: World, ordinals: number[], work: () => Promise
     });
 }
 
-/** The ordinals whose data was set aside. */
+/** The ordinals that have quarantined data. */
 export async function setAside(world: World): Promise<number[]> {
     const found: number[] = [];
     for (let ordinal = 0; ordinal < world.replicas; ordinal++) {
@@ -105,10 +105,10 @@ export async function setAside(world: World): Promise<number[]> {
     return found;
 }
 
-/** {@link loseDiskOf} a member of that world. */
+/** Calls {@link loseDiskOf} on the world's stack. */
 export const loseDisk = ({ stack }: World, ordinal: number) => loseDiskOf(stack, ordinal);
 
-/** Waits until exactly those ordinals have another ID than at the beginning. */
+/** Waits until exactly these ordinals have a different member ID than at the start of the case. */
 export async function renewed(world: World, ordinals: number[]): Promise<void> {
     const changed = (after: { id: string }[]) =>
         world.members.flatMap(({ id }, ordinal) => (after[ordinal]?.id !== id ? [ordinal] : []));
@@ -122,7 +122,7 @@ export async function renewed(world: World, ordinals: number[]): Promise<void> {
     );
 }
 
-/** What the scripts of one member have said so far. */
+/** The log of a member's scripts so far, without etcd's JSON lines. */
 export async function saidBy(world: World, ordinal: number): Promise<string> {
     const log = await world.stack.kubectl("logs", nameOf(world, ordinal), "--container", "etcd", "--tail=-1");
     return log
@@ -131,11 +131,11 @@ export async function saidBy(world: World, ordinal: number): Promise<string> {
         .join("\n");
 }
 
-/** Waits until the readiness probe of a pod says that, as `kubectl describe pod` shows it. */
+/** Waits until `kubectl describe pod`, which shows the readiness probe's message, matches the pattern. */
 export async function describes(world: World, ordinal: number, pattern: RegExp, limit = 120): Promise<void> {
     const name = nameOf(world, ordinal);
     await waitFor(
-        `pod ${ordinal} to say ${pattern}`,
+        `the description of pod ${ordinal} to match ${pattern}`,
         async () => {
             const text = await world.stack.kubectl("describe", "pod", name);
             return pattern.test(text);
@@ -144,6 +144,6 @@ export async function describes(world: World, ordinal: number, pattern: RegExp, 
     );
 }
 
-/** Which pods there are, in which life. */
+/** The UID and restart count of every pod. The result changes when any member restarts. */
 export const lives = async ({ view }: World) =>
     (await view.pods()).map(({ uid, restarts }) => `${uid} ${restarts}`).join();

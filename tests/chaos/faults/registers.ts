@@ -1,20 +1,20 @@
-/** Clients that put, read and swap a few keys that they share, and record what they did: one history for the judge. */
+/** Clients that put, get and compare-and-swap a few shared keys, and record one history for the checker. */
 import { sleep } from "../../support/shell/wait";
 import { clock, type Answer, type History, type Request } from "./history";
 import { provesNothingHappened, type Session } from "./session";
 import type { Tally } from "./tally";
 
-/** Shared keys at a time, and operations after which a key gives way to a new one: short histories are judged fast. */
+/** The number of keys in use, and the operations after which a key is replaced. Short histories are quick to check. */
 const KEYS = 4;
 const PER_KEY = 200;
-/** First and longest rest in milliseconds after an error, so that a cluster that is away does not fill the history. */
+/** The back-off after an error, in milliseconds. It keeps an unavailable cluster from filling the history. */
 const BACK_OFF = { first: 50, longest: 250 };
 const KINDS = ["put", "get", "cas"] as const;
 
 export class Registers {
     private turn = 0;
     private values = 0;
-    /** What each key held last, as far as anybody here knows: so that some swaps succeed. */
+    /** The last known value of each key, so that some swaps succeed. */
     private readonly seen = new Map<string, string | null>();
 
     constructor(
@@ -23,7 +23,7 @@ export class Registers {
         private readonly tally: Tally,
     ) {}
 
-    /** One client; rests `pause` milliseconds after each operation. */
+    /** Runs one client, which sleeps `pause` milliseconds after each operation. */
     async run(client: number, session: Session, pause: number, running: () => boolean): Promise<void> {
         let rest = pause;
         for (let n = client; running(); n++) {
@@ -33,7 +33,7 @@ export class Registers {
         }
     }
 
-    /** Performs and records one operation; false when it failed. */
+    /** Performs and records one operation. Returns false if it failed. */
     async attempt(session: Session, request: Request): Promise<boolean> {
         const begin = clock();
         let call: number | undefined;
@@ -47,7 +47,7 @@ export class Registers {
             return true;
         } catch (error) {
             this.tally.failed(request.client, begin, error);
-            // A read that failed says nothing, and has done nothing.
+            // A failed read has no result and no effect, so it is not recorded.
             if (call !== undefined && request.op !== "get" && !provesNothingHappened(error)) {
                 this.tally.maybe++;
                 this.history.add({ ...request, call, return: null });

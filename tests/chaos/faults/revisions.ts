@@ -1,4 +1,4 @@
-/** Which revision of the template each pod is of, and that it has what belongs to it: settings, mounts, and above all its scripts. */
+/** Checks that each pod has the settings, mounts and scripts of its StatefulSet revision. */
 import assert from "assert";
 import * as fs from "fs";
 import * as path from "path";
@@ -16,27 +16,27 @@ type Pod = Template & { metadata: { name: string; labels: Record<string, string>
 type Revision = { metadata: { name: string }; data: { spec: { template: Template } } };
 type ConfigMap = { metadata: { name: string }; data: Record<string, string> };
 
-/** The ConfigMap with the scripts of a pod or a template. */
+/** The name of the scripts ConfigMap of a pod or template. */
 const scriptsOf = ({ spec: { volumes } }: Template) => volumes.find(({ name }) => name === "scripts")!.configMap!.name;
 
-/** What of a pod comes from its revision: its scripts, and what its containers are. */
+/** The fields of a pod that its revision determines. */
 const essence = (template: Template) => {
     const [{ image, command, env, resources, volumeMounts }] = template.spec.containers as [Record<string, unknown>];
     const mounts = (volumeMounts as { name: string }[]).filter(({ name }) => !name.startsWith("kube-api-access"));
-    // A request that the template leaves open is filled in for the pod, from its limit.
+    // Compare only the CPU request: Kubernetes defaults a pod's missing request to its limit.
     const { requests, limits } = resources as Record<string, Record<string, string>>;
     return JSON.stringify([scriptsOf(template), image, command, env, requests!.cpu, limits, mounts]);
 };
 
 export class Revisions {
-    /** Scripts by revision, as they were when a pod of it was seen first. */
+    /** The scripts of each revision, as first observed. */
     private readonly scripts = new Map<string, Record<string, string>>();
 
     constructor(private readonly world: World) {}
 
     /**
-     * Every member's pod is what its revision says, and the scripts that the revision names are there and are what they always were.
-     * Gives the revisions, by ordinal.
+     * Asserts that every pod matches its revision, and that the revision's scripts exist and are unchanged. Returns the
+     * revisions by ordinal.
      */
     async look(): Promise<string[]> {
         const pods = await this.list<Pod>("pods");
@@ -45,19 +45,19 @@ export class Revisions {
         return pods.map((pod) => {
             const name = pod.metadata.labels["controller-revision-hash"]!;
             const { template } = revisions.find(({ metadata }) => metadata.name === name)!.data.spec;
-            assert.equal(essence(pod), essence(template), `${pod.metadata.name} is not of revision ${name}`);
+            assert.equal(essence(pod), essence(template), `${pod.metadata.name} does not match revision ${name}`);
             const scripts = configMaps.find(({ metadata }) => metadata.name === scriptsOf(template));
-            const whose = `the scripts of revision ${name}, which ${pod.metadata.name} is of`;
+            const whose = `the scripts of revision ${name}, used by ${pod.metadata.name}`;
             assert.ok(scripts, `${whose}, are gone: ${scriptsOf(template)}`);
             const first = this.scripts.get(name) ?? scripts.data;
             this.scripts.set(name, first);
             const changed = Object.keys(first).filter((key) => first[key] !== scripts.data[key]);
-            assert.deepEqual(changed, [], `${whose}, have changed under it in ${scriptsOf(template)}`);
+            assert.deepEqual(changed, [], `${whose}, have changed in ${scriptsOf(template)}`);
             return name;
         });
     }
 
-    /** Waits until `condition` holds of the revisions; what is not right meanwhile is an error at once. */
+    /** Waits until the revisions satisfy `condition`. A failed assertion ends the wait at once. */
     async until(what: string, condition: (revisions: string[]) => Promise<boolean>): Promise<string[]> {
         const look = async () => {
             const revisions = await this.look();
@@ -77,8 +77,8 @@ export class Revisions {
     }
 
     /**
-     * Waits for a pod to run, and compares the scripts that lie in it with those of its revision. As its node has mounted them: a command
-     * in the pod may meet a container of the one before, which is called the same.
+     * Waits for a pod to run, and compares its mounted scripts with those of its revision. Reads them on the node,
+     * because `kubectl exec` could reach the container of the previous pod with the same name.
      */
     async runsItsOwn(ordinal: number): Promise<void> {
         const { stack } = this.world;
@@ -97,7 +97,7 @@ export class Revisions {
         const { node } = await podOf(this.world, ordinal);
         const there = fs.readFileSync(path.join(mountedIn(node, uid, "scripts"), "lib/env.sh"), "utf8");
         const shipped = this.scripts.get(revision!)!["lib.env.sh"]!;
-        assert.equal(there, shipped, `${name} runs other scripts than those of its revision ${revision}`);
+        assert.equal(there, shipped, `${name} does not run the scripts of its revision ${revision}`);
     }
 
     private async list<T>(kind: string): Promise<T[]> {
@@ -109,7 +109,7 @@ export class Revisions {
 
 let programs = 0;
 
-/** A program that is this checkout's but for its scripts: one of them has another comment, or what `edit` makes of it. */
+/** Copies this checkout's program and edits one script, by default by adding a comment. Returns the directory. */
 export function otherScripts(script = "lib/env.sh", edit = (text: string) => `${text}# ${programs}\n`): string {
     const folder = path.join(process.env.TEST_WORK!, `program-${++programs}`);
     const parts = ["components", "stacks", "index.ts", "package.json", "Pulumi.yaml"];
@@ -119,7 +119,7 @@ export function otherScripts(script = "lib/env.sh", edit = (text: string) => `${
     fs.symlinkSync(path.join(CHECKOUT, "node_modules"), path.join(folder, "node_modules"));
     const file = path.join(folder, "components/etcd-cluster/scripts", script);
     const text = fs.readFileSync(file, "utf8");
-    assert.notEqual(edit(text), text, `${script} is what it was`);
+    assert.notEqual(edit(text), text, `the edit did not change ${script}`);
     fs.writeFileSync(file, edit(text));
     return folder;
 }

@@ -1,4 +1,4 @@
-/** What a rolling change looks like from outside: which pods went when, and which failures of clients that explains. */
+/** Observes a rollout from outside: when each pod restarted, and which client failures the restarts explain. */
 import assert from "assert";
 
 import { sleep } from "../../support/shell/wait";
@@ -6,27 +6,27 @@ import { clock } from "./history";
 import { isTimeout, type Failure } from "./tally";
 import type { World } from "./world";
 
-/** A time in which a member may not have served, because it was being restarted. */
+/** An interval in which a restarting member may have been unavailable. */
 export interface Restart {
     ordinal: number;
-    /** Times by {@link clock}: last seen well, and seen well again. */
+    /** {@link clock} times: when the pod was last seen Ready, and when it was seen Ready again. */
     from: number;
     to: number;
 }
 
 export interface Watched {
-    /** Fewest Ready pods at a time. */
+    /** The lowest number of Ready pods. */
     fewest: number;
-    /** In which order the pods went that were there at the beginning. */
+    /** The order in which the original pods were deleted. */
     order: string[];
     restarts: Restart[];
 }
 
-/** Looks at the pods all the time until `work` is done. */
+/** Polls the pods until `work` finishes. */
 export async function watched(world: World, work: () => Promise<unknown>): Promise<Watched> {
     const seen: Watched = { fewest: world.replicas, order: [], restarts: [] };
     const uids = new Map((await world.view.pods()).map(({ name, uid }) => [name, uid]));
-    /** By ordinal: which life of its pod was well, and when. */
+    /** By ordinal: the pod instance that was last seen Ready, and when. */
     const well = new Map<number, { life: string; at: number }>();
     let running = true;
     const look = async () => {
@@ -60,9 +60,11 @@ export async function watched(world: World, work: () => Promise<unknown>): Promi
 }
 
 /**
- * The failures that no restart explains. A client that keeps to one member may fail while that one is restarted, one that goes through
- * the client Service while any is. What a member had passed on to a leader that then went is lost as well, and nobody tells the client,
- * which waits until its time is over. So those that did wait at one moment, that at which the leader went.
+ * Returns the failures that no restart explains. A pinned client may fail while its member restarts, and a client of
+ * the Service while any member restarts.
+ *
+ * A request that was forwarded to a stopping leader is also lost, and its client times out. Such timeouts count as
+ * explained only if they all overlap at one instant, when the leader stopped.
  */
 export function unexplained(failures: readonly Failure[], restarts: Restart[]): Failure[] {
     const isDuring = (failure: Failure, { from, to }: Restart) => failure.from <= to && failure.to >= from;
@@ -81,7 +83,7 @@ export function unexplained(failures: readonly Failure[], restarts: Restart[]): 
     return left;
 }
 
-/** All members run the newest revision of the StatefulSet. */
+/** Asserts that all members run the newest revision of the StatefulSet. */
 export async function allUpdated({ stack, replicas }: World): Promise<void> {
     const revision = await stack.kubectl("get", "statefulset", stack.name, "-o", "jsonpath={.status.updateRevision}");
     const label = "jsonpath={.items[*].metadata.labels.controller-revision-hash}";

@@ -1,20 +1,20 @@
 /**
- * One client of etcd as an application would be: an endpoint, a token that it renews, three operations, short patience. As etcd's own
- * client does, it logs in and asks again when a member refuses its token; everything else that goes wrong is the caller's.
+ * An etcd client that behaves like an application: one endpoint, three operations and a short timeout. Like etcd's own
+ * client, it logs in again and retries when a member rejects its token. The caller handles all other errors.
  */
 import { base64, call, decode, Refusal, type KeyValue } from "../../support/shell/client";
 import type { Answer } from "./history";
 import type { Login } from "./logins";
 
-/** Less than the seven seconds after which etcd itself gives a write up. */
+/** Shorter than the seven seconds after which etcd itself times a write out. */
 const PATIENCE_MS = 5000;
 
 export class Session {
     private token: Promise<string> | undefined;
 
     /**
-     * Without a login, for an etcd without auth. `patience`: milliseconds after which no answer is waited for. `renews` is told once of each
-     * operation whose token was refused.
+     * Omit `login` if auth is off. `patience` is the request timeout in milliseconds. `renews` is called once for each
+     * operation whose token was rejected.
      */
     constructor(
         private readonly endpoint: () => string | undefined,
@@ -23,7 +23,9 @@ export class Session {
         private readonly renews: () => void = () => undefined,
     ) {}
 
-    /** Has a token, or gets one. Of its own, so that an operation's time begins when it is really sent. */
+    /**
+     * Logs in if there is no token. This is a separate step so that an operation's recorded time excludes the login.
+     */
     async ready(): Promise<void> {
         if (this.login) {
             const token = (this.token ??= this.enter(this.login));
@@ -47,7 +49,7 @@ export class Session {
         return valueOf(await this.ask("kv/range", { key: base64(key) }));
     }
 
-    /** Replaces `expect` (null: no such key) by `value`. */
+    /** Replaces `expect` with `value`. If `expect` is null, the key must be absent. */
     async swap(key: string, expect: string | null, value: string): Promise<Answer> {
         const name = base64(key);
         const condition =
@@ -73,8 +75,8 @@ export class Session {
             try {
                 return await call(this.url(), method, body, await used, this.patience);
             } catch (error) {
-                // Whatever was wrong with the request may have been its token: expired, or older than a change of auth. A database that is
-                // full says something else, and a login for each refusal would leave no time for anything.
+                // Any client error may mean that the token has expired or predates an auth change. The exception is
+                // 429, a full database: a login after each of those would leave no time for operations.
                 if (error instanceof Refusal && error.status < 500 && error.status !== 429) {
                     this.forget(used);
                 }
@@ -89,7 +91,7 @@ export class Session {
         }
     }
 
-    /** The next one to need a token gets another, unless somebody has got one already. */
+    /** Discards the token, unless a concurrent request has already replaced it. */
     private forget(token: Promise<string> | undefined): void {
         if (this.token === token) {
             this.token = undefined;
@@ -113,18 +115,18 @@ function valueOf(range: Record<string, unknown>): string | null {
 }
 
 /**
- * Signed with another key than that member has, or expired; or given before users or passwords were last changed. Nothing has
- * happened: the first is refused at the door, the second before it is carried out.
+ * The token has expired, was signed with a different key, or predates a change to users or passwords. In each case etcd
+ * rejects the request before applying it.
  */
 const TOKEN = /invalid auth token|revision of auth store is old/;
 const isRefusedToken = (error: unknown) => error instanceof Refusal && TOKEN.test(error.reason);
 
-/** Answers by which etcd says that it has not written and will not. */
+/** Errors that guarantee that etcd did not apply the write and never will. */
 const REFUSED = new RegExp(`${TOKEN.source}|user name is empty|rpc not supported for learner`);
 
 /**
- * Whether an error proves that a write did not and will not happen: it was not sent, or refused. Everything else
- * is a maybe, above all what looks like a failure: a time-out, a reset connection, "leader changed", "request timed out".
+ * Whether an error proves that a write did not and will not happen, because it was never sent or was refused. After any
+ * other error the outcome is unknown, even after a timeout, a connection reset or "leader changed".
  */
 export function provesNothingHappened(error: unknown): boolean {
     if (error instanceof Refusal) {

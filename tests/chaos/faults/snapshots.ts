@@ -1,4 +1,4 @@
-/** Snapshots of the cluster that a case breaks: taken while clients write, and put where a member restores them. */
+/** Takes snapshots under load, and copies them to the member that will restore them. */
 import assert from "assert";
 import * as fs from "fs";
 import * as path from "path";
@@ -8,7 +8,7 @@ import { runbook, typedIn } from "../../support/runbook";
 import { clock } from "./history";
 import type { World } from "./world";
 
-/** Takes a snapshot while clients write; gives the times between which it was taken. */
+/** Takes a snapshot while clients write. Returns the start and end times. */
 export async function takeSnapshot({ stack, view }: World, file: string): Promise<[number, number]> {
     const env: NodeJS.ProcessEnv = { ...process.env, ETCDCTL_USER: "root", ETCDCTL_PASSWORD: view.password };
     const ca = String((await stack.outputs()).caCert);
@@ -23,7 +23,7 @@ export async function takeSnapshot({ stack, view }: World, file: string): Promis
 
 const [, , PUT] = runbook("Restore a snapshot file", "docs/disaster-recovery.md") as [string, string, string];
 
-/** The way that docs/operations.md tells; the file is called snapshot.db. */
+/** Copies the snapshot with the runbook's commands. The file must be named snapshot.db. */
 export async function putSnapshot({ stack }: World, ordinal: number, file: string): Promise<void> {
     const lines = PUT.replaceAll("$NAME-0", `$NAME-${ordinal}`);
     assert.match(await typedIn(path.dirname(file), stack, lines), /^complete$/m);

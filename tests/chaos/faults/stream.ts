@@ -1,15 +1,15 @@
-/** Writes keys that nobody overwrites, for two plain questions: is one missing, and how long did none get through? */
+/** Writes keys that are never overwritten, to detect lost writes and measure the longest write gap. */
 import { sleep } from "../../support/shell/wait";
 import type { Session } from "./session";
 import { clock } from "./history";
 import type { Tally } from "./tally";
 
 export class Stream {
-    /** What the cluster must hold. */
+    /** The writes that the cluster must hold. */
     readonly acknowledged = new Map<string, string>();
     private readonly times = new Map<string, number>();
 
-    /** Writes `<prefix><client>/<n>` over the clients' own sessions, in turn. */
+    /** Writes `<prefix><client>/<n>` through each client's session in turn. */
     constructor(
         readonly prefix: string,
         private readonly sessions: Session[],
@@ -17,8 +17,8 @@ export class Stream {
     ) {}
 
     /**
-     * `every`: milliseconds between two writes, whatever became of those before. Clients that all wait for the answer of a dead leader would see a
-     * gap as long as their patience.
+     * Starts a write every `every` milliseconds, without waiting for earlier ones. Otherwise all clients could be
+     * waiting for a dead leader, and the measured gap would be their timeout.
      */
     async run(every: number, running: () => boolean): Promise<void> {
         const pending = new Set<Promise<void>>();
@@ -30,7 +30,7 @@ export class Stream {
         await Promise.all(pending);
     }
 
-    /** The cluster need not hold what was acknowledged after that time. */
+    /** Forgets the writes that were acknowledged at or after `to`. */
     rewind(to: number): void {
         [...this.times].filter(([, time]) => time >= to).forEach(([key]) => this.acknowledged.delete(key));
     }
@@ -46,7 +46,7 @@ export class Stream {
             this.times.set(key, clock());
             this.tally.succeeded(true);
         } catch (error) {
-            // Maybe written, maybe not: either is right.
+            // The write may or may not have happened; both are correct.
             this.tally.failed(client, begin, error);
         }
     }

@@ -1,31 +1,30 @@
-/** What became of a load's operations, in numbers, and what was wrong with those that failed. */
+/** Counts the outcomes of a load's operations and keeps the cause of each failure. */
 import { Gap } from "../../support/shell/client";
 import { clock } from "./history";
 
-/** One number for clients of the client Service, one for clients that keep to one member. */
+/** One count for clients of the client Service, and one for clients that are pinned to a member. */
 export interface ByKind {
     balanced: number;
     pinned: number;
 }
 
 export interface Figures {
-    /** Operations that were answered as asked, reads and streamed writes included. */
+    /** Successful operations, including reads and stream writes. */
     acknowledged: number;
-    /** Operations that were not. */
     failed: number;
-    /** Failed writes to shared keys that may have happened all the same. */
+    /** Failed writes to shared keys whose outcome is unknown. */
     maybe: number;
-    /** The longest time in milliseconds in which no write of any client was acknowledged. */
+    /** The longest time in milliseconds without an acknowledged write from any client. */
     gap: number;
-    /** Operations whose token a member refused, and that were asked again with another one: they are no failures by that. */
+    /** Operations that were retried with a new token after a member rejected the old one. A retry is not a failure. */
     renewed: ByKind;
 }
 
-/** One operation that was not answered as asked. */
+/** One failed operation. */
 export interface Failure {
-    /** The member that the client keeps to; undefined: it goes through the client Service. */
+    /** The member that the client is pinned to; undefined if it uses the client Service. */
     ordinal?: number;
-    /** Times by {@link clock}. */
+    /** {@link clock} times. */
     from: number;
     to: number;
     reason: string;
@@ -38,7 +37,7 @@ export class Tally {
     private readonly renewed: ByKind = { balanced: 0, pinned: 0 };
     private gap = new Gap();
 
-    /** `ordinalOf`: the member that a client keeps to at this moment; undefined: none. */
+    /** `ordinalOf` returns the member that a client is currently pinned to, if any. */
     constructor(private readonly ordinalOf: (client: number) => number | undefined) {}
 
     get figures(): Figures {
@@ -57,31 +56,30 @@ export class Tally {
         this.failures.push({ ordinal: this.ordinalOf(client), from, to: clock(), reason: reasonOf(error) });
     }
 
-    /** An operation of that client met a token that is no longer good. */
+    /** Counts an operation whose token was rejected. */
     renews(client: number): void {
         this.renewed[this.ordinalOf(client) === undefined ? "balanced" : "pinned"]++;
     }
 
-    /** From now on, the clients being logged in. */
+    /** Restarts the gap measurement. Call it once the clients have logged in. */
     watch(): void {
         this.gap = new Gap();
     }
 
-    /** A gap that still goes on counts as well. */
+    /** Counts a gap that is still open. */
     end(): void {
         this.gap.mark();
     }
 }
 
-/** What became of a connection is in the cause. */
+/** Includes the error's cause, where fetch reports connection errors. */
 function reasonOf(error: unknown): string {
     const { code, message } = ((error as Error).cause ?? {}) as NodeJS.ErrnoException;
     return [String(error), code, message].filter(Boolean).join(", ");
 }
 
-/** Whether client and member did not take each other for what they are, by OpenSSL's and Node's own names for it. */
+/** Whether TLS verification failed on either side, according to the error codes of OpenSSL and Node. */
 export const isDistrust = ({ reason }: Pick<Failure, "reason">): boolean =>
     /CERT|ERR_TLS|ERR_SSL|EPROTO|SIGNATURE|ALTNAME/.test(reason);
 
-/** Whether nobody answered in time. */
 export const isTimeout = ({ reason }: Pick<Failure, "reason">): boolean => /timeout|timed out/i.test(reason);

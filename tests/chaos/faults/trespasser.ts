@@ -1,20 +1,20 @@
-/** An application that tries what its role does not let it do. Whatever the cluster goes through, the answer must be no. */
+/** An application that attempts operations outside its role. etcd must deny them during every fault. */
 import { Refusal } from "../../support/shell/client";
 import { sleep } from "../../support/shell/wait";
 import type { Session } from "./session";
 
-/** Milliseconds between two tries, each of which costs a login. */
+/** Milliseconds between attempts. Each attempt costs a login. */
 const EVERY_MS = 500;
 
 export const isDenied = (reason: string) => /permission denied/.test(reason);
 
 export class Trespasser {
-    /** What it got through with. */
+    /** The forbidden operations that succeeded. */
     readonly done: string[] = [];
-    /** How often it was told that it may not. */
+    /** How many attempts were denied. */
     denied = 0;
 
-    /** `key` is none of its own. */
+    /** `key` is outside the application's prefixes. */
     constructor(
         private readonly key: string,
         private readonly session: Session,

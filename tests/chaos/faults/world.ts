@@ -1,6 +1,6 @@
 /**
- * The cluster that a case breaks: three nodes, the real engine, and clients that write all the time. What must hold after every
- * case is asserted here, once.
+ * The cluster under test: three nodes, the real Pulumi engine, and clients that write continuously. This file asserts
+ * the invariants that must hold after every case.
  */
 import assert from "assert";
 import * as path from "path";
@@ -16,25 +16,28 @@ import { APPLICATION_KEYS, Load, type LoadOptions } from "./load";
 import type { Figures } from "./tally";
 import { judge } from "./verdict";
 
-/** What the judge and the clients said of one case. */
+/** The results of one case, from the checker and the clients. */
 export interface Findings extends Figures {
     operations: number;
-    /** What the case itself has to say. */
+    /** The note that the case returned. */
     note?: string;
 }
 
-/** The application that is a part of the load. */
+/** The name of the application that takes part in the load. */
 const CLIENT = "load";
 const CLIENTS = { clients: { [CLIENT]: { access: APPLICATION_KEYS.map((prefix) => ({ prefix })) } } };
 
-/** Milliseconds that each client rests after an operation. Beside all other tests there is less load: the processors are for the members. */
+/**
+ * Milliseconds that each client sleeps after an operation. The core cases run alongside other tests, so they use a
+ * lighter load to leave CPU for the members.
+ */
 const PAUSE = Number(process.env.FAULTS_PAUSE ?? (process.env.FAULTS === "all" ? 15 : 60));
 
 export class World {
     load!: Load;
     private options!: LoadOptions;
     private application: LoadOptions["application"];
-    /** Members and pods that the case is to leave behind. */
+    /** The number of members and pods expected at the end of the case. */
     replicas: number;
 
     private constructor(
@@ -50,14 +53,14 @@ export class World {
     static async make(settings: Settings, program?: string): Promise<World> {
         const stack = await EtcdStack.create(program === undefined ? { ...settings, ...CLIENTS } : settings);
         if (program !== undefined) {
-            // A program of before may know of no applications, and of no flags.
+            // An older program may support neither `clients` nor `etcdFlags`.
             await stack.unset("etcdFlags");
         }
         stack.programIs(program);
         try {
             await stack.upped();
             const world = await World.around(stack, settings);
-            // A case with a quota of its own fills the database itself.
+            // A case that sets a quota fills the database itself.
             if (settings.quotaBackendBytes === undefined) {
                 await seed(world.view);
             }
@@ -69,7 +72,7 @@ export class World {
         }
     }
 
-    /** The same cluster, as it is now: the beginning of the next case. */
+    /** Reuses the cluster, in its current state, for the next case. */
     again(): Promise<World> {
         return World.around(this.stack, this.settings);
     }
@@ -83,7 +86,7 @@ export class World {
         return world;
     }
 
-    /** Runs `work` under load, or just after it, and then asserts what no fault may change. */
+    /** Runs `work` under load (or, if `quiet`, just after the load stops), then asserts the common invariants. */
     async judged(id: string, quiet: boolean, work: Case["run"]): Promise<Findings> {
         const file = path.join(process.env.TEST_WORK!, "histories", `${id}.jsonl`);
         const targets = () => [this.view.endpoint, ...this.view.endpoints];
@@ -111,15 +114,15 @@ export class World {
         return { ...this.load.figures, operations: verdict.operations, note: note ?? undefined };
     }
 
-    /** Nobody got through with what its role does not say, or was denied what it says. */
+    /** Asserts that no forbidden operation succeeded and no permitted operation was denied. */
     private assertRights(): void {
         assert.deepEqual(this.load.wrongRights, []);
-        assert.ok(!this.application || this.load.denied > 0, "no application tried what it may not do");
+        assert.ok(!this.application || this.load.denied > 0, "no forbidden operation of the application was denied");
     }
 
     /**
-     * All disks are gone by the case's own doing, and this is another cluster: `look` sees it first, then clients begin anew,
-     * that know of nothing before.
+     * Switches to a new cluster after the case deliberately deleted all disks. `look` inspects the cluster first, and
+     * then a new load starts with an empty history.
      */
     async anew(look: (view: EtcdView) => Promise<void>): Promise<void> {
         await this.load.stop();
@@ -132,27 +135,29 @@ export class World {
         this.load = await Load.start(this.options);
     }
 
-    /** The password is about to become this one: the clients know both. */
+    /** Gives the clients an upcoming root password. They try both the old and the new one. */
     tells(password: string): void {
         this.options.passwords!.push(password);
     }
 
-    /** Started voters only, exactly the ordinals, all pods Ready, one cluster and the one that it was, equal data. */
+    /**
+     * Waits for exactly the desired members, all started voters and Ready, with the original cluster ID and equal data.
+     */
     async healed(): Promise<Member[]> {
         const members = await this.view.settled(this.replicas);
-        assert.equal(await this.view.clusterId(), this.identity, "it is another cluster");
+        assert.equal(await this.view.clusterId(), this.identity, "the cluster ID has changed");
         await this.view.sameData();
         return members;
     }
 
-    /** The case makes another cluster of it, which must say so by its ID. */
+    /** Asserts that the cluster ID has changed, as it must after a restore, and remembers the new ID. */
     async renamed(): Promise<void> {
         const identity = await this.view.clusterId();
-        assert.notEqual(identity, this.identity, "it is the same cluster");
+        assert.notEqual(identity, this.identity, "the cluster ID has not changed");
         this.identity = identity;
     }
 
-    /** The members of the beginning are the same ones. */
+    /** Asserts that the members are the same as at the start of the case. */
     async kept(): Promise<void> {
         assert.deepEqual(await this.view.settled(this.replicas), this.members);
     }

@@ -1,4 +1,4 @@
-// The list of points is made by the run; what is a point at all is a list of commands, and that list must be whole.
+// A run discovers its kill points from a fixed list of commands. These tests check that the list is complete.
 import assert from "assert";
 import { execFileSync } from "child_process";
 import * as fs from "fs";
@@ -9,17 +9,17 @@ import { codeOf, HARMLESS, POINTS, programsCalled } from "./commands";
 
 const code = [...codeOf(SCRIPTS).values()];
 
-describe("the commands that are points", () => {
-    it("are all that the scripts call and that change anything", () => {
+describe("the commands that are kill points", () => {
+    it("include every command with side effects that the scripts call", () => {
         const applets = execFileSync("busybox", ["--list"], { encoding: "utf8" }).trim().split("\n");
         const called = programsCalled(code, new Set([...applets, ...POINTS]));
         const unknown = called.filter((program) => !HARMLESS.has(program) && !POINTS.has(program));
         assert.deepEqual(
             unknown,
             [],
-            "say in commands.ts whether they change anything; if so, shim.sh needs a function",
+            "classify these commands in commands.ts; each one with side effects needs a function in shim.sh",
         );
-        // What the search must find if it works.
+        // Check that the search itself works.
         const expected = ["etcd", "etcdctl", "kill", "kubectl", "mkdir", "mv", "rm", "sync", "timeout", "wget"];
         assert.deepEqual(
             expected.filter((program) => !called.includes(program)),

@@ -1,27 +1,27 @@
-/** Which programs the scripts call, and whether the harness knows of each what it does: a command that nobody knows of has no points. */
+/** Finds and classifies the programs that the scripts call. An unclassified program would have no kill points. */
 import * as fs from "fs";
 import * as path from "path";
 
 import { scriptNames } from "../../support/shell/directory";
 
-/** They only read, or write what they print: into a variable, or a file that counts once `mv` has moved it. */
+/** These programs only read or print. Their output goes to a variable, or to a file that takes effect through `mv`. */
 export const HARMLESS = new Set(
     "[ awk base64 cat cut date df dirname du echo free grep head hexdump id ls pidof printf sed seq sha1sum sha256sum sleep sort stat tail test tr true wc".split(
         " ",
     ),
 );
 
-/** Each is a function in shim.sh, or reaches the scripts' effects through `timeout`, which is. */
+/** Programs with side effects. shim.sh wraps each one, either directly or through `timeout`. */
 export const POINTS = new Set(
     "etcd etcdctl etcdutl find kill kubectl mkdir mkfifo mv nc rm sync timeout wget".split(" "),
 );
 
 const POSITION = String.raw`(?:^|[;&|({!]|\b(?:then|do|else|if|while|until|timeout \d+)\s)\s*(?:\w+=\S*\s+)*`;
 
-/** No command stands there. */
+/** Comments and arithmetic, which contain no commands. */
 const ASIDE = [/(^|\s)#.*$/gm, /\$\(\([^()]*\)\)/g];
 
-/** The code of every script that runs in a member's container, without comments and plain arithmetic, by name. */
+/** The code of each script that runs in a member's container, by name, without comments and plain arithmetic. */
 export function codeOf(folder: string): Map<string, string> {
     const names = scriptNames(folder).filter((name) => /^(lib|member)\//.test(name));
     const code = (name: string) =>
@@ -29,7 +29,7 @@ export function codeOf(folder: string): Map<string, string> {
     return new Map(names.map((name) => [name, code(name)]));
 }
 
-/** Every one of those programs that stands where a command stands, unless it is the name of a function there. */
+/** The `programs` that appear in command position and are not defined as shell functions. */
 export function programsCalled(code: Iterable<string>, programs: Iterable<string>): string[] {
     const text = [...code].join("\n");
     const called = (program: string) =>

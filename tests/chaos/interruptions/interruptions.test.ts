@@ -1,4 +1,5 @@
-// SIGKILL at every point of the scripts. Each scenario first runs undisturbed, which tells its points; then once for each of them.
+// Sends SIGKILL at every kill point of the scripts. Each scenario runs once undisturbed to discover its points, and
+// then once per point.
 import assert from "assert";
 import { Suite, Test } from "mocha";
 import * as os from "os";
@@ -14,13 +15,13 @@ import { sampleOf } from "./sample";
 const whole = process.env.INTERRUPTIONS === "all";
 const chosen = new RegExp(process.env.INTERRUPTIONS_GREP ?? "");
 const records = new Records(whole ? RECORDS_FILE : undefined);
-/** In how many runs a pod may fail to come to the point, because somebody else was quicker. */
+/** How many runs may miss a point. A pod misses it when another pod does the work first. */
 const ATTEMPTS = 3;
 
-/** What the summary says: of the scenarios that ran, their points, and how many of those ran now. */
+/** For the summary: the total number of points in the selected scenarios, and how many this run covers. */
 const sum = { points: 0, now: 0 };
 
-/** A run mostly waits, so that several clusters fit on a processor. The sample leaves the machine to the other tiers. */
+/** Runs mostly wait, so several clusters fit on one CPU. The sample uses one job to leave CPU for the other tiers. */
 const JOBS = whole ? Number(process.env.INTERRUPTIONS_JOBS ?? 2 * os.availableParallelism()) : 1;
 const lanes = Array.from({ length: JOBS }, () => new Lane());
 
@@ -37,13 +38,13 @@ async function kill(lane: Lane, scenario: Scenario, point: string): Promise<void
         answer("fail", (error as Error).message.split("\n")[0]);
         throw error;
     }
-    // The sample is of scenarios in which nobody else can be quicker; there it is a point that was not tried.
-    assert.ok(whole, `in ${ATTEMPTS} runs nobody came to "${point}"`);
+    // The sampled scenarios have no races between pods, so a missed point is a failure there.
+    assert.ok(whole, `no pod reached "${point}" in ${ATTEMPTS} runs`);
     answer("not reached");
-    console.log(`      NOT REACHED: in ${ATTEMPTS} runs nobody came to "${point}"`);
+    console.log(`      NOT REACHED: no pod reached "${point}" in ${ATTEMPTS} runs`);
 }
 
-/** Those of the points passed that this scenario is there for. */
+/** Filters out the points that another scenario covers. */
 function ownPoints({ from, besides }: Scenario, points: string[]): string[] {
     const elsewhere = new Set(besides && records.pointsOf(besides));
     const begin = from ? points.findIndex((point) => from.test(point)) : 0;
@@ -52,7 +53,7 @@ function ownPoints({ from, besides }: Scenario, points: string[]): string[] {
     return own;
 }
 
-/** Adds the tests of a scenario whose points are known, and begins their runs. */
+/** Adds a test for each point of a scenario, and starts the runs. */
 function define(scenario: Scenario, suite: Suite): void {
     const all = records.pointsOf(scenario.id)!;
     const wanted = whole ? all.filter((point) => chosen.test(`${scenario.id}: ${point}`)) : sampleOf(all);
@@ -63,17 +64,19 @@ function define(scenario: Scenario, suite: Suite): void {
     console.log(
         `    ${scenario.id}: ${open.length} of ${all.length} points run now${known ? `, ${known} have an answer from an earlier run` : ""}`,
     );
-    // Points are begun in the order of their tests, so each has its run when the one before it has ended.
+    // Runs start in test order, so each test's run exists by the time the previous test ends.
     const runs = new Map<string, Promise<void>>();
     void inParallel(open, JOBS, (point, job) => {
         const run = kill(lanes[job]!, scenario, point);
         runs.set(point, run);
         return run.catch(() => undefined);
     });
-    open.forEach((point) => suite.addTest(new Test(point, () => runs.get(point) ?? assert.fail("it was not begun"))));
+    open.forEach((point) =>
+        suite.addTest(new Test(point, () => runs.get(point) ?? assert.fail("the run was not started"))),
+    );
 }
 
-/** A pattern that begins with the name of a scenario leaves the others, and what is known of them, alone. */
+/** A pattern that starts with a scenario's ID skips the other scenarios and keeps their records. */
 const named = SCENARIOS.find(({ id }) => new RegExp(`^\\^${id}(:|$)`).test(chosen.source));
 const taken = named ? [named] : SCENARIOS.filter(({ inSample }) => whole || inSample);
 
@@ -91,7 +94,7 @@ describe(whole ? "SIGKILL at every point" : "SIGKILL at a sample of all points",
     for (const scenario of taken) {
         describe(`${scenario.id}: ${scenario.title}`, () => {
             const killed = describe("killed", () => {});
-            it("goes through without a kill", async () => {
+            it("completes without a kill", async () => {
                 if (!records.pointsOf(scenario.id)) {
                     const { points } = await lanes[0]!.goThrough(scenario);
                     records.keepPoints(scenario.id, ownPoints(scenario, points));

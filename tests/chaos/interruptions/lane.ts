@@ -1,14 +1,16 @@
-/** Runs of scenarios, one after the other, each on the cluster that the one before has left. */
+/** Runs scenarios one after another, each on the cluster that the previous run left. */
 import assert from "assert";
 
 import type { Scenario } from "./scenarios";
 import { World } from "./world";
 
 export class Lane {
-    /** Only what a run has left that passed. */
+    /** Kept only after a run that passed. */
     private world: World | undefined;
 
-    /** One run of a scenario, killed at the point if one is named. Tells whether it was, and the points that were passed. */
+    /**
+     * Runs a scenario once, with a kill at `point` if given. Returns whether the kill happened, and the points passed.
+     */
     async goThrough(scenario: Scenario, point?: string): Promise<{ struck: boolean; points: string[] }> {
         const world = await this.worldOf(scenario);
         const { cluster, points } = world;
@@ -28,7 +30,7 @@ export class Lane {
             assert.deepEqual(
                 again.map(({ name }) => name),
                 [],
-                "a pod that was not killed has ended by itself",
+                "a pod restarted without being killed",
             );
             return { struck: struck !== undefined, points: passed };
         } catch (error) {

@@ -1,4 +1,4 @@
-/** The points of a run: read from what shim.sh noted, and the one kill at one of them. */
+/** Reads the kill points that shim.sh logs during a run, and kills a pod at one of them. */
 import * as fs from "fs";
 import * as path from "path";
 
@@ -6,17 +6,17 @@ import type { Cluster } from "../../support/shell/cluster";
 import type { FakePod } from "../../support/shell/pod";
 import { waitFor } from "../../support/shell/wait";
 
-/** What makes the scripts of a cluster note their points: see shim.sh. */
+/** The shell command that makes a cluster's scripts log their points; see shim.sh. */
 export const SHELL = ["/toolbox/sh", "/points/shim.sh"];
 
-/** Seconds after a scenario's end in which its points still count; as long as the scripts pause between two rounds. */
+/** Seconds after a scenario ends during which its points still count: one interval of the reconcile loop. */
 const AFTERWARDS = 5;
 const SHIM = path.join(__dirname, "shim.sh");
 
 export class Points {
     private readonly folder: string;
 
-    /** Of a cluster that was made with {@link SHELL} and whose pods have not begun yet. */
+    /** The cluster must have been created with {@link SHELL}, and its pods must not have started. */
     constructor(private readonly cluster: Cluster) {
         this.folder = path.join(cluster.folder, "points");
         fs.mkdirSync(this.folder, { recursive: true });
@@ -24,14 +24,14 @@ export class Points {
         this.forget();
     }
 
-    /** From now on the run is another one. */
+    /** Resets the state for a new run. */
     forget(): void {
         fs.writeFileSync(this.file("log"), "");
         fs.rmSync(this.file("claimed"), { recursive: true, force: true });
         this.disarm();
     }
 
-    /** The points that these ordinals passed since then, each once, in the order in which they were first passed. */
+    /** The distinct points that these ordinals passed in this run, in order of first appearance. */
     passed(ordinals: number[]): string[] {
         const names = new Set(this.names(ordinals));
         const lines = fs.readFileSync(this.file("log"), "utf8").trim().split("\n");
@@ -39,20 +39,21 @@ export class Points {
         return [...new Set(points.map(([, point]) => point!))];
     }
 
-    /** Does the work; whichever of the ordinals comes to the point first is killed there. Returns it, or nothing if none came. */
+    /** Runs `work` and kills the first of `ordinals` to reach the point. Returns the killed pod, if any. */
     async strike(point: string, ordinals: number[], work: () => Promise<unknown>): Promise<FakePod | undefined> {
         this.names(ordinals).forEach((name) => fs.writeFileSync(this.file(`armed-${name}`), `${point}\n`));
         let struck: FakePod | undefined;
         const watch = setInterval(() => {
             const name = this.claimedBy();
-            // A container that has only just begun is killed as soon as its process 1 is known; until then it stands still.
+            // A container that has just started can be killed only once its PID 1 is known. It waits at the point until
+            // then.
             if (name && !struck) {
                 struck = this.cluster.pods.find((pod) => pod.name === name && pod.crash());
             }
         }, 2);
         try {
             await work();
-            // Healthy is not yet at rest: the last points come a moment later.
+            // The last points come shortly after the cluster is healthy.
             await waitFor("the last points", () => struck, { limit: AFTERWARDS, interval: 20 }).catch(() => undefined);
         } finally {
             clearInterval(watch);
@@ -61,7 +62,7 @@ export class Points {
         return struck;
     }
 
-    /** Of pods that may not be there yet. */
+    /** The pod names, whether or not the pods exist yet. */
     private names(ordinals: number[]): string[] {
         return ordinals.map((ordinal) => `${this.cluster.set}-${ordinal}`);
     }

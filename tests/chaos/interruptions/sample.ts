@@ -1,12 +1,12 @@
-/** Which points `npm test` takes: a rule, not luck. */
+/** Selects the points that `npm test` runs. The selection is deterministic. */
 
-/** How many of each scenario. */
+/** Points per scenario. */
 const SIZE = 3;
 
-/** Points that follow an effect which others see: in the marker, in etcd. */
+/** Points right after a change that other pods can see, in the cluster-state ConfigMap or in etcd. */
 const SEEN = /right after (kubectl|etcdctl|wget)/;
 
-/** Of the points right after something that others see, as many as we want, evenly spread over the run. */
+/** Picks evenly spaced points, preferring those right after a visible change. */
 export function sampleOf(points: string[]): string[] {
     const seen = points.filter((point) => SEEN.test(point));
     const from = seen.length > 0 ? seen : points;

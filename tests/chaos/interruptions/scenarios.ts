@@ -1,29 +1,29 @@
-/** What is interrupted: each scenario brings a cluster to where it begins, and does what the scripts have to go through. */
+/** The scenarios to interrupt. Each prepares a cluster and then triggers one procedure of the scripts. */
 import * as fs from "fs";
 
 import type { World } from "./world";
 
 export interface Scenario {
-    /** Stable, short: names it in the report and for `--grep`. */
+    /** A short, stable ID that names the scenario in the report and for `--grep`. */
     id: string;
     title: string;
-    /** Of the cluster before it; scenarios of the same size share one, one after the other. */
+    /** The initial cluster size. Consecutive scenarios of the same size share a cluster. */
     size: number;
-    /** How many members there are in the end, if not as many. */
+    /** The final number of members, if it differs from `size`. */
     becomes?: number;
-    /** A scenario whose points are not struck here once more: this one goes through the same from there on. */
+    /** The ID of an overlapping scenario. Its points are not repeated in this one. */
     besides?: string;
-    /** Only the points from the first on that matches: what comes before is no different in another scenario. */
+    /** Skips the points before the first match, because another scenario covers them. */
     from?: RegExp;
-    /** Whether `npm test` takes a sample of it. */
+    /** Whether `npm test` runs a sample of its points. */
     inSample?: boolean;
-    /** The ordinals whose points are meant. */
+    /** The ordinals that may be killed. */
     struck: number[];
-    /** Brings the cluster to where the scenario begins. */
+    /** Brings the cluster to the scenario's initial state. */
     prepare(world: World): Promise<void>;
-    /** Whether clients have to stop before it begins: a lost quorum may take with it what it acknowledged last. */
+    /** Whether clients stop first, because a cluster that loses its quorum may lose its last acknowledged writes. */
     quiet?: boolean;
-    /** From there to the end. */
+    /** Runs the scenario to its end. */
     run(world: World): Promise<void>;
 }
 
@@ -37,7 +37,7 @@ let requests = 0;
 export const SCENARIOS: Scenario[] = [
     {
         id: "alone",
-        title: "a cluster of one starts for the first time, and turns auth on with nobody's help",
+        title: "a single member bootstraps a cluster and enables auth",
         size: 1,
         from: /and etcd new/,
         inSample: true,
@@ -47,7 +47,7 @@ export const SCENARIOS: Scenario[] = [
     },
     {
         id: "formation",
-        title: "a cluster of three forms, and turns auth on",
+        title: "three members bootstrap a cluster and enable auth",
         size: 3,
         struck: [0, 1, 2],
         prepare: (world) => world.unformed(),
@@ -55,7 +55,7 @@ export const SCENARIOS: Scenario[] = [
     },
     {
         id: "join",
-        title: "ordinal 3 joins three, and is promoted",
+        title: "ordinal 3 joins a cluster of three and is promoted",
         size: 3,
         inSample: true,
         becomes: 4,
@@ -106,7 +106,7 @@ export const SCENARIOS: Scenario[] = [
     },
     {
         id: "converge",
-        title: "ordinal 3 of four is gone without its preStop, and the leader takes it out",
+        title: "ordinal 3 of four vanishes without its preStop hook, and the leader removes it",
         size: 3,
         struck: [0, 1, 2],
         prepare: (world) => world.healthy(4),
@@ -120,7 +120,7 @@ export const SCENARIOS: Scenario[] = [
     },
     {
         id: "recovery",
-        title: "one of two disks is lost, and the cluster goes on from the other by recoverFrom",
+        title: "one of two disks is lost, and recoverFrom recovers the cluster from the other",
         size: 2,
         quiet: true,
         struck: [1],
@@ -137,7 +137,7 @@ export const SCENARIOS: Scenario[] = [
     },
     {
         id: "restore",
-        title: "one of two disks is lost, and the other is put aside for a snapshot by recoverSnapshot",
+        title: "one of two disks is lost, and recoverSnapshot quarantines the other and restores a snapshot",
         size: 2,
         quiet: true,
         struck: [1],
@@ -153,8 +153,8 @@ export const SCENARIOS: Scenario[] = [
             const request = `1 request-${++requests} snapshot.db`;
             await cluster.ask(request);
             await lost.create();
-            // To etcd that is another cluster.
-            await cluster.waitFor("another life", () => named.file("data/life") === request);
+            // A restore gives the cluster a new ID.
+            await cluster.waitFor("a new recovery generation", () => named.file("data/life") === request);
             world.expectAnotherIdentity();
             await world.settled(2);
         },

@@ -1,18 +1,22 @@
 #!/bin/sh
-# Runs SCRIPT, a shipped one, with each effect that it has on the world outside its own shell as a point: every command that
-# changes anything is a function here, which comes before programs, applets and builtins of that name, notes the points before and
-# after it, and stops for good at the one point that is wanted, for the harness to kill the container there. What a script writes
-# with `>` counts only once a command has moved it into place. Usage: shim.sh SCRIPT. /points is shared by all pods of a cluster:
-#   log           POD TAB POINT, for each that was passed
+# Usage: shim.sh SCRIPT
+#
+# Runs a shipped script with a kill point before and after each side effect. Every command that changes anything is
+# wrapped in a function, which takes precedence over a program, applet or builtin of that name. The wrapper logs both
+# points, and blocks at the armed point so that the harness can kill the container there. Output written with `>` counts
+# only once a command moves it into place.
+#
+# All pods of a cluster share /points:
+#   log           POD TAB POINT, one line for each point passed
 #   armed-POD     the point at which that pod is to be killed
-#   claimed/pod   who came first, of those that were armed; nobody else stops
+#   claimed/pod   the first armed pod to reach the point; no other pod blocks
 
 SHIM_SCRIPT=${1##*/}
 SHIM_SCRIPT=${SHIM_SCRIPT%.sh}
 SHIM_FORMER='its begin'
 SHIM_EFFECT=''
 
-# point NAME: notes it, and waits for the end when it is the wanted one.
+# point NAME: logs the point, and blocks forever if it is the armed one.
 point() {
     local wanted=''
     printf '%s\t%s\n' "$POD_NAME" "$SHIM_SCRIPT: $1" >>/points/log
@@ -23,7 +27,7 @@ point() {
     while :; do command sleep 3600; done
 }
 
-# effect COMMAND ARGS...: runs a command whose effect has the name SHIM_EFFECT, or none when that is empty.
+# effect COMMAND ARGS...: runs a command between two points named after SHIM_EFFECT, or without points if that is empty.
 effect() {
     local code=0 name="$SHIM_EFFECT"
     if [ -z "$name" ]; then
@@ -32,7 +36,7 @@ effect() {
     fi
     point "between $SHIM_FORMER and $name"
     command "$@" || code=$?
-    # Files in memory are no news to anybody else: the next effect's own point says as much.
+    # No other pod sees the in-memory files in /state, so the point before the next effect covers this one.
     case $name in
         *' /state'*) ;;
         *) point "right after $name" ;;
@@ -41,7 +45,7 @@ effect() {
     return "$code"
 }
 
-# name_paths COMMAND ARGS...: names an effect on files: IDs are replaced, and what is there several times is named once.
+# name_paths COMMAND ARGS...: names an effect on files. Replaces IDs with placeholders and drops duplicate paths.
 name_paths() {
     local path
     SHIM_EFFECT=$1
@@ -63,8 +67,8 @@ name_paths() {
     done
 }
 
-# name_call PROGRAM ARGS...: names what a call of a client changes; nothing when it only reads. Options, and words with a digit
-# (IDs, names of pods), are no part of the name.
+# name_call PROGRAM ARGS...: names the effect of a client call; the name is empty for a read. Omits options and words
+# that contain a digit (IDs, pod names).
 name_call() {
     local word words=''
     case $1 in
@@ -93,7 +97,7 @@ name_call() {
     SHIM_EFFECT=$words
 }
 
-# name_patch kubectl ARGS...: the key that is written, and the first word of its value; nothing for `get`.
+# name_patch kubectl ARGS...: prints the patched key and the first word of its value, or nothing for `get`.
 name_patch() {
     local data key value
     case " $* " in
@@ -133,7 +137,7 @@ etcdctl() { name_call etcdctl "$@"; effect etcdctl "$@"; }
 etcdutl() { name_call etcdutl "$@"; effect etcdutl "$@"; }
 find() { SHIM_EFFECT='find, and what it runs'; effect find "$@"; }
 
-# A look whether a process lives changes nothing.
+# `kill -0` only checks that a process exists.
 kill() {
     case $1 in
         -0) SHIM_EFFECT='' ;;
@@ -143,7 +147,7 @@ kill() {
     effect kill "$@"
 }
 
-# The shell that starts etcd in the background becomes it, as it does without this.
+# The background subshell must become etcd, as it does without the shim.
 etcd() {
     case " $* " in
         ' --version ') SHIM_EFFECT='' ;;

@@ -1,20 +1,22 @@
-/** A cluster whose scripts note their points, used by one run after the other, and what must hold of it after each. */
+/**
+ * A cluster whose scripts log their kill points. Consecutive runs reuse it, and its invariants are checked after each.
+ */
 import assert from "assert";
 
 import { Writer, login, put, readPrefix } from "../../support/shell/client";
 import { Cluster } from "../../support/shell/cluster";
 import { Points, SHELL } from "./points";
 
-/** Milliseconds between two writes: the processors are for the members. */
+/** Milliseconds between writes. The load is light to leave CPU for the members. */
 const PAUSE = 150;
 
 export class World {
-    /** What was acknowledged since the cluster formed, by all writers. */
+    /** All writes that were acknowledged since bootstrap. */
     private readonly acknowledged = new Map<string, string>();
     private writers = 0;
     private current: Writer | undefined;
     private formed = false;
-    /** The cluster's ID since it formed. */
+    /** The cluster ID since bootstrap. */
     private identity: string | undefined;
 
     private constructor(
@@ -29,7 +31,7 @@ export class World {
         return new World(cluster, new Points(cluster), replicas);
     }
 
-    /** Everything as before the first start of the first pod. */
+    /** Resets the cluster to its state before the first pod started. */
     async unformed(): Promise<void> {
         const { cluster } = this;
         await Promise.all(cluster.pods.map((pod) => pod.vanish()));
@@ -40,7 +42,7 @@ export class World {
         this.formed = false;
     }
 
-    /** A healthy cluster of that many; the disk of whoever is too many is `kept` or wiped. */
+    /** Brings the cluster to `size` healthy members. Wipes the disks of surplus members unless `kept` is set. */
     async healthy(size: number, kept = false): Promise<void> {
         const { cluster } = this;
         if (!this.formed) {
@@ -58,13 +60,13 @@ export class World {
         await this.settled(size);
     }
 
-    /** A writer that goes on until the run is judged. */
+    /** Starts a writer that runs until the final checks. */
     writer(): Writer {
         const urls = () => this.cluster.live().map((pod) => pod.clientUrl);
         return (this.current = new Writer(urls, this.cluster.password, `writer/${this.writers++}/`, "root", PAUSE));
     }
 
-    /** Nobody writes any more. */
+    /** Stops the current writer. */
     async end(): Promise<void> {
         await this.current?.stop();
     }
@@ -75,7 +77,7 @@ export class World {
         this.formed = true;
     }
 
-    /** A snapshot becomes a cluster of its own, with the same data. */
+    /** Accepts a new cluster ID, which a snapshot restore assigns. */
     expectAnotherIdentity(): void {
         this.identity = undefined;
     }
@@ -87,11 +89,11 @@ export class World {
 
     async convergedAt(size: number): Promise<void> {
         const look = async () => (await this.cluster.memberList()).length === size;
-        await this.cluster.waitFor(`a list of ${size}`, look, 150);
+        await this.cluster.waitFor(`a member list of ${size}`, look, 150);
         await this.settled(size);
     }
 
-    /** What must hold at the end of every run, whoever was killed on the way. */
+    /** Asserts the invariants that must hold after every run, whichever pod was killed. */
     async judge(size: number, writer: Writer): Promise<void> {
         const { cluster } = this;
         await this.settled(size);
@@ -106,7 +108,7 @@ export class World {
 
         const marker = await cluster.readMarker();
         this.identity ??= marker.formed;
-        assert.match(this.identity ?? "", /^[0-9a-f]+$/, "the marker does not say that the cluster formed");
+        assert.match(this.identity ?? "", /^[0-9a-f]+$/, "the cluster-state ConfigMap does not record the bootstrap");
         const identities = await Promise.all(pods.map((pod) => cluster.clusterId(pod)));
         assert.deepEqual(
             new Set([marker.formed, ...identities]),
@@ -132,13 +134,13 @@ export class World {
         await cluster.sameData();
     }
 
-    /** Ends a writer and keeps what was acknowledged to it. */
+    /** Stops a writer and records its acknowledged writes. */
     async collect(writer: Writer): Promise<void> {
         await writer.stop();
         writer.acknowledged.forEach((value, key) => this.acknowledged.set(key, value));
     }
 
-    /** By hand, because that is not what is tried here. */
+    /** Removes surplus members directly, because the scripts' scale-down is not under test here. */
     private async throwOut(size: number): Promise<void> {
         const { cluster } = this;
         await cluster.setReplicas(size);

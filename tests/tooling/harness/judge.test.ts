@@ -1,4 +1,4 @@
-// The judge of the fault matrix is judged itself: by histories that are known to be right or wrong.
+// Tests the fault matrix's linearizability checker on histories that are known to be legal or illegal.
 import assert from "assert";
 import * as fs from "fs";
 import * as path from "path";
@@ -15,7 +15,7 @@ function judgeLines(lines: string[], options?: JudgeOptions): Promise<Verdict> {
     return judge([file()], options);
 }
 
-/** One key, each operation by a client of its own. */
+/** Checks operations on one key, each from a different client. */
 async function verdictOn(...operations: Omit<Operation, "client" | "key">[]): Promise<Verdict["verdict"]> {
     const lines = operations.map((operation, client) => JSON.stringify({ client, key: "k", ...operation }));
     return (await judgeLines(lines)).verdict;
@@ -33,13 +33,13 @@ const cas = (expect: string | null, value: string, [call, end]: Times, answer: o
     return: end,
 });
 
-describe("judge: reads", () => {
-    it("may see either value while a write is under way", async () => {
+describe("checker: reads", () => {
+    it("may see either value while a write is in flight", async () => {
         assert.equal(await verdictOn(put("a", [0, 1]), put("b", [2, 9]), get("a", [3, 4]), get("b", [5, 6])), "ok");
         assert.equal(await verdictOn(get(null, [0, 1]), put("a", [0, 9]), get("a", [2, 3])), "ok");
     });
 
-    it("are illegal when they are stale, or go back in time", async () => {
+    it("are illegal when they are stale or go backwards", async () => {
         assert.equal(await verdictOn(put("a", [0, 1]), put("b", [2, 3]), get("a", [4, 5])), "illegal");
         assert.equal(
             await verdictOn(put("a", [0, 1]), put("b", [2, 9]), get("b", [3, 4]), get("a", [5, 6])),
@@ -48,14 +48,14 @@ describe("judge: reads", () => {
         assert.equal(await verdictOn(put("a", [0, 1]), get(null, [2, 3])), "illegal");
     });
 
-    it("are illegal when nobody ever wrote, or had yet written, what they saw", async () => {
+    it("are illegal when they see a value that was never written, or not yet", async () => {
         assert.equal(await verdictOn(put("a", [0, 1]), get("b", [2, 3])), "illegal");
         assert.equal(await verdictOn(get("a", [0, 1]), put("a", [2, 3])), "illegal");
         assert.equal(await verdictOn(get("a", [0, 1]), put("a", [2, null])), "illegal");
     });
 });
 
-describe("judge: compare-and-swap", () => {
+describe("checker: compare-and-swap", () => {
     it("has one winner", async () => {
         const lost = { swapped: false, found: "a" };
         assert.equal(await verdictOn(cas(null, "a", [0, 9]), cas(null, "b", [0, 9], lost), get("a", [10, 11])), "ok");
@@ -63,7 +63,7 @@ describe("judge: compare-and-swap", () => {
         assert.equal(await verdictOn(put("a", [0, 1]), cas("a", "b", [2, 9]), cas("a", "c", [2, 9])), "illegal");
     });
 
-    it("that did not swap had a reason", async () => {
+    it("fails only when the key holds another value", async () => {
         const found = (value: string | null) => ({ swapped: false, found: value });
         assert.equal(await verdictOn(put("a", [0, 1]), cas("x", "b", [2, 3], found("a"))), "ok");
         assert.equal(await verdictOn(put("a", [0, 1]), cas("a", "b", [2, 3], found("a"))), "illegal");
@@ -71,7 +71,7 @@ describe("judge: compare-and-swap", () => {
     });
 });
 
-describe("judge: a write of unknown outcome", () => {
+describe("checker: a write of unknown outcome", () => {
     it("may show up later", async () => {
         assert.equal(await verdictOn(put("a", [0, 1]), put("b", [2, null]), get("a", [3, 4]), get("b", [5, 6])), "ok");
         assert.equal(
@@ -105,10 +105,10 @@ describe("judge: a write of unknown outcome", () => {
     });
 });
 
-describe("judge: the report", () => {
+describe("checker: the report", () => {
     const line = (key: string, rest: object) => JSON.stringify({ client: 0, key, call: 1, return: 2, ...rest });
 
-    it("counts, names the first illegal key and draws it", async () => {
+    it("counts operations, and names and visualizes the first illegal key", async () => {
         const picture = path.join(sandboxRoot(), "picture.html");
         const right = [
             line("right", { op: "put", value: "a" }),
@@ -126,7 +126,7 @@ describe("judge: the report", () => {
         assert.match(fs.readFileSync(picture, "utf8"), /get: a/);
     });
 
-    it("is the exit status, too", async () => {
+    it("is reflected in the exit status", async () => {
         const status = async (...lines: string[]) => {
             fs.writeFileSync(file(), lines.join("\n"));
             return (await collect(["judge", file()])).status;
@@ -136,7 +136,7 @@ describe("judge: the report", () => {
         assert.equal(await status("no JSON"), 2);
     });
 
-    it("is one on all files together", async () => {
+    it("covers all files as one history", async () => {
         const second = path.join(sandboxRoot(), "second.jsonl");
         fs.writeFileSync(second, line("k", { op: "get", found: "a", call: 3, return: 4 }));
         fs.writeFileSync(file(), line("k", { op: "put", value: "a" }));
@@ -144,12 +144,12 @@ describe("judge: the report", () => {
         assert.equal((await judge([second])).verdict, "illegal");
     });
 
-    it("says when there was no time to decide", async () => {
+    it("is unknown after a timeout", async () => {
         const verdict = await judgeLines([line("k", { op: "put", value: "a" })], { timeout: 0 });
         assert.equal(verdict.verdict, "unknown");
     });
 
-    it("is refused on what is no history", async () => {
+    it("is an error for a malformed history", async () => {
         const bad: [string, RegExp][] = [
             ["", /the history is empty/],
             ["no JSON", /history.jsonl:1: invalid character/],

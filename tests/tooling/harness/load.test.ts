@@ -1,4 +1,4 @@
-// The load of the fault matrix against a real etcd: what it records is judged right, and wrong once it is tampered with.
+// Runs the fault matrix's load against a real etcd. Its history must pass the checker, and fail after tampering.
 import assert from "assert";
 import * as fs from "fs";
 import * as path from "path";
@@ -25,13 +25,13 @@ const read = (name: string) =>
         .split("\n")
         .map((line) => JSON.parse(line) as Operation);
 
-/** Waits until the load has got through that many operations more. */
+/** Waits until the load has completed that many more operations. */
 async function progress(load: Load, operations: number): Promise<void> {
     const { acknowledged } = load.figures;
-    await cluster.waitFor("the load to go on", () => load.figures.acknowledged >= acknowledged + operations);
+    await cluster.waitFor("the load to make progress", () => load.figures.acknowledged >= acknowledged + operations);
 }
 
-/** Ends the load, which lost nothing. */
+/** Stops the load and asserts that no write was lost. */
 async function finish(load: Load): Promise<Figures> {
     await load.stop();
     await load.finalReads(url);
@@ -39,7 +39,7 @@ async function finish(load: Load): Promise<Figures> {
     return load.figures;
 }
 
-describe("load and judge", () => {
+describe("the load and the checker", () => {
     before(async () => {
         cluster = await Cluster.ready({ replicas: 1 });
         url = cluster.pod(0).clientUrl;
@@ -47,7 +47,7 @@ describe("load and judge", () => {
 
     after(() => cluster.destroy());
 
-    describe("of a calm etcd", () => {
+    describe("on an undisturbed etcd", () => {
         let operations: Operation[];
         let figures: Figures;
         let milliseconds: number;
@@ -61,7 +61,7 @@ describe("load and judge", () => {
             operations = read("calm");
         });
 
-        /** What the judge says when one operation had found something else. */
+        /** The checker's verdict after changing the value that one operation read. */
         async function verdictWith(operation: Operation, found: string): Promise<string> {
             const lines = operations.map((each) => JSON.stringify(each === operation ? { ...each, found } : each));
             fs.writeFileSync(file("tampered"), lines.join("\n"));
@@ -70,7 +70,7 @@ describe("load and judge", () => {
             return verdict;
         }
 
-        /** The first key's operations: the first value that was written to it, its last read but one, and its final read. */
+        /** For the first key: the first value written, the second-to-last read and the final read. */
         function landmarks() {
             const ofKey = operations.filter(({ key }) => key === operations[0]!.key);
             const [first] = ofKey.flatMap((each) => (each.op === "put" || each.swapped ? [each] : []));
@@ -79,13 +79,13 @@ describe("load and judge", () => {
             return { value: first.value, read, final };
         }
 
-        it("agree", async () => {
+        it("accept the history", async () => {
             const verdict = await judge([file("calm")]);
             assert.deepEqual(verdict, { ...verdict, verdict: "ok", operations: operations.length, maybe: 0 });
-            assert.ok(verdict.keys > 4, "no key gave way to another");
+            assert.ok(verdict.keys > 4, "no key was replaced by a new one");
         });
 
-        it("have all three operations, no failures and no large gap", () => {
+        it("record all three operations, no failures and no large gap", () => {
             for (const kind of ["put", "get", "cas"]) {
                 assert.ok(operations.filter(({ op }) => op === kind).length > 200, kind);
             }
@@ -95,23 +95,23 @@ describe("load and judge", () => {
             assert.ok(failed + maybe === 0 && gap > 0 && gap < 0.8 * milliseconds, JSON.stringify(figures));
         });
 
-        it("disagree when one acknowledged write is lost", async () => {
+        it("reject the history when one acknowledged write is lost", async () => {
             const { value, final } = landmarks();
             assert.equal(await verdictWith(final, value), "illegal");
         });
 
-        it("disagree when one read is stale", async () => {
+        it("reject the history when one read is stale", async () => {
             const { value, read } = landmarks();
             assert.equal(await verdictWith(read, value), "illegal");
         });
     });
 
-    it("agree on an etcd that stands still, and that is killed again and again", async () => {
+    it("accept the history of an etcd that hangs and is killed repeatedly", async () => {
         const load = await startLoad("killed");
         await progress(load, 200);
         cluster.pod(0).signalEtcd("SIGSTOP");
         await cluster.waitFor("writes to time out", () => load.figures.maybe > 0);
-        // Now it performs what nobody waits for any more.
+        // etcd then applies the writes whose clients have timed out.
         cluster.pod(0).signalEtcd("SIGCONT");
         for (let round = 0; round < 3; round++) {
             await progress(load, 200);
@@ -125,9 +125,9 @@ describe("load and judge", () => {
         assert.deepEqual(verdict, { ...verdict, verdict: "ok", maybe });
     });
 
-    it("count tokens that are no longer good, and take them for no failures", async () => {
+    it("count rejected tokens, but not as failures", async () => {
         const load = await startLoad("tokens");
-        // Every change of auth outdates every token.
+        // Any auth change invalidates all tokens.
         await call(url, "auth/role/add", { name: "reader" }, await login(url, cluster.password));
         const refused = () => load.figures.renewed.balanced + load.figures.renewed.pinned;
         await cluster.waitFor("a token to be refused", () => refused() > 0);
@@ -136,7 +136,7 @@ describe("load and judge", () => {
         assert.equal((await judge([file("tokens")])).verdict, "ok");
     });
 
-    it("tell of an application that may do too much, or too little", async () => {
+    it("report an application with too many or too few permissions", async () => {
         const application = async () => ({ username: "app", password: "application" });
         const asked = async (...args: string[]) => cluster.etcdctl(cluster.pod(0), args);
         const wrongRights = async (name: string) => {
@@ -160,7 +160,7 @@ describe("load and judge", () => {
         assert.match((await wrongRights("little")).join(), /permission denied/);
     });
 
-    it("disagree on an etcd that went back to a snapshot, unless they are told when it was taken", async () => {
+    it("reject the history after a snapshot restore, unless they know when the snapshot was taken", async () => {
         const pod = cluster.pod(0);
         const snapshot = path.join(sandboxRoot(), "snapshot.db");
         const load = await startLoad("rewound");
@@ -192,7 +192,7 @@ describe("load and judge", () => {
         assert.deepEqual(await load.lost(url), []);
     });
 
-    it("tell of a streamed write that the cluster does not hold", async () => {
+    it("report a stream write that is missing from the cluster", async () => {
         const load = await startLoad("emptied");
         await progress(load, 100);
         await load.stop();

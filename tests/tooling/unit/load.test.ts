@@ -1,4 +1,4 @@
-// What is kept of the load of the fault matrix: failures and their causes, the time without a write, and the history.
+// The bookkeeping of the fault matrix's load: failures and their causes, the write gap, and the history.
 import assert from "assert";
 import * as fs from "fs";
 import * as os from "os";
@@ -13,7 +13,7 @@ describe("failed operations", () => {
     /** Clients 0 and 2 are pinned to ordinals 0 and 2, client 1 is balanced. */
     const tally = () => new Tally((client) => (client === 1 ? undefined : client));
 
-    it("are kept with their member, their time and their cause", () => {
+    it("are recorded with their member, time and cause", () => {
         const noted = tally();
         const before = clock();
         const cause = Object.assign(new Error("unable to verify the first certificate"), {
@@ -31,13 +31,13 @@ describe("failed operations", () => {
         }
     });
 
-    it("and renewed tokens are told apart by the kind of client", () => {
+    it("are separate from token renewals, which are counted by kind of client", () => {
         const noted = tally();
         [0, 1, 1, 2, 1].forEach((client) => noted.renews(client));
         assert.deepEqual(noted.figures.renewed, { balanced: 3, pinned: 2 });
     });
 
-    it("are explained by the restart of the member that the client keeps to, or of any for one that keeps to none", () => {
+    it("are explained by a restart of the client's pinned member, or of any member for a load-balanced client", () => {
         const restarts = [{ ordinal: 2, from: 10, to: 20 }];
         const failure = (ordinal: number | undefined, from: number, to: number) => ({ ordinal, from, to, reason: "" });
         const explained = [
@@ -53,7 +53,7 @@ describe("failed operations", () => {
         assert.deepEqual(unexplained(explained, []), explained);
     });
 
-    it("are explained where another member waited in vain for a leader that went, once", () => {
+    it("are explained if they are overlapping timeouts on other members while the leader restarts", () => {
         const restarts = [{ ordinal: 2, from: 10, to: 30 }];
         const late = (ordinal: number, from: number, to: number, reason = "TimeoutError: aborted due to timeout") => {
             return { ordinal, from, to, reason };
@@ -66,8 +66,8 @@ describe("failed operations", () => {
     });
 });
 
-describe("the time without a write", () => {
-    it("begins with the watch, and counts when it goes on to the end", async () => {
+describe("the write gap", () => {
+    it("is measured from watch(), and includes a gap that is open at the end", async () => {
         const tally = new Tally(() => undefined);
         await sleep(200);
         tally.watch();
@@ -75,14 +75,14 @@ describe("the time without a write", () => {
         assert.ok(tally.figures.gap < 100);
         await sleep(50);
         tally.succeeded(false);
-        assert.ok(tally.figures.gap < 40, "a read was taken for a write");
+        assert.ok(tally.figures.gap < 40, "a read was counted as a write");
         tally.end();
         assert.ok(tally.figures.gap >= 45);
     });
 });
 
-describe("a history that went back to a snapshot", () => {
-    it("owes what was answered before it, and nothing that was asked for after it", () => {
+describe("a history that is rewound to a snapshot", () => {
+    it("keeps operations that finished before the snapshot, and drops those that began after it", () => {
         const folder = fs.mkdtempSync(path.join(os.tmpdir(), "history-"));
         const history = new History(path.join(folder, "history.jsonl"));
         const put = (value: string, call: number, end: number | null): Operation => {

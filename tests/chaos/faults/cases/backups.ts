@@ -1,4 +1,4 @@
-/** Backups while things break: neither a backup nor its failure ever touches a member. */
+/** Faults during a backup. Neither a backup nor its failure may affect a member. */
 import assert from "assert";
 
 import { killContainer } from "../../../support/e2e/faults";
@@ -22,7 +22,7 @@ interface PodObject {
     status: { initContainerStatuses?: { name: string; containerID?: string; state?: { running?: object } }[] };
 }
 
-/** Has a backup made, breaks something as soon as one of its steps runs, and waits until it is proven all the same. */
+/** Starts a backup, injects the fault as soon as `step` runs, and waits until the backup is verified anyway. */
 async function backedUp(world: World, job: string, step: string, fault: (pod: PodObject) => Promise<void>) {
     const { stack } = world;
     await kubectlWith(JSON.stringify(CLAIM), "--namespace", stack.namespace, "apply", "-f", "-");
@@ -42,14 +42,14 @@ async function backedUp(world: World, job: string, step: string, fault: (pod: Po
     await stack.kubectl("wait", `job/${job}`, "--for=condition=Complete", "--timeout=600s");
     const uid = await stack.kubectl("get", "job", job, "-o", "jsonpath={.metadata.uid}");
     const made = await stack.kubectl("get", "configmap", `${stack.name}-backup`, "-o", "jsonpath={.data.proven-run}");
-    assert.equal(made, uid, "the newest proven backup is another one");
+    assert.equal(made, uid, "the newest verified backup is from another Job");
     await world.kept();
 }
 
 export const BACKUPS: Case[] = [
     {
         id: "70",
-        title: "the leader is killed while a backup is made",
+        title: "the leader is killed during a backup",
         injected: "kubectl create job --from=cronjob; SIGKILL to all processes of the leader's container",
         settings: SETTINGS,
         run: (world) =>
@@ -62,8 +62,8 @@ export const BACKUPS: Case[] = [
     },
     {
         id: "70b",
-        title: "the pod that makes a backup is lost half way",
-        injected: "SIGKILL to its processes while it compares, and the pod force-deleted, as with its node",
+        title: "the backup pod is lost halfway",
+        injected: "SIGKILL to its processes during verification, then a forced pod deletion, as after a node failure",
         settings: SETTINGS,
         run: (world) =>
             backedUp(world, "lost", "verify", async ({ metadata, status }) => {

@@ -1,4 +1,4 @@
-/** Two pods that are the same member, on one disk or on two sides of a cut: one of them may vote, never both. */
+/** Two pods for the same member, on one disk or on both sides of a partition. At most one of them may vote. */
 import assert from "assert";
 
 import { etcdOf, nodeCutOff, seconds } from "../../../support/e2e/processes";
@@ -13,13 +13,13 @@ interface PodObject {
     spec: { containers: { env: { name: string }[] }[] };
 }
 
-/** Makes a second pod for a member that runs: the same claim, the same node, the same name in its environment. */
+/** Creates a second pod for a running member, with the same PVC, node and POD_NAME. */
 async function makeTwin({ stack }: World, name: string): Promise<string> {
     const { metadata, spec } = JSON.parse(await stack.kubectl("get", "pod", name, "-o", "json")) as PodObject;
     const [etcd] = spec.containers;
     etcd!.env = etcd!.env.map((each) => (each.name === "POD_NAME" ? { name: each.name, value: name } : each));
     const twin = `${name}-twin`;
-    // No labels: neither the Services nor the StatefulSet take it for one of theirs.
+    // The pod has no labels, so that neither the Services nor the StatefulSet select it.
     const pod = { apiVersion: "v1", kind: "Pod", metadata: { name: twin, annotations: metadata.annotations }, spec };
     await kubectlWith(JSON.stringify(pod), "--namespace", stack.namespace, "create", "-f", "-");
     return twin;
@@ -29,7 +29,7 @@ export const BESIDE: Case[] = [
     {
         id: "47",
         title: "a second pod runs as the same member, on the same disk",
-        injected: "a copy of a member's pod on its claim and node, with its name in the environment, for 20 s",
+        injected: "a copy of a member's pod with the same PVC, node and POD_NAME, for 20 s",
         run: async (world) => {
             const ordinal = ((await world.view.leader()) + 1) % world.replicas;
             const before = await world.view.pods();
@@ -42,7 +42,7 @@ export const BESIDE: Case[] = [
                 { limit: 120, interval: 50 },
             );
             await seconds(20);
-            // The lock on the files lets one of them at the disk.
+            // The file lock lets only one etcd open the data directory.
             assert.equal(await answers(world.view.urlOf({ address: await look("podIP") })), false, "both serve");
             assert.equal(await look("containerStatuses[0].ready"), "false");
             assert.deepEqual(await world.view.pods(), before, "the member's own pod was disturbed");
@@ -52,7 +52,7 @@ export const BESIDE: Case[] = [
     },
     {
         id: "47b",
-        title: "a node is cut off and its pod force-deleted, while its etcd runs on",
+        title: "a node is partitioned and its pod force-deleted, while its etcd keeps running",
         injected: "the node's link down for 60 s, kubectl delete pod --force meanwhile",
         run: async (world) => {
             const pods = await world.view.pods();
@@ -62,8 +62,8 @@ export const BESIDE: Case[] = [
                 await seconds(5);
                 await world.stack.kubectl("delete", "pod", nameOf(world, ordinal), "--grace-period=0", "--force");
                 await seconds(55);
-                // A volume of this kind binds the successor to the node that nobody reaches.
-                assert.equal((await podOf(world, ordinal)).containerId, "", "the successor runs elsewhere");
+                // The local volume binds the replacement pod to the unreachable node.
+                assert.equal((await podOf(world, ordinal)).containerId, "", "the replacement pod runs on another node");
                 etcdOf(old.containerId);
             });
             await replaced(world, ordinal, old.uid);

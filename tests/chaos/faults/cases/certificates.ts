@@ -1,4 +1,4 @@
-/** Certificates and CAs that are exchanged while clients use them: members one at a time, nobody ever refused for good. */
+/** Certificate and CA rotation under load. Members restart one at a time, and no client is locked out. */
 import assert from "assert";
 import { X509Certificate } from "crypto";
 
@@ -14,10 +14,10 @@ import { allUpdated, watched } from "../rollouts";
 import { isDistrust } from "../tally";
 import type { World } from "../world";
 
-/** Whatever the other cases run with. */
+/** These cases need TLS, whatever the other cases use. */
 const TLS = { replicas: 3, tls: "generated" };
 
-/** By which the members know each other. */
+/** The certificate and key that members present to each other. */
 async function identityOf(world: World): Promise<Identity> {
     const data = JSON.parse(await secretOf(world, await mountedOf(world, "tls"))) as Record<string, string>;
     const text = (file: string) => Buffer.from(data[file]!, "base64").toString();
@@ -26,20 +26,20 @@ async function identityOf(world: World): Promise<Identity> {
 
 const caOf = async ({ stack }: World) => String((await stack.outputs()).caCert);
 
-/** The same host's port for members. */
+/** Converts a client URL to the same host's peer URL. */
 const peerUrl = (url: string) => url.replace(/:2379$/, ":2380");
 
-/** Every member takes that identity for one of its own. */
+/** Asserts that every member accepts the identity as a peer. */
 async function takenByAll({ view }: World, identity: Identity, ca: string): Promise<void> {
     for (const url of view.endpoints.map(peerUrl)) {
-        assert.equal(await answerTo(identity, ca, url), "taken", `${url} would not take another member's`);
+        assert.equal(await answerTo(identity, ca, url), "taken", `${url} rejected a peer certificate`);
     }
 }
 
-/** Everything of the cluster that serves a certificate. */
+/** Every URL of the cluster that serves a certificate. */
 const served = ({ view: { endpoint, endpoints } }: World) => [endpoint, ...endpoints, ...endpoints.map(peerUrl)];
 
-/** Clients that come anew all the time and verify whom they meet, while `work` goes on: how many, and what was wrong. */
+/** Keeps opening verified TLS connections while `work` runs. Returns their count and their errors. */
 async function newcomers(world: World, work: () => Promise<unknown>): Promise<{ count: number; wrong: string[] }> {
     const ca = await caOf(world);
     const seen = { count: 0, wrong: [] as string[] };
@@ -61,7 +61,7 @@ async function newcomers(world: World, work: () => Promise<unknown>): Promise<{ 
     return seen;
 }
 
-/** The commands of docs/operations.md, from one CA to another, each before its `pulumi up`. */
+/** The steps of the manual's CA rotation. Each is followed by `pulumi up`. */
 const STEPS: ((world: World) => Promise<void>)[] = [
     async ({ stack }) => {
         await stack.configureAt("tlsCaGenerations[0]", "1");
@@ -74,7 +74,7 @@ const STEPS: ((world: World) => Promise<void>)[] = [
     ({ stack }) => stack.unsetAt("tlsCaGenerations[1]"),
 ];
 
-/** Rolls out what is configured, `meanwhile` beside it; clients then get the new CAs. */
+/** Runs `pulumi up` concurrently with `meanwhile`, then gives clients the new CAs. Returns the fewest Ready pods. */
 async function up(world: World, meanwhile: () => Promise<void> = async () => {}): Promise<number> {
     const { fewest } = await watched(world, async () => {
         const rolling = world.stack.upped();
@@ -85,7 +85,7 @@ async function up(world: World, meanwhile: () => Promise<void> = async () => {})
     return fewest;
 }
 
-/** Waits until one member is of the new revision and all are Ready; gives the ordinals that are still of the old one. */
+/** Waits until some members run the new revision and all are Ready. Returns the ordinals still on the old revision. */
 async function halfWay(world: World, mounted: string): Promise<number[]> {
     return waitFor(
         "the first new pod, and all Ready",
@@ -108,7 +108,7 @@ export const CERTIFICATES: Case[] = [
         id: "39",
         title: "the members' certificate is replaced in place",
         injected:
-            "its end moved to tomorrow in the stack's state, pulumi up; new connections to every port all the time",
+            "its expiry set to tomorrow in the stack's state, pulumi up; continuous new connections to every port",
         settings: TLS,
         run: async (world) => {
             const { stack } = world;
@@ -119,7 +119,7 @@ export const CERTIFICATES: Case[] = [
                 const renewal = await stack.upped();
                 assert.equal(changed(renewal).replace, 2, renewal.text);
                 for (const url of served(world)) {
-                    // The kubelet brings new content of a Secret within a minute or two.
+                    // The kubelet updates a mounted Secret within a minute or two.
                     const another = async () => (await servedTo(ca, url)) !== first;
                     await waitFor(`the new certificate of ${url}`, another, { limit: 300, interval: 500 });
                 }
@@ -128,7 +128,7 @@ export const CERTIFICATES: Case[] = [
             assert.deepEqual(wrong, [], "new connections were not trusted");
             await takenByAll(world, await identityOf(world), ca);
             assert.equal(await lives(world), before, "a member was restarted");
-            // A machine that is busy with something else may answer late; a certificate never shows in that way.
+            // A busy machine may cause timeouts, but a certificate problem never appears as one.
             const failures = world.load.failures.filter(({ reason }) => !/[Tt]imeout|timed out|leader/.test(reason));
             assert.deepEqual(failures, []);
             await world.kept();
@@ -137,9 +137,9 @@ export const CERTIFICATES: Case[] = [
     },
     {
         id: "39b",
-        title: "the CA is renewed under its key",
+        title: "the CA is renewed with the same key",
         injected:
-            "its end moved to tomorrow in the stack's state, pulumi up; new connections to every port all the time, by the CA of before",
+            "its expiry set to tomorrow in the stack's state, pulumi up; continuous new connections to every port, trusting the old CA",
         settings: TLS,
         run: async (world) => {
             const { stack } = world;
@@ -147,8 +147,8 @@ export const CERTIFICATES: Case[] = [
             await stack.imported(endingTomorrow(await stack.exported(), "SelfSignedCert"));
             let fewest = 0;
             const { count, wrong } = await newcomers(world, async () => (fewest = await up(world)));
-            assert.equal(fewest, world.replicas - 1, "not exactly one at a time");
-            // Some connections met a member that was restarting; none met one that was not trusted.
+            assert.equal(fewest, world.replicas - 1, "members did not restart one at a time");
+            // Some connections may reach a restarting member, but none may fail TLS verification.
             assert.deepEqual(
                 wrong.filter((reason) => isDistrust({ reason })),
                 [],
@@ -157,8 +157,8 @@ export const CERTIFICATES: Case[] = [
 
             const after = await caOf(world);
             const [first, second] = [new X509Certificate(before), new X509Certificate(after)];
-            assert.notEqual(second.serialNumber, first.serialNumber, "it was not renewed");
-            assert.ok(second.publicKey.equals(first.publicKey), "it has another key");
+            assert.notEqual(second.serialNumber, first.serialNumber, "the CA was not renewed");
+            assert.ok(second.publicKey.equals(first.publicKey), "the CA's key has changed");
             assert.equal(second.subject, first.subject);
             for (const url of served(world)) {
                 assert.equal(await servedTo(before, url), await servedTo(after, url));
@@ -170,46 +170,47 @@ export const CERTIFICATES: Case[] = [
     },
     {
         id: "40",
-        title: "the CA is exchanged",
+        title: "the CA is rotated",
         injected:
-            "tlsCaGenerations [1,2], [2,1], [2], each with pulumi up; a pod deleted between the new Secret and its StatefulSet, SIGKILL to the leader's outdated etcd half way",
+            "tlsCaGenerations [1,2], [2,1], [2], each with pulumi up; a pod deleted after the new Secret exists but before the StatefulSet changes, SIGKILL to the leader's outdated etcd halfway",
         settings: TLS,
         run: async (world) => {
             const { stack } = world;
             const [oldCa, old, mounted] = [await caOf(world), await identityOf(world), await mountedOf(world, "tls")];
             await takenByAll(world, old, oldCa);
-            // Not all at once.
+            // A rotation in one step is refused.
             await stack.configureAt("tlsCaGenerations[0]", "2");
             for (const refused of [await stack.preview(), await stack.up()]) {
                 assert.match(refused.text, /tlsCaGenerations cannot be changed from \[1\] to \[2\]: CA 2 would sign/);
             }
 
             await STEPS[0]!(world);
-            // As if the engine had died before the StatefulSet: whoever is made anew is still what the others are.
+            // Simulate an engine that died before updating the StatefulSet. A recreated pod must still match the
+            // others.
             await stack.upped("--target", "**::etcd-ca-2", "--target", "**::etcd-tls*");
             assert.equal(await mountedOf(world, "tls"), mounted);
             await deletePod(world, 1);
-            assert.equal(await up(world), world.replicas - 1, "not exactly one at a time");
+            assert.equal(await up(world), world.replicas - 1, "members did not restart one at a time");
             const both = await caOf(world);
-            assert.ok(both.startsWith(oldCa) && both.length > oldCa.length, "clients are not told of both CAs");
+            assert.ok(both.startsWith(oldCa) && both.length > oldCa.length, "caCert does not hold both CAs");
 
             await STEPS[1]!(world);
             const between = await mountedOf(world, "tls");
             await up(world, async () => {
                 const outdated = await halfWay(world, between);
-                // The leader's turn is last; any other may be on its way out by now.
+                // The leader restarts last. Any other outdated member may already be terminating.
                 const leader = await world.view.leader();
                 assert.ok(
                     outdated.includes(leader),
-                    `${leader} leads, and of the revision before are ${outdated.join()}`,
+                    `the leader is ${leader}, but the outdated members are ${outdated.join()}`,
                 );
                 process.kill(etcdOf((await podOf(world, leader)).containerId), "SIGKILL");
             });
 
             await STEPS[2]!(world);
-            assert.equal(await up(world), world.replicas - 1, "not exactly one at a time");
+            assert.equal(await up(world), world.replicas - 1, "members did not restart one at a time");
             const [newCa, own] = [await caOf(world), await identityOf(world)];
-            assert.ok(!newCa.includes(oldCa.trim()) && both.endsWith(newCa), "clients are told of something else");
+            assert.ok(!newCa.includes(oldCa.trim()) && both.endsWith(newCa), "caCert is not just the new CA");
             for (const url of served(world)) {
                 await servedTo(newCa, url);
                 await assert.rejects(servedTo(oldCa, url), /unable to verify|unable to get local issuer|self.signed/);
@@ -221,7 +222,11 @@ export const CERTIFICATES: Case[] = [
             for (const name of [mounted, between]) {
                 assert.equal(await secretOf(world, name), "", `${name} is still there`);
             }
-            assert.deepEqual(world.load.failures.filter(isDistrust), [], "client and member did not trust each other");
+            assert.deepEqual(
+                world.load.failures.filter(isDistrust),
+                [],
+                "TLS verification failed between a client and a member",
+            );
             await world.kept();
         },
     },

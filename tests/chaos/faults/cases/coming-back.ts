@@ -1,4 +1,4 @@
-/** `pulumi destroy`, and `pulumi up` under the old identity with all, some or none of the volumes of five first members kept. */
+/** Runs `pulumi destroy` on five initial members, then `pulumi up` with all, some or none of their volumes kept. */
 import assert from "assert";
 
 import { EtcdView } from "../../../support/e2e/etcd";
@@ -11,7 +11,7 @@ import type { World } from "../world";
 
 const settings = { replicas: 5, initialClusterSize: 5 };
 
-/** Keeps identity and password, as docs/operations.md says; volumes stay but for those of `lost`. */
+/** Destroys the stack but keeps its token and password, as the manual describes. Deletes only the PVCs of `lost`. */
 async function destroyed(world: World, lost: number[]): Promise<void> {
     const { initialClusterToken } = await world.stack.outputs();
     const outcome = await world.stack.destroy();
@@ -24,7 +24,7 @@ async function destroyed(world: World, lost: number[]): Promise<void> {
     }
 }
 
-/** `pulumi up`; with TLS that is another CA, which clients have to be told. */
+/** Runs `pulumi up` and refreshes the view, because with TLS the clients need the new CA. */
 async function revived(world: World): Promise<void> {
     await world.stack.upped();
     world.view = await EtcdView.of(world.stack);
@@ -33,7 +33,7 @@ async function revived(world: World): Promise<void> {
 const formed = ({ stack }: World) =>
     stack.kubectl("get", "configmap", `${stack.name}-formation`, "-o", "jsonpath={.data.formed}");
 
-/** Whether ordinals 0 to 2 all say that they wait for a disk of a higher ordinal, which nobody has shown to be empty. */
+/** Whether ordinals 0 to 2 all report that they wait for a higher ordinal's disk, which is not known to be empty. */
 async function waitForOthers({ stack }: World): Promise<boolean> {
     for (const ordinal of [0, 1, 2]) {
         const text = await stack.kubectl("describe", "pod", `${stack.name}-${ordinal}`);
@@ -94,7 +94,7 @@ export const COMING_BACK: Case[] = [
                 const { containerId } = await podOf(world, ordinal);
                 assert.throws(() => etcdOf(containerId), /no etcd runs/, "an etcd without data was started");
             }
-            assert.equal(await formed(world), "", "a cluster has formed beside the old data");
+            assert.equal(await formed(world), "", "a new cluster was bootstrapped while the old data exists");
             await world.stack.configure({ recoverFrom: 3 });
             await world.stack.takenUp();
             world.view = await EtcdView.of(world.stack);
@@ -124,8 +124,13 @@ export const COMING_BACK: Case[] = [
                 ),
             );
             await rolling;
-            // Their data would take it for their own cluster: IDs are made of the identity and the URLs.
-            assert.equal(ended, false, `a cluster ${await formed(world)} has formed beside the disks of this identity`);
+            // The old members would mistake a new cluster for their own, because IDs derive from the token and the
+            // URLs.
+            assert.equal(
+                ended,
+                false,
+                `cluster ${await formed(world)} was bootstrapped while disks with the same token exist`,
+            );
             for (const ordinal of [0, 1, 2]) {
                 const { containerId } = await podOf(world, ordinal);
                 assert.throws(() => etcdOf(containerId), /no etcd runs/, "an etcd without data was started");
@@ -140,7 +145,7 @@ export const COMING_BACK: Case[] = [
     },
     {
         id: "12e",
-        title: "five members are destroyed, no disk kept: an empty cluster, once",
+        title: "five members are destroyed, no disk kept: one new, empty cluster",
         injected: "pulumi destroy, kubectl delete pvc of all, pulumi up",
         settings,
         alone: true,
@@ -152,7 +157,7 @@ export const COMING_BACK: Case[] = [
             await world.stack.upped();
             await world.anew(async ({ endpoint, password }) => {
                 const left = await readPrefix(endpoint, "w/", await login(endpoint, password));
-                assert.equal(left.size, 0, "something of before is there");
+                assert.equal(left.size, 0, "the new cluster holds old keys");
             });
         },
     },

@@ -1,4 +1,4 @@
-/** A database at its quota: etcd refuses writes, and nothing else, until somebody does what docs/operations.md says. */
+/** A database at its quota. etcd refuses writes, and only writes, until an operator follows the runbook. */
 import assert from "assert";
 
 import { base64, call, login, put, readPrefix } from "../../../support/shell/client";
@@ -17,7 +17,7 @@ const [LOOK, MAKE_ROOM, RAISE] = runbook("The database is full", "docs/troublesh
 
 const tokenOf = ({ view }: World, url = view.endpoint) => login(url, view.password);
 
-/** What every member says of itself. */
+/** Sends the same query to every member. */
 const ofEach = async <T>(world: World, ask: (url: string, token: string) => Promise<T>) =>
     Promise.all(
         (await world.view.pods()).map(async (pod) =>
@@ -39,7 +39,7 @@ async function alarms(world: World): Promise<string[]> {
     return ((answer.alarms ?? []) as { alarm: string }[]).map(({ alarm }) => alarm);
 }
 
-/** Writes the same few keys until a write is refused: the quota is full of history. */
+/** Overwrites a few keys until etcd refuses a write, which fills the quota with old revisions. */
 async function filled(world: World): Promise<void> {
     assert.deepEqual(await quotas(world), Array(world.replicas).fill(QUOTA));
     assert.deepEqual(await alarms(world), []);
@@ -58,7 +58,7 @@ async function filled(world: World): Promise<void> {
     assert.ok((await alarms(world)).includes("NOSPACE"));
 }
 
-/** Every member refuses to write, and does everything else; for so many seconds none is unwell. */
+/** Asserts that members refuse writes but serve reads and deletes, and that all pods stay healthy for `seconds`. */
 async function onlyWritesAreRefused(world: World, seconds: number): Promise<void> {
     const { view } = world;
     const before = await view.pods();
@@ -79,7 +79,7 @@ async function onlyWritesAreRefused(world: World, seconds: number): Promise<void
     assert.ok(reads > 30, `the clients read ${reads} times`);
 }
 
-/** Every member writes again, and more than it could before when the quota is larger. */
+/** Asserts that every member accepts `values` writes without raising an alarm. */
 async function writesAgain(world: World, values: number): Promise<void> {
     assert.deepEqual(await alarms(world), []);
     await ofEach(world, async (url, token) => {
@@ -93,14 +93,14 @@ async function writesAgain(world: World, values: number): Promise<void> {
 export const DATABASE_FULL: Case[] = [
     {
         id: "19",
-        title: "the database is full of history",
+        title: "the database is full of old revisions",
         injected:
             "a quota of 32 MiB, values of 500 kB until it is reached; compaction, defragmentation, etcdctl alarm disarm",
         settings,
         run: async (world) => {
             const before = await world.view.pods();
             await filled(world);
-            // Longer than the liveness probe is patient.
+            // Wait longer than the liveness probe takes to fail.
             await onlyWritesAreRefused(world, 70);
             assert.match(await typed(world.stack, LOOK), /alarm:NOSPACE/);
             await typed(world.stack, LOOK, MAKE_ROOM);
@@ -125,12 +125,12 @@ export const DATABASE_FULL: Case[] = [
             await onlyWritesAreRefused(world, 15);
             const { fewest } = await watched(world, () => typed(world.stack, LOOK, RAISE));
             await allUpdated(world);
-            assert.equal(fewest, world.replicas - 1, "not exactly one at a time");
+            assert.equal(fewest, world.replicas - 1, "members did not restart one at a time");
             assert.deepEqual(await quotas(world), Array(world.replicas).fill(2 ** 31));
             await writesAgain(world, 8);
             assert.ok(
                 (await sizes(world)).every((size) => size > QUOTA),
-                "it is not larger than it could be before",
+                "a database did not grow past the old quota",
             );
             await world.kept();
         },

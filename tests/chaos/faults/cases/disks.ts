@@ -1,4 +1,4 @@
-/** Lost, wrecked and returning disks. */
+/** Disks that are lost, corrupted or reused. */
 import assert from "assert";
 import * as fs from "fs";
 import * as path from "path";
@@ -26,7 +26,7 @@ export const DISKS: Case[] = [
     },
     {
         id: "9b",
-        title: "ordinal 0 loses its disk, and then each other one",
+        title: "each member loses its disk in turn, starting with ordinal 0",
         injected: "kubectl delete pvc and pod --force, one after the other",
         run: async (world) => {
             for (const ordinal of [0, 1, 2]) {
@@ -41,7 +41,7 @@ export const DISKS: Case[] = [
     {
         id: "10",
         title: "ordinal 0 loses its disk and cannot reach the others",
-        injected: "its new pod's packets dropped until it has said that it waits",
+        injected: "its new pod's packets dropped for 20 s",
         run: async (world) => {
             const { uid } = await podOf(world, 0);
             await loseDisk(world, 0);
@@ -56,7 +56,7 @@ export const DISKS: Case[] = [
     },
     {
         id: "13",
-        title: "the database of a member is wrecked",
+        title: "a member's database is corrupted",
         injected: "member/snap/db overwritten with zeros, SIGKILL",
         run: async (world) => {
             const ordinal = ((await world.view.leader()) + 1) % 3;
@@ -107,7 +107,7 @@ export const DISKS: Case[] = [
     },
     {
         id: "11b",
-        title: "recovery is asked for while a quorum lives",
+        title: "recovery is requested while the cluster has a quorum",
         injected: "recoverFrom 1 on a healthy cluster",
         alone: true,
         run: async (world) => {
@@ -124,7 +124,7 @@ export const DISKS: Case[] = [
         id: "46",
         title: "restore from a snapshot",
         injected:
-            "etcdctl snapshot save under load; then all pvcs and pods deleted; recoverFrom and recoverSnapshot, the file put there late",
+            "etcdctl snapshot save under load; then all PVCs and pods deleted; recoverFrom and recoverSnapshot, with the file copied in afterwards",
         alone: true,
         run: async (world) => {
             const file = path.join(process.env.TEST_WORK!, "snapshot.db");
@@ -145,7 +145,7 @@ export const DISKS: Case[] = [
             await world.stack.upped();
             await renewed(world, [0, 1, 2]);
             await world.renamed();
-            assert.ok((await world.view.revision()) > seen, "revisions went back");
+            assert.ok((await world.view.revision()) > seen, "the revision did not increase");
             await world.stack.unset("recoverSnapshot");
             await world.stack.unset("recoverFrom");
             await world.stack.upped();
@@ -153,8 +153,8 @@ export const DISKS: Case[] = [
     },
     {
         id: "12",
-        title: "all pods and their control plane objects go and come back, disks kept",
-        injected: "StatefulSet deleted with --cascade=orphan, made again by pulumi up",
+        title: "the StatefulSet is deleted and recreated while its pods keep running",
+        injected: "StatefulSet deleted with --cascade=orphan, recreated by pulumi up",
         alone: true,
         run: async (world) => {
             const before = await world.view.pods();

@@ -13,12 +13,12 @@ import type { World } from "../world";
 
 const follower = async (world: World) => ((await world.view.leader()) + 1) % world.replicas;
 
-/** Writes big values until the member's etcd has given up for want of room. */
+/** Writes large values until the member's etcd exits because its disk is full. */
 async function exhausted(world: World, ordinal: number): Promise<void> {
     const token = await login(world.view.endpoint, world.view.password);
     let n = 0;
     await waitFor(
-        `etcd of ordinal ${ordinal} to end`,
+        `etcd of ordinal ${ordinal} to exit`,
         async () => {
             await put(world.view.endpoint, `room/${n++}`, "x".repeat(200_000), token);
             return (await podOf(world, ordinal)).restarts > 0;
@@ -27,7 +27,7 @@ async function exhausted(world: World, ordinal: number): Promise<void> {
     );
 }
 
-/** Writes to the write-ahead log of a member so far: their count, and the seconds that they took. */
+/** The number of WAL fsyncs of a member so far, and their total duration in seconds. */
 async function logWrites(address: string): Promise<[count: number, seconds: number]> {
     const text = await (await fetch(`http://${address}:2381/metrics`)).text();
     const value = (name: string) =>
@@ -35,7 +35,7 @@ async function logWrites(address: string): Promise<[count: number, seconds: numb
     return [value("count"), value("sum")];
 }
 
-/** The mean seconds of a write to the log while `work` lasts. */
+/** The mean duration of a WAL fsync, in seconds, while `work` runs. */
 async function meanDuring(address: string, work: () => Promise<void>): Promise<number> {
     const [count, sum] = await logWrites(address);
     await work();
@@ -48,7 +48,7 @@ async function slowed(world: World, ordinal: number): Promise<void> {
     const usual = await meanDuring(address, () => seconds(5));
     const volume = await volumeOf(world.stack, ordinal);
     const slow = await meanDuring(address, () => slowDisk(etcdOf(containerId), volume, 10, () => seconds(40)));
-    assert.ok(slow > 3 * usual, `a write to the log took ${slow} s in the mean, ${usual} s before`);
+    assert.ok(slow > 3 * usual, `the mean WAL fsync took ${slow} s, against ${usual} s before`);
     await world.kept();
     assert.equal((await podOf(world, ordinal)).restarts, restarts, "the container was restarted");
 }
@@ -70,15 +70,15 @@ export const FULL_AND_SLOW: Case[] = [
     },
     {
         id: "18",
-        title: "the disk of a member is full, and has room again",
-        injected: "its volume filled to the last block until etcd gives up; then emptied",
+        title: "a member's disk fills up, and space is freed later",
+        injected: "its volume filled to the last block until etcd exits; then the filler deleted",
         alone: true,
         run: async (world) => {
             const ordinal = await follower(world);
             const ballast = fill(await volumeOf(world.stack, ordinal));
             await exhausted(world, ordinal);
             await describes(world, ordinal, /CRASHED: the volume is full.*raise storageSize/);
-            // Nothing but free space brings it back.
+            // The member must stay down until space is freed.
             await seconds(20);
             assert.equal((await podOf(world, ordinal)).ready, false);
             fs.rmSync(ballast);

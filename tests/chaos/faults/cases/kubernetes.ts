@@ -1,4 +1,6 @@
-/** What Kubernetes and its people do to pods and nodes: drains, evictions, objects of others beside ours. */
+/**
+ * Kubernetes operations on pods and nodes: daemon restarts, drains, evictions, and a second cluster in the namespace.
+ */
 import assert from "assert";
 
 import { kubectl, kubectlWith } from "../../../support/e2e/kubectl";
@@ -8,7 +10,9 @@ import type { Case } from "../case";
 import { deletePod, nameOf, podOf } from "../pods";
 import type { World } from "../world";
 
-/** One eviction, as `kubectl drain` asks for it; false when the disruption budget does not allow it now. */
+/**
+ * Requests one eviction, as `kubectl drain` does. Returns false if the disruption budget refuses it or the pod is gone.
+ */
 async function evict({ stack }: World, name: string): Promise<boolean> {
     const eviction = { apiVersion: "policy/v1", kind: "Eviction", metadata: { name, namespace: stack.namespace } };
     const path = `/api/v1/namespaces/${stack.namespace}/pods/${name}/eviction`;
@@ -23,13 +27,13 @@ async function evict({ stack }: World, name: string): Promise<boolean> {
     }
 }
 
-/** Asks for the eviction of every Ready pod, over and over, until `work` has ended, which is told how many were allowed so far. */
+/** Keeps trying to evict every Ready pod until `work` finishes. `work` can read the number of evictions so far. */
 export async function hammered(world: World, work: (allowed: () => number) => Promise<unknown>): Promise<void> {
     let running = true;
     let allowed = 0;
     const hammer = (async () => {
         while (running) {
-            // One that is not Ready may always go; nothing would ever become Ready under this.
+            // Skip unready pods. They can always be evicted, so they would never become Ready.
             for (const { name } of (await world.view.pods()).filter(({ ready }) => ready)) {
                 allowed += (await evict(world, name)) ? 1 : 0;
             }
@@ -40,7 +44,7 @@ export async function hammered(world: World, work: (allowed: () => number) => Pr
     await hammer;
 }
 
-/** Restarts a daemon of a node, and waits until kubelet renews the node's lease again. */
+/** Restarts a daemon on a node, and waits until the kubelet renews the node's lease. */
 async function daemonRestarted(
     node: string,
     ...how: Parameters<typeof restartOn> extends [string, ...infer R] ? R : never
@@ -63,7 +67,7 @@ export const KUBERNETES: Case[] = [
             for (const signal of ["SIGTERM", "SIGKILL"] as const) {
                 await daemonRestarted(node, "kubelet", signal);
                 await daemonRestarted(node, "containerd", signal);
-                // The new ones know the container that the old ones started.
+                // The new daemons must find the container that the old ones started.
                 await waitFor("a command in the container", () =>
                     world.stack.kubectl("exec", nameOf(world, leader), "-c", "etcd", "--", "/toolbox/echo", "here"),
                 );
@@ -90,7 +94,7 @@ export const KUBERNETES: Case[] = [
     },
     {
         id: "43b",
-        title: "all pods are evicted, over and over",
+        title: "all pods are evicted repeatedly",
         injected: "eviction of every Ready pod without pause for 40 s",
         run: async (world) => {
             await hammered(world, async (allowed) => {
@@ -102,8 +106,8 @@ export const KUBERNETES: Case[] = [
     },
     {
         id: "23c",
-        title: "a second cluster is made in the same namespace, scaled and removed",
-        injected: "pulumi up, scale and destroy of another stack beside it",
+        title: "a second cluster is created in the same namespace, scaled and removed",
+        injected: "pulumi up, scale and destroy of a second stack",
         run: async (world) => {
             const pods = await world.view.pods();
             const other = await world.stack.sibling("etcd", { replicas: 1 });

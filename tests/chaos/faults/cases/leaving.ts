@@ -1,4 +1,7 @@
-/** Leaving while leavers are dead, Pending or cut off, or while those who stay are silent: who stays must serve. */
+/**
+ * Scale-down while departing members are Pending or partitioned, or remaining members are unreachable. The remaining
+ * members must serve.
+ */
 import assert from "assert";
 
 import { cutOff } from "../../../support/e2e/network";
@@ -7,14 +10,14 @@ import type { Case } from "../case";
 import { away, nameOf, podOf, scale, scaled } from "../pods";
 import type { World } from "../world";
 
-/** Scales down, and waits until those who stay are alone in the list and serve. */
+/** Scales down, and waits until only the remaining members are listed and they serve. */
 async function leftAlone(world: World, replicas: number): Promise<void> {
     await scale(world, replicas);
     world.replicas = replicas;
     await world.healed();
 }
 
-/** Three again, for the case that comes next. */
+/** Scales back to three members for the next case. */
 async function three(world: World): Promise<void> {
     await scaled(world, 3);
     world.replicas = 3;
@@ -23,7 +26,7 @@ async function three(world: World): Promise<void> {
 export const LEAVING: Case[] = [
     {
         id: "55",
-        title: "3→1 while one leaver is Pending",
+        title: "3→1 while one departing member is Pending",
         injected: "node of ordinal 2 cordoned and its pod deleted, kubectl scale 3→1; then uncordoned",
         run: async (world) => {
             await away(world, [2], () => leftAlone(world, 1));
@@ -32,7 +35,7 @@ export const LEAVING: Case[] = [
     },
     {
         id: "55b",
-        title: "5→2 while one leaver is Pending and another is cut off",
+        title: "5→2 while one departing member is Pending and another is partitioned",
         injected:
             "node of ordinal 4 cordoned and its pod deleted, all packets of ordinal 3 dropped, kubectl scale 5→2; then uncordoned",
         run: async (world) => {
@@ -46,7 +49,7 @@ export const LEAVING: Case[] = [
     },
     {
         id: "61",
-        title: "the leader leaves a cluster of five of which two are silent",
+        title: "the leader leaves a cluster of five while two members are unreachable",
         injected: "packets to ordinals 0 and 1 dropped, kubectl scale 5→4 while ordinal 4 leads",
         run: async (world) => {
             await scaled(world, 5);
@@ -71,8 +74,8 @@ export const LEAVING: Case[] = [
                     text = await said();
                 }),
             );
-            // Whoever is killed because the grace period is over says nothing at the end.
-            assert.match(text, /"closed etcd server"/, "etcd was killed, and not stopped");
+            // An etcd that is killed at the end of the grace period does not log this line.
+            assert.match(text, /"closed etcd server"/, "etcd did not shut down gracefully");
             await sleep(1000);
             await world.view.settled(4);
             await scaled(world, 3);

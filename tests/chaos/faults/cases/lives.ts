@@ -1,4 +1,7 @@
-/** The cluster's lives: one that was overtaken by a recovery while it was merely paused, and a marker that tells of one that never was. */
+/**
+ * Recovery generations: a paused majority that a recovery supersedes, and a cluster-state ConfigMap that records a
+ * recovery that never happened.
+ */
 import assert from "assert";
 import * as path from "path";
 
@@ -10,7 +13,7 @@ import type { Case } from "../case";
 import { putSnapshot, takeSnapshot } from "../snapshots";
 import type { World } from "../world";
 
-/** Writes to one member without pause, and notes which cluster acknowledged what, and when. */
+/** Writes continuously to one member, and records which cluster ID acknowledged each write and when. */
 class Witness {
     readonly acknowledged: { life: string; key: string; at: number }[] = [];
     private running = true;
@@ -24,7 +27,7 @@ class Witness {
         this.work = this.run();
     }
 
-    /** By clusters other than that one, after that time. */
+    /** The writes that a cluster with a different ID acknowledged after `since`. */
     strange(life: string, since = 0) {
         return this.acknowledged.filter((each) => each.life !== life && each.at > since);
     }
@@ -51,7 +54,7 @@ class Witness {
     }
 }
 
-/** Pauses these members as a hypervisor would: with the kubelets of their nodes, so that nobody restarts them. */
+/** Pauses members as a hypervisor would. Their kubelets are paused too, so that nothing restarts them. */
 async function paused(world: World, ordinals: number[], work: () => Promise<void>): Promise<void> {
     const pods = await Promise.all(ordinals.map((ordinal) => podOf(world, ordinal)));
     const nodes = pods.map(({ node }) => node);
@@ -64,22 +67,22 @@ async function paused(world: World, ordinals: number[], work: () => Promise<void
 
 const marker = ({ stack }: World) => `${stack.name}-formation`;
 
-/** All pods deleted at once, and Ready again without anything set aside. */
+/** Deletes all pods at once, and asserts that they return without quarantining any data. */
 async function restartedWhole(world: World): Promise<void> {
     await world.stack.kubectl("delete", "pod", ...[0, 1, 2].map((ordinal) => nameOf(world, ordinal)));
     let aside: number[] = [];
     await waitFor(
-        "all members, or data set aside",
+        "all members, or quarantined data",
         async () => (aside = await setAside(world)).length > 0 || (await world.view.complete(3)),
         { limit: 240, interval: 500 },
     );
-    assert.deepEqual(aside, [], "data was set aside on the word of the marker alone");
+    assert.deepEqual(aside, [], "data was quarantined based on the cluster-state ConfigMap alone");
 }
 
 export const LIVES: Case[] = [
     {
         id: "57",
-        title: "recovery from a snapshot while the old majority is merely paused, which then goes on",
+        title: "a snapshot is restored while the old majority is only paused, and that majority then resumes",
         injected:
             "etcdctl snapshot save; all processes of two members and the kubelets of their nodes stopped; recoverFrom and recoverSnapshot on the third, pulumi up; when that serves, SIGCONT",
         alone: true,
@@ -105,12 +108,14 @@ export const LIVES: Case[] = [
                     await putSnapshot(world, survivor, file);
                     await stack.configure({ recoverFrom: survivor, recoverSnapshot: "snapshot.db" });
                     rolling = stack.up();
-                    await waitFor("the new life to acknowledge", () => ofNewLife().length > 0, { limit: 300 });
+                    await waitFor("the new generation to acknowledge a write", () => ofNewLife().length > 0, {
+                        limit: 300,
+                    });
                     await seconds(3);
                     thawed = Date.now();
                 });
                 const life = ofNewLife()[0]!.life;
-                // The API server is within reach of all from the first moment on.
+                // All members can reach the API server as soon as they resume.
                 await seconds(60);
                 const minute = Date.now();
                 await seconds(30);
@@ -120,15 +125,15 @@ export const LIVES: Case[] = [
                     assert.equal(
                         late.length,
                         0,
-                        `ordinal ${ordinal} of the overtaken life still acknowledged writes ${after} s after it was back`,
+                        `ordinal ${ordinal} of the superseded generation still acknowledged writes ${after} s after it resumed`,
                     );
                 }
                 await rolling;
                 await renewed(world, [0, 1, 2]);
-                // The survivor's own went aside too, when the snapshot took its place.
+                // Check only the others: the survivor's data was also quarantined, when the snapshot replaced it.
                 const aside = await setAside(world);
                 const gone = others.filter((ordinal) => !aside.includes(ordinal));
-                assert.deepEqual(gone, [], "the data of the overtaken life is gone");
+                assert.deepEqual(gone, [], "the data of the superseded generation is gone");
                 assert.equal(await view.clusterId(), life);
             } finally {
                 await Promise.all(witnesses.map((witness) => witness.stop()));
@@ -138,7 +143,7 @@ export const LIVES: Case[] = [
             const lost = witnesses.flatMap((witness) =>
                 witness.acknowledged.filter(({ life, key }) => life !== old && !found.has(key)),
             );
-            assert.deepEqual(lost, [], "writes that the new life acknowledged are lost");
+            assert.deepEqual(lost, [], "writes that the new generation acknowledged are lost");
             await stack.unset("recoverSnapshot");
             await stack.unset("recoverFrom");
             await stack.upped();
@@ -146,9 +151,9 @@ export const LIVES: Case[] = [
     },
     {
         id: "58",
-        title: "the marker is made to tell of a recovery that never was, and all pods are restarted",
+        title: "the cluster-state ConfigMap is edited to record a false recovery, and all pods are restarted",
         injected:
-            "kubectl patch of its line `recovered`, all pods deleted; kubectl delete pvc and pod of one, and all pods deleted once more",
+            "kubectl patch of its key `recovered`, all pods deleted; kubectl delete pvc and pod of one member, and all pods deleted again",
         alone: true,
         run: async (world) => {
             const data = JSON.stringify({ data: { recovered: "2 edited" } });

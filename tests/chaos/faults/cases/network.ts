@@ -1,4 +1,6 @@
-/** The network between members, and the two services that the scripts lean on: names and the API server. */
+/**
+ * Faults in the network between members, and in the two services that the scripts depend on: DNS and the API server.
+ */
 import assert from "assert";
 
 import {
@@ -23,48 +25,54 @@ async function isolate(world: World, ordinal: number, hooks: ("input" | "output"
     await world.kept();
 }
 
-/** Makes the network of every member worse; `how` gives how many packets that befell, for each. A follower may send too few. */
+/**
+ * Degrades every member's network. `how` returns the number of affected packets per member. Only one count must be
+ * positive, because a follower may send too few packets.
+ */
 async function worsened(world: World, how: (containerIds: string[]) => Promise<number[]>): Promise<void> {
     const met = await how((await world.view.pods()).map(({ containerId }) => containerId));
     assert.ok(
         met.some((count) => count > 0),
-        `packets that were met: ${met.join()}`,
+        `affected packets: ${met.join()}`,
     );
     await world.kept();
 }
 
-/** Longer than liveness (60 s), a pod's grace (60 s), kubelet's longest back-off and the life of a token (10 min). */
+/**
+ * Longer than the liveness probe (60 s), the grace period (60 s), the kubelet's longest back-off and a token's lifetime
+ * (10 min).
+ */
 const TEN_MINUTES = 630;
 
 export const NETWORK: Case[] = [
     {
         id: "14",
         core: true,
-        title: "the leader is cut off",
+        title: "the leader is partitioned",
         injected: "all packets of its pod dropped for 20 s",
         run: async (world) => isolate(world, await world.view.leader(), ["input", "output"]),
     },
     {
         id: "14b",
-        title: "a follower is cut off",
+        title: "a follower is partitioned",
         injected: "all packets of its pod dropped for 20 s",
         run: async (world) => isolate(world, ((await world.view.leader()) + 1) % world.replicas, ["input", "output"]),
     },
     {
         id: "15",
-        title: "the leader is heard and hears nothing",
+        title: "the leader can send but not receive",
         injected: "packets to its pod dropped for 20 s, one way",
         run: async (world) => isolate(world, await world.view.leader(), ["input"]),
     },
     {
         id: "15b",
-        title: "the leader hears and is not heard",
+        title: "the leader can receive but not send",
         injected: "packets from its pod dropped for 20 s, one way",
         run: async (world) => isolate(world, await world.view.leader(), ["output"]),
     },
     {
         id: "14c",
-        title: "a node is cut off from all others, for longer than Kubernetes waits",
+        title: "a node is partitioned for longer than Kubernetes tolerates",
         injected: "its link down for 60 s, its pods keep running",
         run: async (world) => {
             const nodes = new Map((await world.view.pods()).map(({ name, node }) => [node, name]));
@@ -127,8 +135,8 @@ export const NETWORK: Case[] = [
     },
     {
         id: "41",
-        title: "no name is resolved, and the leader is killed meanwhile",
-        injected: "SIGSTOP to the name server, SIGKILL to the container",
+        title: "DNS is down, and the leader is killed meanwhile",
+        injected: "SIGSTOP to CoreDNS, SIGKILL to the container",
         run: async (world) => {
             const leader = await world.view.leader();
             const { containerId, restarts } = await podOf(world, leader);
@@ -142,14 +150,14 @@ export const NETWORK: Case[] = [
     },
     {
         id: "42",
-        title: "the API server is away, and the leader is killed meanwhile",
+        title: "the API server is unreachable, and the leader is killed meanwhile",
         injected: "packets from pods to the API server dropped; SIGKILL to the container",
         run: async (world) => {
             const leader = await world.view.leader();
             const { containerId, restarts } = await podOf(world, leader);
             await withoutApiServer(async () => {
                 killContainer(containerId);
-                // Back, with its own data, while the API server does not answer it.
+                // The member must restart from its own data without the API server.
                 await restarted(world, leader, restarts);
                 await world.kept();
             });
@@ -162,7 +170,7 @@ export const NETWORK: Case[] = [
         run: async (world) => {
             const deleted = deletePod(world, await world.view.leader());
             await waitFor(
-                "the pod to be on its way out",
+                "the pod to start terminating",
                 async () => (await world.view.pods()).length < world.replicas,
             );
             await frozen(daemons("kube-apiserver"), () => seconds(20));

@@ -1,4 +1,4 @@
-/** Pods deleted, processes killed or stopped: none of it may change the membership. */
+/** Pods are deleted, and processes are killed or stopped. None of these faults may change the membership. */
 import assert from "assert";
 
 import { killContainer } from "../../../support/e2e/faults";
@@ -53,7 +53,7 @@ export const PROCESSES: Case[] = [
     },
     {
         id: "4b",
-        title: "only the leader's etcd is killed, and its script ends the container",
+        title: "only the leader's etcd process is killed, and the entrypoint exits",
         injected: "SIGKILL to etcd",
         run: async (world) => {
             const leader = await world.view.leader();
@@ -106,7 +106,7 @@ export const PROCESSES: Case[] = [
     },
     {
         id: "8b",
-        title: "a member hangs for good",
+        title: "a member hangs permanently",
         injected: "SIGSTOP to etcd; liveness must restart it",
         run: async (world) => {
             const ordinal = await follower(world);
@@ -118,7 +118,7 @@ export const PROCESSES: Case[] = [
     },
     {
         id: "30",
-        title: "two of three are away for twenty seconds",
+        title: "two of three members hang for twenty seconds",
         injected: "SIGSTOP to two etcds",
         run: async (world) => {
             const pods = await world.view.pods();
@@ -148,7 +148,7 @@ export const PROCESSES: Case[] = [
             const { containerId, uid, ...pod } = await podOf(world, leader);
             const token = await login(world.view.endpoint, world.view.password);
             const url = world.view.urlOf(pod);
-            // A write of a megabyte: what it is asked to keep while it has no memory. It may well fail.
+            // A 1 MB write forces etcd to allocate memory. The write itself may fail.
             const use = () => put(url, "memory", "x".repeat(1 << 20), token).catch(() => undefined);
             await outOfMemory(etcdOf(containerId), use);
             await describes(world, leader, /OOMKilled/);

@@ -1,6 +1,7 @@
 /**
- * The program itself changes under a running cluster: scripts, manifests and state of another commit, and back. `FAULTS_FROM` names
- * checkouts of such commits, separated by colons, with their packages installed; a case whose commit is not among them does not run.
+ * Upgrades a running cluster from another commit of this program (scripts, manifests and state), and downgrades it.
+ * `FAULTS_FROM` is a colon-separated list of checkouts with their packages installed. A case is skipped if its commit
+ * is not in the list.
  */
 import assert from "assert";
 import * as fs from "fs";
@@ -15,7 +16,7 @@ import { loseDisk, nameOf, podOf, renewed } from "../pods";
 import { allUpdated, watched } from "../rollouts";
 import type { World } from "../world";
 
-/** By their commits. */
+/** The checkout directories, by commit. */
 const CHECKOUTS = new Map(
     (process.env.FAULTS_FROM ?? "")
         .split(":")
@@ -23,23 +24,23 @@ const CHECKOUTS = new Map(
         .map((folder) => [commit(folder), folder]),
 );
 
-/** Commits that much lies between and now: one that told no cluster lives apart, and one whose scripts were annotations of every pod. */
+/** Two much older commits: one without recovery generations, and one that stored the scripts in pod annotations. */
 const WITHOUT_LIVES = "commit a2a4989";
 const WITH_ANNOTATIONS = "commit 5cd124b";
 
 const [ANOTHER] = [...CHECKOUTS.keys()].filter((name) => name !== WITHOUT_LIVES && name !== WITH_ANNOTATIONS);
 
-/** Brings the cluster to a program, this one if none is named, one member at a time and the leader last. */
+/** Deploys `program` (by default this checkout), and asserts that members restart one at a time, the leader last. */
 async function change(world: World, program?: string): Promise<void> {
     world.stack.programIs(program);
     const leader = nameOf(world, await world.view.leader());
     const { fewest, order } = await watched(world, () => world.stack.upped());
     await allUpdated(world);
-    assert.equal(fewest, world.replicas - 1, "not exactly one at a time");
+    assert.equal(fewest, world.replicas - 1, "members did not restart one at a time");
     assert.deepEqual([order.length, order.at(-1)], [world.replicas, leader], order.join(", "));
 }
 
-/** Begins to bring this program to the cluster, and waits until one member has come back with it while others still run the one before. */
+/** Starts deploying this checkout, and waits until exactly one member runs it and is Ready. */
 async function halfWay(world: World): Promise<{ before: string[]; rolling: Promise<unknown> }> {
     const before = (await world.view.pods()).map(({ uid }) => uid);
     world.stack.programIs(undefined);
@@ -56,7 +57,7 @@ async function halfWay(world: World): Promise<{ before: string[]; rolling: Promi
     return { before, rolling };
 }
 
-/** An ordinal whose pod still runs the program before, and is no leader if there is a choice. */
+/** An ordinal whose pod still runs the old program, preferably not the leader. */
 async function outdated(world: World, before: string[]): Promise<number> {
     const leader = await world.view.leader();
     const pods = (await world.view.pods()).filter(({ uid }) => before.includes(uid));
@@ -65,18 +66,21 @@ async function outdated(world: World, before: string[]): Promise<number> {
         .sort((a, b) => Number(a === leader) - Number(b === leader))[0]!;
 }
 
-/** A pod that is made anew half way runs the scripts of the revision that it carries: with OnDelete that is the newest one. */
+/**
+ * Asserts that a pod recreated during a rollout runs its revision's scripts. With OnDelete, that is the newest
+ * revision.
+ */
 async function runsOwnScripts(world: World, ordinal: number, from: string): Promise<void> {
     const { stack } = world;
     const revision = "jsonpath={.metadata.labels.controller-revision-hash}";
-    // It is not there while its claim is being deleted.
+    // The pod does not exist while its PVC is being deleted.
     const mine = await waitFor("the new pod", () =>
         stack.kubectl("get", "pod", nameOf(world, ordinal), "-o", revision),
     );
     const newest = await stack.kubectl("get", "statefulset", stack.name, "-o", "jsonpath={.status.updateRevision}");
     const program = mine === newest ? CHECKOUT : from;
     const scripts = path.join(program, "components/etcd-cluster/scripts");
-    // Formats 1 and 2 keep it at the top.
+    // Formats 1 and 2 keep start.sh in the top directory.
     const start = fs.existsSync(path.join(scripts, "member")) ? "member/start.sh" : "start.sh";
     const shipped = fs.readFileSync(path.join(scripts, start), "utf8");
     const look = ["exec", nameOf(world, ordinal), "-c", "etcd", "--", "/toolbox/cat", `/scripts/${start}`];
@@ -84,10 +88,10 @@ async function runsOwnScripts(world: World, ordinal: number, from: string): Prom
         limit: 120,
         interval: 200,
     });
-    assert.equal(mounted.trim(), shipped.trim(), `pod ${ordinal} runs other scripts than those of its revision`);
+    assert.equal(mounted.trim(), shipped.trim(), `pod ${ordinal} does not run the scripts of its revision`);
 }
 
-/** The three cases of one program to come from, that of commit `name`. `whose`: what the titles call it. */
+/** The three cases that start from the program at commit `name`. `whose` names that commit in the titles. */
 function changesFrom(ids: [string, string, string], whose: string, name = ""): Case[] {
     const from = CHECKOUTS.get(name);
     const shared = {
@@ -95,13 +99,13 @@ function changesFrom(ids: [string, string, string], whose: string, name = ""): C
         program: from,
         unavailable: () => (from ? undefined : `needs FAULTS_FROM, with a checkout of ${whose}`),
     };
-    /** What the record says beside the figures. */
+    /** The note for the report. */
     const origin = `from ${name}`;
     return [
         {
             ...shared,
             id: ids[0],
-            title: `the program of ${whose} is replaced by this one, taken back, and replaced again`,
+            title: `the program is upgraded from ${whose}, downgraded, and upgraded again`,
             injected: "pulumi up of that program, of this checkout, of that program, and of this checkout",
             run: async (world) => {
                 for (const program of [undefined, from, undefined]) {
@@ -116,7 +120,7 @@ function changesFrom(ids: [string, string, string], whose: string, name = ""): C
         {
             ...shared,
             id: ids[1],
-            title: `half way from the program of ${whose} to this one a disk is lost and the leader is killed`,
+            title: `a disk is lost and the leader is killed halfway through the upgrade from ${whose}`,
             injected:
                 "pulumi up; when the first pod is new and Ready, kubectl delete pvc and pod of an outdated one, SIGKILL to the leader",
             run: async (world) => {
@@ -134,7 +138,7 @@ function changesFrom(ids: [string, string, string], whose: string, name = ""): C
         {
             ...shared,
             id: ids[2],
-            title: `half way from the program of ${whose} to this one the set is scaled to five and back`,
+            title: `the cluster is scaled to five and back halfway through the upgrade from ${whose}`,
             injected:
                 "pulumi up; when the first pod is new and Ready, kubectl scale to 5; when pulumi up has ended, kubectl scale to 3",
             run: async (world) => {

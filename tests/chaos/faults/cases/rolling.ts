@@ -1,4 +1,4 @@
-/** Changes of the pod template: one member at a time, the leader last, held while any other is unwell. */
+/** Pod template changes. Members restart one at a time, the leader last, and an unhealthy member blocks the rollout. */
 import assert from "assert";
 
 import { etcdOf, frozen } from "../../../support/e2e/processes";
@@ -10,13 +10,13 @@ import { otherScripts, Revisions } from "../revisions";
 import { allUpdated, watched } from "../rollouts";
 import type { World } from "../world";
 
-/** Password and signing key, as the pods mount them. */
+/** The contents of the cluster's Secrets, including the root password and the JWT signing key. */
 const secrets = ({ stack }: World) =>
     stack.kubectl("get", "secret", "-l", `k8s-app=${stack.name}`, "-o", "jsonpath={.items[*].data}");
 
 let changes = 0;
 
-/** Another pod template that nobody minds. */
+/** Makes a harmless change to the pod template. */
 const change = async ({ stack }: World) => {
     await stack.configureAt("resources.requests.cpu", `${100 + ++changes}m`);
     await stack.configureAt("resources.limits.memory", "1Gi");
@@ -26,21 +26,21 @@ export const ROLLING: Case[] = [
     {
         id: "32",
         core: true,
-        title: "a rolling change of all members",
+        title: "a rollout restarts all members",
         injected: "resources changed, pulumi up",
         run: async (world) => {
             await change(world);
             const leader = nameOf(world, await world.view.leader());
             const { fewest, order } = await watched(world, () => world.stack.upped());
             await allUpdated(world);
-            assert.equal(fewest, world.replicas - 1, "not exactly one at a time");
-            assert.equal(order.at(-1), leader, `the leader was not the last one: ${order.join(", ")}`);
+            assert.equal(fewest, world.replicas - 1, "members did not restart one at a time");
+            assert.equal(order.at(-1), leader, `the leader did not restart last: ${order.join(", ")}`);
             await world.kept();
         },
     },
     {
         id: "32b",
-        title: "a pod that was not reached yet is lost half way through a rolling change",
+        title: "an outdated pod is lost halfway through a rollout",
         injected:
             "scripts and resources changed, pulumi up; when the first pod is new and Ready, kubectl delete pod --force of an outdated one",
         run: async (world) => {
@@ -52,14 +52,14 @@ export const ROLLING: Case[] = [
             await change(world);
             world.stack.programIs(otherScripts());
             const rolling = world.stack.upped();
-            // What is asserted before it has ended is what the case is about.
+            // Defer a rollout failure, so that the assertions during the rollout are reported first.
             rolling.catch(() => undefined);
             const now = await revisions.until("the first new pod", async (names) => {
                 const ready = (await world.view.pods()).filter((pod) => pod.ready);
                 return names.some((name) => !old.includes(name)) && ready.length === 3;
             });
             const lost = now.findIndex((name) => old.includes(name));
-            assert.notEqual(lost, -1, "the rolling change had ended already");
+            assert.notEqual(lost, -1, "the rollout had already finished");
             await world.stack.kubectl("delete", "pod", nameOf(world, lost), "--grace-period=0", "--force");
             await revisions.runsItsOwn(lost);
             let running = true;
@@ -71,8 +71,8 @@ export const ROLLING: Case[] = [
             await ended;
             await allUpdated(world);
             await world.kept();
-            assert.equal(await secrets(world), kept, "password or key have changed");
-            // A login of before is good on every member: all of them have the key that they had.
+            assert.equal(await secrets(world), kept, "the password or the signing key has changed");
+            // An old token must work on every member, because the signing key is unchanged.
             for (const pod of await world.view.pods()) {
                 await readPrefix(world.view.urlOf(pod), "none/", token);
             }
@@ -81,13 +81,13 @@ export const ROLLING: Case[] = [
     },
     {
         id: "33",
-        title: "a rolling change while a member is broken",
+        title: "a rollout starts while a member hangs",
         injected: "SIGSTOP to etcd of ordinal 0 (liveness brings it back), resources changed, pulumi up",
         run: async (world) => {
             const { containerId, uid } = await podOf(world, 0);
             process.kill(etcdOf(containerId), "SIGSTOP");
             await change(world);
-            // Ready in Kubernetes' eyes for a few seconds more; the rollout asks the member itself.
+            // Kubernetes reports the pod as Ready for a few more seconds, but the rollout checks the member directly.
             const { fewest, order } = await watched(world, () => world.stack.upped());
             await allUpdated(world);
             assert.ok(fewest >= world.replicas - 1, `${fewest} pods were Ready, with one broken from the beginning`);
@@ -97,8 +97,8 @@ export const ROLLING: Case[] = [
     },
     {
         id: "33b",
-        title: "a rolling change while a member waits for its disk",
-        injected: "ordinal 0 without its disk and its volume not to be had, resources changed, pulumi up; then healed",
+        title: "a rollout starts while a member waits for its disk",
+        injected: "the disk of ordinal 0 deleted, resources changed, pulumi up",
         run: async (world) => {
             await loseDisk(world, 0);
             await change(world);
@@ -110,9 +110,9 @@ export const ROLLING: Case[] = [
     {
         id: "35",
         core: true,
-        title: "a template that cannot start is rolled out and taken back",
+        title: "a template that cannot start is rolled out and reverted",
         injected:
-            "other scripts and resources that no node has, pulumi up killed 30 s after the first pod waits for them; then the old ones, pulumi up",
+            "changed scripts and a CPU request that fits no node, pulumi up killed 30 s after the first pod is Pending; then both reverted, pulumi up",
         alone: true,
         run: async (world) => {
             const before = await world.view.pods();
@@ -123,13 +123,13 @@ export const ROLLING: Case[] = [
             const waits = async () => (await world.view.pods()).some(({ node }) => node === "");
             const { fewest } = await watched(world, () =>
                 world.stack.upUntil(async () => {
-                    await waitFor("a pod that no node can take", waits, { limit: 300, interval: 500 });
+                    await waitFor("an unschedulable pod", waits, { limit: 300, interval: 500 });
                     await sleep(30_000);
                 }),
             );
             assert.equal(fewest, world.replicas - 1);
             const broken = (await world.view.pods()).filter(({ ready }) => !ready);
-            assert.equal(broken.length, 1, "the bad revision went beyond the first member");
+            assert.equal(broken.length, 1, "the bad revision did not stop at the first member");
             await revisions.look();
             world.stack.programIs(undefined);
             await world.stack.unset("resources");
@@ -137,16 +137,16 @@ export const ROLLING: Case[] = [
             await allUpdated(world);
             const after = await world.view.pods();
             const same = after.filter(({ uid }) => before.some((pod) => pod.uid === uid));
-            assert.equal(same.length, world.replicas - 1, "members that were well were restarted");
+            assert.equal(same.length, world.replicas - 1, "healthy members were restarted");
             await revisions.runsItsOwn(after.findIndex(({ uid }) => !before.some((pod) => pod.uid === uid)));
             await world.kept();
         },
     },
     {
         id: "61b",
-        title: "a rollout that cannot go on gives up, although a pod becomes unready again and again",
+        title: "a blocked rollout times out even though another pod's readiness flaps",
         injected:
-            "resources that no node has, with a patience of 60 s; meanwhile etcd of a healthy member is stopped until its pod is not Ready, and continued until it is, over and over",
+            "a CPU request that fits no node, with a rollout timeout of 60 s; meanwhile a healthy member's etcd is repeatedly stopped until its pod is unready, and continued until it is Ready",
         alone: true,
         run: async (world) => {
             const before = await world.view.pods();
@@ -159,7 +159,7 @@ export const ROLLING: Case[] = [
             let ended = false;
             const rolling = world.stack.up().finally(() => (ended = true));
             const isPending = ({ node }: { node: string }) => node === "";
-            await waitFor("a pod that no node can take", async () => (await world.view.pods()).some(isPending), {
+            await waitFor("an unschedulable pod", async () => (await world.view.pods()).some(isPending), {
                 limit: 300,
                 interval: 500,
             });
@@ -173,17 +173,17 @@ export const ROLLING: Case[] = [
                 });
             };
             const begin = Date.now();
-            // Five times its patience.
+            // Five times the rollout's timeout.
             while (!ended && Date.now() - begin < 300_000) {
                 await frozen([etcdOf(flapping.containerId)], () => until(false));
                 await until(true);
             }
-            assert.ok(ended, "it goes on for ever");
+            assert.ok(ended, "the rollout did not time out");
             const outcome = await rolling;
             assert.equal(outcome.ok, false);
             assert.match(outcome.text, /gave up/);
             const same = (await world.view.pods()).filter(({ uid }) => before.some((pod) => pod.uid === uid));
-            assert.equal(same.length, world.replicas - 1, "members that were well were restarted");
+            assert.equal(same.length, world.replicas - 1, "healthy members were restarted");
             await world.stack.unset("resources");
             world.stack.programIs(undefined);
             await world.stack.upped();

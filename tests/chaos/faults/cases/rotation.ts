@@ -1,4 +1,4 @@
-/** Password and token key are exchanged while clients use them. */
+/** Rotation of the root password and the JWT signing key under load. */
 import assert from "assert";
 import { randomBytes } from "crypto";
 
@@ -23,9 +23,9 @@ export const ROTATION: Case[] = [
             await world.stack.configureAt("jwtKeyGeneration", name.endsWith("-1") ? "2" : "1");
             const { fewest, restarts } = await watched(world, () => world.stack.upped());
             await allUpdated(world);
-            assert.equal(fewest, world.replicas - 1, "not exactly one at a time");
+            assert.equal(fewest, world.replicas - 1, "members did not restart one at a time");
             assert.notEqual(await secretOf(world, await mountedOf(world, "jwt-key")), before);
-            assert.equal(await secretOf(world, name), "", "the key before is still there");
+            assert.equal(await secretOf(world, name), "", "the old key still exists");
             const fresh = await login(world.view.endpoint, world.view.password);
             for (const pod of await world.view.pods()) {
                 const url = world.view.urlOf(pod);
@@ -33,31 +33,31 @@ export const ROTATION: Case[] = [
                 await assert.rejects(readPrefix(url, "none/", token), /invalid auth token/);
             }
             await world.kept();
-            // A client whose token is refused logs in and asks again. That happens to a client of one member once its own has been
-            // restarted, to one of the Service whenever it meets a member with the other key.
+            // A client whose token is rejected logs in and retries. That happens to a pinned client after its member
+            // restarts, and to a client of the Service whenever it reaches a member with the other key.
             const { failures, figures } = world.load;
             const { balanced, pinned } = figures.renewed;
             const beside = unexplained(failures, restarts);
             const what = JSON.stringify({ beside, restarts });
-            assert.deepEqual(beside, [], `operations failed beside the restarts: ${what}`);
+            assert.deepEqual(beside, [], `operations failed outside the restarts: ${what}`);
             assert.deepEqual(
                 failures.filter(({ reason }) => /auth token/.test(reason)),
                 [],
-                "operations failed by their token",
+                "operations failed because of their token",
             );
             assert.ok(balanced > 0 && pinned > 0, `${balanced} and ${pinned} tokens were refused`);
-            return `${balanced} operations through the client Service and ${pinned} pinned to a member met a refused token and went on with another, none failed by it`;
+            return `${balanced} operations through the client Service and ${pinned} pinned to a member were retried with a new token, and none failed because of its token`;
         },
     },
     {
         id: "36b",
-        title: "the root password is rotated, and the leader is killed as soon as the new one opens etcd",
+        title: "the root password is rotated, and the leader is killed as soon as the new password works",
         injected:
             "rootPassword and previousRootPassword changed, pulumi up; SIGKILL to all processes of the leader's container",
         run: async (world) => {
             const { stack } = world;
             const [before, password] = [world.view.password, randomBytes(16).toString("hex")];
-            // Later the password that this view knows is refused.
+            // Find the leader first, while the view's password still works.
             const leader = await world.view.leader();
             await stack.configureSecret("rootPassword", password);
             await stack.configureSecret("previousRootPassword", before);
@@ -65,7 +65,7 @@ export const ROTATION: Case[] = [
             const opens = () => login(world.view.endpoint, password).catch(() => undefined);
             await Promise.all([
                 stack.upped(),
-                waitFor("the new password to open etcd", opens, { limit: 300, interval: 300 }).then(async () => {
+                waitFor("the new password to work", opens, { limit: 300, interval: 300 }).then(async () => {
                     const { containerId, restarts } = await podOf(world, leader);
                     killContainer(containerId);
                     await restarted(world, leader, restarts);
@@ -79,13 +79,13 @@ export const ROTATION: Case[] = [
             }
             const { failures, figures } = world.load;
             const refused = failures.filter(({ reason }) => /auth/.test(reason));
-            assert.deepEqual(refused, [], "operations failed by password or token");
+            assert.deepEqual(refused, [], "operations failed because of their password or token");
             const { balanced, pinned } = figures.renewed;
-            assert.ok(balanced > 0 && pinned > 0, "no client met the change");
+            assert.ok(balanced > 0 && pinned > 0, "the rotation did not affect both kinds of client");
             await stack.unset("previousRootPassword");
             await stack.upped();
             await world.kept();
-            return `${balanced + pinned} operations met a token of before and went on with another, none failed by it or by the password`;
+            return `${balanced + pinned} operations were retried with a new token, and none failed because of its token or password`;
         },
     },
 ];

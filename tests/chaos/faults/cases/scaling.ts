@@ -1,4 +1,4 @@
-/** Scaling while things break: joins and leaves interrupted, refused, raced. */
+/** Faults during scaling: joins and departures that are interrupted, refused or concurrent. */
 import assert from "assert";
 
 import { killContainer, withoutApiServer } from "../../../support/e2e/faults";
@@ -11,7 +11,7 @@ import { allUpdated } from "../rollouts";
 import type { World } from "../world";
 import { hammered } from "./kubernetes";
 
-/** Makes that ordinal the leader, by asking the current one to hand over. */
+/** Transfers leadership to `ordinal`. */
 async function lead(world: World, ordinal: number): Promise<void> {
     await waitFor(`ordinal ${ordinal} to lead`, async () => {
         if ((await world.view.leader()) === ordinal) {
@@ -26,11 +26,11 @@ export const SCALING: Case[] = [
     {
         id: "21",
         core: true,
-        title: "3→5→3, evictions hammering all the way",
+        title: "3→5→3 under continuous evictions",
         injected: "kubectl scale, eviction of every Ready pod without pause",
         run: async (world) => {
             for (const replicas of [5, 3]) {
-                // As long as it lasts somebody is always out; what must hold until then is that a quorum never is.
+                // During the evictions some member is always down, but the cluster must keep its quorum.
                 await hammered(world, async () => {
                     await scale(world, replicas);
                     await seconds(40);
@@ -99,7 +99,7 @@ export const SCALING: Case[] = [
     },
     {
         id: "23b",
-        title: "the leavers of 5→3 are force-deleted, the leader killed meanwhile",
+        title: "the departing pods of 5→3 are force-deleted, and the leader is killed meanwhile",
         injected: "kubectl scale, kubectl delete pod --force of both, SIGKILL to the leader's container",
         run: async (world) => {
             await scaled(world, 5);
@@ -113,7 +113,7 @@ export const SCALING: Case[] = [
     },
     {
         id: "25",
-        title: "a joining pod is killed again and again",
+        title: "a joining pod is killed repeatedly",
         injected: "SIGKILL to the container of ordinal 3 every second, twelve times, during 3→4",
         run: async (world) => {
             await scale(world, 4);
@@ -195,9 +195,9 @@ export const SCALING: Case[] = [
     },
     {
         id: "51",
-        title: "pulumi up is killed half way through 3→5 with other scripts, and run again",
+        title: "pulumi up is killed halfway through 3→5 with changed scripts, and run again",
         injected:
-            "SIGKILL to the engine and its plugins when the StatefulSet asks for five, kubectl delete pod --force of an outdated one",
+            "SIGKILL to the engine and its providers once spec.replicas is 5, kubectl delete pod --force of an outdated pod",
         alone: true,
         run: async (world) => {
             const revisions = new Revisions(world);
@@ -207,11 +207,11 @@ export const SCALING: Case[] = [
             const wanted = () =>
                 world.stack.kubectl("get", "statefulset", world.stack.name, "-o", "jsonpath={.spec.replicas}");
             await world.stack.upUntil(() =>
-                waitFor("five to be asked for", async () => (await wanted()) === "5", { limit: 120 }),
+                waitFor("spec.replicas to be 5", async () => (await wanted()) === "5", { limit: 120 }),
             );
             const now = await revisions.look();
             const lost = now.findIndex((name) => old.includes(name));
-            assert.notEqual(lost, -1, "the rolling change had ended already");
+            assert.notEqual(lost, -1, "the rollout had already finished");
             await world.stack.kubectl("delete", "pod", nameOf(world, lost), "--grace-period=0", "--force");
             for (const ordinal of [lost, 4]) {
                 await revisions.runsItsOwn(ordinal);

@@ -1,4 +1,4 @@
-/** A database of hundreds of megabytes: a learner joins it, a member replays it. */
+/** A database of hundreds of megabytes: a learner joins the cluster, and restarted members replay their WAL. */
 import assert from "assert";
 import { randomBytes } from "crypto";
 import * as fs from "fs";
@@ -16,7 +16,7 @@ const VALUES = 25_000;
 const BYTES = 20_000;
 const CLIENTS = 8;
 
-/** Writes them through the client Service; one that fails is written again. */
+/** Writes the values through the client Service, and retries failed writes. */
 async function filled({ view }: World): Promise<void> {
     const value = randomBytes(BYTES / 2).toString("hex");
     let next = 0;
@@ -33,7 +33,7 @@ async function filled({ view }: World): Promise<void> {
     await Promise.all(Array.from({ length: CLIENTS }, client));
 }
 
-/** Bytes of the files in a part of a member's data. */
+/** The total size in bytes of a subdirectory of a member's data. */
 async function sizeOf(world: World, ordinal: number, part: "snap" | "wal"): Promise<number> {
     const folder = path.join(await volumeOf(world.stack, ordinal), "default.etcd/member", part);
     return fs.readdirSync(folder).reduce((sum, file) => sum + fs.statSync(path.join(folder, file)).size, 0);
@@ -46,7 +46,7 @@ export const SIZE: Case[] = [
         injected:
             "25,000 values of 20 kB; kubectl scale 3→4; SIGKILL to the containers of a follower and of the leader; 4→3",
         alone: true,
-        // The quota is then more than three times as much.
+        // This makes the quota more than three times the size of the data.
         settings: { replicas: 3, storageSize: "4Gi" },
         run: async (world) => {
             await filled(world);
@@ -66,7 +66,7 @@ export const SIZE: Case[] = [
                 await restarted(world, ordinal, restarts);
                 await world.view.settled(4);
                 const { restarts: after } = await podOf(world, ordinal);
-                assert.equal(after, restarts + 1, "it was killed while it replayed");
+                assert.equal(after, restarts + 1, "the member was killed while it replayed its WAL");
             }
             assert.equal((await podOf(world, 3)).restarts, leader === 3 ? 1 : (leader + 1) % 4 === 3 ? 1 : 0);
             await scale(3);

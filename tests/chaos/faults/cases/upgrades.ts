@@ -1,4 +1,4 @@
-/** From the oldest minor of etcd to the newest: one minor at a time, one member at a time. */
+/** Upgrades and downgrades etcd across the supported minor versions, one minor version and one member at a time. */
 import assert from "assert";
 
 import { IMAGES, otherTag } from "../../../../tools/dev-cluster/kubernetes/images";
@@ -12,11 +12,11 @@ import type { World } from "../world";
 const [OLDEST, ...LATER] = [...Object.keys(OTHER_ETCDS), ETCD].sort() as [string, ...string[]];
 const minorOf = (version: string) => version.split(".").slice(0, 2).join(".");
 
-/** Every member runs that version, and all of them together that minor. */
+/** Waits until every member runs `version` and the cluster version is its minor version. */
 async function runs({ view }: World, version: string): Promise<void> {
     const expected = { etcdserver: version, etcdcluster: `${minorOf(version)}.0` };
     for (const url of view.endpoints) {
-        // The leader raises the version of the whole once it has heard from all members.
+        // The leader raises the cluster version once all members have reported theirs.
         const look = async () => {
             const { etcdserver, etcdcluster } = (await (await fetch(`${url}/version`)).json()) as typeof expected;
             assert.deepEqual({ etcdserver, etcdcluster }, expected);
@@ -27,9 +27,9 @@ async function runs({ view }: World, version: string): Promise<void> {
 }
 
 const unavailable = () =>
-    process.env.TEST_OTHER_ETCDS === "yes" ? undefined : "needs etcd in other versions, made from its modules";
+    process.env.TEST_OTHER_ETCDS === "yes" ? undefined : "needs other etcd versions, built from their Go modules";
 
-/** The way back, as far as etcd has one. */
+/** The downgrade path, as far as etcd supports one. */
 const BACK = [...Object.keys(OTHER_ETCDS), ETCD]
     .sort()
     .reverse()
@@ -41,7 +41,8 @@ export const UPGRADES: Case[] = [
         title: `etcd is upgraded from ${[OLDEST, ...LATER].map(minorOf).join(" to ")}`,
         injected: `version ${[OLDEST, ...LATER].join(", ")}, each with pulumi up`,
         alone: true,
-        // What the settings call the oldest is the least that is supported; none so new is published as a module.
+        // `version` names the lowest supported patch, but the image is older: no patch that recent is published as a Go
+        // module.
         settings: {
             replicas: 3,
             version: "3.4.42",
@@ -52,7 +53,7 @@ export const UPGRADES: Case[] = [
         run: async (world) => {
             await runs(world, OLDEST);
             const steps: string[] = [];
-            // The version before may be a vulnerable one; only what is asked for counts.
+            // The running version may be vulnerable; only the requested version is checked.
             await world.stack.unset("image");
             await world.stack.unset("allowVulnerableVersion");
             for (const version of LATER) {
@@ -61,7 +62,7 @@ export const UPGRADES: Case[] = [
                 await world.stack.configure({ version });
                 const { fewest, order } = await watched(world, () => world.stack.upped());
                 await allUpdated(world);
-                assert.equal(fewest, world.replicas - 1, "not exactly one at a time");
+                assert.equal(fewest, world.replicas - 1, "members did not restart one at a time");
                 assert.deepEqual([order.length, order.at(-1)], [world.replicas, leader], order.join(", "));
                 await runs(world, version);
                 await world.kept();
@@ -72,7 +73,7 @@ export const UPGRADES: Case[] = [
     },
     {
         id: "34b",
-        title: `etcd goes back from ${BACK.map(minorOf).join(" to ")}`,
+        title: `etcd is downgraded from ${BACK.map(minorOf).join(" to ")}`,
         injected: `allowDowngrade, and version ${BACK.join(", ")}, each with pulumi up`,
         alone: true,
         settings: { replicas: 3, version: BACK[0]! },

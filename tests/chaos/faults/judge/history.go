@@ -16,7 +16,7 @@ type operation struct {
 	Op      string  `json:"op"`
 	Key     string  `json:"key"`
 	Value   *string `json:"value"`   // what a put or a cas writes
-	Expect  *string `json:"expect"`  // what a cas replaces; null: nothing, the key is absent
+	Expect  *string `json:"expect"`  // what a cas replaces; null if the key must be absent
 	Found   *string `json:"found"`   // what a get saw, or a cas that did not swap; null: the key was absent
 	Swapped *bool   `json:"swapped"` // whether a cas wrote
 	Call    int64   `json:"call"`
@@ -104,12 +104,12 @@ func (op *operation) needs() []string {
 	return names
 }
 
-// failed: a cas that returned, and had not swapped.
+// failed reports whether op is a cas that returned without swapping.
 func (op *operation) failed() bool {
 	return op.Swapped != nil && !*op.Swapped
 }
 
-// add refuses a value that is written twice: settle tells by a value which write it came from.
+// add rejects a value that is written twice, because settle identifies a write by its value.
 func (all *history) add(op *operation) error {
 	others := all.of[op.Key]
 	if op.Value != nil && slices.ContainsFunc(others, func(other *operation) bool {

@@ -1,9 +1,10 @@
-// Judge says whether a recorded history of puts, gets and compare-and-swaps is linearizable: whether every operation could
-// have taken effect at one instant between its call and its return, on one register a key.
+// Judge checks whether a recorded history of puts, gets and compare-and-swaps is linearizable: whether every operation
+// could have taken effect at one instant between its call and its return. Each key is a separate register.
 //
 //	judge [-timeout 60s] [-visualize FILE] HISTORY...
 //
-// It prints one JSON object. Status 0: linearizable. 1: not, or not decided in time. 2: the history cannot be read.
+// It prints one JSON object. The exit status is 0 if the history is linearizable, 1 if it is not or the check timed
+// out, and 2 if the history cannot be read.
 package main
 
 import (
@@ -68,7 +69,7 @@ func check(operations []*operation, deadline time.Time) porcupine.CheckResult {
 	return porcupine.CheckOperationsTimeout(register, timeline(operations), left)
 }
 
-// draw checks once more: collecting what a picture needs slows the check down, and most histories need none.
+// draw repeats the check in verbose mode, which is slower and which most histories do not need.
 func draw(operations []*operation, file string) error {
 	if file == "" {
 		return nil

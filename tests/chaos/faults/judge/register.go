@@ -26,7 +26,7 @@ func (c content) String() string {
 	return c.value
 }
 
-// register is one key, absent at first. After settle, every operation has a known outcome.
+// register models one key, which starts absent. After settle, every operation has a known outcome.
 var register = porcupine.Model{
 	Init: func() any { return content{} },
 	Step: func(state, input, _ any) (bool, any) {
@@ -58,8 +58,8 @@ var register = porcupine.Model{
 	},
 }
 
-// timeline is what Porcupine takes. A client goes on while a write of unknown outcome may still happen, so such a write gets
-// a line of its own in the picture.
+// timeline converts operations for Porcupine. A client continues while its write of unknown outcome may still happen,
+// so each such write gets its own line in the visualization.
 func timeline(operations []*operation) []porcupine.Operation {
 	lines := 0
 	for _, op := range operations {

@@ -5,12 +5,12 @@ import (
 	"slices"
 )
 
-// settle replaces each write of unknown outcome by what the rest of the history says of it. That changes no verdict, and
-// spares Porcupine from trying all 2^n ways in which n such writes may or may not have happened.
+// settle infers the outcome of each unknown write from the rest of the history. This changes no verdict, and saves
+// Porcupine from trying all 2^n combinations of n such writes.
 //
 //   - Its value was seen: it took effect, at any time after its call. Values are unique, so it was this write.
-//   - Nobody ever saw its value: if it took effect, it was overwritten unseen. Every operation that reads says what it
-//     found, so none was between the two, and the history is the same without it. It may also never have happened.
+//   - Its value was never seen: if it took effect, it was overwritten unread. Every operation that reads records what it
+//     found, so no read came in between, and the history is equivalent without the write.
 func settle(operations []*operation) []*operation {
 	unknown := map[string]*operation{}
 	for _, op := range operations {
@@ -18,7 +18,7 @@ func settle(operations []*operation) []*operation {
 			unknown[*op.Value] = op
 		}
 	}
-	// A cas that is now known to have swapped has itself seen a value; hence until nothing changes.
+	// A cas that turns out to have swapped has itself seen a value, so repeat until nothing changes.
 	for changed := true; changed; {
 		changed = false
 		for _, op := range operations {
@@ -32,7 +32,7 @@ func settle(operations []*operation) []*operation {
 	return slices.DeleteFunc(slices.Clone(operations), func(op *operation) bool { return op.Return == nil })
 }
 
-// saw returns the value that this operation proves to have been there.
+// saw returns the value that this operation proves the key held.
 func (op *operation) saw() *string {
 	switch {
 	case op.Return == nil || op.Op == "put":
