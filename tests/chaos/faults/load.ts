@@ -99,7 +99,7 @@ export class Load {
     }
 
     /** The forbidden operations that succeeded so far, and the permitted operations that were denied. */
-    get wrongRights(): string[] {
+    get permissionViolations(): string[] {
         const denials = this.failures.filter(({ reason }) => isDenied(reason)).map(({ reason }) => reason);
         return [...(this.trespasser?.done ?? []), ...denials];
     }

@@ -1,15 +1,15 @@
 /** All cases, in the order in which they run. Cases that share a cluster are adjacent. */
 import type { Case } from "./case";
 import { BACKUPS } from "./cases/backups";
-import { BESIDE } from "./cases/beside";
+import { DUPLICATE_PODS } from "./cases/beside";
 import { CERTIFICATES } from "./cases/certificates";
-import { COMING_BACK } from "./cases/coming-back";
+import { DESTROY_AND_RECREATE } from "./cases/coming-back";
 import { DATABASE_FULL } from "./cases/database-full";
 import { DISKS } from "./cases/disks";
 import { FULL_AND_SLOW } from "./cases/full-and-slow";
 import { KUBERNETES } from "./cases/kubernetes";
 import { LEAVING } from "./cases/leaving";
-import { LIVES } from "./cases/lives";
+import { GENERATIONS } from "./cases/lives";
 import { NETWORK } from "./cases/network";
 import { NOT_RUN } from "./cases/not-run";
 import { PROCESSES } from "./cases/processes";
@@ -25,10 +25,10 @@ export const MATRIX: Case[] = [
     ...PROCESSES,
     ...NETWORK,
     ...KUBERNETES,
-    ...BESIDE,
+    ...DUPLICATE_PODS,
     ...DISKS,
     ...VOLUMES,
-    ...LIVES,
+    ...GENERATIONS,
     ...FULL_AND_SLOW,
     ...DATABASE_FULL,
     ...ROLLING,
@@ -37,7 +37,7 @@ export const MATRIX: Case[] = [
     ...CERTIFICATES,
     ...LEAVING,
     ...SCALING,
-    ...COMING_BACK,
+    ...DESTROY_AND_RECREATE,
     ...UPGRADES,
     ...SIZE,
     ...BACKUPS,

@@ -95,7 +95,7 @@ export async function away(world: World, ordinals: number[], work: () => Promise
 }
 
 /** The ordinals that have quarantined data. */
-export async function setAside(world: World): Promise<number[]> {
+export async function quarantinedOrdinals(world: World): Promise<number[]> {
     const found: number[] = [];
     for (let ordinal = 0; ordinal < world.replicas; ordinal++) {
         if (fs.existsSync(path.join(await volumeOf(world.stack, ordinal), "set-aside"))) {
@@ -123,7 +123,7 @@ export async function renewed(world: World, ordinals: number[]): Promise<void> {
 }
 
 /** The log of a member's scripts so far, without etcd's JSON lines. */
-export async function saidBy(world: World, ordinal: number): Promise<string> {
+export async function scriptLogOf(world: World, ordinal: number): Promise<string> {
     const log = await world.stack.kubectl("logs", nameOf(world, ordinal), "--container", "etcd", "--tail=-1");
     return log
         .split("\n")
@@ -145,5 +145,5 @@ export async function describes(world: World, ordinal: number, pattern: RegExp, 
 }
 
 /** The UID and restart count of every pod. The result changes when any member restarts. */
-export const lives = async ({ view }: World) =>
+export const podInstances = async ({ view }: World) =>
     (await view.pods()).map(({ uid, restarts }) => `${uid} ${restarts}`).join();

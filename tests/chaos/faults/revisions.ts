@@ -111,15 +111,15 @@ let programs = 0;
 
 /** Copies this checkout's program and edits one script, by default by adding a comment. Returns the directory. */
 export function otherScripts(script = "lib/env.sh", edit = (text: string) => `${text}# ${programs}\n`): string {
-    const folder = path.join(process.env.TEST_WORK!, `program-${++programs}`);
+    const directory = path.join(process.env.TEST_WORK!, `program-${++programs}`);
     const parts = ["components", "stacks", "index.ts", "package.json", "Pulumi.yaml"];
     for (const part of [...parts, "tsconfig.json", "tsconfig.pulumi.json"]) {
-        fs.cpSync(path.join(CHECKOUT, part), path.join(folder, part), { recursive: true });
+        fs.cpSync(path.join(CHECKOUT, part), path.join(directory, part), { recursive: true });
     }
-    fs.symlinkSync(path.join(CHECKOUT, "node_modules"), path.join(folder, "node_modules"));
-    const file = path.join(folder, "components/etcd-cluster/scripts", script);
+    fs.symlinkSync(path.join(CHECKOUT, "node_modules"), path.join(directory, "node_modules"));
+    const file = path.join(directory, "components/etcd-cluster/scripts", script);
     const text = fs.readFileSync(file, "utf8");
     assert.notEqual(edit(text), text, `the edit did not change ${script}`);
     fs.writeFileSync(file, edit(text));
-    return folder;
+    return directory;
 }

@@ -27,7 +27,7 @@ export async function watched(world: World, work: () => Promise<unknown>): Promi
     const seen: Watched = { fewest: world.replicas, order: [], restarts: [] };
     const uids = new Map((await world.view.pods()).map(({ name, uid }) => [name, uid]));
     /** By ordinal: the pod instance that was last seen Ready, and when. */
-    const well = new Map<number, { life: string; at: number }>();
+    const lastReady = new Map<number, { instance: string; at: number }>();
     let running = true;
     const look = async () => {
         const asked = clock();
@@ -39,12 +39,12 @@ export async function watched(world: World, work: () => Promise<unknown>): Promi
             }
         }
         for (const { name, uid, restarts, ready } of pods.filter((pod) => pod.ready)) {
-            const [ordinal, life] = [Number(name.split("-").pop()), `${uid} ${restarts} ${String(ready)}`];
-            const before = well.get(ordinal);
-            if (before && before.life !== life) {
+            const [ordinal, instance] = [Number(name.split("-").pop()), `${uid} ${restarts} ${String(ready)}`];
+            const before = lastReady.get(ordinal);
+            if (before && before.instance !== instance) {
                 seen.restarts.push({ ordinal, from: before.at, to: clock() });
             }
-            well.set(ordinal, { life, at: asked });
+            lastReady.set(ordinal, { instance, at: asked });
         }
     };
     const watch = (async () => {

@@ -105,7 +105,7 @@ export class World {
         } finally {
             await this.load.stop();
         }
-        this.assertRights();
+        this.assertPermissions();
         const { endpoint } = this.view;
         await this.load.finalReads(endpoint);
         assert.deepEqual(await this.load.lost(endpoint), [], "acknowledged writes are lost");
@@ -115,8 +115,8 @@ export class World {
     }
 
     /** Asserts that no forbidden operation succeeded and no permitted operation was denied. */
-    private assertRights(): void {
-        assert.deepEqual(this.load.wrongRights, []);
+    private assertPermissions(): void {
+        assert.deepEqual(this.load.permissionViolations, []);
         assert.ok(!this.application || this.load.denied > 0, "no forbidden operation of the application was denied");
     }
 
@@ -124,9 +124,9 @@ export class World {
      * Switches to a new cluster after the case deliberately deleted all disks. `look` inspects the cluster first, and
      * then a new load starts with an empty history.
      */
-    async anew(look: (view: EtcdView) => Promise<void>): Promise<void> {
+    async switchToNewCluster(look: (view: EtcdView) => Promise<void>): Promise<void> {
         await this.load.stop();
-        this.assertRights();
+        this.assertPermissions();
         this.view = await EtcdView.of(this.stack);
         await this.view.settled(this.replicas);
         this.identity = await this.view.clusterId();
@@ -136,7 +136,7 @@ export class World {
     }
 
     /** Gives the clients an upcoming root password. They try both the old and the new one. */
-    tells(password: string): void {
+    addPassword(password: string): void {
         this.options.passwords!.push(password);
     }
 

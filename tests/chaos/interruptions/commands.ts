@@ -19,13 +19,16 @@ export const POINTS = new Set(
 const POSITION = String.raw`(?:^|[;&|({!]|\b(?:then|do|else|if|while|until|timeout \d+)\s)\s*(?:\w+=\S*\s+)*`;
 
 /** Comments and arithmetic, which contain no commands. */
-const ASIDE = [/(^|\s)#.*$/gm, /\$\(\([^()]*\)\)/g];
+const NOT_CODE = [/(^|\s)#.*$/gm, /\$\(\([^()]*\)\)/g];
 
 /** The code of each script that runs in a member's container, by name, without comments and plain arithmetic. */
-export function codeOf(folder: string): Map<string, string> {
-    const names = scriptNames(folder).filter((name) => /^(lib|member)\//.test(name));
+export function codeOf(directory: string): Map<string, string> {
+    const names = scriptNames(directory).filter((name) => /^(lib|member)\//.test(name));
     const code = (name: string) =>
-        ASIDE.reduce((text, aside) => text.replaceAll(aside, ""), fs.readFileSync(path.join(folder, name), "utf8"));
+        NOT_CODE.reduce(
+            (text, aside) => text.replaceAll(aside, ""),
+            fs.readFileSync(path.join(directory, name), "utf8"),
+        );
     return new Map(names.map((name) => [name, code(name)]));
 }
 

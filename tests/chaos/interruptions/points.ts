@@ -14,13 +14,13 @@ const AFTERWARDS = 5;
 const SHIM = path.join(__dirname, "shim.sh");
 
 export class Points {
-    private readonly folder: string;
+    private readonly directory: string;
 
     /** The cluster must have been created with {@link SHELL}, and its pods must not have started. */
     constructor(private readonly cluster: Cluster) {
-        this.folder = path.join(cluster.folder, "points");
-        fs.mkdirSync(this.folder, { recursive: true });
-        fs.copyFileSync(SHIM, path.join(this.folder, "shim.sh"));
+        this.directory = path.join(cluster.folder, "points");
+        fs.mkdirSync(this.directory, { recursive: true });
+        fs.copyFileSync(SHIM, path.join(this.directory, "shim.sh"));
         this.forget();
     }
 
@@ -73,12 +73,12 @@ export class Points {
     }
 
     private disarm(): void {
-        for (const name of fs.readdirSync(this.folder).filter((each) => each.startsWith("armed-"))) {
+        for (const name of fs.readdirSync(this.directory).filter((each) => each.startsWith("armed-"))) {
             fs.rmSync(this.file(name));
         }
     }
 
     private file(name: string): string {
-        return path.join(this.folder, name);
+        return path.join(this.directory, name);
     }
 }

@@ -49,7 +49,7 @@ export class World {
             await this.form();
         }
         if (cluster.live().length > size) {
-            await this.throwOut(size);
+            await this.removeSurplus(size);
         }
         if (cluster.live().length < size) {
             await cluster.scale(size);
@@ -106,18 +106,18 @@ export class World {
         const lost = [...this.acknowledged].filter(([key, value]) => found.get(key) !== value);
         assert.deepEqual(lost, [], "acknowledged writes were lost");
 
-        const marker = await cluster.readMarker();
-        this.identity ??= marker.formed;
+        const clusterState = await cluster.readMarker();
+        this.identity ??= clusterState.formed;
         assert.match(this.identity ?? "", /^[0-9a-f]+$/, "the cluster-state ConfigMap does not record the bootstrap");
         const identities = await Promise.all(pods.map((pod) => cluster.clusterId(pod)));
         assert.deepEqual(
-            new Set([marker.formed, ...identities]),
+            new Set([clusterState.formed, ...identities]),
             new Set([this.identity]),
             "there is a second cluster",
         );
-        assert.equal(marker.root, "made");
+        assert.equal(clusterState.root, "made");
         for (const ordinal of this.ordinals(this.replicas)) {
-            assert.match(marker[`member-${ordinal}`] ?? "", /^started [0-9a-f]{32}$/);
+            assert.match(clusterState[`member-${ordinal}`] ?? "", /^started [0-9a-f]{32}$/);
         }
         const running = cluster.live().map(({ name }) => name);
         assert.deepEqual(
@@ -141,7 +141,7 @@ export class World {
     }
 
     /** Removes surplus members directly, because the scripts' scale-down is not under test here. */
-    private async throwOut(size: number): Promise<void> {
+    private async removeSurplus(size: number): Promise<void> {
         const { cluster } = this;
         await cluster.setReplicas(size);
         const members = await cluster.memberList(cluster.pod(0));

@@ -139,12 +139,12 @@ describe("the load and the checker", () => {
     it("report an application with too many or too few permissions", async () => {
         const application = async () => ({ username: "app", password: "application" });
         const asked = async (...args: string[]) => cluster.etcdctl(cluster.pod(0), args);
-        const wrongRights = async (name: string) => {
+        const permissionViolations = async (name: string) => {
             const options = { targets: () => [url], passwords: [cluster.password], file: file(name), application };
             const load = await Load.start(options);
-            await cluster.waitFor("three tries", () => load.denied + load.wrongRights.length > 2);
+            await cluster.waitFor("three tries", () => load.denied + load.permissionViolations.length > 2);
             await finish(load);
-            return load.wrongRights;
+            return load.permissionViolations;
         };
         await asked("user", "add", "app:application");
         await asked("role", "add", "app");
@@ -152,12 +152,12 @@ describe("the load and the checker", () => {
         for (const prefix of APPLICATION_KEYS) {
             await asked("role", "grant-permission", "--prefix", "app", "readwrite", prefix);
         }
-        assert.deepEqual(await wrongRights("right"), []);
+        assert.deepEqual(await permissionViolations("right"), []);
         await asked("role", "grant-permission", "--prefix", "app", "readwrite", "x/");
-        assert.match((await wrongRights("much")).join(), /^x\/\w+ was read,x\/\w+ was written,/);
+        assert.match((await permissionViolations("much")).join(), /^x\/\w+ was read,x\/\w+ was written,/);
         await asked("role", "revoke-permission", "--prefix", "app", "x/");
         await asked("role", "revoke-permission", "--prefix", "app", "w/");
-        assert.match((await wrongRights("little")).join(), /permission denied/);
+        assert.match((await permissionViolations("little")).join(), /permission denied/);
     });
 
     it("reject the history after a snapshot restore, unless they know when the snapshot was taken", async () => {

@@ -83,8 +83,8 @@ describe("the write gap", () => {
 
 describe("a history that is rewound to a snapshot", () => {
     it("keeps operations that finished before the snapshot, and drops those that began after it", () => {
-        const folder = fs.mkdtempSync(path.join(os.tmpdir(), "history-"));
-        const history = new History(path.join(folder, "history.jsonl"));
+        const directory = fs.mkdtempSync(path.join(os.tmpdir(), "history-"));
+        const history = new History(path.join(directory, "history.jsonl"));
         const put = (value: string, call: number, end: number | null): Operation => {
             return { client: 0, op: "put", key: "a", value, call, return: end };
         };
@@ -100,7 +100,7 @@ describe("a history that is rewound to a snapshot", () => {
         ].forEach((operation) => history.add(operation));
         history.rewind(10, 20);
         const lines = fs.readFileSync(history.file, "utf8").trim().split("\n");
-        fs.rmSync(folder, { recursive: true });
+        fs.rmSync(directory, { recursive: true });
         assert.deepEqual(
             lines.map((line) => JSON.parse(line) as Operation),
             [before, put("lost answer", 2, null), { ...cas, return: null }],

@@ -25,7 +25,7 @@ async function makeTwin({ stack }: World, name: string): Promise<string> {
     return twin;
 }
 
-export const BESIDE: Case[] = [
+export const DUPLICATE_PODS: Case[] = [
     {
         id: "47",
         title: "a second pod runs as the same member, on the same disk",

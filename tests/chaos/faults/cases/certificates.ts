@@ -9,7 +9,7 @@ import { changed } from "../../../support/e2e/stack";
 import { sleep, waitFor } from "../../../support/shell/wait";
 import type { Case } from "../case";
 import { mountedOf, secretOf } from "../mounted";
-import { deletePod, lives, podOf } from "../pods";
+import { deletePod, podInstances, podOf } from "../pods";
 import { allUpdated, watched } from "../rollouts";
 import { isDistrust } from "../tally";
 import type { World } from "../world";
@@ -30,7 +30,7 @@ const caOf = async ({ stack }: World) => String((await stack.outputs()).caCert);
 const peerUrl = (url: string) => url.replace(/:2379$/, ":2380");
 
 /** Asserts that every member accepts the identity as a peer. */
-async function takenByAll({ view }: World, identity: Identity, ca: string): Promise<void> {
+async function acceptedByAll({ view }: World, identity: Identity, ca: string): Promise<void> {
     for (const url of view.endpoints.map(peerUrl)) {
         assert.equal(await answerTo(identity, ca, url), "taken", `${url} rejected a peer certificate`);
     }
@@ -112,7 +112,7 @@ export const CERTIFICATES: Case[] = [
         settings: TLS,
         run: async (world) => {
             const { stack } = world;
-            const [ca, before] = [await caOf(world), await lives(world)];
+            const [ca, before] = [await caOf(world), await podInstances(world)];
             const first = await servedTo(ca, world.view.endpoint);
             const { count, wrong } = await newcomers(world, async () => {
                 await stack.imported(endingTomorrow(await stack.exported()));
@@ -126,8 +126,8 @@ export const CERTIFICATES: Case[] = [
             });
             assert.equal(await caOf(world), ca);
             assert.deepEqual(wrong, [], "new connections were not trusted");
-            await takenByAll(world, await identityOf(world), ca);
-            assert.equal(await lives(world), before, "a member was restarted");
+            await acceptedByAll(world, await identityOf(world), ca);
+            assert.equal(await podInstances(world), before, "a member was restarted");
             // A busy machine may cause timeouts, but a certificate problem never appears as one.
             const failures = world.load.failures.filter(({ reason }) => !/[Tt]imeout|timed out|leader/.test(reason));
             assert.deepEqual(failures, []);
@@ -163,7 +163,7 @@ export const CERTIFICATES: Case[] = [
             for (const url of served(world)) {
                 assert.equal(await servedTo(before, url), await servedTo(after, url));
             }
-            await takenByAll(world, old, before);
+            await acceptedByAll(world, old, before);
             await world.kept();
             return `${count} new connections, ${wrong.length} to a member that was restarting, all trusted`;
         },
@@ -177,7 +177,7 @@ export const CERTIFICATES: Case[] = [
         run: async (world) => {
             const { stack } = world;
             const [oldCa, old, mounted] = [await caOf(world), await identityOf(world), await mountedOf(world, "tls")];
-            await takenByAll(world, old, oldCa);
+            await acceptedByAll(world, old, oldCa);
             // A rotation in one step is refused.
             await stack.configureAt("tlsCaGenerations[0]", "2");
             for (const refused of [await stack.preview(), await stack.up()]) {
@@ -215,7 +215,7 @@ export const CERTIFICATES: Case[] = [
                 await servedTo(newCa, url);
                 await assert.rejects(servedTo(oldCa, url), /unable to verify|unable to get local issuer|self.signed/);
             }
-            await takenByAll(world, own, newCa);
+            await acceptedByAll(world, own, newCa);
             for (const url of world.view.endpoints.map(peerUrl)) {
                 assert.match(await answerTo(old, newCa, url), /UNKNOWN_CA/);
             }

@@ -44,7 +44,7 @@ async function waitForOthers({ stack }: World): Promise<boolean> {
     return true;
 }
 
-export const COMING_BACK: Case[] = [
+export const DESTROY_AND_RECREATE: Case[] = [
     {
         id: "12b",
         title: "five members are destroyed and come back, all disks kept",
@@ -155,7 +155,7 @@ export const COMING_BACK: Case[] = [
             await world.stack.unset("initialClusterToken");
             await world.stack.unset("rootPassword");
             await world.stack.upped();
-            await world.anew(async ({ endpoint, password }) => {
+            await world.switchToNewCluster(async ({ endpoint, password }) => {
                 const left = await readPrefix(endpoint, "w/", await login(endpoint, password));
                 assert.equal(left.size, 0, "the new cluster holds old keys");
             });

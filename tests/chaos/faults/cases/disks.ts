@@ -9,7 +9,7 @@ import { cutOff } from "../../../support/e2e/network";
 import { seconds } from "../../../support/e2e/processes";
 import { waitFor } from "../../../support/shell/wait";
 import type { Case } from "../case";
-import { describes, loseDisk, podOf, renewed, saidBy } from "../pods";
+import { describes, loseDisk, podOf, renewed, scriptLogOf } from "../pods";
 import { putSnapshot, takeSnapshot } from "../snapshots";
 
 export const DISKS: Case[] = [
@@ -50,7 +50,7 @@ export const DISKS: Case[] = [
                 return pod.uid !== uid ? pod.containerId : "";
             });
             await cutOff(container, ["input", "output"], () => seconds(20));
-            assert.doesNotMatch(await saidBy(world, 0), /bootstrapping a new cluster/);
+            assert.doesNotMatch(await scriptLogOf(world, 0), /bootstrapping a new cluster/);
             await renewed(world, [0]);
         },
     },

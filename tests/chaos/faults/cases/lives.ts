@@ -5,7 +5,7 @@
 import assert from "assert";
 import * as path from "path";
 
-import { cordoned, describes, loseDisk, nameOf, podOf, renewed, setAside } from "../pods";
+import { cordoned, describes, loseDisk, nameOf, podOf, renewed, quarantinedOrdinals } from "../pods";
 import { daemons, containerProcesses, frozen, seconds } from "../../../support/e2e/processes";
 import { base64, call, login, readPrefix } from "../../../support/shell/client";
 import { sleep, waitFor } from "../../../support/shell/wait";
@@ -15,7 +15,7 @@ import type { World } from "../world";
 
 /** Writes continuously to one member, and records which cluster ID acknowledged each write and when. */
 class Witness {
-    readonly acknowledged: { life: string; key: string; at: number }[] = [];
+    readonly acknowledged: { clusterId: string; key: string; at: number }[] = [];
     private running = true;
     private readonly work: Promise<void>;
 
@@ -28,8 +28,8 @@ class Witness {
     }
 
     /** The writes that a cluster with a different ID acknowledged after `since`. */
-    strange(life: string, since = 0) {
-        return this.acknowledged.filter((each) => each.life !== life && each.at > since);
+    fromOtherClusters(clusterId: string, since = 0) {
+        return this.acknowledged.filter((each) => each.clusterId !== clusterId && each.at > since);
     }
 
     async stop(): Promise<void> {
@@ -44,8 +44,8 @@ class Witness {
             try {
                 token ??= await login(this.url, this.password, 3000);
                 const answer = await call(this.url, "kv/put", { key: base64(key), value: base64("x") }, token, 3000);
-                const { cluster_id: life } = answer.header as { cluster_id: string };
-                this.acknowledged.push({ life, key, at: Date.now() });
+                const { cluster_id: clusterId } = answer.header as { cluster_id: string };
+                this.acknowledged.push({ clusterId, key, at: Date.now() });
             } catch {
                 token = undefined;
             }
@@ -65,21 +65,21 @@ async function paused(world: World, ordinals: number[], work: () => Promise<void
     );
 }
 
-const marker = ({ stack }: World) => `${stack.name}-formation`;
+const clusterStateName = ({ stack }: World) => `${stack.name}-formation`;
 
 /** Deletes all pods at once, and asserts that they return without quarantining any data. */
 async function restartedWhole(world: World): Promise<void> {
     await world.stack.kubectl("delete", "pod", ...[0, 1, 2].map((ordinal) => nameOf(world, ordinal)));
-    let aside: number[] = [];
+    let quarantined: number[] = [];
     await waitFor(
         "all members, or quarantined data",
-        async () => (aside = await setAside(world)).length > 0 || (await world.view.complete(3)),
+        async () => (quarantined = await quarantinedOrdinals(world)).length > 0 || (await world.view.complete(3)),
         { limit: 240, interval: 500 },
     );
-    assert.deepEqual(aside, [], "data was quarantined based on the cluster-state ConfigMap alone");
+    assert.deepEqual(quarantined, [], "data was quarantined based on the cluster-state ConfigMap alone");
 }
 
-export const LIVES: Case[] = [
+export const GENERATIONS: Case[] = [
     {
         id: "57",
         title: "a snapshot is restored while the old majority is only paused, and that majority then resumes",
@@ -99,7 +99,7 @@ export const LIVES: Case[] = [
             const witnesses = [0, 1, 2].map(
                 (ordinal) => new Witness(view.endpoints[ordinal]!, view.password, `witness/${ordinal}/`),
             );
-            const ofNewLife = () => witnesses[survivor]!.strange(old);
+            const ofNewGeneration = () => witnesses[survivor]!.fromOtherClusters(old);
             let rolling: Promise<unknown> = Promise.resolve();
             let thawed = 0;
             try {
@@ -108,19 +108,19 @@ export const LIVES: Case[] = [
                     await putSnapshot(world, survivor, file);
                     await stack.configure({ recoverFrom: survivor, recoverSnapshot: "snapshot.db" });
                     rolling = stack.up();
-                    await waitFor("the new generation to acknowledge a write", () => ofNewLife().length > 0, {
+                    await waitFor("the new generation to acknowledge a write", () => ofNewGeneration().length > 0, {
                         limit: 300,
                     });
                     await seconds(3);
                     thawed = Date.now();
                 });
-                const life = ofNewLife()[0]!.life;
+                const clusterId = ofNewGeneration()[0]!.clusterId;
                 // All members can reach the API server as soon as they resume.
                 await seconds(60);
                 const minute = Date.now();
                 await seconds(30);
                 for (const ordinal of others) {
-                    const late = witnesses[ordinal]!.strange(life, minute);
+                    const late = witnesses[ordinal]!.fromOtherClusters(clusterId, minute);
                     const after = late.length > 0 ? Math.round((late.at(-1)!.at - thawed) / 1000) : 0;
                     assert.equal(
                         late.length,
@@ -131,17 +131,17 @@ export const LIVES: Case[] = [
                 await rolling;
                 await renewed(world, [0, 1, 2]);
                 // Check only the others: the survivor's data was also quarantined, when the snapshot replaced it.
-                const aside = await setAside(world);
-                const gone = others.filter((ordinal) => !aside.includes(ordinal));
+                const quarantined = await quarantinedOrdinals(world);
+                const gone = others.filter((ordinal) => !quarantined.includes(ordinal));
                 assert.deepEqual(gone, [], "the data of the superseded generation is gone");
-                assert.equal(await view.clusterId(), life);
+                assert.equal(await view.clusterId(), clusterId);
             } finally {
                 await Promise.all(witnesses.map((witness) => witness.stop()));
             }
             await world.renamed();
             const found = await readPrefix(view.endpoint, "witness/", await login(view.endpoint, view.password));
             const lost = witnesses.flatMap((witness) =>
-                witness.acknowledged.filter(({ life, key }) => life !== old && !found.has(key)),
+                witness.acknowledged.filter(({ clusterId, key }) => clusterId !== old && !found.has(key)),
             );
             assert.deepEqual(lost, [], "writes that the new generation acknowledged are lost");
             await stack.unset("recoverSnapshot");
@@ -157,7 +157,7 @@ export const LIVES: Case[] = [
         alone: true,
         run: async (world) => {
             const data = JSON.stringify({ data: { recovered: "2 edited" } });
-            await world.stack.kubectl("patch", "configmap", marker(world), "--type=merge", "-p", data);
+            await world.stack.kubectl("patch", "configmap", clusterStateName(world), "--type=merge", "-p", data);
             await restartedWhole(world);
             await world.kept();
             await loseDisk(world, 1);

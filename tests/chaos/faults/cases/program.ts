@@ -20,15 +20,15 @@ import type { World } from "../world";
 const CHECKOUTS = new Map(
     (process.env.FAULTS_FROM ?? "")
         .split(":")
-        .filter((folder) => folder !== "")
-        .map((folder) => [commit(folder), folder]),
+        .filter((directory) => directory !== "")
+        .map((directory) => [commit(directory), directory]),
 );
 
 /** Two much older commits: one without recovery generations, and one that stored the scripts in pod annotations. */
-const WITHOUT_LIVES = "commit a2a4989";
+const WITHOUT_GENERATIONS = "commit a2a4989";
 const WITH_ANNOTATIONS = "commit 5cd124b";
 
-const [ANOTHER] = [...CHECKOUTS.keys()].filter((name) => name !== WITHOUT_LIVES && name !== WITH_ANNOTATIONS);
+const [ANOTHER] = [...CHECKOUTS.keys()].filter((name) => name !== WITHOUT_GENERATIONS && name !== WITH_ANNOTATIONS);
 
 /** Deploys `program` (by default this checkout), and asserts that members restart one at a time, the leader last. */
 async function change(world: World, program?: string): Promise<void> {
@@ -159,6 +159,6 @@ function changesFrom(ids: [string, string, string], whose: string, name = ""): C
 
 export const PROGRAM: Case[] = [
     ...changesFrom(["54", "54b", "54c"], "another commit", ANOTHER),
-    ...changesFrom(["54d", "54e", "54f"], WITHOUT_LIVES, WITHOUT_LIVES),
+    ...changesFrom(["54d", "54e", "54f"], WITHOUT_GENERATIONS, WITHOUT_GENERATIONS),
     ...changesFrom(["54g", "54h", "54i"], WITH_ANNOTATIONS, WITH_ANNOTATIONS),
 ];

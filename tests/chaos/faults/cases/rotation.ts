@@ -37,9 +37,9 @@ export const ROTATION: Case[] = [
             // restarts, and to a client of the Service whenever it reaches a member with the other key.
             const { failures, figures } = world.load;
             const { balanced, pinned } = figures.renewed;
-            const beside = unexplained(failures, restarts);
-            const what = JSON.stringify({ beside, restarts });
-            assert.deepEqual(beside, [], `operations failed outside the restarts: ${what}`);
+            const outside = unexplained(failures, restarts);
+            const what = JSON.stringify({ outside, restarts });
+            assert.deepEqual(outside, [], `operations failed outside the restarts: ${what}`);
             assert.deepEqual(
                 failures.filter(({ reason }) => /auth token/.test(reason)),
                 [],
@@ -61,7 +61,7 @@ export const ROTATION: Case[] = [
             const leader = await world.view.leader();
             await stack.configureSecret("rootPassword", password);
             await stack.configureSecret("previousRootPassword", before);
-            world.tells(password);
+            world.addPassword(password);
             const opens = () => login(world.view.endpoint, password).catch(() => undefined);
             await Promise.all([
                 stack.upped(),

@@ -5,7 +5,7 @@ import { killContainer, withoutApiServer } from "../../../support/e2e/faults";
 import { etcdOf, frozen, seconds } from "../../../support/e2e/processes";
 import { sleep, waitFor } from "../../../support/shell/wait";
 import type { Case } from "../case";
-import { nameOf, podOf, saidBy, scale, scaled } from "../pods";
+import { nameOf, podOf, scriptLogOf, scale, scaled } from "../pods";
 import { otherScripts, Revisions } from "../revisions";
 import { allUpdated } from "../rollouts";
 import type { World } from "../world";
@@ -186,7 +186,7 @@ export const SCALING: Case[] = [
             assert.equal(await claims(), volumes, "the volumes are not those that were kept");
             for (const ordinal of [3, 4]) {
                 assert.ok(!then.includes(now[ordinal]!), `ordinal ${ordinal} came back under an ID that was removed`);
-                assert.match(await saidBy(world, ordinal), /quarantining the data of member/);
+                assert.match(await scriptLogOf(world, ordinal), /quarantining the data of member/);
             }
             await world.view.sameData();
             await scaled(world, 3);

@@ -35,8 +35,8 @@ async function filled({ view }: World): Promise<void> {
 
 /** The total size in bytes of a subdirectory of a member's data. */
 async function sizeOf(world: World, ordinal: number, part: "snap" | "wal"): Promise<number> {
-    const folder = path.join(await volumeOf(world.stack, ordinal), "default.etcd/member", part);
-    return fs.readdirSync(folder).reduce((sum, file) => sum + fs.statSync(path.join(folder, file)).size, 0);
+    const directory = path.join(await volumeOf(world.stack, ordinal), "default.etcd/member", part);
+    return fs.readdirSync(directory).reduce((sum, file) => sum + fs.statSync(path.join(directory, file)).size, 0);
 }
 
 export const SIZE: Case[] = [

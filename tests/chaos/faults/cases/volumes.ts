@@ -10,7 +10,7 @@ import { seconds } from "../../../support/e2e/processes";
 import { listsDuring } from "../../../support/shell/member-lists";
 import { waitFor } from "../../../support/shell/wait";
 import type { Case } from "../case";
-import { away, cordoned, describes, nameOf, nodesOf, renewed, saidBy, scale, scaled, sendAway } from "../pods";
+import { away, cordoned, describes, nameOf, nodesOf, renewed, scriptLogOf, scale, scaled, sendAway } from "../pods";
 import type { World } from "../world";
 
 /** Reserves a volume for that ordinal's next PVC that belongs to root and ignores fsGroup, as some storage drivers do. */
@@ -29,7 +29,7 @@ async function reserveVolumeOfRoot(world: World, ordinal: number): Promise<void>
 }
 
 /** The volume's files from now on: those of that folder, as they are there. */
-async function putBack(volume: string, copy: string): Promise<void> {
+async function rollBack(volume: string, copy: string): Promise<void> {
     for (const name of fs.readdirSync(volume)) {
         fs.rmSync(path.join(volume, name), { recursive: true });
     }
@@ -48,7 +48,7 @@ export const VOLUMES: Case[] = [
                 () => world.view.members(),
                 async () => {
                     await scale(world, 4);
-                    await waitFor("the pod's scripts to begin", async () => (await saidBy(world, 3)) !== "", {
+                    await waitFor("the pod's scripts to begin", async () => (await scriptLogOf(world, 3)) !== "", {
                         limit: 120,
                     });
                     await seconds(30);
@@ -88,14 +88,14 @@ export const VOLUMES: Case[] = [
                     await seconds(10);
                     await world.load.stop();
                     await sendAway(world, [rolled, leader]);
-                    await putBack(volume, copy);
+                    await rollBack(volume, copy);
                 });
                 const ready = async () => (await world.view.pods()).filter((pod) => pod.ready).length;
                 await waitFor(
                     "the disk to hold, or a quorum without what was acknowledged",
                     async () =>
                         (await ready()) > 0 ||
-                        /older|back in time|went back|rolled back/i.test(await saidBy(world, rolled)),
+                        /older|back in time|went back|rolled back/i.test(await scriptLogOf(world, rolled)),
                     { limit: 180, interval: 500 },
                 );
                 if ((await ready()) > 0) {
