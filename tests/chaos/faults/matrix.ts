@@ -1,15 +1,15 @@
 /** All cases, in the order in which they run. Cases that share a cluster are adjacent. */
 import type { Case } from "./case";
 import { BACKUPS } from "./cases/backups";
-import { DUPLICATE_PODS } from "./cases/beside";
+import { DUPLICATE_PODS } from "./cases/duplicate-pods";
 import { CERTIFICATES } from "./cases/certificates";
-import { DESTROY_AND_RECREATE } from "./cases/coming-back";
+import { DESTROY_AND_RECREATE } from "./cases/destroy-and-recreate";
 import { DATABASE_FULL } from "./cases/database-full";
 import { DISKS } from "./cases/disks";
 import { FULL_AND_SLOW } from "./cases/full-and-slow";
 import { KUBERNETES } from "./cases/kubernetes";
 import { LEAVING } from "./cases/leaving";
-import { GENERATIONS } from "./cases/lives";
+import { GENERATIONS } from "./cases/generations";
 import { NETWORK } from "./cases/network";
 import { NOT_RUN } from "./cases/not-run";
 import { PROCESSES } from "./cases/processes";
