@@ -1,4 +1,4 @@
-// Annotations by which a program steers the plugin, one object at a time, and the naming of objects without a name.
+// The pulumi.com/ annotations that control the provider for a single object, and auto-naming.
 import { createHash, randomBytes } from "node:crypto";
 import { isPlainObject, isProperties, type PlainObject, type Properties, Unknown } from "../shared/values";
 
@@ -42,7 +42,7 @@ export function isAutonamed(object: PlainObject): boolean {
     return annotation(object, AUTONAMED) === "true";
 }
 
-/** customTimeouts of the resource come first, then the annotation, then the default. */
+/** The resource's customTimeouts takes precedence, then the annotation, then the default. */
 export function timeoutSeconds(custom: number, object: PlainObject, fallback: number): number {
     const annotated = Number(annotation(object, `${PREFIX}timeoutSeconds`) ?? Number.NaN);
     return custom > 0 ? custom : Number.isFinite(annotated) && annotated > 0 ? annotated : fallback;
@@ -70,7 +70,9 @@ function suffix(seed: Uint8Array): string {
     return source.toString("hex").slice(0, 8);
 }
 
-/** Inputs with a name: their own, the one made for the object before, or a new one from the resource's name. */
+/**
+ * Returns the inputs with a name: the explicit one, the previous auto-name, or a new one based on the resource name.
+ */
 export function withName(inputs: Properties, olds: Properties, resource: string, seed: Uint8Array): Properties {
     const given = isProperties(inputs["metadata"]) ? inputs["metadata"] : {};
     if (inputs["metadata"] instanceof Unknown || given["name"] !== undefined) {

@@ -1,5 +1,5 @@
-// Writing to the cluster: server-side apply under the object's own field manager, so that what others own is neither
-// touched nor silently overwritten.
+// Writes to the cluster. Each object is applied server-side under its own field manager, so fields that other managers
+// own are never silently overwritten.
 import { isPlainObject, omit, type Plain, type PlainObject } from "../shared/values";
 import { nameOf } from "./annotations";
 import { ownership, takeOverPatch } from "./managed-fields";
@@ -41,7 +41,7 @@ export async function findLive(target: Target): Promise<PlainObject | undefined>
     }
 }
 
-/** The object as the server wants it: complete, in its namespace, without write-only forms. */
+/** Builds the request body: adds the type, name and namespace, and converts write-only fields. */
 function bodyOf(target: Target, inputs: PlainObject): PlainObject {
     const metadata = isPlainObject(inputs["metadata"]) ? inputs["metadata"] : {};
     const place: PlainObject = target.type.namespaced ? { namespace: target.namespace } : {};
@@ -81,7 +81,7 @@ function explainConflict(error: unknown, manager: string): unknown {
     return new ApiError(error.status, error.reason, message);
 }
 
-/** An apply would quietly adopt an object that somebody else made, so the plugin looks first. */
+/** Checks first that the object does not exist, because an apply would silently adopt it. */
 export async function createObject(
     target: Target,
     inputs: PlainObject,
@@ -97,8 +97,8 @@ export async function createObject(
 }
 
 /**
- * What an update sends, and what the state then records as the inputs: ignored fields are left out where others own them, and
- * are those on the cluster where they are ours. Of an ignored map one key of ours is enough to make all of it ours.
+ * Returns the inputs that an update sends and the state records. An ignored field is omitted if only other managers own
+ * it, and takes its live value if Pulumi owns it. Owning one key of an ignored map counts as owning the whole map.
  */
 export async function resolveIgnored(
     target: Target,
@@ -127,7 +127,8 @@ async function takeOver(target: Target, live: PlainObject, write: Write): Promis
 
 function resolvePath(inputs: PlainObject, live: PlainObject, path: Path, manager: string): PlainObject {
     if (!path.every(isPlainKey)) {
-        // The official plugin does not find a list, `*` or a quoted key on the cluster; the engine has kept the old input there.
+        // The official provider cannot resolve a list index, `*` or a quoted key in the live object. The engine has
+        // already restored the old input at such a path.
         return inputs;
     }
     const keys = path.map(String);

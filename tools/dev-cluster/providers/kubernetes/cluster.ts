@@ -1,5 +1,5 @@
-// The cluster behind one provider: its settings, and whether it answers. A cluster that cannot be reached is no error
-// as long as nothing has to be asked of it: a preview without changes then still works.
+// The connection to one provider's cluster. An unreachable cluster is an error only when an operation needs the API
+// server, so a preview without changes still works.
 import type { KubeConfig } from "@kubernetes/client-node";
 import { loadKubeConfig, parseSettings, type Settings } from "./config";
 import { ApiError, type Rest, restClient } from "./rest";
@@ -8,7 +8,7 @@ import type { Properties } from "../shared/values";
 export interface Cluster {
     readonly settings: Settings;
     readonly defaultNamespace: string;
-    /** Undefined: not reachable, and `why` says so. */
+    /** Undefined if the cluster is unreachable; `why` then holds the reason. */
     readonly rest?: Rest;
     readonly why: string;
 }
@@ -35,7 +35,7 @@ export async function connect(config: Properties): Promise<Cluster> {
     }
 }
 
-/** Any answer but "who are you?" shows that the server can be worked with. */
+/** Checks that the API server is usable. Any HTTP response other than 401 counts as success. */
 async function ask(rest: Rest): Promise<void> {
     try {
         await rest({ method: "GET", path: "/version" });

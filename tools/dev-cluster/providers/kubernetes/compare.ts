@@ -1,5 +1,5 @@
-// What an update would change, as property paths. The base is the last known live object cut down to the old inputs,
-// so drift is seen once it has been read (refresh), and fields that only the server sets never count.
+// Lists the property paths that an update would change. The base is the last known live object, pruned to the old
+// inputs, so drift appears after a refresh and fields that only the server sets never appear.
 import type { Change, ChangeKind } from "../shared/provider";
 import { isProperties, Unknown, type Value } from "../shared/values";
 import { covers, engineFormat, formatPath, parsePath, type Path, withoutIndexes } from "./paths";
@@ -14,8 +14,9 @@ interface Found {
 }
 
 /**
- * Changes from `base` to `news`; a change at, under or above one of `replaceOn` replaces the object. An ignored change stays in
- * the list when the engine writes its path otherwise than the official plugin does, which then does not find it there.
+ * Returns the changes from `base` to `news`. A change at, below or above a path in `replaceOn` replaces the object. An
+ * ignored change is still reported if the engine and the official provider quote its path differently, because the
+ * official provider then fails to match it.
  */
 export function compare(base: Value, news: Value, replaceOn: readonly string[], ignored: readonly string[]): Changes {
     const replacing = replaceOn.map(parsePath);

@@ -1,5 +1,5 @@
-// The provider's settings. They arrive as strings (JSON for anything but text), from the program, from stack
-// configuration or from the environment, under the names of the official plugin. What is not supported is refused.
+// Provider settings, under the official provider's names. They come from the program, the stack configuration or the
+// environment, as strings (JSON for other types). Unsupported settings are rejected.
 import { existsSync } from "node:fs";
 import { homedir } from "node:os";
 import * as path from "node:path";
@@ -32,10 +32,10 @@ const FLAGS = {
 
 const TEXTS = ["kubeconfig", "context", "cluster", "namespace", "clusterIdentifier"] as const;
 
-/** Taken, but without effect: warnings that this plugin never gives, and the only mode that it has. */
+/** Accepted without effect: this provider never prints these warnings, and always uses server-side apply. */
 const HARMLESS = ["suppressDeprecationWarnings", "suppressHelmHookWarnings", "enableServerSideApply", "version"];
 
-/** The engine's own entries in a provider's inputs. */
+/** Keys that the engine adds to a provider's inputs. */
 const ENGINE = ["pluginDownloadURL", "__internal"];
 
 const KNOWN = new Set<string>([...TEXTS, ...Object.values(FLAGS).map(([name]) => name), ...HARMLESS, ...ENGINE]);
@@ -64,7 +64,7 @@ export function parseSettings(config: Properties): Settings {
     return { ...Object.fromEntries(texts), ...Object.fromEntries(flags) } as unknown as Settings;
 }
 
-/** The kubeconfig of the settings, else of the environment, else of the home folder, else of a pod's own account. */
+/** Loads the first of: the `kubeconfig` setting, $KUBECONFIG, ~/.kube/config, the pod's service account. */
 export function loadKubeConfig(settings: Settings): KubeConfig {
     const config = new KubeConfig();
     const given = settings.kubeconfig ?? process.env["KUBECONFIG"];
@@ -116,7 +116,7 @@ function select(config: KubeConfig, settings: Settings): void {
     }
 }
 
-/** The server that the settings lead to; undefined where that cannot be told. */
+/** Returns the API server URL for these settings, or undefined if it cannot be determined. */
 export function serverOf(settings: Settings): string | undefined {
     try {
         return loadKubeConfig(settings).getCurrentCluster()?.server;

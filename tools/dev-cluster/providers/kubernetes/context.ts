@@ -1,4 +1,4 @@
-// What all operations on objects share: where the object is, who writes it, and the state that comes of it.
+// Helpers shared by all object operations: the target, the field manager, the resulting state and the readiness wait.
 import type { EngineLog } from "../shared/engine";
 import type { Request } from "../shared/provider";
 import type { PlainObject, Properties } from "../shared/values";

@@ -1,4 +1,4 @@
-// Creating an object, or finding out with a dry run what it would become.
+// Creates an object, or previews the result with a server-side dry run.
 import { setTimeout as sleep } from "node:timers/promises";
 import { InitializationError, type Request } from "../shared/provider";
 import {
@@ -20,7 +20,7 @@ import { nested, redact } from "./state";
 
 const CREATE_RETRIES_MS = [1000, 2000, 4000, 8000, 16_000];
 
-/** What only the server can make up is not known before the object exists. */
+/** Marks server-generated fields as unknown, because the object does not exist yet. */
 function previewState(state: Properties, inputs: PlainObject, live: PlainObject): Properties {
     const rest = withoutUid(omit(state, "status"), nested(live, "metadata", "uid")) as Properties;
     const metadata: Properties = { ...(rest["metadata"] as Properties) };
@@ -34,7 +34,7 @@ function previewState(state: Properties, inputs: PlainObject, live: PlainObject)
     return { ...rest, metadata };
 }
 
-/** The selector and the labels of a Job repeat its uid. */
+/** Replaces every copy of the UID with an unknown value. A Job repeats its UID in its selector and labels. */
 function withoutUid(value: Value, uid: Plain | undefined): Value {
     if (Array.isArray(value)) {
         return value.map((item) => withoutUid(item, uid));
@@ -45,7 +45,7 @@ function withoutUid(value: Value, uid: Plain | undefined): Value {
     return value === uid ? new Unknown() : value;
 }
 
-/** The API server does not have the type itself: a custom resource without its definition. */
+/** Whether the API server does not know the resource type, as when a CRD is missing. */
 function isUnknownType(error: unknown): boolean {
     return (
         isNotFound(error) &&
@@ -53,7 +53,9 @@ function isUnknownType(error: unknown): boolean {
     );
 }
 
-/** Refusals that a dry run meets only because it is one: the object or its namespace is not as it will be. */
+/**
+ * Errors that a dry run can cause by itself, because earlier steps have not yet changed the object or its namespace.
+ */
 function dryRunCannotTell(error: unknown): boolean {
     return (
         error instanceof ApiError &&
@@ -108,7 +110,7 @@ export async function create(context: Context, request: Request): Promise<{ id: 
     return { id: idOf(target), state: stateOf(request, inputs, live, write.manager) };
 }
 
-/** A namespace made in the same deployment may be there a moment later than its objects ask for it. */
+/** Retries on 404, because a namespace created in the same deployment may appear slightly after it is needed. */
 async function createWithRetries(
     context: Context,
     request: Request,

@@ -1,4 +1,4 @@
-// What the next deployment would do to an object: nothing, an update in place, or a replacement and in which order.
+// Decides whether an object is unchanged, updated in place or replaced, and whether a replacement deletes it first.
 import type { Difference, Request } from "../shared/provider";
 import { type PlainObject, reveal, type Value } from "../shared/values";
 import { isAutonamed, nameOf, namespaceOf, replacesUnready } from "./annotations";
@@ -11,7 +11,7 @@ import { pruneTo, withoutStringData } from "./shape";
 import { parseState } from "./state";
 import { findType, type ResourceType } from "./types";
 
-/** Data of ConfigMaps and Secrets is replaced, unless the provider's settings say that it may be updated. */
+/** Changing the data of a ConfigMap or Secret replaces it, unless the provider settings make it mutable. */
 function replacingPaths(type: ResourceType, inputs: PlainObject, settings: Settings): string[] {
     const paths = ["metadata.name", "metadata.namespace", ...type.replaceOn];
     const immutable = inputs["immutable"] === true;
@@ -38,8 +38,8 @@ export async function diff(context: Context, request: Request): Promise<Differen
 }
 
 /**
- * A Job can be annotated to be replaced as long as it has not succeeded. What counts is the Job on the cluster at this
- * moment, not the state: one that is still running is replaced, one that cannot be read is not.
+ * Implements pulumi.com/replaceUnready, which replaces a Job until it has succeeded. The live Job decides, not the
+ * state: a running Job is replaced, and a Job that cannot be read is not.
  */
 async function unready(context: Context, request: Request, news: PlainObject): Promise<string[]> {
     if (!replacesUnready(news)) {
@@ -54,7 +54,7 @@ async function unready(context: Context, request: Request, news: PlainObject): P
     return job && !isJobReady(job) ? ['.metadata.annotations["pulumi.com/replaceUnready"]'] : [];
 }
 
-/** The namespace counts even where the old inputs left it to the provider. */
+/** Adds the live namespace to the base, so it is compared even if the old inputs used the provider's default. */
 function inNamespaceOf(base: PlainObject, live: PlainObject, type: ResourceType): PlainObject {
     const metadata = base["metadata"] as PlainObject | undefined;
     return type.namespaced ? { ...base, metadata: { ...metadata, namespace: namespaceOf(live) } } : base;

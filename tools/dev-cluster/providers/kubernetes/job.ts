@@ -1,4 +1,4 @@
-// When a Job has succeeded, and why it did not. A Job that has failed stays failed, so there the wait ends at once.
+// Checks whether a Job has succeeded, and reports why not. A failed Job never recovers, so a failure ends the wait.
 import { isPlainObject, type PlainObject } from "../shared/values";
 import { nameOf, namespaceOf } from "./annotations";
 import type { Target } from "./apply";
@@ -6,10 +6,12 @@ import { podProblems, warningsAbout } from "./pods";
 import { nested } from "./state";
 import type { Judgement } from "./wait";
 
-/** The reasons that the official plugin takes for final; with any other one (a pod failure policy) it waits on. */
+/**
+ * The failure reasons that end the official provider's wait. For any other (a pod failure policy), it keeps waiting.
+ */
 const FINAL = new Set(["BackoffLimitExceeded", "DeadlineExceeded"]);
 
-/** Judges one Job again and again. What was wrong with a pod is kept: a Job that fails may delete its pods. */
+/** Returns a checker for polling one Job. It remembers pod problems, because a failing Job may delete its pods. */
 export function jobJudge(target: Target): (live: PlainObject) => Promise<Judgement> {
     const pods = new Map<string, readonly string[]>();
     return async (live) => {
@@ -36,7 +38,7 @@ function hasStarted(live: PlainObject): boolean {
     return nested(live, "status", "startTime") !== undefined;
 }
 
-/** The condition of that type, where it holds. */
+/** Returns the condition of that type if its status is True. */
 function condition(live: PlainObject, type: string): PlainObject | undefined {
     const all = nested(live, "status", "conditions");
     return (Array.isArray(all) ? all.filter(isPlainObject) : []).find(

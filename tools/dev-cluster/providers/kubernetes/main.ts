@@ -1,5 +1,5 @@
-// A stand-in for the official Kubernetes plugin, for machines where that cannot be had. It does for a handful of types
-// what the official one does; anything else is refused by name, never approximated.
+// A stand-in for the official Kubernetes provider, for machines that cannot download it. It copies the official
+// behavior for a few resource types, and rejects everything else with an explicit error.
 import type { Change, Checked, Difference, Provider, Request } from "../shared/provider";
 import { serveProvider } from "../shared/serve-provider";
 import { isProperties, omit, type PlainObject, type Properties, reveal } from "../shared/values";
@@ -38,7 +38,9 @@ function check(request: Request, cluster: Cluster): Checked {
     return { inputs: markSecrets(canonicalQuantities(complete), request.news) };
 }
 
-/** Another cluster means other objects: everything is replaced. A new way to the same one changes nothing. */
+/**
+ * Switching to another cluster replaces every resource. New connection settings for the same cluster replace nothing.
+ */
 function diffConfig(olds: Properties, news: Properties): Difference {
     const changes: Record<string, Change> = {};
     for (const key of new Set([...Object.keys(olds), ...Object.keys(news)])) {

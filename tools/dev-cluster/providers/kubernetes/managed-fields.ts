@@ -1,12 +1,13 @@
-// Server-side apply records who set which field. Two things need that record: taking over what plain `kubectl apply`
-// left behind (as the official plugin does), and leaving alone ignored fields that others own.
+// Reads the field ownership that server-side apply records. The provider uses it to take over fields written by
+// `kubectl`, as the official provider does, and to omit ignored fields that other managers own.
 import { isPlainObject, type Plain, type PlainObject } from "../shared/values";
 import type { Path } from "./paths";
 import { nested } from "./state";
 
 /**
- * Writers whose fields are taken over before an update, as beginnings of their names: what `kubectl patch` or `edit` wrote is
- * then ours alone, and goes when we do not send it. Sub-resources (`kubectl scale`) are never taken over.
+ * Name prefixes of the field managers that are taken over before an update. Pulumi then solely owns what `kubectl
+ * patch` or `kubectl edit` wrote, and the update removes it unless it is in the inputs. Subresources (`kubectl scale`)
+ * are never taken over.
  */
 const TAKEN_OVER: readonly (readonly [manager: string, operation: string])[] = [
     ["kubectl", "Apply"],
@@ -38,7 +39,9 @@ function union(a: Plain | undefined, b: Plain | undefined): PlainObject {
     return result;
 }
 
-/** A JSON patch that gives `manager` the fields of the managers above; undefined where there are none. */
+/**
+ * Returns a JSON patch that moves the fields of the TAKEN_OVER managers to `manager`, or undefined if there are none.
+ */
 export function takeOverPatch(live: PlainObject, manager: string): PlainObject[] | undefined {
     const all = entries(live);
     const taken = all.filter((entry) => isTakenOver(entry) && entry["manager"] !== manager);

@@ -1,13 +1,13 @@
-// Property paths as the engine writes them: `spec.ports[0].name`, `metadata.labels["app.kubernetes.io/name"]`.
+// Pulumi property paths, such as `spec.ports[0].name` and `metadata.labels["app.kubernetes.io/name"]`.
 export type Key = string | number;
 export type Path = readonly Key[];
 
-/** A path as the official plugin writes it in a diff: only a key with one of `."[]` has quotes. */
+/** Formats a path as the official provider does in a diff: a key is quoted only if it contains one of `."[]`. */
 export function formatPath(path: Path): string {
     return format(path, (key) => /[."[\]]/.test(key));
 }
 
-/** A path as the engine's own library writes it, which has quotes around more keys. */
+/** Formats a path as the engine does, which quotes more keys than the official provider. */
 export function engineFormat(path: Path): string {
     return format(path, (key) => !isPlainKey(key));
 }
@@ -24,12 +24,12 @@ function format(path: Path, needsQuotes: (key: string) => boolean): string {
     }, "");
 }
 
-/** Keys that the engine writes without quotes: letters, digits and underscores. A `-` is enough for quotes. */
+/** Whether the engine leaves the key unquoted: only letters, digits and underscores. A hyphen forces quotes. */
 export function isPlainKey(key: Key): boolean {
     return typeof key === "string" && /^\w+$/.test(key);
 }
 
-/** `[*]` and `*` come out as "*", which stands for any key. */
+/** Both `[*]` and `*` parse to "*", which matches any key. */
 export function parsePath(text: string): Path {
     const keys: Key[] = [];
     for (const part of text.matchAll(/\["((?:[^"\\]|\\.)*)"\]|\[(\d+)\]|\[(\*)\]|([^.[\]]+)/g)) {
@@ -39,12 +39,12 @@ export function parsePath(text: string): Path {
     return keys;
 }
 
-/** Whether `outer` is `inner` itself or one of its parents. */
+/** Whether `outer` is `inner` or one of its ancestors. */
 export function covers(outer: Path, inner: Path): boolean {
     return outer.length <= inner.length && outer.every((key, at) => key === "*" || String(key) === String(inner[at]));
 }
 
-/** The path without list indexes, as the tables of replacing changes have it. */
+/** Removes list indexes, to match the form of the `replaceOn` paths. */
 export function withoutIndexes(path: Path): Path {
     return path.filter((key) => typeof key === "string");
 }

@@ -1,4 +1,4 @@
-// Why pods of a StatefulSet or Job are not ready: what a person would look up with `kubectl describe` after a time-out.
+// Explains why the pods of a StatefulSet or Job are not ready, with the details that `kubectl describe` would show.
 import { isPlainObject, type Plain, type PlainObject } from "../shared/values";
 import { nameOf, namespaceOf } from "./annotations";
 import type { Target } from "./apply";
@@ -9,8 +9,8 @@ function objects(list: Plain | undefined): PlainObject[] {
 }
 
 /**
- * One line for each reason, by pod; no line for a pod that is as it should be. Nothing at all when the pods cannot be
- * listed, since it only explains.
+ * Maps each pod to its problems, one line each; a healthy pod has none. The result is only diagnostic, so it is empty
+ * if the pods cannot be listed.
  */
 export async function podProblems(target: Target, owner: PlainObject): Promise<Map<string, readonly string[]>> {
     const namespace = namespaceOf(owner);
@@ -24,7 +24,7 @@ export async function podProblems(target: Target, owner: PlainObject): Promise<M
     }
 }
 
-/** Only narrows the list down: who owns a pod is asked of the pod. */
+/** The selector only narrows the list. Each pod's ownerReferences decide whether it belongs to the owner. */
 function selectorOf(owner: PlainObject): Record<string, string> {
     const labels = nested(owner, "spec", "selector", "matchLabels");
     const terms = Object.entries(isPlainObject(labels) ? labels : {}).map(([key, value]) => `${key}=${String(value)}`);
@@ -45,13 +45,13 @@ function conditions(pod: PlainObject): PlainObject[] {
     return objects(nested(pod, "status", "conditions"));
 }
 
-/** Ready, or a pod of a Job that has done its work. */
+/** Whether the pod is Ready or has succeeded. */
 function isFine(pod: PlainObject): boolean {
     const ready = conditions(pod).some((condition) => condition["type"] === "Ready" && condition["status"] === "True");
     return ready || nested(pod, "status", "phase") === "Succeeded";
 }
 
-/** The latest warning about each pod. */
+/** Maps each pod's UID to its latest Warning event. */
 async function warnings(target: Target, namespace: string): Promise<Map<string, string>> {
     const query = { fieldSelector: "type=Warning,involvedObject.kind=Pod" };
     const events = objects((await list(target, namespace, "events", query))["items"]);
@@ -66,7 +66,7 @@ async function warnings(target: Target, namespace: string): Promise<Map<string, 
     );
 }
 
-/** What Warning events say of the object itself, by its uid; the other ones are no news. Nothing when they cannot be listed. */
+/** Returns the Warning events of the object itself, matched by UID, or none if events cannot be listed. */
 export async function warningsAbout(target: Target, live: PlainObject): Promise<string[]> {
     const uid = String(nested(live, "metadata", "uid"));
     const query = { fieldSelector: `involvedObject.uid=${uid},type=Warning` };
@@ -111,7 +111,7 @@ function waitingProblem(name: string, state: PlainObject): string[] {
         : [`[${String(state["reason"])}] container "${name}": ${String(state["message"] ?? "is waiting")}`];
 }
 
-/** A container's last words (its termination message) say more than its exit code. */
+/** Prefers the container's termination message, which is more informative than its exit code. */
 function endedProblem(name: string, state: PlainObject): string[] {
     if (state["exitCode"] === 0) {
         return [];

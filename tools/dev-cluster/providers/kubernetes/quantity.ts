@@ -1,18 +1,18 @@
-// The API server stores quantities in one canonical form ("1024Mi" becomes "1Gi"). Inputs are brought into the same
-// form before they are kept, or every refresh would see a difference that is none.
+// The API server stores quantities in canonical form ("1024Mi" becomes "1Gi"). Inputs are normalized the same way
+// before they are recorded, or every refresh would report a false difference.
 import { isProperties, type Properties, type Value } from "../shared/values";
 
 const BINARY = ["", "Ki", "Mi", "Gi", "Ti", "Pi", "Ei"];
 const DECIMAL = ["n", "u", "m", "", "k", "M", "G", "T", "P", "E"];
 const NANO = 10n ** 9n;
 
-/** Keys under which every text is a quantity, and keys that hold one themselves. */
+/** Keys that hold a map of quantities, and keys that hold a single quantity. */
 const QUANTITY_MAPS = new Set(["limits", "requests", "capacity", "overhead"]);
 const QUANTITIES = new Set(["sizeLimit", "divisor"]);
-/** User data may use the same words for something else. */
+/** User data is skipped, because it may use the same key names for other purposes. */
 const USER_DATA = new Set(["data", "stringData", "binaryData", "labels", "annotations", "matchLabels", "selector"]);
 
-/** The number in units of a nano, exact; undefined for what is no quantity in plain notation. */
+/** Parses a quantity exactly, in units of 10^-9. Returns undefined for invalid text or exponent notation. */
 function nanos(text: string): { value: bigint; binary: boolean } | undefined {
     const parts = /^([+-]?)(\d*)(?:\.(\d*))?(Ki|Mi|Gi|Ti|Pi|Ei|n|u|m|k|M|G|T|P|E)?$/.exec(text);
     const [, sign = "", whole = "", fraction = "", unit = ""] = parts ?? [];
@@ -23,7 +23,7 @@ function nanos(text: string): { value: bigint; binary: boolean } | undefined {
     const scale = binary ? NANO * 1024n ** BigInt(BINARY.indexOf(unit)) : 10n ** BigInt(3 * DECIMAL.indexOf(unit));
     const digits = BigInt(whole + fraction) * scale;
     const divisor = 10n ** BigInt(fraction.length);
-    // The server rounds up what is finer than a nano.
+    // The API server rounds up to a multiple of 10^-9.
     const value = digits / divisor + (digits % divisor === 0n ? 0n : 1n);
     return { value: sign === "-" ? -value : value, binary };
 }
@@ -54,7 +54,7 @@ function withUnits(value: bigint, step: bigint, units: readonly string[]): strin
     return `${left}${units[unit]}`;
 }
 
-/** The object with all its quantities in canonical form. */
+/** Returns the object with every quantity in canonical form. */
 export function canonicalQuantities(object: Properties): Properties {
     return Object.fromEntries(Object.entries(object).map(([key, value]) => [key, canonicalAt(key, value)]));
 }

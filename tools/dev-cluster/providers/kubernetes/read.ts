@@ -1,5 +1,5 @@
-// Reading an object, for refresh and import. Inputs are given back in the shape that they had, with the live values,
-// so that an object nobody touched shows no difference.
+// Reads an object for refresh and import. The returned inputs keep their old shape but hold the live values, so an
+// unmodified object shows no difference.
 import { InitializationError, type ReadResult, type Request } from "../shared/provider";
 import { isPlainObject, omit, type PlainObject, type Properties, reveal } from "../shared/values";
 import { fieldManagerOf } from "./annotations";
@@ -11,7 +11,7 @@ import { markSecrets } from "./state";
 
 const SERVER_METADATA = ["creationTimestamp", "generation", "managedFields", "resourceVersion", "uid", "selfLink"];
 
-/** For an import: all of the live object that a program could have said. */
+/** The inputs of an imported object: the live object without its status and server-set metadata. */
 function importedInputs(live: PlainObject): PlainObject {
     const inputs = omit(live, "status");
     const metadata = isPlainObject(live["metadata"]) ? live["metadata"] : {};

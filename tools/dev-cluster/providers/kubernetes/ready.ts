@@ -1,4 +1,4 @@
-// When an object counts as ready, for the kinds that the official plugin waits for. All others are ready at once.
+// Readiness checks for the kinds that the official provider waits for. All other kinds are ready immediately.
 import { isPlainObject, type PlainObject } from "../shared/values";
 import { nameOf, namespaceOf, skipsAwait } from "./annotations";
 import { getLive, type Target } from "./apply";
@@ -9,7 +9,9 @@ import { nested } from "./state";
 import type { Judgement } from "./wait";
 import { ownReadiness } from "./wait-for";
 
-/** Judges a live object of the target's kind, or by the program's own condition; undefined: there is nothing to wait for. */
+/**
+ * Returns the checker for pulumi.com/waitFor or for the target's kind, or undefined if there is nothing to wait for.
+ */
 export function readiness(
     target: Target,
     inputs: PlainObject,
@@ -48,7 +50,7 @@ function judgeStatefulSet(target: Target, live: PlainObject): Judgement {
     const onDelete = generation > 1 && nested(live, "spec", "updateStrategy", "type") === "OnDelete";
     const revisionReady = onDelete || (current !== "" && current === next);
     const replicasReady = all && (onDelete || count(live, "status", "currentReplicas") === replicas);
-    // During a rollout, ready pods of the old revision are no progress.
+    // During a rollout, Ready pods on the old revision do not count as progress.
     const shown = observed && revisionReady ? ready : Math.min(ready, updated);
     return {
         done: replicasReady && revisionReady,

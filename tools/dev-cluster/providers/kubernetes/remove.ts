@@ -1,4 +1,4 @@
-// Deleting an object, and waiting until it is really gone: a successor of the same name may follow at once.
+// Deletes an object and waits until it is gone, because a replacement with the same name may be created next.
 import type { Request } from "../shared/provider";
 import type { PlainObject } from "../shared/values";
 import { propagation, skipsAwait, timeoutSeconds } from "./annotations";
@@ -30,7 +30,7 @@ export async function remove(context: Context, request: Request): Promise<void> 
     }
 }
 
-/** Gone, or in the hands of somebody else who has made an object of the same name. */
+/** Waits until the object is gone, or another object with the same name but a new UID has replaced it. */
 async function awaitGone(context: Context, request: Request, target: Target, live: PlainObject): Promise<void> {
     const seconds = timeoutSeconds(request.timeout, live, DELETE_SECONDS);
     const waiting = { urn: request.urn, log: context.log, seconds, cancelled: context.cancelled };

@@ -1,5 +1,5 @@
-// A small REST client: the plugin treats all objects as plain JSON, so the typed clients would only be in the way.
-// The kubeconfig's many ways to log in are left to the Kubernetes client library.
+// A small REST client. The provider treats every object as plain JSON, so it does not use the typed clients. The
+// Kubernetes client library handles kubeconfig authentication.
 import * as http from "node:http";
 import * as https from "node:https";
 import type { KubeConfig } from "@kubernetes/client-node";
@@ -17,7 +17,7 @@ export class ApiError extends Error {
     }
 }
 
-/** No answer at all, as opposed to an answer that says no. */
+/** The API server did not respond. An error response is an ApiError instead. */
 export class UnreachableError extends Error {}
 
 export type Method = "GET" | "POST" | "PATCH" | "DELETE";

@@ -1,8 +1,8 @@
-// A live object holds far more than a program asked for: defaults, status, marks of other writers. Cut down to the
-// shape of the inputs it can be compared with them, and what others added is left alone.
+// Prunes a live object to the shape of the inputs, so that the two can be compared. This drops defaults, status and
+// fields that other writers added.
 import { isPlainObject, omit, type Plain, type PlainObject } from "../shared/values";
 
-/** The server leaves out what is empty; an empty input that is missing there is no difference. */
+/** The API server omits empty values, so an empty input that is missing from the live object is not a difference. */
 function isEmpty(value: Plain | undefined): boolean {
     return (
         value === "" ||
@@ -13,7 +13,7 @@ function isEmpty(value: Plain | undefined): boolean {
     );
 }
 
-/** Under these keys "" is data, not absence. */
+/** Under these keys an empty string is a real value. */
 const KEEPS_EMPTY = new Set(["data", "binaryData", "stringData", "labels", "annotations"]);
 
 export function pruneTo(live: PlainObject, shape: PlainObject, keepsEmpty = false): PlainObject {
@@ -34,13 +34,13 @@ function pruneValue(live: Plain, shape: Plain, keepsEmpty: boolean): Plain {
         return pruneTo(live, shape, keepsEmpty);
     }
     if (Array.isArray(live) && Array.isArray(shape) && shape.some(isPlainObject)) {
-        // Elements beyond the inputs' were added by somebody else: applying the inputs would not remove them.
+        // Another writer added the surplus elements, and applying the inputs would not remove them.
         return live.slice(0, shape.length).map((item, at) => pruneValue(item, shape[at] ?? null, false));
     }
     return live;
 }
 
-/** A Secret's `stringData` is write-only: the server keeps it as `data`. */
+/** A Secret's `stringData` is write-only: the API server stores it as `data`. */
 export function withoutStringData(object: PlainObject): PlainObject {
     const texts = object["stringData"];
     if (object["kind"] !== "Secret" || !isPlainObject(texts)) {
@@ -52,7 +52,7 @@ export function withoutStringData(object: PlainObject): PlainObject {
     return { ...rest, data: { ...data, ...Object.fromEntries(encoded) } };
 }
 
-/** The live object in terms of the inputs: what a program would have to say to get it. */
+/** Returns the inputs that would produce the live object, in the shape of `inputs`. */
 export function liveInputs(live: PlainObject, inputs: PlainObject): PlainObject {
     const pruned = pruneTo(live, inputs);
     const texts = inputs["stringData"];

@@ -1,6 +1,5 @@
-// The state of an object as the engine keeps it: the live object, and beside it the inputs that made it, the API
-// version and the field manager, under the names that the official plugin uses. Whatever came in secret stays secret,
-// and the data of a Secret is secret however it came in.
+// An object's Pulumi state: the live object plus its inputs, API version and field manager, under the official
+// provider's property names. Secret inputs stay secret, and a Secret's data is always marked secret.
 import {
     containsSecret,
     isPlainObject,
@@ -20,7 +19,7 @@ export interface Stored {
     readonly live: PlainObject;
 }
 
-/** The state without marks, in its two parts. */
+/** Unwraps secrets and splits the state into the inputs and the live object. */
 export function parseState(state: Properties): Stored {
     const plain = reveal(state) as PlainObject;
     const inputs = plain["__inputs"];
@@ -28,7 +27,7 @@ export function parseState(state: Properties): Stored {
     return { inputs: isPlainObject(inputs) ? inputs : {}, live };
 }
 
-/** Marks in `target` what is secret in `source`. */
+/** Marks each value in `target` as secret if it is secret in `source`. */
 export function markSecrets(target: Properties, source: Properties): Properties {
     const marked = markNested(target, source);
     if (marked["kind"] !== "Secret") {
@@ -51,7 +50,7 @@ function markNested(target: Properties, source: Properties): Properties {
     return result;
 }
 
-/** A list with a secret anywhere in it becomes secret as a whole: the server may have changed its order. */
+/** A list that contains a secret becomes secret as a whole, because the API server may have reordered it. */
 function markValue(value: Value, source: Value | undefined): Value {
     if (isProperties(value) && isProperties(source)) {
         return markNested(value, source);
@@ -74,7 +73,7 @@ export function buildState(
     };
 }
 
-/** All texts that must not appear in a message, plain and as the server has them. */
+/** Collects every secret string that must not appear in a message: as given, base64-encoded and base64-decoded. */
 function secretTexts(value: Value, secret: boolean, found: Set<string>): void {
     if (value instanceof Secret) {
         secretTexts(value.value, true, found);
@@ -89,7 +88,7 @@ function secretTexts(value: Value, secret: boolean, found: Set<string>): void {
     }
 }
 
-/** The message without any secret of the inputs: the server likes to quote what it refuses. */
+/** Removes secret inputs from a message, because the API server often quotes the values that it rejects. */
 export function redact(message: string, inputs: Properties): string {
     const found = new Set<string>();
     secretTexts(markSecrets(inputs, inputs), false, found);

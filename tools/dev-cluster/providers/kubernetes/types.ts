@@ -1,5 +1,5 @@
-// The resource types that the stand-in Kubernetes plugin serves: those that a stateful service without an operator
-// needs. For each one where its API is, and which changes the official plugin makes by replacement.
+// The resource types that the stand-in Kubernetes provider supports: enough for a stateful service without an operator.
+// Each entry gives the API location and the changes that make the official provider replace the object.
 export interface ResourceType {
     readonly apiVersion: string;
     readonly kind: string;
@@ -85,15 +85,15 @@ const TYPES: readonly ResourceType[] = [
     type("policy/v1", "PodDisruptionBudget", "poddisruptionbudgets"),
     type(RBAC, "Role", "roles"),
     type(RBAC, "RoleBinding", "rolebindings", ["roleRef"]),
-    // Of cert-manager; there only where its definitions are.
+    // These exist only if cert-manager's CRDs are installed.
     type("cert-manager.io/v1", "Certificate", "certificates"),
     type("cert-manager.io/v1", "Issuer", "issuers"),
-    // Likewise of the Prometheus operator.
+    // These exist only if the Prometheus operator's CRDs are installed.
     type("monitoring.coreos.com/v1", "PodMonitor", "podmonitors"),
     type("monitoring.coreos.com/v1", "PrometheusRule", "prometheusrules"),
 ];
 
-/** `kubernetes:apps/v1:StatefulSet`; the core group is written out there. */
+/** Returns the Pulumi type token, such as `kubernetes:apps/v1:StatefulSet`. Tokens name the core group explicitly. */
 function token(type: ResourceType): string {
     const apiVersion = type.apiVersion.includes("/") ? type.apiVersion : `core/${type.apiVersion}`;
     return `kubernetes:${apiVersion}:${type.kind}`;

@@ -1,5 +1,5 @@
-// Updating an object in place. Where that fails half way the engine is told what there is now, so that the next
-// deployment goes on from there.
+// Updates an object in place. If the update fails partway, the engine receives the current live state, so the next
+// deployment continues from it.
 import { InitializationError, type Request } from "../shared/provider";
 import { containsUnknown, type PlainObject, type Properties, reveal } from "../shared/values";
 import { nameOf, namespaceOf } from "./annotations";

@@ -1,4 +1,4 @@
-// pulumi.com/waitFor: what a program itself counts as ready, instead of what the plugin would wait for.
+// Implements pulumi.com/waitFor, which replaces the built-in readiness check with the program's own condition.
 import { isPlainObject, type PlainObject } from "../shared/values";
 import { annotation } from "./annotations";
 import { nested } from "./state";
@@ -8,7 +8,7 @@ const NAME = "pulumi.com/waitFor";
 const FIELD = /^jsonpath=\{((?:\.[A-Za-z0-9_-]+)+)\}(?:=(.+))?$/;
 const CONDITION = /^condition=([A-Za-z0-9_-]+)(?:=(.+))?$/;
 
-/** Refuses what this plugin cannot wait for: at preview, before anything is made. */
+/** Rejects unsupported expressions during the preview, before anything is created. */
 export function checkWaitFor(inputs: PlainObject): void {
     const text = annotation(inputs, NAME);
     if (text !== undefined && !FIELD.test(text) && !CONDITION.test(text)) {
@@ -18,7 +18,9 @@ export function checkWaitFor(inputs: PlainObject): void {
     }
 }
 
-/** The program's own condition, if it has one: a field that is there or has that value, or one of the object's conditions. */
+/**
+ * Returns a checker for the annotation, if set. It tests that a field exists, a field's value, or a status condition.
+ */
 export function ownReadiness(inputs: PlainObject): ((live: PlainObject) => Promise<Judgement>) | undefined {
     const text = annotation(inputs, NAME) ?? "";
     const [, path, value] = FIELD.exec(text) ?? [];
@@ -48,7 +50,7 @@ function conditionOf(live: PlainObject, type: string): PlainObject | undefined {
         : undefined;
 }
 
-/** One that was found of the object before its last change says nothing of this one. */
+/** A condition observed for an earlier generation of the object does not count. */
 function hasStatus(live: PlainObject, condition: PlainObject | undefined, status: string): boolean {
     const generation = Number(nested(live, "metadata", "generation") ?? 0);
     const observed = condition?.["observedGeneration"] ?? nested(live, "status", "observedGeneration");

@@ -1,5 +1,5 @@
-// Waiting until an object is what it should be. Polling is used, not watching: a lost connection then needs no
-// handling of its own, and half a second is soon enough for what pods take.
+// Waits for an object to reach its desired state. It polls instead of watching, so lost connections need no special
+// handling. Half a second is short compared with the time that pods take.
 import { setTimeout as sleep } from "node:timers/promises";
 import type { EngineLog } from "../shared/engine";
 
@@ -9,13 +9,13 @@ const EVENTS_EVERY_MS = 2000;
 
 export interface Judgement {
     readonly done: boolean;
-    /** It will never be done: there is nothing to wait for any more. */
+    /** The object can never become ready, so the wait ends. */
     readonly failed?: boolean;
-    /** What to show while it lasts. */
+    /** The status message to show while waiting. */
     readonly progress?: string;
-    /** What its events warn of, asked for every few looks. */
+    /** Fetches the object's Warning events. Called every few polls. */
     warnings?(): Promise<string[]>;
-    /** Why it is not done, in words for the user; asked for seldom, since it may need more requests. */
+    /** Explains to the user why the wait is not over. Called rarely, because it may need more requests. */
     problems?(): Promise<string[]> | string[];
 }
 
@@ -26,7 +26,7 @@ export interface Waiting {
     readonly cancelled: AbortSignal;
 }
 
-/** How the error of a wait begins. */
+/** The error message for each way that a wait can fail. */
 export interface Subject {
     readonly timedOut: string;
     readonly cancelled: string;
@@ -42,14 +42,14 @@ export class WaitError extends Error {
     }
 }
 
-/** Asks until done. `subject` starts the error: "'x' timed out waiting to be Ready". */
+/** Polls until the checker reports done. `subject` supplies the error, such as "'x' timed out waiting to be Ready". */
 export async function waitFor(waiting: Waiting, subject: Subject, judge: () => Promise<Judgement>): Promise<void> {
     const deadline = Date.now() + waiting.seconds * 1000;
     let shown = "";
     let nextWarning = Date.now() + WARN_EVERY_MS;
     let nextEvents = Date.now();
     const told = new Set<string>();
-    // The same text is shown once, as by the official plugin.
+    // Like the official provider, show each distinct warning only once.
     const warn = async (texts: readonly string[]): Promise<void> => {
         for (const text of texts.filter((one) => !told.has(one))) {
             told.add(text);

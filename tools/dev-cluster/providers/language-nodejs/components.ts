@@ -1,10 +1,13 @@
-// A package of components is the SDK's own business as well (`@pulumi/pulumi/cmd/run-plugin`): it reads their types, says its port, and makes
-// them when another program asks.
+// Runs a component package. The SDK does the work (`@pulumi/pulumi/cmd/run-plugin`): it reads the component types,
+// prints its port, and constructs components when another program requests them.
 import { spawn, type ChildProcessByStdio } from "node:child_process";
 import type { Readable } from "node:stream";
 import { resolveFromProgram } from "./program";
 
-/** Starts the components of that folder, in the folder `pwd` of the program that uses them. `env` as `NAME=value`; empty: that of the engine. */
+/**
+ * Starts the package in `folder`, with the calling program's directory `pwd` as its working directory. `env` holds
+ * `NAME=value` entries; if it is empty, the process inherits the engine's environment.
+ */
 export function startComponents(
     folder: string,
     pwd: string,

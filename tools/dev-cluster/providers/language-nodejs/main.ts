@@ -1,6 +1,6 @@
-// A language host for Node.js programs, for machines where the official one cannot be had. The engine starts it,
-// reads its port, and asks it what the program needs and to run it. Everything that a program's resources do goes
-// straight from the SDK to the engine, so the host decides nothing about them (resource hooks included).
+// A stand-in for the official Node.js language host, for machines that cannot download it. The engine starts the host,
+// reads its port, asks which packages the program needs, and tells it to run the program. The SDK sends resource
+// operations and hooks directly to the engine, so the host has no influence on them.
 import type { ChildProcess } from "node:child_process";
 import { spawn } from "node:child_process";
 import * as grpc from "@grpc/grpc-js";
@@ -83,7 +83,7 @@ function about(): lang.AboutResponse {
 
 type InstallCall = grpc.ServerWritableStream<lang.InstallDependenciesRequest, lang.InstallDependenciesResponse>;
 
-/** `pulumi install`: npm only, and what it prints is passed on as it comes. */
+/** Implements `pulumi install` for npm only, and streams npm's output to the engine. */
 function installDependencies(call: InstallCall): void {
     const info = call.request.getInfo();
     const manager = options(info)["packagemanager"] ?? "npm";
@@ -122,7 +122,7 @@ function installDependencies(call: InstallCall): void {
 
 type PluginCall = grpc.ServerWritableStream<lang.RunPluginRequest, lang.RunPluginResponse>;
 
-/** A folder of components, as a plugin that is written in Node.js; it runs until the engine hangs up. */
+/** Runs a directory of Node.js components as a provider until the engine cancels the call. */
 function runPlugin(call: PluginCall): void {
     const { request } = call;
     const folder = request.getInfo()?.getProgramDirectory() || request.getProgram();

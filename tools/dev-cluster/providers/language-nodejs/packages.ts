@@ -1,5 +1,5 @@
-// Tells the engine which resource plugins a program needs: every installed npm package whose package.json says
-// `"pulumi": { "resource": true }`. The engine then looks for them in its cache, on PATH, or downloads them.
+// Lists the providers that a program needs: every installed npm package whose package.json contains `"pulumi": {
+// "resource": true }`. The engine finds each one in its cache or on PATH, or downloads it.
 import { readdirSync, readFileSync } from "node:fs";
 import * as path from "node:path";
 
@@ -15,7 +15,7 @@ interface Manifest {
     readonly pulumi?: { resource?: boolean; name?: string; version?: string; server?: string };
 }
 
-/** All node_modules folders that the program sees, nearest first. */
+/** Returns every node_modules directory that the program can resolve from, nearest first. */
 function moduleFolders(start: string): string[] {
     const folders: string[] = [];
     for (let at = path.resolve(start); ; at = path.dirname(at)) {

@@ -1,10 +1,10 @@
-// Running a program is the SDK's own business (`@pulumi/pulumi/cmd/run`): the host only has to start the copy of the
-// SDK that the PROGRAM has installed, because program and SDK must share one module instance.
+// Runs a program through the SDK (`@pulumi/pulumi/cmd/run`). The host must start the program's own copy of the SDK,
+// because the program and the runner must share one module instance.
 import { spawn, type ChildProcess } from "node:child_process";
 import { createRequire } from "node:module";
 import * as path from "node:path";
 
-/** What the SDK exits with when it has already told the user what is wrong. */
+/** The SDK's exit code when it has already reported the error to the user. */
 const EXIT_BAIL = 32;
 
 export interface ProgramRun {
@@ -30,7 +30,7 @@ export interface RunOutcome {
     readonly bail: boolean;
 }
 
-/** Finds a file of the SDK as the program itself would. */
+/** Resolves an SDK file as the program itself would. */
 export function resolveFromProgram(folder: string, file: string): string {
     try {
         return createRequire(path.join(folder, "package.json")).resolve(file);
@@ -71,19 +71,19 @@ function programEnvironment(run: ProgramRun): NodeJS.ProcessEnv {
     };
 }
 
-/** `nodeargs` of Pulumi.yaml, split as a shell would split plain words. */
+/** Splits `nodeargs` from Pulumi.yaml at whitespace. Quoting is not supported. */
 function nodeArguments(options: ProgramRun["options"]): string[] {
     const raw = options["nodeargs"];
     return typeof raw === "string" ? raw.split(/\s+/).filter(Boolean) : [];
 }
 
-/** Starts the program. `started` hands out the process, so that it can be ended with the host. */
+/** Runs the program. `started` receives the child process, so that the host can stop it on exit. */
 export async function runProgram(run: ProgramRun, started: (child: ChildProcess) => void): Promise<RunOutcome> {
     const sdk = resolveFromProgram(run.folder, "@pulumi/pulumi/cmd/run");
     const child = spawn(process.execPath, [...nodeArguments(run.options), sdk, ...sdkArguments(run)], {
         cwd: run.folder,
         env: programEnvironment(run),
-        // The engine shows what a host writes; stdin stays closed, a program has nobody to ask.
+        // The engine displays the host's output. Programs are not interactive, so they get no stdin.
         stdio: ["ignore", "inherit", "inherit"],
     });
     started(child);

@@ -1,5 +1,5 @@
-// Random values from the operating system's generator. Every choice is unbiased (`randomInt` rejects, it does not
-// take a remainder), and the required minimum of each class is met before the order is shuffled.
+// Random values from the operating system's generator. Choices are unbiased, because `randomInt` uses rejection
+// sampling instead of a modulo. The required minimum of each character class is picked first, then all are shuffled.
 import { randomInt } from "node:crypto";
 
 const LOWER = "abcdefghijklmnopqrstuvwxyz";
@@ -36,7 +36,7 @@ function classes(options: TextOptions): CharacterClass[] {
     ];
 }
 
-/** Why no text can be made from these options; undefined: one can. */
+/** Returns why the options are invalid, or undefined if they are valid. */
 export function problemWith(options: TextOptions): string | undefined {
     const all = classes(options);
     if (!Number.isInteger(options.length) || options.length < 1) {

@@ -1,4 +1,4 @@
-// A stand-in for the official random plugin.
+// A stand-in for the official random provider.
 import { keptValues } from "../shared/kept-values";
 import { serveProvider } from "../shared/serve-provider";
 import { RANDOM_TYPES } from "./resources";

@@ -1,5 +1,5 @@
-// The resource types of the random plugin: which inputs they take, and what they make of them. Names, defaults and
-// secretness are those of the official plugin; `bcryptHash` of a password is left out (see the README).
+// The resource types of the random provider. Names, defaults and secret markings match the official provider. A
+// password's `bcryptHash` is omitted (see ../README.md).
 import { randomBytes } from "node:crypto";
 import type { KeptType } from "../shared/kept-values";
 import { type Properties, Secret, type Value } from "../shared/values";

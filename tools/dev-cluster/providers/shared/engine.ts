@@ -1,4 +1,4 @@
-// The engine's log: what a plugin has to tell the user goes there, under the resource that it is about.
+// Sends a provider's messages to the engine, which displays them under the resource that they concern.
 import * as grpc from "@grpc/grpc-js";
 import * as services from "@pulumi/pulumi/proto/engine_grpc_pb";
 import { LogRequest, LogSeverity } from "@pulumi/pulumi/proto/engine_pb";
@@ -18,13 +18,13 @@ interface LogClient {
 type LogClientConstructor = new (address: string, credentials: grpc.ChannelCredentials) => LogClient;
 
 export interface EngineLog {
-    /** A message that stays. */
+    /** Logs a permanent message. */
     log(severity: Severity, urn: string, message: string): Promise<void>;
-    /** Progress: shown while the resource is worked on, then replaced. */
+    /** Logs a progress message, which the next one replaces. */
     status(severity: Severity, urn: string, message: string): Promise<void>;
 }
 
-/** `address` is asked for at every message, since the engine may tell it late (Attach). */
+/** `address` is called for every message, because the engine may supply its address late, through Attach. */
 export function engineLog(address: () => string | undefined): EngineLog {
     let client: LogClient | undefined;
     const connect = (): LogClient | undefined => {
@@ -46,7 +46,7 @@ export function engineLog(address: () => string | undefined): EngineLog {
             if (!connected) {
                 return resolve();
             }
-            // A lost message must not fail the operation that it is about.
+            // A lost log message must not fail the operation.
             connected.log(request, () => resolve());
         });
     return {

@@ -1,5 +1,5 @@
-// Every plugin starts alike: a gRPC server on a free loopback port, whose number is the first line on stdout
-// (that is how the engine finds it). Nothing else may ever be written to stdout.
+// Startup code for the providers and the language host. Each serves gRPC on a free loopback port and prints the port as
+// the first line of stdout, where the engine reads it. Nothing else may be written to stdout.
 import * as grpc from "@grpc/grpc-js";
 
 const MAX_MESSAGE = 400 * 1024 * 1024;
@@ -9,7 +9,7 @@ const OPTIONS = {
     "grpc.max_send_message_length": MAX_MESSAGE,
 };
 
-/** Serves `implementation` and prints the port. Plugins are killed by the engine; `onStop` lets them end children. */
+/** Serves `implementation` and prints the port. `onStop` can stop child processes when the engine ends this one. */
 export async function servePlugin(
     service: grpc.ServiceDefinition,
     implementation: grpc.UntypedServiceImplementation,
@@ -33,18 +33,18 @@ export async function servePlugin(
     process.stdout.write(`${port}\n`);
 }
 
-/** An engine that was killed cannot end its plugins: they notice that they were handed to another parent. */
+/** Exits when the parent process changes, because an engine that was killed cannot stop its providers. */
 function endWithParent(): void {
     const parent = process.ppid;
     setInterval(() => process.ppid === parent || process.exit(0), 1000).unref();
 }
 
-/** The address of the engine: the first argument that is not a flag. */
+/** The engine's address is the first argument that is not a flag. */
 export function engineAddress(args: readonly string[]): string | undefined {
     return args.find((arg) => !arg.startsWith("-"));
 }
 
-/** An error as gRPC wants it. The message reaches the user, so it must hold no secret. */
+/** Converts an error to a gRPC error. The user sees the message, so it must not contain secrets. */
 export function grpcError(error: unknown, code: grpc.status = grpc.status.UNKNOWN): grpc.ServiceError {
     const message = error instanceof Error ? error.message : String(error);
     return Object.assign(new Error(message), { code, details: message, metadata: new grpc.Metadata() });
@@ -55,7 +55,7 @@ type Handler<Request, Response> = (
     call: grpc.ServerUnaryCall<Request, Response>,
 ) => Promise<Response> | Response;
 
-/** Turns an async function into a unary gRPC method. Errors that are already gRPC errors keep code and details. */
+/** Wraps an async function as a unary gRPC method. A gRPC error keeps its code and details. */
 export function unary<Request, Response>(handler: Handler<Request, Response>): grpc.UntypedHandleCall {
     const method: grpc.handleUnaryCall<Request, Response> = (call, callback) => {
         Promise.resolve()

@@ -1,5 +1,5 @@
-// A provider whose resources exist in the state alone: made once, kept there, and made anew (by replacement) when an
-// input changes or their time is over. Nothing outside the state is ever touched.
+// A provider whose resources exist only in the Pulumi state. A value is generated once, and replaced when an input
+// changes or the value expires. The provider has no effects outside the state.
 import { isDeepStrictEqual } from "node:util";
 import type { Change, Checked, Difference, Failure, Provider, ReadResult, Request } from "./provider";
 import { containsUnknown, type Properties, reveal, Unknown } from "./values";
@@ -9,11 +9,11 @@ export interface KeptType {
     readonly defaults: Properties;
     /** Outputs that exist only after creation. */
     readonly outputs: readonly string[];
-    /** Inputs that can change while the value stays. */
+    /** Inputs that can change without replacing the resource. */
     readonly changeable?: readonly string[];
     problem(inputs: Properties): string | undefined;
     make(inputs: Properties): Made | Promise<Made>;
-    /** The output that says that the value's time is over, and what it says; undefined as long as it is not. */
+    /** Returns the outputs that mark the value as due for replacement, or undefined if it is not due. */
     over?(state: Properties): Properties | undefined;
 }
 
@@ -24,7 +24,7 @@ export interface Made {
 
 const plain = (properties: Properties) => reveal(properties) as Properties;
 
-/** `name`: what its error messages call it. */
+/** `name` identifies the provider in error messages. */
 export function keptValues(name: string, version: string, types: Readonly<Record<string, KeptType>>): Provider {
     function typeOf(request: Request): KeptType {
         const found = types[request.type];
@@ -47,7 +47,7 @@ export function keptValues(name: string, version: string, types: Readonly<Record
         return { inputs, failures: problem ? [...failures, { property: "", reason: problem }] : failures };
     }
 
-    /** Each input that changed; but for the changeable ones, any of them makes a new value. */
+    /** Reports every changed input. Any change replaces the resource, unless the input is listed in `changeable`. */
     function diff(request: Request): Difference {
         const type = typeOf(request);
         const [olds, news] = [plain(request.oldInputs), plain(request.news)];
@@ -74,7 +74,7 @@ export function keptValues(name: string, version: string, types: Readonly<Record
         return { id: made.id, state: { ...request.news, ...made.outputs } };
     }
 
-    /** The state is all there is. With none (an import) there is nothing to read it from. */
+    /** The state is the only source of the value, so an import has nothing to read. */
     async function read(request: Request): Promise<ReadResult> {
         if (Object.keys(request.olds).length === 0) {
             throw new Error(
@@ -85,7 +85,7 @@ export function keptValues(name: string, version: string, types: Readonly<Record
         return { id: request.id, state: { ...request.olds, ...over }, inputs: request.oldInputs };
     }
 
-    /** Only what is changeable: the value itself stays. */
+    /** Updates the `changeable` inputs and keeps the generated outputs. */
     async function update(request: Request): Promise<Properties> {
         const kept = typeOf(request).outputs.filter((output) => output in request.olds);
         return { ...request.news, ...Object.fromEntries(kept.map((output) => [output, request.olds[output]!])) };

@@ -1,5 +1,5 @@
-// What a stand-in provider has to implement: one shape of request for all operations, and results that say
-// everything the engine can be told (previews, old inputs, detailed differences, half-finished resources).
+// The interface that a stand-in provider implements. All operations share one request type, and the types cover
+// previews, old inputs, detailed diffs and partially initialized resources.
 import type { Properties } from "./values";
 
 export interface Failure {
@@ -21,9 +21,9 @@ export interface Change {
 }
 
 export interface Difference {
-    /** Property path -> what happens to it. */
+    /** The change at each property path. */
     readonly changes: Readonly<Record<string, Change>>;
-    /** Property paths that replace the resource although they have not changed. */
+    /** Property paths that force a replacement although they have not changed. */
     readonly replaceFor?: readonly string[];
     readonly deleteBeforeReplace?: boolean;
 }
@@ -34,14 +34,14 @@ export interface Request {
     readonly name: string;
     readonly id: string;
     readonly preview: boolean;
-    /** customTimeouts in seconds; 0: none given. */
+    /** customTimeouts in seconds, or 0 if unset. */
     readonly timeout: number;
     readonly ignoreChanges: readonly string[];
-    /** State before the operation: outputs of the last one. */
+    /** The state before this operation, which is the outputs of the previous one. */
     readonly olds: Properties;
     readonly oldInputs: Properties;
     readonly news: Properties;
-    /** Names must be made from this where it is given, so that a preview and its update agree. */
+    /** If present, generated names must derive from this seed, so that a preview and its update agree. */
     readonly seed: Uint8Array;
 }
 
@@ -54,7 +54,7 @@ export interface ReadResult {
 export interface Provider {
     readonly version: string;
     checkConfig(news: Properties): Checked;
-    /** Provider settings whose change makes every resource be replaced. */
+    /** Reports which changed provider settings force every resource to be replaced. */
     diffConfig(olds: Properties, news: Properties): Difference;
     configure(config: Properties): Promise<void> | void;
     check(request: Request): Promise<Checked> | Checked;
@@ -66,7 +66,7 @@ export interface Provider {
     cancel?(): void;
 }
 
-/** The resource exists but did not become what it should: the engine keeps its state and reports the reasons. */
+/** The resource exists but failed to initialize. The engine records its state and reports the reasons. */
 export class InitializationError extends Error {
     constructor(
         message: string,

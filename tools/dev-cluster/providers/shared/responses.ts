@@ -1,4 +1,4 @@
-// The engine's messages for what a provider answers: check failures, detailed differences, half-finished resources.
+// Converts provider results to protobuf messages: check failures, detailed diffs and initialization errors.
 import * as grpc from "@grpc/grpc-js";
 import { Any } from "google-protobuf/google/protobuf/any_pb";
 import * as proto from "@pulumi/pulumi/proto/provider_pb";
@@ -6,7 +6,7 @@ import { Status } from "@pulumi/pulumi/proto/status_pb";
 import type { ChangeKind, Checked, Difference, InitializationError, ReadResult } from "./provider";
 import { encode } from "./values";
 
-/** The error detail that the engine recognises, in the header where gRPC carries details. */
+/** Builds the ErrorResourceInitFailed detail that the engine expects in gRPC's status details header. */
 export function initFailed(error: InitializationError): grpc.ServiceError {
     const detail = new proto.ErrorResourceInitFailed();
     detail.setId(error.id);
@@ -74,7 +74,7 @@ export function configureResponse(): proto.ConfigureResponse {
 
 export function readResponse(result: ReadResult | undefined): proto.ReadResponse {
     const response = new proto.ReadResponse();
-    // No id: the engine takes the resource as gone.
+    // The engine treats a response without an ID as a deleted resource.
     if (result) {
         response.setId(result.id);
         response.setProperties(encode(result.state));

@@ -1,5 +1,5 @@
-// The gRPC service around a Provider. The SDK's own `provider.main` is not used: it cannot tell a preview from an
-// update, and drops old inputs, detailed differences, time-outs and secret marks.
+// Serves a Provider over gRPC. The SDK's `provider.main` is not used, because it cannot distinguish a preview from an
+// update, and it drops old inputs, detailed diffs, timeouts and secret markings.
 import * as grpc from "@grpc/grpc-js";
 import { Empty } from "google-protobuf/google/protobuf/empty_pb";
 import type { Struct } from "google-protobuf/google/protobuf/struct_pb";
@@ -26,7 +26,9 @@ interface AnyRequest {
     getRandomseed_asU8?(): Uint8Array;
 }
 
-/** One shape for all operations: `getProperties` is the new inputs for Create, the state for Read and Delete. */
+/**
+ * Converts any request to a Request. `getProperties` is the new inputs for Create, and the state for Read and Delete.
+ */
 function toRequest(source: AnyRequest, properties: "news" | "olds"): Request {
     const given = decode(source.getProperties?.());
     return {
@@ -106,7 +108,7 @@ function methods(provider: Provider, attach: (address: string) => void): grpc.Un
     };
 }
 
-/** Serves a provider; `make` gets the engine's log. */
+/** Serves the provider that `make` returns. `make` receives the engine's log. */
 export function serveProvider(make: (log: EngineLog) => Provider): void {
     let address = engineAddress(process.argv.slice(2));
     const provider = make(engineLog(() => address));

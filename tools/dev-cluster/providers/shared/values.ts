@@ -1,5 +1,5 @@
-// Property values as they travel between engine and plugin. Secrets and not-yet-known values are marked on the wire;
-// here they are objects of their own, so that no code can mistake one for a plain value and print it.
+// Property values exchanged between the engine and a provider. Secret and unknown values are tagged on the wire. They
+// decode to dedicated classes, so that no code can mistake one for a plain value and print it.
 import { Struct, type JavaScriptValue } from "google-protobuf/google/protobuf/struct_pb";
 
 const SIGNATURE = "4dabf18193072939515e22adb298388d";
@@ -7,7 +7,7 @@ const SECRET = "1b47061264138c4ac30d75fd1eb44270";
 const OUTPUT = "d0e6a833031e9bbcd3f4e8bde6ca49a4";
 const UNKNOWN = "04da6b54-80e4-46f7-96ec-b56ff0331ba9";
 
-/** The engine has one placeholder for each type of a value that is not known yet. */
+/** The engine has one placeholder for each type of unknown value. */
 const UNKNOWNS = new Set([
     UNKNOWN,
     "1c4a061d-8072-4f0a-a4cb-0ff528b18fe7",
@@ -20,7 +20,7 @@ const UNKNOWNS = new Set([
 
 export class Secret {
     constructor(readonly value: Value) {}
-    /** Keeps the value out of anything that is printed or serialised by accident. */
+    /** Prevents the value from being printed or serialized by accident. */
     toJSON(): string {
         return "[secret]";
     }
@@ -40,7 +40,7 @@ export interface Properties {
     [key: string]: Value;
 }
 
-/** A value without marks: what a server may get. */
+/** A value without Secret or Unknown wrappers, which can be sent to a server. */
 export type Plain = null | boolean | number | string | Plain[] | PlainObject;
 export interface PlainObject {
     [key: string]: Plain;
@@ -66,7 +66,7 @@ function decodeObject(source: Record<string, unknown>): Properties {
     const result: Properties = {};
     for (const [key, value] of Object.entries(source)) {
         const decoded = decodeValue(value);
-        // Absent and null mean the same to the resources served here.
+        // The supported resources treat null and absent alike.
         if (decoded !== null) {
             result[key] = decoded;
         }
@@ -140,7 +140,7 @@ function contains(value: Value | undefined, wanted: (mark: Secret | Unknown) => 
     return isProperties(value) && Object.values(value).some((inner) => contains(inner, wanted));
 }
 
-/** Strips secret marks at every depth; unknown values stay as they are. */
+/** Unwraps secrets at every depth. Unknown values are left unchanged. */
 export function reveal(value: Value): Value {
     if (value instanceof Secret) {
         return reveal(value.value);

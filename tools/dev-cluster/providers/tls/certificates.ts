@@ -1,6 +1,6 @@
-// Certificate requests and certificates, with the extensions that Go's library, and so the official plugin, writes.
+// Certificate requests and certificates. The extensions match those of Go's library, which the official provider uses.
 import { createHash, randomBytes, webcrypto } from "node:crypto";
-import "reflect-metadata"; // what @peculiar/x509 expects to be there first
+import "reflect-metadata"; // must be loaded before @peculiar/x509
 import * as x509 from "@peculiar/x509";
 import type { Properties } from "../shared/values";
 import { type SigningKey, signingKey } from "./keys";
@@ -24,7 +24,7 @@ const EXTENDED_KEY_USAGES: Readonly<Record<string, string>> = {
 };
 export const ALLOWED_USES = [...Object.keys(KEY_USAGES), ...Object.keys(EXTENDED_KEY_USAGES)];
 
-/** In the order in which Go writes them. */
+/** Subject fields, in the order that Go writes them. */
 const SUBJECT_PARTS = [
     ["country", "C"],
     ["organization", "O"],
@@ -150,12 +150,12 @@ async function usages(inputs: Properties, publicKey: CryptoKey, issuer: Issuer):
     ];
 }
 
-/** 127 random bits: a DER integer whose first bit is set would be negative. */
+/** Returns a random 127-bit number. The top bit is cleared, because it would make the DER integer negative. */
 function newSerialNumber(): string {
     const bytes = randomBytes(16);
     bytes[0] = (bytes[0]! & 0x7f) | 0x40;
     return bytes.toString("hex");
 }
 
-/** With the newline at the end that Go writes. */
+/** Encodes as PEM with a trailing newline, as Go does. */
 const pem = (data: { toString(format: "pem"): string }) => `${data.toString("pem").trim()}\n`;

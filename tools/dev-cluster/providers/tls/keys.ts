@@ -1,5 +1,5 @@
-// Private keys as the official plugin writes them: ECDSA in SEC 1, RSA in PKCS #1. Signing is Web Crypto's, which takes
-// PKCS #8 alone, so keys go through Node's own key objects.
+// Private keys in the official provider's formats: SEC 1 for ECDSA and PKCS #1 for RSA. Signing uses Web Crypto, which
+// accepts only PKCS #8, so keys are converted through Node's KeyObject.
 import {
     createHash,
     createPrivateKey,
@@ -10,14 +10,14 @@ import {
 } from "node:crypto";
 import { type Properties, Secret } from "../shared/values";
 
-/** By the name that Pulumi programs use: what Node calls the curve, and the hash that Go signs with on it. */
+/** For each Pulumi curve name: its names in Node and Web Crypto, and the hash that Go signs with. */
 const CURVES: Readonly<Record<string, { node: string; web: string; hash: string }>> = {
     P256: { node: "prime256v1", web: "P-256", hash: "SHA-256" },
     P384: { node: "secp384r1", web: "P-384", hash: "SHA-384" },
     P521: { node: "secp521r1", web: "P-521", hash: "SHA-512" },
 };
 
-/** Why no such key can be made; undefined: it can. */
+/** Returns why the key cannot be generated, or undefined if it can. */
 export function keyProblem(inputs: Properties): string | undefined {
     const { algorithm, ecdsaCurve, rsaBits } = inputs;
     switch (algorithm) {
@@ -52,7 +52,7 @@ export function makeKey(inputs: Properties): { id: string; outputs: Properties }
     return { id, outputs };
 }
 
-/** A key pair in the form that the certificate library signs with. */
+/** A key pair in the form that the certificate library needs for signing. */
 export interface SigningKey {
     readonly pair: CryptoKeyPair;
     readonly signingAlgorithm: EcdsaParams | Algorithm;
@@ -75,7 +75,7 @@ export async function signingKey(pem: string): Promise<SigningKey> {
     return { pair: pair as CryptoKeyPair, signingAlgorithm, algorithm };
 }
 
-/** A key that cannot be read is named as such; OpenSSL's own words would not say what was wrong with what. */
+/** Replaces OpenSSL's parse error, which does not say that the private key is the problem. */
 function readKey(pem: string): KeyObject {
     try {
         return createPrivateKey(pem);

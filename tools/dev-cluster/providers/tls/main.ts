@@ -1,4 +1,4 @@
-// A stand-in for the official TLS plugin.
+// A stand-in for the official TLS provider.
 import { keptValues } from "../shared/kept-values";
 import { serveProvider } from "../shared/serve-provider";
 import { TLS_TYPES } from "./resources";

@@ -1,5 +1,5 @@
-// The resource types of the tls plugin. Names, defaults and secretness are those of the official one; see the README for
-// what is left out.
+// The resource types of the TLS provider. Names, defaults and secret markings match the official provider. ../README.md
+// lists what is not supported.
 import type { KeptType } from "../shared/kept-values";
 import type { Properties, Value } from "../shared/values";
 import { ALLOWED_USES, makeLocallySigned, makeRequest, makeSelfSigned, SUBJECT_INPUTS } from "./certificates";
@@ -13,7 +13,7 @@ const TERM_OUTPUTS = ["certPem", "readyForRenewal", "validityEndTime", "validity
 
 type Rule = (inputs: Properties) => string | undefined;
 
-/** The first of several problems. */
+/** Combines rules into one that returns the first problem. */
 const first =
     (...rules: Rule[]): Rule =>
     (inputs) => {
@@ -41,7 +41,7 @@ const known = (what: string, given: string[], supported: readonly string[]) => {
 };
 
 const subject: Rule = (inputs) => known("subject part", Object.keys(inputs["subject"] ?? {}), SUBJECT_INPUTS);
-/** The certificate library reads notations of its own in such values. */
+/** Rejects values with a quotation mark or a leading #, which the certificate library parses as special syntax. */
 const plainSubject: Rule = (inputs) => {
     const odd = Object.entries(inputs["subject"] ?? {}).find(([, value]) => /^#|"/.test(String(value)));
     return odd
@@ -55,7 +55,7 @@ const hours: Rule = (inputs) => {
     return wrong.length > 0 ? `${wrong.join(", ")} must be a whole number, at least 0` : undefined;
 };
 
-/** From so many hours before its end on, a certificate is to be replaced by the next update. */
+/** The next update replaces a certificate that expires within `earlyRenewalHours`. */
 function over(state: Properties): Properties | undefined {
     const end = Date.parse(String(state["validityEndTime"]));
     return end - (state["earlyRenewalHours"] as number) * HOUR_MS <= Date.now() ? { readyForRenewal: true } : undefined;
