@@ -1,5 +1,6 @@
-// components/ as a plugin: the real engine starts it by the language host, and a program makes the component by its name alone, as programs in
-// other languages do. In a preview: what comes of it on a cluster is examples/'s business.
+// Tests components/ as a component provider. The real engine starts it through the language host, and the program
+// creates the component by its type token, as programs in other languages do. These tests only run previews; the tests
+// of examples/ cover deployment to a cluster.
 import assert from "node:assert/strict";
 import * as path from "node:path";
 
@@ -9,7 +10,7 @@ import { TestStack } from "../../support/e2e/engine";
 
 const FOLDER = path.resolve(__dirname, "../../../components");
 
-/** What the SDKs for other languages do. */
+/** Registers a remote component, as the SDKs for other languages do. */
 class Remote extends pulumi.ComponentResource {
     declare readonly endpoint: pulumi.Output<string>;
 
@@ -18,7 +19,7 @@ class Remote extends pulumi.ComponentResource {
     }
 }
 
-describe("the component as a plugin", function () {
+describe("the component as a provider", function () {
     this.timeout(900_000);
     const wanted: { args: pulumi.Inputs } = { args: {} };
     let stack: TestStack;
@@ -30,7 +31,7 @@ describe("the component as a plugin", function () {
     });
     after(() => stack.remove());
 
-    it("is made with all that belongs to it, and its outputs come back", async () => {
+    it("previews the component with its child resources and returns its outputs", async () => {
         wanted.args = { name: "db", replicas: 3, clients: { orders: { access: [{ prefix: "/orders/" }] } } };
         const preview = await stack.preview();
         assert.ok(preview.ok, preview.text);
@@ -45,7 +46,7 @@ describe("the component as a plugin", function () {
         }
     });
 
-    it("says what is wrong with its arguments, all of it at once", async () => {
+    it("reports all invalid arguments at once", async () => {
         wanted.args = { replicas: 0, storageSize: "big" };
         const preview = await stack.preview();
         assert.ok(!preview.ok);

@@ -1,5 +1,5 @@
-// The stand-in Kubernetes plugin on custom resources: nothing is waited for but what pulumi.com/waitFor names, and what has no
-// definition is an error that says so.
+// Tests the stand-in Kubernetes provider with custom resources. It waits only for what pulumi.com/waitFor specifies,
+// and it reports a missing CRD clearly.
 import assert from "node:assert/strict";
 import * as k8s from "@pulumi/kubernetes";
 import { installDefinitions, removeDefinitions } from "../../support/e2e/cert-manager";
@@ -8,7 +8,7 @@ import { kubectl, withNamespace } from "./namespace";
 
 const READY = { "pulumi.com/waitFor": "condition=Ready", "pulumi.com/timeoutSeconds": "2" };
 
-/** What its controller would say of it. */
+/** Sets the Issuer's Ready condition, as its controller would. */
 async function say(status: string, observedGeneration: number, message = ""): Promise<void> {
     const time = { lastTransitionTime: "2026-01-01T00:00:00Z" };
     const condition = { type: "Ready", status, reason: "Test", message, observedGeneration, ...time };
@@ -16,7 +16,7 @@ async function say(status: string, observedGeneration: number, message = ""): Pr
     await kubectl("patch", "issuers.cert-manager.io", "own", "--subresource=status", "--type=merge", "-p", patch);
 }
 
-describe("stand-in Kubernetes plugin: custom resources", function () {
+describe("stand-in Kubernetes provider: custom resources", function () {
     this.timeout(900_000);
     const namespace = withNamespace();
     const wanted: { annotations: Record<string, string>; spec: object } = { annotations: {}, spec: { selfSigned: {} } };
@@ -38,7 +38,7 @@ describe("stand-in Kubernetes plugin: custom resources", function () {
         await removeDefinitions();
     });
 
-    it("pass a preview without their definition, and not an update", async () => {
+    it("passes the preview but fails the update when the CRD is missing", async () => {
         const preview = await stack.preview();
         assert.ok(preview.ok, preview.text);
         const up = await stack.up();
@@ -46,7 +46,7 @@ describe("stand-in Kubernetes plugin: custom resources", function () {
         assert.match(up.text, /CRDs have been created: no matches for kind "Issuer" in version "cert-manager.io\/v1"/);
     });
 
-    it("are made without waiting, changed in place, read and removed", async () => {
+    it("creates a custom resource without waiting, then refreshes, updates and deletes it", async () => {
         await installDefinitions();
         const up = await stack.up();
         assert.ok(up.ok, up.text);
@@ -63,7 +63,7 @@ describe("stand-in Kubernetes plugin: custom resources", function () {
         assert.equal(await kubectl("get", "issuers.cert-manager.io", "-o", "name"), "");
     });
 
-    it("are waited for by a condition, of this generation and not of the one before", async () => {
+    it("waits for a condition of the current generation, not an earlier one", async () => {
         wanted.annotations = READY;
         const silent = await stack.up();
         assert.ok(!silent.ok);

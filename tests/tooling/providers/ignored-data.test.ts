@@ -1,5 +1,6 @@
-// A ConfigMap that Pulumi makes and others write: which options keep Pulumi away from it, and which only seem to. The stand-in
-// must fail where the official plugin does; `TEST_PLUGINS` runs this file with that one.
+// Tests which resource options really stop Pulumi from modifying a ConfigMap that it creates and others write to. The
+// stand-in must fail wherever the official provider does. Set `TEST_PLUGINS` to run this file against the official
+// provider.
 import assert from "node:assert/strict";
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
@@ -8,7 +9,7 @@ import { kubectl, withNamespace } from "./namespace";
 
 const CONFIG_MAP = "kubernetes:core/v1:ConfigMap";
 
-/** What the program says; what is left out it does not say. */
+/** The inputs that the program declares. An omitted field is not declared. */
 interface Declared {
     data?: Record<string, string>;
     labels?: Record<string, string>;
@@ -20,7 +21,7 @@ const LABELS = { "app.kubernetes.io/name": "etcd", tier: "one" };
 const ASKED = { "etcd-cluster/recover-from": "0 abc" };
 const OLD: Declared = { data: { size: "3" }, labels: LABELS, options: { ignoreChanges: ["data"] } };
 
-describe("Kubernetes plugin: a ConfigMap whose data is ignored and written by others", function () {
+describe("Kubernetes provider: a ConfigMap whose data is ignored and written by others", function () {
     this.timeout(900_000);
     const namespace = withNamespace();
     let declared: Declared;
@@ -46,7 +47,7 @@ describe("Kubernetes plugin: a ConfigMap whose data is ignored and written by ot
         await does([], "create");
     }
 
-    /** `up` with some of what the program says changed; fails unless that is done with the ConfigMap. */
+    /** Changes the declared inputs, runs `up`, and asserts that the ConfigMap's operations equal `expected`. */
     async function does(change: Partial<Declared>[], ...expected: string[]): Promise<Outcome> {
         declared = Object.assign({}, declared, ...change);
         const preview = await stack.preview();
@@ -64,7 +65,9 @@ describe("Kubernetes plugin: a ConfigMap whose data is ignored and written by ot
         return { uid: metadata.uid as string, data: data as Record<string, string> | undefined };
     };
 
-    /** The layout before: made, written by others, and then asked for something by an annotation. */
+    /**
+     * Reproduces format 1: creates the ConfigMap, writes to it with kubectl, then adds a recovery request annotation.
+     */
     async function makePolluted(lines: Record<string, string>, config: Record<string, string> = {}): Promise<void> {
         await make(OLD, config);
         await write(lines);
@@ -73,20 +76,20 @@ describe("Kubernetes plugin: a ConfigMap whose data is ignored and written by ot
 
     const LINES = { formed: "one", "member-0": "started", "member-1": "started" };
 
-    it("is replaced once its metadata was updated: the update has recorded what others wrote", async () => {
+    it("is replaced after a metadata update, because the update records other writers' keys as inputs", async () => {
         await makePolluted(LINES);
         const before = await live();
         assert.deepEqual(before.data, { size: "3", ...LINES });
         const up = await does([], "delete-replaced", "replace", "create-replacement");
         const replace = up.steps.find((step) => step.op === "replace");
-        // In whatever order the engine tells them.
+        // The engine reports the keys in no fixed order.
         assert.deepEqual([...(replace?.keys ?? [])].sort(), ["data.member-0", "data.member-1"]);
         const after = await live();
         assert.notEqual(after.uid, before.uid);
         assert.deepEqual(after.data, { size: "3" });
     });
 
-    it("stays when no key that others wrote has a hyphen: only those are found again among the ignored", async () => {
+    it("is kept if no other writer's key has a hyphen, because ignoreChanges matches such keys", async () => {
         await makePolluted({ formed: "one", member_0: "started" });
         const before = await live();
         await does([], "same");
@@ -94,7 +97,7 @@ describe("Kubernetes plugin: a ConfigMap whose data is ignored and written by ot
         assert.deepEqual(await live(), before);
     });
 
-    it("stays when it is refreshed in between: that records the lines of the program only", async () => {
+    it("is kept after a refresh, which records only the program's keys", async () => {
         await makePolluted(LINES);
         const before = await live();
         const refreshed = await stack.refresh();
@@ -103,7 +106,7 @@ describe("Kubernetes plugin: a ConfigMap whose data is ignored and written by ot
         assert.deepEqual(await live(), before);
     });
 
-    it("loses all that others wrote with kubectl when an update does not send it: the update takes it over first", async () => {
+    it("loses the data written with kubectl when an update takes it over and does not send it", async () => {
         await make({ labels: LABELS, options: {} });
         await write(LINES);
         await does([{ annotations: ASKED }], "update");
@@ -118,7 +121,7 @@ describe("Kubernetes plugin: a ConfigMap whose data is ignored and written by ot
         ],
     ];
     for (const [title, layout] of untouched) {
-        it(`is left alone for good when ${title}`, async () => {
+        it(`is never modified when ${title}`, async () => {
             await make(layout);
             await write(LINES);
             const before = await live();
@@ -140,9 +143,9 @@ describe("Kubernetes plugin: a ConfigMap whose data is ignored and written by ot
         });
     }
 
-    it("stays, once an update has recorded what others wrote, when the program gives no data and ignores the empty path", async () => {
-        // The engine resets nothing for that path, so the program's inputs have no data; for the plugin it covers all. What is
-        // left is one difference, `data` as a whole, and that is found among the ignored.
+    it("is kept despite recorded keys of other writers if the program declares no data and ignores the empty path", async () => {
+        // The engine restores no old input for the empty path, so the inputs have no data, but the provider treats the
+        // path as covering every field. The only remaining difference is `data` as a whole, which is ignored.
         await makePolluted(LINES);
         await write({ "member-1": "later" });
         const before = await live();
@@ -155,7 +158,7 @@ describe("Kubernetes plugin: a ConfigMap whose data is ignored and written by ot
         assert.deepEqual(await live(), before);
     });
 
-    it("is not lost where it must not be deleted first: its successor cannot be made, until a refresh forgets the lines", async () => {
+    it("survives with deleteBeforeReplace: false, where the replacement fails until a refresh drops the recorded keys", async () => {
         await makePolluted(LINES);
         const before = await live();
         declared = { ...declared, options: { ignoreChanges: ["data", "metadata"], deleteBeforeReplace: false } };

@@ -1,5 +1,5 @@
-// The stand-in Kubernetes plugin on Jobs: what it waits for, how a failure is told, and when a Job is made again. Each
-// test is one behaviour that the official plugin's sources show.
+// Tests the stand-in Kubernetes provider with Jobs: waiting, failure reports and replacement. Each test covers one
+// behavior taken from the official provider's source code.
 import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
 import * as k8s from "@pulumi/kubernetes";
@@ -13,7 +13,7 @@ const JOB = "kubernetes:batch/v1:Job";
 const REPLACED = ["delete-replaced", "replace", "create-replacement"];
 const UNREADY = '.metadata.annotations["pulumi.com/replaceUnready"]';
 
-describe("stand-in Kubernetes plugin: Jobs", function () {
+describe("stand-in Kubernetes provider: Jobs", function () {
     this.timeout(900_000);
     const namespace = withNamespace();
     let stack: TestStack;
@@ -51,7 +51,7 @@ describe("stand-in Kubernetes plugin: Jobs", function () {
         await endNext(exitCode, lastWords);
         return running;
     };
-    /** Waits until the Job has counted one such pod, and gives the plugin the time for a look at it. */
+    /** Waits until the Job counts one pod in that state, then gives the provider time to poll it. */
     const counted = async (which: "active" | "failed") => {
         const count = () => kubectl("get", "job", "job", "--ignore-not-found", "-o", `jsonpath={.status.${which}}`);
         await waitFor(`a pod to be ${which}`, async () => (await count()) === "1");
@@ -69,7 +69,7 @@ describe("stand-in Kubernetes plugin: Jobs", function () {
         return (job.initErrors ?? []).join("\n");
     };
 
-    it("waits until the Job is complete, with progress; afterwards nothing changes", async () => {
+    it("shows progress until the Job completes, and reports no changes afterwards", async () => {
         const running = stack.up();
         await counted("active");
         await endNext(0);
@@ -81,7 +81,7 @@ describe("stand-in Kubernetes plugin: Jobs", function () {
         await unchanged();
     });
 
-    it("shows what Warnings say of the Job while it waits, the same text once, and neither other events nor those of others", async () => {
+    it("shows each distinct Warning event of the Job once while waiting, and no other events", async () => {
         const running = stack.up();
         await counted("active");
         const made = await uid();
@@ -116,13 +116,13 @@ describe("stand-in Kubernetes plugin: Jobs", function () {
         );
     });
 
-    it("previews the Job without the uid that its selector will have", async () => {
+    it("treats the Job's selector as unknown in a preview, because it contains the UID", async () => {
         const preview = await stack.preview();
         assert.ok(preview.ok, preview.text);
         assert.deepEqual([preview.changes["create"], selectors], [2, []]);
     });
 
-    it("fails as soon as the Job has failed, and says why; the state keeps it, and the next up does not run it again", async () => {
+    it("fails as soon as the Job fails, reports why, keeps it in the state, and does not rerun it on the next up", async () => {
         const failed = await endingWith(1, "no quorum\n");
         assert.ok(!failed.ok);
         const made = await uid();
@@ -143,7 +143,7 @@ describe("stand-in Kubernetes plugin: Jobs", function () {
         assert.match(await initErrors(), /no quorum[^]*BackoffLimitExceeded/);
     });
 
-    it("keeps the last words of pods that are gone when it gives up after pulumi.com/timeoutSeconds", async () => {
+    it("reports the termination messages of deleted pods when pulumi.com/timeoutSeconds expires", async () => {
         annotations = { "pulumi.com/timeoutSeconds": "20" };
         spec = { backoffLimit: 5 };
         const running = stack.up();
@@ -160,7 +160,7 @@ describe("stand-in Kubernetes plugin: Jobs", function () {
         assert.equal(await initErrors(), "");
     });
 
-    it("waits on when the Job failed for a reason other than its limits, as its pod failure policy has", async () => {
+    it("keeps waiting when a pod failure policy, not a limit, has failed the Job", async () => {
         annotations = { "pulumi.com/timeoutSeconds": "20" };
         const onExitCodes = { operator: "In", values: [42] };
         spec = { podFailurePolicy: { rules: [{ action: "FailJob", onExitCodes }] } };
@@ -171,14 +171,14 @@ describe("stand-in Kubernetes plugin: Jobs", function () {
         assert.match(await kubectl("get", "job", "job", "-o", "jsonpath={.status.conditions}"), /PodFailurePolicy/);
     });
 
-    it("does not wait with pulumi.com/skipAwait, neither in a refresh", async () => {
+    it("does not wait with pulumi.com/skipAwait, even during a refresh", async () => {
         annotations = { "pulumi.com/skipAwait": "true" };
         const up = await stack.up();
         assert.ok(up.ok, up.text);
         await unchanged();
     });
 
-    it("replaces a failed Job with pulumi.com/replaceUnready, until it has succeeded", async () => {
+    it("replaces a failed Job with pulumi.com/replaceUnready until it succeeds", async () => {
         annotations = { "pulumi.com/replaceUnready": "true" };
         const failed = await endingWith(1);
         assert.ok(!failed.ok);
@@ -196,7 +196,7 @@ describe("stand-in Kubernetes plugin: Jobs", function () {
         await unchanged();
     });
 
-    it("takes a Job that still runs for unready too, but not one that is gone", async () => {
+    it("treats a running Job as unready, but not a deleted one", async () => {
         annotations = { "pulumi.com/replaceUnready": "true", "pulumi.com/timeoutSeconds": "20" };
         const running = stack.up();
         await makeReady(1);
@@ -211,7 +211,7 @@ describe("stand-in Kubernetes plugin: Jobs", function () {
         assert.deepEqual((await stack.preview()).changes, { same: 2 });
     });
 
-    it("replaces the Job for changes of its pods, completions, parallelism and selector; updates it for others", async () => {
+    it("replaces the Job when its pod template, completions, parallelism or selector changes, and otherwise updates it", async () => {
         assert.ok((await endingWith(0)).ok);
         const changed = async (change: typeof spec) => {
             spec = change;
@@ -237,7 +237,7 @@ describe("stand-in Kubernetes plugin: Jobs", function () {
         await unchanged();
     });
 
-    it("makes the successor of a Job that has no name before it removes it", async () => {
+    it("creates the replacement of an auto-named Job before deleting the old one", async () => {
         annotations = { "pulumi.com/skipAwait": "true" };
         name = undefined;
         assert.ok((await stack.up()).ok);
@@ -247,7 +247,7 @@ describe("stand-in Kubernetes plugin: Jobs", function () {
         assert.deepEqual(operations(up, JOB), ["create-replacement", "replace", "delete-replaced"]);
     });
 
-    it("is gone with its pods only", async () => {
+    it("finishes deleting a Job only when its pods are gone", async () => {
         assert.ok((await endingWith(0)).ok);
         const [pod = ""] = (await pods()).split("\n");
         await kubectl("patch", pod, "-p", '{"metadata":{"finalizers":["example.com/held"]}}');
@@ -263,7 +263,7 @@ describe("stand-in Kubernetes plugin: Jobs", function () {
         assert.equal(await pods(), "");
     });
 
-    it("warns of pulumi.com/replaceUnready on anything else", async () => {
+    it("warns about pulumi.com/replaceUnready on other kinds", async () => {
         annotations = { "pulumi.com/replaceUnready": "true" };
         stack.program = () => {
             const metadata = { name: "map", namespace: namespace(), annotations };

@@ -1,5 +1,5 @@
-// The stand-in language host runs programs from a folder: configuration reaches them, their errors reach the user,
-// resource hooks work, and the program ends with the host.
+// Tests the stand-in language host with programs on disk: they receive their configuration, their errors reach the
+// user, resource hooks work, and they exit with the host.
 import assert from "node:assert/strict";
 import { execFile, spawn } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
@@ -52,7 +52,7 @@ describe("stand-in language host", function () {
     });
     after(() => rmSync(folder, { recursive: true, force: true }));
 
-    it("gives the program its configuration, secrets as secrets, and names of project and stack", async () => {
+    it("passes configuration, secrets, and the project and stack names to the program", async () => {
         await pulumi("config", "set", "plain", "seen");
         await pulumi("config", "set", "--secret", "hidden", "not-to-be-seen");
         write(
@@ -72,7 +72,7 @@ describe("stand-in language host", function () {
         assert.ok(!done.text.includes("not-to-be-seen"));
     });
 
-    it("runs resource hooks, around resources of the stand-in plugins", async () => {
+    it("runs resource hooks for resources of the stand-in providers", async () => {
         write(
             "index.ts",
             `import * as pulumi from "@pulumi/pulumi";
@@ -86,7 +86,7 @@ describe("stand-in language host", function () {
         assert.match(done.text, /using pulumi-language-nodejs from \$PATH/);
     });
 
-    it("reports what a program throws once, and a wrong type", async () => {
+    it("reports a thrown error once, and reports type errors", async () => {
         write("index.ts", `throw new Error("the program's own words");`);
         const thrown = await up();
         assert.equal(thrown.code, 1);
@@ -96,7 +96,7 @@ describe("stand-in language host", function () {
         assert.match((await up()).text, /not assignable to type 'number'/);
     });
 
-    it("hands on the tsconfig that Pulumi.yaml names", async () => {
+    it("uses the tsconfig that Pulumi.yaml specifies", async () => {
         write("index.ts", `export const count: number = "text";`);
         write("tsconfig.unchecked.json", '{"extends": "./tsconfig.json", "compilerOptions": {"noCheck": true}}');
         write("Pulumi.yaml", UNCHECKED);
@@ -109,7 +109,7 @@ describe("stand-in language host", function () {
         }
     });
 
-    it("says what is missing when the program's packages are not installed", async () => {
+    it("reports that the SDK is missing when the program's packages are not installed", async () => {
         rmSync(path.join(folder, "node_modules"));
         try {
             const done = await up();
@@ -121,7 +121,7 @@ describe("stand-in language host", function () {
     });
 
     for (const signal of ["SIGTERM", "SIGKILL"] as const) {
-        it(`ends the program when the deployment is ended by ${signal}`, async () => {
+        it(`stops the program when the deployment receives ${signal}`, async () => {
             const mark = path.join(folder, `pid-${signal}`);
             write(
                 "index.ts",

@@ -1,4 +1,4 @@
-// A namespace of its own for each test file, and kubectl in it: what a person at the cluster would do meanwhile.
+// Gives each test file its own namespace, and a kubectl for that namespace to make changes outside Pulumi.
 import { randomBytes } from "node:crypto";
 import { kubectl as onCluster } from "../../support/e2e/kubectl";
 
@@ -8,7 +8,7 @@ export function kubectl(...args: string[]): Promise<string> {
     return onCluster("--namespace", current, ...args);
 }
 
-/** Registers the hooks; the returned function names the namespace once they have run. */
+/** Registers hooks that create and delete the namespace. The returned function gives its name once it is created. */
 export function withNamespace(): () => string {
     let name = "";
     before(async () => {

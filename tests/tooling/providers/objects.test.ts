@@ -1,5 +1,5 @@
-// The stand-in Kubernetes plugin on objects that nothing waits for: made, seen, changed, replaced and removed as the
-// official plugin does. Each test is one observed behaviour of that plugin.
+// Tests that the stand-in Kubernetes provider creates, reads, updates, replaces and deletes objects that need no
+// readiness wait. Each test covers one observed behavior of the official provider.
 import assert from "node:assert/strict";
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
@@ -9,7 +9,7 @@ import { kubectl, withNamespace } from "./namespace";
 const SECRET = "kubernetes:core/v1:Secret";
 const CONFIG_MAP = "kubernetes:core/v1:ConfigMap";
 
-describe("stand-in Kubernetes plugin: plain objects", function () {
+describe("stand-in Kubernetes provider: plain objects", function () {
     this.timeout(900_000);
     const namespace = withNamespace();
     let stack: TestStack;
@@ -28,7 +28,7 @@ describe("stand-in Kubernetes plugin: plain objects", function () {
         }
     });
 
-    it("previews, makes and removes all supported plain types; nothing changes afterwards", async () => {
+    it("previews, creates and deletes the supported plain types, and reports no false changes", async () => {
         const program = () => {
             const metadata = named("all");
             new k8s.core.v1.ConfigMap("map", { metadata, data: { a: "1", empty: "" } });
@@ -84,7 +84,7 @@ describe("stand-in Kubernetes plugin: plain objects", function () {
         );
     });
 
-    it("deletes a named Secret and makes it again under the same name when its data changes", async () => {
+    it("deletes and recreates an explicitly named Secret when its data changes", async () => {
         let value = "first";
         await run(() => void new k8s.core.v1.Secret("s", { metadata: named("changing"), stringData: { value } }));
         value = "second";
@@ -97,7 +97,7 @@ describe("stand-in Kubernetes plugin: plain objects", function () {
         assert.equal(Buffer.from(data, "base64").toString(), "second");
     });
 
-    it("updates a Secret and a ConfigMap in place when the provider says they are mutable", async () => {
+    it("updates a Secret and a ConfigMap in place when the provider settings make them mutable", async () => {
         let value = "first";
         await run(() => {
             const provider = new k8s.Provider("p", { enableSecretMutable: true, enableConfigMapMutable: true });
@@ -111,7 +111,7 @@ describe("stand-in Kubernetes plugin: plain objects", function () {
         assert.equal(await kubectl("get", "configmap", "mutable", "-o", "jsonpath={.data.value}"), "second");
     });
 
-    it("updates a PodDisruptionBudget in place, with the property path in the difference", async () => {
+    it("updates a PodDisruptionBudget in place and shows the property path in the diff", async () => {
         let maxUnavailable = 1;
         await run(
             () =>
@@ -128,7 +128,7 @@ describe("stand-in Kubernetes plugin: plain objects", function () {
         assert.equal(await kubectl("get", "pdb", "budget", "-o", "jsonpath={.spec.maxUnavailable}"), "2");
     });
 
-    it("updates a NetworkPolicy in place, and takes a rule out of it again", async () => {
+    it("updates a NetworkPolicy in place to add and remove a rule", async () => {
         const everywhere = { ports: [{ protocol: "TCP", port: 2379 }] };
         let ingress: object[] = [everywhere];
         await run(
@@ -149,7 +149,7 @@ describe("stand-in Kubernetes plugin: plain objects", function () {
         }
     });
 
-    it("leaves ignored data that was patched from outside alone: up, refresh, up, and an update of a label", async () => {
+    it("preserves ignored data patched outside Pulumi through up, refresh and a label update", async () => {
         let label = "one";
         await run(
             () =>
@@ -174,7 +174,7 @@ describe("stand-in Kubernetes plugin: plain objects", function () {
         assert.equal(await data(), "formed/yes");
     });
 
-    it("says that an object exists when the state does not know it, and adopts it by import", async () => {
+    it("refuses to create an object that exists outside the state, and can import it", async () => {
         const options: pulumi.CustomResourceOptions = {};
         await run(() => void new k8s.core.v1.ConfigMap("c", { metadata: named("lost"), data: { a: "1" } }, options));
         await stack.forget();
@@ -189,7 +189,7 @@ describe("stand-in Kubernetes plugin: plain objects", function () {
         assert.equal((await stack.up()).changes["same"], 2);
     });
 
-    it("sees an object that was deleted from outside, and makes it again", async () => {
+    it("detects an object deleted outside Pulumi and recreates it", async () => {
         await run(() => void new k8s.core.v1.ConfigMap("c", { metadata: named("gone"), data: { a: "1" } }));
         await kubectl("delete", "configmap", "gone");
         const refreshed = await stack.refresh();
@@ -197,7 +197,7 @@ describe("stand-in Kubernetes plugin: plain objects", function () {
         assert.equal((await stack.up()).changes["create"], 1);
     });
 
-    it("names an object that has no name, and makes its successor before it removes it", async () => {
+    it("auto-names an object and creates its replacement before deleting it", async () => {
         let a = "1";
         await run(() => {
             const map = new k8s.core.v1.ConfigMap("auto", { metadata: { namespace: namespace() }, data: { a } });
@@ -226,7 +226,7 @@ describe("stand-in Kubernetes plugin: plain objects", function () {
         assert.ok(!failed.text.includes(value), failed.text);
     });
 
-    it("refuses unknown types and unknown provider settings by name", async () => {
+    it("rejects unsupported types and provider settings with an explicit error", async () => {
         stack = await TestStack.create(() => void new k8s.core.v1.LimitRange("range", { metadata: named("range") }));
         assert.match(
             (await stack.up()).text,

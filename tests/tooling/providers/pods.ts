@@ -1,5 +1,5 @@
-// Pods without nodes: their scheduler does not exist, so no kubelet ever starts them, and the tests say through the
-// status sub-resource when they are ready. That makes every stage of a rollout last as long as a test needs it.
+// Simulates pod status. The pods name a scheduler that does not exist, so no kubelet starts them, and the tests set
+// their status through the status subresource. Each rollout stage therefore lasts as long as a test needs.
 import { setTimeout as sleep } from "node:timers/promises";
 import { kubectl } from "./namespace";
 
@@ -9,7 +9,7 @@ const READY = JSON.stringify({
     status: { phase: "Running", conditions: [{ type: "Ready", status: "True" }] },
 });
 
-/** What a kubelet would say of a pod whose only container has ended; `lastWords` is its termination message. */
+/** The status that a kubelet reports after a pod's only container exits. `lastWords` is the termination message. */
 function ended(exitCode: number, lastWords?: string): string {
     const terminated = { exitCode, reason: exitCode === 0 ? "Completed" : "Error", message: lastWords };
     const container = { name: "main", image: "none", imageID: "", ready: false, restartCount: 0 };
@@ -25,7 +25,7 @@ async function unready(): Promise<string[]> {
     return (await kubectl("get", "pods", "-o", `jsonpath=${template}`)).split("\n").filter(Boolean);
 }
 
-/** Marks up to `count` pods ready, then no more. */
+/** Marks `count` pods Ready as they appear. */
 export async function makeReady(count: number): Promise<void> {
     for (let left = count; left > 0; await sleep(200)) {
         for (const pod of (await unready()).slice(0, left)) {
@@ -35,7 +35,7 @@ export async function makeReady(count: number): Promise<void> {
     }
 }
 
-/** Ends the next pod that appears. */
+/** Marks the next Pending pod as terminated. */
 export async function endNext(exitCode: number, lastWords?: string): Promise<void> {
     for (;;) {
         const [pod] = await unready();
@@ -47,7 +47,7 @@ export async function endNext(exitCode: number, lastWords?: string): Promise<voi
     }
 }
 
-/** Marks every pod ready as it appears, until the work is done. */
+/** Marks every pod Ready as it appears, until `work` settles. */
 export async function whileReady<T>(work: Promise<T>): Promise<T> {
     let working = true;
     const keepReady = async (): Promise<void> => {

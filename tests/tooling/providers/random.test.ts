@@ -1,10 +1,10 @@
-// The stand-in random plugin, driven by the real engine: values are made once, stay, and are kept secret.
+// Tests the stand-in random provider with the real engine: values are generated once, persist, and stay secret.
 import assert from "node:assert/strict";
 import * as random from "@pulumi/random";
 import * as pulumi from "@pulumi/pulumi";
 import { TestStack } from "../../support/e2e/engine";
 
-describe("stand-in random plugin", function () {
+describe("stand-in random provider", function () {
     this.timeout(900_000);
     let stack: TestStack;
     let length = 20;
@@ -28,13 +28,13 @@ describe("stand-in random plugin", function () {
     });
     after(() => stack.remove());
 
-    it("previews without making values", async () => {
+    it("previews without generating values", async () => {
         const preview = await stack.preview();
         assert.ok(preview.ok, preview.text);
         assert.equal(preview.changes["create"], 5);
     });
 
-    it("makes values of the asked shape and keeps them secret", async () => {
+    it("generates values in the requested format and keeps them secret", async () => {
         const up = await stack.up();
         assert.ok(up.ok, up.text);
         const password = up.outputs["password"];
@@ -48,7 +48,7 @@ describe("stand-in random plugin", function () {
         assert.ok(stack.stateFile().includes("RandomPassword"));
     });
 
-    it("keeps the values over update and refresh", async () => {
+    it("keeps the values across updates and refreshes", async () => {
         const before = (await stack.up()).outputs["password"]?.value;
         const refresh = await stack.refresh();
         assert.ok(refresh.ok, refresh.text);
@@ -69,7 +69,7 @@ describe("stand-in random plugin", function () {
         assert.equal(String(longer.outputs["password"]?.value).length, 30);
     });
 
-    it("refuses an impossible length, an unknown type and an import", async () => {
+    it("rejects an impossible length, an unknown type and an import", async () => {
         stack.program = () => void new random.RandomPassword("short", { length: 2, minLower: 3 });
         assert.match((await stack.up()).text, /length must be at least the sum of the minimums \(3\)/);
         stack.program = () => void new random.RandomPet("pet");
@@ -78,7 +78,7 @@ describe("stand-in random plugin", function () {
         assert.match((await stack.up()).text, /cannot import/);
     });
 
-    it("takes inputs that are known only after an update", async () => {
+    it("accepts inputs that are unknown during a preview", async () => {
         stack.program = () => {
             const first = new random.RandomString("first", { length: 4 });
             const keepers = { first: pulumi.interpolate`${first.result}` };

@@ -1,10 +1,10 @@
-// The stand-in Kubernetes plugin without a cluster, and Services, which wait for the pods behind them.
+// Tests the stand-in Kubernetes provider's connection settings, unreachable clusters, and waiting for Services.
 import assert from "node:assert/strict";
 import * as k8s from "@pulumi/kubernetes";
 import { TestStack } from "../../support/e2e/engine";
 import { kubectl, withNamespace } from "./namespace";
 
-describe("stand-in Kubernetes plugin: reach", function () {
+describe("stand-in Kubernetes provider: connections and Services", function () {
     this.timeout(900_000);
     const namespace = withNamespace();
     const map = (kubeconfig: () => string, data: Record<string, string>) => () => {
@@ -13,7 +13,7 @@ describe("stand-in Kubernetes plugin: reach", function () {
     };
     const real = () => process.env["TEST_KUBECONFIG"] ?? "";
 
-    it("previews an unchanged stack without a cluster, and says why it cannot create", async () => {
+    it("previews an unchanged stack without a cluster, and reports why it cannot create objects", async () => {
         let kubeconfig = real();
         const stack = await TestStack.create(map(() => kubeconfig, { a: "1" }));
         try {
@@ -42,7 +42,7 @@ describe("stand-in Kubernetes plugin: reach", function () {
         }
     });
 
-    it("names the server that does not answer", async () => {
+    it("names the unreachable server in the error", async () => {
         const config = {
             "current-context": "x",
             clusters: [{ name: "c", cluster: { server: "https://127.0.0.1:1" } }],
@@ -55,7 +55,7 @@ describe("stand-in Kubernetes plugin: reach", function () {
         stack.remove();
     });
 
-    it("takes kubeconfig contents, a context and a default namespace from the provider's settings", async () => {
+    it("uses the kubeconfig contents, context and default namespace from the provider settings", async () => {
         const kubeconfig = await kubectl("config", "view", "--raw");
         const context = await kubectl("config", "current-context");
         const program = () => {
@@ -71,7 +71,7 @@ describe("stand-in Kubernetes plugin: reach", function () {
         stack.remove();
     });
 
-    it("waits for pods behind a Service, and says when there are none; not for a headless one", async () => {
+    it("waits for a Service's pods and reports when there are none, unless it is headless or has no selector", async () => {
         const stack = await TestStack.create(() => {
             const annotations = { "pulumi.com/timeoutSeconds": "2" };
             const metadata = { name: "empty", namespace: namespace(), annotations };

@@ -1,5 +1,5 @@
-// The stand-in Kubernetes plugin on StatefulSets: what it waits for, what it replaces, and how it behaves towards
-// other writers. Each test is one observed behaviour of the official plugin.
+// Tests the stand-in Kubernetes provider with StatefulSets: waiting, replacement and conflicts with other writers. Each
+// test covers one observed behavior of the official provider.
 import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
 import * as k8s from "@pulumi/kubernetes";
@@ -17,11 +17,13 @@ interface Wanted {
     size: string;
     annotations: Record<string, string>;
     updateStrategy: k8s.types.input.apps.v1.StatefulSetUpdateStrategy;
-    /** What a Secret holds that the pods mount by its name, and what a disruption budget leaves. */
+    /**
+     * Adds a Secret with this value, which the pods mount by name, and a disruption budget with this maxUnavailable.
+     */
     beside?: { secret: string; budget: number };
 }
 
-describe("stand-in Kubernetes plugin: StatefulSets", function () {
+describe("stand-in Kubernetes provider: StatefulSets", function () {
     this.timeout(900_000);
     const namespace = withNamespace();
     let stack: TestStack;
@@ -104,11 +106,11 @@ describe("stand-in Kubernetes plugin: StatefulSets", function () {
         return up;
     };
 
-    it("waits until all pods are ready, with progress; afterwards nothing changes, and claims outlive it", async () => {
+    it("shows progress until all pods are Ready, reports no changes afterwards, and keeps the PVCs on destroy", async () => {
         const running = stack.up();
         await makeReady(2);
         await waitFor("two ready replicas", async () => (await status("{.status.readyReplicas}")) === "2");
-        // For a look of the plugin's.
+        // Give the provider time to poll.
         await sleep(2000);
         await makeReady(1);
         const up = await running;
@@ -124,7 +126,7 @@ describe("stand-in Kubernetes plugin: StatefulSets", function () {
         assert.match(await kubectl("get", "pvc", "-o", "name"), /data-set-0/);
     });
 
-    it("gives up after pulumi.com/timeoutSeconds and says why, and the state keeps the object", async () => {
+    it("fails after pulumi.com/timeoutSeconds, reports why, and keeps the object in the state", async () => {
         wanted.annotations = { "pulumi.com/timeoutSeconds": "15" };
         const running = stack.up();
         await makeReady(1);
@@ -143,7 +145,7 @@ describe("stand-in Kubernetes plugin: StatefulSets", function () {
         assert.ok(up.ok, up.text);
     });
 
-    it("waits for what pulumi.com/waitFor names instead, and refuses what it cannot wait for", async () => {
+    it("waits for the pulumi.com/waitFor expression instead, and rejects unsupported expressions", async () => {
         wanted.annotations = { "pulumi.com/waitFor": "jsonpath={.status.observedGeneration}" };
         const up = await stack.up();
         assert.ok(up.ok, up.text);
@@ -162,7 +164,7 @@ describe("stand-in Kubernetes plugin: StatefulSets", function () {
         assert.match(refused.text, /does not support pulumi\.com\/waitFor: jsonpath=\{\.status\.conditions\[0\]\}/);
     });
 
-    it("does not see a scale by kubectl without refresh, and fails on the conflict with it", async () => {
+    it("detects kubectl scale only after a refresh, and then fails with a field conflict", async () => {
         await start();
         await kubectl("scale", "statefulset", "set", "--replicas=2");
         assert.deepEqual((await stack.up()).changes, { same: 2 });
@@ -177,7 +179,7 @@ describe("stand-in Kubernetes plugin: StatefulSets", function () {
         assert.equal(await replicas(), "3");
     });
 
-    it("has updated what came before it when it fails on a conflict; leaves it alone when a Secret is replaced", async () => {
+    it("updates dependencies before failing on a conflict, and leaves the StatefulSet unchanged when a Secret is replaced", async () => {
         wanted.beside = { secret: "old", budget: 1 };
         await start();
         await kubectl("scale", "statefulset", "set", "--replicas=2");
@@ -199,7 +201,7 @@ describe("stand-in Kubernetes plugin: StatefulSets", function () {
         assert.deepEqual(operations(replaced, STATEFUL_SET), ["same"]);
     });
 
-    it("shows a scale by kubectl as a difference of spec.replicas in refresh", async () => {
+    it("shows kubectl scale as a spec.replicas diff after a refresh", async () => {
         await start();
         await kubectl("scale", "statefulset", "set", "--replicas=4");
         const refreshed = await whileReady(stack.refresh());
@@ -209,7 +211,7 @@ describe("stand-in Kubernetes plugin: StatefulSets", function () {
         assert.deepEqual(step?.diff, { "spec.replicas": "update" }, preview.text);
     });
 
-    it("replaces the set when a claim template changes; its pods stay with the policy orphan", async () => {
+    it("replaces the StatefulSet when a PVC template changes, and keeps its pods with the orphan policy", async () => {
         wanted.annotations = { "pulumi.com/deletionPropagationPolicy": "orphan" };
         await start();
         const before = await podUids();
@@ -230,7 +232,7 @@ describe("stand-in Kubernetes plugin: StatefulSets", function () {
         assert.equal(await podUids(), before, "the policy orphan also holds for destroy");
     });
 
-    it("replaces the set and its pods without that policy", async () => {
+    it("replaces the StatefulSet and its pods without the orphan policy", async () => {
         await start();
         const before = await podUids();
         wanted.size = "2Gi";
@@ -239,7 +241,7 @@ describe("stand-in Kubernetes plugin: StatefulSets", function () {
         assert.notEqual(await podUids(), before);
     });
 
-    it("waits for more than a rolling update's partition lets happen", async () => {
+    it("times out when a partition stops the rolling update from finishing", async () => {
         await start();
         wanted.image = "none:2";
         wanted.annotations = { "pulumi.com/timeoutSeconds": "8" };
@@ -249,7 +251,7 @@ describe("stand-in Kubernetes plugin: StatefulSets", function () {
         assert.match(up.text, /timed out waiting to be Ready/);
     });
 
-    it("waits for a rolling update to be done", async () => {
+    it("waits for a rolling update to finish", async () => {
         await start();
         const before = (await podUids()).split(" ");
         wanted.image = "none:2";
@@ -259,7 +261,7 @@ describe("stand-in Kubernetes plugin: StatefulSets", function () {
         assert.match(up.text, /\[1\/3\] Waiting for StatefulSet update to roll out/);
     });
 
-    it("succeeds at once with the strategy OnDelete, and the pods keep the old revision", async () => {
+    it("succeeds immediately with the OnDelete strategy, and the pods keep the old revision", async () => {
         wanted.updateStrategy = { type: "OnDelete" };
         await start();
         const before = await podUids();

@@ -1,5 +1,5 @@
-// The stand-in TLS plugin, driven by the real engine. Its certificates are judged by OpenSSL, as Node has it: not by the
-// library that made them.
+// Tests the stand-in TLS provider with the real engine. Node's OpenSSL verifies the certificates, independently of the
+// library that created them.
 import assert from "node:assert/strict";
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import * as pulumi from "@pulumi/pulumi";
@@ -11,7 +11,7 @@ const YEAR = 365 * 24;
 const text = (outcome: Outcome, name: string) => String(outcome.outputs[name]?.value);
 const certificate = (outcome: Outcome, name: string) => new X509Certificate(text(outcome, name));
 
-describe("stand-in tls plugin", function () {
+describe("stand-in TLS provider", function () {
     this.timeout(900_000);
     let stack: TestStack;
     let dnsNames = ["*.etcd.default.svc", "localhost"];
@@ -55,13 +55,13 @@ describe("stand-in tls plugin", function () {
     });
     after(() => stack.remove());
 
-    it("previews without making keys or certificates", async () => {
+    it("previews without creating keys or certificates", async () => {
         const preview = await stack.preview();
         assert.ok(preview.ok, preview.text);
         assert.equal(preview.changes["create"], 6);
     });
 
-    it("makes a CA and a leaf that it signed, for the names that were asked for", async () => {
+    it("creates a CA and a leaf certificate that it signs for the requested names", async () => {
         const up = await stack.up();
         assert.ok(up.ok, up.text);
         const [ca, leaf] = [certificate(up, "ca"), certificate(up, "leaf")];
@@ -86,7 +86,7 @@ describe("stand-in tls plugin", function () {
         assert.ok(!stack.stateFile().includes("PRIVATE KEY"));
     });
 
-    it("keeps what it made over update and refresh", async () => {
+    it("keeps keys and certificates across updates and refreshes", async () => {
         const before = text(await stack.up(), "leaf");
         const refresh = await stack.refresh();
         assert.ok(refresh.ok, refresh.text);
@@ -95,7 +95,7 @@ describe("stand-in tls plugin", function () {
         assert.equal(text(again, "leaf"), before);
     });
 
-    it("makes a new leaf, under the same CA and key, when its names change", async () => {
+    it("reissues the leaf certificate with the same CA and key when its names change", async () => {
         const before = await stack.up();
         dnsNames = [...dnsNames, "etcd.example.org"];
         const up = await stack.up();
@@ -104,14 +104,14 @@ describe("stand-in tls plugin", function () {
         assert.deepEqual([text(up, "ca"), text(up, "key")], [text(before, "ca"), text(before, "key")]);
     });
 
-    it("replaces a certificate whose renewal is due, and no other; a longer notice alone changes nothing", async () => {
+    it("replaces only a certificate that is due for renewal, not one whose earlyRenewalHours merely increased", async () => {
         const before = await stack.up();
         earlyRenewalHours = 48;
         const noted = await stack.up();
         assert.deepEqual(noted.changes, { update: 1, same: 5 }, noted.text);
         assert.equal(text(noted, "leaf"), text(before, "leaf"));
 
-        // What the passing of time does: the state is the one of a certificate that ends tomorrow.
+        // Simulate the passage of time: edit the state so that the certificate expires tomorrow.
         await stack.edit("tls:index/locallySignedCert:LocallySignedCert", (state) => {
             state["validityEndTime"] = new Date(Date.now() + 24 * 3600_000).toISOString();
         });
@@ -126,7 +126,7 @@ describe("stand-in tls plugin", function () {
         assert.deepEqual((await stack.up()).changes, { same: 6 });
     });
 
-    it("says after a refresh that a renewal is due", async () => {
+    it("sets readyForRenewal during a refresh when a renewal is due", async () => {
         validityPeriodHours = 1;
         earlyRenewalHours = 2;
         assert.ok((await stack.up()).ok);
@@ -134,7 +134,7 @@ describe("stand-in tls plugin", function () {
         assert.ok(/"readyForRenewal": ?true/.test(stack.stateFile()));
     });
 
-    it("makes RSA keys as well", async () => {
+    it("creates RSA keys", async () => {
         algorithm = "RSA";
         const up = await stack.up();
         assert.ok(up.ok, up.text);
@@ -155,7 +155,7 @@ describe("stand-in tls plugin", function () {
     const selfSigned = (args: Partial<tls.SelfSignedCertArgs>) =>
         new tls.SelfSignedCert("c", { allowedUses: [], privateKeyPem: "none", validityPeriodHours: 1, ...args });
 
-    it("refuses what it does not support, by name", async () => {
+    it("rejects unsupported inputs with an explicit error", async () => {
         for (const [what, make, error] of refused) {
             stack.program = () => void make();
             const up = await stack.up();
