@@ -1,3 +1,3 @@
-# Makes this folder a package of components, for programs in any language: docs/packages.md.
+# Makes this directory a component package for programs in any language; see docs/component.md.
 runtime: nodejs
 requiredPulumiVersion: ">=3.221.0"

@@ -62,7 +62,7 @@ databases_problem() {
     local voters
     voters=$(query_voter_urls | wc -l)
     if databases_has_alarm CORRUPT; then
-        echo "alarm CORRUPT: members do not hold the same data; see docs/troubleshooting.md, 'Alarm CORRUPT'"
+        echo "alarm CORRUPT: members have inconsistent data; see docs/troubleshooting.md, 'Alarm CORRUPT'"
     elif [ "$voters" -ne "$STS_REPLICAS" ] || [ "$(printf '%s\n' "$LIST" | wc -l)" -ne "$STS_REPLICAS" ]; then
         echo "members are joining or leaving: $voters voters, $STS_REPLICAS desired"
     elif [ "$(wc -l <"$STATE_DIR/databases")" -ne "$voters" ]; then
