@@ -5,7 +5,7 @@ import * as path from "path";
 import { EtcdStack } from "../../support/e2e/stack";
 import { trust } from "../../support/trust";
 import { withBareEtcd } from "./bare";
-import { measureByHand } from "./by-hand";
+import { measureByHand } from "./legacy-yaml";
 import { besideEtcd, throughput, watchLatency, type Target } from "./figures";
 import { measureMany } from "./many";
 import { Figures, type Side } from "./report";
