@@ -16,7 +16,7 @@ const PEER_PORT = 32480;
 
 /** Runs the three processes until `work` ends. */
 export async function withBareEtcd(work: (target: Target) => Promise<void>): Promise<void> {
-    const folder = fs.mkdtempSync(path.join(process.env.TEST_WORK!, "bare-"));
+    const directory = fs.mkdtempSync(path.join(process.env.TEST_WORK!, "bare-"));
     const nodes = nodesOf(3).map((node) => ({
         ...node,
         client: `http://${node.address}:${CLIENT_PORT}`,
@@ -28,7 +28,7 @@ export async function withBareEtcd(work: (target: Target) => Promise<void>): Pro
         for (const { name, own, client, peer } of nodes) {
             const flags = {
                 name,
-                "data-dir": path.join(folder, name),
+                "data-dir": path.join(directory, name),
                 "listen-client-urls": client,
                 "advertise-client-urls": client,
                 "listen-peer-urls": peer,
@@ -55,6 +55,6 @@ export async function withBareEtcd(work: (target: Target) => Promise<void>): Pro
                 await ended;
             }
         }
-        fs.rmSync(folder, { recursive: true });
+        fs.rmSync(directory, { recursive: true });
     }
 }

@@ -1,5 +1,5 @@
 // Times the same operations on the legacy plain-YAML StatefulSet in tests/support/e2e/plain-yaml.ts.
-import { byHand } from "../../support/e2e/plain-yaml";
+import { legacyManifests } from "../../support/e2e/plain-yaml";
 import { kubectl, kubectlWith } from "../../support/e2e/kubectl";
 import { waitFor } from "../../support/shell/wait";
 import type { Figures } from "./report";
@@ -30,14 +30,14 @@ const serving = (replicas: number) =>
     );
 
 /** `names` are the measurement names used for this program, so that both results share a table row. */
-export async function measureByHand(
+export async function measureLegacyYaml(
     figures: Figures,
     names: { made: string; up: string; down: string },
 ): Promise<void> {
     await kubectl("create", "namespace", NAMESPACE);
     try {
-        const list = { apiVersion: "v1", kind: "List", items: byHand(NAME, NAMESPACE, PORT) };
-        await figures.seconds(names.made, "byHand", async () => {
+        const list = { apiVersion: "v1", kind: "List", items: legacyManifests(NAME, NAMESPACE, PORT) };
+        await figures.seconds(names.made, "legacy", async () => {
             await kubectlWith(JSON.stringify(list), "apply", "-f", "-");
             await serving(3);
         });
@@ -45,7 +45,7 @@ export async function measureByHand(
             [names.up, 5],
             [names.down, 3],
         ] as const) {
-            await figures.seconds(what, "byHand", async () => {
+            await figures.seconds(what, "legacy", async () => {
                 await inside("scale", "statefulset", NAME, `--replicas=${replicas}`);
                 await serving(replicas);
             });

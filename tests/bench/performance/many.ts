@@ -12,14 +12,14 @@ const RUN = [1, 10];
 
 /** Writes a program with that many single-member clusters, and returns its directory. */
 function programOf(count: number, namespace: string): string {
-    const folder = fs.mkdtempSync(path.join(process.env.TEST_WORK!, "many-"));
+    const directory = fs.mkdtempSync(path.join(process.env.TEST_WORK!, "many-"));
     // Share the checkout's packages, so that the Pulumi SDK is loaded only once.
-    fs.symlinkSync(path.join(CHECKOUT, "node_modules"), path.join(folder, "node_modules"));
-    fs.writeFileSync(path.join(folder, "package.json"), JSON.stringify({ main: "index.js" }));
+    fs.symlinkSync(path.join(CHECKOUT, "node_modules"), path.join(directory, "node_modules"));
+    fs.writeFileSync(path.join(directory, "package.json"), JSON.stringify({ main: "index.js" }));
     const [project] = /^name: .*$/m.exec(fs.readFileSync(path.join(CHECKOUT, "Pulumi.yaml"), "utf8"))!;
-    fs.writeFileSync(path.join(folder, "Pulumi.yaml"), `${project}\nruntime: nodejs\n`);
+    fs.writeFileSync(path.join(directory, "Pulumi.yaml"), `${project}\nruntime: nodejs\n`);
     fs.writeFileSync(
-        path.join(folder, "index.js"),
+        path.join(directory, "index.js"),
         `require("tsx/cjs");
 const { EtcdCluster } = require(${JSON.stringify(path.join(CHECKOUT, "components"))});
 for (let i = 0; i < ${count}; i++) {
@@ -28,7 +28,7 @@ for (let i = 0; i < ${count}; i++) {
 }
 `,
     );
-    return folder;
+    return directory;
 }
 
 export async function measureMany(figures: Figures): Promise<void> {

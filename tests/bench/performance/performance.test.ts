@@ -5,7 +5,7 @@ import * as path from "path";
 import { EtcdStack } from "../../support/e2e/stack";
 import { trust } from "../../support/trust";
 import { withBareEtcd } from "./bare";
-import { measureByHand } from "./legacy-yaml";
+import { measureLegacyYaml } from "./legacy-yaml";
 import { besideEtcd, throughput, watchLatency, type Target } from "./figures";
 import { measureMany } from "./many";
 import { Figures, type Side } from "./report";
@@ -77,13 +77,13 @@ describe("the program compared with a plain StatefulSet", function () {
                 }
                 await figures.seconds(UP, "ours", scaled(5));
                 await figures.seconds(DOWN, "ours", scaled(3));
-                const anew = until(3, () => figures.seconds(RUNS, "ours", () => systems.loseDisk(1)));
-                await figures.seconds("a member that lost its disk is Ready again", "ours", anew);
+                const replaced = until(3, () => figures.seconds(RUNS, "ours", () => systems.loseDisk(1)));
+                await figures.seconds("a member that lost its disk is Ready again", "ours", replaced);
             }
         });
     });
 
-    it("is compared with the legacy YAML", () => measureByHand(figures, { made: MADE, up: UP, down: DOWN }));
+    it("is compared with the legacy YAML", () => measureLegacyYaml(figures, { made: MADE, up: UP, down: DOWN }));
 
     it("is measured with many clusters in one program", () => measureMany(figures));
 

@@ -4,7 +4,7 @@ import * as os from "os";
 import { ADOPTED_ETCD, ETCD, KUBERNETES } from "../../../tools/toolchain/pins";
 
 /** What is measured: this program, a StatefulSet without scripts, etcd without Kubernetes, or the legacy YAML for etcd 3.3. */
-export type Side = "ours" | "plain" | "bare" | "byHand";
+export type Side = "ours" | "plain" | "bare" | "legacy";
 
 /** One quantity, with a value per round for each side that supports it. */
 interface Figure extends Partial<Record<Side, number[]>> {
@@ -57,7 +57,7 @@ const spread = (values: number[] = []) =>
         ? values.map(short).join("")
         : `${short(median(values))} (${short(Math.min(...values))}–${short(Math.max(...values))})`;
 
-function row({ what, unit, ours, plain, bare, byHand }: Figure): string {
+function row({ what, unit, ours, plain, bare, legacy }: Figure): string {
     const ratio = ours && plain ? (median(ours) / median(plain)).toFixed(2) : "";
-    return `| ${what} | ${unit} | ${spread(ours)} | ${spread(plain)} | ${ratio} | ${spread(bare)} | ${spread(byHand)} |`;
+    return `| ${what} | ${unit} | ${spread(ours)} | ${spread(plain)} | ${ratio} | ${spread(bare)} | ${spread(legacy)} |`;
 }

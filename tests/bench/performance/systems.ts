@@ -83,13 +83,13 @@ export class Systems {
     /** Deletes the pods and volumes, and empties the cluster-state ConfigMap. */
     private async clear(): Promise<void> {
         const { stack } = this;
-        const marker = template(
+        const clusterState = template(
             JSON.parse(await stack.kubectl("get", "configmap", `${stack.name}-formation`, "-o", "json")),
         );
         await stack.kubectl("delete", "statefulset", stack.name, "--cascade=foreground", "--wait=true");
         await stack.kubectl("delete", "pvc", "--all", "--wait=true");
-        await stack.kubectl("delete", "configmap", marker.metadata.name);
-        await kubectlWith(JSON.stringify({ ...marker, data: undefined }), "create", "-f", "-");
+        await stack.kubectl("delete", "configmap", clusterState.metadata.name);
+        await kubectlWith(JSON.stringify({ ...clusterState, data: undefined }), "create", "-f", "-");
         await sleep(3000);
     }
 

@@ -60,13 +60,13 @@ describe("backups", () => {
                 /^newest verified backup: .* taken \d+ (s|min) ago$/,
                 "no failure is reported after the verified backup",
             );
-            await byHand(stack, made.proven!);
+            await backUpOnDemand(stack, made.proven!);
         });
     });
 });
 
 /** Takes a backup as `npm run backup` does. `before` is the name of the newest existing backup. */
-async function byHand(stack: EtcdStack, before: string): Promise<void> {
+async function backUpOnDemand(stack: EtcdStack, before: string): Promise<void> {
     await stack.kubectl("create", "job", "now", `--from=cronjob/${stack.name}-backup`);
     const said = await waitFor(
         "the backup",

@@ -86,9 +86,9 @@ async function secretFor({ namespace, name }: EtcdStack): Promise<string> {
 
 /** Runs `work` with world-writable hostPath volumes. */
 async function withVolumes(names: string[], labels: Record<string, string>, work: () => Promise<void>): Promise<void> {
-    const folders = names.map(() => fs.mkdtempSync("/tmp/etcd-volume-"));
-    const items = folders.map((folder, n) => {
-        fs.chmodSync(folder, 0o777);
+    const directories = names.map(() => fs.mkdtempSync("/tmp/etcd-volume-"));
+    const items = directories.map((directory, n) => {
+        fs.chmodSync(directory, 0o777);
         return {
             apiVersion: "v1",
             kind: "PersistentVolume",
@@ -98,7 +98,7 @@ async function withVolumes(names: string[], labels: Record<string, string>, work
                 accessModes: ["ReadWriteOnce"],
                 storageClassName: "manual",
                 persistentVolumeReclaimPolicy: "Retain",
-                hostPath: { path: folder },
+                hostPath: { path: directory },
             },
         };
     });
@@ -107,6 +107,6 @@ async function withVolumes(names: string[], labels: Record<string, string>, work
         await work();
     } finally {
         await kubectl("delete", "persistentvolume", ...names, "--wait=false");
-        folders.forEach((folder) => fs.rmSync(folder, { recursive: true, force: true }));
+        directories.forEach((directory) => fs.rmSync(directory, { recursive: true, force: true }));
     }
 }

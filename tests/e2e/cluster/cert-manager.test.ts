@@ -17,7 +17,7 @@ import {
 import { resolve } from "../../../components/etcd-cluster/config/options";
 import { problemsOf } from "../../../components/etcd-cluster/config/validation/validate";
 import { plausibleArgs, SEED } from "../../support/unit/arbitrary-args";
-import { installDefinitions, PlayedCertManager, removeDefinitions } from "../../support/e2e/cert-manager";
+import { installDefinitions, SimulatedCertManager, removeDefinitions } from "../../support/e2e/cert-manager";
 import { servedTo } from "../../support/certificates";
 import { kubectlWith } from "../../support/e2e/kubectl";
 import { changed, EtcdStack, type Outcome } from "../../support/e2e/stack";
@@ -78,8 +78,8 @@ describe("TLS with cert-manager", () => {
     });
 
     it("fails with one error without cert-manager, bootstraps once the Secret exists, and picks up a renewal", async () => {
-        const folder = fs.mkdtempSync(path.join(os.tmpdir(), "etcd-issued-"));
-        const file = path.join(folder, "ca.crt");
+        const directory = fs.mkdtempSync(path.join(os.tmpdir(), "etcd-issued-"));
+        const file = path.join(directory, "ca.crt");
         try {
             await EtcdStack.with({ replicas: 2, tls: "cert-manager" }, async (stack) => {
                 const get = (what: string) => stack.kubectl("get", what, "--ignore-not-found", "-o", "name");
@@ -97,9 +97,9 @@ describe("TLS with cert-manager", () => {
 
                 await installDefinitions();
                 const ca = await TestCa.make();
-                const played = new PlayedCertManager(stack.namespace, ca);
-                await played.during(stack.upped());
-                assert.deepEqual([...played.answered].sort(), [
+                const simulated = new SimulatedCertManager(stack.namespace, ca);
+                await simulated.during(stack.upped());
+                assert.deepEqual([...simulated.answered].sort(), [
                     `Certificate ${NAME}-ca`,
                     `Certificate ${NAME}-tls`,
                     `Issuer ${NAME}-ca`,
@@ -129,7 +129,7 @@ describe("TLS with cert-manager", () => {
                 assert.deepEqual(changed(await stack.upped()), {});
 
                 const [before, first] = [await pods(), await servedTo(ca.pem, endpoints[1]!)];
-                await played.renew(`${NAME}-tls`);
+                await simulated.renew(`${NAME}-tls`);
                 for (const url of endpoints) {
                     // The kubelet takes a minute or two to update a mounted Secret.
                     const renewed = async () => (await servedTo(ca.pem, url)) !== first;
@@ -168,7 +168,7 @@ describe("TLS with cert-manager", () => {
                 assert.equal(left, `secret/${NAME}-tls`);
             });
         } finally {
-            fs.rmSync(folder, { recursive: true, force: true });
+            fs.rmSync(directory, { recursive: true, force: true });
         }
     });
 });

@@ -60,8 +60,8 @@ describe("engine behaviour", () => {
     });
 
     it("stays on its Kubernetes cluster whatever the current context is, and creates nothing on another", async () => {
-        const folder = fs.mkdtempSync(path.join(os.tmpdir(), "other-cluster-"));
-        const other = new ApiServer(folder, 16443);
+        const directory = fs.mkdtempSync(path.join(os.tmpdir(), "other-cluster-"));
+        const other = new ApiServer(directory, 16443);
         try {
             await other.start();
             await onSharedStack(async (stack) => {
@@ -110,7 +110,7 @@ describe("engine behaviour", () => {
             });
         } finally {
             other.stop();
-            fs.rmSync(folder, { recursive: true });
+            fs.rmSync(directory, { recursive: true });
         }
     });
 

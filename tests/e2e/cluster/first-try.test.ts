@@ -14,7 +14,7 @@ describe("a first pulumi up with a wrong immutable setting", () => {
     it("is undone by the commands that the refusal prints, which delete nothing once a cluster has bootstrapped", async () => {
         await EtcdStack.with({ replicas: 2, tls: "generated" }, async (stack) => {
             const { name } = stack;
-            const marker = () => stack.kubectl("get", "configmap", `${name}-formation`, "-o", "jsonpath={.data}");
+            const clusterState = () => stack.kubectl("get", "configmap", `${name}-formation`, "-o", "jsonpath={.data}");
 
             await stack.configure({ storageClass: "misspelt" });
             await stack.upStoppedAt(() =>
@@ -25,7 +25,9 @@ describe("a first pulumi up with a wrong immutable setting", () => {
             await refusedWith(stack, /storageClass cannot be changed/);
 
             await stack.upStoppedAt(() =>
-                waitFor("etcd to be started", async () => /"member-1":"started /.test(await marker()), { limit: 180 }),
+                waitFor("etcd to be started", async () => /"member-1":"started /.test(await clusterState()), {
+                    limit: 180,
+                }),
             );
             const old = await claims(stack);
             await stack.configure({ clusterDomain: "cluster.local" });

@@ -19,7 +19,7 @@ interface Case {
     before?: (stack: EtcdStack) => Promise<unknown>;
     meanwhile?: (stack: EtcdStack) => Promise<unknown>;
     /** The rollout has no pod, so the program must report the cause for it. */
-    speechless?: true;
+    noRolloutPod?: true;
 }
 
 /** Creates a LimitRange for the namespace's containers. */
@@ -51,7 +51,7 @@ const cases: Case[] = [
         settings: { storageClass: CLASS },
         says: /minimum memory usage per Container is 32Mi, but request is 16Mi/,
         before: limitRange({ min: { memory: "32Mi" } }),
-        speechless: true,
+        noRolloutPod: true,
     },
     {
         what: "a missing image that may not be pulled",
@@ -71,7 +71,7 @@ const cases: Case[] = [
     },
 ];
 
-async function tries({ settings, says, before, meanwhile, speechless }: Case): Promise<void> {
+async function tries({ settings, says, before, meanwhile, noRolloutPod }: Case): Promise<void> {
     await EtcdStack.with({ replicas: 1, ...settings }, async (stack) => {
         await before?.(stack);
         const [{ ok, told }] = await Promise.all([stack.up(), meanwhile?.(stack)]);
@@ -83,7 +83,7 @@ async function tries({ settings, says, before, meanwhile, speechless }: Case): P
         // Either the event or the pod's termination message counts, because a slow API server can lose an event.
         holds(lines(/gave up: .*run pulumi up again/).length > 0, "it did not say why it gave up");
         // The lines differ because each includes the elapsed time.
-        holds(speechless ?? lines(/^warning Waiting: /).length >= 2, "it did not report the wait twice");
+        holds(noRolloutPod ?? lines(/^warning Waiting: /).length >= 2, "it did not report the wait twice");
     });
 }
 

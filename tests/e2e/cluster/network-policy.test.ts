@@ -32,7 +32,7 @@ describe("enforced network policies", () => {
         await withEnforcedPolicies(() =>
             EtcdStack.with({ replicas: 2 }, (stack) =>
                 withNamespaces(stack, async (namespaces) => {
-                    await formsWhereAllIsDenied(stack, namespaces);
+                    await bootstrapsUnderDefaultDeny(stack, namespaces);
                     const members = await addressesOf(stack);
                     await letsIn(stack, namespaces, members);
                     await letsOut(stack, namespaces, members);
@@ -77,7 +77,7 @@ function documented(namespace: string): string {
 }
 
 /** The program's own policies must allow the members, the rollout Job, DNS and the API server. */
-async function formsWhereAllIsDenied(stack: EtcdStack, { apps, monitoring }: Namespaces): Promise<void> {
+async function bootstrapsUnderDefaultDeny(stack: EtcdStack, { apps, monitoring }: Namespaces): Promise<void> {
     await becomes(
         "an unrelated pod in the members' namespace",
         reachingPod(stack.namespace),
@@ -90,7 +90,7 @@ async function formsWhereAllIsDenied(stack: EtcdStack, { apps, monitoring }: Nam
 }
 
 /** Consecutive checks that must agree, because a slow connection looks like a dropped one. */
-const LOOKS = 3;
+const CHECKS = 3;
 
 /** Waits until the source reaches exactly the expected targets in several consecutive checks. */
 async function becomes(what: string, source: Source, targets: string[], expected: string[]): Promise<void> {
@@ -99,7 +99,7 @@ async function becomes(what: string, source: Source, targets: string[], expected
         const found = await reached(source, targets);
         agreed = JSON.stringify(found) === JSON.stringify(expected) ? agreed + 1 : 0;
         assert.deepEqual(found, expected);
-        return agreed === LOOKS;
+        return agreed === CHECKS;
     };
     await waitFor(`${what} to reach ${expected.join(", ") || "nothing"} of ${targets.join(", ")}`, right);
 }

@@ -57,15 +57,15 @@ function selectingAnother(kubeconfig: string): string {
 
 /** A PATH with every available program except one. */
 function pathWithout(program: string): string {
-    const folder = fs.mkdtempSync(path.join(cache, "path-"));
-    const folders = process.env.PATH!.split(":").filter((each) => fs.existsSync(each));
-    for (const each of folders) {
+    const directory = fs.mkdtempSync(path.join(cache, "path-"));
+    const directories = process.env.PATH!.split(":").filter((each) => fs.existsSync(each));
+    for (const each of directories) {
         for (const name of fs.readdirSync(each).filter((other) => other !== program)) {
-            const link = path.join(folder, name);
+            const link = path.join(directory, name);
             if (!fs.existsSync(link)) {
                 fs.symlinkSync(path.join(each, name), link);
             }
         }
     }
-    return folder;
+    return directory;
 }

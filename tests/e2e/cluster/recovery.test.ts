@@ -30,9 +30,9 @@ async function spoil(stack: EtcdStack, initialClusterSize: string, live: object)
     const component = resources.find(({ type }) => type === "etcd:index:EtcdCluster")!;
     assert.ok(component.inputs.marker);
     delete component.inputs.marker;
-    const marker = resources.find(({ outputs }) => outputs?.metadata?.name === `${stack.name}-formation`)!;
-    marker.inputs.data = { initialClusterSize };
-    marker.outputs.__inputs.data = live;
+    const clusterState = resources.find(({ outputs }) => outputs?.metadata?.name === `${stack.name}-formation`)!;
+    clusterState.inputs.data = { initialClusterSize };
+    clusterState.outputs.__inputs.data = live;
     await stack.imported(JSON.stringify(state));
 }
 
@@ -42,19 +42,19 @@ describe("manual recovery", () => {
             await stack.upped();
             const view = await EtcdView.of(stack);
             const identity = BigInt(await view.clusterId()).toString(16);
-            const marker = async () => {
+            const clusterState = async () => {
                 const json = await stack.kubectl("get", "configmap", `${stack.name}-formation`, "-o", "json");
                 const { metadata, data } = JSON.parse(json);
                 return { uid: metadata.uid, data };
             };
-            const before = await marker();
+            const before = await clusterState();
             assert.equal(before.data.formed, identity);
 
             await stack.configure({ recoverFrom: 0 });
             const asked = await stack.up();
             assert.equal(asked.ok, false);
             assert.match(asked.text, /refused to recover from ordinal 0: the cluster has a quorum/);
-            const refused = await marker();
+            const refused = await clusterState();
             assert.match(refused.data["recovery-refused"], /^0 \w+$/);
             assert.deepEqual(refused, {
                 ...before,
@@ -63,21 +63,21 @@ describe("manual recovery", () => {
             await stack.unset("recoverFrom");
             for (const outcome of [await stack.upped(), await stack.upped("--refresh"), await stack.refresh()]) {
                 assert.ok(outcome.ok, outcome.text);
-                assert.deepEqual(await marker(), refused, outcome.text);
+                assert.deepEqual(await clusterState(), refused, outcome.text);
             }
             await stack.kubectl("label", "configmap", `${stack.name}-formation`, "team=platform");
             assert.deepEqual(changed(await stack.upped("--refresh")), {});
-            assert.deepEqual(await marker(), refused);
+            assert.deepEqual(await clusterState(), refused);
 
             // Older versions created the cluster-state ConfigMap with data, and an update recorded what the pods had
             // written.
             await spoil(stack, before.data.initialClusterSize, refused.data);
             const healed = await stack.upped();
             assert.deepEqual(changed(healed), { update: 1 }, healed.text);
-            assert.deepEqual(await marker(), refused);
+            assert.deepEqual(await clusterState(), refused);
             for (const outcome of [await stack.upped(), await stack.upped("--refresh")]) {
                 assert.deepEqual(changed(outcome), {}, outcome.text);
-                assert.deepEqual(await marker(), refused);
+                assert.deepEqual(await clusterState(), refused);
             }
             await view.settled(1);
 
@@ -86,19 +86,19 @@ describe("manual recovery", () => {
                 string,
                 string,
             ];
-            const folder = fs.mkdtempSync(path.join(os.tmpdir(), "snapshot-"));
+            const directory = fs.mkdtempSync(path.join(os.tmpdir(), "snapshot-"));
             try {
-                assert.match(await typedIn(folder, stack, take), /^complete$/m);
+                assert.match(await typedIn(directory, stack, take), /^complete$/m);
                 const content = randomBytes(BYTES);
-                fs.writeFileSync(path.join(folder, "snapshot.db"), content);
+                fs.writeFileSync(path.join(directory, "snapshot.db"), content);
                 const file = ["/toolbox/sha256sum", "/var/run/etcd/snapshot.db"];
                 for (let i = 0; i < TRIES; i++) {
-                    assert.match(await typedIn(folder, stack, put), /^complete$/m);
+                    assert.match(await typedIn(directory, stack, put), /^complete$/m);
                     const there = await stack.kubectl("exec", `${stack.name}-0`, "-c", "etcd", "--", ...file);
                     assert.equal(there.split(" ")[0], createHash("sha256").update(content).digest("hex"));
                 }
             } finally {
-                fs.rmSync(folder, { recursive: true });
+                fs.rmSync(directory, { recursive: true });
             }
         });
     });

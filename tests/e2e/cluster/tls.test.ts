@@ -13,8 +13,8 @@ import { onSharedStack } from "../../support/e2e/shared-stack";
 
 describe("TLS", () => {
     it("secures clients and peers with generated certificates, which are renewed without a restart", async () => {
-        const folder = fs.mkdtempSync(path.join(os.tmpdir(), "etcd-tls-"));
-        const file = path.join(folder, "ca.crt");
+        const directory = fs.mkdtempSync(path.join(os.tmpdir(), "etcd-tls-"));
+        const file = path.join(directory, "ca.crt");
         try {
             await onSharedStack(async (stack) => {
                 const outputs = await stack.outputs();
@@ -54,7 +54,7 @@ describe("TLS", () => {
                 assert.deepEqual(changed(await stack.upped()), {});
             });
         } finally {
-            fs.rmSync(folder, { recursive: true, force: true });
+            fs.rmSync(directory, { recursive: true, force: true });
         }
     });
 });

@@ -5,7 +5,7 @@ import * as path from "path";
 
 import { IMAGES, otherTag } from "../../../tools/dev-cluster/kubernetes/images";
 import { OTHER_ETCDS } from "../../../tools/toolchain/pins";
-import { byHand } from "../../support/e2e/plain-yaml";
+import { legacyManifests } from "../../support/e2e/plain-yaml";
 import { EtcdView } from "../../support/e2e/etcd";
 import { kubectlWith } from "../../support/e2e/kubectl";
 import { EtcdStack } from "../../support/e2e/stack";
@@ -78,16 +78,20 @@ async function withOld(port: number, work: (old: Old) => Promise<void>): Promise
         const { namespace, name } = stack;
         // The legacy StatefulSet runs as root.
         await stack.kubectl("label", "namespace", namespace, "pod-security.kubernetes.io/enforce-", "--overwrite");
-        const objects = JSON.stringify({ apiVersion: "v1", kind: "List", items: byHand(name, namespace, port) });
+        const objects = JSON.stringify({
+            apiVersion: "v1",
+            kind: "List",
+            items: legacyManifests(name, namespace, port),
+        });
         await kubectlWith(objects, "apply", "-f", "-");
         const urls = [0, 1, 2].map((i) => `http://${name}-${i}.${name}.${namespace}.svc.cluster.local:2379`);
         await waitFor("the legacy cluster", async () =>
             (await Promise.all(urls.map((url) => fetch(`${url}/health`)))).every(({ ok }) => ok),
         );
-        const folder = fs.mkdtempSync(path.join(process.env.TEST_WORK!, "adoption-"));
+        const directory = fs.mkdtempSync(path.join(process.env.TEST_WORK!, "adoption-"));
         const client = new Client(urls);
         try {
-            await work({ stack, objects, urls, client, type: (...blocks) => typedIn(folder, stack, ...blocks) });
+            await work({ stack, objects, urls, client, type: (...blocks) => typedIn(directory, stack, ...blocks) });
         } finally {
             await client.stop();
         }
@@ -95,7 +99,7 @@ async function withOld(port: number, work: (old: Old) => Promise<void>): Promise
 }
 
 /** Starts the adoption and interrupts it when the first pod is replaced. Returns the commands that remain to be run. */
-async function takenHalfWay({ stack, type }: Old): Promise<string> {
+async function adoptHalfway({ stack, type }: Old): Promise<string> {
     const [snapshot, configure, take] = runbook("Adopt the StatefulSet", DOCUMENT);
     assert.match(await type(snapshot!), /complete/);
     await type(configure!);
@@ -127,8 +131,8 @@ describe("a plain-YAML StatefulSet", function () {
     it("is adopted with its data while clients write, and auth is enabled last", () =>
         withOld(30379, async (old) => {
             const { stack, type } = old;
-            const up = await takenHalfWay(old);
-            await stack.takenUp();
+            const up = await adoptHalfway(old);
+            await stack.resumeUp();
             await type(up);
             const view = await EtcdView.of(stack);
             await keptAll(old, view.endpoint);
@@ -140,7 +144,7 @@ describe("a plain-YAML StatefulSet", function () {
 
     it("keeps every write when the adoption is rolled back halfway", () =>
         withOld(30380, async (old) => {
-            await takenHalfWay(old);
+            await adoptHalfway(old);
             const [back] = runbook("Roll back the adoption", DOCUMENT);
             await old.type(`cat >etcd.yaml <<'end'\n${old.objects}\nend\n`, back!);
             for (const url of old.urls) {

@@ -18,7 +18,7 @@ class Application {
     private running = true;
     private readonly loop = this.run();
 
-    constructor(private readonly folder: string) {}
+    constructor(private readonly directory: string) {}
 
     async stop(): Promise<void> {
         this.running = false;
@@ -27,7 +27,7 @@ class Application {
 
     /** Returns etcdctl's output for one write. `shows` says whether to present the client certificate. */
     async write(shows = true): Promise<string> {
-        const file = (name: string) => path.join(this.folder, name);
+        const file = (name: string) => path.join(this.directory, name);
         const text = (name: string) => fs.readFileSync(file(name), "utf8");
         const env = {
             PATH: process.env.PATH,
@@ -61,11 +61,11 @@ describe("an application", () => {
         const clients = { [CLIENT]: { access: [{ prefix: "/orders/" }] } };
         await EtcdStack.with({ replicas: 3, clients }, async (stack) => {
             await stack.upped();
-            const folder = fs.mkdtempSync(path.join(process.env.TEST_WORK!, "application-"));
-            const mount = () => mountSecret(stack, CLIENT, folder);
+            const directory = fs.mkdtempSync(path.join(process.env.TEST_WORK!, "application-"));
+            const mount = () => mountSecret(stack, CLIENT, directory);
             await mount();
-            const application = new Application(folder);
-            const goesOn = async (what: string, step: () => Promise<unknown>) => {
+            const application = new Application(directory);
+            const keepsWriting = async (what: string, step: () => Promise<unknown>) => {
                 const { written } = application;
                 await step();
                 assert.equal(application.failures.join("\n"), "", what);
@@ -73,13 +73,13 @@ describe("an application", () => {
             };
             try {
                 assert.equal(await application.write(false), "OK");
-                await goesOn("members require certificates", async () => {
+                await keepsWriting("members require certificates", async () => {
                     await stack.configure({ tlsClientAuth: "true" });
                     await stack.upped();
                 });
                 assert.notEqual(await application.write(false), "OK", "no certificate is required");
 
-                const before = fs.readFileSync(path.join(folder, "username"), "utf8");
+                const before = fs.readFileSync(path.join(directory, "username"), "utf8");
                 const generations =
                     (...numbers: number[]) =>
                     async () => {
@@ -87,13 +87,13 @@ describe("an application", () => {
                         await stack.configureAll({ clients: { [CLIENT]: { generations: numbers } } });
                         await stack.upped();
                     };
-                await goesOn("a second login is added", generations(2, 1));
-                await goesOn("the application switches to the second login", async () => {
+                await keepsWriting("a second login is added", generations(2, 1));
+                await keepsWriting("the application switches to the second login", async () => {
                     await mount();
                     await sleep(3000);
                 });
-                assert.notEqual(fs.readFileSync(path.join(folder, "username"), "utf8"), before);
-                await goesOn("the first login is removed", generations(2));
+                assert.notEqual(fs.readFileSync(path.join(directory, "username"), "utf8"), before);
+                await keepsWriting("the first login is removed", generations(2));
             } finally {
                 await application.stop();
             }

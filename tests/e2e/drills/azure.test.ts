@@ -17,8 +17,8 @@ const SERVICE = `http://${NODE_ADDRESS}:${PORT}/${ACCOUNT}`;
 
 describe("Azure Blob Storage", () => {
     const key = randomBytes(64).toString("base64");
-    const folder = fs.mkdtempSync(path.join(process.env.TEST_WORK!, "azure-"));
-    const log = path.join(folder, "log");
+    const directory = fs.mkdtempSync(path.join(process.env.TEST_WORK!, "azure-"));
+    const log = path.join(directory, "log");
     const env = {
         PATH: process.env.PATH,
         RCLONE_CONFIG_STORE_TYPE: "azureblob",
@@ -28,7 +28,7 @@ describe("Azure Blob Storage", () => {
     };
     const rclone = (...args: string[]) => must(["rclone", "--config", "", ...args], { env, timeout: 60_000 });
     const listen = ["--blobHost", NODE_ADDRESS, "--blobPort", String(PORT)];
-    const options = ["--location", folder, "--skipApiVersionCheck", "--disableTelemetry"];
+    const options = ["--location", directory, "--skipApiVersionCheck", "--disableTelemetry"];
     let server: ChildProcess | undefined;
 
     // Start the emulator in a hook: a run that filters this test out would never stop it otherwise.

@@ -124,13 +124,13 @@ async function withChart(
         const items = chart(stack.namespace);
         await kubectlWith(JSON.stringify({ apiVersion: "v1", kind: "List", items }), "apply", "-f", "-");
         await inside(stack, FILLED, ...setUp);
-        const folder = fs.mkdtempSync(path.join(process.env.TEST_WORK!, "bitnami-"));
-        await work(stack, (block) => typedIn(folder, stack, `OLD=${stack.namespace}\n`, block));
+        const directory = fs.mkdtempSync(path.join(process.env.TEST_WORK!, "bitnami-"));
+        await work(stack, (block) => typedIn(directory, stack, `OLD=${stack.namespace}\n`, block));
     });
 }
 
 /** The stack's members join the chart's cluster and the chart's members leave, while clients write. */
-async function goOver(stack: EtcdStack, type: (block: string) => Promise<string>, password?: string) {
+async function migrateLive(stack: EtcdStack, type: (block: string) => Promise<string>, password?: string) {
     const theirs = [0, 1, 2].map((i) => `http://etcd-${i}.etcd-headless.${stack.namespace}.svc.cluster.local:2379`);
     const before = new Writer(() => theirs, password);
     const [join, leave] = runbook("Migrate without downtime", DOCUMENT) as [string, string];
@@ -174,14 +174,14 @@ describe("a cluster from the Bitnami chart", function () {
 
     it("migrates without downtime, and keeps its keys and users", () =>
         withChart(CLOSED, async (stack, type) => {
-            const view = await goOver(stack, type, ROOT);
+            const view = await migrateLive(stack, type, ROOT);
             const orders = await login(view.endpoint, "password-of-orders", undefined, "orders");
             assert.equal((await readPrefix(view.endpoint, "/orders/", orders)).size, KEYS);
         }));
 
     it("migrates without downtime when it has no auth, and auth is enabled last", () =>
         withChart([], async (stack, type) => {
-            const view = await goOver(stack, type);
+            const view = await migrateLive(stack, type);
             await assert.rejects(readPrefix(view.endpoint, "/orders/"), /user name is empty/);
             const root = await login(view.endpoint, view.password);
             assert.equal((await readPrefix(view.endpoint, "/orders/", root)).size, KEYS);

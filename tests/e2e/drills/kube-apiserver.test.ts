@@ -31,9 +31,9 @@ const SETTINGS = {
 };
 
 /** Mounts the client's Secret, and returns the etcd options for a kube-apiserver. */
-async function mounted(stack: EtcdStack, folder: string): Promise<Store> {
-    await mountSecret(stack, CLIENT, folder);
-    const file = (name: string) => path.join(folder, name);
+async function mounted(stack: EtcdStack, directory: string): Promise<Store> {
+    await mountSecret(stack, CLIENT, directory);
+    const file = (name: string) => path.join(directory, name);
     const urls = fs.readFileSync(file("endpoints"), "utf8");
     return { urls, ca: file("ca.crt"), certificate: file("tls.crt"), key: file("tls.key") };
 }
@@ -94,12 +94,12 @@ describe("a kube-apiserver", () => {
         this.timeout(2_400_000);
         await EtcdStack.with(SETTINGS, async (stack) => {
             await stack.upped();
-            const folder = fs.mkdtempSync(path.join(process.env.TEST_WORK!, "kube-apiserver-"));
-            const store = await mounted(stack, path.join(folder, "etcd"));
+            const directory = fs.mkdtempSync(path.join(process.env.TEST_WORK!, "kube-apiserver-"));
+            const store = await mounted(stack, path.join(directory, "etcd"));
             await trustAsNobody(stack, fs.readFileSync(store.ca, "utf8"));
             const view = await EtcdView.of(stack);
             await view.settled(3);
-            const server = new ApiServer(folder, 16443, undefined, store);
+            const server = new ApiServer(directory, 16443, undefined, store);
             try {
                 await server.start();
                 const config = new KubeConfig();
@@ -115,7 +115,7 @@ describe("a kube-apiserver", () => {
                         async () => {
                             await stack.imported(endingTomorrow(await stack.exported()));
                             await stack.upped();
-                            await mounted(stack, path.join(folder, "etcd"));
+                            await mounted(stack, path.join(directory, "etcd"));
                         },
                     ],
                     [

@@ -15,7 +15,7 @@ const TYPES = ["podmonitors", "prometheusrules"].map((kind) => `${kind}.monitori
 /** Metrics from kube-state-metrics, which does not run here. */
 const ELSEWHERE = /^kube_/;
 /** Alerts that may correctly fire on a busy test machine. */
-const OF_THE_MACHINE = /^EtcdSlow/;
+const SLOW_MACHINE_ALERTS = /^EtcdSlow/;
 
 describe("monitoring", () => {
     beforeEach(() => undefine(TYPES));
@@ -60,12 +60,12 @@ describe("monitoring", () => {
                 );
                 const names = fired.map(({ metric }) => metric.alertname!);
                 assert.deepEqual(
-                    names.filter((name) => !OF_THE_MACHINE.test(name)),
+                    names.filter((name) => !SLOW_MACHINE_ALERTS.test(name)),
                     [],
                 );
                 await everyMetricWasThere(prometheus);
                 // No alert may fire later either, because of series that the removed members left behind.
-                const rules = prometheus.rules!.filter(({ alert }) => !OF_THE_MACHINE.test(alert!));
+                const rules = prometheus.rules!.filter(({ alert }) => !SLOW_MACHINE_ALERTS.test(alert!));
                 assert.ok(rules.length > 10);
                 for (const { alert, expr } of rules) {
                     await waitFor(`${alert} to clear`, async () => {

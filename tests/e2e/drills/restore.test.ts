@@ -29,7 +29,7 @@ describe("a restore", () => {
                 const hash = await seed(view, MEGABYTES);
                 await backUp(stack, "first");
 
-                await goesBack(stack, view, hash);
+                await rollsBack(stack, view, hash);
                 const told = ["get", "events", "--field-selector=reason=Restoring,type=Warning", "-o", "yaml"];
                 assert.match(
                     await stack.kubectl(...told),
@@ -77,7 +77,7 @@ async function staysDown(stack: EtcdStack): Promise<void> {
 }
 
 /** Rolls a serving cluster with damaged data back to a backup, as documented. */
-async function goesBack(stack: EtcdStack, view: EtcdView, hash: string): Promise<void> {
+async function rollsBack(stack: EtcdStack, view: EtcdView, hash: string): Promise<void> {
     await put(view.endpoint, "seed/000000", "spoiled", await login(view.endpoint, view.password));
     const [lines] = runbook("Roll back to an earlier backup", "docs/disaster-recovery.md") as [string];
     await typed(stack, lines.replace(/backup:\S+/, "backup:latest"));

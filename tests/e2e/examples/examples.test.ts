@@ -42,14 +42,14 @@ async function assertOpens(namespace: string, cluster: string, application: stri
 
 describe("examples", function () {
     this.timeout(900_000);
-    const folder = process.env.TEST_EXAMPLES!;
+    const directory = process.env.TEST_EXAMPLES!;
 
     for (const [name, command] of Object.entries(HOW)) {
         it(`${name} creates its clusters, and their applications can log in`, async () => {
             const namespace = `examples-${name}`;
-            const cwd = path.join(folder, name);
+            const cwd = path.join(directory, name);
             const project = /^name: (.*)$/m.exec(fs.readFileSync(path.join(cwd, "Pulumi.yaml"), "utf8"))![1]!;
-            const state = path.join(folder, "state");
+            const state = path.join(directory, "state");
             fs.mkdirSync(state, { recursive: true });
             const env = {
                 ...process.env,

@@ -22,9 +22,9 @@ export async function secretOf({ namespace, name }: Place, client: string): Prom
 }
 
 /** Writes the Secret's keys to files, as a volume mount would. */
-export async function mountSecret(place: Place, client: string, folder: string): Promise<void> {
-    fs.mkdirSync(folder, { recursive: true });
+export async function mountSecret(place: Place, client: string, directory: string): Promise<void> {
+    fs.mkdirSync(directory, { recursive: true });
     for (const [key, text] of Object.entries(await secretOf(place, client))) {
-        fs.writeFileSync(path.join(folder, key), text, { mode: 0o600 });
+        fs.writeFileSync(path.join(directory, key), text, { mode: 0o600 });
     }
 }

@@ -65,7 +65,7 @@ interface CertificateSpec {
     privateKey: { encoding: string };
 }
 
-export class PlayedCertManager {
+export class SimulatedCertManager {
     /** The objects that were marked Ready, in order. */
     readonly answered: string[] = [];
 

@@ -5,10 +5,10 @@ import { kubectl } from "./kubectl";
 import { waitFor } from "../shell/wait";
 
 /** Installs CRDs. Each of `types` is `plural.group`, and has a file named `group_plural.yaml` in the directory. */
-export async function define(folder: string, types: string[]): Promise<void> {
+export async function define(directory: string, types: string[]): Promise<void> {
     const files = types.flatMap((type) => {
         const [plural, ...group] = type.split(".");
-        return ["-f", path.join(folder, `${group.join(".")}_${plural}.yaml`)];
+        return ["-f", path.join(directory, `${group.join(".")}_${plural}.yaml`)];
     });
     await kubectl("apply", "--server-side", ...files);
     // Retry, because `kubectl wait` fails at once on a CRD that has no conditions yet.

@@ -42,16 +42,16 @@ export function enforcementUnavailable(): string | undefined {
 
 /** Runs `work` while all NetworkPolicies of the cluster are enforced. */
 export async function withEnforcedPolicies(work: () => Promise<void>): Promise<void> {
-    const folder = fs.mkdtempSync(path.join(os.tmpdir(), "etcd-policies-"));
-    const stop = start(folder);
+    const directory = fs.mkdtempSync(path.join(os.tmpdir(), "etcd-policies-"));
+    const stop = start(directory);
     try {
-        await waitFor("policies to be enforced", isEnforced, { report: () => logOf(folder) });
+        await waitFor("policies to be enforced", isEnforced, { report: () => logOf(directory) });
         const [problem] = rules("-I").flatMap((rule) => tried(rule) ?? []);
         assert.equal(problem, undefined);
         await work();
     } finally {
         await stop();
-        fs.rmSync(folder, { recursive: true, force: true });
+        fs.rmSync(directory, { recursive: true, force: true });
     }
 }
 
@@ -59,10 +59,10 @@ export async function withEnforcedPolicies(work: () => Promise<void>): Promise<v
  * Starts the enforcer, and returns a function that stops it and removes its rules. It runs in the cluster's cgroups, so
  * it cannot outlive the cluster.
  */
-function start(folder: string): () => Promise<void> {
+function start(directory: string): () => Promise<void> {
     const { server, token, ca } = administrator();
-    fs.writeFileSync(path.join(folder, "token"), token, { mode: 0o600 });
-    fs.copyFileSync(ca, path.join(folder, "ca.crt"));
+    fs.writeFileSync(path.join(directory, "token"), token, { mode: 0o600 });
+    fs.copyFileSync(ca, path.join(directory, "ca.crt"));
     const [node] = nodesOf(1);
     const flags = [
         "--hostname-override",
@@ -73,8 +73,8 @@ function start(folder: string): () => Promise<void> {
         "127.0.0.1:0",
     ];
     const script = path.join(__dirname, "enforced-policies.sh");
-    const [first, ...args] = joinGroups(home(), ["/bin/sh", script, folder, PROGRAM, ...flags]);
-    const log = fs.openSync(path.join(folder, "log"), "w");
+    const [first, ...args] = joinGroups(home(), ["/bin/sh", script, directory, PROGRAM, ...flags]);
+    const log = fs.openSync(path.join(directory, "log"), "w");
     const env = {
         PATH: process.env.PATH,
         KUBERNETES_SERVICE_HOST: server.hostname,
@@ -93,7 +93,7 @@ function start(folder: string): () => Promise<void> {
     };
 }
 
-const logOf = (folder: string) => fs.readFileSync(path.join(folder, "log"), "utf8");
+const logOf = (directory: string) => fs.readFileSync(path.join(directory, "log"), "utf8");
 
 /** The kernel lists only queues that have a reader. */
 function isEnforced(): boolean {

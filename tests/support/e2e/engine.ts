@@ -89,7 +89,7 @@ function recorder(): Recorded {
 }
 
 export class TestStack {
-    private readonly folder = mkdtempSync(path.join(tmpdir(), "plugin-test-"));
+    private readonly directory = mkdtempSync(path.join(tmpdir(), "plugin-test-"));
     private stack!: automation.Stack;
 
     private constructor(public program: Program) {}
@@ -99,12 +99,12 @@ export class TestStack {
         made.stack = await automation.LocalWorkspace.createOrSelectStack(
             { stackName: "test", projectName: PROJECT, program: async () => (await made.program()) ?? {} },
             {
-                workDir: made.folder,
+                workDir: made.directory,
                 envVars: { ...made.environment(), ...options.env },
                 projectSettings: {
                     name: PROJECT,
                     runtime: "nodejs",
-                    backend: { url: `file://${made.folder}` },
+                    backend: { url: `file://${made.directory}` },
                     ...(options.packages && { packages: options.packages }),
                 },
             },
@@ -119,8 +119,8 @@ export class TestStack {
         const kubeconfig = process.env["TEST_KUBECONFIG"];
         return {
             PATH: `${PLUGINS}${path.delimiter}${process.env["PATH"] ?? ""}`,
-            PULUMI_HOME: path.join(this.folder, "home"),
-            PULUMI_BACKEND_URL: `file://${this.folder}`,
+            PULUMI_HOME: path.join(this.directory, "home"),
+            PULUMI_BACKEND_URL: `file://${this.directory}`,
             PULUMI_CONFIG_PASSPHRASE: "test",
             PULUMI_SKIP_UPDATE_CHECK: "true",
             PULUMI_DISABLE_AUTOMATIC_PLUGIN_ACQUISITION: "true",
@@ -176,7 +176,7 @@ export class TestStack {
 
     /** The state as the engine wrote it: secrets are ciphertext there. */
     stateFile(): string {
-        return readFileSync(path.join(this.folder, ".pulumi", "stacks", PROJECT, "test.json"), "utf8");
+        return readFileSync(path.join(this.directory, ".pulumi", "stacks", PROJECT, "test.json"), "utf8");
     }
 
     /** Drops all resources from the state, as a deployment that crashed halfway would. */
@@ -195,7 +195,7 @@ export class TestStack {
     }
 
     remove(): void {
-        rmSync(this.folder, { recursive: true, force: true });
+        rmSync(this.directory, { recursive: true, force: true });
     }
 }
 

@@ -24,11 +24,11 @@ function groupOf(pid: number, controller: string): string {
 /** A cgroup for probing, beside those of the daemons and pods. It is removed with the cluster. */
 function trialGroup(controller: string): string {
     const [cluster] = groupDirectories(home()).filter(
-        (folder) => isV2() || folder.startsWith(`${MOUNT}/${controller}/`),
+        (directory) => isV2() || directory.startsWith(`${MOUNT}/${controller}/`),
     );
-    const folder = path.join(cluster!, "trial");
-    fs.mkdirSync(folder, { recursive: true });
-    return folder;
+    const directory = path.join(cluster!, "trial");
+    fs.mkdirSync(directory, { recursive: true });
+    return directory;
 }
 
 /** Runs a command line in a cgroup. */

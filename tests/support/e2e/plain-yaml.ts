@@ -44,7 +44,7 @@ fi
 `;
 
 /** The Services and the StatefulSet. `port` is the NodePort. */
-export function byHand(name: string, namespace: string, port: number): object[] {
+export function legacyManifests(name: string, namespace: string, port: number): object[] {
     const labels = { "k8s-app": name, app: "etcd" };
     const ports = [
         { name: "client", port: 2379 },

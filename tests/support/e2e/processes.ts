@@ -13,13 +13,13 @@ import { sleep } from "../shell/wait";
 
 /** The directory of this run's cluster. */
 export function home(): string {
-    const folder = process.env.TEST_CLUSTER_HOME;
-    if (!folder) {
+    const directory = process.env.TEST_CLUSTER_HOME;
+    if (!directory) {
         throw new Error(
             "TEST_CLUSTER_HOME must name the directory of the test cluster: run `npm test` or one of its tiers",
         );
     }
-    return folder;
+    return directory;
 }
 
 function read(file: string): string {

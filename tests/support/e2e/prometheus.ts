@@ -29,7 +29,7 @@ export interface Curve {
 }
 
 export class Prometheus {
-    private readonly folder = fs.mkdtempSync(path.join(os.tmpdir(), "prometheus-"));
+    private readonly directory = fs.mkdtempSync(path.join(os.tmpdir(), "prometheus-"));
     private process: ChildProcess | undefined;
     private log = "";
     private over = false;
@@ -51,7 +51,7 @@ export class Prometheus {
             prometheus.over = true;
             await found;
             prometheus.process?.kill("SIGKILL");
-            fs.rmSync(prometheus.folder, { recursive: true, force: true });
+            fs.rmSync(prometheus.directory, { recursive: true, force: true });
         }
     }
 
@@ -69,7 +69,7 @@ export class Prometheus {
 
     /** Writes atomically, because Prometheus may read the file at any time. */
     private write(name: string, content: object): void {
-        const file = path.join(this.folder, name);
+        const file = path.join(this.directory, name);
         fs.writeFileSync(`${file}.new`, JSON.stringify(content));
         fs.renameSync(`${file}.new`, file);
     }
@@ -78,8 +78,8 @@ export class Prometheus {
         this.write("prometheus.yaml", configuration);
         this.write("rules.yaml", rules);
         const args = [
-            `--config.file=${path.join(this.folder, "prometheus.yaml")}`,
-            `--storage.tsdb.path=${path.join(this.folder, "data")}`,
+            `--config.file=${path.join(this.directory, "prometheus.yaml")}`,
+            `--storage.tsdb.path=${path.join(this.directory, "data")}`,
             `--web.listen-address=127.0.0.1:${PORT}`,
         ];
         this.process = spawn("prometheus", args, { stdio: ["ignore", "ignore", "pipe"] });

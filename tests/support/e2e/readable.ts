@@ -13,10 +13,8 @@ interface Listed {
 }
 
 /**
- * Bounds for what is shown of three members, and of the stack that made them. Two init containers, nine volumes and their mounts are
- * most of what is left; the scripts, which were 2,000 lines of each pod, are in one ConfigMap per workload. Errors: an AssertionError that says what is larger.
  * Asserts size limits for a three-member cluster's pods and for the stack's state, and that each script is stored in
- * only one object. Two init containers, nine volumes and their mounts account for most of a pod's size.
+ * one ConfigMap per workload. Two init containers, nine volumes and their mounts account for most of a pod's size.
  */
 export async function assertReadable(stack: EtcdStack): Promise<void> {
     const pod = `${stack.name}-0`;

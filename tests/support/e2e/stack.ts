@@ -32,7 +32,7 @@ export interface Outcome {
 export type Settings = Record<string, string | number | Record<string, unknown>>;
 
 export class EtcdStack {
-    private readonly folder = fs.mkdtempSync(path.join(os.tmpdir(), "etcd-stack-"));
+    private readonly directory = fs.mkdtempSync(path.join(os.tmpdir(), "etcd-stack-"));
     private env: NodeJS.ProcessEnv;
     private program = CHECKOUT;
 
@@ -40,13 +40,13 @@ export class EtcdStack {
         readonly namespace: string,
         readonly name = "infra-etcd-cluster",
     ) {
-        const state = path.join(this.folder, "state");
+        const state = path.join(this.directory, "state");
         fs.mkdirSync(state);
         this.env = {
             ...process.env,
             PULUMI_BACKEND_URL: `file://${state}`,
             PULUMI_CONFIG_PASSPHRASE: "test",
-            PULUMI_OPTION_CONFIG_FILE: path.join(this.folder, "Pulumi.test.yaml"),
+            PULUMI_OPTION_CONFIG_FILE: path.join(this.directory, "Pulumi.test.yaml"),
             PULUMI_STACK: "test",
             PULUMI_DEBUG_COMMANDS: "true",
         };
@@ -71,8 +71,8 @@ export class EtcdStack {
     }
 
     private async init(settings: Settings): Promise<void> {
-        fs.copyFileSync(path.join(CHECKOUT, "Pulumi.yaml"), path.join(this.folder, "Pulumi.yaml"));
-        await this.pulumi(["stack", "init", "test"], this.folder);
+        fs.copyFileSync(path.join(CHECKOUT, "Pulumi.yaml"), path.join(this.directory, "Pulumi.yaml"));
+        await this.pulumi(["stack", "init", "test"], this.directory);
         const { TEST_TLS: tls } = process.env;
         await this.configureAll({
             "kubernetes:context": await kubectl("config", "current-context"),
@@ -85,8 +85,8 @@ export class EtcdStack {
     }
 
     /** Switches to the program in that directory. The default is this checkout. */
-    programIs(folder = CHECKOUT): void {
-        this.program = folder;
+    programIs(directory = CHECKOUT): void {
+        this.program = directory;
     }
 
     /** Runs `work` with a new stack, and removes stack and namespace afterwards, whatever happened. */
@@ -185,7 +185,7 @@ export class EtcdStack {
     }
 
     /** Resumes an interrupted `up`, as docs/troubleshooting.md describes. */
-    async takenUp(): Promise<void> {
+    async resumeUp(): Promise<void> {
         await this.pulumi(["cancel", "--yes"]);
         await this.kubectl("delete", "job", `${this.name}-rollout`, "--ignore-not-found");
         await this.upped("--refresh");
@@ -242,16 +242,19 @@ export class EtcdStack {
         const logs = ["logs", "--selector", "app=etcd", "--container", "etcd", "--prefix", "--tail", "400"];
         const said = (await look(...logs)).split("\n").filter((line) => !/\] \{/.test(line));
         const events = await look("get", "events", "--sort-by", ".lastTimestamp");
-        const marker = await look("get", "configmap", `${this.name}-formation`, "-o", "jsonpath={.data}");
-        return [await look("get", "pods,pvc", "-o", "wide"), marker, ...said.slice(-80), events.slice(-4000)].join(
-            "\n",
-        );
+        const clusterState = await look("get", "configmap", `${this.name}-formation`, "-o", "jsonpath={.data}");
+        return [
+            await look("get", "pods,pvc", "-o", "wide"),
+            clusterState,
+            ...said.slice(-80),
+            events.slice(-4000),
+        ].join("\n");
     }
 
     /** Deletes the namespace without waiting. Tests that cover `pulumi destroy` call it themselves. */
     async remove(): Promise<void> {
         await kubectl("delete", "namespace", this.namespace, "--wait=false").catch(() => undefined);
-        fs.rmSync(this.folder, { recursive: true, force: true });
+        fs.rmSync(this.directory, { recursive: true, force: true });
     }
 
     /** Starts `up` in the background, so that it can be killed. */
@@ -263,7 +266,7 @@ export class EtcdStack {
     }
 
     private async operate(command: string, args: string[]): Promise<Outcome> {
-        const log = path.join(this.folder, `${crypto.randomBytes(4).toString("hex")}.events`);
+        const log = path.join(this.directory, `${crypto.randomBytes(4).toString("hex")}.events`);
         const options = ["--non-interactive", "--suppress-progress", "--event-log", log];
         const { ok, stdout, stderr } = await this.run([command, ...options, ...args]);
         return { ok, text: stdout + stderr, ...readEvents(log) };

@@ -96,7 +96,7 @@ export const DESTROY_AND_RECREATE: Case[] = [
             }
             assert.equal(await formed(world), "", "a new cluster was bootstrapped while the old data exists");
             await world.stack.configure({ recoverFrom: 3 });
-            await world.stack.takenUp();
+            await world.stack.resumeUp();
             world.view = await EtcdView.of(world.stack);
             await renewed(world, [0, 1, 2, 4]);
             await world.stack.unset("recoverFrom");
@@ -136,7 +136,7 @@ export const DESTROY_AND_RECREATE: Case[] = [
                 assert.throws(() => etcdOf(containerId), /no etcd runs/, "an etcd without data was started");
             }
             await stack.configure({ replicas: 5, recoverFrom: 3 });
-            await stack.takenUp();
+            await stack.resumeUp();
             world.view = await EtcdView.of(stack);
             await renewed(world, [0, 1, 2, 4]);
             await stack.unset("recoverFrom");

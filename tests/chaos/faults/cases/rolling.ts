@@ -133,7 +133,7 @@ export const ROLLING: Case[] = [
             await revisions.look();
             world.stack.programIs(undefined);
             await world.stack.unset("resources");
-            await world.stack.takenUp();
+            await world.stack.resumeUp();
             await allUpdated(world);
             const after = await world.view.pods();
             const same = after.filter(({ uid }) => before.some((pod) => pod.uid === uid));

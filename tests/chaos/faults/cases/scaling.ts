@@ -216,7 +216,7 @@ export const SCALING: Case[] = [
             for (const ordinal of [lost, 4]) {
                 await revisions.runsItsOwn(ordinal);
             }
-            await world.stack.takenUp();
+            await world.stack.resumeUp();
             world.replicas = 5;
             const members = await world.view.settled(5);
             assert.deepEqual(members.slice(0, 3), world.members);
