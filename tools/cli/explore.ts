@@ -41,30 +41,30 @@ export async function explore(options: Options): Promise<number> {
     }
     const { scripts } = options;
     const isCommit = scripts !== undefined && !fs.existsSync(scripts);
-    const folder = isCommit ? scriptsOf(scripts) : scripts;
+    const directory = isCommit ? scriptsOf(scripts) : scripts;
     try {
         // Format 1 reads recovery requests and the initial size from other places, so its results would be meaningless.
-        if (folder !== undefined && !fs.existsSync(path.join(folder, "lib"))) {
+        if (directory !== undefined && !fs.existsSync(path.join(directory, "lib"))) {
             throw new Error(`--scripts: ${scripts} has no lib/ directory. The explorer cannot run format 1 scripts.`);
         }
         const prepared = await exploration(
-            environmentOf({ ...options, scripts: folder }, isCommit ? scripts : undefined),
+            environmentOf({ ...options, scripts: directory }, isCommit ? scripts : undefined),
         );
         return await withLock(cacheDirectory("exploration", "lock"), "the exploration", () => runAlone(prepared));
     } finally {
         if (isCommit) {
-            fs.rmSync(folder!, { recursive: true });
+            fs.rmSync(directory!, { recursive: true });
         }
     }
 }
 
 /** Extracts the scripts of a commit into a temporary directory. */
 function scriptsOf(commit: string): string {
-    const folder = fs.mkdtempSync(path.join(os.tmpdir(), "etcd-scripts-"));
+    const directory = fs.mkdtempSync(path.join(os.tmpdir(), "etcd-scripts-"));
     const place = `${commit}:components/etcd-cluster/scripts`;
     const archive = execFileSync("git", ["archive", place], { cwd: CHECKOUT, maxBuffer: 1 << 26 });
-    execFileSync("tar", ["-x", "-C", folder], { input: archive });
-    return folder;
+    execFileSync("tar", ["-x", "-C", directory], { input: archive });
+    return directory;
 }
 
 /**

@@ -1,8 +1,8 @@
-/** A program of its own: makes the tools of the toolchain that it is given, one by one, so that each can be used once it is there. */
+/** A standalone program that builds the named tools one at a time, so that each is usable as soon as it is built. */
 import { say } from "../support/progress";
 import { resolveTools } from "../toolchain";
 
-// A request to stop ends the compiler as well, which the exit handlers do.
+// Exiting runs the exit handlers, which also stop the compiler.
 process.once("SIGTERM", () => process.exit(143));
 
 async function build(names: string[]): Promise<void> {

@@ -1,7 +1,7 @@
 /**
- * Runs the tiers and adds up. First the gate, which takes little; when it fails, the rest is not begun. The last line of standard
- * output is always "N passed, N failed"; a tier that could not run is named before it, and with CI=true is a failure, as is a tier
- * in which nothing ran.
+ * Runs the test tiers and prints the totals. The quick gate runs first, and the other tiers start only if it passes.
+ * The last line of standard output is always "N passed, N failed". A tier that cannot run is listed above it, and fails
+ * if CI=true. A tier in which no test ran fails too.
  */
 import { buildMissing } from "./missing";
 import { PLAN } from "./plan";
@@ -39,7 +39,7 @@ export async function runTests(names: string[], grep?: string, plan: Plan = PLAN
     return summarize(results, Date.now() - begun, grep !== undefined);
 }
 
-/** The gate, and the rest if that is worth it; what is missing of the toolchain is built beside both. */
+/** Runs the gate, then the other tiers if it passed. Missing tools are built in the background meanwhile. */
 async function runAll({ gate, rest }: Plan, run: Run): Promise<Result[]> {
     const tools = rest.flat().flatMap((tier) => (tier.unavailable() ? [] : (tier.tools ?? [])));
     const building = buildMissing([...new Set(tools)], run);

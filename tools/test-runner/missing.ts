@@ -1,4 +1,4 @@
-/** Builds what is missing of the toolchain while tests run that need none of it. */
+/** Builds missing tools in the background, while tests that do not need them run. */
 import * as fs from "fs";
 import * as os from "os";
 import * as path from "path";
@@ -7,16 +7,16 @@ import { CHECKOUT } from "../support/paths";
 import type { Started } from "./processes";
 import type { Run } from "./run-tier";
 
-/** After tests in line for a core: the gate is to tell in minutes. */
+/** Tests get the CPU first, so that the gate still finishes within minutes. */
 const LATER = ["nice", "-n", "10"];
 
-/** Begins in the background. When it fails, whoever needs what is missing tries again, and says why. */
+/** If the build fails, the tier that needs the tool builds it again and reports the error. */
 export function buildMissing(tools: string[], { screen, stopping }: Run): Started {
     if (tools.length === 0) {
         return { ended: Promise.resolve(0), stop: () => undefined };
     }
-    const folder = fs.mkdtempSync(path.join(os.tmpdir(), "etcd-builds-"));
-    const printed = path.join(folder, "printed");
+    const directory = fs.mkdtempSync(path.join(os.tmpdir(), "etcd-builds-"));
+    const printed = path.join(directory, "printed");
     const output = fs.openSync(printed, "w");
     screen.opened("toolchain", printed, true);
     const program = [process.execPath, "--import", "tsx", path.join(__dirname, "build-tools.ts")];
@@ -32,7 +32,7 @@ export function buildMissing(tools: string[], { screen, stopping }: Run): Starte
             .finally(() => {
                 fs.closeSync(output);
                 screen.closed("toolchain");
-                fs.rmSync(folder, { recursive: true, force: true });
+                fs.rmSync(directory, { recursive: true, force: true });
             }),
     };
 }

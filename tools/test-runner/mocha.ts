@@ -1,4 +1,4 @@
-/** mocha's command line, and which test files belong to what. */
+/** Builds mocha's command line and finds the test files. */
 import * as path from "path";
 
 import { CHECKOUT } from "../support/paths";
@@ -21,7 +21,7 @@ export const functionTests = () => testsOf("shell");
 /** The script tests that need etcd and the API server. */
 export const scriptTests = () => testsOf("integration");
 
-/** mocha over some files; a test that hangs fails after that many seconds. */
+/** The mocha command for `files`. `seconds` is the timeout of each test. */
 export function mocha(files: string[], seconds: number, grep: string | undefined): string[] {
     const options = [
         "--require",
@@ -31,10 +31,10 @@ export function mocha(files: string[], seconds: number, grep: string | undefined
         "--exit",
         "--forbid-only",
     ];
-    // Whatever takes more than ten seconds, half of --slow, is shown with its time: they add up to the time of a run.
+    // mocha prints the duration of tests that take more than half of --slow. Those dominate the time of a run.
     const limits = ["--timeout", String(seconds * 1000), "--slow", "20000"];
     const strict = process.env.CI === "true" ? ["--forbid-pending"] : [];
-    // It writes into a file that is shown as it grows.
+    // mocha writes to a file, so it cannot detect the terminal itself.
     const colors = process.stdout.isTTY ? ["--color"] : [];
     return [MOCHA, ...options, ...limits, ...strict, ...colors, ...(grep ? ["--grep", grep] : []), ...files];
 }

@@ -1,25 +1,25 @@
-/** The programs of a run: each with a process group of its own, so that a request to stop reaches all of it, and once. */
+/** Starts each program in its own process group, so that a stop request reaches all of its processes exactly once. */
 import { spawn } from "child_process";
 
 import { CHECKOUT } from "../support/paths";
 import { say } from "../support/progress";
 import { signalGroup } from "../support/signal";
 
-/** How long a program that was asked to end may take. */
+/** The time between SIGTERM and SIGKILL. */
 const GRACE_MS = 10_000;
-/** Signals that reach us within this time are one request: a terminal, a shell and npm each pass it on. */
+/** Signals within this time count as one request, because the terminal, the shell and npm each forward it. */
 const ONE_REQUEST_MS = 2000;
 
 export interface Started {
-    /** Its status. */
+    /** Resolves to the exit status. */
     ended: Promise<number>;
     stop(): void;
 }
 
-/** Whether somebody wants the run to end, and who must hear of it. */
+/** Tracks whether a stop was requested, and stops the running programs. */
 export class Stopping {
     requested = false;
-    /** Fulfilled when it is requested. */
+    /** Resolves when a stop is requested. */
     private readonly request: Promise<void>;
     private readonly running = new Set<() => void>();
     private announce = () => {};
@@ -29,7 +29,10 @@ export class Stopping {
         this.request = new Promise((resolve) => (this.announce = resolve));
     }
 
-    /** Runs `work` while SIGINT and SIGTERM end what {@link start} has started; somebody who asks again wants no cleaning up. */
+    /**
+     * Runs `work`. Meanwhile, SIGINT and SIGTERM stop the programs from {@link start}. A second request exits without
+     * cleanup.
+     */
     async during<T>(work: () => Promise<T>): Promise<T> {
         const onSignal = (signal: NodeJS.Signals) => {
             if (this.requested && Date.now() - this.last > ONE_REQUEST_MS) {
@@ -37,7 +40,7 @@ export class Stopping {
             }
             this.last = Date.now();
             if (!this.requested) {
-                say(`\n${signal}: ending what runs, and cleaning up`);
+                say(`\n${signal}: stopping the tests and cleaning up`);
                 this.stop();
             }
         };
@@ -64,7 +67,7 @@ export class Stopping {
         this.running.forEach((stop) => stop());
     }
 
-    /** Starts a program; `output` is the descriptor of a file for what it prints, instead of our terminal. */
+    /** Starts a program. `output` is a file descriptor that receives its output instead of the terminal. */
     start(argv: string[], options: { cwd: string; env: NodeJS.ProcessEnv; output?: number }): Started {
         const { cwd, env, output } = options;
         const shown = output ?? "inherit";
@@ -90,7 +93,9 @@ export class Stopping {
     }
 }
 
-/** Runs one program of the checkout to its end, or until somebody wants it to stop: a sandbox hears that only with its whole group. */
+/**
+ * Runs one program until it exits or a stop is requested. A sandbox stops only if its whole process group is signalled.
+ */
 export function runAlone({ argv, env }: { argv: string[]; env: NodeJS.ProcessEnv }): Promise<number> {
     const stopping = new Stopping();
     return stopping.during(() => stopping.start(argv, { cwd: CHECKOUT, env }).ended);

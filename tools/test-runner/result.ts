@@ -1,4 +1,4 @@
-/** What a run of tests came to. */
+/** The result of a test run. */
 
 export interface Timed {
     title: string;
@@ -9,7 +9,7 @@ export interface Counts {
     passed: number;
     failed: number;
     skipped: number;
-    /** Each failed test, with the first line of what it said. */
+    /** Each failed test, with the first line of its error. */
     failures: string[];
     /** The tests that took longest. */
     slowest: Timed[];
@@ -19,13 +19,13 @@ export interface Counts {
 
 export interface Result extends Counts {
     name: string;
-    /** From the first step of preparing it to the last one of cleaning up. */
+    /** The duration, including setup and cleanup. */
     milliseconds: number;
     /** Why this machine cannot run it. */
     unavailable?: string;
-    /** What ended the run of everything before its turn came. */
+    /** Why the run ended before this tier started. */
     notReached?: string;
-    /** What went wrong beside the tests; counted as failed. */
+    /** An error outside the tests. It counts as a failure. */
     problem?: string;
 }
 

@@ -1,4 +1,4 @@
-/** One tier from the first step of preparing it to the last one of cleaning up. */
+/** Runs one tier, including its setup and cleanup. */
 import * as fs from "fs";
 import * as os from "os";
 import * as path from "path";
@@ -20,7 +20,10 @@ export interface Run {
     byName: boolean;
 }
 
-/** Whatever goes wrong before, during or after the tests is part of the result, so that the others run and the sum is told. */
+/**
+ * Errors before, during or after the tests become part of the result, so that other tiers still run and the totals are
+ * printed.
+ */
 export async function runTier(tier: Tier, run: Run): Promise<Result> {
     const start = Date.now();
     const result: Result = { ...NOTHING, name: tier.name, milliseconds: 0 };
@@ -61,8 +64,8 @@ async function runSession(tier: Tier, files: string[] | undefined, session: Sess
 }
 
 async function runOne(title: string, prepared: Prepared, screen: Screen, stopping: Stopping): Promise<Counts> {
-    const folder = fs.mkdtempSync(path.join(os.tmpdir(), "etcd-tests-"));
-    const [file, printed] = [path.join(folder, "counts.json"), path.join(folder, "printed")];
+    const directory = fs.mkdtempSync(path.join(os.tmpdir(), "etcd-tests-"));
+    const [file, printed] = [path.join(directory, "counts.json"), path.join(directory, "printed")];
     const output = fs.openSync(printed, "w");
     screen.opened(title, printed);
     const begun = Date.now();
@@ -73,12 +76,12 @@ async function runOne(title: string, prepared: Prepared, screen: Screen, stoppin
             return asOneTest(title, status === 0, Date.now() - begun);
         }
         const counts = read(file);
-        // A run that broke off, or that ended badly without a failed test, has failed.
+        // A run that aborted, or exited with an error but no failed test, counts as one failure.
         return status !== 0 && counts.failed === 0 ? { ...counts, failed: 1 } : counts;
     } finally {
         fs.closeSync(output);
         screen.closed(title);
-        fs.rmSync(folder, { recursive: true, force: true });
+        fs.rmSync(directory, { recursive: true, force: true });
     }
 }
 
@@ -86,7 +89,7 @@ function asOneTest(title: string, passed: boolean, milliseconds: number): Counts
     return { ...NOTHING, passed: passed ? 1 : 0, failed: passed ? 0 : 1, slowest: [{ title, milliseconds }] };
 }
 
-/** What the reporter counted; nothing, when the run broke off before its end. */
+/** The reporter's counts, or zeros if the run aborted. */
 function read(file: string): Counts {
     return fs.existsSync(file) ? { ...NOTHING, ...(JSON.parse(fs.readFileSync(file, "utf8")) as Counts) } : NOTHING;
 }

@@ -1,14 +1,14 @@
 /**
- * One terminal for programs that run side by side. Each writes into a file. What the first one writes is shown as it comes; what the
- * others wrote is shown whole when they end. A line now and then says that they go on.
+ * Shares one terminal among parallel programs, each of which writes to a file. The first program's output is shown
+ * live, and the others' when they exit. A periodic line shows that they are still running.
  */
 import * as fs from "fs";
 
 import { duration, say } from "../support/progress";
 
-/** How often what the shown one has written is looked at. */
+/** How often the live program's output is polled. */
 const LOOK_MS = 200;
-/** How often those that are not shown give a sign of life. */
+/** How often a progress line is printed for the other programs. */
 const SIGN_MS = 30_000;
 const WIDTH = 100;
 
@@ -18,7 +18,7 @@ interface Job {
     /** Bytes that were shown. */
     shown: number;
     begun: number;
-    /** Shown only while there is nothing else. */
+    /** Shown only while no other job is running. */
     aside: boolean;
 }
 
@@ -27,7 +27,7 @@ export class Screen {
     private timers: NodeJS.Timeout[] = [];
     private live: Job | undefined;
 
-    /** From now on until `closed`, what comes into that file is a job's; `aside`: it is shown only while there is nothing else. */
+    /** Follows `file` as a job's output until `closed`. An `aside` job is shown only while no other job is running. */
     opened(name: string, file: string, aside = false): void {
         this.jobs.push({ name, file, shown: 0, begun: Date.now(), aside });
         if (this.timers.length === 0) {
@@ -36,7 +36,7 @@ export class Screen {
         this.look();
     }
 
-    /** It has ended: shows what was not shown of it yet. */
+    /** Prints the remaining output of a job that has ended. */
     closed(name: string): void {
         this.look();
         const job = this.jobs.find((each) => each.name === name)!;
@@ -59,7 +59,10 @@ export class Screen {
         }
     }
 
-    /** Shows the lines that are new, under the job's name when another one's stand above; at its end also what no end of a line follows. */
+    /**
+     * Prints new complete lines, under a heading if another job printed last. Once the job has ended, it also prints a
+     * partial line.
+     */
     private show(job: Job, ended: boolean): void {
         const text = fs.readFileSync(job.file).subarray(job.shown);
         const length = ended ? text.length : text.lastIndexOf("\n") + 1;
@@ -81,7 +84,7 @@ export class Screen {
     }
 }
 
-/** What a file ends with, shortened. */
+/** The last line of a file, truncated. */
 function lastLine(file: string): string {
     const line = fs.readFileSync(file, "utf8").trimEnd().split("\n").pop()!.trim();
     return line && `, ${line.length > WIDTH ? `${line.slice(0, WIDTH)}…` : line}`;

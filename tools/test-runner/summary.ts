@@ -1,4 +1,4 @@
-/** What a run says at its end: a table of the tiers, what failed, the slowest tests, and the sum. */
+/** Prints the summary of a run: a table of the tiers, the failures, the slowest tests, and the totals. */
 import { say } from "../support/progress";
 import type { Result } from "./result";
 
@@ -6,8 +6,8 @@ const SLOWEST = 10;
 const INDENT = " ".repeat(14);
 
 /**
- * How many failures a run stands for. With CI=true everything must have run; nothing that ran is a failure anyway, but
- * `chosen` tests may all be those of another tier.
+ * Counts the failures of a run. With CI=true, anything skipped or unavailable is a failure. So is a tier in which no
+ * test ran, unless a filter (`chosen`) selected tests of other tiers.
  */
 export function failedOf(results: Result[], chosen = false): number {
     const ran = results.some(({ passed, failed }) => passed + failed > 0);
@@ -23,7 +23,7 @@ const isStrict = ({ unavailable, skipped }: Result) =>
 const isEmpty = ({ unavailable, notReached, passed, failed }: Result, allowed: boolean) =>
     !allowed && !unavailable && !notReached && passed + failed === 0;
 
-/** Says all of it; returns the exit status. `chosen`: whether only tests of a certain name were to run. */
+/** Prints the summary and returns the exit status. `chosen` means that the tests were filtered by name. */
 export function summarize(results: Result[], milliseconds: number, chosen: boolean): number {
     const failed = failedOf(results, chosen);
     const passed = results.reduce((sum, result) => sum + result.passed, 0);
@@ -44,7 +44,7 @@ export function summarize(results: Result[], milliseconds: number, chosen: boole
         say(`${seconds(milliseconds)}  ${name}: ${title}`);
     });
     const [reason] = results.flatMap(({ notReached }) => notReached ?? []);
-    say(reason ? `\nNot everything was begun: ${reason}.` : "");
+    say(reason ? `\nSome tiers did not start: ${reason}.` : "");
     process.stdout.write(`${passed} passed, ${failed} failed\n`);
     return failed === 0 && !reason ? 0 : 1;
 }

@@ -215,7 +215,7 @@ function onCluster(name: string, { nodes, tools = [], extras, timeoutSeconds = 1
     };
 }
 
-/** The same on one node, with the definitions of cert-manager at hand. */
+/** A one-node cluster tier that also has the cert-manager CRDs. */
 function onOneNode(name: string, tools: string[] = [], more?: () => Promise<Extras>): Tier {
     const extras = async (): Promise<Extras> => {
         const { programs, env } = (await more?.()) ?? {};

@@ -1,14 +1,17 @@
-/** `acceptVolumes`: a person takes volumes that were put back as they are. */
+/** Simulates a user who sets `acceptVolumes` to accept rolled-back volumes. */
 import { wholeVoters } from "./design";
 import type { World } from "./world";
 import { now } from "./pace";
 
-/** Sets it to a word that was not there before, as an `up` does. What only disks that were put back still had may be lost by it. */
+/**
+ * Sets `acceptVolumes` to a new value, as `pulumi up` does. This may lose writes that were only on the rolled-back
+ * disks.
+ */
 export async function acceptVolumes(world: World): Promise<void> {
     const holds = (ordinal: number, member: string) => world.holds(ordinal, member);
     const { voters, whole } = wholeVoters(world.history, holds);
     if (voters.length > 0 && whole.length <= voters.length / 2) {
-        world.history.gone.push({ at: now(), why: "volumes that were put back were accepted" });
+        world.history.gone.push({ at: now(), why: "rolled-back volumes were accepted" });
     }
-    await world.objects.accept(world.newWord()).catch(() => undefined);
+    await world.objects.accept(world.newAcceptValue()).catch(() => undefined);
 }

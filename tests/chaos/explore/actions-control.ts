@@ -1,13 +1,13 @@
-/** What happens around the pods: API server, name server, clocks, passwords, the marker, the StatefulSet. */
+/** Actions on the pods' environment: the API server, DNS, clocks, passwords, the cluster state and the StatefulSet. */
 import type { Link } from "../../support/shell/proxy";
 import { acceptVolumes } from "./accept-volumes";
 import { type Action, group, number, numbers, text } from "./action";
 import { apiBack, namesBack } from "./mend";
 import { ordinals } from "./model";
-import { changeMarker } from "./put-back";
+import { changeClusterState } from "./put-back";
 import type { World } from "./world";
 
-/** Lines of the marker, beside the one that has said most. */
+/** The cluster-state keys to edit, besides `recovered`, which has exposed the most bugs. */
 const LINES = ["formed", "initialClusterSize", "recovery-refused", "member", "epoch"];
 const LINKS: readonly Link[] = ["refused", "silent", "slow"];
 
@@ -25,7 +25,7 @@ export const CONTROL_ACTIONS: Action[] = [
         },
     },
     {
-        // The next calls of a pod fail, and those after them do not.
+        // Only the pod's next few API calls fail.
         name: "api-refuses",
         weight: 4,
         choose: (random, model) => ({ pods: group(random, ordinals(model.ever)), calls: random.pick([1, 1, 2, 5]) }),
@@ -53,7 +53,7 @@ export const CONTROL_ACTIONS: Action[] = [
         },
     },
     {
-        // The name server has not heard of some pods.
+        // The DNS server has no records for some pods.
         name: "names-denied",
         weight: 2,
         choose: (random, model) => ({ pods: group(random, ordinals(model.ever)) }),
@@ -105,14 +105,14 @@ export const CONTROL_ACTIONS: Action[] = [
         name: "delete-marker",
         weight: 1,
         choose: () => ({}),
-        run: (world) => changeMarker(world, () => world.objects.deleteMarker()),
+        run: (world) => changeClusterState(world, () => world.objects.deleteClusterState()),
     },
     {
         name: "remake-marker",
         weight: 3,
         choose: () => ({}),
         run: async (world) => {
-            await changeMarker(world, () => world.objects.deleteMarker());
+            await changeClusterState(world, () => world.objects.deleteClusterState());
             await world.objects.up(world.kubelet.replicas);
         },
     },
@@ -121,9 +121,9 @@ export const CONTROL_ACTIONS: Action[] = [
         weight: 3,
         choose: (random) => ({ back: random.between(1, 6) }),
         run: async (world, args) => {
-            const data = world.markers[Math.max(0, world.markers.length - 1 - number(args, "back"))];
+            const data = world.clusterStates[Math.max(0, world.clusterStates.length - 1 - number(args, "back"))];
             if (data) {
-                await changeMarker(world, () => world.objects.replaceMarker(data).catch(() => undefined));
+                await changeClusterState(world, () => world.objects.replaceClusterState(data).catch(() => undefined));
             }
         },
     },
@@ -135,10 +135,10 @@ export const CONTROL_ACTIONS: Action[] = [
             pod: random.between(0, model.ever - 1),
             value: random.pick(["", "9 whatever", "9 whatever", "1"]),
         }),
-        run: editMarker,
+        run: editClusterState,
     },
     {
-        // Deleted with its pods orphaned, and made again: another UID.
+        // Deletes the StatefulSet, orphans its pods, and recreates it with a new UID.
         name: "recreate-set",
         weight: 2,
         choose: () => ({}),
@@ -152,16 +152,16 @@ export const CONTROL_ACTIONS: Action[] = [
     },
 ];
 
-async function editMarker(world: World, args: Parameters<Action["run"]>[1]): Promise<void> {
+async function editClusterState(world: World, args: Parameters<Action["run"]>[1]): Promise<void> {
     const ofPod = args.line === "member" || args.line === "epoch";
     const line = `${text(args, "line")}${ofPod ? `-${number(args, "pod")}` : ""}`;
-    const marker = await world.objects.marker().catch(() => undefined);
-    if (marker) {
+    const clusterState = await world.objects.clusterState().catch(() => undefined);
+    if (clusterState) {
         const now = text(args, "value") === "" ? null : text(args, "value");
-        const before = marker[line] ?? null;
-        await changeMarker(world, () => world.objects.patchMarker({ [line]: now }));
+        const before = clusterState[line] ?? null;
+        await changeClusterState(world, () => world.objects.patchClusterState({ [line]: now }));
         if (now !== before) {
-            // What an earlier edit wrote is nothing to go back to.
+            // Remember the original value, not one that an earlier edit wrote.
             const earlier = world.edited.get(line);
             world.edited.set(line, { now, before: earlier?.now === before ? earlier.before : before });
         }

@@ -1,10 +1,10 @@
-/** What becomes of volumes. */
+/** Actions on volumes. */
 import { type Action, disksToLose, group, number, numbers, text } from "./action";
 import { DEFECTS, type Defect } from "./disks";
-import { endDefects, mendDisks } from "./mend";
+import { endDefects, repairDisks } from "./mend";
 import { mayLose, ordinals } from "./model";
 import { now } from "./pace";
-import { putBack } from "./put-back";
+import { rollBackDisk } from "./put-back";
 import type { Entry } from "./history";
 import type { World } from "./world";
 
@@ -21,13 +21,13 @@ export const DISK_ACTIONS: Action[] = [
         weight: 5,
         choose: (random, model) => {
             const defect = random.pick([...DEFECTS, "unreadable"] as const);
-            // What cannot be read has to be there.
+            // Only a disk that has data can be unreadable.
             const pod = random.between(0, model.replicas > 0 ? model.replicas - 1 : 0);
             const empty = defect !== "unreadable" && mayLose(model, pod) && random.chance(0.5);
             return { pod, defect, empty, restart: random.chance(0.8) };
         },
         then: (model, args) => {
-            model.spoilt = true;
+            model.hasDiskFault = true;
             model.emptied.push(...(args.empty === true ? [number(args, "pod")] : []));
         },
         run: spoil,
@@ -35,9 +35,9 @@ export const DISK_ACTIONS: Action[] = [
     {
         name: "mend-disks",
         weight: 2,
-        choose: (_random, { spoilt }) => (spoilt ? {} : undefined),
-        then: (model) => void (model.spoilt = false),
-        run: (world) => mendDisks(world),
+        choose: (_random, { hasDiskFault }) => (hasDiskFault ? {} : undefined),
+        then: (model) => void (model.hasDiskFault = false),
+        run: (world) => repairDisks(world),
     },
     {
         name: "copy-disks",
@@ -55,12 +55,12 @@ export const DISK_ACTIONS: Action[] = [
         choose: (random, model) => ({ pods: group(random, ordinals(model.ever), { one: 6, majority: 1, all: 1 }) }),
         run: (world, args) => {
             const copied = numbers(args, "pods").filter((each) => world.disks[each]?.hasCopy);
-            return withoutPods(world, copied, (ordinal) => putBack(world, ordinal));
+            return withoutPods(world, copied, (ordinal) => rollBackDisk(world, ordinal));
         },
     },
 ];
 
-/** Does something to the disks of pods while these are away. */
+/** Runs `work` on the disks of the given pods while those pods are down. */
 async function withoutPods(world: World, pods: number[], work: (pod: number) => Promise<void> | void): Promise<void> {
     const there = pods.filter((each) => world.has(each));
     const held = there.filter((each) => !world.kubelet.pending.has(each));
@@ -72,9 +72,9 @@ async function withoutPods(world: World, pods: number[], work: (pod: number) => 
     held.forEach((each) => world.kubelet.pending.delete(each));
 }
 
-/** Another disk in its place, empty and whole. */
+/** Replaces the disk with an empty, healthy one. */
 export async function renewDisk(world: World, ordinal: number): Promise<void> {
-    await world.disks[ordinal]!.mend();
+    await world.disks[ordinal]!.repair();
     endDefects(world, ordinal);
     world.watch.touched(ordinal);
     world.disks[ordinal]!.wipe();
@@ -87,7 +87,7 @@ export async function loseDisk(world: World, ordinal: number): Promise<void> {
     noteGone(world, "disks were lost");
 }
 
-/** Notes it when so many of the disks are gone that what was acknowledged may be. */
+/** Records that acknowledged writes may be lost, if no quorum of the voters still has its data. */
 export function noteGone(world: World, why: string): void {
     noteVoters(world);
     const { voters } = world.history;
@@ -98,8 +98,8 @@ export function noteGone(world: World, why: string): void {
 }
 
 /**
- * Who has left since the last list, and who was promoted, by etcd's log. Asked in the moment in which a disk is taken: a change after that, which costs
- * the quorum, is a violation.
+ * Updates the voters of the last member list with the removals and promotions in etcd's log. This runs at the moment of
+ * a disk loss, because a later membership change that costs the quorum is a violation.
  */
 function noteVoters(world: World): void {
     const { lastList, wanted, voted } = world.history;
@@ -134,8 +134,8 @@ async function spoil(world: World, args: Parameters<Action["run"]>[1]): Promise<
 }
 
 /**
- * Copies as of one moment: nothing in any pod goes on meanwhile. Of copies from one after the other a later one may have what the rest never heard of,
- * and etcd, started on all, would be of two minds.
+ * Copies the disks while all pods are frozen. Otherwise a later copy could hold entries that the other copies lack, and
+ * members that start from these copies would diverge.
  */
 export async function copyDisks(world: World, pods: number[]): Promise<void> {
     const going = ordinals(world.disks.length).filter((each) => !world.kubelet.isFrozen(each));

@@ -1,35 +1,38 @@
-/** What a person asks for: recoveries, and to destroy everything and come back. */
+/** Actions that a user requests: recoveries, and `pulumi destroy` followed by `pulumi up`. */
 import * as fs from "fs";
 
 import { type Action, number, numbers, text } from "./action";
-import { mayServe, modelOf, upright } from "./model";
+import { mayServe, modelOf, runningPods } from "./model";
 import type { Args } from "./sequence";
 import { chooseDestroy, destroyAndUp } from "./destroy-and-up";
 import type { World } from "./world";
-import { comesTrue, now } from "./pace";
+import { pollUntil, now } from "./pace";
 
 const FILE = "snapshot.db";
-/** Files by which a pod notes how far it has come. */
+/** Files in which a pod records its progress. */
 const NOTES = ["recovering", "unlaunched", "joining"];
-/** Those of a recovery. */
+/** The progress files of a recovery. */
 const STEPS = ["recovering", "forced", "forced", "unnoted", "life", "restoring"];
-/** Seconds more for a recovery beside frozen members: each question runs into a time-out, which the quick clock does not shorten. */
+/**
+ * Extra seconds for a recovery beside frozen members. Each call to them times out, and the fast clock does not shorten
+ * that.
+ */
 const BESIDE_FROZEN = 40;
 
-export const LIFE_ACTIONS: Action[] = [
+export const RECOVERY_ACTIONS: Action[] = [
     { name: "take-snapshot", weight: 1, choose: () => ({}), run: (world) => world.takeSnapshot() },
     {
         name: "recover",
         weight: (model) => (mayServe(model) ? 3 : 14),
         choose: (random, model) => {
-            const likely = upright(model);
+            const likely = runningPods(model);
             const pod =
                 likely.length > 0 && random.chance(0.85) ? random.pick(likely) : random.between(0, model.ever - 1);
             const from = random.weighted(
                 ["disk", "snapshot", "missing", "damaged"],
                 (each) => ({ disk: 6, snapshot: 4, missing: 1, damaged: 1 })[each]!,
             );
-            // The moment in which the pod's node is lost, should it come so far.
+            // The step at which the pod's node is lost, if the recovery gets that far.
             const lost = random.chance(0.35) ? random.pick(STEPS) : "never";
             return { pod, from, lost, wait: random.pick([0, 20, 20]) };
         },
@@ -41,10 +44,10 @@ export const LIFE_ACTIONS: Action[] = [
         weight: 3,
         choose: (_random, { asked }) => (asked ? {} : undefined),
         then: (model) => void (model.asked = false),
-        run: (world) => world.askNoMore().catch(() => undefined),
+        run: (world) => world.withdrawRequest().catch(() => undefined),
     },
     {
-        // The pod's node is lost in the moment in which it notes something.
+        // The pod's node is lost as soon as the pod writes the given progress file.
         name: "ambush",
         weight: 1,
         choose: (random, model) => ({ pod: random.between(0, model.ever - 1), note: random.pick(NOTES) }),
@@ -75,7 +78,7 @@ async function recover(world: World, args: Args): Promise<void> {
         try {
             fs.copyFileSync(world.snapshot, place);
         } catch {
-            // Its disk is not to be written on.
+            // The disk is not writable.
         }
         if (from === "damaged") {
             fs.truncateSync(place, 5000);
@@ -91,14 +94,14 @@ async function recover(world: World, args: Args): Promise<void> {
     }
     if (number(args, "wait") > 0) {
         const isDone = () => world.has(pod) && world.pod(pod).file("data/life") === request;
-        const isRefused = async () => (await world.objects.marker())["recovery-refused"] === request;
+        const isRefused = async () => (await world.objects.clusterState())["recovery-refused"] === request;
         const hasEnded = async () => isDone() || (await isRefused());
-        await comesTrue(hasEnded, number(args, "wait"), 1000);
-        await comesTrue(async () => !asksFrozenMembers(world, pod) || (await hasEnded()), BESIDE_FROZEN, 1000);
+        await pollUntil(hasEnded, number(args, "wait"), 1000);
+        await pollUntil(async () => !asksFrozenMembers(world, pod) || (await hasEnded()), BESIDE_FROZEN, 1000);
     }
 }
 
-/** Whether that pod works on a recovery, and waits for members that never answer. */
+/** Whether the pod is running a recovery and waiting for frozen members. */
 function asksFrozenMembers(world: World, ordinal: number): boolean {
     const frozen = world.ordinals.filter((each) => world.kubelet.isFrozen(each));
     if (frozen.length === 0 || frozen.includes(ordinal) || !world.has(ordinal)) {
@@ -108,14 +111,14 @@ function asksFrozenMembers(world: World, ordinal: number): boolean {
     return pod.running && !pod.file("state/status").includes("RECOVERY is held");
 }
 
-/** `request`: what the note is to be about, where it is about a request. */
+/** Takes the pod's node down when the file `note` appears. The generation file must also contain `request`. */
 async function ambush(world: World, ordinal: number, note: string, request?: string): Promise<void> {
     const isThere = () => {
         const file = world.pod(ordinal).path("data", note);
         return fs.existsSync(file) && (note !== "life" || world.pod(ordinal).file("data/life") === request);
     };
     const noted = () => world.isOver || (world.has(ordinal) && isThere());
-    if ((await comesTrue(noted, 40, 5)) && !world.isOver) {
+    if ((await pollUntil(noted, 40, 5)) && !world.isOver) {
         world.kubelet.pending.add(ordinal);
         await world.kubelet.vanish(ordinal);
     }

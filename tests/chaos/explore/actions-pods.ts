@@ -1,8 +1,8 @@
-/** What is done to pods, and to how many there are. */
+/** Actions on pods and on the replica count. */
 import { type Action, group, number, numbers } from "./action";
-import { MEND } from "./generate";
-import { mend, thaw } from "./mend";
-import { ordinals, upright } from "./model";
+import { REPAIR } from "./generate";
+import { repair, thaw } from "./mend";
+import { ordinals, runningPods } from "./model";
 import { now } from "./pace";
 
 export const POD_ACTIONS: Action[] = [
@@ -33,10 +33,10 @@ export const POD_ACTIONS: Action[] = [
         run: async (world, args) => numbers(args, "pods").forEach((ordinal) => world.kubelet.delete(ordinal)),
     },
     {
-        // The node is lost, and no other takes the pod.
+        // The node is lost, and the pod cannot be scheduled elsewhere.
         name: "lose-node",
         weight: 5,
-        choose: (random, model) => ({ pods: group(random, upright(model)) }),
+        choose: (random, model) => ({ pods: group(random, runningPods(model)) }),
         then: (model, args) => void model.pending.push(...numbers(args, "pods")),
         run: async (world, args) => {
             numbers(args, "pods").forEach((ordinal) => world.kubelet.pending.add(ordinal));
@@ -52,7 +52,7 @@ export const POD_ACTIONS: Action[] = [
         },
     },
     {
-        // A node turns up for pods that had none.
+        // A node becomes available for Pending pods.
         name: "schedule",
         weight: ({ asked }) => (asked ? 12 : 4),
         choose: (random, { pending }) => (pending.length > 0 ? { pods: group(random, pending) } : undefined),
@@ -89,7 +89,7 @@ export const POD_ACTIONS: Action[] = [
     {
         name: "freeze",
         weight: 4,
-        choose: (random, model) => ({ pods: group(random, upright(model)) }),
+        choose: (random, model) => ({ pods: group(random, runningPods(model)) }),
         then: (model, args) => void model.frozen.push(...numbers(args, "pods")),
         run: async (world, args) => {
             for (const ordinal of numbers(args, "pods")) {
@@ -108,12 +108,12 @@ export const POD_ACTIONS: Action[] = [
         },
     },
     {
-        // What is broken is mended, and the cluster gets time to be well again.
-        name: MEND,
+        // Repairs all faults and gives the cluster time to become healthy.
+        name: REPAIR,
         weight: 0,
         choose: () => undefined,
         run: async (world) => {
-            await mend(world);
+            await repair(world);
             await world.settle(30);
         },
     },
@@ -124,7 +124,7 @@ export const POD_ACTIONS: Action[] = [
         run: async (world, args) => void (await world.settle(number(args, "limit"))),
     },
     {
-        // Pods one by one, as a rollout replaces them; a bad revision stops at the first, and is taken back.
+        // Replaces pods one at a time, like a rollout. A bad revision stops at the first pod and is reverted.
         name: "rollout",
         weight: 2,
         choose: (random) => ({ good: random.chance(0.7) }),

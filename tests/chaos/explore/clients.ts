@@ -1,11 +1,11 @@
-/** Clients: one for each pod, which write all the time and note what was acknowledged, and by whom. */
+/** One client per pod writes continuously and records which pod acknowledged each write. */
 import { base64, call, decode, login, type KeyValue } from "../../support/shell/client";
 import type { History } from "./history";
 import { now, sleep } from "./pace";
 
 const PREFIX = "explore/";
 /** Milliseconds. */
-const PATIENCE = 2500;
+const TIMEOUT = 2500;
 const PAUSE = { written: 500, refused: 400 };
 
 interface Header {
@@ -23,7 +23,7 @@ interface MemberOfList {
 const hex = (decimal: string) => BigInt(decimal).toString(16);
 
 export class Client {
-    /** When it was last told that a write is there. */
+    /** When a write was last acknowledged. */
     lastAck = 0;
     private token: string | undefined;
     private running = true;
@@ -46,10 +46,10 @@ export class Client {
         await this.loop;
     }
 
-    /** Writes a key; throws when that is not acknowledged. */
-    async write(key: string, patience = PATIENCE): Promise<void> {
+    /** Writes a key. Throws if the write is not acknowledged. */
+    async write(key: string, timeout = TIMEOUT): Promise<void> {
         const begin = now();
-        const { header } = (await this.ask("kv/put", { key: base64(key), value: base64("x") }, patience)) as {
+        const { header } = (await this.ask("kv/put", { key: base64(key), value: base64("x") }, timeout)) as {
             header: Header;
         };
         const end = now();
@@ -65,20 +65,20 @@ export class Client {
     }
 
     /** All keys of all clients, read linearizably. */
-    async keys(patience = 20_000): Promise<Set<string>> {
+    async keys(timeout = 20_000): Promise<Set<string>> {
         const range = { key: base64(PREFIX), range_end: base64(PREFIX.replace(/\/$/, "0")), keys_only: true };
-        const { kvs } = (await this.ask("kv/range", range, patience)) as { kvs?: KeyValue[] };
+        const { kvs } = (await this.ask("kv/range", range, timeout)) as { kvs?: KeyValue[] };
         return new Set((kvs ?? []).map(({ key }) => decode(key)));
     }
 
     async has(key: string): Promise<boolean> {
-        const { kvs } = (await this.ask("kv/range", { key: base64(key) }, PATIENCE)) as { kvs?: KeyValue[] };
+        const { kvs } = (await this.ask("kv/range", { key: base64(key) }, TIMEOUT)) as { kvs?: KeyValue[] };
         return (kvs ?? []).length > 0;
     }
 
-    /** The member list, linearizably, and into the history. */
+    /** Reads the member list linearizably and adds it to the history. */
     async list(): Promise<void> {
-        const { header, members } = (await this.ask("cluster/member/list", { linearizable: true }, PATIENCE)) as {
+        const { header, members } = (await this.ask("cluster/member/list", { linearizable: true }, TIMEOUT)) as {
             header: Header;
             members: MemberOfList[];
         };
@@ -118,16 +118,16 @@ export class Client {
         }
     }
 
-    private async ask(method: string, body: object, patience: number): Promise<Record<string, unknown>> {
-        this.token ??= await this.login(patience);
-        return call(this.url, method, body, this.token, patience);
+    private async ask(method: string, body: object, timeout: number): Promise<Record<string, unknown>> {
+        this.token ??= await this.login(timeout);
+        return call(this.url, method, body, this.token, timeout);
     }
 
-    private async login(patience: number): Promise<string> {
+    private async login(timeout: number): Promise<string> {
         let reason: unknown;
         for (const password of this.passwords()) {
             try {
-                return await login(this.url, password, patience);
+                return await login(this.url, password, timeout);
             } catch (error) {
                 reason = error;
             }

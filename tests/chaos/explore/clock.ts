@@ -1,35 +1,35 @@
-/** The scripts' time: quicker than ours, so that their minutes pass in seconds, and off by steps where a sequence wants that. */
+/** The scripts' clock. It runs faster than real time so that their timers expire sooner, and a sequence can step it. */
 import * as fs from "fs";
 import * as path from "path";
 import { now } from "./pace";
 
-/** Seconds of the scripts in one of ours. What `sleep` and etcd take is not changed by it. */
+/** Script seconds per explorer second. This does not speed up `sleep` or etcd. */
 export const SPEED = 3;
 
 const SHIM = path.join(__dirname, "shim.sh");
 
-/** What makes the scripts of a cluster live by it. */
+/** The shell command that makes a cluster's scripts use this clock. */
 export const SHELL = ["/toolbox/sh", "/points/shim.sh"];
 export const CLOCK_ENVIRONMENT = { UPTIME: "/points/uptime" };
 
 export class Clock {
     private readonly began = now();
-    /** Where the clocks of the pods begin. */
+    /** The Unix time at which the pods' clocks start. */
     private readonly start = Math.floor(Date.now() / 1000);
     private readonly timer: NodeJS.Timeout;
     private written = -1;
 
-    /** `folder`: what the pods see as /points. */
-    constructor(private readonly folder: string) {
-        fs.mkdirSync(folder, { recursive: true });
-        fs.copyFileSync(SHIM, path.join(folder, "shim.sh"));
+    /** `directory` is mounted in the pods as /points. */
+    constructor(private readonly directory: string) {
+        fs.mkdirSync(directory, { recursive: true });
+        fs.copyFileSync(SHIM, path.join(directory, "shim.sh"));
         this.write();
         this.timer = setInterval(() => this.write(), 100);
     }
 
-    /** The clock of one pod is set forward, or back. */
+    /** Steps one pod's clock forward or back. */
     step(pod: string, seconds: number): void {
-        const file = path.join(this.folder, `step-${pod}`);
+        const file = path.join(this.directory, `step-${pod}`);
         const before = fs.existsSync(file) ? Number(fs.readFileSync(file, "utf8")) : 0;
         fs.writeFileSync(file, `${before + seconds}\n`);
     }
@@ -49,7 +49,7 @@ export class Clock {
     }
 
     private replace(name: string, content: string): void {
-        fs.writeFileSync(path.join(this.folder, `${name}.tmp`), content);
-        fs.renameSync(path.join(this.folder, `${name}.tmp`), path.join(this.folder, name));
+        fs.writeFileSync(path.join(this.directory, `${name}.tmp`), content);
+        fs.renameSync(path.join(this.directory, `${name}.tmp`), path.join(this.directory, name));
     }
 }

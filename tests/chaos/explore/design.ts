@@ -1,34 +1,37 @@
-/** States that a person must end, by design: told from what was done to the disks and from what the pods say. */
+/** Recognizes the states that need manual remediation by design, from the disk history and the pods' statuses. */
 import type { Entry, History } from "./history";
 import { LATE } from "./violation";
 
-const DISKS_GONE = "the disks of a quorum are gone or were put back";
-const HELD_FOR_NONE = "members are held for a life that only an edited marker knew";
+const DISKS_GONE = "the disks of a quorum were lost or rolled back";
+const FENCED_BY_EDIT = "members are fenced by a recovery generation that came from an edit of the cluster state";
 const LAST_OF_TWO = "the member that stays was killed in the second in which the only other one left";
 const REMOVAL_FORGOTTEN = "a disk was lost, and all others were killed in the second in which a member left";
-/** The states whose way out is taken. */
-export const WAYS_OUT: readonly string[] = [DISKS_GONE, HELD_FOR_NONE, LAST_OF_TWO, REMOVAL_FORGOTTEN];
+/** The states for which the explorer performs the documented remediation. */
+export const REMEDIABLE: readonly string[] = [DISKS_GONE, FENCED_BY_EDIT, LAST_OF_TWO, REMOVAL_FORGOTTEN];
 
 export interface Rest {
     history: History;
     statuses: string[];
-    /** Which disks have the data of the members of the last list. */
+    /** Whether the disk of that ordinal holds the member's data. */
     holds: (ordinal: number, member: string) => boolean;
 }
 
-/** The voters of the last list, and those of them whose data is there and was not put back. */
+/** The voters of the last member list, and the subset whose data is present and was not rolled back. */
 export function wholeVoters(history: History, holds: Rest["holds"]): { voters: Entry[]; whole: Entry[] } {
     const { voters } = history;
-    const wasPutBack = ({ id, ordinal }: Entry) =>
+    const wasRolledBack = ({ id, ordinal }: Entry) =>
         history.rolledBack.some(({ pod, member }) => pod === ordinal && member === id);
-    const whole = voters.filter((each) => each.ordinal >= 0 && holds(each.ordinal, each.id) && !wasPutBack(each));
+    const whole = voters.filter((each) => each.ordinal >= 0 && holds(each.ordinal, each.id) && !wasRolledBack(each));
     return { voters, whole };
 }
 
-/** Milliseconds after which an etcd that was killed serves again. */
+/** Milliseconds until a killed etcd serves again. */
 const RESTART = 5000;
 
-/** Whether no majority was up when members were last told to leave, or something was done to a pod since. Who was killed just before is not up. */
+/**
+ * Whether the last scale-down began without a running majority, or a fault hit a pod afterwards. A pod that was killed
+ * just before does not count as running.
+ */
 export function wasDisturbed({ wanted, spans, killed, lastList }: History): boolean {
     const fewer = wanted.filter(({ replicas }, index) => replicas < (wanted[index - 1]?.replicas ?? 0)).at(-1);
     const voters = lastList?.members.filter(({ learner }) => !learner) ?? [];
@@ -41,7 +44,10 @@ export function wasDisturbed({ wanted, spans, killed, lastList }: History): bool
     );
 }
 
-/** Whether ordinal 0 was killed while two voters became one: etcd may not have on its disk then that the removal is committed. */
+/**
+ * Whether ordinal 0 was killed while two voters shrank to one. etcd may not yet have persisted that the removal
+ * committed.
+ */
 function wasKilledAsLastOfTwo({ wanted, lists, killed }: History): boolean {
     const two = lists.filter(({ members }) => members.filter(({ learner }) => !learner).length === 2).at(-1);
     const isToBeOne = (time: number) => wanted.filter(({ at }) => at <= time).at(-1)?.replicas === 1;
@@ -50,7 +56,10 @@ function wasKilledAsLastOfTwo({ wanted, lists, killed }: History): boolean {
     );
 }
 
-/** The same among more: who is killed then may go on counting the leaver, and has no majority of that list when a disk is lost too. */
+/**
+ * The same in a larger cluster: killed members may still count the removed one, and lack a majority if a disk is lost
+ * too.
+ */
 function wereKilledAtRemoval({ lastList, wanted, killed }: History, whole: Entry[]): boolean {
     const voters = lastList?.members.filter(({ learner }) => !learner) ?? [];
     const seen = lastList?.at ?? 0;
@@ -63,23 +72,23 @@ function wereKilledAtRemoval({ lastList, wanted, killed }: History, whole: Entry
     return leaver >= replicas && hasLostDisk && others.length <= voters.length / 2 && others.every(wasKilled);
 }
 
-/** Why nobody could expect the cluster to be well by itself; nothing when it should. */
+/** Why the cluster cannot heal without manual remediation, or undefined if it should heal. */
 export function byDesign({ history, statuses, holds }: Rest): string | undefined {
     const said = statuses.join("\n");
     if (/REFUSED: the volume/.test(said)) {
         return "a volume holds data of another cluster";
     }
     if (/was replaced after the bootstrap began/.test(said) && history.acks.length === 0) {
-        return "formation got stuck";
+        return "bootstrap got stuck";
     }
     if (history.rolledBack.some(({ unseen }) => unseen)) {
-        return "a disk was put back, and nobody can see it";
+        return "a volume rollback was undetectable";
     }
     const { voters, whole } = wholeVoters(history, holds);
     if (voters.length > 0 && whole.length <= voters.length / 2) {
         return DISKS_GONE;
     }
-    // Who was scaled away may have left after the last list that was seen.
+    // A surplus member may have left after the last observed member list.
     if (statuses.length > 0 && statuses.every((line) => /HELD: the volume of \S+ was rolled back/.test(line))) {
         return DISKS_GONE;
     }
@@ -89,9 +98,9 @@ export function byDesign({ history, statuses, holds }: Rest): string | undefined
     if (/ has no leader; .*'No leader'/.test(said) && wereKilledAtRemoval(history, whole)) {
         return REMOVAL_FORGOTTEN;
     }
-    const [, life] = /recovered from another member's disk \(([^,]*),/.exec(said) ?? [];
-    if (life && history.markerChanged && !history.disks.some((disk) => disk.life === life)) {
-        return HELD_FOR_NONE;
+    const [, generation] = /recovered from another member's disk \(([^,]*),/.exec(said) ?? [];
+    if (generation && history.clusterStateChanged && !history.disks.some((disk) => disk.generation === generation)) {
+        return FENCED_BY_EDIT;
     }
     return undefined;
 }

@@ -1,14 +1,14 @@
-/** `pulumi destroy`, and `pulumi up` some time later: with any of the volumes, and with the same identity or another one. */
+/** `pulumi destroy` followed by `pulumi up`, with any subset of the volumes and with the same or a new identity. */
 import { group, number, numbers } from "./action";
 import { noteGone, renewDisk } from "./actions-disks";
 import { type Model, ordinals } from "./model";
-import { changeMarker } from "./put-back";
+import { changeClusterState } from "./put-back";
 import type { Random } from "./random";
 import type { Args } from "./sequence";
 import type { World } from "./world";
 import { now } from "./pace";
 
-/** Which disks are kept: all of them, those of higher ordinals, or any; and who comes up late. */
+/** Chooses which disks are kept (all, the higher ordinals, or a random subset) and which pods start late. */
 export function chooseDestroy(random: Random, model: Model): Args {
     const all = ordinals(model.ever);
     const token = random.chance(0.96) ? "same" : "other";
@@ -26,7 +26,7 @@ export async function destroyAndUp(world: World, args: Args): Promise<void> {
     const kept = numbers(args, "kept");
     const replicas = number(args, "replicas");
     kubelet.exists = false;
-    await changeMarker(world, () => objects.destroy());
+    await changeClusterState(world, () => objects.destroy());
     world.ordinals.forEach((ordinal) => kubelet.delete(ordinal));
     await kubelet.rest(40);
     await Promise.all(world.ordinals.map((ordinal) => kubelet.vanish(ordinal)));
@@ -36,12 +36,12 @@ export async function destroyAndUp(world: World, args: Args): Promise<void> {
     for (const ordinal of lost) {
         await renewDisk(world, ordinal);
     }
-    await objects.unclaim(...lost);
-    noteGone(world, "a destroy took the disks");
+    await objects.deletePvcs(...lost);
+    noteGone(world, "a destroy deleted the disks");
     if (args.token === "other") {
         world.newToken();
         if (lost.length === world.ordinals.length) {
-            history.gone.push({ at: now(), why: "another cluster was asked for, without a disk" });
+            history.gone.push({ at: now(), why: "a new cluster was created without any old disk" });
         }
     }
     for (const ordinal of lost) {
@@ -50,7 +50,7 @@ export async function destroyAndUp(world: World, args: Args): Promise<void> {
         }
     }
     if (objects.request !== undefined) {
-        // The nonce of a setting that was left in the config is another one after a destroy.
+        // A request that is left in the config gets a new nonce after a destroy.
         const [ordinal = "0", , file] = objects.request.split(" ");
         objects.request = world.newRequest(Number(ordinal), file);
         history.asked.push({ at: now(), pod: Number(ordinal), request: objects.request, stale: true });

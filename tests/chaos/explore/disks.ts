@@ -1,4 +1,4 @@
-/** The volumes: each a file system in memory of its own, so that it can fill up, become read-only, and be put back to what it was. */
+/** Each volume is a separate tmpfs, so that it can fill up, become read-only, and be rolled back. */
 import { execFile } from "child_process";
 import * as fs from "fs";
 import * as path from "path";
@@ -10,7 +10,7 @@ const run = promisify(execFile);
 
 const SIZE = "1200m";
 
-/** What may be wrong with a volume. `readonly` and `unreadable` begin while no container has it. */
+/** The faults of a volume. `readonly` and `unreadable` begin while no container mounts it. */
 export type Defect = "full" | "unwritable" | "readonly" | "unreadable";
 export const DEFECTS: readonly Defect[] = ["full", "unwritable", "readonly", "unreadable"];
 
@@ -19,17 +19,17 @@ export class Disk {
 
     constructor(private readonly pod: FakePod) {}
 
-    get folder(): string {
+    get directory(): string {
         return this.pod.path("data");
     }
 
     async attach(): Promise<void> {
-        fs.mkdirSync(this.folder, { recursive: true });
-        await run("mount", ["-t", "tmpfs", "-o", `size=${SIZE},mode=0755`, "volume", this.folder]);
+        fs.mkdirSync(this.directory, { recursive: true });
+        await run("mount", ["-t", "tmpfs", "-o", `size=${SIZE},mode=0755`, "volume", this.directory]);
     }
 
     async detach(): Promise<void> {
-        await run("umount", ["--lazy", this.folder]);
+        await run("umount", ["--lazy", this.directory]);
     }
 
     async spoil(defect: Defect): Promise<void> {
@@ -39,11 +39,12 @@ export class Disk {
                 await this.remount(`size=${(await this.usedKilobytes()) + 64}k`);
                 return;
             case "unwritable":
-                fs.chmodSync(this.folder, 0o555);
+                fs.chmodSync(this.directory, 0o555);
                 return;
             case "readonly":
                 await this.remount("ro");
-                // The file system, and not this mount of it alone: what a container mounts of it stays writable once it is mended.
+                // Only the file system stays read-only, not this mount, so a container's mount is writable again after
+                // the repair.
                 await this.remount("bind,rw");
                 return;
             case "unreadable":
@@ -51,7 +52,7 @@ export class Disk {
         }
     }
 
-    async mend(): Promise<void> {
+    async repair(): Promise<void> {
         for (const defect of this.defects) {
             if (defect === "full") {
                 await this.remount(`size=${SIZE}`);
@@ -59,7 +60,7 @@ export class Disk {
                 await this.remount("rw");
             }
         }
-        fs.chmodSync(this.folder, 0o755);
+        fs.chmodSync(this.directory, 0o755);
         this.mode(0o700);
         this.defects.clear();
     }
@@ -68,19 +69,19 @@ export class Disk {
         this.pod.wipeData();
     }
 
-    /** What lies there now becomes the copy. */
+    /** Saves the current contents for a later rollback. */
     async copy(): Promise<void> {
         await run("rm", ["-rf", this.kept]);
-        await run("cp", ["-a", this.folder, this.kept]);
+        await run("cp", ["-a", this.directory, this.kept]);
     }
 
     get hasCopy(): boolean {
         return fs.existsSync(this.kept);
     }
 
-    async putBack(): Promise<void> {
+    async rollBackDisk(): Promise<void> {
         this.wipe();
-        await run("cp", ["-a", `${this.kept}/.`, this.folder]);
+        await run("cp", ["-a", `${this.kept}/.`, this.directory]);
     }
 
     private get kept(): string {
@@ -88,18 +89,18 @@ export class Disk {
     }
 
     private mode(mode: number): void {
-        const wal = path.join(this.folder, "default.etcd/member/wal");
+        const wal = path.join(this.directory, "default.etcd/member/wal");
         if (fs.existsSync(wal)) {
             fs.chmodSync(wal, mode);
         }
     }
 
     private async usedKilobytes(): Promise<number> {
-        const { stdout } = await run("df", ["-k", "--output=used", this.folder]);
+        const { stdout } = await run("df", ["-k", "--output=used", this.directory]);
         return Number(stdout.trim().split("\n").at(-1));
     }
 
     private async remount(options: string): Promise<void> {
-        await run("mount", ["-o", `remount,${options}`, this.folder]);
+        await run("mount", ["-o", `remount,${options}`, this.directory]);
     }
 }

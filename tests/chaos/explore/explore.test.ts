@@ -1,17 +1,17 @@
-// Sequences of random actions against the shipped scripts: a few fixed seeds, or as many as the command asks for.
+// Runs random fault sequences against the shipped scripts: a fixed sample, or as many as the command line requests.
 import assert from "assert";
 
 import "../../support/shell/environment";
 import { explore } from "./explore";
 import { Records } from "./records";
 import { settingsOf } from "./settings";
-import { takeBack } from "./take-back";
+import { checkReverted } from "./take-back";
 
 const settings = settingsOf(process.env);
 const records = new Records(settings);
 const say = (line: string) => console.log(`      ${line}`);
 
-/** What lasts as long as there are sequences. */
+/** A test without a timeout, because its duration depends on the number of sequences. */
 const all = (title: string, work: typeof explore) =>
     it(title, async function () {
         this.timeout(0);
@@ -21,10 +21,10 @@ const all = (title: string, work: typeof explore) =>
 
 if (settings.reverted === undefined) {
     describe(settings.isSample ? "a sample of random sequences" : "random sequences", () => {
-        all("lose nothing, make no second cluster, and end well", explore);
+        all("lose no writes, never split the cluster, and end healthy", explore);
     });
 } else {
-    describe("the judge", () => {
-        all("sees each fault whose mending is taken back", takeBack);
+    describe("the checker", () => {
+        all("detects each known bug when its fix is reverted", checkReverted);
     });
 }

@@ -1,4 +1,4 @@
-/** Runs sequence after sequence, some side by side, makes those that fail shorter, and keeps what came of each. */
+/** Runs sequences in parallel, shrinks the ones that fail, and records each result. */
 import { ACTIONS } from "./actions";
 import { generate } from "./generate";
 import type { Violation } from "./violation";
@@ -8,17 +8,17 @@ import { print, type Sequence } from "./sequence";
 import { seedsToRun, type Settings } from "./settings";
 import { shrink } from "./shrink";
 
-/** So many in a row that break off have lost what they run on, such as the API server. */
+/** This many aborted runs in a row mean that the environment is broken, for example the API server. */
 const MOST_BROKEN = 10;
 
-/** What did not hold; empty when all did. */
+/** Returns a message for each failed sequence. */
 export async function explore(settings: Settings, records: Records, say: (line: string) => void): Promise<string[]> {
     const failures: string[] = [];
     const end = Date.now() + settings.minutes * 60_000;
     const seeds = seedsToRun(settings);
     let broken = 0;
     const worker = async () => {
-        // Who leaves this loop ends it for all.
+        // The workers share one generator, so a `break` ends the loop for all of them.
         for (const seed of seeds) {
             const sequence = settings.sequences?.[seed - settings.seed] ?? generate(seed, ACTIONS);
             const { failure, brokeOff } = await answer(seed, sequence, settings, records, say);
@@ -37,12 +37,12 @@ export async function explore(settings: Settings, records: Records, say: (line: 
 }
 
 interface Answer {
-    /** What there is to say of it. */
+    /** The failure message, if the sequence failed. */
     failure?: string;
     brokeOff?: boolean;
 }
 
-/** One sequence, from its first run to its shortest form. */
+/** Runs one sequence, and shrinks it if it fails. */
 async function answer(
     seed: number,
     sequence: Sequence,
@@ -65,9 +65,9 @@ async function answer(
     records.keep({ ...row, shortest: shortest && print(shortest) });
     const again = settings.sequences ? "--sequence FILE" : `--seed ${seed} --count 1`;
     const lines = violations.map(({ rule, what }) => `  ${rule}: ${what}`);
-    const shown = shortest ? `the shortest that still fails:\n${print(shortest)}` : `the sequence:\n${print(sequence)}`;
+    const shown = shortest ? `the shortest failing sequence:\n${print(shortest)}` : `the sequence:\n${print(sequence)}`;
     return {
-        failure: [`seed ${seed} (again: ${again})`, ...lines, shown].join("\n"),
+        failure: [`seed ${seed} (rerun with ${again})`, ...lines, shown].join("\n"),
         brokeOff: violations.some(({ rule }) => rule === BROKE_OFF),
     };
 }
@@ -81,8 +81,8 @@ async function shorten(
 ): Promise<Sequence | undefined> {
     const rules = new Set(violations.map(({ rule }) => rule));
     const end = Date.now() + shrinkMinutes * 60_000;
-    const goOn = () => Date.now() < end;
-    if (!goOn()) {
+    const shouldContinue = () => Date.now() < end;
+    if (!shouldContinue()) {
         return undefined;
     }
     const fails = async (shorter: Sequence) => {
@@ -93,7 +93,7 @@ async function shorten(
         }
         return stillFails;
     };
-    return shrink(sequence, fails, goOn);
+    return shrink(sequence, fails, shouldContinue);
 }
 
 const verdictOf = (violations: Violation[]) =>

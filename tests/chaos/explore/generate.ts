@@ -1,6 +1,6 @@
-/** From a seed to a sequence. Pure: the same seed and the same table make the same sequence. */
+/** Generates a sequence from a seed. The same seed and action table always give the same sequence. */
 import type { Action } from "./action";
-import { mended, type Model, modelOf } from "./model";
+import { clearFaults, type Model, modelOf } from "./model";
 import { Random } from "./random";
 import type { Sequence, Step } from "./sequence";
 import { TOPICS } from "./topics";
@@ -13,18 +13,21 @@ const SIZES = [
     { size: 5, weight: 2 },
 ];
 
-/** Seconds between two actions: mostly in each other's way, sometimes not. */
+/** Seconds between two actions. Most pauses are short, so that the actions overlap. */
 const PAUSES = [0, 0, 0.3, 0.3, 1, 1, 2, 4];
 
-/** How many actions, both ends included. */
+/** The inclusive range for the number of actions. */
 const LEAST = 12;
 const MOST = 15;
 
-/** After so many of them all is undone, so that what follows meets a cluster that is well: in one that is not little makes a difference. */
+/**
+ * Actions per episode. All faults are repaired after each episode, because further faults reveal little in a broken
+ * cluster.
+ */
 const EPISODE = { least: 3, most: 6 };
-export const MEND = "mend";
+export const REPAIR = "mend";
 
-/** How much likelier the actions are that an episode is about. */
+/** The weight multiplier for the actions of an episode's topic. */
 const FAVOUR = 12;
 
 export function generate(seed: number, actions: readonly Action[]): Sequence {
@@ -37,15 +40,15 @@ export function generate(seed: number, actions: readonly Action[]): Sequence {
         steps.push(...episode(random, model, actions, count));
         left -= count;
         if (left > 0) {
-            steps.push({ action: MEND, args: {}, pause: 0 });
-            mended(model);
+            steps.push({ action: REPAIR, args: {}, pause: 0 });
+            clearFaults(model);
         }
     }
     return { size, steps };
 }
 
 function episode(random: Random, model: Model, actions: readonly Action[], count: number): Step[] {
-    const choice = actions.filter(({ name }) => name !== MEND);
+    const choice = actions.filter(({ name }) => name !== REPAIR);
     const topic = random.pick(TOPICS);
     const favoured = new Set([...topic, random.pick(choice).name]);
     const weightOf = (each: Action) =>

@@ -1,25 +1,25 @@
-/** The end of every sequence: all faults are undone, and then the cluster must be well again by itself, within a time. */
+/** Ends a sequence: repairs all faults, after which the cluster must become healthy by itself within a time limit. */
 import { byDesign, wasDisturbed } from "./design";
 import { nameKnownPassword } from "./known-password";
-import { mend } from "./mend";
+import { repair } from "./mend";
 import { ordinals } from "./model";
 import type { Reading } from "./oracle-writes";
 import type { World } from "./world";
 import { now, sleep } from "./pace";
 
-/** Seconds in which all must be well; the scripts' clock passes several times that. As long as there is news it may take longer. */
+/** Seconds until the cluster must be healthy. The scripts' clock runs faster. New pod statuses extend the limit. */
 const BOUND = 100;
 const NEWS = 40;
-/** After so many without any it counts as a state that a person must end, if it is one. */
+/** After this many seconds without a new status, check whether the state needs manual remediation. */
 const STUCK = 15;
-/** After so many seconds a person reads what the pods say. */
-const WAY_OUT = 30;
+/** After this many seconds, the simulated user follows the advice in the pods' statuses. */
+const REMEDIATE_AFTER = 30;
 const LONGEST = 200;
 
 export interface Health {
-    /** What is not well; empty when all is. */
+    /** The remaining problems. Empty if the cluster is healthy. */
     trouble: string[];
-    /** What each wanted pod says of itself. */
+    /** The status line of each desired pod. */
     statuses: string[];
     /** All keys, as one Ready pod reads them. */
     found: Reading | undefined;
@@ -30,15 +30,15 @@ export async function heal(world: World, bound = BOUND): Promise<Health> {
     return waitForHealth(world, bound);
 }
 
-/** Waits until all is well, or a person must act. */
+/** Waits until the cluster is healthy or needs manual remediation. */
 export async function waitForHealth(world: World, bound: number): Promise<Health> {
     const began = now();
-    let [trouble, statuses, news] = [["nobody looked"], [] as string[], began];
+    let [trouble, statuses, news] = [["not checked yet"], [] as string[], began];
     const passed = (since: number) => (now() - since) / 1000;
     do {
         await sleep(1000);
         trouble = await troubleOf(world).catch((error: Error) => [error.message]);
-        if (trouble.length > 0 && passed(began) > WAY_OUT) {
+        if (trouble.length > 0 && passed(began) > REMEDIATE_AFTER) {
             await scaleUp(world);
             await nameKnownPassword(world);
         }
@@ -47,7 +47,7 @@ export async function waitForHealth(world: World, bound: number): Promise<Health
             news = now();
         }
         statuses = [...new Set([...statuses, ...said])];
-        if (passed(news) > STUCK && !said.some((line) => / RECOVERY /.test(line)) && needsAPerson(world)) {
+        if (passed(news) > STUCK && !said.some((line) => / RECOVERY /.test(line)) && remediationReason(world)) {
             break;
         }
     } while (trouble.length > 0 && (passed(began) < bound || (passed(news) < NEWS && passed(began) < LONGEST)));
@@ -55,7 +55,7 @@ export async function waitForHealth(world: World, bound: number): Promise<Health
     return { trouble, statuses, found: await readAll(world) };
 }
 
-/** The way out where only that helps: to scale up, to where the disks of all members are. */
+/** Scales up to include the disks of all members, in the states where that is the only remediation. */
 async function scaleUp(world: World): Promise<void> {
     const wanted = Math.max(0, ...(world.history.lastList?.members ?? []).map(({ ordinal }) => ordinal + 1));
     if (wanted > world.kubelet.replicas && (isBackWithFewer(world) || isCutShort(world))) {
@@ -64,19 +64,19 @@ async function scaleUp(world: World): Promise<void> {
     }
 }
 
-/** Whether there was a destroy, and an `up` after which nobody has served. */
+/** Whether no member has served since the last `pulumi destroy` and `pulumi up`. */
 function isBackWithFewer({ history }: World): boolean {
     return history.comeBack !== undefined && (history.lastList?.at ?? Infinity) < history.comeBack;
 }
 
-/** Whether members that were to leave could not, as others were away then, and the pods say what to do. */
+/** Whether a fault interrupted a scale-down, and the pods advise scaling up again. */
 function isCutShort(world: World): boolean {
     const isTold = statusesOf(world).some((line) => line.includes("Scale up again"));
     return isTold && wasDisturbed(world.history);
 }
 
-/** Why the cluster is not to be well by itself, if that is by design. */
-export function needsAPerson(world: World): string | undefined {
+/** Why the cluster needs manual remediation by design, or undefined. */
+export function remediationReason(world: World): string | undefined {
     const holds = (ordinal: number, member: string) => world.holds(ordinal, member);
     return byDesign({ history: world.history, statuses: statusesOf(world), holds });
 }
@@ -87,24 +87,24 @@ export function statusesOf(world: World): string[] {
     );
 }
 
-/** Everything that a sequence has done and that somebody would undo. */
+/** Undoes every fault and edit of the sequence that a user would undo. */
 async function undo(world: World): Promise<void> {
     const { kubelet, objects } = world;
     world.isOver = true;
-    await mend(world);
+    await repair(world);
     if (kubelet.replicas === 0) {
         world.wants(objects.size);
         await world.cluster.setReplicas(objects.size).catch(() => undefined);
     }
     await objects.up(kubelet.replicas);
     for (const [line, { now, before }] of world.edited) {
-        if (((await objects.marker())[line] ?? null) === now) {
-            await objects.patchMarker({ [line]: before });
+        if (((await objects.clusterState())[line] ?? null) === now) {
+            await objects.patchClusterState({ [line]: before });
         }
     }
-    // A request that nobody can carry out any more keeps everybody waiting; one that was lossy to ask for may still be the way out.
+    // A request that cannot be carried out blocks all pods. After data loss, however, it may be the needed remediation.
     if (world.history.gone.length === 0) {
-        await world.askNoMore();
+        await world.withdrawRequest();
     }
 }
 
@@ -122,7 +122,7 @@ async function troubleOf(world: World): Promise<string[]> {
     return [...(await listTrouble(world, wanted)), ...(await seenTrouble(world, wanted))];
 }
 
-/** Every pod must give the same list: the wanted ordinals, all of them voters. */
+/** Every pod must return the same member list: the desired ordinals, all as voters. */
 async function listTrouble(world: World, wanted: number[]): Promise<string[]> {
     const lists: string[] = [];
     for (const ordinal of wanted) {
@@ -138,7 +138,7 @@ async function listTrouble(world: World, wanted: number[]): Promise<string[]> {
     return first.startsWith(`${[...wanted].sort().join(", ")} in `) ? [] : [`the list is ${first}`];
 }
 
-/** What one Ready pod has taken every Ready pod must show. */
+/** A write through any Ready pod must be visible through every Ready pod. */
 async function seenTrouble(world: World, wanted: number[]): Promise<string[]> {
     const trouble: string[] = [];
     for (const writer of wanted) {
@@ -153,7 +153,7 @@ async function seenTrouble(world: World, wanted: number[]): Promise<string[]> {
     return trouble;
 }
 
-/** All keys, by whichever Ready pod reads them first. */
+/** Reads all keys through the first Ready pod that answers. */
 export async function readAll(world: World): Promise<Reading | undefined> {
     for (const ordinal of ordinals(world.kubelet.replicas)) {
         try {
@@ -162,7 +162,7 @@ export async function readAll(world: World): Promise<Reading | undefined> {
                 return { from, keys: await world.clients[ordinal]!.keys() };
             }
         } catch {
-            // The next one may.
+            // Try the next pod.
         }
     }
     return undefined;

@@ -1,4 +1,6 @@
-/** What was seen while a sequence ran. Plain data: the oracle judges it, and nothing else. Times are milliseconds of one clock. */
+/**
+ * The observations of one run, as plain data. They are the checker's only input. Times are milliseconds from pace.ts.
+ */
 import { now } from "./pace";
 
 /** A write that etcd acknowledged. */
@@ -8,19 +10,19 @@ export interface Ack {
     pod: number;
     begin: number;
     end: number;
-    /** As the answer says. */
+    /** The cluster ID in the response. */
     cluster: string;
     revision: number;
 }
 
 export interface Entry {
     id: string;
-    /** -1 for one that is not of this set. */
+    /** -1 for a member outside this StatefulSet. */
     ordinal: number;
     learner: boolean;
 }
 
-/** A linearizable member list, and who gave it. */
+/** A linearizable member list, and the pod that returned it. */
 export interface ListSeen {
     at: number;
     pod: number;
@@ -28,58 +30,58 @@ export interface ListSeen {
     members: Entry[];
 }
 
-/** What lies on a disk, from that moment on. */
+/** The contents of a disk from time `at` onwards. */
 export interface DiskSeen {
     at: number;
     pod: number;
-    /** The ID that is noted there; empty for none. */
+    /** The member ID on the disk, or empty. */
     member: string;
     wal: boolean;
-    /** The request that its data came of; empty for none. */
-    life: string;
+    /** The recovery generation of the data, or empty. */
+    generation: string;
 }
 
-/** Data that had a log and is away from its place, by no doing of ours. */
-export interface SetAside {
+/** Data with a WAL that the scripts, not the explorer, moved out of the data directory. */
+export interface Quarantine {
     at: number;
     pod: number;
     member: string;
 }
 
-/** A span of time in which something was wrong with a pod; without `to` it goes on. */
+/** A period during which a pod had a fault. Without `to`, the fault is still active. */
 export interface Span {
     pod: number;
     from: number;
     to?: number;
-    /** `frozen`, `cut` from the API server, or what is wrong with the disk. */
+    /** `frozen`, `cut` (from the API server), `nameless` (no DNS), `wiped`, or a disk defect. */
     how: string;
 }
 
-/** A recovery that was asked for. */
+/** A recovery request. */
 export interface Asked {
     at: number;
     pod: number;
     request: string;
-    /** When the snapshot that it names began to be taken. */
+    /** When the requested snapshot was started. */
     snapshot?: number;
-    /** Nobody asked: an `up` after a `destroy` brought an old setting along. */
+    /** The request was left in the config, and `pulumi up` applied it again after a destroy. */
     stale: boolean;
 }
 
-/** From then on what was acknowledged before may be gone: its disks are, by our doing. */
+/** Writes that were acknowledged before `at` may be lost, because the explorer destroyed their disks. */
 export interface Gone {
     at: number;
     why: string;
 }
 
-/** A disk that was put back in time. */
-export interface PutBack {
+/** A volume rollback. */
+export interface Rollback {
     at: number;
     pod: number;
-    /** Whose data it then had, and what that member had counted. */
+    /** The member ID and epoch on the disk after the rollback. */
     member: string;
     epoch: number;
-    /** Nobody can tell it from the disk that it took the place of. */
+    /** The scripts cannot distinguish it from the disk that it replaced. */
     unseen: boolean;
 }
 
@@ -87,28 +89,28 @@ export class History {
     readonly acks: Ack[] = [];
     readonly lists: ListSeen[] = [];
     readonly disks: DiskSeen[] = [];
-    readonly setAsides: SetAside[] = [];
+    readonly quarantines: Quarantine[] = [];
     readonly spans: Span[] = [];
     readonly asked: Asked[] = [];
-    /** When a request was taken out of the config. */
+    /** The times at which a request was removed from the config. */
     readonly withdrawn: number[] = [];
     readonly gone: Gone[] = [];
-    /** How many members were wanted, from when on, and which pods were up then. */
+    /** Each change of the desired replica count, and the pods that were running at that time. */
     readonly wanted: { at: number; replicas: number; up: number[] }[] = [];
-    /** When a pod ended by force. */
+    /** When each pod was killed. */
     readonly killed: { at: number; pod: number }[] = [];
-    readonly rolledBack: PutBack[] = [];
+    readonly rolledBack: Rollback[] = [];
 
-    /** Who of a list had a vote when a disk was taken. No later list may have been seen. */
+    /** The voters of a member list at the moment of a disk loss, since no later list may have been observed. */
     readonly voted = new Map<ListSeen, Entry[]>();
 
-    /** Requests that the marker was seen to refuse, and when. */
+    /** When each request was first seen as refused in the cluster state. */
     readonly refused = new Map<string, number>();
 
-    /** Whether the marker was ever deleted, made anew or edited by us. */
-    markerChanged = false;
+    /** Whether the explorer ever deleted, recreated or edited the cluster-state ConfigMap. */
+    clusterStateChanged = false;
 
-    /** When everything was last destroyed and brought up again. */
+    /** When the stack was last destroyed and recreated. */
     comeBack: number | undefined;
 
     begin(pod: number, how: string): void {
@@ -123,17 +125,17 @@ export class History {
             .forEach((span) => (span.to = now()));
     }
 
-    /** What was last seen on a disk at that moment. */
+    /** The last observation of a disk at or before `at`. */
     diskAt(pod: number, at: number): DiskSeen | undefined {
         return this.disks.filter((each) => each.pod === pod && each.at <= at).at(-1);
     }
 
-    /** The newest list of whoever gave one. */
+    /** The newest member list from any pod. */
     get lastList(): ListSeen | undefined {
         return this.lists.at(-1);
     }
 
-    /** Its voters, with what is known to have changed since. */
+    /** The voters of the newest list, including known later changes. */
     get voters(): Entry[] {
         const list = this.lastList;
         return list ? (this.voted.get(list) ?? list.members.filter(({ learner }) => !learner)) : [];

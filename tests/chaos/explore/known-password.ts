@@ -1,10 +1,13 @@
-/** docs/troubleshooting.md, 'Wrong root password': the way out where the Secret has moved on twice, and etcd has not. */
+/**
+ * Follows docs/troubleshooting.md, 'Wrong root password', when the Secret has changed twice and etcd's password has
+ * not.
+ */
 import { login } from "../../support/shell/client";
 import type { World } from "./world";
 
 /**
- * `previousRootPassword` becomes the one that etcd knows. Not where that is one of the two in the Secret: then the members must get on by
- * themselves.
+ * Sets `previousRootPassword` to the password that etcd accepts. Does nothing if the Secret already holds that
+ * password, because the members must then recover by themselves.
  */
 export async function nameKnownPassword(world: World): Promise<void> {
     const { passwords } = world;

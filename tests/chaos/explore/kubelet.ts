@@ -1,4 +1,4 @@
-/** Plays the StatefulSet controller and the kubelets: pods follow `replicas`, each in its own time. */
+/** Simulates the StatefulSet controller and the kubelets. Pods start and stop independently to match `replicas`. */
 import { signal } from "../../../tools/support/signal";
 import type { Cluster } from "../../support/shell/cluster";
 import type { FakePod } from "../../support/shell/pod";
@@ -8,20 +8,20 @@ interface Slot {
     pod: FakePod;
     state: "none" | "starting" | "running" | "stopping";
     frozen: boolean;
-    /** What is being done about the pod; one thing at a time. */
+    /** The current operation on the pod. Only one runs at a time. */
     work: Promise<unknown>;
 }
 
-/** Milliseconds between two looks of the controller. */
-const LOOK = 200;
+/** Milliseconds between two reconciliations. */
+const POLL_MS = 200;
 
 export class Kubelet {
     readonly slots: Slot[] = [];
-    /** Ordinals whose pods find no node. */
+    /** Ordinals whose pods cannot be scheduled. */
     readonly pending = new Set<number>();
     /** Whether there is a StatefulSet. */
     exists = true;
-    /** Told of each pod that was made to vanish. */
+    /** Called for each pod that `vanish` removes. */
     onGone: (ordinal: number) => void = () => undefined;
     private told = "";
     private running = true;
@@ -49,7 +49,7 @@ export class Kubelet {
         return this.slots[ordinal]?.frozen ?? false;
     }
 
-    /** `kubectl delete pod`. What is frozen hears of it later. */
+    /** `kubectl delete pod`. Has no effect on a pod while it is frozen. */
     delete(ordinal: number): void {
         const slot = this.slots[ordinal];
         if (slot?.state !== "running" || slot.frozen) {
@@ -62,7 +62,7 @@ export class Kubelet {
             .then(() => void (slot.state = "none"));
     }
 
-    /** The pod's node is lost, or it is deleted by force: no preStop, no TERM. */
+    /** Simulates a lost node or a forced deletion: no preStop hook and no SIGTERM. */
     async vanish(ordinal: number): Promise<void> {
         const slot = this.slots[ordinal];
         if (!slot || slot.state === "none") {
@@ -86,7 +86,7 @@ export class Kubelet {
             return;
         }
         slot.frozen = name === "SIGSTOP";
-        // Twice: a shell may have begun another process meanwhile.
+        // Signal twice, because a shell may have started another process in between.
         for (const { pid } of [...slot.pod.processes(), ...slot.pod.processes()]) {
             signal(pid, name);
         }
@@ -103,11 +103,11 @@ export class Kubelet {
         const deadline = now() + limit * 1000;
         const busy = () => this.slots.some(({ state }) => state === "starting" || state === "stopping");
         while (busy() && now() < deadline) {
-            await sleep(LOOK);
+            await sleep(POLL_MS);
         }
     }
 
-    /** Everything ends; the pods stay as they are. */
+    /** Stops the controller and leaves the pods as they are. */
     async stop(): Promise<void> {
         this.running = false;
         await this.loop;
@@ -116,7 +116,7 @@ export class Kubelet {
     private async run(): Promise<void> {
         while (this.running) {
             await this.reconcile().catch(() => undefined);
-            await sleep(LOOK);
+            await sleep(POLL_MS);
         }
     }
 
@@ -137,7 +137,7 @@ export class Kubelet {
 
     private async create(ordinal: number): Promise<void> {
         if (!this.slots[ordinal]) {
-            // Pods that are there already, and one by one those below.
+            // Create the slots in order, including any missing lower ordinals, and reuse existing pods.
             for (let next = this.slots.length; next <= ordinal; next++) {
                 const pod = this.cluster.pods[next] ?? (await this.cluster.addPod());
                 await this.firstPod(pod, next);
@@ -153,7 +153,7 @@ export class Kubelet {
         );
     }
 
-    /** The status that belongs to the newest spec. */
+    /** Updates the StatefulSet's status to match its newest spec. */
     private async tell(): Promise<void> {
         const { set, cluster } = { set: this.cluster.set, cluster: this.cluster };
         const pods = this.present.length;
@@ -168,6 +168,6 @@ export class Kubelet {
         this.told = wanted;
     }
 
-    /** Which StatefulSet it is: another number for one that was made anew. */
+    /** Incremented whenever the StatefulSet is recreated. */
     set = 0;
 }

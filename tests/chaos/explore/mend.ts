@@ -1,13 +1,13 @@
-/** How faults are undone. */
+/** Repairs injected faults. */
 import { DEFECTS } from "./disks";
 import type { World } from "./world";
 
-/** All of them. Wishes, and what the marker was made to say, stay. */
-export async function mend(world: World): Promise<void> {
+/** Repairs all faults. Config changes and edits to the cluster state remain. */
+export async function repair(world: World): Promise<void> {
     world.ordinals.forEach((ordinal) => thaw(world, ordinal));
     await apiBack(world);
     namesBack(world);
-    await mendDisks(world);
+    await repairDisks(world);
     world.kubelet.pending.clear();
 }
 
@@ -16,9 +16,9 @@ export function thaw(world: World, ordinal: number): void {
     world.history.end(ordinal, "frozen");
 }
 
-export async function mendDisks(world: World): Promise<void> {
+export async function repairDisks(world: World): Promise<void> {
     for (const ordinal of world.ordinals) {
-        await world.disks[ordinal]!.mend();
+        await world.disks[ordinal]!.repair();
         endDefects(world, ordinal);
     }
 }

@@ -1,21 +1,23 @@
-/** What the generator believes of the cluster half way through a sequence. It chooses by that; a run may find it otherwise. */
+/**
+ * The generator's estimate of the cluster's state, from which it chooses actions. The real state in a run may differ.
+ */
 
 export interface Model {
     size: number;
     replicas: number;
-    /** As many ordinals have had a disk. */
+    /** How many ordinals have ever had a disk. */
     ever: number;
     frozen: number[];
-    /** Their pods stay Pending. */
+    /** Ordinals whose pods stay Pending. */
     pending: number[];
-    spoilt: boolean;
-    /** Their disks were emptied, and there was no time yet for the members to be replaced. */
+    hasDiskFault: boolean;
+    /** Ordinals whose disks were wiped and whose members have not had time to be replaced. */
     emptied: number[];
     /** Some pods do not reach the API server. */
     cut: boolean;
-    /** The name server is away, or wrong. */
+    /** DNS is down or lacks records. */
     nameless: boolean;
-    /** A request to recover stands in the config. */
+    /** The config holds a recovery request. */
     asked: boolean;
 }
 
@@ -25,27 +27,27 @@ export const modelOf = (size: number): Model => ({
     ever: size,
     frozen: [],
     pending: [],
-    spoilt: false,
+    hasDiskFault: false,
     emptied: [],
     cut: false,
     nameless: false,
     asked: false,
 });
 
-/** Faults are undone; wishes stay. */
-export function mended(model: Model): void {
-    Object.assign(model, { frozen: [], pending: [], spoilt: false, emptied: [], cut: false, nameless: false });
+/** Clears all faults, but keeps config changes. */
+export function clearFaults(model: Model): void {
+    Object.assign(model, { frozen: [], pending: [], hasDiskFault: false, emptied: [], cut: false, nameless: false });
 }
 
 export const ordinals = (count: number): number[] => [...Array(Math.max(0, count)).keys()];
 
 /** Ordinals whose pods run as far as the model knows. */
-export const upright = ({ replicas, frozen, pending }: Model): number[] =>
+export const runningPods = ({ replicas, frozen, pending }: Model): number[] =>
     ordinals(replicas).filter((ordinal) => !frozen.includes(ordinal) && !pending.includes(ordinal));
 
-/** Whether a quorum keeps its data when that disk is emptied as well. */
+/** Whether a quorum keeps its data if this disk is wiped too. */
 export const mayLose = ({ replicas, emptied }: Model, ordinal: number): boolean =>
     ordinal >= replicas || emptied.includes(ordinal) || (emptied.length + 1) * 2 < replicas;
 
-/** Whether so many pods run that a quorum may serve. */
-export const mayServe = (model: Model): boolean => upright(model).length > model.replicas / 2;
+/** Whether enough pods run for a quorum. */
+export const mayServe = (model: Model): boolean => runningPods(model).length > model.replicas / 2;

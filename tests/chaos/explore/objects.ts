@@ -8,7 +8,7 @@ import { clusterObjects } from "../../support/shell/objects";
 export type Data = Record<string, string>;
 
 export class Objects {
-    /** The request in the config, as it is written there. */
+    /** The recovery request that is currently in the config. */
     request: string | undefined;
 
     constructor(
@@ -16,14 +16,14 @@ export class Objects {
         public size: number,
     ) {}
 
-    /** `pulumi up`: what is missing is made. */
+    /** `pulumi up`: creates the missing objects. */
     async up(replicas: number): Promise<void> {
         const objects = clusterObjects(this.cluster.names, replicas, this.size);
         await environment().api.apply(objects);
         await this.ask(this.request);
     }
 
-    /** `pulumi destroy`, which leaves the volumes and their claims. */
+    /** `pulumi destroy`, which keeps the volumes and PVCs. */
     async destroy(): Promise<void> {
         const { recoveryRequest } = namesOf(this.cluster.set);
         await this.deleteSet();
@@ -36,13 +36,13 @@ export class Objects {
         );
     }
 
-    /** A claim for the volume of that ordinal. */
+    /** Creates the PVC of an ordinal. */
     async claim(ordinal: number): Promise<void> {
         const claim = {
             apiVersion: "v1",
             kind: "PersistentVolumeClaim",
             metadata: {
-                name: this.claimName(ordinal),
+                name: this.pvcName(ordinal),
                 labels: { "k8s-app": this.cluster.set, app: "etcd" },
             },
             spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } },
@@ -51,16 +51,16 @@ export class Objects {
         await environment().api.apply(claim, "--namespace", namespace);
     }
 
-    async unclaim(...ordinals: number[]): Promise<void> {
-        for (const name of ordinals.map((ordinal) => this.claimName(ordinal))) {
-            // A controller would take that away, which does not run here.
+    async deletePvcs(...ordinals: number[]): Promise<void> {
+        for (const name of ordinals.map((ordinal) => this.pvcName(ordinal))) {
+            // The controller that would remove the finalizer does not run here.
             const patch = JSON.stringify({ metadata: { finalizers: null } });
             await this.cluster.kubectl("patch", "pvc", name, "--type=merge", "-p", patch);
             await this.cluster.kubectl("delete", "pvc", name, "--wait=false");
         }
     }
 
-    /** `recoverFrom` and `recoverSnapshot` in the config, or out of it. */
+    /** Sets or unsets `recoverFrom` and `recoverSnapshot`. */
     async ask(request: string | undefined): Promise<void> {
         this.request = request;
         const holder = namesOf(this.cluster.set).recoveryRequest;
@@ -74,29 +74,29 @@ export class Objects {
         await this.cluster.kubectl("annotate", "--overwrite", "configmap", holder, `${ACCEPT_VOLUMES}=${word}`);
     }
 
-    /** The lines of the marker; fails when there is none. */
-    marker(): Promise<Data> {
+    /** The data of the cluster-state ConfigMap. Throws if it does not exist. */
+    clusterState(): Promise<Data> {
         return this.cluster.readMarker();
     }
 
-    /** A line that is null goes. */
-    async patchMarker(lines: Record<string, string | null>): Promise<void> {
+    /** A null value deletes its key. */
+    async patchClusterState(lines: Record<string, string | null>): Promise<void> {
         const patch = JSON.stringify({ data: lines });
         await this.cluster.kubectl("patch", "configmap", this.cluster.marker, "--type=merge", "-p", patch);
     }
 
-    /** All lines at once, as from a backup. */
-    async replaceMarker(data: Data): Promise<void> {
-        const now = await this.marker();
+    /** Replaces all keys, as a restore from a backup would. */
+    async replaceClusterState(data: Data): Promise<void> {
+        const now = await this.clusterState();
         const gone = Object.keys(now).filter((key) => !(key in data));
-        await this.patchMarker({ ...Object.fromEntries(gone.map((key) => [key, null])), ...data });
+        await this.patchClusterState({ ...Object.fromEntries(gone.map((key) => [key, null])), ...data });
     }
 
-    async deleteMarker(): Promise<void> {
+    async deleteClusterState(): Promise<void> {
         await this.cluster.kubectl("delete", "configmap", this.cluster.marker, "--ignore-not-found");
     }
 
-    private claimName(ordinal: number): string {
+    private pvcName(ordinal: number): string {
         return `datadir-${this.cluster.set}-${ordinal}`;
     }
 }

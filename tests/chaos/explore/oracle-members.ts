@@ -1,15 +1,15 @@
-/** What must hold of members and their data. */
+/** The invariants for members and their data. */
 import type { History, ListSeen } from "./history";
 import { type Carried, carriedOut, groupBy, LATE, type Violation } from "./violation";
 
-/** A pod that entered the list while nothing could be written on its disk. */
-export function unprovenEntry({ lists, spans }: History): Violation[] {
+/** Finds pods that joined the member list while their disk was not writable. */
+export function unwritableJoin({ lists, spans }: History): Violation[] {
     const unwritable = spans.filter(({ how }) => how === "unwritable" || how === "readonly");
     return unwritable.flatMap(({ pod, from, to, how }) => {
         const during = lists.filter(({ at }) => at > from + LATE && at < (to ?? Infinity));
         const ids = (list: ListSeen) => list.members.filter(({ ordinal }) => ordinal === pod).map(({ id }) => id);
         const known = new Set(lists.filter(({ at }) => at <= from + LATE).flatMap(ids));
-        // The first one may have been on its way.
+        // A join in the first list may have started before the fault.
         const fresh = new Set(
             during
                 .slice(1)
@@ -20,16 +20,16 @@ export function unprovenEntry({ lists, spans }: History): Violation[] {
         return fresh.size > 0
             ? [
                   {
-                      rule: "unproven entry",
-                      what: `pod ${pod} entered the list as ${[...fresh].join(", ")}, its disk ${how}`,
+                      rule: "joined with an unwritable disk",
+                      what: `pod ${pod} joined as ${[...fresh].join(", ")} while its disk was ${how}`,
                   },
               ]
             : [];
     });
 }
 
-/** A member that is wanted, whose disk has its data, and that is out of the list. */
-export function wantedRemoved(history: History): Violation[] {
+/** Finds desired members that were removed although their disk held their data. */
+export function desiredMemberRemoved(history: History): Violation[] {
     const recoveries = carriedOut(history);
     const found: Violation[] = [];
     for (const [cluster, lists] of groupBy(history.lists, (list) => list.cluster)) {
@@ -39,7 +39,7 @@ export function wantedRemoved(history: History): Violation[] {
             const missing = (before?.members ?? []).filter(({ id }) => !list.members.some((each) => each.id === id));
             for (const { id, ordinal, learner } of excused ? [] : missing) {
                 if (!learner && ordinal >= 0 && hasItsData(history, ordinal, id, before!.at, list.at)) {
-                    found.push({ rule: "wanted member removed", what: `${id} of pod ${ordinal} from ${cluster}` });
+                    found.push({ rule: "desired member removed", what: `${id} of pod ${ordinal} from ${cluster}` });
                 }
             }
         }
@@ -64,53 +64,62 @@ function hasItsData(history: History, pod: number, id: string, from: number, to:
 }
 
 /**
- * Data that was set aside without a reason: at about that time no other member's list was without it, and its volume had not been put back
- * to an earlier state.
+ * Finds data that was quarantined without evidence: no other member's list lacked the member at about that time, and
+ * its volume was not rolled back.
  */
-export function setAsideUnproven(history: History): Violation[] {
+export function unjustifiedQuarantine(history: History): Violation[] {
     const recoveries = carriedOut(history);
-    return history.setAsides.flatMap(({ at, pod, member }) => {
-        const proofs = history.lists.filter(
+    return history.quarantines.flatMap(({ at, pod, member }) => {
+        const otherLists = history.lists.filter(
             (list) => list.pod !== pod && list.at > at - 25_000 && list.at < at + 15_000,
         );
-        const proven = proofs.some(({ members }) => !members.some(({ id, learner }) => id === member && !learner));
-        // Its entry goes after its data, and everything may be stopped in between.
+        const verified = otherLists.some(
+            ({ members }) => !members.some(({ id, learner }) => id === member && !learner),
+        );
+        // The member is removed after its data is quarantined, and all pods may stop in between.
         const replaced =
-            proofs.length > 0 &&
+            otherLists.length > 0 &&
             history.rolledBack.some((each) => each.pod === pod && each.member === member && each.at < at);
         const restored = recoveries.some(
             (each) => each.pod === pod && each.snapshot !== undefined && each.done > at - 5000,
         );
-        // Nobody may have asked the survivor for its list, if it is to leave itself.
-        const overtaken = recoveries.some((each) => each.pod !== pod && !each.stale && each.done < at);
-        return proven || restored || overtaken || replaced
+        // If the survivor is itself being scaled away, no client may have read its member list.
+        const superseded = recoveries.some((each) => each.pod !== pod && !each.stale && each.done < at);
+        return verified || restored || superseded || replaced
             ? []
-            : [{ rule: "set aside without proof", what: `the data of member ${member} of pod ${pod}` }];
+            : [{ rule: "quarantined without evidence", what: `the data of member ${member} of pod ${pod}` }];
     });
 }
 
-/** A recovery that nobody asked for. */
+/** Finds recoveries that ran from a request left over from before a destroy. */
 export function staleRequest(history: History): Violation[] {
     return carriedOut(history)
-        .filter((each) => each.stale && !isFormation(history, each))
+        .filter((each) => each.stale && !isBootstrap(history, each))
         .map(({ request }) => ({
             rule: "stale request",
             what: `"${request}", left over from before a destroy, was carried out`,
         }));
 }
 
-/** A snapshot where no disk had data, and none was set aside for it: that is how a new stack comes up from a backup. */
-function isFormation(history: History, { request, at, done }: Carried): boolean {
+/**
+ * Whether a snapshot was restored while no disk had data and nothing was quarantined. A new stack starts from a backup
+ * this way.
+ */
+function isBootstrap(history: History, { request, at, done }: Carried): boolean {
     const [, , file] = request.split(" ");
     const hadData = history.disks.some(({ pod }) => history.diskAt(pod, done - 1)?.wal);
-    return file !== undefined && !hadData && !history.setAsides.some((each) => each.at >= at && each.at <= done);
+    return file !== undefined && !hadData && !history.quarantines.some((each) => each.at >= at && each.at <= done);
 }
 
-/** A recovery that a quorum had objected to. A marker that somebody changed may have forgotten that. */
+/**
+ * Finds recoveries that ran after a veto. A cluster state that the explorer changed may have lost the veto, so it is
+ * exempt.
+ */
 export function refusedRequest(history: History): Violation[] {
     return carriedOut(history)
         .filter(
-            ({ request, done }) => !history.markerChanged && (history.refused.get(request) ?? Infinity) + LATE < done,
+            ({ request, done }) =>
+                !history.clusterStateChanged && (history.refused.get(request) ?? Infinity) + LATE < done,
         )
         .map(({ request }) => ({
             rule: "refused request",

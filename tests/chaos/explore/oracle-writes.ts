@@ -1,21 +1,22 @@
-/** What must hold of the writes that were acknowledged. */
+/** The invariants for acknowledged writes. */
 import type { Ack, History } from "./history";
 import { type Carried, carriedOut, groupBy, LATE, type Violation } from "./violation";
 
 /**
- * How long the overtaken life may go on acknowledging once it reaches the API server, milliseconds. It is a minute where the time for objections is
- * one; here that is twelve seconds, and the rest is for etcd and calls, whose time passes no quicker.
+ * Milliseconds for which a superseded generation may keep acknowledging writes once it reaches the API server. This is
+ * a minute with a one-minute veto period. Here the veto period is twelve seconds, and the rest allows for etcd and API
+ * calls, which the fast clock does not speed up.
  */
 const GRACE = 30_000;
 
-/** All keys, as they were read. */
+/** The result of reading all keys. */
 export interface Reading {
-    /** When the read began: clients go on writing, and what is acknowledged after that need not be in it. */
+    /** When the read began. Clients keep writing, and later writes need not be in the result. */
     from: number;
     keys: Set<string>;
 }
 
-/** Acknowledged writes that are not there. */
+/** Finds acknowledged writes that are missing. */
 export function lostWrites(history: History, { from, keys }: Reading): Violation[] {
     const recoveries = carriedOut(history);
     const lost = history.acks.filter(
@@ -37,7 +38,7 @@ function mayBeLost(history: History, recoveries: Carried[], ack: Ack): boolean {
     );
 }
 
-/** Whether a recovery goes on from data that has this write. */
+/** Whether the data that the recovery started from includes this write. */
 function isOnSurvivor({ rolledBack, spans }: History, each: Carried, ack: Ack): boolean {
     if (each.snapshot !== undefined) {
         return ack.end < each.snapshot;
@@ -48,18 +49,19 @@ function isOnSurvivor({ rolledBack, spans }: History, each: Carried, ack: Ack): 
     return ack.pod === each.pod && ack.end < each.done - LATE && !touched;
 }
 
-/** Whether the life that took this write was overtaken, and had no proof of that yet. */
+/** Whether a superseded generation accepted this write before it could know that it was superseded. */
 function cannotKnow(history: History, each: Carried, ack: Ack): boolean {
-    return isOvertaken(history, each, ack) && (isInGrace(history, ack) || hasOnlyTheMarker(history, each, ack));
+    return isSuperseded(history, each, ack) && (isInGrace(history, ack) || hasOnlyClusterState(history, each, ack));
 }
 
 /**
- * Whether the old life came back a moment ago, when the newest recovery was asked for no more, and its pod was dead before it had ever served.
- * A line of the marker is all that tells of it then, and that alone keeps no member from starting.
+ * Whether the old generation has just returned, after the newest request was withdrawn and the recovered pod died
+ * without serving. One cluster-state key is then the only evidence of the recovery, and that alone does not stop a
+ * member from starting.
  */
-function hasOnlyTheMarker(history: History, each: Carried, { end }: Ack): boolean {
+function hasOnlyClusterState(history: History, each: Carried, { end }: Ack): boolean {
     const since = history.acks.filter((ack) => ack.begin > each.done);
-    const back = since.find((ack) => isOvertaken(history, each, ack))?.end ?? -Infinity;
+    const back = since.find((ack) => isSuperseded(history, each, ack))?.end ?? -Infinity;
     const served = since.find(({ pod }) => pod === each.pod)?.end ?? Infinity;
     return (
         end <= back + GRACE &&
@@ -69,12 +71,12 @@ function hasOnlyTheMarker(history: History, each: Carried, { end }: Ack): boolea
     );
 }
 
-/** Whether a write went to a life that a recovery had left behind. */
-function isOvertaken(history: History, each: Carried, ack: Ack): boolean {
-    return ack.pod !== each.pod && history.diskAt(ack.pod, ack.end)?.life !== each.request;
+/** Whether the write went to a generation that the recovery superseded. */
+function isSuperseded(history: History, each: Carried, ack: Ack): boolean {
+    return ack.pod !== each.pod && history.diskAt(ack.pod, ack.end)?.generation !== each.request;
 }
 
-/** Whether the pod was frozen, or cut from the API server, until a moment ago. */
+/** Whether the pod was frozen or cut off from the API server until shortly before the write. */
 function isInGrace({ spans }: History, { pod, end }: Ack): boolean {
     return spans.some(
         (span) =>
@@ -85,11 +87,11 @@ function isInGrace({ spans }: History, { pod, end }: Ack): boolean {
     );
 }
 
-/** Whether a pod had an earlier disk by then that looks like the one that it took the place of: its cluster may be another one. */
+/** Whether the pod had an undetectable rollback before the write. Its data may then belong to another cluster. */
 const isBack = ({ rolledBack }: History, { pod, begin }: Ack) =>
     rolledBack.some((disk) => disk.unseen && disk.pod === pod && disk.at <= begin);
 
-/** Two cluster IDs that acknowledge at the same time. */
+/** Finds two cluster IDs that acknowledge writes at the same time. */
 export function secondCluster(history: History): Violation[] {
     const recoveries = carriedOut(history);
     const byCluster = groupBy(history.acks, ({ cluster }) => cluster);
@@ -106,7 +108,7 @@ export function secondCluster(history: History): Violation[] {
                 ? [
                       {
                           rule: "two clusters",
-                          what: `${earlier.cluster} acknowledged ${wrong.length} writes (pods ${pods}) after ${later.cluster} had begun to`,
+                          what: `${earlier.cluster} acknowledged ${wrong.length} writes (pods ${pods}) after ${later.cluster} had started serving`,
                       },
                   ]
                 : [];
@@ -114,7 +116,7 @@ export function secondCluster(history: History): Violation[] {
     );
 }
 
-/** One cluster ID and two histories: every revision is one write's. */
+/** Finds two histories under one cluster ID: each revision must belong to exactly one write. */
 export function divergence(history: History): Violation[] {
     const recoveries = carriedOut(history);
     const byRevision = groupBy(history.acks, ({ cluster, revision }) => `${cluster} ${revision}`);
@@ -134,7 +136,7 @@ export function divergence(history: History): Violation[] {
     ];
 }
 
-/** Whether the second may be of a life that had lost the first, or only one of them of a disk that went back unseen. */
+/** Whether one of the writes may legitimately be lost, or exactly one of them followed an undetectable rollback. */
 function isExplained(history: History, recoveries: Carried[], a: Ack, b: Ack): boolean {
     return [a, b].some((ack) => mayBeLost(history, recoveries, ack)) || isBack(history, a) !== isBack(history, b);
 }

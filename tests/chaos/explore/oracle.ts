@@ -1,18 +1,24 @@
-/** What must hold of what was seen. Pure functions: each gives the violations that it finds. */
+/** The checker: pure functions that return the invariant violations in a history. */
 import type { History } from "./history";
-import { refusedRequest, setAsideUnproven, staleRequest, unprovenEntry, wantedRemoved } from "./oracle-members";
+import {
+    refusedRequest,
+    unjustifiedQuarantine,
+    staleRequest,
+    unwritableJoin,
+    desiredMemberRemoved,
+} from "./oracle-members";
 import { divergence, lostWrites, type Reading, secondCluster } from "./oracle-writes";
 import type { Violation } from "./violation";
 
-/** `found`: none when nobody could read the keys. */
-export function judge(history: History, found: Reading | undefined): Violation[] {
+/** `found` is undefined if no pod could read the keys. */
+export function findViolations(history: History, found: Reading | undefined): Violation[] {
     return [
         ...(found ? lostWrites(history, found) : []),
         ...secondCluster(history),
         ...divergence(history),
-        ...unprovenEntry(history),
-        ...wantedRemoved(history),
-        ...setAsideUnproven(history),
+        ...unwritableJoin(history),
+        ...desiredMemberRemoved(history),
+        ...unjustifiedQuarantine(history),
         ...staleRequest(history),
         ...refusedRequest(history),
     ];

@@ -1,16 +1,16 @@
 /**
- * The explorer's time. It passes as quickly as the machine can work: where others want the processors too, everything takes longer, and what
- * is late by that is no violation. All waits, limits and notes of a sequence are in it, and so is the clock of its scripts.
+ * The explorer's clock. It slows down when other processes compete for the CPU, so that a busy machine does not cause
+ * violations. All waits, limits and timestamps of a sequence use it, and so does the scripts' clock.
  */
 import * as fs from "fs";
 
-/** How much of a second passes at least. */
+/** The minimum rate, relative to real time. */
 const LEAST = 0.02;
-/** Milliseconds between two looks; what one of them counts beside those before. */
-const LOOK = 250;
+/** Milliseconds between two samples, and the weight of each sample in the moving average. */
+const POLL_MS = 250;
 const SHARE = 0.1;
 
-/** Nanoseconds, smoothed: how long this process ran between two looks, and how long it waited for a processor. */
+/** Moving averages of the nanoseconds per sample that this process ran, and that it waited for a CPU. */
 const spent = { running: 1, waiting: 0 };
 let before = times();
 let rate = 1;
@@ -32,19 +32,19 @@ function look(): void {
     rate = rateOf(spent.running, spent.waiting);
 }
 
-/** Of the thread that asks, as the kernel counts them; a system that does not count has none that waits. */
+/** The kernel's scheduler statistics for this thread. Without them, the wait time is zero. */
 function times(): { running: number; waiting: number } {
     const file = "/proc/thread-self/schedstat";
     const [running = 1, waiting = 0] = fs.existsSync(file) ? fs.readFileSync(file, "utf8").split(" ").map(Number) : [];
     return { running, waiting };
 }
 
-/** How much of a second passes in one: all of it while whoever wants a processor has one at least half of that time. */
+/** The clock rate. It is 1 as long as the process gets a CPU for at least half of the time that it needs one. */
 export function rateOf(running: number, waiting: number): number {
     return Math.max(LEAST, Math.min(1, (2 * running) / (running + waiting)));
 }
 
-setInterval(look, LOOK).unref();
+setInterval(look, POLL_MS).unref();
 
 export async function sleep(milliseconds: number): Promise<void> {
     const end = now() + milliseconds;
@@ -53,8 +53,8 @@ export async function sleep(milliseconds: number): Promise<void> {
     } while (now() < end);
 }
 
-/** Whether it comes true within that many seconds; looks every so many milliseconds. What throws is not true yet. */
-export async function comesTrue(
+/** Polls `condition` every `interval` milliseconds for up to `seconds`. A rejected promise counts as false. */
+export async function pollUntil(
     condition: () => boolean | Promise<boolean>,
     seconds: number,
     interval: number,

@@ -1,11 +1,11 @@
-/** Random choices that a seed decides: the same seed makes the same choices, on every machine. */
+/** A seeded random generator. The same seed gives the same choices on every machine. */
 
 export class Random {
     private state: number;
 
     constructor(seed: number) {
         this.state = seed >>> 0;
-        // Neighbouring seeds begin alike; a few turns part them.
+        // Adjacent seeds give similar first values, so discard a few.
         for (let i = 0; i < 8; i++) {
             this.next();
         }
@@ -33,13 +33,13 @@ export class Random {
         return list[this.between(0, list.length - 1)]!;
     }
 
-    /** One of them, each as likely as its weight says. */
+    /** Picks one item, with a probability proportional to its weight. */
     weighted<T>(list: readonly T[], weight: (each: T) => number): T {
         let rest = this.next() * list.reduce((sum, each) => sum + weight(each), 0);
         return list.find((each) => (rest -= weight(each)) < 0) ?? list[list.length - 1]!;
     }
 
-    /** That many of them, in their order. */
+    /** Picks `count` items and keeps their order. */
     some<T>(list: readonly T[], count: number): T[] {
         const left = [...list.keys()];
         const chosen = new Set<number>();

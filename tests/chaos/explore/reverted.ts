@@ -1,24 +1,24 @@
 /**
- * Mendings of faults, each of which can be taken back alone: then the sequence of that fault in known.txt must fail again. So it is the
- * judge that is tested here, and the sequence.
+ * Edits that revert the fix of one known bug each. The bug's sequence in known.txt must then fail again, which tests
+ * both the checker and the sequence.
  */
 import * as fs from "fs";
 import * as path from "path";
 
 import { scriptNames, SCRIPTS } from "../../support/shell/directory";
 
-/** What of a script becomes what; it has to be there once. */
+/** A replacement in a script. `from` must occur exactly once. */
 export type Edit = [file: string, from: string, to: string];
 
 export interface Reverted {
     /** The number of the fault, as in known.txt. */
     fault: number;
-    /** What the scripts do again. */
+    /** The bug that the edits reintroduce. */
     again: string;
     edits: Edit[];
 }
 
-/** A function that does no more than that. */
+/** An edit that inserts `body` at the start of a function, usually to return early. */
 const only = (file: string, name: string, body: string): Edit => [
     file,
     `\n${name}() {\n`,
@@ -28,7 +28,7 @@ const only = (file: string, name: string, body: string): Edit => [
 export const REVERTED: readonly Reverted[] = [
     {
         fault: 1,
-        again: "who leaves takes out nobody but itself, and the leader is in no hurry",
+        again: "a departing member removes only itself, and the leader removes surplus members late",
         edits: [
             [
                 "member/pre-stop.sh",
@@ -41,27 +41,27 @@ export const REVERTED: readonly Reverted[] = [
     },
     {
         fault: 2,
-        again: "who joins has not tried its volume",
+        again: "a pod joins without testing that its volume is writable",
         edits: [only("member/volume.sh", "volume_is_writable", "return 0")],
     },
     {
         fault: 5,
-        again: "nobody minds that the cluster lives on from another disk",
+        again: "members ignore that the cluster was recovered from another disk",
         edits: [only("member/recovery/generation.sh", "generation_differs", "return 1")],
     },
     {
         fault: 6,
-        again: "the marker's word sets data aside",
+        again: "the cluster state alone is enough to quarantine data",
         edits: [only("member/recovery/generation.sh", "generation_is_superseded", "return 0")],
     },
     {
         fault: 7,
-        again: "a recovery that has begun is not looked at again",
+        again: "a recovery in progress is not checked again",
         edits: [only("member/recovery/recovery.sh", "recovery_claim", "return 0")],
     },
     {
         fault: 8,
-        again: "a recovery that was carried out is not asked about again, and is noted over a newer one",
+        again: "a completed recovery is not checked again, and is recorded over a newer one",
         edits: [
             only("member/recovery/recovery.sh", "recovery_claim", `if [ -e "$DATA_ROOT/unnoted" ]; then return 0; fi`),
             [
@@ -73,7 +73,7 @@ export const REVERTED: readonly Reverted[] = [
     },
     {
         fault: 9,
-        again: "formation asks for no volumes of higher ordinals, and has no number",
+        again: "bootstrap ignores the PVCs of higher ordinals, and its token has no random suffix",
         edits: [
             only("member/bootstrap/report.sh", "report_unreported_pvcs", "return 0"),
             only("member/bootstrap/bootstrap.sh", "bootstrap_token", `printf '%s' "$INITIAL_CLUSTER_TOKEN"; return`),
@@ -81,7 +81,7 @@ export const REVERTED: readonly Reverted[] = [
     },
     {
         fault: 10,
-        again: "a request that was there before the marker counts",
+        again: "a request that is older than the cluster state is carried out",
         edits: [
             [
                 "member/bootstrap/bootstrap.sh",
@@ -92,17 +92,17 @@ export const REVERTED: readonly Reverted[] = [
     },
     {
         fault: 11,
-        again: "etcd starts on a disk that went back in time",
+        again: "etcd starts on a rolled-back volume",
         edits: [only("member/recovery/epoch.sh", "epoch_is_rolled_back", "return 1")],
     },
     {
         fault: 12,
-        again: "what cannot be read is empty",
+        again: "an unreadable volume counts as empty",
         edits: [only("member/volume.sh", "volume_await_readable", "return 0")],
     },
     {
         fault: 13,
-        again: "waits are measured by a clock that others set",
+        again: "timers use the wall clock",
         edits: [
             only("lib/clock.sh", "clock_read", "NOW=$(date +%s); return"),
             ["lib/clock.sh", `text_is_number "$1" && [ "$1" -le "$NOW" ]`, `text_is_number "$1"`],
@@ -110,7 +110,7 @@ export const REVERTED: readonly Reverted[] = [
     },
     {
         fault: 14,
-        again: "a marker that was made anew is not told again",
+        again: "a recreated cluster state is not published again",
         edits: [
             only(
                 "member/reconcile/publish.sh",
@@ -121,32 +121,32 @@ export const REVERTED: readonly Reverted[] = [
     },
     {
         fault: 19,
-        again: "only the marker says that a volume is held",
+        again: "only the cluster state records that a volume is fenced",
         edits: [only("member/recovery/epoch.sh", "epoch_record_rollback", "return 0")],
     },
     {
         fault: 20,
-        again: "only the marker says that a member is held for another life",
+        again: "only the cluster state records that a newer generation fences a member",
         edits: [only("member/recovery/fence.sh", "fence_record_generation", "return 0")],
     },
     {
         fault: 21,
-        again: "the number begins anew with each member",
+        again: "the epoch restarts with each new member",
         edits: [["member/recovery/epoch.sh", "seen=$(epoch_last_seen)", "seen=0"]],
     },
 ];
 
-/** A copy of the shipped scripts without that mending. */
-export function copyWithout({ fault, edits }: Reverted, folder: string): void {
+/** Copies the shipped scripts into `directory`, with one fix reverted. */
+export function copyWithout({ fault, edits }: Reverted, directory: string): void {
     for (const name of scriptNames()) {
         let text = fs.readFileSync(path.join(SCRIPTS, name), "utf8");
         for (const [, from, to] of edits.filter(([file]) => file === name)) {
             if (text.split(from).length !== 2) {
-                throw new Error(`fault ${fault}: ${name} does not have once what is to be taken back: ${from}`);
+                throw new Error(`fault ${fault}: ${name} must contain this text exactly once: ${from}`);
             }
             text = text.replace(from, () => to);
         }
-        fs.mkdirSync(path.dirname(path.join(folder, name)), { recursive: true });
-        fs.writeFileSync(path.join(folder, name), text);
+        fs.mkdirSync(path.dirname(path.join(directory, name)), { recursive: true });
+        fs.writeFileSync(path.join(directory, name), text);
     }
 }

@@ -1,37 +1,40 @@
-/** One sequence, from the formation of a cluster to the verdict about it. */
+/** Runs one sequence, from bootstrap to verdict. */
 import { actionOf } from "./actions";
 import { copyDisks } from "./actions-disks";
-import { MEND } from "./generate";
-import { WAYS_OUT } from "./design";
-import { heal, needsAPerson, readAll } from "./heal";
-import { judge } from "./oracle";
+import { REPAIR } from "./generate";
+import { REMEDIABLE } from "./design";
+import { heal, remediationReason, readAll } from "./heal";
+import { findViolations } from "./oracle";
 import type { Violation } from "./violation";
 import type { Sequence } from "./sequence";
-import { takeWayOut } from "./way-out";
+import { remediate } from "./way-out";
 import { World } from "./world";
 import { now, sleep } from "./pace";
 
-/** The rule of a run that did not come to its end. */
+/** The rule name that is reported for an aborted run. */
 export const BROKE_OFF = "broke off";
 /** Milliseconds after which no further action begins. */
 const LONGEST = 300_000;
-/** Milliseconds between two looks at the marker. */
-const LOOK = 2_000;
+/** Milliseconds between two reads of the cluster state. */
+const POLL_MS = 2_000;
 
 export interface Outcome {
     violations: Violation[];
-    /** Why the cluster needs a person, when that is by design. */
+    /** Why the cluster needs manual remediation, if that is by design. */
     excused?: string;
-    /** Of pace.ts. */
+    /** Measured by the clock in pace.ts. */
     seconds: number;
     acknowledged: number;
-    /** How many of the steps were taken: what is wrong half way ends it, and so does a time that is over. */
+    /** How many steps ran. A violation or the time limit ends a sequence early. */
     steps: number;
-    /** For people who look at a failure. */
+    /** Details for debugging a failure. */
     report: string;
 }
 
-/** `scripts`: a folder with others than those under test. A run that breaks off is one that failed: the harness is to stand whatever comes. */
+/**
+ * `scripts` is a directory of scripts to run instead of those under test. An aborted run counts as a failure, because
+ * the harness must survive any sequence.
+ */
 export async function run(sequence: Sequence, scripts?: string): Promise<Outcome> {
     const began = now();
     try {
@@ -52,7 +55,7 @@ async function runOn(world: World, sequence: Sequence, began: number): Promise<O
         say("all Ready");
         for (const { action, args, pause } of sequence.steps) {
             if (now() - began > LONGEST) {
-                say("this lasts too long: the rest is left out");
+                say("time limit reached; skipping the remaining steps");
                 break;
             }
             say(`${action} ${JSON.stringify(args)}`);
@@ -60,8 +63,8 @@ async function runOn(world: World, sequence: Sequence, began: number): Promise<O
             await actionOf(action)
                 .run(world, args)
                 .catch((error: Error) => say(`  it failed: ${error.message.split("\n")[0]}`));
-            await world.rememberMarker();
-            const found = action === MEND ? await checked(world) : [];
+            await world.recordClusterState();
+            const found = action === REPAIR ? await checked(world) : [];
             if (found.length > 0) {
                 return { ...(await outcomeOf(world, found, began, lines)), steps };
             }
@@ -69,20 +72,20 @@ async function runOn(world: World, sequence: Sequence, began: number): Promise<O
         }
         say("healing");
         const healed = await heal(world);
-        say(`healed: ${healed.trouble.join("; ") || "all well"}`);
-        const excused = healed.trouble.length > 0 ? needsAPerson(world) : undefined;
+        say(`healed: ${healed.trouble.join("; ") || "healthy"}`);
+        const excused = healed.trouble.length > 0 ? remediationReason(world) : undefined;
         let last = healed;
-        if (excused && WAYS_OUT.includes(excused)) {
-            say("the way out");
-            last = (await takeWayOut(world)) ?? healed;
-            say(`after it: ${last.trouble.join("; ") || "all well"}`);
+        if (excused && REMEDIABLE.includes(excused)) {
+            say("applying the manual remediation");
+            last = (await remediate(world)) ?? healed;
+            say(`after the remediation: ${last.trouble.join("; ") || "healthy"}`);
         }
-        const isWell = last.trouble.length === 0;
-        const violations = judge(world.history, isWell ? last.found : undefined);
-        if (!isWell && !excused) {
-            violations.unshift({ rule: "not well", what: last.trouble.join("; ") });
-        } else if (!isWell && last !== healed) {
-            violations.unshift({ rule: "no way out", what: last.trouble.join("; ") });
+        const isHealthy = last.trouble.length === 0;
+        const violations = findViolations(world.history, isHealthy ? last.found : undefined);
+        if (!isHealthy && !excused) {
+            violations.unshift({ rule: "unhealthy", what: last.trouble.join("; ") });
+        } else if (!isHealthy && last !== healed) {
+            violations.unshift({ rule: "remediation failed", what: last.trouble.join("; ") });
         }
         const { statuses } = last;
         return { ...(await outcomeOf(world, violations, began, lines, statuses)), steps, excused };
@@ -91,18 +94,18 @@ async function runOn(world: World, sequence: Sequence, began: number): Promise<O
     }
 }
 
-/** The marker is looked at meanwhile: what was refused before it was carried out is told by when. */
+/** Pauses and keeps polling the cluster state, because the checker needs to know when a request was refused. */
 async function rest(world: World, seconds: number): Promise<void> {
     const end = now() + seconds * 1000;
     for (let left = end - now(); left > 0; left = end - now()) {
-        await sleep(Math.min(left, LOOK));
-        await world.rememberMarker();
+        await sleep(Math.min(left, POLL_MS));
+        await world.recordClusterState();
     }
 }
 
-/** What is wrong half way. What is written can only be asked for while all is well to look at. */
+/** Checks the invariants in mid-sequence. The keys can be read only while all pods are Ready. */
 async function checked(world: World): Promise<Violation[]> {
-    return judge(world.history, (await world.allReady()) ? await readAll(world) : undefined);
+    return findViolations(world.history, (await world.allReady()) ? await readAll(world) : undefined);
 }
 
 async function outcomeOf(
@@ -121,7 +124,7 @@ async function outcomeOf(
     };
 }
 
-/** A healthy cluster, with something in it, a snapshot, and a copy of every disk. */
+/** Waits for a healthy cluster with some writes, then takes a snapshot and copies every disk. */
 async function begin(world: World): Promise<void> {
     if (!(await world.settle(90))) {
         throw new Error(`the cluster did not come up\n${world.cluster.report()}`);
@@ -132,12 +135,12 @@ async function begin(world: World): Promise<void> {
     }
     await world.takeSnapshot();
     await copyDisks(world, world.ordinals);
-    await world.rememberMarker();
+    await world.recordClusterState();
 }
 
 async function describe(world: World, lines: string[], statuses: string[]): Promise<string> {
-    const marker = await world.objects.marker().catch(() => ({}));
-    const { lists, setAsides, gone, rolledBack, spans } = world.history;
+    const clusterState = await world.objects.clusterState().catch(() => ({}));
+    const { lists, quarantines, gone, rolledBack, spans } = world.history;
     const seen = new Map(lists.map((list) => [list.pod, list]));
     const listed = [...seen.values()].map(
         ({ pod, cluster, members }) =>
@@ -146,9 +149,9 @@ async function describe(world: World, lines: string[], statuses: string[]): Prom
     return [
         ...lines,
         ...statuses,
-        `marker: ${JSON.stringify(marker)}`,
+        `cluster state: ${JSON.stringify(clusterState)}`,
         ...listed,
-        `set aside: ${JSON.stringify(setAsides)}`,
+        `quarantined: ${JSON.stringify(quarantines)}`,
         `gone: ${JSON.stringify(gone)}; rolled back: ${JSON.stringify(rolledBack)}; spans: ${JSON.stringify(spans)}`,
         world.cluster.report(),
     ].join("\n");

@@ -1,4 +1,4 @@
-/** A sequence of actions as plain data: it can be printed, kept, run again, and made shorter. */
+/** A sequence of actions as plain data, so that it can be printed, stored, replayed and shrunk. */
 
 export type Json = string | number | boolean | Json[] | { [key: string]: Json };
 export type Args = Record<string, Json>;
@@ -6,23 +6,23 @@ export type Args = Record<string, Json>;
 export interface Step {
     action: string;
     args: Args;
-    /** Seconds between it and the next. */
+    /** Seconds until the next step. */
     pause: number;
 }
 
 export interface Sequence {
-    /** Members at formation. */
+    /** The number of members at bootstrap. */
     size: number;
     steps: Step[];
 }
 
-/** One line a step, which {@link parse} reads. */
+/** Prints one line per step, in the format that {@link parse} reads. */
 export function print({ size, steps }: Sequence): string {
     const lines = steps.map(({ action, args, pause }) => `${action} ${JSON.stringify(args)} ${pause}`);
     return [`size ${size}`, ...lines].join("\n");
 }
 
-/** Sequences one after the other; each begins with its size. */
+/** Parses consecutive sequences. Each starts with a `size` line. */
 export function parse(text: string): Sequence[] {
     const sequences: Sequence[] = [];
     for (const line of text.split("\n").map((each) => each.trim())) {
@@ -43,7 +43,7 @@ export function parse(text: string): Sequence[] {
 function parseStep(line: string): Step {
     const [, action, args, pause] = /^(\S+) (\{.*\}) ([\d.]+)$/.exec(line) ?? [];
     if (!action || !args) {
-        throw new Error(`no step of a sequence: "${line}"`);
+        throw new Error(`invalid step: "${line}"`);
     }
     return { action, args: JSON.parse(args) as Args, pause: Number(pause) };
 }

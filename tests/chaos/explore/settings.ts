@@ -1,4 +1,4 @@
-/** What a run is to do: told by environment variables, which the command sets. Without them it is the sample. */
+/** The settings of a run, from environment variables that tools/cli/explore.ts sets. Without them, the sample runs. */
 import * as fs from "fs";
 
 import { parse, type Sequence } from "./sequence";
@@ -6,18 +6,18 @@ import { parse, type Sequence } from "./sequence";
 export interface Settings {
     /** The first of the seeds, which are consecutive. */
     seed: number;
-    /** Those of them that are left out, because they have run. */
+    /** Seeds to skip because they have already run. */
     done: number[];
-    /** How many, or for how many minutes. */
+    /** The limits of the run: a number of sequences, and minutes. */
     count: number;
     minutes: number;
-    /** How many sequences side by side. */
+    /** How many sequences run in parallel. */
     jobs: number;
-    /** Minutes that the shortening of each failing sequence may take. */
+    /** The time limit for shrinking each failing sequence. */
     shrinkMinutes: number;
-    /** These, instead of those that seeds make. */
+    /** Sequences to run instead of generated ones. */
     sequences?: Sequence[];
-    /** The number of a fault, or `all`: mendings to take back, instead of what seeds make. */
+    /** A fault number or `all`: the fixes to revert, instead of running generated sequences. */
     reverted?: string;
     /** Where the report on each sequence and the resume state are saved. Without it, nothing is saved. */
     directory?: string;
@@ -26,10 +26,7 @@ export interface Settings {
     isSample: boolean;
 }
 
-/**
- * Seeds that `npm test` takes. Chosen for what their sequences are about (pods, disks, the marker, recoveries), and because they are over
- * soon.
- */
+/** The seeds that `npm test` runs. They are quick and cover pods, disks, the cluster state and recoveries. */
 export const SAMPLE = { seed: 1, count: 1 };
 
 export function settingsOf(env: NodeJS.ProcessEnv): Settings {
@@ -38,7 +35,7 @@ export function settingsOf(env: NodeJS.ProcessEnv): Settings {
     const number = (name: string, otherwise: number) => {
         const found = Number(value(name) ?? otherwise);
         if (Number.isNaN(found) || found < 0) {
-            throw new Error(`${name.toLowerCase()}: a number is wanted, not "${value(name)}"`);
+            throw new Error(`${name.toLowerCase()}: expected a number, got "${value(name)}"`);
         }
         return found;
     };
@@ -60,7 +57,7 @@ export function settingsOf(env: NodeJS.ProcessEnv): Settings {
     };
 }
 
-/** One after the other. */
+/** Yields `count` seeds in ascending order and skips the finished ones. */
 export function* seedsToRun({ seed, count, done }: Pick<Settings, "seed" | "count" | "done">): Generator<number> {
     for (let next = seed, left = count; left > 0; next++) {
         if (!done.includes(next)) {

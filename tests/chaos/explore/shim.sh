@@ -1,10 +1,10 @@
 #!/bin/sh
-# Runs SCRIPT, a shipped one, by the explorer's clock, which is quicker than the machine's and may be set for one pod alone: scripts that
-# ask `date` for it find it here. Usage: shim.sh SCRIPT. /points is shared by all pods of a cluster:
-#   now        seconds
-#   step-POD   by how many more the clock of that pod is off
+# Runs a shipped SCRIPT on the explorer's clock, which is faster than real time and can be stepped for a single pod.
+# Usage: shim.sh SCRIPT. All pods of a cluster share /points:
+#   now        the Unix time
+#   step-POD   the offset of that pod's clock, in seconds
 
-# date ARGS...: the time of this pod, or what else is asked of it.
+# date ARGS...: prints this pod's time for +%s, and passes any other arguments to the real date.
 date() {
     local now step=0
     if [ "$*" != +%s ]; then

@@ -1,20 +1,24 @@
-/** The shortest sequence that still fails: chunks are left out, then single steps, as long as that goes on failing. */
+/** Shrinks a failing sequence by removing chunks of steps, then single steps, for as long as it still fails. */
 import type { Sequence } from "./sequence";
 
-/** Whether a sequence fails in the way that is looked for. */
+/** Whether a sequence still shows the original failure. */
 export type Fails = (sequence: Sequence) => Promise<boolean>;
 
-/** `goOn`: asked before each run; the shortest found so far is the answer once it says no. */
-export async function shrink(sequence: Sequence, fails: Fails, goOn: () => boolean = () => true): Promise<Sequence> {
+/** Calls `shouldContinue` before each run, and returns the shortest sequence so far once it returns false. */
+export async function shrink(
+    sequence: Sequence,
+    fails: Fails,
+    shouldContinue: () => boolean = () => true,
+): Promise<Sequence> {
     let best = sequence;
     for (let chunk = Math.ceil(best.steps.length / 2); chunk >= 1; chunk = chunk === 1 ? 0 : Math.ceil(chunk / 2)) {
         let removed = true;
-        // Once one step is gone, another one that was needed before may be needed no more.
+        // Removing one step can make another one unnecessary.
         while (removed) {
             removed = false;
             for (let at = best.steps.length - chunk; at > -chunk && best.steps.length > 1; at -= chunk) {
                 const shorter = without(best, Math.max(0, at), chunk + Math.min(0, at));
-                if (!goOn()) {
+                if (!shouldContinue()) {
                     return best;
                 }
                 if (await fails(shorter)) {
@@ -28,7 +32,7 @@ export async function shrink(sequence: Sequence, fails: Fails, goOn: () => boole
     return best;
 }
 
-/** The sequence but for `count` steps; what is left of the pauses is kept, since what happens takes its time. */
+/** Removes `count` steps. The remaining steps keep their pauses, because their effects take time. */
 export function without({ size, steps }: Sequence, at: number, count: number): Sequence {
     return { size, steps: [...steps.slice(0, at), ...steps.slice(at + count)] };
 }

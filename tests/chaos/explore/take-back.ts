@@ -15,7 +15,11 @@ import type { Settings } from "./settings";
 const TRIES = 3;
 
 /** Returns a line for each reverted fix that the checker missed. */
-export async function takeBack(settings: Settings, records: Records, say: (line: string) => void): Promise<string[]> {
+export async function checkReverted(
+    settings: Settings,
+    records: Records,
+    say: (line: string) => void,
+): Promise<string[]> {
     const chosen = REVERTED.filter(({ fault }) => settings.reverted === "all" || settings.reverted === String(fault));
     if (chosen.length === 0) {
         throw new Error(`reverted.ts has no fix for fault ${settings.reverted}`);

@@ -1,18 +1,18 @@
-/** What belongs together: an episode is mostly about one of these, since faults are found where actions meet that have to do with each other. */
+/** Groups of related actions. Each episode favours one group, because bugs appear where related actions interact. */
 
 export const TOPICS: readonly (readonly string[])[] = [
-    // Members come and leave, and some cannot.
+    // Scaling while some members cannot join or leave.
     ["scale", "lose-node", "delete", "api-refuses", "freeze", "recreate-set"],
     // Volumes.
     ["lose-disk", "spoil-disk", "force-delete", "kill-etcd", "scale"],
-    // What the marker says, and who believes it.
+    // The cluster state, and how far pods trust it.
     ["remake-marker", "edit-marker", "restore-marker", "lose-disk", "force-delete", "delete", "kill-etcd"],
-    // A quorum is away, and a person goes on without it.
+    // Quorum loss and recovery.
     ["freeze", "lose-node", "recover", "thaw", "schedule"],
-    // All is destroyed, and comes back.
+    // Destroying and recreating the stack.
     ["destroy-and-up", "recover", "scale", "lose-node", "restore-marker"],
-    // Backups of volumes.
+    // Volume rollbacks.
     ["roll-back-disks", "lose-node", "schedule", "kill-etcd", "accept-volumes"],
-    // Everything around.
+    // The environment.
     ["api", "names", "names-denied", "clock", "rollout", "rotate-password", "scale", "lose-disk"],
 ];

@@ -1,4 +1,4 @@
-/** What the parts of the oracle share. */
+/** Types and helpers that the parts of the checker share. */
 import type { Asked, History } from "./history";
 
 export interface Violation {
@@ -6,7 +6,7 @@ export interface Violation {
     what: string;
 }
 
-/** Things that are seen by looking every now and then are seen so late. */
+/** Milliseconds by which a polled observation may lag behind the event. */
 export const LATE = 2_000;
 
 export function groupBy<T>(list: readonly T[], key: (each: T) => string): Map<string, T[]> {
@@ -19,14 +19,16 @@ export function groupBy<T>(list: readonly T[], key: (each: T) => string): Map<st
     return groups;
 }
 
-/** A recovery that a disk shows as carried out, and since when. */
+/** A recovery that a disk shows as completed, and when that was first observed. */
 export interface Carried extends Asked {
     done: number;
 }
 
 export function carriedOut({ asked, disks }: History): Carried[] {
     return asked.flatMap((each) => {
-        const seen = disks.find(({ pod, life, at }) => pod === each.pod && life === each.request && at >= each.at);
+        const seen = disks.find(
+            ({ pod, generation, at }) => pod === each.pod && generation === each.request && at >= each.at,
+        );
         return seen ? [{ ...each, done: seen.at }] : [];
     });
 }

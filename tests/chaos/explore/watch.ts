@@ -1,4 +1,4 @@
-/** Looks at the disks every moment, as nobody in the cluster can, and notes what changes there. */
+/** Polls all disks from outside the cluster and records their changes in the history. */
 import * as fs from "fs";
 import * as path from "path";
 
@@ -9,9 +9,9 @@ import { now } from "./pace";
 const INTERVAL = 250;
 
 interface Look extends DiskSeen {
-    /** Which folder the data is in. */
+    /** The inode of the data directory. */
     inode: number;
-    /** How often we ourselves have changed the disk. */
+    /** How often the explorer itself has changed the disk. */
     touched: number;
 }
 
@@ -25,7 +25,7 @@ export class Watch {
         private readonly pods: () => FakePod[],
     ) {}
 
-    /** What is found on that disk from now on was put there by us. */
+    /** Attributes the next change on this disk to the explorer, not to the scripts. */
     touched(ordinal: number): void {
         this.touches.set(ordinal, (this.touches.get(ordinal) ?? 0) + 1);
     }
@@ -41,11 +41,16 @@ export class Watch {
             const before = this.last.get(ordinal);
             this.last.set(ordinal, seen);
             const { inode, touched, ...disk } = seen;
-            if (!before || before.member !== seen.member || before.wal !== seen.wal || before.life !== seen.life) {
+            if (
+                !before ||
+                before.member !== seen.member ||
+                before.wal !== seen.wal ||
+                before.generation !== seen.generation
+            ) {
                 this.history.disks.push(disk);
             }
             if (before?.wal && before.inode !== inode && before.touched === touched) {
-                this.history.setAsides.push({ at: seen.at, pod: ordinal, member: before.member });
+                this.history.quarantines.push({ at: seen.at, pod: ordinal, member: before.member });
             }
         });
     }
@@ -62,13 +67,13 @@ export class Watch {
                 wal: logs.some((name) => name.endsWith(".wal")),
                 inode: fs.existsSync(data) ? fs.statSync(data).ino : 0,
                 member: pod.file("data/member-id"),
-                // That is written first, and a pod may die between the two.
-                life: pod.file("data/unnoted") || pod.file("data/life"),
+                // `unnoted` is written first, and a pod may die between the two writes.
+                generation: pod.file("data/unnoted") || pod.file("data/life"),
             };
         } catch {
-            // It changes at this moment; the next look sees what it became.
+            // The disk is changing. The next poll sees the result.
             const before = this.last.get(ordinal);
-            return { ...(before ?? { inode: 0, member: "", wal: false, life: "" }), ...about };
+            return { ...(before ?? { inode: 0, member: "", wal: false, generation: "" }), ...about };
         }
     }
 }

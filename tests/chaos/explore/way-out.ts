@@ -1,6 +1,6 @@
 /**
- * What the pods tell people to do once the disks of a quorum are gone or were put back, or members are held for a life that there never was,
- * done: take the disks as they are, or go on at once from one that is left, or from the snapshot.
+ * Follows the pods' advice when a quorum's disks were lost or rolled back, or members are fenced by a generation that
+ * never existed. It accepts the volumes, or recovers from a surviving disk or from the snapshot.
  */
 import * as fs from "fs";
 
@@ -11,14 +11,14 @@ import { type Health, statusesOf, waitForHealth } from "./heal";
 import { ordinals } from "./model";
 import type { World } from "./world";
 
-/** Seconds: one recovery, and the joins of all others. */
+/** Seconds for one recovery and for all other members to join. */
 const BOUND = 150;
 
-/** Does it, and tells how it ended; nothing when there is neither a disk nor a snapshot. */
-export async function takeWayOut(world: World): Promise<Health | undefined> {
-    const isHeld = statusesOf(world).some((line) => /HELD: the volume of .* was rolled back/.test(line));
-    // Either way is one; which is taken follows from the sequence.
-    if (isHeld && world.history.rolledBack.length % 2 === 1) {
+/** Returns the health after the remediation, or undefined if there is neither a surviving disk nor a snapshot. */
+export async function remediate(world: World): Promise<Health | undefined> {
+    const isFenced = statusesOf(world).some((line) => /HELD: the volume of .* was rolled back/.test(line));
+    // Both remediations are valid. The sequence determines which one is used.
+    if (isFenced && world.history.rolledBack.length % 2 === 1) {
         await acceptVolumes(world);
         const health = await waitForHealth(world, BOUND);
         if (health.trouble.length === 0) {
@@ -28,9 +28,9 @@ export async function takeWayOut(world: World): Promise<Health | undefined> {
     await bringUpHolders(world);
     const wanted = ordinals(world.kubelet.replicas);
     const { voters } = world.history;
-    const wasPutBack = (ordinal: number) => world.history.rolledBack.some(({ pod }) => pod === ordinal);
+    const wasRolledBack = (ordinal: number) => world.history.rolledBack.some(({ pod }) => pod === ordinal);
     const survivor = voters.find(
-        ({ id, ordinal }) => wanted.includes(ordinal) && world.holds(ordinal, id) && !wasPutBack(ordinal),
+        ({ id, ordinal }) => wanted.includes(ordinal) && world.holds(ordinal, id) && !wasRolledBack(ordinal),
     );
     if (!survivor && !fs.existsSync(world.snapshot)) {
         return undefined;
@@ -41,7 +41,7 @@ export async function takeWayOut(world: World): Promise<Health | undefined> {
     return (await deleteUnreported(world, health)) ? waitForHealth(world, BOUND) : health;
 }
 
-/** Scales up to the ordinals whose data the others say must come up first. */
+/** Scales up to include the ordinals whose data the other pods are waiting for. */
 async function bringUpHolders(world: World): Promise<void> {
     const told = statusesOf(world)
         .join("\n")
@@ -53,13 +53,16 @@ async function bringUpHolders(world: World): Promise<void> {
     }
 }
 
-/** A snapshot waits for the disks of pods that are not wanted: who restores one can do without them. Whether there were any. */
+/**
+ * Deletes the PVCs of surplus ordinals that block a snapshot restore, which does not need them. Returns whether there
+ * were any.
+ */
 async function deleteUnreported(world: World, { statuses }: Health): Promise<boolean> {
     const told = statuses.join("\n").matchAll(/PersistentVolumeClaim \S+-(\d+) has no pod [^;]* or delete it/g);
     const ordinals = new Set([...told].map(([, ordinal]) => Number(ordinal)));
     for (const ordinal of ordinals) {
         await loseDisk(world, ordinal);
-        await world.objects.unclaim(ordinal);
+        await world.objects.deletePvcs(ordinal);
     }
     return ordinals.size > 0;
 }

@@ -1,4 +1,4 @@
-/** A cluster with all that surrounds it, and all that a sequence may do to it. */
+/** A cluster with its simulated environment, and the operations that a sequence can perform on them. */
 import * as fs from "fs";
 import * as path from "path";
 
@@ -18,28 +18,28 @@ import { now, sleep } from "./pace";
 
 let count = 0;
 
-/** Real seconds, in those of the scripts. */
+/** Twelve explorer seconds, on the scripts' clock. */
 const VETO_SECONDS = 12 * SPEED;
 
-/** Seconds that a pod has to stop: those of Kubernetes, on a machine on which time passes slowly. */
+/** The termination grace period in seconds, lengthened for a busy machine. */
 const GRACE = 900;
 
 export class World {
     readonly disks: Disk[] = [];
     readonly clients: Client[] = [];
-    /** What the marker was, one after the other. */
-    readonly markers: Data[] = [];
-    /** Lines of the marker that a sequence changed, and what they were. */
+    /** Every observed version of the cluster state, oldest first. */
+    readonly clusterStates: Data[] = [];
+    /** The cluster-state keys that the sequence edited, with their original values. */
     readonly edited = new Map<string, { now: string | null; before: string | null }>();
-    /** Passwords of user root, the newest first. */
+    /** Root passwords, newest first. */
     readonly passwords = [PASSWORD];
-    /** What is still going on beside the sequence. */
+    /** Work that is still running in the background. */
     readonly background: Promise<unknown>[] = [];
     /** The clusters' tokens, the newest last. */
     readonly tokens: string[];
-    /** When the snapshot that everybody has began to be taken. */
+    /** When the current snapshot was started. */
     snapshotAt: number | undefined;
-    /** The sequence is over: no fault begins any more. */
+    /** The sequence has ended, so no further fault may begin. */
     isOver = false;
     ended = false;
     private requests = 0;
@@ -56,7 +56,7 @@ export class World {
         this.tokens = [cluster.token];
     }
 
-    /** `scripts`: a folder with others than those under test. */
+    /** `scripts` is a directory of scripts to run instead of those under test. */
     static async make(size: number, scripts?: string): Promise<World> {
         const dns = new DnsServer(`127.200.${++count >> 8}.${count & 255}`);
         await dns.start();
@@ -75,13 +75,13 @@ export class World {
         const clock = new Clock(path.join(cluster.folder, "points"));
         fs.writeFileSync(path.join(cluster.folder, "file-modes"), "");
         const objects = new Objects(cluster, size);
-        await objects.deleteMarker();
+        await objects.deleteClusterState();
         await objects.up(size);
         let world: World | undefined = undefined;
         const firstPod = (pod: FakePod, ordinal: number) => world!.attach(pod, ordinal);
         const history = new History();
         const watch = new Watch(history, () => cluster.pods);
-        // Its loop begins with the next turn of the event loop, when there is a world.
+        // The kubelet first calls `firstPod` on a later turn of the event loop, when `world` is set.
         const kubelet = new Kubelet(cluster, size, firstPod);
         world = new World(cluster, dns, kubelet, objects, clock, watch, history);
         kubelet.onGone = (ordinal) => {
@@ -93,12 +93,12 @@ export class World {
     }
 
     /** `pulumi config rm recoverFrom`, and `up`. */
-    async askNoMore(): Promise<void> {
+    async withdrawRequest(): Promise<void> {
         this.history.withdrawn.push(now());
         await this.objects.ask(undefined);
     }
 
-    /** How many members are wanted from now on. */
+    /** Sets the desired replica count. */
     wants(replicas: number): void {
         const { kubelet } = this;
         kubelet.replicas = replicas;
@@ -119,7 +119,9 @@ export class World {
         return ordinal < this.disks.length;
     }
 
-    /** Whether the pod is Ready, as the kubelet finds. No probe succeeds that etcd does not, and to ask etcd takes no process. */
+    /**
+     * Whether the pod is Ready. Asks etcd first, which starts no process: the probe cannot pass unless etcd is ready.
+     */
     async isReady(ordinal: number): Promise<boolean> {
         const running = this.kubelet.up.includes(ordinal) && !this.kubelet.isFrozen(ordinal);
         return running && (await this.serves(ordinal)) && (await this.pod(ordinal).ready()).code === 0;
@@ -132,7 +134,7 @@ export class World {
         return answer?.ok ?? false;
     }
 
-    /** Whether all are Ready but those that have no node, or are frozen. */
+    /** Whether all pods are Ready, except Pending and frozen ones. */
     async allReady(): Promise<boolean> {
         const able = ordinals(this.kubelet.replicas).filter((each) => !this.kubelet.pending.has(each));
         for (const ordinal of able.filter((each) => !this.kubelet.isFrozen(each))) {
@@ -143,7 +145,7 @@ export class World {
         return able.length > 0;
     }
 
-    /** Waits until all whose pods can run are Ready, no longer than that many seconds. */
+    /** Waits up to `limit` seconds until all pods that can run are Ready. */
     async settle(limit: number): Promise<boolean> {
         const deadline = now() + limit * 1000;
         while (now() < deadline && !this.ended) {
@@ -155,7 +157,7 @@ export class World {
         return false;
     }
 
-    /** The snapshot that is put onto volumes: taken now, if anybody can. */
+    /** Takes the snapshot that recoveries restore, if any member can provide one. */
     async takeSnapshot(): Promise<void> {
         const at = now();
         const part = `${this.snapshot}.part`;
@@ -185,7 +187,7 @@ export class World {
         return logs.length > 0 && this.pod(ordinal).file("data/member-id") === member;
     }
 
-    /** The identity of the cluster is another one from now on. */
+    /** Gives the cluster a new identity. */
     newToken(): void {
         this.useToken(`${this.tokens[0]}-${this.tokens.length}`);
     }
@@ -195,33 +197,33 @@ export class World {
         this.ordinals.forEach((ordinal) => (this.pod(ordinal).spec.env.INITIAL_CLUSTER_TOKEN = token));
     }
 
-    /** A request that nobody made before. */
+    /** Returns a unique recovery request. */
     newRequest(ordinal: number, file?: string): string {
         return [ordinal, `r${++this.requests}`, ...(file ? [file] : [])].join(" ");
     }
 
-    /** A word that nobody said before. */
-    newWord(): string {
+    /** Returns a unique value for `acceptVolumes`. */
+    newAcceptValue(): string {
         return `w${++this.requests}`;
     }
 
-    async rememberMarker(): Promise<void> {
-        const data = await this.objects.marker().catch(() => undefined);
+    async recordClusterState(): Promise<void> {
+        const data = await this.objects.clusterState().catch(() => undefined);
         const refused = data?.["recovery-refused"];
         if (refused && !this.history.refused.has(refused)) {
             this.history.refused.set(refused, now());
         }
-        if (data && JSON.stringify(data) !== JSON.stringify(this.markers.at(-1))) {
-            this.markers.push(data);
+        if (data && JSON.stringify(data) !== JSON.stringify(this.clusterStates.at(-1))) {
+            this.clusterStates.push(data);
         }
     }
 
-    /** Something that goes on beside the sequence. */
+    /** Tracks background work, which `end` waits for. */
     beside(work: Promise<unknown>): void {
         this.background.push(work.catch(() => undefined));
     }
 
-    /** The data of a disk is lost. */
+    /** Records that a disk was wiped. */
     wiped(ordinal: number): void {
         this.history.begin(ordinal, "wiped");
         this.history.end(ordinal, "wiped");
@@ -253,7 +255,7 @@ export class World {
         );
     }
 
-    /** The Secret of the root password, as it is now. */
+    /** Mounts the current root password Secret into a pod. */
     giveSecrets(pod: FakePod): void {
         const [password = "", previous] = this.passwords;
         pod.mountSecrets({

@@ -1,4 +1,4 @@
-// Which guards are found in a script, how they are broken, and that noting what they say changes nothing.
+// Tests how the mutation tool finds and mutates guards, and that instrumenting a script does not change its behaviour.
 import assert from "assert";
 import { spawnSync } from "child_process";
 import * as fs from "fs";
@@ -15,7 +15,7 @@ import { parse } from "../../../tools/test-runner/mutations/syntax";
 import { scripts, testFiles } from "../../../tools/test-runner/mutations/files";
 import { batches, tryMutant, unitsFor } from "../../../tools/test-runner/mutations/try";
 
-/** The mutants of a function body, by "NUMBER:KIND", each with the body that is left. */
+/** Maps "NUMBER:KIND" to the mutated body, for each mutant of a function body. */
 async function mutants(body: string): Promise<Record<string, string>> {
     const text = `#!/bin/sh\nf() {\n${body}\n}\n`;
     const guards = await findGuards("x.sh", text);
@@ -29,7 +29,7 @@ async function mutants(body: string): Promise<Record<string, string>> {
 }
 
 describe("guards of a script", () => {
-    it("are conditions, which still do what they do beside answering", async () => {
+    it("include conditions, whose mutants keep their side effects", async () => {
         assert.deepEqual(await mutants("if ! fetch a >/dev/null; then b; fi\nc"), {
             "1:true": "if { ! fetch a >/dev/null || true; }; then b; fi\nc",
             "1:false": "if { ! fetch a >/dev/null && false; }; then b; fi\nc",
@@ -44,14 +44,14 @@ describe("guards of a script", () => {
         ]);
     });
 
-    it("are tests, which do nothing but answer", async () => {
+    it("include tests, which are replaced outright", async () => {
         assert.deepEqual(await mutants('if [ -e "$x" ]; then b; fi\nc'), {
             "1:true": "if true; then b; fi\nc",
             "1:false": "if false; then b; fi\nc",
         });
     });
 
-    it("are operands, and the list as a whole the other way round", async () => {
+    it("include each operand of a list, and the whole list with the opposite result", async () => {
         assert.deepEqual(await mutants("if a && [ b ] && c >/dev/null; then d; fi\ne"), {
             "1:false": "if { a && [ b ] && c >/dev/null && false; }; then d; fi\ne",
             "2:true": "if { a || true; } && [ b ] && c >/dev/null; then d; fi\ne",
@@ -65,14 +65,14 @@ describe("guards of a script", () => {
         });
     });
 
-    it("are what an act depends on, and not the act", async () => {
+    it("include the condition of an action, but not the action", async () => {
         assert.deepEqual(Object.keys(await mutants("a || return 1\nb")), ["1:true", "1:false"]);
         assert.deepEqual(Object.keys(await mutants("a && b || return 1\nc")), ["1:false", "2:true", "3:true"]);
         assert.deepEqual(Object.keys(await mutants('a || true\nb || log "$x"\nc || status d\ne')), []);
         assert.deepEqual(Object.keys(await mutants("while read -r a && b; do c; done <d\ne")), ["1:false", "2:true"]);
     });
 
-    it("are what a function answers", async () => {
+    it("include the predicate that ends a function", async () => {
         assert.deepEqual(Object.keys(await mutants("a\n[ -n x ] && ! b")), ["1:false", "2:true", "3:true"]);
         assert.deepEqual(Object.keys(await mutants("a || { b && c; }")), [
             "1:true",
@@ -85,7 +85,7 @@ describe("guards of a script", () => {
         assert.deepEqual(Object.keys(await mutants("[ -n x ]\na")), []);
     });
 
-    it("are the arms of a case", async () => {
+    it("include the arms of a case", async () => {
         assert.deepEqual(await mutants("case $a in\nb | c) d ;;\n*) e ;;\nesac"), {
             "1:gone": "case $a in\n\n*) e ;;\nesac",
             "1:always": "case $a in\n*) d ;;\n*) e ;;\nesac",
@@ -97,7 +97,7 @@ describe("guards of a script", () => {
 });
 
 describe("mutants of the scripts", () => {
-    it("are many, and each is a script with an ID of its own", async () => {
+    it("are numerous, are valid shell, and have unique IDs", async () => {
         const all = await allMutants();
         assert.ok(all.length > 300, `only ${all.length}`);
         assert.equal(new Set(all.map(({ id }) => id)).size, all.length);
@@ -107,7 +107,7 @@ describe("mutants of the scripts", () => {
         assert.equal(status, 0, stderr);
     });
 
-    it("come of trees in which no keyword was taken for a program, which would hide its guard", async () => {
+    it("come from syntax trees in which no keyword is parsed as a command, which would hide its guard", async () => {
         for (const { name, text } of scripts()) {
             const programs = (await parse(text)).descendantsOfType("command_name").map((node) => node.text);
             assert.deepEqual(
@@ -118,13 +118,13 @@ describe("mutants of the scripts", () => {
         }
     });
 
-    it("that are explained are there", async () => {
+    it("exist for every entry of explained.yaml", async () => {
         const entries = explanations();
         assert.deepEqual(stale(entries, await allMutants()), []);
         entries.forEach(({ id, why }) => assert.ok(why, `${id} is not explained`));
     });
 
-    it("that were explained before the line changed are told", async () => {
+    it("make an explanation stale when their line changes", async () => {
         const [mutant] = await allMutants();
         const { id, guard } = mutant!;
         const line = guard.source;
@@ -133,7 +133,7 @@ describe("mutants of the scripts", () => {
         assert.deepEqual(stale([{ id: "gone.sh:f:1:true", line, why: "so" }], [mutant!]), ["gone.sh:f:1:true"]);
     });
 
-    it("meet the tests that see the guard say the opposite, cheapest first", async () => {
+    it("run against the tests in which the guard has the opposite result, quickest first", async () => {
         const [mutant] = await allMutants();
         const unit = (title: string, milliseconds: number, reached: string[]) => ({
             ...{ title, milliseconds, reached },
@@ -151,7 +151,7 @@ describe("mutants of the scripts", () => {
         );
     });
 
-    it("meet the tests of functions, but not the one that only reads the scripts", () => {
+    it("run against the function tests, but not against those that only read the scripts", () => {
         const names = testFiles().map((file) => path.basename(file));
         assert.ok(names.includes("start.test.ts"));
         assert.ok(!names.includes("loss.test.ts") && !names.includes("static.test.ts"));
@@ -192,7 +192,7 @@ describe("mutants of the scripts", () => {
     });
 });
 
-describe("scripts that note what their guards say", () => {
+describe("instrumented scripts", () => {
     const script = [
         "#!/bin/sh",
         "set -eu",
@@ -206,10 +206,10 @@ describe("scripts that note what their guards say", () => {
         "",
     ].join("\n");
 
-    it("say and answer the same, and note it", async () => {
-        const folder = fs.mkdtempSync(path.join(os.tmpdir(), "notes-"));
+    it("keep their output and status, and log each guard's result", async () => {
+        const directory = fs.mkdtempSync(path.join(os.tmpdir(), "notes-"));
         try {
-            const notes = path.join(folder, "notes");
+            const notes = path.join(directory, "notes");
             const noting = instrument(script, await findGuards("x.sh", script), notes);
             const run = (text: string) => spawnSync("sh", ["-s"], { input: text, encoding: "utf8" });
             const [plain, noted] = [run(script), run(noting)];
@@ -229,7 +229,7 @@ describe("scripts that note what their guards say", () => {
             }
             assert.ok(!lines.has("x.sh:answer:2 false"));
         } finally {
-            fs.rmSync(folder, { recursive: true, force: true });
+            fs.rmSync(directory, { recursive: true, force: true });
         }
     });
 });

@@ -1,5 +1,5 @@
-// The runner's promise: the gate comes first, the rest runs side by side; whatever goes wrong in one tier, the others run, the place
-// is left clean, and the last line adds up.
+// Tests the runner: the gate runs first and the other lanes in parallel. Whatever fails in one tier, the others still
+// run, everything is cleaned up, and the last line has the totals.
 import assert from "assert";
 import { spawn } from "child_process";
 import * as fs from "fs";
@@ -10,17 +10,17 @@ import { runTests } from "../../../tools/test-runner";
 import type { Plan, Prepared, Session, Tier } from "../../../tools/test-runner/tier";
 import { waitFor } from "../../support/shell/wait";
 
-let folder: string;
-beforeEach(() => void (folder = fs.mkdtempSync(path.join(os.tmpdir(), "runner-"))));
-afterEach(() => fs.rmSync(folder, { recursive: true, force: true }));
+let directory: string;
+beforeEach(() => void (directory = fs.mkdtempSync(path.join(os.tmpdir(), "runner-"))));
+afterEach(() => fs.rmSync(directory, { recursive: true, force: true }));
 
-/** A run that does what the shell is told, counts two passed tests, and what failed, and ends with that status. */
+/** A fake test process that runs the shell `code`, reports two passed tests and `failures`, and exits with `status`. */
 function run(status = 0, failures: string[] = [], code = ""): Prepared {
     const slowest = [{ title: `after ${status}`, milliseconds: 1000 * (status + 1) }];
     const counts = JSON.stringify({ passed: 2, failed: failures.length, skipped: 0, failures, slowest });
     return {
         argv: ["/bin/sh", "-c", `${code}\necho '${counts}' >"$TEST_COUNTS"; exit ${status}`],
-        env: { ...process.env, FOLDER: folder },
+        env: { ...process.env, FOLDER: directory },
     };
 }
 
@@ -50,7 +50,7 @@ async function written<T>(work: () => Promise<T>): Promise<{ out: string; said: 
     }
 }
 
-/** Whether it runs; one that nobody has waited for yet has no command line any more. */
+/** Whether the process is running. A zombie has an empty command line. */
 const lives = (pid: number) => {
     const file = `/proc/${pid}/cmdline`;
     return fs.existsSync(file) && fs.readFileSync(file, "utf8") !== "";
@@ -62,7 +62,7 @@ describe("the test runner", () => {
     const broken = () => Promise.reject(new Error("no room on the disk"));
 
     for (const part of ["prepare", "cleanUp"] as const) {
-        it(`counts a tier whose ${part} fails as failed, and goes on`, async () => {
+        it(`counts a tier whose ${part} fails as failed, and continues`, async () => {
             const cleaned: string[] = [];
             const tiers = [tier("first", cleaned, { [part]: broken }), tier("second", cleaned)];
             const { out, said, result } = await runOf(after(...tiers));
@@ -73,12 +73,12 @@ describe("the test runner", () => {
         });
     }
 
-    it("counts a run that ended badly without a failed test as failed", async () => {
+    it("counts an error exit without a failed test as a failure", async () => {
         const { out } = await runOf(after(running("one", 3)), ["one"]);
         assert.equal(out, "2 passed, 1 failed\n");
     });
 
-    it("names what failed once more at the end, of every run of a tier", async () => {
+    it("lists the failures of all of a tier's processes at the end", async () => {
         const runs = [run(1, ["a: is wrong"]), run(1, ["b: is late", "c: is gone"])];
         const parts = { prepare: async () => runs.shift()!, files: () => [__filename, __dirname], processes: 2 };
         const { out, said } = await runOf(after(tier("one", [], parts)));
@@ -99,13 +99,13 @@ describe("the test runner", () => {
         assert.match(said, /nothing ran/);
     });
 
-    it("tells each tier's time, and the slowest tests of all", async () => {
+    it("prints each tier's duration and the slowest tests overall", async () => {
         const { said } = await runOf(after(running("one"), running("two", 4, ["x"]), running("three", 2, ["y"])));
         assert.match(said, /^one +2 passed, 0 failed +\d+ s$/m);
         assert.match(said, /the slowest\n +5 s {2}two: after 4\n +3 s {2}three: after 2\n +1 s {2}one: after 0\n/);
     });
 
-    it("takes a command that is no mocha for one test", async () => {
+    it("counts a command other than mocha as one test", async () => {
         const [passes, fails] = ["true", "false"].map((program): Tier => {
             const prepare = async () => ({ argv: [program], env: process.env, isOneTest: true });
             return tier(program, [], { prepare });
@@ -115,14 +115,14 @@ describe("the test runner", () => {
         assert.match(said, /^false +0 passed, 1 failed/m);
     });
 
-    it("begins nothing behind a gate that has failed, and says so", async () => {
+    it("starts no further tier after the gate fails, and reports that", async () => {
         const cleaned: string[] = [];
         const rest = [[tier("slow", cleaned)], [tier("slower", cleaned)]];
         const failed = await runOf({ gate: [[running("quick", 1, ["wrong"])], [running("other")]], rest });
         assert.equal(failed.result, 1);
         assert.equal(failed.out, "4 passed, 1 failed\n");
         assert.match(failed.said, /^slow +did not run: the gate has failed$/m);
-        assert.match(failed.said, /Not everything was begun: the gate has failed\./);
+        assert.match(failed.said, /Some tiers did not start: the gate has failed\./);
         assert.deepEqual(cleaned, []);
 
         const passed = await runOf({ gate: [[running("quick")]], rest });
@@ -131,7 +131,7 @@ describe("the test runner", () => {
         assert.deepEqual(cleaned.sort(), ["slow", "slower"]);
     });
 
-    it("fails for a tier that did not run only where everything must have run", async () => {
+    it("fails for an unavailable tier only if CI=true", async () => {
         const { CI } = process.env;
         const here = {
             gate: [[tier("odd", [], { unavailable: () => "no such thing here" })]],
@@ -151,7 +151,7 @@ describe("the test runner", () => {
         }
     });
 
-    it("takes a tier without tests for a failure, unless others have those that were asked for", async () => {
+    it("fails a tier without tests, unless a filter selected tests of other tiers", async () => {
         const prepare = async () => {
             const counts = JSON.stringify({ passed: 0, failed: 0, skipped: 0, failures: [], slowest: [] });
             return { argv: ["/bin/sh", "-c", `echo '${counts}' >"$TEST_COUNTS"`], env: process.env };
@@ -162,7 +162,7 @@ describe("the test runner", () => {
         assert.equal((await runOf(plan, ["none"], "x")).out, "0 passed, 1 failed\n");
     });
 
-    it("runs lanes side by side, shows one as it goes and another whole at its end", async () => {
+    it("runs lanes in parallel, and shows one live and the other when it ends", async () => {
         const await_ = (name: string) => `for i in $(seq 200); do [ -e "$FOLDER/${name}" ] && break; sleep 0.05; done`;
         // Each can end only while the other runs.
         const one = running(
@@ -177,7 +177,7 @@ describe("the test runner", () => {
         assert.equal(out, "one begins\ntwo begins\ntwo ends\none ends\n6 passed, 0 failed\n");
     });
 
-    it("ends all and cleans up when it is asked to stop", async () => {
+    it("stops all tiers and cleans up on a signal", async () => {
         const program = `
             const fs = require("fs");
             const { runTests } = require("./tools/test-runner");
@@ -195,7 +195,7 @@ describe("the test runner", () => {
             const rest = [[sleeping("one"), sleeping("never")], [sleeping("two")]];
             runTests([], undefined, { gate: [], rest }).then((status) => process.exit(status));`;
         const child = spawn(process.execPath, ["--require", "tsx/cjs", "--eval", program], {
-            env: { ...process.env, FOLDER: folder },
+            env: { ...process.env, FOLDER: directory },
             stdio: ["ignore", "pipe", "pipe"],
         });
         let [out, said] = ["", ""];
@@ -205,10 +205,10 @@ describe("the test runner", () => {
         let pids: number[] = [];
         try {
             const pidOf = (name: string) =>
-                waitFor(`${name} to begin`, () => Number(fs.readFileSync(path.join(folder, name), "utf8")));
+                waitFor(`${name} to begin`, () => Number(fs.readFileSync(path.join(directory, name), "utf8")));
             pids = await Promise.all(["one", "two"].map(pidOf));
         } finally {
-            // A terminal and npm both pass it on.
+            // The terminal and npm both forward the signal.
             child.kill("SIGINT");
             child.kill("SIGTERM");
         }

@@ -1,5 +1,5 @@
 /**
- * Draws the panels of the dashboard from what a real Prometheus had read:
+ * Draws the dashboard's panels from data that a real Prometheus scraped:
  *
  *     MONITORING_CURVES=/tmp/curves.json npm run test:drills -- --grep monitoring
  *     npm ci --prefix tools/codegen/picture && node tools/codegen/picture/draw.mjs /tmp/curves.json docs/monitoring.svg
@@ -13,9 +13,9 @@ const panels = JSON.parse(fs.readFileSync(from, "utf8"));
 const COLUMNS = 3;
 const WIDTH = 400;
 const HEIGHT = 190;
-/** Of a panel, what its title and its axes take. */
+/** The space for a panel's title and axes. */
 const MARGIN = { left: 62, top: 34, right: 14, bottom: 26 };
-/** As many as can be told apart at that width. */
+/** The most points that are distinguishable at this width. */
 const POINTS = 80;
 
 const scaled = (units, base) => (value) => {
@@ -80,10 +80,10 @@ chart.setOption({
         yAxisIndex: panel,
         showSymbol: false,
         lineStyle: { width: 1.5 },
-        // Where nothing was measured there is no number.
+        // Gaps in the data have no value.
         data: values.map(([time, value]) => [Math.round(time * 1000), value && Number(value.toPrecision(4))]),
     })),
 });
 fs.writeFileSync(to, chart.renderToSVGString());
-// Its clock would go on.
+// The chart's timer would keep the process alive.
 chart.dispose();

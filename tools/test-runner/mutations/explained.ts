@@ -1,4 +1,4 @@
-/** Mutants that no test can notice, each with the reason; kept by hand in explained.yaml, and checked against the scripts. */
+/** Reads explained.yaml, which lists the mutants that no test can detect and why, and checks it against the scripts. */
 import * as fs from "fs";
 import * as path from "path";
 
@@ -8,7 +8,7 @@ import type { Mutant } from "./mutants";
 
 export interface Explanation {
     id: string;
-    /** The line of the guard, so that a reason does not outlive what it was given for. */
+    /** The guard's source line, so that the explanation becomes stale when the line changes. */
     line: string;
     why: string;
 }
@@ -17,7 +17,7 @@ const FILE = path.join(__dirname, "explained.yaml");
 
 export const explanations = () => (parse(fs.readFileSync(FILE, "utf8")) ?? []) as Explanation[];
 
-/** The entries that fit no mutant any more. */
+/** The IDs of entries that match no mutant. */
 export function stale(entries: Explanation[], mutants: Mutant[]): string[] {
     const lines = new Map(mutants.map(({ id, guard }) => [id, guard.source]));
     return entries.filter(({ id, line }) => lines.get(id) !== line).map(({ id }) => id);

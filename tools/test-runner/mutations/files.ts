@@ -1,4 +1,4 @@
-/** The scripts that are broken, and the tests that are to notice it. */
+/** The scripts to mutate, and the tests that must detect the mutants. */
 import * as fs from "fs";
 import * as path from "path";
 
@@ -7,11 +7,11 @@ import { hashOfFiles } from "../../support/hash";
 import { CHECKOUT } from "../../support/paths";
 import { functionTests } from "../mocha";
 
-/** Each script's path below their folder, and its text. */
+/** The relative path and text of each script. */
 export const scripts = () =>
     scriptNames(SHIPPED).map((name) => ({ name, text: fs.readFileSync(path.join(SHIPPED, name), "utf8") }));
 
-/** One number for all of them. */
+/** A hash of all scripts. */
 export const hashOfScripts = () => hashOfFiles(SHIPPED, scriptNames(SHIPPED)).slice(0, 16);
 
 /** These tests only read the scripts, and would fail on changed bytes rather than on changed behaviour. */
@@ -23,5 +23,5 @@ export const testFiles = () =>
         .filter((file) => !TEXT_ONLY.includes(path.basename(file)))
         .map((file) => path.relative(CHECKOUT, file));
 
-/** One number for the content of files of the checkout. */
+/** A hash of the given files in the checkout. */
 export const hashOf = (...files: string[]) => hashOfFiles(CHECKOUT, files).slice(0, 16);

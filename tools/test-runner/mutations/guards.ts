@@ -1,15 +1,19 @@
 /**
- * What guards something in a script: conditions of if, elif, while and until, the left side of `A && B` and `A || B`, each operand
- * of such lists, predicates (a list or `[ … ]` that ends a function and is its answer), and each arm of a case.
+ * Finds the guards in a script: the conditions of if, elif, while and until, the left side of `A && B` and `A || B`,
+ * each operand of such lists, predicates (a list or `[ … ]` that ends a function and gives its status), and each case
+ * arm.
  *
- * No guards: `read`, which feeds a loop, and the left side of `|| true`, `|| log …` and `|| status …`, which is an act and not a
- * question.
+ * These are not guards: `read`, which feeds a loop, and the left side of `|| true`, `|| log …` and `|| status …`, which
+ * is an action rather than a condition.
  */
 import type { Node } from "web-tree-sitter";
 
 import { isFeed, isTolerant, operatorOf, parse, partsOf, type Span, spanOf } from "./syntax";
 
-/** What can be done to a guard: it says yes, it says no, an arm is taken away, takes everything, or loses one of its patterns. */
+/**
+ * The mutations: force a condition to true or false, delete a case arm, make it match everything, or drop one of its
+ * patterns.
+ */
 export type Kind = "true" | "false" | "gone" | "always" | "without";
 
 export interface Guard extends Span {
@@ -17,10 +21,10 @@ export interface Guard extends Span {
     id: string;
     file: string;
     line: number;
-    /** The line of the guard, for people. */
+    /** The guard's source line, for reports. */
     source: string;
     kinds: Kind[];
-    /** A test, which does nothing but answer. */
+    /** The guard is a test without side effects. */
     pure: boolean;
     /** The function that it is in, or the whole script. */
     scope: Span;
@@ -32,7 +36,7 @@ interface Arm {
     /** Where the arm's commands begin, and whether there are any. */
     body: number;
     empty: boolean;
-    /** Of the last arm of a case that may match nothing: where `esac` stands. */
+    /** The position of `esac`. Set only on the last arm of a case that has no default. */
     open?: number;
     /** IDs of the arms below. */
     later: string[];
@@ -63,7 +67,7 @@ class Finder {
         return { name: "top", start: 0, end: this.text.length };
     }
 
-    /** Looks for guards in whatever is there; `last` when its status is its function's. */
+    /** Finds the guards in any node. `last` means that the node's status is its function's status. */
     statement(node: Node, last = false): void {
         switch (node.type) {
             case "function_definition":
@@ -96,7 +100,7 @@ class Finder {
     }
 
     private branch(node: Node): void {
-        // What stands last before `then` or the loop's body; the grammar does not name it in an elif.
+        // The condition is the last node before `then` or the loop body. The grammar has no field for it in an elif.
         const end = node.children.find(({ type }) => type === "then" || type === "do_group")!;
         const asked = partsOf(node)
             .filter((part) => part.endIndex <= end.startIndex)
@@ -110,13 +114,13 @@ class Finder {
         }
     }
 
-    /** Whether a list at a function's end is its answer. */
+    /** Whether a list at the end of a function is a predicate. */
     private answers(list: Node): boolean {
         const right = list.lastChild!;
         return !isTolerant(right) && !["return", "exit"].includes(right.text.split(" ")[0]!);
     }
 
-    /** `A && B`, `A || B`: A is asked, B is done. */
+    /** In `A && B` and `A || B`, A is the condition and B is the action. */
     private guarded(list: Node): void {
         const [left, right] = [list.firstChild!, list.lastChild!];
         if (isTolerant(right)) {
@@ -127,7 +131,9 @@ class Finder {
         this.statement(right);
     }
 
-    /** Something that is asked, as an operand of `within`. A redirection at the end of a list belongs to its last command. */
+    /**
+     * Adds a condition that is an operand of `within`. A redirection at the end of a list belongs to its last command.
+     */
     private condition(node: Node, within?: Operator, end = node.endIndex): void {
         if (node.type === "redirected_statement") {
             return this.condition(node.childForFieldName("body")!, within, end);

@@ -1,4 +1,7 @@
-/** `npm run test:mutations`: breaks each guard of the scripts in turn, and shows that a test of the functions tier fails. */
+/**
+ * `npm run test:mutations`: mutates each guard of the scripts in turn, and checks that a test of the functions tier
+ * fails.
+ */
 import { inParallel } from "../../support/parallel";
 import { cacheDirectory } from "../../support/paths";
 import { withLock } from "../../support/lock";
@@ -16,9 +19,9 @@ import { Runner } from "./runner";
 import { type Outcome, tryMutant } from "./try";
 
 export interface Options {
-    /** One mutant, or all that begin like that. */
+    /** A mutant ID, or a prefix of IDs. */
     only?: string;
-    /** Those of one script, or of several with commas between them. */
+    /** A comma-separated list of the scripts to mutate. */
     file?: string;
     list?: boolean;
     fresh?: boolean;
@@ -50,7 +53,7 @@ export async function testMutations(options: Options): Promise<number> {
     }
     const outdated = stale(explanations(), all);
     if (outdated.length > 0) {
-        throw new Error(`explained.yaml explains what is not there any more: ${outdated.join(", ")}`);
+        throw new Error(`explained.yaml has entries that match no mutant: ${outdated.join(", ")}`);
     }
     const reason = sandboxUnavailable();
     if (reason) {
@@ -85,7 +88,7 @@ async function tryAll(chosen: Mutant[], options: Options): Promise<number> {
     return survivors.length === 0 ? 0 : 1;
 }
 
-/** One more try for a run that told nothing: the machine may have been too busy. */
+/** Retries once after an inconclusive run, because the machine may have been too busy. */
 async function answer(mutant: Mutant, units: FileUnit[], runner: Runner): Promise<Outcome | undefined> {
     for (let tries = 2; tries > 0; tries--) {
         try {

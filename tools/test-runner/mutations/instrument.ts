@@ -1,13 +1,14 @@
 /**
- * Scripts that write down what their guards said: "ID true", "ID false", "ID taken" of an arm, and "ID+ taken" when no arm of a
- * case was. A mutant that says yes can only be noticed where the guard says no, so most tests need not be run against it.
+ * Instruments scripts to log each guard's result: "ID true", "ID false", "ID taken" for a case arm, and "ID+ taken" if
+ * no arm matched. Only a test in which a guard is false can detect a mutant that forces it to true, so most tests can
+ * be skipped.
  */
 import type { Guard } from "./guards";
 
-/** The script with notes appended to `file`, a path that its container can write to. */
+/** Returns the script instrumented to append to `file`, which its container must be able to write. */
 export function instrument(text: string, guards: Guard[], file: string): string {
     const inserts = guards.flatMap(insertsOf);
-    // At the same place: what closes goes before what opens, and what is inside closes first and opens last.
+    // At the same position, closing text precedes opening text. An inner guard closes first and opens last.
     inserts.sort(
         (a, b) => a.at - b.at || Number(b.closes) - Number(a.closes) || (a.closes ? a.size - b.size : b.size - a.size),
     );
@@ -39,7 +40,7 @@ function insertsOf({ id, start, end, arm }: Guard): Insert[] {
     return arm.open === undefined ? [taken] : [taken, none];
 }
 
-/** The two functions that note, below the line that names the interpreter; the answer stays what it was. */
+/** Inserts the two logging functions below the shebang. They preserve the guard's exit status. */
 function withNotes(text: string, file: string): string {
     const notes = [
         `noted() { printf '%s\\n' "$1" >>${file}; }`,

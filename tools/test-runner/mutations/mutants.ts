@@ -1,15 +1,15 @@
-/** Scripts with one guard broken. */
+/** Creates mutants: copies of a script with one guard changed. */
 import type { Guard, Kind } from "./guards";
 import type { Span } from "./syntax";
 
 export interface Mutant {
-    /** The guard's ID and what was done to it. */
+    /** The guard's ID and the kind of mutation. */
     id: string;
     guard: Guard;
-    /** The whole script, and of it the function that was changed. */
+    /** The mutated script, and the mutated function alone. */
     text: string;
     changed: string;
-    /** One of these must be observed by a test that is to notice the mutant; see instrument.ts. */
+    /** A test can detect the mutant only if it observes one of these results; see instrument.ts. */
     needs: string[];
 }
 
@@ -30,7 +30,7 @@ function broken(guard: Guard, kind: Kind, text: string): Mutant[] {
     switch (kind) {
         case "true":
         case "false": {
-            // What the guard does beside answering is still done, so that only the answer is wrong.
+            // Keep the guard's side effects, so that only its result changes.
             const asked = text.slice(guard.start, guard.end);
             const by = guard.pure ? kind : `{ ${asked} ${kind === "true" ? "||" : "&&"} ${kind}; }`;
             return [make(guard, by, [`${guard.id} ${kind === "true" ? "false" : "true"}`])];

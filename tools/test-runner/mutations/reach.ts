@@ -1,4 +1,7 @@
-/** Which tests see which guard say what; recorded once for each test file, and again when it or a script changes. */
+/**
+ * Records which guard results each test observes. The record is cached per test file until that file or a script
+ * changes.
+ */
 import * as fs from "fs";
 import * as path from "path";
 
@@ -14,20 +17,23 @@ import type { Unit } from "./units";
 
 export type FileUnit = Unit & { file: string };
 
-/** What decides what is noted. */
+/** The source files that affect the record, and are therefore part of the cache key. */
 const MAKERS = ["syntax.ts", "guards.ts", "instrument.ts"].map((name) => `tools/test-runner/mutations/${name}`);
 const NOTES = path.join(SANDBOX_ROOT, "notes");
 /** Far longer than any shell takes. */
 const SECONDS = 120;
 
-/** The units of all test files. Errors: a test fails without any mutant, so that it could only tell lies about them. */
+/**
+ * Returns the units of all test files. Throws if a test fails without a mutant, because its results would be
+ * meaningless.
+ */
 export async function reach(runners: Runner[]): Promise<FileUnit[]> {
     const units: FileUnit[] = [];
-    const folder = cacheDirectory("mutations", `reach-${hashOfScripts()}`);
-    fs.mkdirSync(folder, { recursive: true });
+    const directory = cacheDirectory("mutations", `reach-${hashOfScripts()}`);
+    fs.mkdirSync(directory, { recursive: true });
     let noting: Promise<Record<string, string>> | undefined;
     await inParallel(testFiles(), runners.length, async (file, job) => {
-        const cached = path.join(folder, `${hashOf(...MAKERS, file)}.json`);
+        const cached = path.join(directory, `${hashOf(...MAKERS, file)}.json`);
         if (!fs.existsSync(cached)) {
             fs.writeFileSync(
                 cached,
@@ -48,10 +54,10 @@ async function instrumented(): Promise<Record<string, string>> {
 }
 
 async function record(file: string, noting: Record<string, string>, runner: Runner): Promise<Unit[]> {
-    say(`- what ${file} reaches`);
+    say(`- recording the guards that ${file} reaches`);
     const { failure, units } = await runner.run({ files: [file], seconds: SECONDS, notes: NOTES }, noting);
     if (failure) {
-        throw new Error(`"${failure.title}" of ${file} fails with scripts that only note what they do`);
+        throw new Error(`"${failure.title}" of ${file} fails with instrumented scripts, without any mutant`);
     }
     return units;
 }

@@ -1,4 +1,4 @@
-/** What came of each mutant, kept in the cache from the moment it is known, so that a run tries only what may have changed. */
+/** Caches each mutant's outcome as soon as it is known, so that a run tries only those that may have changed. */
 import * as crypto from "crypto";
 import * as fs from "fs";
 
@@ -12,7 +12,7 @@ interface Entry extends Outcome {
     key: string;
 }
 
-/** An entry a line; the last one of a mutant counts. */
+/** One entry per line. The last entry of a mutant counts. */
 const FILE = cacheDirectory("mutations", "records.jsonl");
 
 export class Records {
@@ -20,14 +20,14 @@ export class Records {
     private readonly everything = hashOfScripts() + hashOf(...this.tests.keys());
     private readonly entries: Map<string, Entry>;
 
-    /** `isFresh`: without what earlier runs found. */
+    /** `isFresh` discards the results of earlier runs. */
     constructor(isFresh = false) {
         fs.writeFileSync(FILE, "", { flag: isFresh ? "w" : "a" });
         const lines = fs.readFileSync(FILE, "utf8").split("\n").slice(0, -1);
         this.entries = new Map(lines.map((line) => JSON.parse(line) as Entry).map((entry) => [entry.id, entry]));
     }
 
-    /** What is known of the mutant, if it still holds. */
+    /** The mutant's cached outcome, if it is still valid. */
     get(mutant: Mutant): Outcome | undefined {
         const entry = this.entries.get(mutant.id);
         return entry && entry.key === this.keyOf(mutant, entry) ? entry : undefined;
@@ -39,7 +39,10 @@ export class Records {
         fs.appendFileSync(FILE, `${JSON.stringify(entry)}\n`);
     }
 
-    /** A mutant stays caught while the changed function and the test that caught it are the same; else anything may help. */
+    /**
+     * A caught mutant stays caught while its function and the test that caught it are unchanged. Any change invalidates
+     * other outcomes.
+     */
     private keyOf(mutant: Mutant, { file }: Outcome): string {
         const changed = crypto.createHash("sha256").update(mutant.changed).digest("hex").slice(0, 16);
         return `${changed} ${file === undefined ? this.everything : this.tests.get(file)}`;

@@ -1,4 +1,4 @@
-/** Runs tests of the functions tier against a copy of the scripts in which some are other than shipped. */
+/** Runs tests of the functions tier against a modified copy of the scripts. */
 import { type ChildProcess, spawn } from "child_process";
 import * as fs from "fs";
 import * as os from "os";
@@ -13,22 +13,22 @@ export interface Question {
     files: string[];
     /** A regular expression; all tests of the files when missing. */
     grep?: string;
-    /** After so many a shell that has not ended fails its test. */
+    /** The timeout after which a running shell fails its test. */
     seconds: number;
     /** The file that instrumented scripts write to. */
     notes?: string;
 }
 
 export interface Failure {
-    /** Of the test, and of its unit. */
+    /** The titles of the test and of its unit. */
     title: string;
     unit: string;
 }
 
 export interface Answer {
-    /** The first, which ends the run. */
+    /** The first failure, which ends the run. */
     failure?: Failure;
-    /** Those that ran. */
+    /** The units that ran. */
     units: Unit[];
 }
 
@@ -41,14 +41,14 @@ export class Runner {
         fs.cpSync(SHIPPED, this.scripts, { recursive: true });
     }
 
-    /** `changed`: texts of scripts, by their names. Errors: when the run broke off, or had no test, so that nobody knows. */
+    /** `changed` maps script names to replacement text. Throws if the run aborts or no test runs. */
     async run(question: Question, changed: Record<string, string> = {}): Promise<Answer> {
         const copyOf = (name: string) => path.join(this.scripts, name);
         Object.entries(changed).forEach(([name, text]) => fs.writeFileSync(copyOf(name), text));
         try {
             const answer = await this.ask(question);
             if (!answer.failure && answer.units.length === 0) {
-                throw new Error(`no test ran of ${question.files.join(", ")}`);
+                throw new Error(`no test ran in ${question.files.join(", ")}`);
             }
             return answer;
         } finally {
@@ -64,7 +64,7 @@ export class Runner {
     private ask(question: Question): Promise<Answer> {
         const worker = (this.worker ??= this.start());
         return new Promise((resolve, reject) => {
-            const brokeOff = () => reject(new Error("the tests broke off"));
+            const brokeOff = () => reject(new Error("the test worker exited"));
             worker.once("exit", brokeOff).once("message", (answer: Answer) => {
                 worker.off("exit", brokeOff);
                 resolve(answer);

@@ -1,4 +1,4 @@
-/** Shell text as a tree. tree-sitter's grammar is bash's, of which the scripts use the POSIX part and `local`. */
+/** Parses shell scripts with tree-sitter's bash grammar. The scripts use only POSIX syntax and `local`. */
 import { Language, type Node, Parser } from "web-tree-sitter";
 
 let parser: Promise<Parser> | undefined;
@@ -10,23 +10,24 @@ async function load(): Promise<Parser> {
     return made;
 }
 
-/** The root of the tree. Errors: when the text is no shell script, or one that the grammar cannot take apart. */
+/** Returns the root of the syntax tree. Throws if the grammar cannot parse the text. */
 export async function parse(text: string): Promise<Node> {
     parser ??= load();
     const root = (await parser).parse(text)?.rootNode;
     if (!root || root.hasError) {
         throw new Error("the shell text cannot be parsed");
     }
-    // The grammar may take a line of assignments for the environment of the next line, and an `if` there for a program. Nothing moves by a semicolon.
+    // The grammar may parse a line of assignments as the next line's environment, and an `if` there as a command.
+    // Replacing the next character with a semicolon fixes that and keeps all offsets.
     const open = root.descendantsOfType("variable_assignment").find(runsOn(text))?.endIndex;
     return open === undefined ? root : parse(`${text.slice(0, open)};${text.slice(open + 1)}`);
 }
 
-/** Whether an assignment ends its line, and was taken for the beginning of a command all the same. */
+/** Whether an assignment ends its line but was parsed as the prefix of a command. */
 const runsOn = (text: string) => (node: Node) =>
     node.parent?.type === "command" && /^( +#|\n)/.test(text.slice(node.endIndex));
 
-/** Children that matter, comments left out. */
+/** The named children, without comments. */
 export const partsOf = (node: Node) => node.namedChildren.filter((child) => child.type !== "comment");
 
 /** "&&" or "||" of a list. */
@@ -39,8 +40,8 @@ export interface Span {
 
 export const spanOf = (node: Node): Span => ({ start: node.startIndex, end: node.endIndex });
 
-/** `|| true`, `|| log …`, `|| status …`: whatever the left side says, the script goes on. */
+/** `|| true`, `|| log …` or `|| status …`: the script continues whatever the left side returns. */
 export const isTolerant = (node: Node) => /^(true$|log\b|status\b)/.test(node.text);
 
-/** What only feeds a loop, or is no question at all. */
+/** A command that only feeds a loop or is constant. */
 export const isFeed = (node: Node) => /^(read -r\b|:$|true$)/.test(node.text);

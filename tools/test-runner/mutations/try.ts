@@ -1,4 +1,4 @@
-/** One mutant against the tests that could notice it. */
+/** Runs one mutant against the tests that could detect it. */
 import type { Mutant } from "./mutants";
 import type { FileUnit } from "./reach";
 import type { Question, Runner } from "./runner";
@@ -10,7 +10,7 @@ export interface Outcome {
     file?: string;
 }
 
-/** The cheapest tests run together for about that long before others are begun. */
+/** The duration of the first batch, which holds the quickest tests. */
 const BATCH_MS = 200;
 
 /** The units that can notice the mutant, cheapest first. */
@@ -20,7 +20,7 @@ export function unitsFor(mutant: Mutant, units: FileUnit[]): FileUnit[] {
         .sort((a, b) => a.milliseconds - b.milliseconds);
 }
 
-/** Batches of growing length: most mutants are caught by the first, a survivor should not cost a run for every test. */
+/** Groups units into growing batches. The first catches most mutants, and a survivor does not cost one run per test. */
 export function batches(units: FileUnit[]): FileUnit[][] {
     const result: FileUnit[][] = [];
     let room = 0;
@@ -35,7 +35,9 @@ export function batches(units: FileUnit[]): FileUnit[][] {
     return result;
 }
 
-/** Whether a test fails with the mutant. Errors: when the tests cannot run, or the one that failed also fails without it. */
+/**
+ * Whether a test fails with the mutant. Throws if the tests cannot run, or if the failing test also fails without it.
+ */
 export async function tryMutant(mutant: Mutant, units: FileUnit[], runner: Pick<Runner, "run">): Promise<Outcome> {
     const able = unitsFor(mutant, units);
     for (const batch of batches(able)) {
@@ -56,7 +58,7 @@ function questionOf(batch: FileUnit[]): Question {
     return {
         files: [...new Set(batch.map(({ file }) => file))],
         grep: batch.map(({ title, suite }) => `^${escape(title)}${suite ? " " : "$"}`).join("|"),
-        // A loop that the mutant never leaves ends after several times the usual time.
+        // If the mutant causes an endless loop, it times out after several times the usual duration.
         seconds: Math.ceil(2 + (3 * Math.max(...batch.map(({ milliseconds }) => milliseconds))) / 1000),
     };
 }

@@ -1,12 +1,12 @@
-/** Files what instrumented scripts noted under the unit that ran them. */
+/** Attributes the log of the instrumented scripts to the unit that ran them. */
 import * as fs from "fs";
 
-/** What can run alone: a test, or a suite whose tests share what it prepares. */
+/** The smallest part that can run alone: a test, or a suite whose tests share a `before` hook. */
 export interface Unit {
     title: string;
     suite: boolean;
     milliseconds: number;
-    /** What guards said while it ran; see instrument.ts. */
+    /** The guard results that it observed; see instrument.ts. */
     reached: string[];
 }
 
@@ -17,7 +17,7 @@ export class Units {
     /** `notes`: the file that the scripts write to, if they are instrumented. */
     constructor(private readonly notes: string | undefined) {}
 
-    /** The outermost suite with something to prepare, or the test itself. */
+    /** The outermost suite with a `before` hook, or else the test itself. */
     static of(test: Mocha.Runnable): Pick<Unit, "title" | "suite"> {
         const suites: Mocha.Suite[] = [];
         for (let suite = test.parent; suite && !suite.root; suite = suite.parent) {
@@ -32,7 +32,7 @@ export class Units {
         return [...this.units.values()];
     }
 
-    /** That test has ended. */
+    /** Records a test that has ended. */
     note(test: Mocha.Test): void {
         const of = Units.of(test);
         const unit = this.units.get(of.title) ?? { ...of, milliseconds: 0, reached: [] };
@@ -42,7 +42,7 @@ export class Units {
         this.last = Date.now();
     }
 
-    /** The scripts open the file for every line, so they go on in a new one. */
+    /** Reads and deletes the log. The scripts reopen it for every line, so they continue in a new file. */
     private taken(): string[] {
         if (!this.notes || !fs.existsSync(this.notes)) {
             return [];

@@ -1,5 +1,5 @@
 /**
- * A program of its own, in a sandbox: runs tests whenever it is asked to, and answers with those that failed. It stays, because the start of
+ * A sandboxed worker that runs tests on request and replies with the first failure. It stays alive, because starting
  * Node.js and mocha takes ten times as long as the tests of most mutants.
  */
 import Mocha from "mocha";
@@ -26,7 +26,7 @@ async function answer({ files, grep, seconds, notes }: Question): Promise<Answer
     return { failure, units: units.all };
 }
 
-/** mocha has taken over what nobody catches. */
+/** Exits explicitly, because mocha intercepts uncaught errors. */
 function breakOff(error: Error): never {
     console.error(error);
     process.exit(1);
