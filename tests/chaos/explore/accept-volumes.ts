@@ -1,5 +1,5 @@
 /** Simulates a user who sets `acceptVolumes` to accept rolled-back volumes. */
-import { wholeVoters } from "./design";
+import { wholeVoters } from "./manual-states";
 import type { World } from "./world";
 import { now } from "./pace";
 

@@ -2,9 +2,9 @@
 import type { Link } from "../../support/shell/proxy";
 import { acceptVolumes } from "./accept-volumes";
 import { type Action, group, number, numbers, text } from "./action";
-import { apiBack, namesBack } from "./mend";
+import { apiBack, namesBack } from "./repair";
 import { ordinals } from "./model";
-import { changeClusterState } from "./put-back";
+import { changeClusterState } from "./volume-rollback";
 import type { World } from "./world";
 
 /** The cluster-state keys to edit, besides `recovered`, which has exposed the most bugs. */

@@ -1,10 +1,10 @@
 /** Actions on volumes. */
 import { type Action, disksToLose, group, number, numbers, text } from "./action";
 import { DEFECTS, type Defect } from "./disks";
-import { endDefects, repairDisks } from "./mend";
+import { endDefects, repairDisks } from "./repair";
 import { mayLose, ordinals } from "./model";
 import { now } from "./pace";
-import { rollBackDisk } from "./put-back";
+import { rollBackDisk } from "./volume-rollback";
 import type { Entry } from "./history";
 import type { World } from "./world";
 

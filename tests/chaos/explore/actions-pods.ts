@@ -1,7 +1,7 @@
 /** Actions on pods and on the replica count. */
 import { type Action, group, number, numbers } from "./action";
 import { REPAIR } from "./generate";
-import { repair, thaw } from "./mend";
+import { repair, thaw } from "./repair";
 import { ordinals, runningPods } from "./model";
 import { now } from "./pace";
 

@@ -2,7 +2,7 @@
 import type { Action } from "./action";
 import { CONTROL_ACTIONS } from "./actions-control";
 import { DISK_ACTIONS } from "./actions-disks";
-import { RECOVERY_ACTIONS } from "./actions-life";
+import { RECOVERY_ACTIONS } from "./actions-recovery";
 import { POD_ACTIONS } from "./actions-pods";
 
 export const ACTIONS: readonly Action[] = [...POD_ACTIONS, ...DISK_ACTIONS, ...CONTROL_ACTIONS, ...RECOVERY_ACTIONS];

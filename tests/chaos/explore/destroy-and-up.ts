@@ -2,7 +2,7 @@
 import { group, number, numbers } from "./action";
 import { noteGone, renewDisk } from "./actions-disks";
 import { type Model, ordinals } from "./model";
-import { changeClusterState } from "./put-back";
+import { changeClusterState } from "./volume-rollback";
 import type { Random } from "./random";
 import type { Args } from "./sequence";
 import type { World } from "./world";

@@ -5,7 +5,7 @@ import "../../support/shell/environment";
 import { explore } from "./explore";
 import { Records } from "./records";
 import { settingsOf } from "./settings";
-import { checkReverted } from "./take-back";
+import { checkReverted } from "./check-reverted";
 
 const settings = settingsOf(process.env);
 const records = new Records(settings);

@@ -1,7 +1,7 @@
 /** Ends a sequence: repairs all faults, after which the cluster must become healthy by itself within a time limit. */
-import { byDesign, wasDisturbed } from "./design";
+import { byDesign, wasDisturbed } from "./manual-states";
 import { nameKnownPassword } from "./known-password";
-import { repair } from "./mend";
+import { repair } from "./repair";
 import { ordinals } from "./model";
 import type { Reading } from "./oracle-writes";
 import type { World } from "./world";

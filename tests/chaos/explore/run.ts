@@ -2,12 +2,12 @@
 import { actionOf } from "./actions";
 import { copyDisks } from "./actions-disks";
 import { REPAIR } from "./generate";
-import { REMEDIABLE } from "./design";
+import { REMEDIABLE } from "./manual-states";
 import { heal, remediationReason, readAll } from "./heal";
 import { findViolations } from "./oracle";
 import type { Violation } from "./violation";
 import type { Sequence } from "./sequence";
-import { remediate } from "./way-out";
+import { remediate } from "./remediation";
 import { World } from "./world";
 import { now, sleep } from "./pace";
 

@@ -1,6 +1,6 @@
 // Tests the explorer's checker on synthetic histories.
 import assert from "assert";
-import { byDesign, wasDisturbed } from "../../chaos/explore/design";
+import { byDesign, wasDisturbed } from "../../chaos/explore/manual-states";
 import { History, type Ack, type ListSeen } from "../../chaos/explore/history";
 import {
     refusedRequest,
