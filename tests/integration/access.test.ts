@@ -1,5 +1,5 @@
-// What the two service accounts may do, as the API server itself lists it: beyond what Kubernetes gives to every account, exactly
-// the rights that the scripts use. A right too many fails here, whichever object gives it.
+// RBAC as the API server reports it: apart from Kubernetes' defaults, the two service accounts have exactly the
+// permissions that the scripts use. An extra permission fails these tests, whichever object grants it.
 import assert from "assert";
 
 import { registeredObjects } from "../support/registered-objects";
@@ -17,7 +17,7 @@ interface Rule {
     nonResourceURLs?: string[];
 }
 
-/** A rule as single rights: "verb resource.group name". */
+/** Expands a rule into single permissions: "verb resource.group name". */
 function rightsIn({ verbs, apiGroups = [], resources = [], resourceNames = [], nonResourceURLs = [] }: Rule): string[] {
     const kinds = resources.flatMap((each) => apiGroups.map((group) => (group ? `${each}.${group}` : each)));
     const names = resourceNames.length > 0 ? resourceNames : ["*"];
@@ -25,7 +25,7 @@ function rightsIn({ verbs, apiGroups = [], resources = [], resourceNames = [], n
     return verbs.flatMap((verb) => objects.map((object) => `${verb} ${object}`));
 }
 
-describe("the service accounts of what the program makes", () => {
+describe("the component's service accounts", () => {
     const kubectl = (args: string[], input?: string) => environment().api.kubectl(args, input);
 
     /** What `kubectl auth can-i --list` prints, as data. */
@@ -38,7 +38,7 @@ describe("the service accounts of what the program makes", () => {
         const as = [`--as=system:serviceaccount:${NAMESPACE}:${account}`];
         const groups = ["system:serviceaccounts", `system:serviceaccounts:${NAMESPACE}`, "system:authenticated"];
         const who = [...as, ...groups.map((group) => `--as-group=${group}`)];
-        // kubectl's own validation asks for types that such an account may not list.
+        // kubectl's validation lists types that these accounts may not list.
         const answer = await kubectl(
             ["create", "--validate=false", ...who, "-o", "json", "-f", "-"],
             JSON.stringify(review),
@@ -50,7 +50,7 @@ describe("the service accounts of what the program makes", () => {
         return [...new Set([...status.resourceRules, ...status.nonResourceRules].flatMap(rightsIn))].sort();
     }
 
-    /** What it has beyond an account to which nobody gave anything. */
+    /** The permissions that an account has in addition to those of an account without bindings. */
     async function granted(account: string, namespace = NAMESPACE): Promise<string[]> {
         const everybody = await rightsOf("nobody", namespace);
         assert.ok(everybody.length > 0);
@@ -70,7 +70,7 @@ describe("the service accounts of what the program makes", () => {
         await kubectl(["apply", "--server-side", "-f", "-"], JSON.stringify(list));
     });
 
-    it("let a member read its StatefulSet, the request to recover and its volumes' claims, and patch its marker", async () => {
+    it("let a member read its StatefulSet, the request ConfigMap and the PVCs, and patch the cluster-state ConfigMap", async () => {
         assert.deepEqual(await granted(NAME), [
             `get configmaps ${NAME}-formation`,
             `get configmaps ${NAME}-recovery`,
@@ -80,7 +80,7 @@ describe("the service accounts of what the program makes", () => {
         ]);
     });
 
-    it("let the rollout read, end members' pods by name and its own Job, and read and write events", async () => {
+    it("let the rollout read the cluster's objects, delete member pods by name, end its own Job, and write events", async () => {
         const pods = PODS.flatMap((name) => [
             `create pods/eviction ${name}`,
             `delete pods ${name}`,
@@ -100,7 +100,7 @@ describe("the service accounts of what the program makes", () => {
         );
     });
 
-    it("give nothing in any other namespace", async () => {
+    it("grant nothing in other namespaces", async () => {
         for (const account of [NAME, `${NAME}-rollout`]) {
             assert.deepEqual(await granted(account, "elsewhere"), []);
         }

@@ -1,4 +1,5 @@
-// A member's entry under another URL than its pod has now: it is still the entry of that pod, and gets the new URL in its turn.
+// A member whose peer URL differs from its pod's URL still belongs to that pod. Such URLs are updated one member at a
+// time.
 import assert from "assert";
 
 import { listsDuring } from "../support/shell/member-lists";
@@ -6,7 +7,7 @@ import { Cluster } from "../support/shell/cluster";
 
 const DOMAIN = "other.local";
 
-describe("an entry under another URL", () => {
+describe("a member with a different peer URL", () => {
     let cluster: Cluster;
 
     before(async () => {
@@ -16,13 +17,13 @@ describe("an entry under another URL", () => {
 
     after(() => cluster.destroy());
 
-    it("is replaced when the data of its pod is lost", async () => {
+    it("is replaced when its pod's data is lost", async () => {
         const pod = cluster.pod(2);
         const lost = pod.file("data/member-id");
         await pod.vanish();
         pod.wipeData();
         const update = ["member", "update", lost, "--peer-urls=http://elsewhere.example:2380"];
-        await cluster.waitFor("the other URL", () => cluster.etcdctl(cluster.pod(0), update));
+        await cluster.waitFor("the peer URL to be updated", () => cluster.etcdctl(cluster.pod(0), update));
         await pod.create();
         await cluster.allReady();
         const members = await cluster.settledAt(3);
@@ -30,7 +31,7 @@ describe("an entry under another URL", () => {
         assert.match(pod.said, new RegExp(`the data of member ${lost} .* is lost; replacing the member`));
     });
 
-    it("gets the URL of a new cluster domain, lowest ordinal first, once everybody in the list has started", async () => {
+    it("gets the URL of a new cluster domain, lowest ordinal first, once all members have started", async () => {
         const before = await cluster.settledAt(3);
         const moved = (url: string) => url.includes(DOMAIN);
         const list = () => cluster.memberList();
@@ -38,7 +39,7 @@ describe("an entry under another URL", () => {
             for (const ordinal of [2, 1, 0]) {
                 const pod = cluster.pod(ordinal);
                 if (ordinal === 0) {
-                    // From here on the turn of the lowest would have come.
+                    // Without this unstarted member, the lowest ordinal would update its URL next.
                     const add = ["member", "add", "nobody", "--learner", "--peer-urls=http://nobody.example:2380"];
                     await cluster.waitFor("a member that never starts", () => cluster.etcdctl(cluster.pod(2), add));
                 }
@@ -61,7 +62,7 @@ describe("an entry under another URL", () => {
         });
         for (const each of lists) {
             const order = each.filter(({ peerUrl }) => moved(peerUrl)).map(({ name }) => Number(name.slice(-1)));
-            assert.deepEqual(order.sort(), [...order.keys()], "a higher ordinal was first");
+            assert.deepEqual(order.sort(), [...order.keys()], "a higher ordinal was updated first");
         }
         const ids = (members: typeof before) => members.map(({ id, name }) => `${name} ${id}`).sort();
         assert.deepEqual(ids(await cluster.settledAt(3)), ids(before));

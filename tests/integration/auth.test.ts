@@ -1,4 +1,4 @@
-// Auth is on, with our password, or the pod is not Ready.
+// A pod is Ready only when auth is enabled with the configured root password.
 import assert from "assert";
 import { spawn } from "child_process";
 import { createHash } from "crypto";
@@ -9,7 +9,7 @@ import { Cluster } from "../support/shell/cluster";
 import { environment } from "../support/shell/environment";
 
 describe("auth", () => {
-    it("refuses whoever has no password, and one login is good on every member", async () => {
+    it("rejects clients without a password, and accepts one token on every member", async () => {
         await Cluster.with({ replicas: 3 }, async (cluster) => {
             await cluster.createPods();
             await cluster.allReady();
@@ -26,10 +26,10 @@ describe("auth", () => {
         });
     });
 
-    it("was on before the pod became ready for the first time", async () => {
+    it("is enabled before a pod first becomes Ready", async () => {
         await Cluster.with({ replicas: 3 }, async (cluster) => {
             await cluster.createPods();
-            // Readiness and refusal, asked in this order: a pod that is ready has refused ever since.
+            // Check readiness first: from the moment a pod is Ready, it must reject anonymous clients.
             await Promise.all(
                 cluster.pods.map(async (pod) => {
                     await cluster.waitFor(`${pod.name} to be ready`, async () => (await pod.ready()).code === 0);
@@ -39,7 +39,7 @@ describe("auth", () => {
         });
     });
 
-    it("keeps the pod unready, and says why, when the Secret holds another password", async () => {
+    it("keeps the pod unready, with a reason, when the Secret holds the wrong password", async () => {
         await Cluster.with({ replicas: 1 }, async (cluster) => {
             const pod = cluster.pod(0);
             await cluster.createPods();
@@ -56,7 +56,7 @@ describe("auth", () => {
         });
     });
 
-    it("goes on in a pod that never was Ready once the Secret has the password that etcd knows beside the other", async () => {
+    it("lets a pod that was never Ready continue once the Secret holds etcd's password as the previous one", async () => {
         await Cluster.with({ replicas: 1 }, async (cluster) => {
             const pod = cluster.pod(0);
             await cluster.createPods();
@@ -65,7 +65,7 @@ describe("auth", () => {
             pod.spec.secrets["root-password/password"] = "another-password";
             await pod.create();
             await cluster.saysUnready(pod, /does not accept the password in Secret/);
-            // What docs/operations.md has under "Wrong root password" brings this about.
+            // This is the effect of docs/troubleshooting.md, 'Wrong root password'.
             pod.mountSecrets({
                 "root-password/password": "another-password",
                 "root-password/previous": cluster.password,
@@ -74,12 +74,12 @@ describe("auth", () => {
         });
     });
 
-    it("keeps the pod unready, and says why, when there are users that nobody asked for", async () => {
+    it("keeps the pod unready, with a reason, when etcd has unknown users", async () => {
         await Cluster.with({ replicas: 1 }, async (cluster) => {
             const pod = cluster.pod(0);
             await cluster.createPods();
             await cluster.allReady();
-            // As an operator could: auth off, and a user of their own.
+            // An administrator disables auth and adds a user.
             await cluster.etcdctl(pod, ["auth", "disable"]);
             await cluster.etcdctl(pod, ["user", "add", "mallory", "--no-password"], "");
             await pod.kill9();
@@ -92,20 +92,20 @@ describe("auth", () => {
         });
     });
 
-    it("does not take over a user root that somebody else made before auth was on", async () => {
+    it("does not take over a root user that someone else created before auth was enabled", async () => {
         await Cluster.with({ replicas: 1 }, async (cluster) => {
             const pod = cluster.pod(0);
             await cluster.createPods();
             await cluster.allReady();
             await cluster.etcdctl(pod, ["auth", "disable"]);
-            // The marker of a program that has not made one yet.
+            // Make the cluster state say that the scripts have not created the root user yet.
             const patch = JSON.stringify([{ op: "remove", path: "/data/root" }]);
             await cluster.kubectl("patch", "configmap", cluster.marker, "--type=json", "-p", patch);
             await pod.kill9();
             await pod.start();
             await cluster.saysUnready(pod, /a user 'root' that this program did not create/);
             await put(pod.clientUrl, "auth", "still off");
-            // One of the two ways out that the message names.
+            // One of the two fixes that the message suggests.
             await cluster.etcdctl(pod, ["user", "delete", "root"], "");
             await cluster.allReady();
             await assert.rejects(put(pod.clientUrl, "key", "value"), /user name is empty/);
@@ -113,14 +113,14 @@ describe("auth", () => {
         });
     });
 
-    it("gets another password while clients write: no member restarts, and the one before opens nothing any more", async () => {
+    it("rotates the root password under writes without a restart, and rejects the old password afterwards", async () => {
         await Cluster.with({ replicas: 3 }, async (cluster) => {
             const password = `new$"'\\password`;
             environment().leaks.forbid(password);
             const pods = cluster.pods;
             await cluster.createPods();
             await cluster.allReady();
-            // An application has a user of its own.
+            // The application has its own user.
             for (const args of [
                 ["user", "add", "app:application"],
                 ["role", "add", "app"],
@@ -138,7 +138,7 @@ describe("auth", () => {
                     () => true,
                     () => false,
                 );
-            // The kubelets bring it to one pod after the other; who has it may be killed, or be made anew, meanwhile.
+            // The kubelets update the Secret one pod at a time, and pods may be killed or recreated meanwhile.
             pods[1]!.mountSecrets(secrets);
             await pods[1]!.kill9();
             await pods[1]!.start();
@@ -154,7 +154,9 @@ describe("auth", () => {
             }
             const proofs = () => pods.map((pod) => pod.file("state/auth-verified").split(" ")[0]);
             const hash = createHash("sha256").update(password).digest("hex");
-            await cluster.waitFor("the proofs", () => proofs().every((proof) => proof === hash));
+            await cluster.waitFor("every pod to verify the new password", () =>
+                proofs().every((proof) => proof === hash),
+            );
             assert.equal(pods[0]!.restarts, 0);
             assert.deepEqual(
                 cluster.live().flatMap((pod) => (/has the new password/.test(pod.said) ? [pod.name] : [])),
@@ -162,13 +164,13 @@ describe("auth", () => {
             );
 
             const before = writer.acknowledged.size;
-            await cluster.waitFor("a write after it", () => writer.acknowledged.size > before);
+            await cluster.waitFor("a write after the rotation", () => writer.acknowledged.size > before);
             await writer.stop();
             assert.deepEqual(await writer.lost(pods[0]!.clientUrl), []);
         });
     });
 
-    it("is watched: a password on a command line would be seen", async () => {
+    it("has a leak detector that notices a password on a command line", async () => {
         const secret = "a secret that only this test knows";
         environment().leaks.forbid(secret);
         const command = ["-c", "echo begun; sleep 30", Buffer.from(secret).toString("base64")];

@@ -1,4 +1,5 @@
-// Backups: saved, uploaded, read back, restored, compared with the living, and only then there. Real etcd, a real S3 server.
+// A backup counts only after it was saved, uploaded, read back, restored and compared with the live cluster. These
+// tests use real etcd and a real S3 server.
 import assert from "assert";
 import { execFileSync } from "child_process";
 import { createHash, randomBytes, randomUUID } from "crypto";
@@ -50,7 +51,7 @@ describe("a backup", () => {
 
     const manifests = () => store.objects().filter((name) => name.endsWith(".json"));
 
-    /** It fails at that step, says why, and there is no manifest. */
+    /** Asserts that the backup fails at the given step with the given reason, and publishes no manifest. */
     async function assertFails(backup: Backup, at: string, why: RegExp, from = 0): Promise<void> {
         const failed = await backup.all(STEPS.slice(from));
         assert.equal(failed, at, `${failed} failed: ${backup.verdict}\n${cluster.report()}`);
@@ -58,7 +59,7 @@ describe("a backup", () => {
         assert.deepEqual(manifests(), []);
     }
 
-    it("is a file and its manifest in the store, and what the manifest says is so", async () => {
+    it("consists of a snapshot and an accurate manifest in the store", async () => {
         const leader = await cluster.leader();
         const backup = await Backup.make(cluster, store);
         assert.equal(await backup.all(), undefined, `${backup.verdict}\n${cluster.report()}`);
@@ -80,7 +81,7 @@ describe("a backup", () => {
         );
     });
 
-    it("tells what came of it: the last results, and one event a run however many tries it takes", async () => {
+    it("records its result, and emits one event per Job however often it is retried", async () => {
         const job = { JOB_NAME: "hourly", JOB_UID: randomUUID() };
         const results = async () => {
             const text = await cluster.kubectl("get", "configmap", namesOf(cluster.set).backup, "-o", "json");
@@ -118,18 +119,18 @@ describe("a backup", () => {
         assert.deepEqual([event!.type, event!.reason, more], ["Normal", "BackupProven", []]);
     });
 
-    it("that is ended from outside says so", async () => {
+    it("reports that its pod was terminated", async () => {
         const backup = await Backup.make(cluster, store);
         assert.equal(await backup.run("save"), 0, backup.verdict);
         let hangs = 0;
         store.intercept = ({ method }) => method === "PUT" && ++hangs > 0;
         await backup.begin("copy");
-        await cluster.waitFor("the upload to be under way", () => hangs > 0);
+        await cluster.waitFor("the upload to start", () => hangs > 0);
         await backup.pod.term(30);
         assert.match(backup.verdict, /^stopped: the pod was terminated during step copy/);
     });
 
-    it("may be on a volume", async () => {
+    it("can be stored on a volume", async () => {
         const backup = await Backup.make(cluster);
         assert.equal(await backup.all(), undefined, `${backup.verdict}\n${cluster.report()}`);
         const folder = path.join(cluster.folder, "backup", backup.folder);
@@ -137,7 +138,7 @@ describe("a backup", () => {
         fs.rmSync(path.join(cluster.folder, "backup"), { recursive: true });
     });
 
-    it("is proven while clients write, and after a compaction that the snapshot does not know of", async () => {
+    it("is verified while clients write, and after a compaction that followed the snapshot", async () => {
         const writer = cluster.writer();
         const backup = await Backup.make(cluster, store);
         assert.equal(await backup.all(["save", "copy"]), undefined, backup.verdict);
@@ -146,14 +147,14 @@ describe("a backup", () => {
         await writer.stop();
     });
 
-    it("is proven where nothing was written since everything was compacted", async () => {
+    it("is verified when nothing was written since the last compaction", async () => {
         const status = await cluster.etcdctl(cluster.pod(0), ["endpoint", "status", "-w", "json"]);
         await cluster.etcdctl(cluster.pod(0), ["compact", /"revision":(\d+)/.exec(status)![1]!]);
         const backup = await Backup.make(cluster, store);
         assert.equal(await backup.all(), undefined, `${backup.verdict}\n${cluster.report()}`);
     });
 
-    it("that members have compacted beyond is none: it cannot be compared any more", async () => {
+    it("fails when the members have compacted beyond its revision, because it cannot be compared", async () => {
         await cluster.etcdctl(cluster.pod(0), ["put", "earlier", "1"]);
         const backup = await Backup.make(cluster, store);
         assert.equal(await backup.all(["save", "copy"]), undefined, backup.verdict);
@@ -163,7 +164,7 @@ describe("a backup", () => {
         await assertFails(backup, "verify", /^compacted: .*compacted beyond/, 2);
     });
 
-    it("is refused by its own name when the password is wrong, before and after", async () => {
+    it("fails with the cause 'login' when the password is wrong, both when saving and when verifying", async () => {
         const before = await Backup.make(cluster, store);
         before.pod.mountSecrets({ "root-password/password": "quite another one" });
         await assertFails(before, "save", /^login: etcd rejects the root password/);
@@ -173,7 +174,7 @@ describe("a backup", () => {
         await assertFails(after, "verify", /^login: the restored etcd rejects the root password/, 2);
     });
 
-    it("with another value in it is none, though every checksum is right", async () => {
+    it("fails verification when a value differs, even though every checksum is correct", async () => {
         const backup = await Backup.make(cluster, store);
         assert.equal(await backup.all(["save", "copy"]), undefined, backup.verdict);
         const file = backup.pod.path("work/snapshot.db");
@@ -184,15 +185,15 @@ describe("a backup", () => {
         );
         fs.writeFileSync(file, Buffer.concat([data, createHash("sha256").update(data).digest()]));
         await assertFails(backup, "verify", /^hash: .* matches 0 of 3 responses; it has \d+ keys/, 2);
-        // Nor is it published by whoever starts the last step all the same.
+        // Running the last step anyway does not publish it.
         await assertFails(backup, "publish", /^unproven: /, 3);
     });
 
-    it("is none when the store keeps something else: cut short, one byte flipped, or another object in its place", async () => {
+    it("fails when the stored object is truncated, has a flipped byte, or was replaced", async () => {
         const lies: [string, (file: string, name: string) => void | Promise<void>][] = [
             ["cut short", (file) => fs.truncateSync(file, fs.statSync(file).size - 4096)],
             ["flipped", flipOneByte],
-            // With a checksum of its own, so that the client finds nothing wrong.
+            // The replacement has a valid checksum, so the S3 client notices nothing.
             ["replaced", (_, name) => store.put(name, "a snapshot of yesterday")],
         ];
         for (const [what, lie] of lies) {
@@ -211,7 +212,7 @@ describe("a backup", () => {
         }
     });
 
-    it("is none when its manifest is not read back as it was written, and that one is taken back", async () => {
+    it("fails and deletes its manifest when the manifest reads back differently", async () => {
         const backup = await Backup.make(cluster, store);
         assert.equal(await backup.all(["save", "copy", "verify"]), undefined, backup.verdict);
         store.intercept = async ({ method, url }) => {
@@ -222,7 +223,7 @@ describe("a backup", () => {
         await assertFails(backup, "publish", /^publish: .*not read back/, 3);
     });
 
-    it("fails in time when the store is away, refuses, or hangs; the next one succeeds", async () => {
+    it("fails in time when the store is down, denies access or hangs, and the next backup succeeds", async () => {
         const refused = await Backup.make(cluster, store);
         refused.pod.mountSecrets({ "store/secret-access-key": "wrong" });
         await assertFails(refused, "copy", /^upload: .*(403|Forbidden)/);
@@ -249,7 +250,7 @@ describe("a backup", () => {
         assert.equal(manifests().length, 1);
     });
 
-    it("goes over TLS to a store of a CA of one's own, with the bucket in the host, and asks it to encrypt", async () => {
+    it("supports TLS with a private CA, virtual-host addressing and server-side encryption", async () => {
         await store.stop();
         const ca = await TestCa.make();
         store = await Store.startWithTls(path.join(environment().root, `store-tls`), ca);
@@ -269,7 +270,7 @@ describe("a backup", () => {
         assert.deepEqual([...hosts], ["backups.s3.example"]);
         assert.deepEqual(uploads, ["AES256", "AES256"]);
         assert.deepEqual([...sessions], [undefined]);
-        // These keys have no session, so the server refuses one.
+        // These keys belong to no session, so the server rejects any session token.
         const other = await Backup.make(cluster, store);
         other.pod.mountSecrets({ "store/ca.crt": ca.pem, "store/session-token": "of nobody" });
         assert.equal(await other.all(["save", "copy"]), "copy");
@@ -285,13 +286,13 @@ describe("a backup", () => {
         };
         const backup = await Backup.make(cluster, store);
         assert.equal(await backup.all(), undefined, backup.verdict);
-        assert.equal(parameters.has("x-id"), false, "a parameter that Google does not know");
+        assert.equal(parameters.has("x-id"), false, "Google rejects this parameter");
     });
 
-    it("is none wherever it was killed", async () => {
+    it("publishes no manifest when it is killed at any step", async () => {
         const killedAt = async (backup: Backup, step: Step, when: () => boolean) => {
             await backup.begin(step);
-            await cluster.waitFor(`${step} to be under way`, when);
+            await cluster.waitFor(`${step} to start`, when);
             await backup.pod.kill9();
             store.intercept = () => {};
             assert.deepEqual(manifests(), [], step);
@@ -317,7 +318,7 @@ describe("a backup", () => {
         assert.deepEqual(manifests(), []);
     });
 
-    it("has a name of its own when ten of the same second and revision are sent at once", async () => {
+    it("gets a unique name when ten backups of the same second and revision are uploaded at once", async () => {
         const backups: Backup[] = [];
         for (let i = 0; i < 10; i++) {
             const backup = await Backup.make(cluster, store);
@@ -340,7 +341,7 @@ describe("a backup", () => {
         );
     });
 
-    it("deletes what is too old of its own cluster, and of no other, and only when it is there itself", async () => {
+    it("deletes expired backups of its own cluster only, and only after it has succeeded", async () => {
         const id = await cluster.clusterId(cluster.pod(0));
         const old = Array.from({ length: 9 }, (_, day) => `2025010${day + 1}T000000Z-${day + 2}-${randomUUID()}`);
         const folders = [`${cluster.set}/${id}`, `${cluster.set}/${id}0`, `${cluster.set}-2/${id}`, `other/${id}`];
@@ -363,7 +364,7 @@ describe("a backup", () => {
         assert.deepEqual(store.objects(), [...all, ...made].filter((name) => !gone.includes(name)).sort());
     });
 
-    it("onto a volume that is full fails, and leaves those of before", async () => {
+    it("fails on a full volume and keeps the existing files", async () => {
         const folder = path.join(cluster.folder, "backup");
         fs.mkdirSync(folder, { recursive: true });
         execFileSync("mount", ["-t", "tmpfs", "-o", "size=64k", "full", folder]);
@@ -380,7 +381,7 @@ describe("a backup", () => {
         }
     });
 
-    it("is not made without a quorum, and says so soon; a source that hangs half way ends it as well", async () => {
+    it("ends when its source hangs half way, and fails quickly with a reason when there is no quorum", async () => {
         for (let i = 0; i < 40; i++) {
             await cluster.etcdctl(cluster.pod(0), [
                 "--command-timeout=30s",
@@ -416,7 +417,7 @@ describe("a backup", () => {
     });
 });
 
-/** In the middle, where the data is. */
+/** Flips a bit in the middle of the file, where the data is. */
 function flipOneByte(file: string): void {
     const content = fs.readFileSync(file);
     content[content.length >> 1]! ^= 1;

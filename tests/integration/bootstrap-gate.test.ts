@@ -1,4 +1,4 @@
-// When no cluster may begin: unless every disk is known to be empty, nobody starts one; and everybody says why.
+// No pod bootstraps a cluster unless every disk is known to be empty, and each waiting pod reports why.
 import assert from "assert";
 import * as fs from "fs";
 import { rootCertificates } from "tls";
@@ -11,14 +11,14 @@ import { sleep } from "../support/shell/wait";
 /** Long enough for several rounds of the start script. */
 const A_FEW_ROUNDS = 3000;
 
-/** The pod waits: no etcd, alive, not restarted. */
+/** Asserts that the pod is waiting: etcd is not running, liveness passes, and the container has not restarted. */
 async function waits(pod: FakePod): Promise<void> {
     assert.equal(etcdRuns(pod), false, `etcd runs in ${pod.name}`);
     assert.equal((await pod.live()).code, 0);
     assert.equal(pod.restarts, 0);
 }
 
-/** The pod's volume comes from another cluster. */
+/** Fills the pod's volume with data from another cluster. */
 async function bringForeignData(to: FakePod): Promise<void> {
     await Cluster.with({ replicas: 1 }, async (other) => {
         await other.createPods();
@@ -28,7 +28,7 @@ async function bringForeignData(to: FakePod): Promise<void> {
     });
 }
 
-describe("formation gate", () => {
+describe("the bootstrap gate", () => {
     it("waits for a pod that has not reported", async () => {
         await Cluster.with({ replicas: 3 }, async (cluster) => {
             await cluster.createPods(0, 1);
@@ -43,7 +43,7 @@ describe("formation gate", () => {
         });
     });
 
-    it("refuses data of another cluster, names it, and forms nothing beside it", async () => {
+    it("refuses another cluster's data, identifies it, and does not bootstrap", async () => {
         await Cluster.with({ replicas: 3 }, async (cluster) => {
             await bringForeignData(cluster.pod(2));
             const before = fs.readdirSync(cluster.pod(2).path("data"), { recursive: true }).sort();
@@ -59,7 +59,7 @@ describe("formation gate", () => {
                 await waits(pod);
             }
             assert.deepEqual(fs.readdirSync(cluster.pod(2).path("data"), { recursive: true }).sort(), before);
-            // The way out that the message names: an empty volume.
+            // The fix that the message suggests: an empty volume.
             await cluster.pod(2).term();
             cluster.pod(2).wipeData();
             await cluster.pod(2).create();
@@ -67,7 +67,7 @@ describe("formation gate", () => {
         });
     });
 
-    it("makes no second cluster beside a minority of kept disks", async () => {
+    it("does not bootstrap a second cluster when a minority of the disks was retained", async () => {
         await Cluster.with({ replicas: 3 }, async (cluster) => {
             await cluster.createPods();
             await cluster.allReady();
@@ -85,7 +85,7 @@ describe("formation gate", () => {
         });
     });
 
-    it("makes no second cluster beside kept disks of ordinals that joined later", async () => {
+    it("does not bootstrap a second cluster when the disks of later ordinals were retained", async () => {
         await Cluster.with({ replicas: 5, initialClusterSize: 3 }, async (cluster) => {
             await cluster.createPods();
             await cluster.allReady();
@@ -105,7 +105,7 @@ describe("formation gate", () => {
         });
     });
 
-    it("leaves it to a majority of kept disks also when the lost one could form alone", async () => {
+    it("defers to a majority of retained disks even when the empty pod could bootstrap alone", async () => {
         await Cluster.with({ replicas: 3, initialClusterSize: 1 }, async (cluster) => {
             await cluster.createPods();
             await cluster.allReady();
@@ -120,12 +120,12 @@ describe("formation gate", () => {
             const idOf = (list: typeof after, ordinal: number) =>
                 list.find(({ name }) => name === cluster.pod(ordinal).name)?.id;
             assert.equal(idOf(after, 1), idOf(before, 1));
-            assert.notEqual(idOf(after, 0), idOf(before, 0), "pod 0 lives a second life");
+            assert.notEqual(idOf(after, 0), idOf(before, 0), "pod 0 reused its member ID");
             assert.equal(await cluster.etcdctl(cluster.pod(0), ["get", "kept", "--print-value-only"]), "yes");
         });
     });
 
-    it("comes back from a majority of kept disks with a marker made anew", async () => {
+    it("resumes from a majority of retained disks after the cluster-state ConfigMap was recreated", async () => {
         await Cluster.with({ replicas: 3 }, async (cluster) => {
             await cluster.createPods();
             await cluster.allReady();
@@ -138,14 +138,14 @@ describe("formation gate", () => {
             await cluster.createPods();
             await cluster.allReady();
             const members = await cluster.settledAt(3);
-            assert.ok(!members.some((member) => member.id === lost), `${lost} lives a second life`);
+            assert.ok(!members.some((member) => member.id === lost), `member ID ${lost} was reused`);
             assert.equal(await cluster.clusterId(cluster.pod(2)), id);
             assert.equal(await cluster.etcdctl(cluster.pod(2), ["get", "kept", "--print-value-only"]), "yes");
             assert.equal((await cluster.readMarker()).formed, id);
         });
     });
 
-    it("waits, and says why, while the marker cannot be read", async () => {
+    it("waits, with a reason, while the cluster-state ConfigMap is unreadable", async () => {
         await Cluster.with({ replicas: 1 }, async (cluster) => {
             const pod = cluster.pod(0);
             const good = { ...pod.spec.serviceAccount };

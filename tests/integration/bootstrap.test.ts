@@ -1,12 +1,12 @@
-// How a cluster begins: once, whatever is killed on the way.
+// A cluster bootstraps exactly once, even when pods are killed along the way.
 import assert from "assert";
 
 import { Cluster } from "../support/shell/cluster";
 import { killWhen } from "../support/shell/points";
 
-describe("formation", () => {
+describe("bootstrap", () => {
     for (const replicas of [1, 2, 3, 5]) {
-        it(`makes one cluster of ${replicas}`, async () => {
+        it(`creates one cluster of ${replicas}`, async () => {
             await Cluster.with({ replicas, initialClusterSize: replicas }, async (cluster) => {
                 await cluster.createPods();
                 await cluster.allReady();
@@ -15,21 +15,21 @@ describe("formation", () => {
                 assert.deepEqual(members.map((member) => member.peerUrl).sort(), urls);
                 assert.deepEqual(new Set(cluster.pods.map((pod) => pod.restarts)), new Set([0]));
                 assert.equal((await cluster.readMarker()).formed, await cluster.clusterId(cluster.pod(0)));
-                // Nobody was slow enough to be thrown out and taken in again.
+                // No member was removed and added again for being slow.
                 cluster.pods.forEach((pod) => assert.doesNotMatch(pod.said, /removing member|learner/));
                 await cluster.sameData();
             });
         });
     }
 
-    it("lets a pod that is late start under the entry that was made for it", async () => {
+    it("lets a late pod start as the member that was created for it", async () => {
         await Cluster.with({ replicas: 3 }, async (cluster) => {
             const late = cluster.pod(2);
             await late.create();
             await cluster.saysUnready(late, /ordinal 0 has not reported/);
             await late.api.set("refused");
             await cluster.createPods(0, 1);
-            await cluster.waitFor("the others to form", async () => (await cluster.readMarker()).formed);
+            await cluster.waitFor("the others to bootstrap", async () => (await cluster.readMarker()).formed);
             await late.api.set("up");
             await cluster.allReady();
             await cluster.settledAt(3);
@@ -49,14 +49,14 @@ describe("formation", () => {
         });
     });
 
-    /** One point a pod, so that each cluster is hit at three points. */
+    /** One kill point per pod, so each cluster is interrupted at three points. */
     const points = [
         ["data/formation-nonce", "state/plan", "data/default.etcd/member/wal"],
         ["data/member-id", "data/default.etcd/member/snap/db", "data/formed"],
         ["data/identity", "state/cluster-state-seen", "state/auth-verified"],
     ];
     for (const files of points) {
-        it(`goes on after SIGKILL at ${files.join(", ")}`, async () => {
+        it(`resumes after SIGKILL at ${files.join(", ")}`, async () => {
             await Cluster.with({ replicas: 3 }, async (cluster) => {
                 await cluster.createPods();
                 const struck = files.map(async (file, ordinal) => {
@@ -73,7 +73,7 @@ describe("formation", () => {
         });
     }
 
-    it("never lets a disk that was lost half way vote again under its old ID", async () => {
+    it("never reuses the member ID of a disk that was lost half way", async () => {
         await Cluster.with({ replicas: 3 }, async (cluster) => {
             await cluster.createPods();
             await killWhen(cluster.pod(1), "data/default.etcd/member/wal");

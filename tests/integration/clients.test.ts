@@ -1,5 +1,5 @@
-// Users of applications, as the rollout makes them in a real etcd from the program's own list: they can do what was declared and nothing else, and
-// whoever is none of ours stays as he is.
+// The rollout creates client users in a real etcd from the list that the program generates. They get exactly the
+// declared permissions, and unmanaged users are left alone.
 import assert from "assert";
 
 import * as pulumi from "@pulumi/pulumi";
@@ -15,7 +15,7 @@ import { PodObjects } from "../support/shell/pod-objects";
 
 const PASSWORD = "password-of-an-application";
 
-/** The file that the rollout's pod mounts. Users are called like their clients here. */
+/** The file that the rollout pod mounts. Here each user has the same name as its client. */
 async function listOf(clients: Record<string, EtcdClient>): Promise<string> {
     const options = resolve({ clients });
     const logins = options.clients.map((client) => ({
@@ -31,7 +31,7 @@ async function listOf(clients: Record<string, EtcdClient>): Promise<string> {
     return Buffer.from(await valueOf(data.list!), "base64").toString();
 }
 
-/** One rollout to its end, with nothing to restart. */
+/** Runs a rollout that has no pod to restart, and waits for it to finish. */
 async function rollOut(cluster: Cluster, clients: Record<string, EtcdClient>): Promise<FakePod> {
     const job = await cluster.addRollout({});
     if (Object.keys(clients).length > 0) {
@@ -54,7 +54,7 @@ async function withOneMember(options: object, work: (cluster: Cluster) => Promis
     });
 }
 
-/** What etcd says to somebody who wants to watch those keys: that the watch has begun, or why not. */
+/** Starts a watch on the range. Returns "begun", or the reason why etcd cancelled it. */
 async function watched(url: string, range: object, token: string): Promise<string> {
     const ended = new AbortController();
     const { body } = await fetch(`${url}/v3/watch`, {
@@ -63,7 +63,7 @@ async function watched(url: string, range: object, token: string): Promise<strin
         body: JSON.stringify({ create_request: range }),
         signal: ended.signal,
     });
-    // The first line of an answer without an end.
+    // The response is an endless stream, so read only its first line.
     const { value } = await body!.getReader().read();
     ended.abort();
     const { result } = JSON.parse(Buffer.from(value!).toString().split("\n")[0]!) as {
@@ -72,8 +72,8 @@ async function watched(url: string, range: object, token: string): Promise<strin
     return result.canceled ? String(result.cancel_reason) : "begun";
 }
 
-describe("users of applications", () => {
-    it("may do what is declared, from the rollout that makes them to the one that takes them away", () =>
+describe("client users", () => {
+    it("have the declared permissions from the rollout that creates them until the one that deletes them", () =>
         withOneMember({}, async (cluster) => {
             const pod = cluster.pod(0);
             const url = pod.clientUrl;
@@ -99,7 +99,7 @@ describe("users of applications", () => {
                 { key: "/a", rangeEnd: "/c" },
             ];
             await rollOut(cluster, { orders: { access: other }, boss: { access: [{ key: "--odd" }] } });
-            // Any change of users or roles ends all tokens there are.
+            // Any change to users or roles invalidates all tokens.
             await assert.rejects(put(url, "/orders/2", "a", orders), /revision of auth store is old/);
             const again = await as("orders");
             await assert.rejects(put(url, "/orders/2", "a", again), denied);
@@ -117,7 +117,7 @@ describe("users of applications", () => {
             assert.deepEqual((await cluster.etcdctl(pod, ["role", "list"])).split("\n").sort(), ["root", "somebody"]);
         }));
 
-    it("see and change nothing else by watches, transactions and leases either, as several versions of etcd let them", () =>
+    it("cannot reach other keys through watches, transactions or leases, as several etcd versions allowed", () =>
         withOneMember({}, async (cluster) => {
             const pod = cluster.pod(0);
             const url = pod.clientUrl;
@@ -161,7 +161,7 @@ describe("users of applications", () => {
             }
         }));
 
-    it("log in by a certificate that is made out to them, and by no other", () =>
+    it("log in only with a certificate that was issued to them", () =>
         withOneMember({ tls: true, tlsClientAuth: true }, async (cluster) => {
             await rollOut(cluster, { registry: { login: "certificate", access: [{ prefix: "/registry/" }] } });
             const pod = cluster.pod(0);

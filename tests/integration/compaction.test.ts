@@ -1,4 +1,4 @@
-// etcd takes what the program says about history from the variables that the pod template has, and compacts by itself.
+// etcd reads its compaction settings from the pod template's variables, and compacts automatically.
 import assert from "assert";
 
 import { etcdContainer } from "../../components/etcd-cluster/members/etcd-container";
@@ -9,7 +9,7 @@ import type { FakePod } from "../support/shell/pod";
 
 const KEY = "history";
 
-/** What the pod template has for etcd itself. */
+/** The pod template's ETCD_ variables. */
 const variables = (autoCompaction: string) =>
     Object.fromEntries(
         (etcdContainer(resolve({ autoCompaction }), "token").env as { name: string; value?: string }[])
@@ -17,21 +17,21 @@ const variables = (autoCompaction: string) =>
             .map(({ name, value }) => [name, value!]),
     );
 
-/** What etcd says of it when it starts, each time that it has. */
+/** The compaction mode and retention that etcd logged at each start. */
 const taken = ({ log }: FakePod) =>
     [...log.matchAll(/"auto-compaction-mode":"(\w*)","auto-compaction-retention":"(\w*)"/g)].map(([, ...said]) => said);
 
 describe("history", () => {
-    it("is compacted by etcd itself, after the time that the program gives it", () =>
+    it("is compacted by etcd after the configured retention time", () =>
         Cluster.with({ replicas: 1, env: variables("1h") }, async (cluster) => {
             const [pod] = cluster.pods as [FakePod];
             await cluster.createPods();
             await cluster.allReady();
-            // etcd runs for a moment more while the cluster forms.
-            assert.ok(taken(pod).length > 0, "etcd said nothing of it");
+            // etcd may start more than once during bootstrap.
+            assert.ok(taken(pod).length > 0, "etcd did not log its compaction settings");
             taken(pod).forEach((said) => assert.deepEqual(said, ["periodic", "1h0m0s"]));
 
-            // Nobody waits for five minutes here, the least that the program takes; it is the same etcd, told the same way.
+            // The program's minimum of five minutes is too long for a test, so override the same variable.
             pod.spec.env.ETCD_AUTO_COMPACTION_RETENTION = "5s";
             await pod.delete();
             await pod.create();
@@ -55,7 +55,7 @@ describe("history", () => {
             assert.deepEqual((await read()).values, ["after"]);
         }));
 
-    it("is kept for ever where the program says so", () =>
+    it("is kept forever when autoCompaction is off", () =>
         Cluster.with({ replicas: 1, env: variables("off") }, async (cluster) => {
             await cluster.createPods();
             await cluster.allReady();

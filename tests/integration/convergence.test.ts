@@ -1,4 +1,4 @@
-// Members that nobody wants and that do not leave by themselves are taken out: by the leader, or, when it does not, by another one.
+// Surplus members that do not leave on their own are removed by the leader or, failing that, by another member.
 import assert from "assert";
 
 import { Cluster, Member } from "../support/shell/cluster";
@@ -6,14 +6,14 @@ import { sleep } from "../support/shell/wait";
 
 const names = (members: Member[]) => members.map((member) => member.name).sort();
 
-/** Scaled down, and nobody is told to end. */
+/** Scales down without terminating any pod. */
 async function shrink(cluster: Cluster, replicas: number): Promise<void> {
     await cluster.setReplicas(replicas);
     await cluster.controllerHasSeen();
 }
 
 describe("convergence", () => {
-    it("takes out who is gone and who is down, though its pod exists; whoever is wanted stays, gone or not", async () => {
+    it("removes surplus members that vanished or are down, and keeps a desired member that vanished", async () => {
         await Cluster.with({ replicas: 5, initialClusterSize: 5 }, async (cluster) => {
             await cluster.createPods();
             await cluster.allReady();
@@ -22,14 +22,14 @@ describe("convergence", () => {
             await cluster.pod(2).vanish();
             await shrink(cluster, 4);
             const left = async () => names(await cluster.memberList(cluster.pod(0)));
-            await cluster.waitFor("the one that vanished to be taken out", async () => (await left()).length === 4);
+            await cluster.waitFor("the vanished member to be removed", async () => (await left()).length === 4);
             await cluster.pod(2).create();
             await cluster.allReady(0, 1, 2, 3);
             await cluster.pod(3).kill9();
             await shrink(cluster, 3);
-            await cluster.waitFor("the one that is down to be taken out", async () => (await left()).length === 3);
+            await cluster.waitFor("the stopped member to be removed", async () => (await left()).length === 3);
             await cluster.pod(2).vanish();
-            // Longer than it takes for any of the others.
+            // Longer than either removal above takes.
             await sleep(25_000);
             assert.deepEqual(
                 await left(),
@@ -38,7 +38,7 @@ describe("convergence", () => {
         });
     });
 
-    it("takes out who serves and does not leave, also when the leader is not told of it", async () => {
+    it("removes a surplus member that keeps serving, even when the leader cannot reach the API server", async () => {
         await Cluster.with({ replicas: 3 }, async (cluster) => {
             await cluster.createPods();
             await cluster.allReady();
@@ -48,7 +48,7 @@ describe("convergence", () => {
             await shrink(cluster, 2);
             await cluster.settledAt(2);
             await leader.api.set("up");
-            // It rests beside its data until it is stopped, or wanted.
+            // The pod keeps its data and waits until it is stopped or desired again.
             await cluster.saysUnready(cluster.pod(2), /not joining/);
             await cluster.allReady(0, 1);
         });

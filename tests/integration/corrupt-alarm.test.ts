@@ -1,4 +1,5 @@
-// One member's database says something else than the others': etcd itself finds that, the pods say it, and docs/operations.md has the way out.
+// One member's database differs from the others. etcd detects this, the pods report it, and docs/troubleshooting.md has
+// the fix.
 import assert from "assert";
 import { execFileSync } from "child_process";
 
@@ -13,15 +14,15 @@ import type { FakePod } from "../support/shell/pod";
 const environment = (variables: { name: string; value?: unknown }[]) =>
     Object.fromEntries(variables.map(({ name, value }) => [name, String(value)]));
 const env = environment(flagVariables({ "corrupt-check-time": "5s" }) as { name: string }[]);
-/** As the pod template has it. */
+/** The pod template's default variables. */
 const byDefault = environment(etcdVariables({ version: ETCD, etcdFlags: {} }) as { name: string }[]);
 
-/** What the document has typed into the pod of ordinal 0, by block. */
+/** The commands that the runbook runs in pod 0, grouped by code block. */
 const commands = runbook("Alarm CORRUPT", "docs/troubleshooting.md").map((block) =>
     [...block.matchAll(/exec \$NAME-0 -c etcd -- (.*?) *(#.*)?$/gm)].map(([, command]) => command!.split(" ")),
 );
 
-/** Until it is answered: on a loaded machine etcdctl may run out of time. */
+/** Retries the command until it succeeds, because etcdctl may time out on a busy machine. */
 const typed = (cluster: Cluster, pod: FakePod, command: string[]) =>
     cluster.waitFor(command.join(" "), async () => {
         const { code, output } = await pod.exec(command, 60);
@@ -29,7 +30,7 @@ const typed = (cluster: Cluster, pod: FakePod, command: string[]) =>
         return output;
     });
 
-/** Writes a key, and gives that member another value of it while it is away. */
+/** Writes a key, then stops the member and changes the value in its database. */
 async function differ(cluster: Cluster, wrong: FakePod): Promise<(key: string, value: string) => Promise<unknown>> {
     const url = cluster.pod(0).clientUrl;
     const write = async (key: string, value: string) => put(url, key, value, await login(url, cluster.password));
@@ -39,8 +40,8 @@ async function differ(cluster: Cluster, wrong: FakePod): Promise<(key: string, v
     return write;
 }
 
-describe("a member with other data than the rest", () => {
-    it("does not begin to serve it, and says where to look; the others go on", () =>
+describe("a member whose data differs from the others", () => {
+    it("does not serve and points to the runbook, while the others continue", () =>
         Cluster.with({ replicas: 3, env: byDefault }, async (cluster) => {
             await cluster.createPods();
             await cluster.allReady();
@@ -59,12 +60,12 @@ describe("a member with other data than the rest", () => {
             assert.equal((await readPrefix(wrong.clientUrl, "colour", token)).get("colour"), "white-wall");
         }));
 
-    it("is found by etcd, shown by every pod, and replaced as the document says", () =>
+    it("is detected by etcd, reported by every pod, and replaced by following the runbook", () =>
         Cluster.with({ replicas: 3, env }, async (cluster) => {
             await cluster.createPods();
             await cluster.allReady();
             const [first, , wrong] = cluster.pods as [FakePod, FakePod, FakePod];
-            // Who leads raises the alarm for others.
+            // The leader raises the alarm for other members, so the corrupt member must not lead.
             const [id] = (await cluster.memberList()).filter(({ name }) => name === first.name);
             const all = cluster.pods.map((pod) => pod.clientUrl).join();
             await cluster.etcdctl(first, ["move-leader", id!.id, `--endpoints=${all}`]);
@@ -83,7 +84,7 @@ describe("a member with other data than the rest", () => {
             );
             await assert.rejects(write("colour", "green"), /corrupt cluster/);
 
-            // As the two lines before it have Kubernetes do.
+            // Simulates the two preceding kubectl commands of the runbook.
             await wrong.delete();
             wrong.wipeData();
             await wrong.create();

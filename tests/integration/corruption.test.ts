@@ -1,4 +1,4 @@
-// A member whose etcd crashes: the container ends a few times and names the cause, and only corrupt data is replaced.
+// When a member's etcd crashes, the container exits a few times and reports the cause. Only corrupt data is replaced.
 import assert from "assert";
 import { randomBytes } from "crypto";
 import * as fs from "fs";

@@ -1,4 +1,5 @@
-// What becomes of data when etcd crashes, or a script half way: a learner's may go, a voter's never, and what was begun is ended.
+// After etcd crashes or a script is interrupted, a learner's data may be discarded but a voter's never is, and
+// interrupted steps are completed.
 import assert from "assert";
 import * as fs from "fs";
 import * as path from "path";
@@ -20,10 +21,10 @@ describe("after a crash", () => {
 
     after(() => cluster.destroy());
 
-    it("a learner whose etcd dies three times starts over under another ID", async () => {
+    it("a learner whose etcd dies three times starts over with a new ID", async () => {
         await pod.create();
-        // It is not promoted as long as it cannot ask whether it is wanted.
-        await waitFor("the note of a learner", () => pod.file("data/joining") === "0", {
+        // A learner is not promoted while it cannot check that it is still desired.
+        await waitFor("the joining file", () => pod.file("data/joining") === "0", {
             interval: 1,
             report: () => pod.said,
         });
@@ -34,9 +35,9 @@ describe("after a crash", () => {
             await cluster.saysUnready(pod, /is a learner, catching up/);
             assert.equal(pod.file("data/member-id"), first);
             pod.signalEtcd("SIGKILL");
-            // It is counted, and then said: by then the status of before is gone.
+            // The crash is counted before it is logged, and by then the previous status is gone.
             const said = () => pod.said.match(/etcd exited on its own with status/g)?.length;
-            await cluster.waitFor("the crash to be told", () => said() === Number(crash));
+            await cluster.waitFor("the crash to be logged", () => said() === Number(crash));
             assert.equal(pod.file("data/joining"), crash);
         }
         await pod.api.set("up");
@@ -47,19 +48,19 @@ describe("after a crash", () => {
         assert.equal(pod.restarts, 3);
     });
 
-    it("a voter keeps its data, though it still has the note of a learner that died three times", async () => {
+    it("a voter keeps its data even if its joining file still counts three crashes", async () => {
         const id = pod.file("data/member-id");
-        // As when it dies between its promotion and the end of the note.
+        // Simulates a crash between the promotion and the deletion of that file.
         await pod.kill9();
         fs.writeFileSync(pod.path("data/joining"), "3\n");
         await pod.start();
         await cluster.allReady();
         assert.ok((await cluster.settledAt(2)).some((member) => member.id === id));
         assert.doesNotMatch(pod.said, new RegExp(`quarantining the data of member ${id}`));
-        await cluster.waitFor("the note to be gone", () => pod.file("data/joining") === "");
+        await cluster.waitFor("the joining file to be deleted", () => pod.file("data/joining") === "");
     });
 
-    it("data that was being set aside is set aside by the next run", async () => {
+    it("an interrupted quarantine is completed at the next start", async () => {
         const removed = pod.file("data/member-id");
         await cluster.scale(1);
         await cluster.settledAt(1);
@@ -68,7 +69,7 @@ describe("after a crash", () => {
         fs.mkdirSync(pod.path("data/set-aside"), { recursive: true });
         await pod.api.set("refused");
         await pod.create();
-        // What is in the way of the new copy cannot be removed as long as it is a mount point.
+        // The old quarantine directory cannot be deleted while it is a mount point.
         const mount = await pod.exec(["/toolbox/mount", "-t", "tmpfs", "none", "/var/run/etcd/set-aside"], 10);
         assert.equal(mount.code, 0, mount.output);
         await pod.api.set("up");
@@ -81,7 +82,7 @@ describe("after a crash", () => {
         assert.ok(fs.existsSync(pod.path("data/set-aside/member")));
     });
 
-    it("a learner that heard nothing from the leader before it was taken out again joins anew", async () => {
+    it("a learner that was removed before it heard from the leader joins again", async () => {
         const removed = pod.file("data/member-id");
         await cluster.scale(1);
         await cluster.settledAt(1);
@@ -95,7 +96,10 @@ describe("after a crash", () => {
     });
 });
 
-/** What a fresh learner has on its disk before the leader sends it the first thing: a log that says only whose it is. */
+/**
+ * Reduces the disk to that of a new learner that has received nothing from the leader: a WAL that holds only its
+ * header.
+ */
 function keepHeadOfLog(pod: FakePod): void {
     const member = pod.path("data/default.etcd/member");
     fs.rmSync(path.join(member, "snap"), { recursive: true });
@@ -104,7 +108,8 @@ function keepHeadOfLog(pod: FakePod): void {
     const file = path.join(member, "wal", first!);
     const log = fs.readFileSync(file);
     let end = 0;
-    // The checksum, the IDs of member and cluster, and the snapshot that it begins with, which is none. Each has its length, and its padding.
+    // Three records: the checksum, the member and cluster IDs, and the empty initial snapshot. Each has a length and
+    // padding.
     for (let record = 0; record < 3; record++) {
         const padding = log[end + 7]! & 0x80 ? log[end + 7]! & 0x7 : 0;
         end += 8 + log.readUIntLE(end, 6) + padding;

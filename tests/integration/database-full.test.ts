@@ -1,5 +1,5 @@
-// etcd takes the quota from the variable that the program sets, and docs/operations.md knows the way out of a full database, with
-// TLS and without. On Kubernetes, under load: cases 19 and 19b of the fault matrix.
+// etcd enforces the quota that the program sets, and the runbook in docs/troubleshooting.md recovers a full database,
+// with and without TLS. Cases 19 and 19b of the fault matrix test this on Kubernetes under load.
 import assert from "assert";
 
 import { etcdContainer } from "../../components/etcd-cluster/members/etcd-container";
@@ -12,14 +12,14 @@ import type { FakePod } from "../support/shell/pod";
 const NO_SPACE = /429 etcdserver: mvcc: database space exceeded/;
 const VALUE = "x".repeat(500_000);
 
-/** As the pod template has it. */
+/** The pod template's ETCD_ variables. */
 const env = Object.fromEntries(
     (etcdContainer(resolve({ quotaBackendBytes: "16Mi" }), "token").env as { name: string; value?: string }[])
         .filter(({ name }) => name.startsWith("ETCD_"))
         .map(({ name, value }) => [name, value!]),
 );
 
-/** The document's etcdctl_in: what it has `kubectl exec` run in the pod, and then the arguments. */
+/** Runs the command that the runbook's etcdctl_in passes to `kubectl exec`, with the given arguments. */
 async function etcdctlIn(pod: FakePod, ...args: string[]): Promise<string> {
     const [, command] = /-- (.*) "\$@"$/m.exec(runbook("The database is full", "docs/troubleshooting.md")[0]!)!;
     const { code, output } = await pod.exec([...command!.split(" "), ...args], 60);
@@ -29,7 +29,7 @@ async function etcdctlIn(pod: FakePod, ...args: string[]): Promise<string> {
 
 describe("a database at its quota", () => {
     for (const tls of [false, true]) {
-        it(`refuses writes and nothing else, until the document is followed, ${tls ? "with" : "without"} TLS`, () =>
+        it(`rejects only writes, until the runbook is followed, ${tls ? "with" : "without"} TLS`, () =>
             Cluster.with({ replicas: 2, tls, env }, async (cluster) => {
                 await cluster.createPods();
                 await cluster.allReady();
@@ -44,18 +44,18 @@ describe("a database at its quota", () => {
                 await cluster.waitFor("a write to be refused", refused, 180);
                 for (const pod of cluster.pods) {
                     assert.match(await etcdctlIn(pod, "alarm", "list"), /alarm:NOSPACE/);
-                    // One probe says it, and the next ones, before it would make the pod unready, pass.
+                    // One probe fails to report the alarm. The next ones pass, so the pod stays Ready.
                     await cluster.saysUnready(pod, /^alarm NOSPACE: .*'The database is full'/, 120);
                     assert.equal((await pod.ready()).code, 0);
                     assert.equal((await pod.live()).code, 0);
                     await assert.rejects(put(pod.clientUrl, "other", "value", token), NO_SPACE);
                     assert.equal((await readPrefix(pod.clientUrl, "full", token)).get("full"), VALUE);
                 }
-                // So does the table, with the ID that etcdctl prints in another form.
+                // The member table also shows the alarm, although etcdctl prints its member ID in a different format.
                 const table = (await first.members()).output;
                 assert.match(table, / NOSPACE$/m);
                 assert.match(table, /^alarm NOSPACE: .* refuse writes/m);
-                // One that starts meanwhile becomes Ready, and the alarm is what it was.
+                // A pod that restarts meanwhile becomes Ready, and the alarm remains.
                 await first.delete();
                 await first.create();
                 await cluster.allReady();

@@ -1,4 +1,5 @@
-// Databases are defragmented one after the other, never that of a leader, and a full one takes writes again when it was full of history.
+// Members are defragmented one at a time and never while they lead. A database that was full of history accepts writes
+// again.
 import assert from "assert";
 
 import { etcdContainer } from "../../components/etcd-cluster/members/etcd-container";
@@ -10,7 +11,7 @@ import type { FakePod } from "../support/shell/pod";
 const QUOTA = 16 * 2 ** 20;
 const VALUE = "x".repeat(50_000);
 
-/** As the pod template has it. */
+/** The pod template's ETCD_ variables. */
 const env = Object.fromEntries(
     (etcdContainer(resolve({ quotaBackendBytes: String(QUOTA) }), "token").env as { name: string; value?: string }[])
         .filter(({ name }) => name.startsWith("ETCD_"))
@@ -31,7 +32,7 @@ describe("defragmentation", () => {
 
     after(() => cluster.destroy());
 
-    /** One run of the Job to its end; what it said last. */
+    /** Runs the Job to completion and returns its termination message. */
     async function run(...codes: number[]): Promise<string> {
         const job = await cluster.addDefragmentation({ PAUSE: "1" });
         await job.create();
@@ -59,11 +60,11 @@ describe("defragmentation", () => {
         assert.match(refused, /database space exceeded/);
     }
 
-    it("leaves alone what is not worth it", async () => {
+    it("skips databases that have little space to reclaim", async () => {
         assert.equal(await run(0), "no database needs defragmentation");
     });
 
-    it("lets a database that is full of history take writes again; the leader goes last, and nobody restarts", async () => {
+    it("makes a database that is full of history writable again, leader last and without restarts", async () => {
         const leader = await cluster.leader();
         await fill(() => "history");
         await assert.rejects(write(), /database space exceeded/);
@@ -80,8 +81,8 @@ describe("defragmentation", () => {
         assert.equal((await readPrefix(url(), "history", await token())).get("history"), VALUE);
     });
 
-    it("says so when it is data that fills it, and the alarm stays", async () => {
-        // Each run finds a little room between the pages, until there is none.
+    it("reports that live data fills the quota, and leaves the alarm armed", async () => {
+        // Each run frees a little space between the pages, until none is left.
         let said = "";
         for (let round = 0; round < 5 && !said.startsWith("full"); round++) {
             await fill((i) => `data-${round}-${i}`);
@@ -92,7 +93,7 @@ describe("defragmentation", () => {
         await assert.rejects(write(), /database space exceeded/);
     });
 
-    it("touches nothing while a member is away", async () => {
+    it("does nothing while a member is down", async () => {
         await cluster.pod(2).vanish();
         assert.match(
             await run(0),

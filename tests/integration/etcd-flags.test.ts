@@ -1,5 +1,5 @@
-// The list of etcd's flags against etcd itself: every flag that its help names is free or owned, every free one is there, and it starts with all
-// of them, as the pods give them to it.
+// Checks the program's flag list against the etcd binary. Every flag in its help is either free for users to set or
+// owned by the program, every free flag exists, and etcd starts with all free flags passed as the pods pass them.
 import assert from "assert";
 import { execFileSync, spawn } from "child_process";
 import * as fs from "fs";
@@ -14,7 +14,7 @@ const [, VERSION] = /etcd Version: (\S+)/.exec(execFileSync("etcd", ["--version"
 const LINE = VERSION!.split(".").slice(0, 2).join(".");
 const UNKNOWN = flagProblem("no-such-flag", "", VERSION!);
 
-/** Fine values, by the end of the name. */
+/** A valid value for each flag, chosen by the end of its name. */
 const VALUES: [end: RegExp, value: string][] = [
     [/^bcrypt-cost$/, "10"],
     [/^cipher-suites$/, "TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256,TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384"],
@@ -40,7 +40,10 @@ const VALUES: [end: RegExp, value: string][] = [
     [/limit$|count$|ops$|entries$|streams$|megabytes$|rate$/, "1000"],
 ];
 
-/** Of two that are the same, and of switches that are gates, one: a start with the others is the second. */
+/**
+ * Picks either the old or the new spelling of flags that were renamed or became feature gates. Each set gets its own
+ * start.
+ */
 function flagsOf(old: boolean): Record<string, string> {
     const here = FREE_FLAGS.filter(([, lines]) => lines.includes(LINE)).map(([name]) => name);
     const isOld = (name: string) => name.startsWith("experimental-");
@@ -50,19 +53,19 @@ function flagsOf(old: boolean): Record<string, string> {
             ? isOld(name) || !(here.includes(`experimental-${name}`) || name === "feature-gates")
             : !hasNew || !isOld(name),
     );
-    // It asks a collector that is not there, for a minute, before it starts.
+    // With tracing enabled, etcd waits a minute for a collector that does not exist.
     return Object.fromEntries(
         chosen
             .filter((name) => !name.endsWith("enable-distributed-tracing"))
             .map((name) => {
                 const value = VALUES.find(([end]) => end.test(name))?.[1];
-                assert.ok(value !== undefined, `no value to try ${name} with`);
+                assert.ok(value !== undefined, `no test value for ${name}`);
                 return [name, value];
             }),
     );
 }
 
-/** Starts etcd with these flags by its environment, until it is ready; what it said. */
+/** Starts etcd with these flags as environment variables, waits until it is healthy, and returns its log. */
 async function started(flags: Record<string, string>): Promise<string> {
     const folder = fs.mkdtempSync(path.join(os.tmpdir(), "etcd-flags-"));
     const variables = flagVariables(flags) as { name: string; value: string }[];
@@ -97,8 +100,8 @@ async function started(flags: Record<string, string>): Promise<string> {
     return said;
 }
 
-describe("flags of etcd", () => {
-    it(`are all known: each that its help names is free or owned, and each that is free is there (${LINE})`, () => {
+describe("etcd flags", () => {
+    it(`are all classified: each flag in the help is free or owned, and each free flag exists (${LINE})`, () => {
         const help = execFileSync("etcd", ["--help"], { encoding: "utf8", stdio: "pipe" });
         const named = [...help.matchAll(/^\s+--([a-z0-9-]+)/gm)].map(([, name]) => name!);
         assert.ok(named.length > 60);
@@ -124,7 +127,7 @@ describe("flags of etcd", () => {
     });
 
     for (const old of [false, true]) {
-        it(`are taken by it all at once, ${old ? "under the names of before" : "under the names of today"}`, async () => {
+        it(`are accepted all at once, ${old ? "under their old names" : "under their current names"}`, async () => {
             const flags = flagsOf(old);
             for (const [name, value] of Object.entries(flags)) {
                 assert.equal(flagProblem(name, value, VERSION!), undefined, name);

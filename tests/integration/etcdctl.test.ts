@@ -1,5 +1,5 @@
-// etcdctl.sh, by which people look into a cluster and mend it: logged in, in every mode of TLS, with auth on, off, and its password half
-// way to another. That the password is on no command line is watched all through these tests.
+// etcdctl.sh, which users run to inspect and repair a cluster. It logs in with every TLS mode, with auth on or off, and
+// during a password rotation. The leak detector checks throughout that no command line contains the password.
 import assert from "assert";
 import * as fs from "fs";
 
@@ -23,12 +23,12 @@ async function told(pod: FakePod, args: string[], input?: string): Promise<strin
 const MODES: [string, Partial<ClusterOptions>][] = [
     ["without TLS", { tls: false }],
     ["with TLS", { tls: true }],
-    ["with certificates of clients", { tls: true, tlsClientAuth: true }],
+    ["with client certificates", { tls: true, tlsClientAuth: true }],
 ];
 
-describe("etcdctl for people", () => {
+describe("etcdctl.sh", () => {
     for (const [name, mode] of MODES) {
-        it(`is root ${name}: it asks this member or all, takes standard input, and ends as etcdctl ends`, () =>
+        it(`runs as root ${name}, queries one or all members, reads standard input, and returns etcdctl's exit code`, () =>
             Cluster.with({ replicas: 2, ...mode }, async (cluster) => {
                 await cluster.createPods();
                 await cluster.allReady();
@@ -51,23 +51,27 @@ describe("etcdctl for people", () => {
 
                 await told(first, ["user", "add", "app", "--interactive=false"], "words");
                 const denied = await etcdctl(first, ["--user=app:words", "get", "key"]);
-                assert.match(denied.output, /permission denied/, "a login that was given counts");
+                assert.match(denied.output, /permission denied/, "explicit credentials take precedence");
                 const unknown = await etcdctl(first, ["--user=app", "--password", "other", "get", "key"]);
                 assert.match(unknown.output, /authentication failed/);
                 const nobody = ["--endpoints", "http://127.0.0.1:1", "--dial-timeout=1s", "--command-timeout=1s"];
-                assert.notEqual((await etcdctl(first, [...nobody, "get", "key"])).code, 0, "so do endpoints");
+                assert.notEqual(
+                    (await etcdctl(first, [...nobody, "get", "key"])).code,
+                    0,
+                    "explicit endpoints take precedence",
+                );
                 if (cluster.tls) {
                     const others = [`--endpoints=https://${cluster.host(1)}:2379`, "get", "key"];
                     assert.match(await told(first, others), /of two lines/);
                     const files = ["--cert", "/secrets/tls/tls.crt", "--key", "/secrets/tls/tls.key"];
                     assert.match(await told(first, [...files, "--cacert=/secrets/tls/ca.crt", ...others]), /two/);
                     const foreign = await etcdctl(first, ["--cacert=/etc/resolv.conf", ...others]);
-                    assert.notEqual(foreign.code, 0, "and a CA");
+                    assert.notEqual(foreign.code, 0, "an explicit CA takes precedence");
                 }
             }));
     }
 
-    it("goes on while auth is off, and turns it on", () =>
+    it("works while auth is disabled, and can enable it", () =>
         Cluster.with({ replicas: 1 }, async (cluster) => {
             await cluster.createPods();
             await cluster.allReady();
@@ -78,9 +82,9 @@ describe("etcdctl for people", () => {
             assert.match(await told(pod, ["auth", "status"]), /true/);
         }));
 
-    it("logs in with whichever of two passwords opens etcd, and changes it by standard input", () =>
+    it("logs in with the current or the previous password, and changes it through standard input", () =>
         Cluster.with({ replicas: 1 }, async (cluster) => {
-            // The members themselves cannot rotate to one with a space.
+            // The members cannot rotate to a password that contains a space.
             const [later, spaced] = ["later-word", "a later word"];
             [later, spaced].forEach((password) => environment().leaks.forbid(password));
             await cluster.createPods();

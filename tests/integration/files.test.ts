@@ -1,4 +1,4 @@
-// Notes on a volume that is full: what stood there before stays, or the next start would judge by an empty line.
+// A write to a full volume must keep the file's previous content. Otherwise the next start would act on an empty file.
 import assert from "assert";
 import { execFileSync, spawnSync } from "child_process";
 import * as fs from "fs";
@@ -17,7 +17,7 @@ const SETTINGS = [
     "REQUEST_NAME",
 ];
 
-describe("notes on a full volume", () => {
+describe("state files on a full volume", () => {
     let volume: string;
 
     before(() => {
@@ -32,14 +32,14 @@ describe("notes on a full volume", () => {
     });
 
     for (const write of ["file_write", "file_write_durable"]) {
-        it(`${write} fails and leaves the note as it was, also where errexit does not hold`, () => {
+        it(`${write} fails and leaves the file unchanged, even where errexit is suspended`, () => {
             const env = Object.fromEntries(["INITIAL_CLUSTER_TOKEN", ...SETTINGS].map((name) => [name, "test-0"]));
             const call = `. ./lib/env.sh; . ./lib/file.sh; if ${write} "$1" after; then exit 0; else exit 3; fi`;
             const { status } = spawnSync("busybox", ["sh", "-c", call, "sh", path.join(volume, "note")], {
                 cwd: SCRIPTS,
                 env: { PATH: process.env.PATH, ...env },
             });
-            assert.equal(status, 3, "it did not say that it failed");
+            assert.equal(status, 3, "the failure was not reported");
             assert.equal(fs.readFileSync(path.join(volume, "note"), "utf8"), "before\n");
         });
     }

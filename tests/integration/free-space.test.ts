@@ -1,4 +1,5 @@
-// The set-aside copy of old data is kept while there is room for it, on a volume of a size that a test can fill.
+// Quarantined data is kept while the volume has enough free space. The volume here is small enough for the test to
+// fill.
 import assert from "assert";
 import { execFileSync } from "child_process";
 import * as fs from "fs";
@@ -6,19 +7,19 @@ import * as fs from "fs";
 import { Cluster } from "../support/shell/cluster";
 import { sleep } from "../support/shell/wait";
 
-/** etcd itself takes a third of it for its WAL before anything is written. */
+/** etcd preallocates a third of this for its WAL. */
 const MEGABYTES = 400;
 const FILLER = 180;
 
-describe("a copy of old data", () => {
+describe("quarantined data", () => {
     it("is deleted when the volume fills up, and not before", async () => {
         await Cluster.with({ replicas: 1 }, async (cluster) => {
             const pod = cluster.pod(0);
             const volume = pod.path("data");
             fs.mkdirSync(volume, { recursive: true });
             execFileSync("busybox", ["mount", "-t", "tmpfs", "-o", `size=${MEGABYTES}m`, "volume", volume]);
-            /** The first look after a start; the next one is a minute later. */
-            const looked = () => cluster.waitFor("a look at the volume", () => pod.file("state/last-prune-quarantine"));
+            /** Waits for the first free-space check after a start. The next one comes a minute later. */
+            const looked = () => cluster.waitFor("the free-space check", () => pod.file("state/last-prune-quarantine"));
             try {
                 fs.mkdirSync(pod.path("data/set-aside"));
                 await pod.create();

@@ -1,4 +1,5 @@
-// Two lives of one cluster: a person asked for a recovery, and what was believed dead comes back. Or the marker only says so.
+// Two recovery generations of one cluster: members that were believed dead return after a recovery, or the
+// cluster-state ConfigMap wrongly records a recovery.
 import assert from "assert";
 import * as fs from "fs";
 import * as path from "path";
@@ -14,7 +15,7 @@ const signalAll = (pod: FakePod, name: NodeJS.Signals) => pod.processes().forEac
 
 const value = (cluster: Cluster, pod: FakePod, key: string) => cluster.etcdctl(pod, ["get", key, "--print-value-only"]);
 
-/** Two of three members are lost, and the third is asked to go on alone. */
+/** Loses two of three members, and requests a recovery from the third. */
 async function askedToGoOnAlone(cluster: Cluster): Promise<FakePod> {
     await cluster.createPods();
     await cluster.allReady();
@@ -26,7 +27,7 @@ async function askedToGoOnAlone(cluster: Cluster): Promise<FakePod> {
     return survivor;
 }
 
-/** Two of three members are paused, and the third has gone on from a snapshot, and taken a write. */
+/** Pauses two of three members, recovers the third from a snapshot, and writes to it. */
 async function pausedBesideASnapshot(cluster: Cluster): Promise<[FakePod, FakePod, FakePod]> {
     await cluster.createPods();
     await cluster.allReady();
@@ -44,7 +45,7 @@ async function pausedBesideASnapshot(cluster: Cluster): Promise<[FakePod, FakePo
     return [first, second, survivor];
 }
 
-/** It is lost as well, when its etcd has just been started that way. */
+/** Also loses the survivor, just after its etcd has started as a single-member cluster. */
 async function lostWhileItGoesOnAlone(cluster: Cluster): Promise<FakePod> {
     const survivor = await askedToGoOnAlone(cluster);
     await cluster.waitFor("etcd to start alone", () => survivor.file("data/forced") !== "");
@@ -52,12 +53,12 @@ async function lostWhileItGoesOnAlone(cluster: Cluster): Promise<FakePod> {
     return survivor;
 }
 
-describe("two lives of a cluster", () => {
-    it("become one when the majority that a snapshot was restored beside was only paused", async () => {
+describe("two recovery generations", () => {
+    it("converge when a snapshot was restored while the majority was only paused", async () => {
         await Cluster.with({ replicas: 3, env: ENV }, async (cluster) => {
             const [first, second, survivor] = await pausedBesideASnapshot(cluster);
             [first, second].forEach((pod) => signalAll(pod, "SIGCONT"));
-            // As the survivor has it: the others have a list of three already, of the life before.
+            // Ask the survivor: the others already list three members, from the previous generation.
             await cluster.waitFor(
                 "the others to join",
                 async () => {
@@ -74,19 +75,22 @@ describe("two lives of a cluster", () => {
                 assert.equal(await value(cluster, pod, "new"), "acknowledged");
             }
             for (const pod of [first, second]) {
-                assert.ok(fs.existsSync(pod.path("data/set-aside")), "the data of the life before is kept");
+                assert.ok(
+                    fs.existsSync(pod.path("data/set-aside")),
+                    "the previous generation's data must be quarantined",
+                );
             }
             await cluster.sameData();
         });
     });
 
-    it("become one also when the leader of the paused majority does not reach the API server, and a follower does", async () => {
+    it("converge when only a follower of the paused majority can reach the API server", async () => {
         await Cluster.with({ replicas: 3, env: ENV }, async (cluster) => {
             const [first, second, survivor] = await pausedBesideASnapshot(cluster);
             const paused = [first, second];
             await Promise.all(paused.map((pod) => pod.api.set("refused")));
             paused.forEach((pod) => signalAll(pod, "SIGCONT"));
-            // It has a quorum, so the two of them take writes.
+            // The two old members have a quorum, so they accept writes.
             await cluster.etcdctl(first, ["put", "old", "again"]);
             const leader = await cluster.leader();
             const follower = paused.find((pod) => pod !== leader)!;
@@ -100,7 +104,7 @@ describe("two lives of a cluster", () => {
         });
     });
 
-    it("are none when a line of the marker was edited: nobody's data is touched, and the leader corrects it", async () => {
+    it("do not result from an edited cluster-state key: the leader corrects it and no data is touched", async () => {
         await Cluster.with({ replicas: 3 }, async (cluster) => {
             await cluster.createPods();
             await cluster.allReady();
@@ -112,15 +116,15 @@ describe("two lives of a cluster", () => {
                     ...["-p", '{"data":{"recovered":"9 whatever"}}'],
                 );
             const corrected = () =>
-                cluster.waitFor("the line to be corrected", async () => !("recovered" in (await cluster.readMarker())));
-            // While the cluster lives, and with one member away.
+                cluster.waitFor("the key to be corrected", async () => !("recovered" in (await cluster.readMarker())));
+            // Edit while the cluster is running with one member down.
             await cluster.pod(2).vanish();
             await edit();
             await corrected();
             assert.equal(await value(cluster, cluster.pod(0), "precious"), "yes");
             await cluster.createPods(2);
             await cluster.allReady();
-            // Before all of them start.
+            // Edit while all members are down.
             await Promise.all(cluster.pods.map((pod) => pod.vanish()));
             await edit();
             await cluster.createPods();
@@ -134,7 +138,7 @@ describe("two lives of a cluster", () => {
         });
     });
 
-    it("cannot be asked for in the marker, where pods may write: only the object counts that they merely read", async () => {
+    it("cannot be requested through the cluster-state ConfigMap, which pods can write", async () => {
         await Cluster.with({ replicas: 1 }, async (cluster) => {
             await cluster.createPods();
             await cluster.allReady();
@@ -152,7 +156,7 @@ describe("two lives of a cluster", () => {
         });
     });
 
-    it("never both take writes: once a recovery has begun the others hold, and join it when it serves", async () => {
+    it("never both accept writes: once a recovery has begun, the others are fenced until they can join it", async () => {
         await Cluster.with({ replicas: 3, env: ENV }, async (cluster) => {
             const survivor = await lostWhileItGoesOnAlone(cluster);
             assert.equal((await cluster.readMarker())["recovery-begun"], "2 abc");
@@ -162,7 +166,7 @@ describe("two lives of a cluster", () => {
                     cluster.pod(ordinal),
                     /HELD: .* recovered from another member's disk \(2 abc/,
                 );
-                assert.notEqual(cluster.pod(ordinal).file("data/member-id"), "", "its data stays where it is");
+                assert.notEqual(cluster.pod(ordinal).file("data/member-id"), "", "its data must stay in place");
             }
             await survivor.create();
             await cluster.settledAt(3);
@@ -172,12 +176,12 @@ describe("two lives of a cluster", () => {
         });
     });
 
-    it("never both take writes, also where nobody asks for the recovery any more when the majority comes back", async () => {
+    it("never both accept writes, even when the request was withdrawn before the majority returns", async () => {
         await Cluster.with({ replicas: 3, env: ENV }, async (cluster) => {
             await askedToGoOnAlone(cluster);
             await cluster.allReady(2);
             await cluster.waitFor(
-                "the marker to name it",
+                "the cluster state to record the recovery",
                 async () => (await cluster.readMarker()).recovered === "2 abc",
             );
             await cluster.ask("");
@@ -186,12 +190,12 @@ describe("two lives of a cluster", () => {
             await cluster.allReady();
             for (const pod of [cluster.pod(0), cluster.pod(1)]) {
                 assert.match(pod.said, /a member of the current recovery generation is serving/);
-                assert.doesNotMatch(pod.said, /; stopping etcd/, "it was started on the data of the life before");
+                assert.doesNotMatch(pod.said, /; stopping etcd/, "etcd was started on the previous generation's data");
             }
         });
     });
 
-    it("become one also when the recovery was refused after it had begun, as scripts of before do", async () => {
+    it("converge when the recovery was refused after it had begun, as older scripts can do", async () => {
         await Cluster.with({ replicas: 3, env: ENV }, async (cluster) => {
             const survivor = await lostWhileItGoesOnAlone(cluster);
             await cluster.kubectl(
@@ -207,20 +211,20 @@ describe("two lives of a cluster", () => {
             const before = majority();
             await cluster.settledAt(3);
             await cluster.allReady();
-            assert.deepEqual(majority(), before, "who objected did not join who was refused");
+            assert.deepEqual(majority(), before, "the vetoing majority must not join the refused member");
             assert.equal(await value(cluster, survivor, "majority"), "acknowledged");
             await cluster.sameData();
         });
     });
 
-    it("do not begin by a request that was there before the marker; a later one counts", async () => {
+    it("do not result from a request that predates the cluster-state ConfigMap, but a later request counts", async () => {
         await Cluster.with({ replicas: 3, env: ENV }, async (cluster) => {
             await cluster.createPods();
             await cluster.allReady();
             await cluster.settledAt(3);
             await cluster.etcdctl(cluster.pod(1), ["put", "key", "acknowledged"]);
             await Promise.all(cluster.pods.map((pod) => pod.vanish()));
-            // Left in the stack: destroy, and come back.
+            // Simulates `pulumi destroy` and `pulumi up` with the request left in the stack's config.
             await cluster.ask("2 left");
             await cluster.remakeMarker();
             await cluster.ask("2 left");
@@ -238,7 +242,7 @@ describe("two lives of a cluster", () => {
         });
     });
 
-    it("are told apart by their IDs, also with the same token and the same names", async () => {
+    it("have different member IDs, even with the same token and names", async () => {
         await Cluster.with({ replicas: 3, env: ENV }, async (cluster) => {
             await cluster.createPods();
             await cluster.allReady();

@@ -1,5 +1,5 @@
-// Volumes that are to be larger: the rollout and a pod with a new volume ask a real API server for them, which refuses what a class cannot. The
-// driver is played.
+// Volume expansion. The rollout, or a pod with a new volume, requests it from a real API server, which refuses if the
+// StorageClass does not allow it. The CSI driver is simulated.
 import assert from "assert";
 
 import { claimVerbs, memberAccess, rolloutAccess } from "../../components/etcd-cluster/shared/rbac";
@@ -9,14 +9,14 @@ import type { FakePod } from "../support/shell/pod";
 import { PodObjects } from "../support/shell/pod-objects";
 import { VolumeDriver } from "../support/e2e/volume-driver";
 
-describe("larger volumes", () => {
+describe("volume expansion", () => {
     let cluster: Cluster;
     let driver: VolumeDriver;
     let classes: string[];
     const apply = (object: object) => environment().api.kubectl(["apply", "-f", "-"], JSON.stringify(object));
     const claim = (ordinal: number) => `datadir-${cluster.set}-${ordinal}`;
 
-    /** A volume of the first size, as provisioner and binder leave it. */
+    /** Creates a bound PVC of the original size. */
     async function makeClaim(ordinal: number, storageClassName: string): Promise<void> {
         const name = claim(ordinal);
         await apply({
@@ -30,7 +30,7 @@ describe("larger volumes", () => {
                 resources: { requests: { storage: "1Gi" } },
             },
         });
-        // Nobody here would take it away when the claim is deleted.
+        // No controller runs here to remove the finalizer when the PVC is deleted.
         await cluster.kubectl("patch", "pvc", name, "--type=merge", "-p", '{"metadata":{"finalizers":null}}');
         await driver.tell(name, { phase: "Bound", capacity: { storage: "1Gi" } });
     }
@@ -73,7 +73,7 @@ describe("larger volumes", () => {
         await cluster.destroy();
     });
 
-    it("are refused where the class cannot, before any volume has changed", async () => {
+    it("fails before any PVC has changed if one StorageClass does not allow it", async () => {
         await Promise.all([makeClaim(0, classes[1]!), makeClaim(1, classes[1]!), makeClaim(2, classes[0]!)]);
         const job = await rollOut({ UNREADY_SECONDS: "3" });
         await cluster.waitFor("the rollout to end", () => job.exit);
@@ -85,7 +85,7 @@ describe("larger volumes", () => {
         assert.deepEqual(Object.values(await driver.asked()), ["1Gi", "1Gi", "1Gi"]);
     });
 
-    it("are asked for, and waited for", async () => {
+    it("is requested and awaited by the rollout", async () => {
         await cluster.kubectl("delete", "pvc", claim(2));
         await makeClaim(2, classes[1]!);
         const job = await rollOut();
@@ -97,7 +97,7 @@ describe("larger volumes", () => {
         assert.match(job.file("state/verdict"), /^all 3 members run revision new/);
     });
 
-    it("are what a member asks for whose volume was made anew, before it joins", async () => {
+    it("is requested by a member with a recreated volume before it joins", async () => {
         const lost = cluster.pod(2);
         await lost.vanish();
         lost.wipeData();

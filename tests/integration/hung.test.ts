@@ -1,12 +1,12 @@
-// A member that hangs: it holds its place in the list and answers nobody. Hooks end in time all the same, and nobody takes away
-// the quorum that its silence has made small.
+// A hung member stays in the member list but answers nothing. Hooks still finish in time, and no removal breaks the
+// quorum of the remaining members.
 import assert from "assert";
 
 import { listsDuring } from "../support/shell/member-lists";
 import { Cluster, Member } from "../support/shell/cluster";
 import type { FakePod, Result } from "../support/shell/pod";
 
-describe("beside a member that hangs", () => {
+describe("with a hung member", () => {
     let cluster: Cluster;
     let members: Member[];
 
@@ -17,7 +17,7 @@ describe("beside a member that hangs", () => {
 
     after(() => cluster.destroy());
 
-    /** While those members hang. */
+    /** Runs `act` while the given members hang. */
     async function hanging(pods: FakePod[], act: () => Promise<void>): Promise<void> {
         pods.forEach((pod) => pod.signalEtcd("SIGSTOP"));
         try {
@@ -27,7 +27,7 @@ describe("beside a member that hangs", () => {
         }
     }
 
-    /** Rows of the member table: name and what follows the ID. */
+    /** The rows of the member table, without the ID column. */
     function rows(table: Result): string[] {
         assert.equal(table.code, 0, table.output);
         const lines = table.output.trim().split("\n").slice(1);
@@ -36,7 +36,7 @@ describe("beside a member that hangs", () => {
 
     const list = () => cluster.memberList(cluster.pod(0));
 
-    it("leadership goes to one that serves", async () => {
+    it("leadership moves to a member that is serving", async () => {
         const last = cluster.pod(2);
         if ((await cluster.leader()) !== last) {
             await cluster.etcdctl(await cluster.leader(), ["move-leader", last.file("data/member-id")]);
@@ -49,7 +49,7 @@ describe("beside a member that hangs", () => {
         await cluster.allReady();
     });
 
-    it("the member table is complete, also when it is asked of the one that hangs", async () => {
+    it("the member table is complete, even in the hung member's pod", async () => {
         await hanging([cluster.pod(0)], async () => {
             const expected = [
                 /-0 - - - unreachable$/,
@@ -70,13 +70,13 @@ describe("beside a member that hangs", () => {
         await cluster.allReady();
     });
 
-    it("two that are to leave stay, because no quorum would be left, and their hooks end in time", async () => {
+    it("two surplus members stay because removing them would lose the quorum, and their hooks finish in time", async () => {
         await cluster.setReplicas(1);
         const leaving = [cluster.pod(1), cluster.pod(2)];
         leaving.forEach((pod) => (pod.spec.env.LIMIT = "50"));
         await hanging([cluster.pod(0)], async () => {
             const hooks = await Promise.all(leaving.map((pod) => pod.preStop()));
-            // A hook that the kubelet had to end would have no status.
+            // A hook that the kubelet had to kill would have no exit code.
             hooks.forEach((hook) => assert.equal(hook.code, 0, hook.output));
         });
         for (const pod of leaving) {
@@ -89,7 +89,7 @@ describe("beside a member that hangs", () => {
         assert.deepEqual(await cluster.waitFor("the list", list), members);
     });
 
-    it("no more, they leave, the higher ordinal first, whoever was asked first", async () => {
+    it("that resumes, the surplus members leave, highest ordinal first, whichever hook started first", async () => {
         const [first, second] = [cluster.pod(1), cluster.pod(2)];
         // Its turn may come late on a slow machine.
         first.spec.env.LIMIT = "120";

@@ -1,4 +1,4 @@
-// A scale-down ends with the wanted members Ready, whoever of those that are to leave is dead, or leaves without a word.
+// A scale-down ends with the desired members Ready, even when surplus members are dead or stop without leaving.
 import assert from "assert";
 import * as fs from "fs";
 import * as path from "path";
@@ -6,7 +6,7 @@ import * as path from "path";
 import { Cluster } from "../support/shell/cluster";
 import { environment } from "../support/shell/environment";
 
-/** `kubectl scale`, and a controller that sees it at once: everything beyond is told to end while the status is written. */
+/** `kubectl scale` with a controller that reacts at once: it writes the status and terminates all surplus pods. */
 async function scale(cluster: Cluster, replicas: number): Promise<void> {
     await cluster.setReplicas(replicas);
     const surplus = cluster.pods.slice(replicas).filter((pod) => pod.running);
@@ -14,7 +14,7 @@ async function scale(cluster: Cluster, replicas: number): Promise<void> {
     await Promise.all(surplus.map((pod) => pod.delete()));
 }
 
-/** The wanted members are the list, and serve. */
+/** Asserts that the member list holds exactly the desired members, and that they serve. */
 async function ends(cluster: Cluster, replicas: number): Promise<void> {
     await cluster.settledAt(replicas);
     await cluster.allReady(...Array.from({ length: replicas }, (_, ordinal) => ordinal));
@@ -32,7 +32,7 @@ async function from(members: number, test: (cluster: Cluster) => Promise<void>):
     });
 }
 
-describe("scaling down beside dead members", () => {
+describe("scaling down with dead members", () => {
     for (const [members, replicas, dead] of [
         [3, 1, [2]],
         [3, 1, [1]],
@@ -50,7 +50,7 @@ describe("scaling down beside dead members", () => {
     }
 });
 
-describe("scaling down beside members whose containers end again and again", () => {
+describe("scaling down with members in a crash loop", () => {
     it("goes from 3 to 1", async () => {
         await from(3, async (cluster) => {
             const leavers = cluster.pods.slice(1);
@@ -65,7 +65,7 @@ describe("scaling down beside members whose containers end again and again", () 
         });
     });
 
-    it("goes from 3 to 1 while the log of one cannot be read", async () => {
+    it("goes from 3 to 1 while one member's WAL is unreadable", async () => {
         await from(3, async (cluster) => {
             const leaver = cluster.pod(2);
             await leaver.vanish();
@@ -82,7 +82,7 @@ describe("scaling down beside members whose containers end again and again", () 
     });
 });
 
-describe("scaling down beside members that leave without a word", () => {
+describe("scaling down with members that stop without leaving", () => {
     for (const ordinals of [[2], [1], [1, 2]]) {
         it(`goes from 3 to 1 while the API server refuses ${ordinals.join(" and ")}`, async () => {
             await from(3, async (cluster) => {
@@ -93,7 +93,7 @@ describe("scaling down beside members that leave without a word", () => {
         });
     }
 
-    it("goes from 3 to 1 while no pod but the first has the new password", async () => {
+    it("goes from 3 to 1 while only the first pod has the new password", async () => {
         await from(3, async (cluster) => {
             const password = "another-password";
             environment().leaks.forbid(password);
@@ -111,15 +111,15 @@ describe("scaling down beside members that leave without a word", () => {
         });
     });
 
-    it("goes from 3 to 1 after the StatefulSet was re-created by orphaning, and the pods adopted", async () => {
+    it("goes from 3 to 1 after the StatefulSet was recreated and adopted its orphaned pods", async () => {
         await from(3, async (cluster) => {
-            // There is no garbage collector here that orphans would need, nor one that takes pods.
+            // No garbage collector runs here, so orphaning would hang, and a cascading delete leaves the pods alone.
             await cluster.kubectl("delete", "statefulset", cluster.set, "--cascade=background");
             await cluster.applyObjects();
             await cluster.controllerHasSeen();
             const uid = await cluster.kubectl("get", "statefulset", cluster.set, "-o", "jsonpath={.metadata.uid}");
             const follows = () => cluster.pods.every((pod) => pod.file("state/statefulset-uid") === uid);
-            await cluster.waitFor("the pods to follow it", follows, 120);
+            await cluster.waitFor("the pods to record the new UID", follows, 120);
             await scale(cluster, 1);
             await ends(cluster, 1);
             cluster.pods.slice(1).forEach((pod) => assert.doesNotMatch(pod.said, /as a restart/));
@@ -127,8 +127,8 @@ describe("scaling down beside members that leave without a word", () => {
     });
 });
 
-describe("scaling down while nobody is told by the API server", () => {
-    it("takes the quorum, says that nothing is lost, and is undone by scaling up again", async () => {
+describe("scaling down while no pod can reach the API server", () => {
+    it("loses the quorum, reports that no data is lost, and is undone by scaling up again", async () => {
         await from(3, async (cluster) => {
             await Promise.all(cluster.pods.map((pod) => pod.api.set("refused")));
             await scale(cluster, 1);

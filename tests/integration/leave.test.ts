@@ -1,17 +1,17 @@
-// preStop leaves the cluster only when the StatefulSet says so beyond doubt.
+// The preStop hook removes its member only when the StatefulSet clearly says that it is surplus.
 import assert from "assert";
 
 import { Cluster, Member } from "../support/shell/cluster";
 
-describe("preStop does not leave", () => {
+describe("preStop keeps the member", () => {
     let cluster: Cluster;
     let members: Member[];
 
     before(async () => {
-        // Nobody is to wait for half a minute here.
+        // Shorten the 30-second wait.
         cluster = await Cluster.ready({ replicas: 3, env: { DOUBT: "2" } });
         members = await cluster.settledAt(3);
-        // From here on pod 2 is one too many, were it not for the doubt that each test raises.
+        // Pod 2 is surplus from here on, but each test gives it a reason to doubt that.
         await cluster.setReplicas(2);
     });
 
@@ -44,7 +44,7 @@ describe("preStop does not leave", () => {
         await stays(/not leaving: .*(no answer|timeout)/i);
     });
 
-    it("when the API server does not know the pod's token", async () => {
+    it("when the API server rejects the pod's token", async () => {
         const good = cluster.pod(2).spec.serviceAccount;
         cluster.pod(2).mount({ ...good, token: "nobody" });
         await stays(/not leaving: .*(logged in|unauthorized|credentials)/i);
@@ -61,23 +61,23 @@ describe("preStop does not leave", () => {
         await stays(/as a restart \(replicas 0\)/);
     });
 
-    it("when replicas wants it", async () => {
+    it("when replicas includes its ordinal", async () => {
         await cluster.setReplicas(3);
         await stays(/as a restart \(replicas 3\)/);
     });
 
     it("when the StatefulSet does not exist", async () => {
-        // There is no garbage collector here that orphans would need.
+        // Orphaning would need a garbage collector, and none runs here.
         await cluster.kubectl("delete", "statefulset", cluster.set, "--cascade=background");
         await stays(/not leaving: .*not found/i);
     });
 
-    it("when the StatefulSet of that name is another one", async () => {
+    it("when the StatefulSet has a different UID", async () => {
         await stays(/not leaving: .*not the one/);
     });
 
     it("when the StatefulSet is being deleted", async () => {
-        // Its UID is the one that the pod knows: only the deletion is in the way.
+        // The pod knows the current UID, so the deletion is the only reason to stay.
         const uid = await cluster.kubectl("get", "statefulset", cluster.set, "-o", "jsonpath={.metadata.uid}");
         await cluster.pod(2).exec(["/toolbox/sh", "-c", `echo ${uid} >/state/statefulset-uid`], 5);
         await cluster.kubectl("delete", "statefulset", cluster.set, "--cascade=foreground", "--wait=false");
@@ -85,8 +85,8 @@ describe("preStop does not leave", () => {
     });
 });
 
-describe("preStop leaves", () => {
-    it("once, also when it is run twice, and nothing takes the member in again", async () => {
+describe("preStop removes the member", () => {
+    it("only once when it runs twice, and the member does not rejoin", async () => {
         await Cluster.with({ replicas: 2 }, async (cluster) => {
             await cluster.createPods();
             await cluster.allReady();
@@ -95,18 +95,18 @@ describe("preStop leaves", () => {
             assert.equal((await cluster.pod(1).preStop()).code, 0);
             assert.match((await cluster.pod(1).ready()).output, /leaving/);
             await cluster.settledAt(1);
-            // etcd ends by itself now that it is removed; the script must take that as what was wanted.
-            await cluster.waitFor("the pod to rest", () =>
+            // etcd exits after its removal, and the script must not treat that as a crash.
+            await cluster.waitFor("the pod to become idle", () =>
                 /waiting for the pod to be stopped/.test(cluster.pod(1).said),
             );
-            await cluster.waitFor("it to count as alive", async () => (await cluster.pod(1).live()).code === 0);
+            await cluster.waitFor("the liveness probe to pass", async () => (await cluster.pod(1).live()).code === 0);
             assert.ok((await cluster.pod(1).term()) < 4000);
             assert.equal((await cluster.memberList(cluster.pod(0))).length, 1);
         });
     });
 
-    it("not when no quorum would remain; the data survives, and so does the cluster", async () => {
-        // Nobody lets it go, however long it waits.
+    it("unless no quorum would remain, in which case the data and the cluster survive", async () => {
+        // The removal can never succeed, so shorten the wait.
         await Cluster.with({ replicas: 3, env: { LIMIT: "40" } }, async (cluster) => {
             await cluster.createPods();
             await cluster.allReady();
@@ -127,9 +127,10 @@ describe("preStop leaves", () => {
     });
 });
 
-describe("the member that stays of two", () => {
-    // etcd itself would wait for the other's vote: it writes that the removal is committed only with its next entry.
-    it("comes back from a kill after the other has left, although no client has written since", async () => {
+describe("the remaining member of two", () => {
+    // On its own, etcd would wait for the other member's vote: it persists the commit of the removal only with its next
+    // entry.
+    it("restarts after a kill that follows the other's removal, even if no client has written since", async () => {
         await Cluster.with({ replicas: 2 }, async (cluster) => {
             await cluster.createPods();
             await cluster.allReady();

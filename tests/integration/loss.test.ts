@@ -7,7 +7,7 @@ import { etcdRuns } from "../support/shell/points";
 import { sleep } from "../support/shell/wait";
 
 describe("a lost disk", () => {
-    it("comes back as a new member, while writes go on", async () => {
+    it("rejoins as a new member while writes continue", async () => {
         await Cluster.with({ replicas: 3 }, async (cluster) => {
             await cluster.createPods();
             await cluster.allReady();
@@ -22,7 +22,7 @@ describe("a lost disk", () => {
                 await pod.create();
                 await cluster.allReady();
                 const members = await cluster.settledAt(3);
-                assert.ok(!members.some((member) => member.id === lost), `${lost} lives a second life`);
+                assert.ok(!members.some((member) => member.id === lost), `member ID ${lost} was reused`);
                 assert.match(pod.said, /is lost; replacing the member/);
                 assert.match(pod.said, /added as learner/);
                 assert.match(pod.said, /promoted to voter/);
@@ -33,14 +33,14 @@ describe("a lost disk", () => {
             assert.deepEqual(untouched(after), untouched(before));
             await writer.stop();
             assert.ok(writer.acknowledged.size > 50, `only ${writer.acknowledged.size} writes`);
-            // How long it was is for docs/reliability.md; this is that it never stood still.
+            // This only checks that writes never stalled. docs/reliability.md covers the length of the pause.
             assert.ok(writer.longestGap < 60_000, `no write for ${writer.longestGap} ms`);
             assert.deepEqual(await writer.lost(cluster.pod(2).clientUrl), []);
             await cluster.sameData();
         });
     });
 
-    it("heals also when the marker was emptied, for the leader writes it again", async () => {
+    it("is replaced even after the cluster-state ConfigMap was emptied, because the leader rewrites it", async () => {
         await Cluster.with({ replicas: 3 }, async (cluster) => {
             await cluster.createPods();
             await cluster.allReady();
@@ -50,12 +50,13 @@ describe("a lost disk", () => {
             await cluster.waitFor("the leader to write it again", async () => (await cluster.readMarker()).formed);
             const { initialClusterSize, ...written } = await cluster.readMarker();
             assert.deepEqual([initialClusterSize, written], ["3", { formed, root: "made" }]);
-            // Nobody has to be restarted for that, and nothing else is needed for a disk to heal.
+            // The rewrite needs no restart, and it is all that replacing a disk needs.
             cluster.pods.forEach((pod) => assert.equal(etcdRuns(pod), true));
             const lost = cluster.pod(2);
             await lost.vanish();
             lost.wipeData();
-            // Nor the right to read a request to recover, which goes when the program is taken back to one of before it.
+            // Permission to read the request ConfigMap is not needed either. A downgrade to an older program version
+            // revokes it.
             await cluster.mayNotReadRequests();
             await lost.create();
             await cluster.allReady();
@@ -64,7 +65,7 @@ describe("a lost disk", () => {
         });
     });
 
-    it("of the majority never makes a second cluster", async () => {
+    it("on a majority of the members never leads to a second cluster", async () => {
         await Cluster.with({ replicas: 3 }, async (cluster) => {
             await cluster.createPods();
             await cluster.allReady();
@@ -84,7 +85,7 @@ describe("a lost disk", () => {
         });
     });
 
-    it("of every member makes nothing new either", async () => {
+    it("on every member does not lead to a new cluster", async () => {
         await Cluster.with({ replicas: 2 }, async (cluster) => {
             await cluster.createPods();
             await cluster.allReady();
@@ -99,7 +100,7 @@ describe("a lost disk", () => {
 });
 
 describe("a stale disk", () => {
-    it("of a replaced member is set aside, and the pod joins anew", async () => {
+    it("of a replaced member is quarantined, and the pod joins as a new member", async () => {
         await Cluster.with({ replicas: 3 }, async (cluster) => {
             await cluster.createPods();
             await cluster.allReady();

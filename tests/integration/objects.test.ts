@@ -1,5 +1,5 @@
-// What validation accepts, a real API server accepts as well: by a dry run of every object that the program makes, and of the
-// pods and claims that controllers will make of them, where Pod Security level restricted is enforced.
+// A real API server accepts whatever validation accepts. The tests dry-run every object that the program registers, and
+// the pods and PVCs that controllers would create from them, under the restricted Pod Security level.
 import assert from "assert";
 
 import * as fc from "fast-check";
@@ -12,12 +12,12 @@ import { environment } from "../support/shell/environment";
 
 const RUNS = 40;
 
-describe("what the program makes", () => {
+describe("the program's manifests", () => {
     const made = new Set<string>();
 
     const listOf = (items: object[]) => JSON.stringify({ apiVersion: "v1", kind: "List", items });
 
-    /** Namespaces, and the accounts without which the API server takes no pod; the only things that are really made. */
+    /** Creates the namespaces and service accounts that pod admission requires. The dry run creates nothing else. */
     async function prepare(objects: Record<string, never>[], namespace: string): Promise<void> {
         const labels = { "pod-security.kubernetes.io/enforce": "restricted" };
         const places = objects.map(({ metadata }) => (metadata as unknown as { namespace?: string }).namespace);
@@ -32,10 +32,11 @@ describe("what the program makes", () => {
         }
     }
 
-    /** Throws what the API server says to any of them; a warning counts, as of a pod that Pod Security would refuse. */
+    /** Throws if the API server rejects any object. A warning also counts, such as one about Pod Security. */
     async function dryRun(args: EtcdClusterArgs): Promise<string[]> {
         const registered = (await registeredObjects(args)) as Record<string, never>[];
-        // This API server has no definitions of custom resources; tests/e2e/cluster/cert-manager.test.ts and drills/monitoring ask one that has.
+        // This API server has no CRDs. tests/e2e/cluster/cert-manager.test.ts and tests/e2e/drills/monitoring.test.ts
+        // cover custom resources.
         const custom = /^(cert-manager\.io|monitoring\.coreos\.com)\//;
         const objects = registered.filter(({ apiVersion }) => !custom.test(String(apiVersion)));
         await prepare(objects, (args.namespace as string | undefined) ?? "default");
@@ -44,7 +45,7 @@ describe("what the program makes", () => {
         return (await environment().api.kubectl(apply, listOf(all))).trim().split("\n");
     }
 
-    it("is accepted by a real API server, of all kinds, by default", async () => {
+    it("are accepted by a real API server with the default arguments", async () => {
         const names = await dryRun({});
         const kinds = [...new Set(names.map((name) => name.split("/")[0]!))].sort();
         assert.deepEqual(kinds, [
@@ -64,7 +65,7 @@ describe("what the program makes", () => {
         assert.equal(names.filter((name) => name.startsWith("pod/")).length, 2);
     });
 
-    it("is accepted with backups, into a bucket and onto a volume, and so are the pods that make them", async () => {
+    it("are accepted with backups to a bucket or a volume, including the backup pods", async () => {
         const s3 = { bucket: "backups", secret: "keys", endpoint: "https://s3.example.org" };
         for (const destination of [{ s3 }, { volume: "backups" }]) {
             const names = await dryRun({
@@ -75,30 +76,30 @@ describe("what the program makes", () => {
         }
     });
 
-    it("is accepted where a range of limits wants a request and a limit of every container, also of Jobs and before the start", async () => {
+    it("are accepted under a LimitRange that requires requests and limits, including Jobs and init containers", async () => {
         const namespace = "limited";
         const backup = { schedule: "0 * * * *", volume: "backups" };
         const range = {
             apiVersion: "v1",
             kind: "LimitRange",
             metadata: { name: "strict", namespace },
-            // Fills in nothing, as any other kind of limit does for a container that has none.
+            // Unlike the other kinds of limit, a ratio fills in no defaults.
             spec: { limits: [{ type: "Container", maxLimitRequestRatio: { cpu: "100", memory: "8" } }] },
         };
         await prepare([], namespace);
         await environment().api.kubectl(["apply", "-f", "-"], JSON.stringify(range));
         const limits = { limits: { cpu: "1" } };
-        // A CPU limit is the user's to set, for members and for what helps them.
+        // Users must set the CPU limit themselves, for both members and helpers.
         const refused = /cpu max limit to request ratio per Container is 100, but no limit is specified/;
         await assert.rejects(dryRun({ namespace, backup, resources: limits }), refused);
         await assert.rejects(dryRun({ namespace, backup, helperResources: limits }), refused);
         const names = await dryRun({ namespace, backup, resources: limits, helperResources: limits });
         const pods = names.filter((name) => name.startsWith("pod/"));
-        // A member, the rollout's, and those of backups: its own, its metrics, before a change.
+        // The pods of a member, the rollout and backups (scheduled, metrics, and before a change).
         assert.equal(pods.length, 6, names.join());
     });
 
-    it("is accepted by a real API server for arbitrary arguments that validation accepts", async () => {
+    it("are accepted by a real API server for arbitrary arguments that pass validation", async () => {
         let refused = 0;
         let accepted = 0;
         const property = fc.asyncProperty(plausibleArgs, async (args) => {

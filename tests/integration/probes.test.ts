@@ -1,4 +1,4 @@
-// What the kubelet and people see of a pod: probes, the member table, and that looking costs nothing.
+// The probes and the member table: what they report, and that running them leaks nothing.
 import assert from "assert";
 import * as fs from "fs";
 
@@ -30,7 +30,7 @@ describe("probes", () => {
         rows.forEach((row) => assert.match(row.slice(3).join(" "), /^3\.\d+\.\d+ \d+(\.\d+)?[kKMG]?B healthy$/));
     });
 
-    it("leave no zombie and no file behind, however often they run", async () => {
+    it("leave no zombies or files behind, however often they run", async () => {
         const pod = cluster.pod(0);
         const files = () => fs.readdirSync(pod.path("state")).length;
         await pod.ready();
@@ -38,17 +38,17 @@ describe("probes", () => {
         for (let i = 0; i < 10; i++) {
             await Promise.all([pod.ready(), pod.live(), pod.ready(), pod.live(), pod.members()]);
         }
-        // Who has just ended is one until process 1 gets to it.
+        // A process that has just exited is a zombie until PID 1 reaps it.
         const zombies = () => pod.processes().filter((each) => each.state === "Z");
-        await cluster.waitFor("all that have ended to be reaped", () => zombies().length === 0);
-        // The duties keep a few of their own, some of them only once; a probe that left one would have left ten.
+        await cluster.waitFor("all exited processes to be reaped", () => zombies().length === 0);
+        // The reconcile loop creates a few files, some only once. A probe that leaked a file would have left ten.
         assert.ok(
             files() < before + 10,
             `${before} files in the state folder became ${files()}: ${fs.readdirSync(pod.path("state"))}`,
         );
     });
 
-    it("explain a lost quorum, which does not kill the pod", async () => {
+    it("report a lost quorum without killing the pod", async () => {
         await cluster.pod(1).kill9();
         const probe = await cluster.saysUnready(cluster.pod(0), /no leader/);
         assert.ok(probe.milliseconds < 8000, `${probe.milliseconds} ms`);
@@ -57,7 +57,7 @@ describe("probes", () => {
         await cluster.allReady();
     });
 
-    it("fail, in time, for an etcd that hangs", async () => {
+    it("fail in time when etcd hangs", async () => {
         const pod = cluster.pod(1);
         pod.signalEtcd("SIGSTOP");
         const [live, ready] = await Promise.all([pod.live(), pod.ready()]);
@@ -71,7 +71,7 @@ describe("probes", () => {
         assert.equal((await pod.live()).code, 0);
     });
 
-    it("end an etcd that does nothing since its start, and its next one serves", async () => {
+    it("restart an etcd that has made no progress since it started, and the next one serves", async () => {
         const pod = cluster.pod(1);
         await pod.kill9();
         await pod.start();
@@ -79,13 +79,13 @@ describe("probes", () => {
         pod.signalEtcd("SIGSTOP");
         assert.equal(pod.file("state/phase"), "starting");
         assert.equal((await pod.live()).code, 0);
-        // As if that had been five minutes ago.
+        // Move the last activity five minutes into the past.
         const [since, ...rest] = pod.file("state/starting").split(" ");
         fs.writeFileSync(pod.path("state/starting"), `${[Number(since) - 301, ...rest].join(" ")}\n`);
         const probe = await pod.live();
         assert.equal(probe.code, 1, probe.output);
         assert.match(probe.output, /has been idle for 300 s/);
-        // What the kubelet does then.
+        // The kubelet's reaction to a failed liveness probe.
         assert.equal((await pod.preStop()).code, 0);
         await pod.term(5);
         await pod.start();

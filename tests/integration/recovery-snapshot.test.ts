@@ -1,4 +1,5 @@
-// A cluster whose data is lost comes back from a snapshot, on a person's word, once, and never beside a living quorum.
+// A cluster that lost its data recovers from a snapshot: only on request, only once, and never while a quorum is
+// serving.
 import assert from "assert";
 import { createHash } from "crypto";
 import * as fs from "fs";
@@ -11,15 +12,15 @@ import type { FakePod } from "../support/shell/pod";
 import { etcdRuns, killWhen } from "../support/shell/points";
 import { waitFor } from "../support/shell/wait";
 
-/** The minute's wait for an objection, shortened. */
+/** Shortens the one-minute veto period. */
 const OPTIONS = { replicas: 3, env: { VETO_SECONDS: "12" } };
-/** The leader looks every ten seconds for something to object to, and may be slow. */
+/** The leader checks for requests to veto every ten seconds, and may be slow. */
 const LONGER = { VETO_SECONDS: "25" };
 const NAME = "snapshot.db";
-/** What the restored revisions begin above. */
+/** Revisions after a restore start above this number. */
 const BUMP = 1_000_000_000;
 
-/** Writes `kept`, takes a snapshot, and writes `late`; gives the file. */
+/** Writes `kept`, takes a snapshot, and writes `late`. Returns the snapshot's path. */
 async function snapshotOf(cluster: Cluster): Promise<string> {
     const file = path.join(environment().root, `${cluster.namespace}.db`);
     await cluster.etcdctl(cluster.pod(0), ["put", "kept", "yes"]);
@@ -28,7 +29,7 @@ async function snapshotOf(cluster: Cluster): Promise<string> {
     return file;
 }
 
-/** The way that docs/operations.md tells. */
+/** Copies the file onto the volume as in docs/disaster-recovery.md, 'Restore a snapshot file'. */
 async function place(pod: FakePod, file: string, name = NAME): Promise<void> {
     const result = await pod.exec(["/toolbox/sh", "-c", `cat >/var/run/etcd/${name}`], 30, file);
     assert.equal(result.code, 0, result.output);
@@ -49,7 +50,7 @@ async function loseDisks(cluster: Cluster, ...ordinals: number[]): Promise<void>
     await cluster.createPods(...ordinals);
 }
 
-/** All serve what the snapshot held, and nothing else. */
+/** Asserts that every member serves exactly the snapshot's data. */
 async function assertRestored(cluster: Cluster, request: string): Promise<void> {
     await cluster.allReady();
     await cluster.settledAt(cluster.pods.length);
@@ -64,7 +65,7 @@ async function assertRestored(cluster: Cluster, request: string): Promise<void> 
     assert.equal(formed, await cluster.clusterId(cluster.pod(0)));
 }
 
-/** Runs a test on a cluster that serves, with a snapshot of it. */
+/** Runs a test with a serving cluster and a snapshot of it. */
 const withSnapshot = (options: ClusterOptions, test: (cluster: Cluster, file: string) => Promise<void>) =>
     Cluster.with(options, async (cluster) => {
         await cluster.createPods();
@@ -73,7 +74,7 @@ const withSnapshot = (options: ClusterOptions, test: (cluster: Cluster, file: st
     });
 
 describe("recovery from a snapshot", () => {
-    it("when all disks are lost", async () => {
+    it("works when all disks are lost", async () => {
         await Cluster.with(OPTIONS, async (cluster) => {
             await cluster.createPods();
             await cluster.allReady();
@@ -91,7 +92,7 @@ describe("recovery from a snapshot", () => {
             await assertRestored(cluster, `0 first ${NAME}`);
             assert.notEqual(await cluster.clusterId(cluster.pod(0)), identity);
 
-            // Whoever watched is told to read anew; no revision that was seen comes again.
+            // Watchers are told to read again, and no revision that a client has seen is reused.
             const { clientUrl } = cluster.pod(1);
             assert.ok((await revisionOf(cluster, cluster.pod(1))) > BUMP);
             const token = await login(clientUrl, cluster.password);
@@ -100,14 +101,14 @@ describe("recovery from a snapshot", () => {
                 /compacted/,
             );
 
-            // The request still stands and the file still lies there; it was for one time only.
+            // The request and the file are still there, but a request is carried out only once.
             await loseDisks(cluster, 1, 2);
             await cluster.saysUnready(cluster.pod(0), /no leader.*No leader/);
             await assert.rejects(cluster.saysUnready(cluster.pod(0), /RECOVERY/, 20));
         });
     });
 
-    it("when one member is alive: its data is set aside for it, and a disk that was away never votes again", async () => {
+    it("quarantines the surviving member's data, and never lets an old disk vote again", async () => {
         await withSnapshot(OPTIONS, async (cluster, file) => {
             const [away, alive] = [cluster.pod(1), cluster.pod(2)];
             const old = away.file("data/member-id");
@@ -117,17 +118,17 @@ describe("recovery from a snapshot", () => {
             await cluster.ask(`2 second ${NAME}`);
             await cluster.allReady(2);
             assert.ok(fs.existsSync(alive.path("data/set-aside/member/wal")), "the old data is gone");
-            // One comes back with its data, which is of the life before and has no quorum in it; the other without any.
+            // One member returns with data of the previous generation, which has no quorum. The other returns empty.
             cluster.pod(0).wipeData();
             await cluster.createPods(0, 1);
             await assertRestored(cluster, `2 second ${NAME}`);
             assert.match(away.said, /is serving, so the local data is superseded/);
             const members = await cluster.memberList();
-            assert.ok(!members.some(({ id }) => id === old), `${old} lives a second life`);
+            assert.ok(!members.some(({ id }) => id === old), `member ID ${old} was reused`);
         });
     });
 
-    it("is refused while a quorum lives, also when the named member cannot see it", async () => {
+    it("is vetoed while a quorum is serving, even if the named member cannot reach it", async () => {
         await withSnapshot({ ...OPTIONS, env: LONGER }, async (cluster, file) => {
             const lonely = cluster.pod(2);
             const { resolvConf } = lonely.spec;
@@ -149,7 +150,7 @@ describe("recovery from a snapshot", () => {
         });
     });
 
-    it("is held by a file that is missing or no snapshot, and changes nothing", async () => {
+    it("is blocked by a missing or invalid file, and changes nothing", async () => {
         await withSnapshot(OPTIONS, async (cluster, file) => {
             const pod = cluster.pod(2);
             await Promise.all([cluster.pod(0).vanish(), cluster.pod(1).vanish()]);
@@ -187,18 +188,19 @@ describe("recovery from a snapshot", () => {
             await place(pod, file);
             await cluster.createPods(0, 1);
             await cluster.allReady();
-            // Two more members are a quorum: there was nothing left to recover from.
+            // The two returning members restore the quorum, so no recovery is needed.
             await cluster.objectsTo(`2 fourth ${NAME}`);
             assert.equal(pod.file("data/member-id"), before[1]);
         });
     });
 
-    it("is held when the volume has no room for it", async () => {
+    it("is blocked when the volume has too little free space", async () => {
         await withSnapshot({ ...OPTIONS, replicas: 1 }, async (cluster, file) => {
             const pod = cluster.pod(0);
             await loseDisks(cluster, 0);
             await cluster.saysUnready(pod, /WAITING to join/);
-            // As good as a small volume: df tells of the file system, which all pods of this test share.
+            // Raise the required space instead of shrinking the volume: df reports the file system that all pods of
+            // this test share.
             await place(pod, file);
             await pod.vanish();
             pod.spec.env = { ...pod.spec.env, RESTORE_OVERHEAD_KB: String(2 ** 40) };
@@ -209,7 +211,7 @@ describe("recovery from a snapshot", () => {
         });
     });
 
-    it("goes on after a kill at any point, and never sets restored data aside", async () => {
+    it("resumes after a kill at any point, and never quarantines the restored data", async () => {
         await withSnapshot(OPTIONS, async (cluster, file) => {
             const pod = cluster.pod(1);
             const old = pod.file("data/member-id");
@@ -219,10 +221,10 @@ describe("recovery from a snapshot", () => {
             await place(pod, file);
             await cluster.ask(`1 sixth ${NAME}`);
             for (const point of ["restoring", "restored.part", "restored", "life"]) {
-                // A busy machine may see the point late, or not at all when the rest is done by then.
+                // On a busy machine the test may see the point late, or miss it because the restore has finished.
                 const done = () => pod.file("data/life") === `1 sixth ${NAME}`;
                 const reached = () => fs.existsSync(pod.path("data", point)) || done();
-                await waitFor(`the pod to come to ${point}`, reached, { interval: 1, report: () => pod.said });
+                await waitFor(`the pod to reach ${point}`, reached, { interval: 1, report: () => pod.said });
                 await pod.kill9();
                 if (!done() && !fs.existsSync(pod.path("data/restored"))) {
                     assert.equal(pod.file("data/member-id"), old, "the old data was touched too early");
@@ -231,7 +233,7 @@ describe("recovery from a snapshot", () => {
             }
             await cluster.createPods(2);
             await assertRestored(cluster, `1 sixth ${NAME}`);
-            // It says so before it does; killed in between, it says so again.
+            // The script logs before it acts, so a kill in between repeats the message.
             const aside = [...pod.said.matchAll(/quarantining the data of member (\S*)/g)].map(([, id]) => id);
             assert.deepEqual([...new Set(aside)], [old]);
             for (const left of ["restoring", "restored", "restored.part"]) {
@@ -240,7 +242,7 @@ describe("recovery from a snapshot", () => {
         });
     });
 
-    it("goes on after a restart of the restored member that could not tell the marker yet", async () => {
+    it("resumes when the restored member restarts before it could update the cluster state", async () => {
         await withSnapshot({ ...OPTIONS, replicas: 2 }, async (cluster, file) => {
             const [pod, request] = [cluster.pod(1), `1 untold ${NAME}`];
             await loseDisks(cluster, 0, 1);
@@ -256,7 +258,7 @@ describe("recovery from a snapshot", () => {
         });
     });
 
-    it("is given up, unchanged, when a quorum objected while its member was stopped", async () => {
+    it("is abandoned without changes when a quorum vetoed it while its member was stopped", async () => {
         await withSnapshot({ ...OPTIONS, replicas: 1 }, async (cluster, file) => {
             const pod = cluster.pod(0);
             await pod.vanish();
@@ -274,7 +276,7 @@ describe("recovery from a snapshot", () => {
         });
     });
 
-    it("when etcd cannot even start on what is left", async () => {
+    it("works when etcd cannot start on the remaining data", async () => {
         await withSnapshot({ ...OPTIONS, replicas: 1 }, async (cluster, file) => {
             const pod = cluster.pod(0);
             await pod.vanish();
@@ -290,7 +292,7 @@ describe("recovery from a snapshot", () => {
         });
     });
 
-    it("is how a new cluster begins with the data of another", async () => {
+    it("seeds a new cluster with the data of another", async () => {
         let file = "";
         await Cluster.with({ replicas: 1 }, async (cluster) => {
             await cluster.createPods();

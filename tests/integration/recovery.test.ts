@@ -1,15 +1,16 @@
-// A quorum that is lost for good comes back from the one ordinal that a person names, once, and never beside a living quorum.
+// A cluster that permanently lost its quorum recovers from the requested ordinal: only once, and never while a quorum
+// is serving.
 import assert from "assert";
 
 import { Cluster } from "../support/shell/cluster";
 import { login, put } from "../support/shell/client";
 import { environment } from "../support/shell/environment";
 
-/** The minute's wait for an objection, shortened. */
+/** Shortens the one-minute veto period. */
 const OPTIONS = { replicas: 3, env: { VETO_SECONDS: "12" } };
 
 describe("recovery", () => {
-    it("goes on from the named ordinal, and the others join it with empty disks", async () => {
+    it("continues from the named ordinal, and the others join with empty disks", async () => {
         await Cluster.with(OPTIONS, async (cluster) => {
             await cluster.createPods();
             await cluster.allReady();
@@ -25,34 +26,34 @@ describe("recovery", () => {
 
             await cluster.ask("1 first");
             await cluster.waitFor("the recovery", () => /RECOVERY from the data of/.test(survivor.said));
-            // Where a leader would look for it whose scripts are of before the request was an object of its own.
+            // A leader with older scripts looks for the request in the cluster-state ConfigMap.
             assert.equal(await cluster.announced(), "1 first");
             await cluster.allReady();
             const members = await cluster.settledAt(3);
             assert.equal(members.find(({ name }) => name === survivor.name)?.id, id);
             assert.equal(await cluster.clusterId(survivor), identity);
             assert.equal((await cluster.readMarker()).recovered, "1 first");
-            await cluster.waitFor("the announcement to be taken back", async () => !(await cluster.announced()));
+            await cluster.waitFor("the announcement to be removed", async () => !(await cluster.announced()));
             for (const pod of cluster.pods) {
                 assert.equal(await cluster.etcdctl(pod, ["get", "kept", "--print-value-only"]), "yes");
                 assert.equal(pod.restarts, 0);
             }
-            // The request still stands, and a quorum is lost once more: it was for one time only.
+            // The quorum is lost again while the request is still set, but a request is carried out only once.
             await Promise.all([cluster.pod(0).vanish(), cluster.pod(2).vanish()]);
             await cluster.saysUnready(survivor, /no leader.*No leader/);
             await assert.rejects(cluster.saysUnready(survivor, /RECOVERY/, 20));
         });
     });
 
-    it("is refused while a quorum lives, also when the named member cannot see it", async () => {
-        // The leader looks every ten seconds for something to object to, and may be slow.
+    it("is vetoed while a quorum is serving, even if the named member cannot reach it", async () => {
+        // The leader checks for requests to veto every ten seconds, and may be slow.
         await Cluster.with({ ...OPTIONS, env: { VETO_SECONDS: "25" } }, async (cluster) => {
             await cluster.createPods();
             await cluster.allReady();
             const before = await cluster.settledAt(3);
             const lonely = cluster.pod(2);
             await lonely.vanish();
-            // It finds nobody by name, and nobody finds it; but the API server answers.
+            // DNS fails in both directions, but the pod still reaches the API server.
             lonely.spec.resolvConf = "nameserver 192.0.2.1\noptions timeout:1 attempts:1\n";
             await lonely.create();
             lonely.spec.hosts.forEach((host) => environment().dns.unpublish(host, lonely.spec.address));
@@ -67,7 +68,7 @@ describe("recovery", () => {
         });
     });
 
-    it("sets the disks aside that were away, so that they never vote again", async () => {
+    it("quarantines the disks that were absent, so that they never vote again", async () => {
         await Cluster.with(OPTIONS, async (cluster) => {
             await cluster.createPods();
             await cluster.allReady();
@@ -78,11 +79,11 @@ describe("recovery", () => {
             await cluster.allReady(2);
             const { clientUrl } = cluster.pod(2);
             await put(clientUrl, "after", "recovery", await login(clientUrl, cluster.password));
-            // Together they are the quorum of the life before.
+            // Together these two are a quorum of the previous generation.
             await cluster.createPods(0, 1);
             await cluster.allReady();
             const members = await cluster.settledAt(3);
-            old.forEach((id) => assert.ok(!members.some((member) => member.id === id), `${id} lives a second life`));
+            old.forEach((id) => assert.ok(!members.some((member) => member.id === id), `member ID ${id} was reused`));
             for (const pod of cluster.pods) {
                 assert.equal(await cluster.etcdctl(pod, ["get", "after", "--print-value-only"]), "recovery");
             }

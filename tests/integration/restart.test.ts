@@ -1,4 +1,5 @@
-// A restart is never a membership change: whoever restarts, however, and whatever the pod can reach.
+// A restart is never a membership change, whichever member restarts, however it restarts, and whatever its pod can
+// reach.
 import assert from "assert";
 
 import { Writer } from "../support/shell/client";
@@ -22,7 +23,7 @@ describe("restart", () => {
         await cluster.destroy();
     });
 
-    /** Members, their IDs and the cluster's ID are what they were; nobody as much as thought of removing one. */
+    /** Asserts that the members and the cluster ID are unchanged, and that no pod attempted a membership change. */
     async function unchanged(): Promise<void> {
         await cluster.allReady();
         assert.deepEqual(await cluster.settledAt(3), members);
@@ -32,7 +33,7 @@ describe("restart", () => {
         }
     }
 
-    /** The pods' ordinals, the leader's last. */
+    /** The ordinals, with the leader last. */
     async function leaderLast(): Promise<number[]> {
         const leader = (await cluster.leader()).spec.ordinal;
         return [0, 1, 2].sort((a, b) => Number(a === leader) - Number(b === leader));
@@ -66,7 +67,7 @@ describe("restart", () => {
         await Promise.all(cluster.pods.map((pod) => pod.api.set("up")));
     });
 
-    it("hands leadership over before a deleted leader goes", async () => {
+    it("transfers leadership before a deleted leader stops", async () => {
         const leader = await cluster.leader();
         const hook = await leader.preStop();
         assert.equal(hook.code, 0);

@@ -1,11 +1,12 @@
-// When the rollout has nothing to do, or nothing that it could do: it ends at once, by its own patience of ten minutes, and says why.
+// When the rollout has nothing to do or cannot do anything, it exits with a reason instead of waiting for its
+// ten-minute timeout.
 import assert from "assert";
 
 import type { Cluster } from "../support/shell/cluster";
 import type { FakePod } from "../support/shell/pod";
 import { PodObjects } from "../support/shell/pod-objects";
 
-describe("the rollout ends at once", () => {
+describe("the rollout exits immediately", () => {
     let cluster: Cluster;
     let pods: PodObjects;
     let job: FakePod;
@@ -31,8 +32,8 @@ describe("the rollout ends at once", () => {
         assert.deepEqual(await pods.stopping(), [], job.said);
     }
 
-    it("when a recovery was refused; it waits as long as one is pending", async () => {
-        // The members cannot refuse what they cannot read.
+    it("when a recovery was vetoed, after waiting while it was pending", async () => {
+        // The members cannot veto a request that they cannot read.
         await Promise.all(cluster.pods.map((pod) => pod.api.set("refused")));
         await cluster.ask("1 first");
         await begin();
@@ -42,7 +43,7 @@ describe("the rollout ends at once", () => {
         await ends(1, /^refused to recover from ordinal 1: the cluster has a quorum.*pulumi config rm recoverFrom/);
     });
 
-    it("when all the pods are stopped because there are to be none", async () => {
+    it("when the StatefulSet is scaled to 0", async () => {
         await cluster.setReplicas(0);
         await cluster.controllerHasSeen();
         await begin();
@@ -55,7 +56,7 @@ describe("the rollout ends at once", () => {
         await ends(1, /^there is nothing to roll out: .*NotFound.*statefulsets/);
     });
 
-    it("when it is told to", async () => {
+    it("when it receives SIGTERM", async () => {
         await cluster.applyObjects();
         await begin();
         await cluster.waitFor("the rollout to wait", () => /waiting: the StatefulSet controller/.test(job.said));

@@ -1,5 +1,5 @@
-// What holds the rollout up: as long as anything is not well it ends no pod, and when that lasts it gives up and says what it was.
-// Every pod but one is outdated and the budget allows evictions, so that nothing but the rollout itself holds back.
+// While anything is unhealthy the rollout restarts no pod, and if that lasts it fails with the cause. All pods but one
+// are outdated and the disruption budget allows evictions, so only the rollout's own checks prevent a restart.
 import assert from "assert";
 
 import type { Cluster } from "../support/shell/cluster";
@@ -9,7 +9,7 @@ import { PodObjects } from "../support/shell/pod-objects";
 
 const [OLD, NEW] = ["old", "new"];
 
-describe("the rollout is held up", () => {
+describe("the rollout is blocked", () => {
     let cluster: Cluster;
     let pods: PodObjects;
     let job: FakePod;
@@ -28,27 +28,27 @@ describe("the rollout is held up", () => {
     afterEach(() => job.vanish());
     after(() => cluster.destroy());
 
-    /** Runs a rollout to its end; gives its verdict. Nobody else was asked to end, and all the pods are those that were there. */
+    /** Runs a rollout until it fails, asserts that it terminated no pod, and returns its termination message. */
     async function verdict(env: Record<string, string> = {}): Promise<string> {
         const before = await pods.stopping();
         job = await cluster.addRollout({ PATIENCE: "2", ...env });
         await job.create();
-        // Members that do not answer are waited for, one after the other, at every step.
+        // Every step waits for each unresponsive member in turn.
         await cluster.waitFor("the rollout to end", () => job.exit, 120);
         assert.equal(job.exit?.code, 1, job.said);
         assert.deepEqual(await pods.stopping(), before, job.said);
         return job.file("state/verdict");
     }
 
-    it("by a pod that is not Ready, and tells what Kubernetes says about that", async () => {
+    it("by an unready pod, and reports Kubernetes' reason", async () => {
         await pods.condition(0, "False", "containers with unready status: [etcd]");
-        // It looks for the cause after a moment.
+        // The rollout looks for the cause only after a short delay.
         const text = await verdict({ PATIENCE: "10" });
         assert.match(text, /^gave up after 10 s without progress: waiting: pod \S+-0 is not Ready \( *containers with/);
         assert.match(text, /No further member was restarted: 2 of 3 still run the previous revision/);
     });
 
-    it("by a pod that is Ready in Kubernetes' eyes and does not serve", async () => {
+    it("by a pod that is Ready but not serving", async () => {
         const leader = await cluster.leader();
         const hung = cluster.pods.find((pod) => pod !== leader)!;
         hung.signalEtcd("SIGSTOP");
@@ -67,7 +67,7 @@ describe("the rollout is held up", () => {
         assert.match(await verdict(), /: waiting: pod \S+-0 does not exist\. No further/);
     });
 
-    it("by a pod that serves and is no member", async () => {
+    it("by a pod that serves but is not a member", async () => {
         await cluster.setReplicas(4);
         await cluster.controllerHasSeen();
         await pods.add(3, NEW);
@@ -77,7 +77,7 @@ describe("the rollout is held up", () => {
         environment().dns.unpublish(cluster.host(3), address);
     });
 
-    it("by a member beyond the replicas that has not left", async () => {
+    it("by a surplus member that has not left", async () => {
         await cluster.setReplicas(2);
         await cluster.controllerHasSeen();
         const id = cluster.pod(2).file("data/member-id");
@@ -91,15 +91,15 @@ describe("the rollout is held up", () => {
         assert.match(await verdict(), /: waiting: the StatefulSet controller has not seen the newest revision/);
     });
 
-    it("by a quorum that is lost", async () => {
+    it("by a lost quorum", async () => {
         [0, 1].forEach((ordinal) => cluster.pod(ordinal).signalEtcd("SIGSTOP"));
         assert.match(await verdict(), /: waiting: .*no member answers: no other member serves\. No further/);
         [0, 1].forEach((ordinal) => cluster.pod(ordinal).signalEtcd("SIGCONT"));
         await cluster.allReady();
     });
 
-    it("by outdated pods that are not Ready, when they still vote and no vote can be spared", async () => {
-        // Nobody logs in to them, say, and the new revision does not start.
+    it("by outdated, unready pods whose votes are needed for the quorum", async () => {
+        // For example, logins to the old pods fail and the new revision does not start.
         await pods.reset(OLD, OLD, NEW);
         await Promise.all([0, 1, 2].map((ordinal) => pods.condition(ordinal, "False")));
         cluster.pod(2).signalEtcd("SIGSTOP");
@@ -111,7 +111,7 @@ describe("the rollout is held up", () => {
         await cluster.allReady();
     });
 
-    it("by a new revision that cannot start, while the members of the old one have lost their quorum for a while", async () => {
+    it("by a new revision that cannot start while the old members have temporarily lost their quorum", async () => {
         await pods.reset(OLD, OLD, NEW);
         await cluster.pod(2).vanish();
         await pods.condition(2, "False", "ImagePullBackOff", false);
@@ -126,22 +126,22 @@ describe("the rollout is held up", () => {
         }
     });
 
-    it("by more pods than it may see", async () => {
+    it("by more replicas than it supports", async () => {
         await cluster.setReplicas(10);
         await cluster.controllerHasSeen();
         assert.match(await verdict(), /has 10 replicas, but at most 9 are supported/);
     });
 
-    it("by an API server that does not answer, until it does", async () => {
+    it("by an unreachable API server, until that answers again", async () => {
         job = await cluster.addRollout({});
         await job.api.set("refused");
         await job.create();
         await cluster.waitFor("the rollout to wait", () => /waiting: .*refused/.test(job.said));
         await job.api.set("up");
-        await cluster.waitFor("a pod to be asked to end", async () => (await pods.stopping()).length > 0);
+        await cluster.waitFor("a pod to be terminating", async () => (await pods.stopping()).length > 0);
     });
 
-    it("no longer than its patience after something got better", async () => {
+    it("for a full timeout after the last progress, and then fails", async () => {
         await pods.condition(0, "False");
         job = await cluster.addRollout({ PATIENCE: "8" });
         await job.create();
@@ -150,7 +150,7 @@ describe("the rollout is held up", () => {
         const changed = Date.now();
         await pods.condition(0, "True");
         await cluster.waitFor("the rollout to end", () => job.exit);
-        // It counts whole seconds.
+        // The script counts whole seconds.
         assert.ok(Date.now() - changed >= 7000, job.said);
     });
 });

@@ -1,5 +1,5 @@
-// What the rollout says while it waits, to a real API server: events of its own Job, and what it makes of those of others. Pods are
-// objects alone here; controllers and kubelet are played.
+// The events that a waiting rollout writes to a real API server, and how it interprets other events. Pods exist only as
+// objects here; the tests simulate the controllers and the kubelet.
 import assert from "assert";
 
 import { Cluster } from "../support/shell/cluster";
@@ -18,7 +18,7 @@ interface Written {
     metadata: { name: string };
 }
 
-describe("the rollout says what it waits for", () => {
+describe("the rollout reports what it waits for", () => {
     let cluster: Cluster;
     let pods: PodObjects;
     let job: FakePod;
@@ -40,7 +40,7 @@ describe("the rollout says what it waits for", () => {
         await job.create();
     }
 
-    /** What the Job has said of itself. */
+    /** The events about the Job. */
     async function said(): Promise<Written[]> {
         const selector = `--field-selector=involvedObject.uid=${job.spec.env.JOB_UID}`;
         const { items } = JSON.parse(await cluster.kubectl("get", "events", selector, "-o", "json"));
@@ -55,7 +55,7 @@ describe("the rollout says what it waits for", () => {
             ),
         );
 
-    /** A Warning of a controller or the kubelet; `times` makes it news each time. */
+    /** Writes a Warning event as a controller or the kubelet would. A higher `count` makes it a new occurrence. */
     async function warn(kind: string, name: string, reason: string, message: string, uid = "", count = 1) {
         const event = {
             apiVersion: "v1",
@@ -76,18 +76,18 @@ describe("the rollout says what it waits for", () => {
         assert.ok(job.file("state/verdict").startsWith(last!.message.slice(0, 800)), last!.message);
     }
 
-    it("again and again in one event, and ends when a pod may not be made", async () => {
+    it("by updating one event, and fails when admission rejects a pod", async () => {
         const message = `create Pod ${cluster.set}-0 in StatefulSet ${cluster.set} failed error: ${REFUSED}`;
         await warn("StatefulSet", cluster.set, "FailedCreate", message);
         await begin();
         await warns(/^pod \S+-0 does not exist \(pods "x" is forbidden: .*hostPort\).* \(for \d+ s\)$/, 3);
-        assert.equal(job.exit, undefined, "what was said before it began may be mended");
+        assert.equal(job.exit, undefined, "an event from before the rollout may already be resolved");
         assert.equal((await said()).filter(({ reason }) => reason === "Waiting").length, 1);
         await warn("StatefulSet", cluster.set, "FailedCreate", message, "", 2);
         await ends(/^gave up: pod \S+-0: pods "x" is forbidden: violates PodSecurity .* run pulumi up again\.$/);
     });
 
-    it("of a claim without a class, which ends it, and waits for what may heal", async () => {
+    it("when a pod is unschedulable, and fails on a PVC without a StorageClass", async () => {
         await pods.add(0, "new");
         const conditions = [{ type: "PodScheduled", status: "False", reason: "Unschedulable", message: "0/1 nodes" }];
         await pods.status(0, { phase: "Pending", conditions, containerStatuses: [] });
@@ -105,7 +105,7 @@ describe("the rollout says what it waits for", () => {
         );
     });
 
-    it("of an image that does not exist, of a member that refuses its volume, and of a mount that fails", async () => {
+    it("when a mount fails, a member refuses its volume, or an image does not exist", async () => {
         await pods.add(0, "new");
         const uid = await pods.uid(0);
         const name = `${cluster.set}-0`;
@@ -123,7 +123,7 @@ describe("the rollout says what it waits for", () => {
         await ends(/^gave up: pod \S+-0: the image of container etcd cannot be pulled: .*etcd:v9: not found/);
     });
 
-    it("and goes on where it may not", async () => {
+    it("and continues without permission to write events", async () => {
         const role = `${cluster.set}-rollout`;
         const { rules } = JSON.parse(await cluster.kubectl("get", "role", role, "-o", "json")) as {
             rules: { resources: string[] }[];

@@ -1,5 +1,5 @@
-// Which pod the rollout ends, and when: rollout/rollout.sh in a pod like its Job's, members with a real etcd, and Pod objects on which the
-// test plays controllers and kubelet.
+// Which pod the rollout restarts, and when. rollout/rollout.sh runs in a pod like its Job's, the members run real etcd,
+// and the tests simulate the controllers and the kubelet on Pod objects.
 import assert from "assert";
 import * as http from "http";
 
@@ -36,12 +36,12 @@ describe("the rollout", () => {
     const says = (pattern: RegExp) => cluster.waitFor(`the rollout to say ${pattern}`, () => pattern.test(job.said));
 
     const asked = () =>
-        cluster.waitFor("a pod to be asked to end", async () => {
+        cluster.waitFor("a pod to be terminating", async () => {
             const ordinals = await pods.stopping();
             return ordinals.length > 0 ? ordinals : undefined;
         });
 
-    /** What StatefulSet controller and kubelet do for a pod that was asked to end. */
+    /** Replaces a terminating pod as the StatefulSet controller and the kubelet would. */
     async function restart(ordinal: number): Promise<void> {
         await cluster.pod(ordinal).delete();
         await pods.remove(ordinal);
@@ -52,9 +52,9 @@ describe("the rollout", () => {
         await pods.condition(ordinal, "True");
     }
 
-    it("waits for the budget; then followers from the highest ordinal down, the leader last, and is done", async () => {
+    it("waits for the disruption budget, then restarts followers from the highest ordinal down and the leader last", async () => {
         const highest = cluster.pod(2).file("data/member-id");
-        await cluster.waitFor("the highest to lead", async () => {
+        await cluster.waitFor("the highest ordinal to lead", async () => {
             const leader = await cluster.leader();
             return leader.name === cluster.pod(2).name || !(await cluster.etcdctl(leader, ["move-leader", highest]));
         });
@@ -65,7 +65,7 @@ describe("the rollout", () => {
         for (const ordinal of [1, 0, 2]) {
             await pods.allow(1);
             assert.deepEqual(await asked(), [ordinal]);
-            // The budget would allow another one: it is the rollout that waits.
+            // The budget allows another eviction, so it is the rollout that waits.
             await pods.allow(1);
             await says(new RegExp(`waiting: pod .*-${ordinal} is being stopped`));
             await restart(ordinal);
@@ -76,8 +76,8 @@ describe("the rollout", () => {
         assert.match(cluster.pod(2).said, /transferred leadership to/);
     });
 
-    it("does not end a pod that has taken the place of the one it looked at", async () => {
-        // The last thing it asks of a pod before the eviction is whether it leads; at that moment the pod becomes another.
+    it("does not evict a pod that has replaced the one that it checked", async () => {
+        // The last check before an eviction is whether the pod leads. The test replaces the pod at that moment.
         const impostor = "127.0.255.1";
         const before = await pods.uid(2);
         let swapped: Promise<void> | undefined;
@@ -110,7 +110,7 @@ describe("the rollout", () => {
         }
     });
 
-    it("replaces outdated pods that stay unready first, and gives each of the others its time anew", async () => {
+    it("replaces outdated pods that stay unready first, and restarts the timer for each of them", async () => {
         await pods.condition(0, "False", "the reason of 0");
         await pods.condition(1, "False", "the reason of 1");
         await begin({ UNREADY_SECONDS: "6" });
@@ -118,17 +118,17 @@ describe("the rollout", () => {
         assert.deepEqual(await pods.stopping(), []);
         await says(/replacing .*-1, which is outdated and not Ready: *the reason of 1/);
         await says(/replacing .*-0, which is outdated and not Ready: *the reason of 0/);
-        // It says so first, and asks then.
-        await cluster.waitFor("both to be asked to end", async () => (await pods.stopping()).join() === "0,1");
+        // The rollout logs before it deletes the pod.
+        await cluster.waitFor("both pods to be terminating", async () => (await pods.stopping()).join() === "0,1");
         const [first, second] = [...job.said.matchAll(/^(\S+) .*: replacing/gm)].map(([, time]) => Date.parse(time!));
         assert.ok(second! - first! >= 6000, job.said);
-        // The healthy one is outdated as well, and does not go before they are back.
+        // The healthy pod is outdated too, but is not restarted until the others are back.
         await pods.remove(0, 1);
         await says(/waiting: pod .*-0 does not exist; pod .*-1 does not exist/);
         assert.deepEqual(await pods.stopping(), []);
     });
 
-    it("lets an outdated pod be that becomes Ready again in time", async () => {
+    it("does not replace an outdated pod that becomes Ready again in time", async () => {
         await pods.allow(0);
         await pods.condition(1, "False");
         await begin({ UNREADY_SECONDS: "20" });
@@ -138,13 +138,13 @@ describe("the rollout", () => {
         const again = Date.now();
         await pods.condition(1, "False");
         await says(/replacing .*-1/);
-        // It counts whole seconds.
+        // The script counts whole seconds.
         assert.ok(Date.now() - again >= 19_000, job.said);
     });
 });
 
 describe("the rollout of two members", () => {
-    it("needs no budget's leave: of two none could ever go", async () => {
+    it("bypasses the disruption budget, which would never allow an eviction", async () => {
         await Cluster.with({ replicas: 2 }, async (cluster) => {
             await cluster.createPods();
             await cluster.allReady();
@@ -155,7 +155,7 @@ describe("the rollout of two members", () => {
             const follower = cluster.pods.indexOf(await cluster.leader()) === 0 ? 1 : 0;
             const job = await cluster.addRollout({});
             await job.create();
-            await cluster.waitFor("a pod to be asked to end", async () => (await pods.stopping()).length > 0);
+            await cluster.waitFor("a pod to be terminating", async () => (await pods.stopping()).length > 0);
             assert.deepEqual(await pods.stopping(), [follower]);
         });
     });

@@ -1,4 +1,4 @@
-// Scaling: joins one at a time as learners, leaves from the highest ordinal down, and touches nobody else.
+// Members join one at a time as learners and leave from the highest ordinal down. Other members are unaffected.
 import assert from "assert";
 
 import { joinedOneAtATime, listsDuring } from "../support/shell/member-lists";
@@ -29,14 +29,14 @@ describe("scaling", () => {
             }
             await cluster.sameData();
 
-            // The hardest leaver: the leader.
+            // The hardest case: a departing member leads.
             const last = five.find((member) => member.name === cluster.pod(4).name)!;
             await cluster.etcdctl(await cluster.leader(), ["move-leader", last.id]);
             const shrinking = await listsDuring(members, () => cluster.scale(3));
             assert.deepEqual(await cluster.settledAt(3), original);
             for (const list of shrinking) {
                 const ordinals = list.map((member) => Number(member.name.split("-").at(-1))).sort();
-                assert.deepEqual(ordinals, [...ordinals.keys()], "somebody left before a higher ordinal");
+                assert.deepEqual(ordinals, [...ordinals.keys()], "a member left before a higher ordinal");
             }
             const left = cluster.pods.slice(3);
             left.forEach((pod) => assert.match(pod.said, /left the cluster/));
@@ -48,7 +48,7 @@ describe("scaling", () => {
                 cluster.pods.map((pod) => pod.restarts),
                 [0, 0, 0, 0, 0],
             );
-            // Nobody but the joiners and leavers was restarted: each of the others has started etcd once.
+            // The remaining members never restarted: each started etcd once.
             for (const pod of cluster.pods.slice(0, 3)) {
                 assert.equal(pod.log.match(/"starting an etcd server"/g)?.length, 1, pod.said);
             }
@@ -56,7 +56,7 @@ describe("scaling", () => {
         });
     });
 
-    it("takes a member in again under a new ID when its pod comes back with the old volume", async () => {
+    it("adds a member under a new ID when its pod returns with the old volume", async () => {
         await Cluster.with({ replicas: 3 }, async (cluster) => {
             await cluster.createPods();
             await cluster.allReady();
@@ -75,7 +75,7 @@ describe("scaling", () => {
         });
     });
 
-    it("goes on with a join that was killed at any point", async () => {
+    it("resumes a join that was killed at any point", async () => {
         await Cluster.with({ replicas: 1 }, async (cluster) => {
             await cluster.createPods();
             await cluster.allReady();
@@ -111,7 +111,7 @@ describe("scaling", () => {
         });
     });
 
-    it("does not join a pod that the StatefulSet no longer wants", async () => {
+    it("does not add a member for a surplus pod", async () => {
         await Cluster.with({ replicas: 1 }, async (cluster) => {
             await cluster.createPods();
             await cluster.allReady();

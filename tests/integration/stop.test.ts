@@ -1,4 +1,4 @@
-// TERM ends the pod at once, wherever the start script is.
+// SIGTERM stops the pod promptly, whatever the start script is doing.
 import assert from "assert";
 import { setTimeout } from "timers/promises";
 
@@ -6,7 +6,9 @@ import { Cluster } from "../support/shell/cluster";
 import { FakePod } from "../support/shell/pod";
 import { etcdRuns } from "../support/shell/points";
 
-/** About a second, with room for a busy machine; kubectl alone would wait for five, etcdctl for nine. */
+/**
+ * About a second, plus a margin for a busy machine. A kubectl call would wait for five seconds, and etcdctl for nine.
+ */
 const AT_ONCE = 4000;
 
 async function endsAtOnce(pod: FakePod): Promise<void> {
@@ -15,21 +17,21 @@ async function endsAtOnce(pod: FakePod): Promise<void> {
     assert.deepEqual(pod.exit, { code: 0, signal: null }, pod.said);
 }
 
-describe("stopping", () => {
-    it("ends a pod that has just begun", async () => {
+describe("SIGTERM", () => {
+    it("stops a pod that has just started", async () => {
         await Cluster.with({ replicas: 1 }, async (cluster) => {
             await cluster.createPods();
             await endsAtOnce(cluster.pod(0));
         });
     });
 
-    it("ends a pod at whatever moment of a restart", async () => {
+    it("stops a pod at any moment of a restart", async () => {
         await Cluster.with({ replicas: 1 }, async (cluster) => {
             const pod = cluster.pod(0);
             await cluster.createPods();
             await cluster.allReady();
             await endsAtOnce(pod);
-            // From the first line of the script to an etcd that has been there for a while.
+            // From the script's first line until etcd has been running for a while.
             for (let delay = 0; delay <= 400; delay += 20) {
                 await pod.create();
                 await setTimeout(delay);
@@ -38,7 +40,7 @@ describe("stopping", () => {
         });
     });
 
-    it("ends a pod in the middle of a call that the API server does not answer", async () => {
+    it("stops a pod during a call that the API server does not answer", async () => {
         await Cluster.with({ replicas: 1 }, async (cluster) => {
             await cluster.pod(0).api.set("silent");
             await cluster.createPods();
@@ -53,7 +55,7 @@ describe("stopping", () => {
         });
     });
 
-    it("ends a pod that waits for its siblings", async () => {
+    it("stops a pod that waits for its peers", async () => {
         await Cluster.with({ replicas: 2 }, async (cluster) => {
             await cluster.createPods(0);
             await cluster.saysUnready(cluster.pod(0), /ordinal 1 has not reported/);
@@ -61,7 +63,7 @@ describe("stopping", () => {
         });
     });
 
-    it("ends a pod that may not touch foreign data, one that waits to join, and one that serves", async () => {
+    it("stops a pod that refuses foreign data, one that waits to join, and one that serves", async () => {
         await Cluster.with({ replicas: 2 }, async (cluster) => {
             const [first, second] = [cluster.pod(0), cluster.pod(1)];
             await cluster.createPods();
@@ -83,12 +85,12 @@ describe("stopping", () => {
         });
     });
 
-    it("ends a pod between two starts of etcd", async () => {
+    it("stops a pod between two starts of etcd", async () => {
         await Cluster.with({ replicas: 1, env: { VISIBLE_CRASHES: "0" } }, async (cluster) => {
             const pod = cluster.pod(0);
             await cluster.createPods();
             await cluster.allReady();
-            // The pause doubles with every early death.
+            // The backoff doubles with every early crash.
             for (let death = 1, died = 0; death <= 2; death++) {
                 const runs = () => [pod.etcd].find((pid) => pid !== died);
                 died = await cluster.waitFor("etcd to run", runs);

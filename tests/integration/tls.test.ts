@@ -1,5 +1,5 @@
-// TLS: members and clients are who a certificate says they are, at every scale, and nobody else gets in. The other tests run
-// with TLS as well when SCRIPTS_TLS=yes.
+// Certificates authenticate members and clients at every cluster size, and keep everyone else out. Set SCRIPTS_TLS=yes
+// to run the other integration tests with TLS too.
 import assert from "assert";
 import * as https from "https";
 import * as tls from "tls";
@@ -16,7 +16,7 @@ const OWN = "--cert=/secrets/tls/tls.crt --key=/secrets/tls/tls.key";
 const client = (pod: FakePod, flags: string, command: string, login = LOGIN): Promise<Result> =>
     pod.exec(["/toolbox/sh", "-c", `${login} etcdctl --dial-timeout=2s --command-timeout=5s ${flags} ${command}`], 20);
 
-/** What the peer port of a pod says to somebody who shows that certificate. */
+/** Connects to a pod's peer port with the given certificate. Returns the HTTP status or the error. */
 function askAsPeer(pod: FakePod, ca: TestCa, files?: CertificateFiles): Promise<string> {
     const shown = files && { cert: files["tls.crt"], key: files["tls.key"] };
     const servername = pod.spec.hosts[0]!;
@@ -55,7 +55,7 @@ describe("TLS", () => {
 
     const url = (ordinal: number) => `--endpoints=https://${cluster.host(ordinal)}:2379`;
 
-    it("is all that a client gets, and the client verifies it", async () => {
+    it("is required of clients, which verify the server's certificate", async () => {
         const pod = cluster.pod(0);
         for (const ordinal of [0, 1, 2]) {
             const got = await client(pod, `${url(ordinal)} ${CA}`, "put key value");
@@ -75,7 +75,7 @@ describe("TLS", () => {
         assert.match((await pod.members()).output, /healthy(\n.*healthy){2}/);
     });
 
-    it("lets members in alone: no certificate, one of another CA, or a client's by the same CA opens the peer port", async () => {
+    it("rejects peers with no certificate, one from another CA, or a client certificate from the same CA", async () => {
         const options = cluster.programsOptions;
         const other = await TestCa.make();
         const app = { commonName: options.name, dnsNames: ["app.example.org"] };
@@ -86,7 +86,7 @@ describe("TLS", () => {
         assert.notEqual(await ask(await cluster.ca.issue(options, app)), "200");
     });
 
-    it("has one certificate for ordinals that are not born yet, and shows a new one without a restart", async () => {
+    it("uses one certificate that covers future ordinals, and serves a renewed one without a restart", async () => {
         const before = cluster.pod(0).spec.secrets["tls/tls.crt"];
         await cluster.scale(5);
         await cluster.allReady();
@@ -105,8 +105,8 @@ describe("TLS", () => {
         assert.ok(cluster.pods.every((pod) => pod.restarts === 0));
     });
 
-    it("that has ended for all members is named as the cause, and a new certificate is all that they need", async () => {
-        // Others may have been there for a while.
+    it("reports an expired certificate as the cause, and recovers once it is renewed", async () => {
+        // Earlier tests may have added and stopped other pods.
         const members = cluster.live();
         const good = { ...cluster.pod(0).spec.secrets };
         const ended = mounted(await cluster.ca.issue(cluster.programsOptions, { hours: 0 }));
@@ -120,7 +120,7 @@ describe("TLS", () => {
         await cluster.settledAt(3);
     });
 
-    it("keeps out a member whose certificate is of another CA, and takes it back", async () => {
+    it("rejects a member whose certificate is from another CA, until the certificate is corrected", async () => {
         const pod = cluster.pod(2);
         const [good, other] = [{ ...pod.spec.secrets }, await TestCa.make("another CA")];
         await pod.delete();
@@ -150,7 +150,7 @@ describe("TLS with client certificates", () => {
 
     const url = () => `--endpoints=https://${cluster.host(1)}:2379`;
 
-    it("refuses a client without one, or with one of another CA", async () => {
+    it("rejects a client with no certificate, or with one from another CA", async () => {
         const pod = cluster.pod(0);
         assert.equal((await client(pod, `${url()} ${CA} ${OWN}`, "put key value")).output.trim(), "OK");
         assert.notEqual((await client(pod, `${url()} ${CA}`, "get key")).code, 0);
@@ -160,7 +160,7 @@ describe("TLS with client certificates", () => {
         assert.notEqual((await client(pod, `${url()} ${CA} ${other}`, "get key")).code, 0);
     });
 
-    it("takes the common name as the user; that of the members' certificate is none", async () => {
+    it("uses the common name as the user, and the members' certificate maps to no user", async () => {
         const pod = cluster.pod(0);
         for (const command of [
             "user add app --no-password",
@@ -178,7 +178,7 @@ describe("TLS with client certificates", () => {
         assert.notEqual((await client(pod, `${url()} ${CA} ${OWN}`, "get app", "")).code, 0);
     });
 
-    it("is no obstacle to the scripts: probes, table, restart and scaling", async () => {
+    it("does not break probes, the member table, restarts or scaling", async () => {
         assert.match((await cluster.pod(0).members()).output, /healthy\n.*healthy/);
         await cluster.pod(1).delete();
         await cluster.pod(1).create();

@@ -1,4 +1,5 @@
-// The API of version 2, on the last minor that has it: nobody gets in without the password, and etcd 3.6 comes when its data has gone.
+// The v2 API on the last minor version that has it. It requires the password, and etcd 3.6 is blocked until the v2 data
+// is deleted.
 import assert from "assert";
 
 import { Cluster } from "../support/shell/cluster";
@@ -6,16 +7,16 @@ import { environment, imageOf } from "../support/shell/environment";
 import type { FakePod } from "../support/shell/pod";
 
 const VERSION = "3.5.35";
-/** One more member, as a request of this API has it. */
+/** The body of a v2 request that adds a member. */
 const MEMBER = JSON.stringify({ peerURLs: ["http://127.0.0.1:1"] });
 
-describe("the API of version 2", () => {
+describe("the v2 API", () => {
     let image: string;
     before("an image of etcd 3.5", () => {
         image = imageOf(VERSION);
     });
 
-    /** As a client would ask it; the status, and what it was told. */
+    /** Sends a v2 request, and returns the status and the response body. */
     async function ask(pod: FakePod, method: string, path: string, password?: string, body?: string) {
         const login = password && { authorization: `Basic ${Buffer.from(`root:${password}`).toString("base64")}` };
         const form = {
@@ -26,7 +27,7 @@ describe("the API of version 2", () => {
     }
     const statusOf = async (...args: Parameters<typeof ask>) => (await ask(...args)).status;
 
-    it("asks for the password of user root, also after that is another one", async () => {
+    it("requires the root password, including after a rotation", async () => {
         const env = { ETCD_ENABLE_V2: "true" };
         await Cluster.with({ replicas: 2, tls: false, version: VERSION, image, env }, async (cluster) => {
             const [first, second] = cluster.pods as [FakePod, FakePod];
@@ -53,25 +54,28 @@ describe("the API of version 2", () => {
             assert.equal(await statusOf(first, "GET", "keys/key", cluster.password), 401);
             assert.equal(await statusOf(first, "GET", "keys/"), 401);
 
-            // As scripts of its time have it: with the password on the command line, so this one is not watched for.
+            // Legacy scripts pass the password on the command line, so the leak detector is not told about this one.
             const typed = "typed-by-hand";
             for (const pod of cluster.pods) {
                 pod.mountSecrets({ "root-password/password": typed, "root-password/previous": password });
             }
-            await cluster.waitFor("that one", async () => (await statusOf(second, "GET", "keys/key", typed)) === 200);
+            await cluster.waitFor(
+                "the third password",
+                async () => (await statusOf(second, "GET", "keys/key", typed)) === 200,
+            );
             const etcdctl = async (...args: string[]) => {
                 const asks = `ETCDCTL_API=2 exec etcdctl --endpoints=${second.clientUrl} --username=root:${typed} "$@"`;
                 return (await second.exec(["/toolbox/sh", "-c", asks, "sh", ...args], 60)).output;
             };
             assert.equal(await etcdctl("get", "/key"), "mine\n");
             assert.equal((await etcdctl("member", "list")).trim().split("\n").length, 2);
-            // The v3 API has auth on, and knows nobody who comes by this one.
+            // v3 auth is enabled, and does not recognise users who log in through v2.
             assert.match(await etcdctl("member", "add", "other", "http://127.0.0.1:1"), /has no leader/);
             assert.match(second.log, /failed to add a member.*auth: user name is empty/);
         });
     });
 
-    it("holds up etcd 3.6 until its data has gone", async () => {
+    it("blocks etcd 3.6 until the v2 data is deleted", async () => {
         const env = { ETCD_ENABLE_V2: "true", ETCD_SNAPSHOT_COUNT: "10" };
         await Cluster.with({ replicas: 1, tls: false, version: VERSION, image, env }, async (cluster) => {
             const { password } = cluster;
@@ -80,7 +84,7 @@ describe("the API of version 2", () => {
             await cluster.allReady();
             assert.equal(await statusOf(pod, "PUT", "keys/key", password, "value=mine"), 201);
             const found = async () => (await cluster.readMarker())["v2-0"];
-            /** The same member, without that API. */
+            /** Restarts the member with the v2 API disabled. */
             const closed = async () => {
                 await cluster.wantMinor("3.5");
                 await pod.delete();
@@ -90,9 +94,9 @@ describe("the API of version 2", () => {
                 await cluster.wantMinor("3.6");
             };
             await cluster.wantMinor("3.6");
-            await cluster.waitFor("that it is served", async () => (await found()) === "served");
+            await cluster.waitFor("the member to report that it serves v2", async () => (await found()) === "served");
             await closed();
-            await cluster.waitFor("what the member has found", async () =>
+            await cluster.waitFor("the member to report v2 data", async () =>
                 /^detected custom/.test((await found()) ?? ""),
             );
             await cluster.wantMinor("3.5");
@@ -101,7 +105,7 @@ describe("the API of version 2", () => {
             await pod.create();
             await cluster.allReady();
 
-            // What docs/migration.md has under "The v2 API".
+            // The steps in docs/migration.md, 'The v2 API'.
             assert.equal(await statusOf(pod, "DELETE", "keys/key", password), 200);
             assert.equal(await statusOf(pod, "DELETE", "auth/enable", password), 200);
             assert.equal(await statusOf(pod, "DELETE", "auth/users/root"), 200);
@@ -111,7 +115,7 @@ describe("the API of version 2", () => {
             await cluster.waitFor("a snapshot", () => writer.acknowledged.size > 30);
             await writer.stop();
             await closed();
-            await cluster.waitFor("a look that finds nothing", async () => (await found()) === "none");
+            await cluster.waitFor("the member to report no v2 data", async () => (await found()) === "none");
 
             await pod.delete();
             pod.spec.image = environment().image;

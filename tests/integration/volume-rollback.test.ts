@@ -1,11 +1,12 @@
-// A volume that was put back from an older copy: its member has forgotten what it acknowledged.
+// A volume rollback: the volume is restored from an older copy, so its member has forgotten writes that it
+// acknowledged.
 import assert from "assert";
 import * as fs from "fs";
 
 import { Cluster } from "../support/shell/cluster";
 import type { FakePod } from "../support/shell/pod";
 
-/** A copy of a pod's volume while the pod is away, and a way to put it back. */
+/** Copies a stopped pod's volume, and returns a function that rolls the volume back to that copy. */
 function copyOf(pod: FakePod): () => void {
     const copy = `${pod.path("data")}-copy`;
     fs.cpSync(pod.path("data"), copy, { recursive: true });
@@ -16,13 +17,13 @@ function copyOf(pod: FakePod): () => void {
 }
 
 const told = (cluster: Cluster, pod: FakePod) =>
-    cluster.waitFor(`the marker to know the epoch of ${pod.name}`, async () => {
+    cluster.waitFor(`the cluster state to record the epoch of ${pod.name}`, async () => {
         const ordinal = pod.name.replace(/^.*-/, "");
         const { [`epoch-${ordinal}`]: line } = await cluster.readMarker();
         return line === `${pod.file("data/member-id").trim()} ${pod.file("data/epoch").trim()}`;
     });
 
-/** All pods are away, and their volumes are those of before a restart. */
+/** Leaves all pods stopped, with their volumes rolled back to before a restart. */
 async function allPutBack(cluster: Cluster): Promise<void> {
     await Promise.all(cluster.pods.map((pod) => told(cluster, pod)));
     await Promise.all(cluster.pods.map((pod) => pod.delete()));
@@ -40,7 +41,7 @@ const areHeld = async (cluster: Cluster) => {
     }
 };
 
-describe("a volume that went back in time", () => {
+describe("a rolled-back volume", () => {
     it("is replaced while the others have a quorum", async () => {
         await Cluster.with({ replicas: 3 }, async (cluster) => {
             await cluster.createPods();
@@ -68,12 +69,12 @@ describe("a volume that went back in time", () => {
             );
             await cluster.settledAt(3);
             await cluster.allReady();
-            assert.ok(fs.existsSync(pod.path("data/set-aside")), "what was put back is kept");
+            assert.ok(fs.existsSync(pod.path("data/set-aside")), "the rolled-back data must be quarantined");
             await cluster.sameData();
         });
     });
 
-    it("holds while no quorum answers, and is taken as it is when a person says so afterwards", async () => {
+    it("is fenced while no quorum answers, and is accepted when acceptVolumes changes afterwards", async () => {
         await Cluster.with({ replicas: 3 }, async (cluster) => {
             await cluster.createPods();
             await cluster.allReady();
@@ -90,7 +91,7 @@ describe("a volume that went back in time", () => {
         });
     });
 
-    it("stays held when the marker is lost meanwhile, and the pods start anew", async () => {
+    it("stays fenced when the cluster-state ConfigMap is lost and the pods are recreated", async () => {
         await Cluster.with({ replicas: 3 }, async (cluster) => {
             await cluster.createPods();
             await cluster.allReady();
@@ -109,7 +110,7 @@ describe("a volume that went back in time", () => {
         });
     });
 
-    it("is gone on from, held as it is, when a person asks for its ordinal", async () => {
+    it("can be the source of a recovery while it is fenced", async () => {
         await Cluster.with({ replicas: 3, env: { VETO_SECONDS: "12" } }, async (cluster) => {
             await cluster.createPods();
             await cluster.allReady();
@@ -122,12 +123,12 @@ describe("a volume that went back in time", () => {
             const idOf = (members: typeof before, { name }: FakePod) => members.find((each) => each.name === name)?.id;
             const after = await cluster.settledAt(3);
             const kept = cluster.pods.filter((pod) => idOf(after, pod) === idOf(before, pod));
-            assert.deepEqual(kept, [cluster.pod(1)], "the others joined it anew");
+            assert.deepEqual(kept, [cluster.pod(1)], "the others must join as new members");
             await cluster.sameData();
         });
     });
 
-    it("starts where the API server is away, for a restart needs nobody", async () => {
+    it("starts when the API server is down, because a restart must not depend on it", async () => {
         await Cluster.with({ replicas: 1 }, async (cluster) => {
             await cluster.createPods();
             await cluster.allReady();

@@ -1,4 +1,4 @@
-// Volumes that cannot be written, have no room, or cannot be read; and a learner that never comes back.
+// Volumes that are read-only, too small or unreadable, and a learner that never returns.
 import assert from "assert";
 import { execFileSync } from "child_process";
 import * as fs from "fs";
@@ -9,7 +9,7 @@ import { sleep } from "../support/shell/wait";
 
 const busybox = (...args: string[]) => execFileSync("busybox", args);
 
-/** A cluster of one, and a second pod whose volume is mounted like that. */
+/** Starts a single-member cluster, and a second pod whose volume has the given mount options. */
 async function joiner(options: string, test: (cluster: Cluster, pod: FakePod) => Promise<void>): Promise<void> {
     await Cluster.with({ replicas: 1 }, async (cluster) => {
         await cluster.createPods();
@@ -30,7 +30,7 @@ async function joiner(options: string, test: (cluster: Cluster, pod: FakePod) =>
     });
 }
 
-/** Nobody was ever added. */
+/** Asserts that no member was ever added. */
 async function nobodyJoins(cluster: Cluster): Promise<void> {
     await sleep(5000);
     assert.equal((await cluster.memberList(cluster.pod(0))).length, 1);
@@ -38,7 +38,7 @@ async function nobodyJoins(cluster: Cluster): Promise<void> {
 }
 
 describe("a pod whose volume", () => {
-    it("cannot be written enters no list; once it can, the pod joins", async () => {
+    it("is read-only joins only after it becomes writable", async () => {
         await joiner("ro,size=400m", async (cluster, pod) => {
             await cluster.saysUnready(
                 pod,
@@ -53,7 +53,7 @@ describe("a pod whose volume", () => {
         });
     });
 
-    it("has no room for a log enters no list; once it has, the pod joins", async () => {
+    it("is too small for a WAL joins only after it grows", async () => {
         await joiner("size=40m", async (cluster, pod) => {
             await cluster.saysUnready(pod, /has \d+ MB free, and etcd needs 64 MB/);
             await nobodyJoins(cluster);
@@ -72,7 +72,7 @@ describe("a pod whose volume", () => {
             const log = pod.path("data/default.etcd/member/wal");
             await pod.vanish();
             fs.renameSync(log, `${log}.away`);
-            // What no user can read, whoever it is.
+            // A symlink loop is unreadable even for root.
             fs.symlinkSync("wal", log);
             await pod.create();
             await cluster.saysUnready(pod, /the volume of \S+ cannot be read .*not treated as empty/);
@@ -87,7 +87,7 @@ describe("a pod whose volume", () => {
 });
 
 describe("a learner that never comes back", () => {
-    it("gives its place up to one that joins, but not while it answers; nobody's entry goes before", async () => {
+    it("is removed for another join once it is unresponsive, and no voter is removed before that", async () => {
         await Cluster.with({ replicas: 3 }, async (cluster) => {
             await cluster.createPods();
             await cluster.allReady();
@@ -95,10 +95,10 @@ describe("a learner that never comes back", () => {
             await cluster.setReplicas(4);
             await cluster.addPod();
             await cluster.controllerHasSeen();
-            // Added, as by a pod whose node is lost right after.
+            // Simulates a pod whose node is lost just after it added its member.
             const peer = cluster.peerUrl(3);
             const add = ["member", "add", "lost", "--learner", `--peer-urls=${peer}`];
-            // Refused while the members have not been connected for some seconds.
+            // etcd refuses this until the members have been connected for a few seconds.
             await cluster.waitFor("the learner", async () => cluster.etcdctl(await cluster.leader(), add));
             const lost = cluster.pod(2);
             await lost.vanish();
@@ -106,7 +106,11 @@ describe("a learner that never comes back", () => {
             await lost.create();
             await cluster.saysUnready(lost, /learner \w+ of \S+-3 holds the learner slot and does not answer/);
             assert.equal((await cluster.memberList(cluster.pod(0))).filter(({ learner }) => !learner).length, 3);
-            await cluster.waitFor("the place", () => /removing member \w+ from .*learner/.test(lost.said), 120);
+            await cluster.waitFor(
+                "the learner to be removed",
+                () => /removing member \w+ from .*learner/.test(lost.said),
+                120,
+            );
             await cluster.allReady(0, 1, 2);
             await cluster.settledAt(3);
         });

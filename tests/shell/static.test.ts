@@ -1,4 +1,4 @@
-// What can be told from the text of the scripts alone.
+// Static checks on the text of the scripts.
 import assert from "assert";
 import { execFileSync } from "child_process";
 import * as fs from "fs";
@@ -18,17 +18,17 @@ function functionsOf(text: string): { name: string; comment: string }[] {
     });
 }
 
-/** The functions of a script, without comments, and without what stands in single quotes: programs of awk, and templates. */
+/** A script's functions, without comments and single-quoted text (awk programs and templates). */
 function functionsWithBodies(text: string): { name: string; body: string }[] {
     const code = text
         .replaceAll(/^\s*#.*$/gm, "")
-        // An apostrophe is no quotation mark.
+        // An apostrophe does not start a quoted string.
         .replaceAll(/(\w)'(\w)/g, "$1$2")
         .replaceAll(/'[^']*'/g, "''");
     return [...code.matchAll(/^(\w+)\(\) \{\n(.*?)^\}/gms)].map(([, name, body]) => ({ name: name!, body: body! }));
 }
 
-/** Variables in small letters that get a value. */
+/** The lower-case variables that a function body assigns. */
 function assignedIn(body: string): string[] {
     const values = [...body.matchAll(/(?:^|[;&|({]|\b(?:then|do|else))\s*([a-z_]\w*)=/gm)].map(([, name]) => name!);
     const loops = [...body.matchAll(/\bfor (\w+) in\b/g)].map(([, name]) => name!);
@@ -129,20 +129,20 @@ describe("script text", () => {
     for (const name of files) {
         const text = fs.readFileSync(path.join(SCRIPTS, name), "utf8");
 
-        it(`${name} is a script for busybox ash`, () => {
+        it(`${name} parses in busybox ash`, () => {
             execFileSync("busybox", ["ash", "-n", path.join(SCRIPTS, name)], { stdio: "pipe" });
         });
 
-        it(`${name} says what it is for`, () => {
+        it(`${name} has a header comment`, () => {
             assert.match(text, /^#!\/bin\/sh\n# \S/);
         });
 
-        it(`${name} explains every function`, () => {
+        it(`${name} documents every function`, () => {
             const silent = functionsOf(text).filter(({ name, comment }) => !new RegExp(`\\b${name}\\b`).test(comment));
             assert.deepEqual(silent, []);
         });
 
-        it(`${name} leaves no variable of a function behind but those in capitals`, () => {
+        it(`${name} declares every lower-case variable in a function as local`, () => {
             const left = functionsWithBodies(text).flatMap(({ name, body }) =>
                 assignedIn(body)
                     .filter((variable) => !localsOf(body).includes(variable))
@@ -151,10 +151,10 @@ describe("script text", () => {
             assert.deepEqual(left, []);
         });
 
-        it(`${name} asks the wall's clock for nothing but the time in a log, of a backup, or a certificate's end`, () => {
+        it(`${name} uses the wall clock only for logs, backups, restores and certificate expiry`, () => {
             const code = text.replaceAll(/^\s*#.*$/gm, "").replaceAll("date -u +%Y-%m-%dT%H:%M:%SZ", "");
-            // Monitoring compares the one with its own clock, and everybody the other.
-            // Where revisions begin after a restore, too.
+            // Backup times and certificate expiry are compared with other machines' clocks. A restore also derives its
+            // first revision from the time.
             const others = {
                 "backup/": "date -u +%s",
                 "restore.sh": "date -u +%s",
@@ -166,7 +166,7 @@ describe("script text", () => {
 
         const libraries = sourcedBy(text).map(textOf).join("\n");
 
-        it(`${name} has no two defaults for a variable, and its libraries have no two functions of a name`, () => {
+        it(`${name} and its modules have one default per variable and one function per name`, () => {
             const defaults = [...new Set((text + libraries).match(/\$\{[A-Z_]+:-\d+\}/g))];
             const variables = defaults.map((each) => each.slice(2, each.indexOf(":")));
             const names = [...variables, ...functionsOf(libraries).map((each) => each.name)];
@@ -176,11 +176,11 @@ describe("script text", () => {
         it(`${name} never evaluates text as code`, () => {
             const code = text.replaceAll(/^\s*#.*$/gm, "");
             assert.doesNotMatch(code, /\beval\b/);
-            // A constant in single quotes is not text from elsewhere.
+            // A single-quoted constant cannot contain external input.
             assert.doesNotMatch(code, /\bsh -c (?!'[^']*' )/);
         });
 
-        it(`${name} names no variable of its own ETCD_`, () => {
+        it(`${name} sets no ETCD_ variable`, () => {
             assert.doesNotMatch(text, /\bETCD_\w+=/);
         });
     }

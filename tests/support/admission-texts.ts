@@ -1,5 +1,5 @@
-// Why Kubernetes made no pod, in the words of Kubernetes 1.34, and whether only a person can change that (`final`). Scripts and program judge
-// them, each for itself, and must agree.
+// Kubernetes 1.34's messages for a pod that it did not create, and whether only a person can fix the cause (`final`).
+// The scripts and the program classify them separately, and must agree.
 
 export const ADMISSION: [verdict: "final" | "wait", text: string][] = [
     ["final", 'pods "set-0" is forbidden: failed quota: q: must specify limits.cpu for: etcd'],

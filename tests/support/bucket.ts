@@ -1,4 +1,4 @@
-// A real S3 server in the test cluster, in a namespace of its own, with a bucket that outlives the stacks that keep backups there.
+// A real S3 server in its own namespace of the test cluster. Its bucket outlasts the stacks that store backups in it.
 import { randomBytes } from "crypto";
 
 import type { EtcdBackup } from "../../components";
@@ -15,7 +15,7 @@ export class Bucket {
     readonly keys = { id: randomBytes(8).toString("hex"), secret: randomBytes(16).toString("hex") };
     private readonly namespace = `store-${randomBytes(4).toString("hex")}`;
 
-    /** Runs `work` beside it. */
+    /** Runs `work` with a new bucket, and removes the bucket afterwards. */
     static async with(work: (bucket: Bucket) => Promise<void>): Promise<void> {
         const bucket = new Bucket();
         try {
@@ -26,13 +26,13 @@ export class Bucket {
         }
     }
 
-    /** The setting, for backups that are only made when a test asks for one. */
+    /** The `backup` setting for this bucket. Its schedule is so rare that only tests trigger backups. */
     get backup(): EtcdBackup {
         const endpoint = `http://store.${this.namespace}.svc:${PORT}`;
         return { schedule: "0 0 1 1 *", s3: { bucket: BUCKET, secret: SECRET, endpoint, prefix: "etcd" } };
     }
 
-    /** The Secret that it names, in that namespace. */
+    /** Creates the Secret with the access keys in the given namespace. */
     async giveKeysTo(namespace: string): Promise<void> {
         const { id, secret } = this.keys;
         const stringData = { "access-key-id": id, "secret-access-key": secret };
@@ -62,7 +62,7 @@ export class Bucket {
                 metadata: { name: "store", labels },
                 spec: {
                     terminationGracePeriodSeconds: 1,
-                    // To this server a folder is a bucket.
+                    // This server treats each directory as a bucket.
                     initContainers: [
                         {
                             name: "bucket",
@@ -90,7 +90,7 @@ export class Bucket {
             },
         ];
         const list = JSON.stringify({ apiVersion: "v1", kind: "List", items });
-        // A namespace gets its default account a moment after it was made.
+        // A new namespace gets its default service account only after a moment.
         const apply = () => kubectlWith(list, "--namespace", this.namespace, "apply", "-f", "-");
         await waitFor("the store's pod", apply, { limit: 300, interval: 1000 });
         await kubectl("--namespace", this.namespace, "wait", "--for=condition=Ready", "--timeout=300s", "pod/store");

@@ -1,10 +1,10 @@
-// Certificates as members show and take them, looked at from outside: one handshake for each question.
+// Checks from outside which certificates members serve and accept, with one TLS handshake per check.
 import * as tls from "tls";
 
-/** How long a handshake may take on a busy machine, milliseconds. */
+/** The handshake timeout in milliseconds, allowing for a busy machine. */
 const PATIENCE = 20_000;
 
-/** What a member, or a client, shows of itself. */
+/** The certificate and key of a member or a client. */
 export interface Identity {
     cert: string;
     key: string;
@@ -15,7 +15,7 @@ function connect(url: string, options: tls.ConnectionOptions): tls.TLSSocket {
     return tls.connect({ host, port: Number(port), servername: host, ...options });
 }
 
-/** The serial number of the certificate that is served there, to somebody who trusts those CAs. */
+/** The serial number of the certificate served at `url`, verified against `ca`. */
 export function servedTo(ca: string, url: string): Promise<string> {
     return new Promise((resolve, reject) => {
         const socket = connect(url, { ca, timeout: PATIENCE });
@@ -29,8 +29,8 @@ export function servedTo(ca: string, url: string): Promise<string> {
 }
 
 /**
- * What a member that asks for certificates makes of that one: "taken", or the alert that it answers with. With TLS 1.3 a server tells
- * so only after the handshake: by the ticket for the next one, or by the alert.
+ * Presents a client certificate to a member. Returns "taken" if it is accepted, or else the TLS alert. With TLS 1.3 the
+ * result arrives only after the handshake, as a session ticket or an alert.
  */
 export function answerTo(identity: Identity, ca: string, url: string): Promise<string> {
     return new Promise((resolve) => {
@@ -46,7 +46,7 @@ export function answerTo(identity: Identity, ca: string, url: string): Promise<s
     });
 }
 
-/** The state of a stack in which the members' certificate, or that of the CA, ends tomorrow: what the passing of time does. */
+/** Edits a stack's exported state so that the members' certificate, or the CA's, expires tomorrow. */
 export function endingTomorrow(
     state: string,
     kind: "LocallySignedCert" | "SelfSignedCert" = "LocallySignedCert",

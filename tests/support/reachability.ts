@@ -1,11 +1,14 @@
-// Whether a pod that turns Ready can be reached by its name, through the cluster's caching DNS.
+// Checks that a pod is reachable by name, through the cluster's caching DNS, as soon as it is Ready.
 import assert from "assert";
 import { lookup } from "dns/promises";
 
 import type { EtcdView } from "./e2e/etcd";
 import { sleep } from "./shell/wait";
 
-/** Runs `work`, and asserts that each new pod's name leads to it when it is first seen Ready. Returns how many new pods there were. */
+/**
+ * Runs `work`, and asserts that each new pod's name resolves to it when it is first seen Ready. Returns the number of
+ * new pods.
+ */
 export async function readyMeansReachable(view: EtcdView, work: () => Promise<unknown>): Promise<number> {
     const seen = new Set((await view.pods()).map(({ uid }) => uid));
     const [before, stale] = [seen.size, [] as string[]];
@@ -15,7 +18,7 @@ export async function readyMeansReachable(view: EtcdView, work: () => Promise<un
             const { hostname } = new URL(view.endpoints[Number(name.split("-").pop())]!);
             const found = await lookup(hostname).catch(({ code }: NodeJS.ErrnoException) => ({ address: code }));
             if (found.address !== address) {
-                stale.push(`${name} is Ready at ${address}, and its name gives ${found.address}`);
+                stale.push(`${name} is Ready at ${address}, but its name resolves to ${found.address}`);
             }
         }
     };

@@ -1,4 +1,4 @@
-// The Kubernetes objects that EtcdCluster registers, as plain data for kubectl: whatever it comes to register is among them.
+// Every Kubernetes object that EtcdCluster registers, as plain data for kubectl.
 import * as pulumi from "@pulumi/pulumi";
 
 import { EtcdCluster, type EtcdClusterArgs } from "../../components";
@@ -14,7 +14,7 @@ export async function registeredObjects(args: EtcdClusterArgs): Promise<Kubernet
     return registered.filter(({ type }) => type.startsWith("kubernetes:")).map(({ inputs }) => bare(inputs));
 }
 
-/** What is marked as secret comes wrapped. */
+/** Unwraps Pulumi secrets recursively. */
 function bare(value: any): any {
     if (Array.isArray(value)) {
         return value.map(bare);
@@ -27,7 +27,7 @@ function bare(value: any): any {
         : Object.fromEntries(Object.entries(value).map(([key, each]) => [key, bare(each)]));
 }
 
-/** What controllers will make of them: the claim and the pod of a member, and the pod of the rollout. */
+/** The objects that controllers would create from these: Jobs, pods and PVCs. */
 export function madeByControllers(objects: KubernetesObject[]): KubernetesObject[] {
     return objects.flatMap(({ kind, metadata: { name, namespace }, spec }) => {
         if (kind === "CronJob") {

@@ -1,4 +1,4 @@
-// The commands of docs/operations.md, and of other documents, as a person would copy them, against the cluster of a test.
+// Runs the manual's commands against a test cluster, exactly as a user would copy them.
 import { execFile } from "child_process";
 import * as fs from "fs";
 import * as path from "path";
@@ -9,11 +9,11 @@ import type { EtcdStack } from "./e2e/stack";
 const run = promisify(execFile);
 const CHECKOUT = path.join(__dirname, "../..");
 
-/** The shell commands of one section, block by block. Errors: there is no such section, or nothing to type in it. */
+/** The shell code blocks of one section. Throws if the section is missing or has none. */
 export function runbook(title: string, file = "docs/operations.md"): string[] {
     const text = fs.readFileSync(path.join(CHECKOUT, file), "utf8");
     const section = text.split(/^##+ /m).find((each) => each.startsWith(`${title}\n`)) ?? "";
-    // A block of a list is indented.
+    // A code block inside a list is indented.
     const blocks = [...section.matchAll(/^( *)```sh\n(.*?)^ *```$/gms)].map(([, indent, block]) =>
         block!.replace(new RegExp(`^${indent}`, "gm"), ""),
     );
@@ -23,17 +23,20 @@ export function runbook(title: string, file = "docs/operations.md"): string[] {
     return blocks;
 }
 
-/** Where the two find cluster and program is a person's own business; `pulumi up` is said yes to by environment. */
+/**
+ * Points kubectl at the test cluster and pulumi at the program, which users set up themselves. An environment variable
+ * confirms `pulumi up`.
+ */
 const BEFORE = `kubectl() { command kubectl --kubeconfig "$TEST_KUBECONFIG" "$@"; }
 pulumi() { command pulumi --cwd "${CHECKOUT}" "$@"; }
 `;
 
-/** Types commands into a shell in the checkout; gives what they printed. Errors: one of them failed. */
+/** Runs commands in a shell in the checkout, and returns their output. Throws if one fails. */
 export async function typed(stack: EtcdStack, ...blocks: string[]): Promise<string> {
     return typedIn(CHECKOUT, stack, ...blocks);
 }
 
-/** The same in another folder, for commands that read a file of the person's. */
+/** Like {@link typed}, but in another directory, for commands that read a user's file. */
 export async function typedIn(
     cwd: string,
     { environment, namespace, name }: EtcdStack,

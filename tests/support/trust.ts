@@ -1,4 +1,4 @@
-// Lets this process speak TLS to clusters that made CAs of their own, by the outputs of their stacks.
+// Lets this process connect to clusters that have their own CAs, using the CAs from their stack outputs.
 import { isIP } from "net";
 import { checkServerIdentity, createSecureContext, rootCertificates } from "tls";
 import { Agent, setGlobalDispatcher } from "undici";
@@ -7,10 +7,10 @@ import type { Identity } from "./certificates";
 
 const trusted = new Map<string, string>();
 
-/** What this process shows to members that ask for a certificate. */
+/** The certificate that this process presents to members that require one. */
 let identity: Identity | undefined;
 
-/** The same, on a cluster whose members want to see a certificate by one of those CAs. */
+/** Like {@link trust}, for a cluster that requires a client certificate from one of those CAs. */
 export function trustAs(mine: Identity, cluster: string, cas: string): void {
     identity = mine;
     trusted.delete(cluster);
@@ -18,8 +18,8 @@ export function trustAs(mine: Identity, cluster: string, cas: string): void {
 }
 
 /**
- * Members of that cluster are trusted by those CAs from now on, and by none that was given for it before; under every name of their
- * certificate and, in these tests, by address. New connections are verified so; requests under way are not disturbed.
+ * Trusts these CAs for the cluster, replacing any earlier ones. Members are accepted under every name in their
+ * certificate, and by IP address. Only new connections are affected.
  */
 export function trust(cluster: string, cas: string): void {
     if (trusted.get(cluster) === cas) {
@@ -27,9 +27,9 @@ export function trust(cluster: string, cas: string): void {
     }
     trusted.set(cluster, cas);
     const checkIdentity: typeof checkServerIdentity = (host, certificate) =>
-        // No certificate is made out to the address of a pod.
+        // No certificate contains a pod's IP address.
         isIP(host) ? undefined : checkServerIdentity(host, certificate);
-    // Made once: else each connection, also one that is refused, reads all these certificates anew.
+    // Create the context once. Otherwise every connection, even a refused one, parses all the certificates again.
     const secureContext = createSecureContext({ ca: [...rootCertificates, ...trusted.values()], ...identity });
     setGlobalDispatcher(new Agent({ connect: { secureContext, checkServerIdentity: checkIdentity } }));
 }

@@ -1,5 +1,5 @@
-// A real API server for tests: kube-apiserver on an etcd of its own or on another, no kubelet and no controllers. What controllers would
-// write (a StatefulSet's status) the tests write themselves.
+// A real kube-apiserver, backed by its own etcd or an external one. There is no kubelet and there are no controllers,
+// so tests write fields such as a StatefulSet's status themselves.
 import { ChildProcess, spawn } from "child_process";
 import { generateKeyPairSync, randomBytes } from "crypto";
 import * as fs from "fs";
@@ -12,7 +12,7 @@ const HOST = "127.0.0.1";
 const STORE_CLIENT = `http://${HOST}:12379`;
 const STORE_PEER = `http://${HOST}:12380`;
 
-/** Another etcd than its own: URLs with commas between them, and files. */
+/** An external etcd: comma-separated URLs, and the paths of the TLS files. */
 export interface Store {
     urls: string;
     ca: string;
@@ -28,14 +28,14 @@ export class ApiServer {
     constructor(
         private readonly folder: string,
         port = 6443,
-        /** What runs kubectl; without it each call is a process. */
+        /** Runs kubectl commands. Without it, each call starts a process. */
         private readonly resident?: ResidentKubectl,
         private readonly store?: Store,
     ) {
         this.address = { host: HOST, port };
     }
 
-    /** The bundle that a pod verifies the server with. */
+    /** The CA bundle with which pods verify the server. */
     get certificateAuthority(): string {
         return path.join(this.folder, "certs", "apiserver.crt");
     }
@@ -63,7 +63,7 @@ export class ApiServer {
         });
     }
 
-    /** Starts an etcd, and gives the flag that names it. */
+    /** Starts an etcd, and returns the flag that points to it. */
     private ownStore(): string[] {
         this.spawnLogged("etcd", [
             `--data-dir=${path.join(this.folder, "store")}`,
@@ -87,7 +87,10 @@ export class ApiServer {
         return this.resident ? this.resident.run(this.access, args, input) : kubectl(this.access, args, input);
     }
 
-    /** Makes objects, or changes them to what they are here. By the server, where a call costs little: kubectl itself reads the schema of all objects. */
+    /**
+     * Creates or updates objects. With the resident kubectl this applies server-side, because a client-side apply reads
+     * the schema of all objects.
+     */
     apply(objects: object, ...options: string[]): Promise<string> {
         const how = this.resident ? ["--server-side", "--force-conflicts"] : [];
         return this.kubectl([...options, "apply", ...how, "-f", "-"], JSON.stringify(objects));

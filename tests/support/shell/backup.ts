@@ -1,4 +1,4 @@
-// Backups of the script tests: the four steps of the pod as the kubelet would run them, and a real S3 server to send them to.
+// Backup fixtures: the backup pod's four steps, run as the kubelet would run them, and a real S3 server.
 import { execFile, spawn, type ChildProcess } from "child_process";
 import { randomBytes } from "crypto";
 import * as fs from "fs";
@@ -17,34 +17,34 @@ import type { FakePod } from "./pod";
 import { waitFor } from "./wait";
 
 export const STEPS = ["save", "copy", "verify", "publish"] as const;
-/** `fetch` is none of a backup, but brings one back. */
+/** `fetch` is a step of a restore, not of a backup. */
 export type Step = (typeof STEPS)[number] | "fetch";
 
 export const BUCKET = "backups";
 
-/** What a test may do with a request before the server gets it; true: it is never answered. */
+/** Inspects or changes a request before the server receives it. Returning true leaves the request unanswered. */
 type Intercept = (request: http.IncomingMessage) => boolean | void | Promise<boolean | void>;
 
-/** The domain of a store whose buckets are addressed by hosts of their own. */
+/** The domain of a store with virtual-host addressing. */
 const DOMAIN = "s3.example";
 
-/** versitygw, with a proxy before it through which all clients go. */
+/** versitygw, behind a proxy that lets tests intercept requests. */
 export class Store {
     readonly keys = { id: randomBytes(8).toString("hex"), secret: randomBytes(16).toString("hex") };
     intercept: Intercept = () => {};
-    /** How it is asked beside that. */
+    /** Additional S3 settings for the backup. */
     settings: Partial<EtcdBackupS3> = {};
     private server: ChildProcess | undefined;
     private port = 0;
-    /** Port of the proxy, also when it has been stopped. */
+    /** The proxy's port, which is kept after the proxy stops. */
     private entrance = 0;
 
-    /** Ready to be used, with an empty bucket. `folder`: of its own, gone with the test. */
+    /** Starts a store with an empty bucket, in a temporary directory of its own. */
     static async start(folder: string): Promise<Store> {
         return new Store(folder, http.createServer()).started();
     }
 
-    /** One that speaks TLS, under names of its own. */
+    /** Starts a store that serves TLS under its own DNS names. */
     static async startWithTls(folder: string, ca: TestCa): Promise<Store> {
         const hosts = [DOMAIN, `${BUCKET}.${DOMAIN}`];
         hosts.forEach((host) => environment().dns.publish(host, "127.0.0.1"));
@@ -73,7 +73,7 @@ export class Store {
         return `${this.domain ? `https://${this.domain}` : "http://127.0.0.1"}:${this.entrance}`;
     }
 
-    /** The environment that the program gives the containers that speak to it. */
+    /** The environment that the program gives to containers that use this store. */
     get env(): Record<string, string> {
         const where = { bucket: BUCKET, secret: "keys", endpoint: this.endpoint, prefix: "some/where" };
         const s3 = { ...where, ...this.settings };
@@ -89,12 +89,12 @@ export class Store {
         return { "store/access-key-id": this.keys.id, "store/secret-access-key": this.keys.secret };
     }
 
-    /** Where an object of that name lies on its disk. */
+    /** The path of an object on the store's disk. */
     file(...parts: string[]): string {
         return path.join(this.folder, "data", BUCKET, "some/where", ...parts);
     }
 
-    /** The names of all objects, with their folders. */
+    /** The full names of all objects. */
     objects(): string[] {
         const root = path.join(this.folder, "data", BUCKET);
         const all = fs.readdirSync(root, { recursive: true, encoding: "utf8" });
@@ -106,7 +106,7 @@ export class Store {
         await this.putAll({ [name]: content });
     }
 
-    /** Writes several by their names. */
+    /** Writes several objects, keyed by name. */
     async putAll(contents: Record<string, string | Buffer>): Promise<void> {
         const env = {
             PATH: process.env.PATH,
@@ -127,7 +127,7 @@ export class Store {
         fs.rmSync(folder, { recursive: true });
     }
 
-    /** The server is gone; clients get no connection. */
+    /** Stops the server, so that connections are refused. */
     async stop(): Promise<void> {
         this.server?.kill("SIGKILL");
         this.server = undefined;
@@ -176,21 +176,21 @@ async function freePort(): Promise<number> {
     return port;
 }
 
-/** What came back of a store. */
+/** The result of fetching a backup from a store. */
 export interface Fetched {
     file: string | undefined;
     verdict: string;
     fact: (key: string) => string;
 }
 
-/** One backup, as the Job would make it. */
+/** One backup, run as the Job would run it. */
 export class Backup {
     private constructor(
         private readonly cluster: Cluster,
         readonly pod: FakePod,
     ) {}
 
-    /** Into a store, or onto the volume of the cluster's own folder. */
+    /** Prepares a backup to the store or, without one, to a volume in the cluster's directory. */
     static async make(cluster: Cluster, store?: Store, env: Record<string, string> = {}): Promise<Backup> {
         if (!store) {
             fs.mkdirSync(path.join(cluster.folder, "backup"), { recursive: true });
@@ -200,7 +200,7 @@ export class Backup {
         return new Backup(cluster, pod);
     }
 
-    /** Runs one container to its end; gives its exit code. */
+    /** Runs one container to completion and returns its exit code. */
     async run(step: Step): Promise<number | null> {
         await this.begin(step);
         await this.ended(step);
@@ -218,7 +218,7 @@ export class Backup {
         return waitFor(`backup-${step}`, () => !this.pod.running, { limit: 150, report: () => this.cluster.report() });
     }
 
-    /** Runs all containers, until one fails; gives the name of that one, or undefined. */
+    /** Runs the containers in order. Returns the first step that fails, or undefined. */
     async all(steps: readonly Step[] = STEPS): Promise<Step | undefined> {
         for (const step of steps) {
             if ((await this.run(step)) !== 0) {
@@ -234,8 +234,8 @@ export class Backup {
     }
 
     /**
-     * The first container of the Job that brings a backup back, run to its end. `life`: what backup/place.sh, which runs beside it, would say
-     * of the cluster. Gives what was read, or undefined.
+     * Runs the restore Job's first container to completion. `life` is the fact about the cluster that backup/place.sh
+     * would write. The result's `file` is undefined if the fetch failed.
      */
     static async fetch(cluster: Cluster, store: Store, wanted: string, life = "none"): Promise<Fetched> {
         const fetching = await Backup.make(cluster, store, { WANTED: wanted });
@@ -253,12 +253,12 @@ export class Backup {
             .slice(key.length + 1);
     }
 
-    /** Its name in the store, without an ending. */
+    /** The backup's name in the store, without an extension. */
     get name(): string {
         return `${this.fact("taken").replaceAll(/[-:]/g, "")}-${this.fact("revision")}-${this.fact("pod")}`;
     }
 
-    /** Where it lies below the bucket's prefix, or on the volume. */
+    /** The backup's directory, relative to the bucket prefix or the volume. */
     get folder(): string {
         return path.join(this.cluster.set, this.fact("cluster"));
     }

@@ -1,5 +1,5 @@
-// Speaks to etcd as an application would, over its JSON gateway: log in, write, read, and write without pause while the
-// cluster changes underneath, keeping account of what was acknowledged.
+// An etcd client that uses the JSON gateway. It can log in, read and write, and write continuously while the cluster
+// changes, recording which writes were acknowledged.
 import { request } from "undici";
 
 import { sleep } from "./wait";
@@ -12,7 +12,7 @@ export interface KeyValue {
     value: string;
 }
 
-/** etcd answered, and not with what it was asked for. */
+/** etcd answered with an error. */
 export class Refusal extends Error {
     constructor(
         method: string,
@@ -38,11 +38,14 @@ export async function call(
     return answer;
 }
 
-/** Not by `fetch`, which takes more CPU for a request than etcd does. Errors: a time-out, or one whose cause is what became of the connection. */
+/**
+ * Avoids `fetch`, which uses more CPU per request than etcd does. Rejects with a timeout, or with the connection error
+ * as the cause.
+ */
 function post(url: string, headers: Record<string, string>, body: object, limit: number) {
     return new Promise<{ status: number; text: string }>((resolve, reject) => {
         const abort = new AbortController();
-        // A request that still waits for its connection does not hear the signal.
+        // A request that is still connecting ignores the abort signal.
         const timer = setTimeout(() => {
             reject(new Error(`timed out after ${limit} ms`));
             abort.abort();
@@ -66,7 +69,7 @@ export async function put(url: string, key: string, value: string, token?: strin
 /** Every key with that prefix, read linearizably. */
 export async function readPrefix(url: string, prefix: string, token?: string): Promise<Map<string, string>> {
     const end = prefix.slice(0, -1) + String.fromCharCode(prefix.charCodeAt(prefix.length - 1) + 1);
-    // All that a load has written may be much.
+    // A load test may have written many keys.
     const answer = await call(url, "kv/range", { key: base64(prefix), range_end: base64(end) }, token, 60_000);
     const pairs = (answer.kvs ?? []) as KeyValue[];
     return new Map(pairs.map((pair) => [decode(pair.key), decode(pair.value)]));
@@ -77,7 +80,7 @@ export class Gap {
     longest = 0;
     private last = performance.now();
 
-    /** Something was acknowledged, or the watch ends. */
+    /** Call after each acknowledged write, and when the measurement ends. */
     mark(): void {
         const now = performance.now();
         this.longest = Math.max(this.longest, now - this.last);
@@ -85,7 +88,7 @@ export class Gap {
     }
 }
 
-/** Writes unique keys, one after the other, to whichever endpoint takes them, until stopped. */
+/** Writes unique keys in sequence to any endpoint that accepts them, until stopped. */
 export class Writer {
     readonly acknowledged = new Map<string, string>();
     private readonly gap = new Gap();
@@ -95,7 +98,7 @@ export class Writer {
 
     constructor(
         private readonly endpoints: () => string[],
-        /** None, where nobody has one. */
+        /** Undefined when auth is disabled. */
         private readonly password: string | undefined,
         private readonly prefix = "writer/",
         private readonly user = "root",
@@ -115,7 +118,7 @@ export class Writer {
         this.gap.mark();
     }
 
-    /** The acknowledged writes that the cluster does not hold; `password` where there is another one by now. */
+    /** The acknowledged writes that the cluster does not hold. Pass `password` if it was rotated. */
     async lost(url: string, password = this.password): Promise<string[]> {
         const found = await readPrefix(url, this.prefix, await this.login(url, password));
         return [...this.acknowledged].filter(([key, value]) => found.get(key) !== value).map(([key]) => key);
@@ -140,7 +143,8 @@ export class Writer {
                 this.gap.mark();
                 await sleep(this.pause);
             } catch {
-                // Maybe written, maybe not: it does not count as acknowledged. The token may have outlived a change of auth.
+                // The outcome is unknown, so the write does not count as acknowledged. An auth change may have
+                // invalidated the token.
                 this.token = undefined;
                 await sleep(4 * this.pause);
             }

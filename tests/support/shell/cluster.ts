@@ -1,4 +1,4 @@
-// One cluster of the script tests: its Kubernetes objects, its pods, and what a StatefulSet controller would do to them.
+// A cluster for the integration tests: its Kubernetes objects, its pods, and a simulated StatefulSet controller.
 import { execFile } from "child_process";
 import { randomBytes, randomUUID } from "crypto";
 import * as fs from "fs";
@@ -30,20 +30,20 @@ export interface ClusterOptions {
     set?: string;
     password?: string;
     token?: string;
-    /** TLS; `SCRIPTS_TLS=yes` turns it on for every test that does not say otherwise. */
+    /** `SCRIPTS_TLS=yes` enables TLS for every test that does not set this. */
     tls?: boolean;
     tlsClientAuth?: boolean;
     /** Settings of the scripts that only tests override. */
     env?: Record<string, string>;
-    /** Its own name server, instead of the one that all clusters share. */
+    /** A DNS server to use instead of the shared one. */
     dns?: DnsServer;
-    /** What runs member/start.sh and member/pre-stop.sh, when it is not the toolbox's shell alone. */
+    /** The command that runs member/start.sh and member/pre-stop.sh. Defaults to the toolbox's shell. */
     shell?: string[];
-    /** Seconds that the kubelet gives a pod to stop, when they are not those of the program. */
+    /** The termination grace period in seconds. Defaults to the program's. */
     grace?: number;
-    /** The root of its containers, when it is not the one that all clusters share. */
+    /** The containers' root file system. Defaults to the shared one. */
     image?: string;
-    /** The version of etcd in it, when it is not the default. */
+    /** The etcd version in that image, if it is not the default. */
     version?: string;
 }
 
@@ -55,10 +55,10 @@ export interface Member {
     learner: boolean;
 }
 
-/** A login costs a tenth of a second of CPU by default, which is much of what these tests take. */
+/** By default a login costs a tenth of a second of CPU, which would dominate these tests. */
 const CHEAP_LOGINS = { ETCD_BCRYPT_COST: "4" };
 
-/** What the tier has told programs in Go holds for those of the pods as well. */
+/** Passes the test tier's Go runtime settings on to the pods. */
 const { GOGC, GOMAXPROCS } = process.env;
 const GO = { ...(GOGC && { GOGC }), ...(GOMAXPROCS && { GOMAXPROCS }) };
 
@@ -84,7 +84,7 @@ export class Cluster {
         this.token = options.token ?? randomBytes(8).toString("hex");
     }
 
-    /** The objects exist, and a pod for each replica, none of them started. */
+    /** Creates the Kubernetes objects and one pod per replica, but starts no pod. */
     static async create(options: ClusterOptions): Promise<Cluster> {
         const cluster = new Cluster(options);
         environment().leaks.forbid(cluster.password);
@@ -108,7 +108,7 @@ export class Cluster {
         return cluster;
     }
 
-    /** Runs a test on a cluster, then ends it. What the pods said is part of a failure. */
+    /** Runs a test on a new cluster, then destroys the cluster. A failure includes the pods' logs. */
     static async with(options: ClusterOptions, test: (cluster: Cluster) => Promise<void>): Promise<void> {
         const cluster = await Cluster.create(options);
         try {
@@ -127,7 +127,7 @@ export class Cluster {
         return { set: this.set, namespace: this.namespace };
     }
 
-    /** The first three parts of its addresses. */
+    /** The first three octets of the pods' addresses. */
     get network(): string {
         return `127.${this.index >> 8}.${this.index & 255}`;
     }
@@ -152,7 +152,7 @@ export class Cluster {
         return `${this.tls ? "https" : "http"}://${this.host(ordinal)}:2380`;
     }
 
-    /** What the program would be given. */
+    /** The component options that correspond to this cluster. */
     get programsOptions(): EtcdOptions {
         const { set: name, namespace, tls } = this;
         const tlsClientAuth = this.options.tlsClientAuth ?? false;
@@ -168,7 +168,7 @@ export class Cluster {
         return this.authority!;
     }
 
-    /** Makes whatever of the cluster's objects is missing. */
+    /** Creates any of the cluster's objects that are missing. */
     async applyObjects(): Promise<void> {
         const { replicas, initialClusterSize } = this.options;
         const objects = clusterObjects(
@@ -180,20 +180,20 @@ export class Cluster {
         await this.api.apply(objects);
     }
 
-    /** The marker as Pulumi makes it anew, e.g. by `up` after `destroy`. */
+    /** Recreates the cluster-state ConfigMap, as `pulumi up` does after `pulumi destroy`. */
     async remakeMarker(): Promise<void> {
         await this.kubectl("delete", "configmap", this.marker);
         await this.applyObjects();
     }
 
-    /** The marker without anything that pods wrote there. */
+    /** Deletes every key of the cluster-state ConfigMap except `initialClusterSize`. */
     async emptyMarker(): Promise<void> {
         const { initialClusterSize } = await this.readMarker();
         const patch = JSON.stringify([{ op: "replace", path: "/data", value: { initialClusterSize } }]);
         await this.kubectl("patch", "configmap", this.marker, "--type=json", "-p", patch);
     }
 
-    /** What a pod of that account shows to the API server. Nobody renews it here, as the kubelet does, so it outlives the longest run. */
+    /** Creates a service account token. No kubelet renews it here, so it must outlast the longest run. */
     private tokenOf(account: string): Promise<string> {
         return this.kubectl("create", "token", account, "--duration=24h");
     }
@@ -210,7 +210,7 @@ export class Cluster {
 
     async allReady(...ordinals: number[]): Promise<void> {
         const chosen = ordinals.length > 0 ? ordinals.map((ordinal) => this.pod(ordinal)) : this.pods;
-        // No probe succeeds without that file, and to look for it takes no process.
+        // No probe passes without this file, and checking for it starts no process.
         const isReady = async (pod: FakePod) =>
             fs.existsSync(pod.path("state/auth-verified")) && (await pod.ready()).code === 0;
         await Promise.all(chosen.map((pod) => this.waitFor(`${pod.name} to be ready`, () => isReady(pod), 300)));
@@ -220,14 +220,14 @@ export class Cluster {
         return waitFor(what, condition, { limit, interval: 200, report: () => this.report() });
     }
 
-    /** Waits until the probe is unready and says something that matches. */
+    /** Waits until the readiness probe fails with output that matches. */
     async saysUnready(pod: FakePod, pattern: RegExp, limit = 180): Promise<Result> {
         return this.waitFor(
-            `${pod.name} to say ${pattern}`,
+            `${pod.name} to report ${pattern}`,
             async () => {
                 const probe = await pod.ready();
                 if (probe.code === 0 || !pattern.test(probe.output)) {
-                    throw new Error(`it says: ${probe.code} ${probe.output}`);
+                    throw new Error(`the probe returned: ${probe.code} ${probe.output}`);
                 }
                 return probe;
             },
@@ -235,12 +235,14 @@ export class Cluster {
         );
     }
 
-    /** Changes spec.replicas; the controller has not yet done anything. */
+    /** Changes spec.replicas without simulating the controller's reaction. */
     async setReplicas(replicas: number): Promise<void> {
         await this.kubectl("scale", "statefulset", this.set, `--replicas=${replicas}`);
     }
 
-    /** `kubectl scale`, and all that the controller does then: creates pods, or stops those above, all at once. */
+    /**
+     * `kubectl scale` and the controller's reaction: creates the missing pods, or stops the surplus ones, all at once.
+     */
     async scale(replicas: number): Promise<Result[]> {
         await this.setReplicas(replicas);
         const surplus = this.pods.slice(replicas).filter((pod) => pod.running);
@@ -253,7 +255,7 @@ export class Cluster {
         return hooks.reverse();
     }
 
-    /** The controller writes the status that belongs to the newest spec. */
+    /** Writes the status for the newest spec, as the controller would. */
     async controllerHasSeen(): Promise<void> {
         const json = await this.kubectl("get", "statefulset", this.set, "-o", "json");
         const { metadata, spec } = JSON.parse(json) as { metadata: { generation: number }; spec: { replicas: number } };
@@ -267,7 +269,10 @@ export class Cluster {
         return (JSON.parse(json) as { data?: Record<string, string> }).data ?? {};
     }
 
-    /** What `pulumi up` with `recoverFrom`, and `recoverSnapshot`, does to the request: "ORDINAL NONCE", "ORDINAL NONCE FILE". */
+    /**
+     * Requests a recovery as `pulumi up` does for `recoverFrom` and `recoverSnapshot`: "ORDINAL NONCE" or "ORDINAL
+     * NONCE FILE".
+     */
     ask(request: string): Promise<string> {
         return this.annotateRequest(RECOVER_FROM, request);
     }
@@ -277,7 +282,7 @@ export class Cluster {
         return this.annotateRequest(ACCEPT_VOLUMES, word);
     }
 
-    /** What `pulumi up` with another minor in `version` tells the members. */
+    /** Announces the desired minor version, as `pulumi up` does when `version` changes. */
     wantMinor(minor: string): Promise<string> {
         return this.annotateRequest(ETCD_MINOR, minor);
     }
@@ -287,7 +292,7 @@ export class Cluster {
         return this.kubectl("annotate", "--overwrite", "configmap", recoveryRequest, `${key}=${value}`);
     }
 
-    /** Takes the members' right to read the request. */
+    /** Revokes the members' permission to read the request ConfigMap. */
     async mayNotReadRequests(): Promise<void> {
         const { role, recoveryRequest } = namesOf(this.set);
         const { rules } = JSON.parse(await this.kubectl("get", "role", role, "-o", "json")) as {
@@ -297,7 +302,7 @@ export class Cluster {
         await this.kubectl("patch", "role", role, "--type=merge", "-p", patch);
     }
 
-    /** The request that a pod has passed on in the marker. */
+    /** The request that a pod has announced in the cluster-state ConfigMap. */
     async announced(): Promise<string | undefined> {
         const { metadata } = JSON.parse(await this.kubectl("get", "configmap", this.marker, "-o", "json")) as {
             metadata: { annotations?: Record<string, string> };
@@ -305,14 +310,14 @@ export class Cluster {
         return metadata.annotations?.[RECOVER_FROM];
     }
 
-    /** Waits until the leader has objected to that recovery. */
+    /** Waits until the leader has vetoed the request. */
     async objectsTo(request: string): Promise<void> {
-        await this.waitFor("the leader's objection", async () => {
+        await this.waitFor("the leader's veto", async () => {
             return (await this.readMarker())["recovery-refused"] === request;
         });
     }
 
-    /** etcdctl against one pod, as root unless told otherwise. */
+    /** Runs etcdctl against one pod as root, or anonymously if the password is empty. */
     async etcdctl(pod: FakePod, args: string[], password: string | undefined = this.password): Promise<string> {
         const login = password === "" ? {} : { ETCDCTL_USER: "root", ETCDCTL_PASSWORD: password };
         const env = { PATH: process.env.PATH, ...login };
@@ -327,7 +332,7 @@ export class Cluster {
         return output.split("\n").map(parseMember);
     }
 
-    /** Waits for a member list that is settled: exactly these ordinals, all started voters. */
+    /** Waits until the member list holds exactly the first `replicas` ordinals, all as started voters. */
     async settledAt(replicas: number, limit = 300): Promise<Member[]> {
         const wanted = this.pods.slice(0, replicas).map((pod) => pod.name);
         return this.waitFor(
@@ -345,7 +350,7 @@ export class Cluster {
         );
     }
 
-    /** Waits until all running members agree on the hash of their data, as of one revision: writes may go on meanwhile. */
+    /** Waits until all running members have the same data hash at one revision. Writes may continue meanwhile. */
     async sameData(): Promise<void> {
         await this.waitFor("equal hashkv", async () => {
             const status = await this.etcdctl(await this.voter(), ["endpoint", "status", "-w", "json"]);
@@ -356,15 +361,15 @@ export class Cluster {
     }
 
     async clusterId(pod: FakePod): Promise<string> {
-        // On a loaded machine one answer may not come in the time that etcdctl gives it.
+        // etcdctl may time out on a busy machine, so retry.
         const json = await this.waitFor(`the status of ${pod.name}`, () =>
             this.etcdctl(pod, ["endpoint", "status", "-w", "json"]),
         );
-        // Too long for a number of JavaScript.
+        // The ID is too large for a JavaScript number.
         return BigInt(/"cluster_id":(\d+)/.exec(json)![1]!).toString(16);
     }
 
-    /** The pod whose etcd leads. */
+    /** The leader's pod. */
     async leader(): Promise<FakePod> {
         return this.waitFor("a leader", async () => {
             for (const pod of this.live()) {
@@ -385,7 +390,7 @@ export class Cluster {
         return this.pods.filter((pod) => pod.running);
     }
 
-    /** What every pod printed last, and what its probe says. */
+    /** The status and the last log lines of every pod. */
     report(): string {
         const tail = (pod: FakePod) => pod.said.split("\n").slice(-30).join("\n");
         const all = [...this.pods, ...this.jobs].map(
@@ -394,7 +399,7 @@ export class Cluster {
         return all.join("\n");
     }
 
-    /** Ends everything at once, and checks what must hold at the end of every test: no password in any log. */
+    /** Kills all pods, and checks that no log contains a password. */
     async destroy(): Promise<void> {
         const all = [...this.pods, ...this.jobs];
         await Promise.all(all.map((pod) => pod.vanish()));
@@ -426,12 +431,12 @@ export class Cluster {
         return pod;
     }
 
-    /** The pod of the Job that rolls out a revision, not started yet: `create` starts it. */
+    /** Adds a rollout Job's pod. Call `create` to start it. */
     addRollout(env: Record<string, string>): Promise<FakePod> {
         return this.addJob(namesOf(this.set).rollout, "rollout/rollout.sh", env);
     }
 
-    /** Likewise of the Job that defragments databases. */
+    /** Adds a defragmentation Job's pod. Call `create` to start it. */
     addDefragmentation(env: Record<string, string>): Promise<FakePod> {
         return this.addJob(namesOf(this.set).defragmentation, "defrag/defragment.sh", env);
     }
@@ -457,7 +462,7 @@ export class Cluster {
         return pod;
     }
 
-    /** The pod of a Job that makes a backup: each of its containers in turn is what `create` starts. */
+    /** Adds a backup Job's pod. Each call of `create` starts one of its containers. */
     async addBackup(env: Record<string, string>, secrets: Record<string, string>): Promise<FakePod> {
         const index = this.backups++;
         const account = namesOf(this.set).backup;
@@ -475,7 +480,7 @@ export class Cluster {
                 POD_UID: randomUUID(),
                 RESULTS_NAME: account,
                 ...jobOf(name, name),
-                // All pods share one loopback here; the etcd of each has an address of its own.
+                // All pods share one loopback interface, so each restored etcd needs its own address.
                 LOCAL_ADDRESS: `${this.network}.${100 + index}`,
                 ...env,
             },
@@ -498,18 +503,18 @@ export class Cluster {
         return `${this.set}.${this.namespace}.svc.cluster.local`;
     }
 
-    /** Everything of this cluster that is on disk. */
+    /** The directory that holds all of this cluster's files. */
     get folder(): string {
         return path.join(environment().root, this.namespace);
     }
 
-    /** What the program sets for every pod; a pod's own name and namespace are Kubernetes' part. */
+    /** The variables that the program sets in every pod, except those that Kubernetes fills in. */
     private programsEnvironment(): Record<string, string> {
         const variables = scriptEnvironment(this.programsOptions, this.token) as { name: string; value?: string }[];
         return Object.fromEntries(variables.flatMap(({ name, value }) => (value === undefined ? [] : [[name, value]])));
     }
 
-    /** One certificate for all, as the program has it. */
+    /** All members share one certificate, as they do in the program. */
     private async certificateFiles(): Promise<Record<string, string>> {
         if (!this.tls) {
             return {};
@@ -528,7 +533,7 @@ export class Cluster {
             ...CHEAP_LOGINS,
             // Pods keep their addresses here, so no peer dials an old one.
             CONFIRM_SECONDS: "0",
-            // /dev is the machine's own.
+            // /dev is shared with the host.
             VERDICT: "/state/verdict",
             ...GO,
             ...this.options.env,
@@ -583,5 +588,5 @@ function parseMember(line: string): Member {
     return { id: id!, started: state === "started", name: name!, peerUrl: peerUrl!, learner: learner === "true" };
 }
 
-/** What the labels of its pod say of a Job; each pod is of a Job of its own. */
+/** The Job name and UID that a pod reads from its labels. Each pod belongs to a separate Job. */
 const jobOf = (name: string, pod: string) => ({ JOB_NAME: name, JOB_UID: `uid-of-${pod}` });

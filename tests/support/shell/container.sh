@@ -1,8 +1,8 @@
 #!/bin/sh
-# What a container runtime would do for one pod of the script tests: IMAGE is its read-only root, POD its own folder
-# with data (the volume, if it has one), state, secrets, serviceaccount and resolv.conf, and beside it, for tests that want one,
-# a folder `points` for all pods, and a file `file-modes` if modes are to bind as for a pod's user. Runs in new mount and process
-# namespaces; the command becomes process 1 of the latter and sees no file but these.
+# A container runtime for one test pod. Usage: container.sh IMAGE POD COMMAND... IMAGE is the read-only root. POD is
+# the pod's directory, with data (the volume, if any), state, secrets, serviceaccount and resolv.conf. Next to POD, a
+# test may put a directory `points`, which all pods share, and a file `file-modes`, which enforces file permissions as
+# for a non-root user. Run this in new mount and PID namespaces: the command becomes PID 1 and sees only these files.
 set -eu
 
 image=$1 pod=$2
@@ -19,14 +19,14 @@ mount --bind "$pod/state" "$image/state"
 mount --bind "$pod/secrets" "$image/secrets"
 mount --bind "$pod/serviceaccount" "$image/var/run/secrets/kubernetes.io/serviceaccount"
 mount --bind "$pod/resolv.conf" "$image/etc/resolv.conf"
-# Of a pod that makes backups: its part of the node's disk, and the volume that they lie on.
+# Backup pods also get a work directory and the backup volume.
 if [ -d "$pod/work" ]; then mount --bind "$pod/work" "$image/work"; fi
 if [ -d "$pod/../backup" ]; then mount --bind "$pod/../backup" "$image/backup"; fi
 if [ -d "$pod/../points" ]; then mount --bind "$pod/../points" "$image/points"; fi
 
 chroot=$(command -v chroot)
 confine=''
-# The user of a pod may not read what file modes forbid; root here could.
+# Drop the capabilities that let root ignore file permissions, which a pod's user does not have.
 if [ -e "$pod/../file-modes" ]; then confine="$(command -v setpriv) --bounding-set=-dac_override,-dac_read_search"; fi
 PATH=$pod_path
 # shellcheck disable=SC2086 # a command and its option, or nothing

@@ -1,5 +1,5 @@
-// The cluster's name server for the script tests. Answers the way CoreDNS does for a headless Service: A for pods that
-// exist, an empty answer (not NXDOMAIN) for any other type of an existing name, NXDOMAIN with the zone's SOA for the rest.
+// The test pods' DNS server. It answers as CoreDNS does for a headless Service: A records for existing pods, an empty
+// answer (not NXDOMAIN) for other types of an existing name, and NXDOMAIN with the zone's SOA for everything else.
 import * as dgram from "dgram";
 import * as dnsPacket from "dns-packet";
 
@@ -13,7 +13,7 @@ const SERVFAIL = 2;
 export class DnsServer {
     /** What happens to queries: answered, refused with SERVFAIL, or dropped. */
     mode: "answer" | "fail" | "silent" = "answer";
-    /** Names that it denies, as one does that has not heard of a pod yet. */
+    /** Names that get NXDOMAIN, as from a server that has not seen the pod yet. */
     readonly denied = new Set<string>();
     private readonly records = new Map<string, string[]>();
     private readonly socket = dgram.createSocket("udp4");
@@ -39,7 +39,7 @@ export class DnsServer {
         this.records.set(name, [...known.filter((other) => other !== address), address]);
     }
 
-    /** Takes an address from a name; the name is gone with its last address. */
+    /** Removes an address from a name, and the name with its last address. */
     unpublish(name: string, address: string): void {
         const rest = (this.records.get(name) ?? []).filter((other) => other !== address);
         if (rest.length > 0) {

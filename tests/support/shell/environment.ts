@@ -1,5 +1,5 @@
-// What all script tests share: the API server, the name server, the watch for leaked passwords and the root file system
-// of the pods. Importing this file starts them before the first test and ends them after the last.
+// Fixtures that all integration tests share: the API server, the DNS server, the password leak detector and the pods'
+// root file system. Importing this file starts them before the first test and stops them after the last.
 import { execFileSync } from "child_process";
 import * as fs from "fs";
 import * as path from "path";
@@ -23,7 +23,7 @@ let current: Environment | undefined;
 
 export function environment(): Environment {
     if (!current) {
-        throw new Error("the environment of the script tests is not started yet");
+        throw new Error("the test environment has not been started");
     }
     return current;
 }
@@ -87,7 +87,7 @@ function buildImage(root: string): string {
         ["etcdutl", "usr/local/bin/etcdutl"],
         ["rclone", "usr/local/bin/rclone"],
     ] as const) {
-        // Only the tests of backups need it.
+        // Only the backup tests need rclone.
         if (tool === "rclone" && !isThere(tool)) {
             continue;
         }
@@ -111,17 +111,17 @@ function addScripts(image: string, folder: string): void {
     }
 }
 
-/** The same root, to be changed for the pods of one cluster. */
+/** Copies the root file system, so that one cluster can change it. */
 function copyOfImage(): string {
     const { root, image } = environment();
     const other = fs.mkdtempSync(path.join(root, "image-"));
-    // Large programs, so that they are linked and not copied.
+    // Hard-link the files, because the binaries are large.
     execFileSync("cp", ["-al", `${image}/.`, other]);
     fs.chmodSync(other, 0o755);
     return other;
 }
 
-/** With the scripts of that folder. */
+/** An image with the scripts from the given directory. */
 export function imageWith(folder: string): string {
     const other = copyOfImage();
     fs.rmSync(path.join(other, "scripts"), { recursive: true });
@@ -129,7 +129,7 @@ export function imageWith(folder: string): string {
     return other;
 }
 
-/** With etcd in that version, whose programs the toolchain calls `etcd-VERSION` and so on. */
+/** An image with the given etcd version, whose binaries the toolchain names `etcd-VERSION` and so on. */
 export function imageOf(version: string): string {
     const other = copyOfImage();
     for (const program of ["etcd", "etcdctl", "etcdutl"]) {

@@ -1,9 +1,9 @@
-/** A server on loopback that stands for etcd's HTTP gateway, for tests of clients: it says what the test wants it to say. */
+/** A request to a fake etcd HTTP gateway on loopback. Client tests use the gateway to script etcd's responses. */
 import * as http from "http";
 import type { AddressInfo } from "net";
 
 export interface Asked {
-    /** Whether it is a login, which has no token yet. */
+    /** Whether this is a login request, which has no token yet. */
     login: boolean;
     body: Record<string, unknown>;
     token?: string;
@@ -11,7 +11,7 @@ export interface Asked {
 
 export type Reply = (response: http.ServerResponse) => void;
 
-/** A refusal, as the gateway words it. */
+/** An error response in the gateway's format. */
 export const says =
     (status: number, message: string): Reply =>
     (response) =>
@@ -22,7 +22,7 @@ export const gives =
     (response) =>
         response.end(JSON.stringify(value));
 
-/** Runs `work` with the server's URL, and ends it afterwards, whatever is still under way. */
+/** Runs `work` with the server's URL, then stops the server and closes any open connections. */
 export async function answering<T>(answer: (asked: Asked) => Reply, work: (url: string) => Promise<T>): Promise<T> {
     const server = http.createServer((request, response) => {
         let text = "";

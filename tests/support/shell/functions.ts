@@ -1,5 +1,5 @@
-// Functions of the scripts called one by one, in the shell of the pods, with answers of etcd and Kubernetes that the test makes up.
-// That the real ones answer like that is what the other script tests are about; here are the answers that they rarely give.
+// Calls the scripts' functions one at a time in the pods' shell, with stubbed responses from etcd and Kubernetes. The
+// integration tests cover the real responses; stubs make the rare ones testable.
 import { spawnSync } from "child_process";
 import * as fs from "fs";
 import * as path from "path";
@@ -16,17 +16,17 @@ export interface Called {
     said: string;
 }
 
-/** Three started voters and a learner, as `etcdctl member list` prints them. */
+/** The members' host name pattern. The helpers below build lines as `etcdctl member list` prints them. */
 export const HOSTS = "set-%.svc.default.svc.cluster.local";
 export const url = (ordinal: number) => `http://${HOSTS.replace("%", String(ordinal))}:2380`;
 export const client = (ordinal: number) => `http://${HOSTS.replace("%", String(ordinal))}:2379`;
 export const voter = (ordinal: number, id = `a${ordinal}`) =>
     `${id}, started, set-${ordinal}, ${url(ordinal)}, ${client(ordinal)}, false`;
 export const learner = (ordinal: number, id = `a${ordinal}`) => voter(ordinal, id).replace(/false$/, "true");
-/** Added, and never heard of. */
+/** A learner that was added but has never started. */
 export const fresh = (ordinal: number, id = `a${ordinal}`) => `${id}, unstarted, , ${url(ordinal)}, , true`;
 
-/** After that long a shell that has not ended fails its test. */
+/** A shell that runs longer than this fails its test. */
 export const LIMIT = { seconds: 60 };
 
 const LIBRARY = scriptNames().filter((name) => name.startsWith("lib/"));
@@ -47,26 +47,28 @@ function tools(): string {
     return toolbox;
 }
 
-/** Removes the folders of all shells. */
+/** Removes the directories of all shells. */
 export function cleanUp(): void {
     fs.rmSync(path.join(sandboxRoot(), "functions"), { recursive: true, force: true });
 }
 
 const textOf = (name: string) => fs.readFileSync(path.join(SCRIPTS, name), "utf8");
 
-/** The text of an entry point after that of the modules it sources, without the call of main; or of a module after that of lib/. */
+/**
+ * The source of an entry point (its modules, then itself without the call of main), or of a module (lib/, then itself).
+ */
 function sources(name: string): string[] {
     const text = textOf(`${name}.sh`);
     const modules = isEntryPoint(text) ? sourcedBy(text) : LIBRARY;
     return [...modules.map(textOf), text.replace(SOURCE_LINE, "").replace(/^main "\$@"$/m, "")];
 }
 
-/** A pod's folders, and a shell in which the functions of a script are there and the script itself has not run. */
+/** A pod's directories, and a shell that has loaded a script's functions without running the script. */
 export class Shell {
     readonly folder = path.join(sandboxRoot(), "functions", String(++count));
     private readonly env: Record<string, string> = {};
 
-    /** `scripts`: libraries in their order, or a script that names its own. `ordinal`: whose pod this is. */
+    /** `scripts`: modules in load order, or an entry point, which sources its own. `ordinal`: the pod's ordinal. */
     constructor(
         private readonly scripts: string[],
         private readonly ordinal = 0,
@@ -76,7 +78,7 @@ export class Shell {
         }
     }
 
-    /** Gives the scripts an environment variable of the pod template that is not always there. */
+    /** Sets environment variables that the pod template has only in some configurations. */
     with(env: Record<string, string>): this {
         Object.assign(this.env, env);
         return this;
@@ -95,7 +97,7 @@ export class Shell {
         return fs.existsSync(file) ? fs.readFileSync(file, "utf8").trim() : undefined;
     }
 
-    /** What cluster_state_read is to find, one key a line. */
+    /** Sets the cluster state that cluster_state_read returns, one key per line. */
     marker(...lines: string[]): this {
         const text = lines.map((line) => `${line}\n`).join("");
         fs.writeFileSync(path.join(this.folder, "state/cluster-state"), text);
@@ -103,8 +105,8 @@ export class Shell {
     }
 
     /**
-     * Runs code after the functions are there; it may replace some of them. The marker is the one given, STS_… are those of
-     * three replicas, and no function waits.
+     * Loads the functions and runs `code`, which may redefine some of them. The cluster state is the one set by
+     * `marker`, the STS_ variables describe three replicas, and `sleep` returns at once.
      */
     run(code: string, list: string[] = []): Called {
         const parts = this.scripts.flatMap(sources);
@@ -129,7 +131,7 @@ export class Shell {
             input: `${parts.join("\n")}\n${given}\n${code}\n`,
             encoding: "utf8",
             timeout: LIMIT.seconds * 1000,
-            // member/start.sh would go on after TERM.
+            // member/start.sh would survive SIGTERM.
             killSignal: "SIGKILL",
             env: {
                 PATH: tools(),
@@ -144,7 +146,7 @@ export class Shell {
                 DATA_ROOT: path.join(this.folder, "data"),
                 STATE_DIR: path.join(this.folder, "state"),
                 SCRIPTS_DIR: SCRIPTS,
-                // What preStop writes to instead, where it can.
+                // preStop logs here if it can. The path does not exist, so it logs to standard error.
                 CONSOLE: path.join(this.folder, "nowhere", "console"),
                 VERDICT: path.join(this.folder, "state/verdict"),
                 SECRETS_DIR: path.join(this.folder, "secrets"),
@@ -152,11 +154,11 @@ export class Shell {
                 ...this.env,
             },
         });
-        // What it has left in the background.
+        // Kill any processes left in the background.
         signalGroup(pid, "SIGKILL");
-        // One that ends early has not read all of its input.
+        // A shell that exits early has not read all of its input.
         if (error && (error as NodeJS.ErrnoException).code !== "EPIPE") {
-            throw new Error(`the shell did not come to its end (${error.message}): ${stderr?.slice(-500)}`);
+            throw new Error(`the shell did not finish (${error.message}): ${stderr?.slice(-500)}`);
         }
         return { status, out: stdout.split("\n").filter((line) => line !== ""), said: stderr };
     }

@@ -1,5 +1,5 @@
-// kubectl without its start, which is most of what a call costs: one process has its commands, for these tests and for all pods. See
-// kubectl/main.go.
+// Starting kubectl is most of the cost of a call, so one resident process runs kubectl commands for the tests and all
+// pods. See kubectl/main.go.
 import { type ChildProcess, execFile, spawn } from "child_process";
 import * as fs from "fs";
 import * as net from "net";
@@ -9,28 +9,28 @@ import { feed } from "../../../tools/support/run";
 import { waitFor } from "./wait";
 
 const HOST = "127.0.0.1";
-/** Known to kubectl/ask-kubectl as well. */
+/** Must match the port in kubectl/ask-kubectl. */
 const PORT = 12390;
 
-/** How an API server is reached, and as whom. */
+/** The address of an API server, and the credentials for it. */
 export interface Access {
     server: string;
-    /** A file with the bundle that its certificate is verified by. */
+    /** The path of the CA bundle that verifies the server's certificate. */
     ca: string;
     token: string;
-    /** The same for the program itself. */
+    /** The same settings as a file, for the kubectl binary. */
     kubeconfig: string;
 }
 
 interface Answer {
-    /** The command is none of those that it has. */
+    /** The resident process does not implement the command. */
     unknown?: boolean;
     code: number;
     output: string;
     errors: string;
 }
 
-/** The program itself: what it printed. Fails when it does, with what it complained of. */
+/** Runs the kubectl binary and returns its output. Rejects with its error output if it fails. */
 export async function kubectl({ kubeconfig }: Access, args: string[], input?: string): Promise<string> {
     const command = promisify(execFile)("kubectl", ["--kubeconfig", kubeconfig, ...args], { maxBuffer: 1 << 26 });
     feed(command.child, input);

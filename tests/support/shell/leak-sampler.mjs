@@ -1,8 +1,8 @@
-// Worker thread: looks at every command line in the sandbox, again and again, for strings that may never be there.
+// Worker thread that repeatedly scans every command line in the sandbox for forbidden strings.
 import * as fs from "node:fs";
 import { parentPort } from "node:worker_threads";
 
-/** Milliseconds between two looks; more where one takes long, so that they never take more than that share of a core. */
+/** Milliseconds between scans. The pause grows when scans are slow, so that they use at most SHARE of a core. */
 const INTERVAL = 15;
 const SHARE = Number(process.env.LEAK_WATCH_SHARE ?? 0.1);
 let needles = [];
@@ -16,7 +16,7 @@ parentPort.on("message", (message) => {
     }
 });
 
-/** The command line of a process, with spaces between the words; empty when it is gone already. */
+/** The command line of a process, with spaces between the arguments. Empty if the process has exited. */
 function commandLine(pid) {
     try {
         return fs.readFileSync(`/proc/${pid}/cmdline`, "utf8").replaceAll("\0", " ");

@@ -1,9 +1,9 @@
-// The password must never be on a command line. This watches /proc/*/cmdline all through the tests, in a thread of its
-// own, and knows the forms in which a shell script might pass a password on.
+// Passwords must never appear on a command line. This detector scans /proc/*/cmdline in a worker thread throughout the
+// tests, and also recognises the encodings in which a shell script might pass a password.
 import * as path from "path";
 import { Worker } from "worker_threads";
 
-/** Every form of a secret that counts as the secret. */
+/** Every encoding of a secret that counts as a leak. */
 export function formsOf(secret: string): string[] {
     const base64 = Buffer.from(secret).toString("base64");
     const withNewline = Buffer.from(`${secret}\n`).toString("base64");
@@ -28,13 +28,13 @@ export class LeakWatch {
         });
     }
 
-    /** From now on, none of the forms of this secret may be seen. */
+    /** Treats every encoding of this secret as a leak from here on. */
     forbid(secret: string): void {
         formsOf(secret).forEach((form) => this.needles.add(form));
         this.worker.postMessage([...this.needles]);
     }
 
-    /** The command lines with a secret since the last call; takes one more look, which begins after the call. */
+    /** Runs one more scan, and returns the command lines that contained a secret since the last call. */
     async take(): Promise<string[]> {
         await new Promise<void>((resolve) => {
             this.looked = resolve;

@@ -1,15 +1,15 @@
-// How a member list may change: what was seen of it while something ran, and that members joined one at a time, as learners.
+// Records how the member list changes, and asserts that members join one at a time as learners.
 import assert from "assert";
 
 import { sleep } from "./wait";
 
-/** The part of a member that tells how it joins. One that has not started has no name yet. */
+/** The fields of a member that show how it joins. An unstarted member has no name yet. */
 interface Joining {
     name: string;
     learner: boolean;
 }
 
-/** Every different member list that `look` gave while `work` ran. */
+/** The successive member lists that `look` returned while `work` ran. */
 export async function listsDuring<M>(look: () => Promise<M[]>, work: () => Promise<unknown>): Promise<M[][]> {
     const seen: M[][] = [];
     let running = true;

@@ -1,4 +1,4 @@
-// The Kubernetes objects that the scripts of one cluster meet; rights and marker are the program's own.
+// The Kubernetes objects that one cluster's scripts use. RBAC and the ConfigMaps come from the program's own manifests.
 import {
     backupAccess,
     defragmentationAccess,

@@ -1,5 +1,5 @@
-// The Pod objects of a cluster, and what controllers and kubelet would write about them. Nobody here does so by itself: an
-// object says what the test writes, and need not be true of the container of that name.
+// A cluster's Pod objects, and the fields that the controllers and the kubelet would write. None of those run here, so
+// an object holds whatever the test writes, which need not match the container of the same name.
 import { labelsOf, namesOf } from "../../../components/etcd-cluster/names";
 import { Cluster } from "./cluster";
 import { environment } from "./environment";
@@ -11,7 +11,7 @@ interface PodObject {
 export class PodObjects {
     constructor(private readonly cluster: Cluster) {}
 
-    /** Of three members that serve, with that revision the newest one. */
+    /** Starts three members, and makes `revision` the StatefulSet's update revision. */
     static async ofThree(revision: string): Promise<{ cluster: Cluster; pods: PodObjects }> {
         const cluster = await Cluster.ready({ replicas: 3 });
         await cluster.settledAt(3);
@@ -20,13 +20,13 @@ export class PodObjects {
         return { cluster, pods };
     }
 
-    /** The StatefulSet controller: which revision is the newest. */
+    /** Sets the update revision, as the StatefulSet controller would. */
     async newest(revision: string): Promise<void> {
         const patch = JSON.stringify({ status: { updateRevision: revision } });
         await this.patchStatus("statefulset", this.cluster.set, patch);
     }
 
-    /** The StatefulSet controller and the kubelet: a Pod on a node, with all its containers ready. */
+    /** Creates a scheduled, Ready pod, as the StatefulSet controller and the kubelet would. */
     async add(ordinal: number, revision: string): Promise<void> {
         const { set, namespace } = this.cluster;
         const labels = { ...labelsOf(set), "controller-revision-hash": revision };
@@ -34,14 +34,14 @@ export class PodObjects {
             apiVersion: "v1",
             kind: "Pod",
             metadata: { name: this.name(ordinal), namespace, labels },
-            // With a node its end is the kubelet's to tell: until then it is only marked.
+            // Only the kubelet completes the deletion of a scheduled pod, so a deleted pod stays Terminating.
             spec: { nodeName: "node", serviceAccountName: set, containers: [{ name: "etcd", image: "etcd" }] },
         };
         await environment().api.kubectl(["create", "-f", "-"], JSON.stringify(object));
         await this.condition(ordinal, "True");
     }
 
-    /** The kubelet: whether the pod is Ready, what it says about that, and whether its container runs. */
+    /** Sets the Ready condition, its message and the container's state, as the kubelet would. */
     async condition(ordinal: number, status: "True" | "False", message = "", runs = true): Promise<void> {
         const state = runs ? { running: { startedAt: "2026-01-01T00:00:00Z" } } : { waiting: { reason: message } };
         const container = {
@@ -57,24 +57,24 @@ export class PodObjects {
         await this.patchStatus("pod", this.name(ordinal), patch);
     }
 
-    /** The kubelet or the scheduler: anything else. */
+    /** Sets any other status fields, as the kubelet or the scheduler would. */
     async status(ordinal: number, status: object): Promise<void> {
         await this.patchStatus("pod", this.name(ordinal), JSON.stringify({ status }));
     }
 
-    /** The kubelet: the pod is gone. */
+    /** Completes the deletion of the given pods, or of all pods, as the kubelet would. */
     async remove(...ordinals: number[]): Promise<void> {
         const chosen = ordinals.length > 0 ? ordinals.map((ordinal) => this.name(ordinal)) : ["--all"];
         await this.cluster.kubectl("delete", "pod", ...chosen, "--force", "--grace-period=0");
     }
 
-    /** Pods of these revisions, ordinal by ordinal, and no others. */
+    /** Replaces all pods with one per revision, in ordinal order. */
     async reset(...revisions: string[]): Promise<void> {
         await this.remove();
         await Promise.all(revisions.map((revision, ordinal) => this.add(ordinal, revision)));
     }
 
-    /** The disruption controller: how many pods may be evicted. */
+    /** Sets how many pods may be evicted, as the disruption controller would. */
     async allow(disruptions: number): Promise<void> {
         const name = namesOf(this.cluster.set).disruptionBudget;
         const generation = await this.cluster.kubectl("get", "pdb", name, "-o", "jsonpath={.metadata.generation}");
@@ -87,7 +87,7 @@ export class PodObjects {
         return this.cluster.kubectl("get", "pod", this.name(ordinal), "-o", "jsonpath={.metadata.uid}");
     }
 
-    /** The ordinals of pods that somebody asked to end. */
+    /** The ordinals of terminating pods. */
     async stopping(): Promise<number[]> {
         const { items } = JSON.parse(await this.cluster.kubectl("get", "pods", "-o", "json")) as { items: PodObject[] };
         const marked = items.filter(({ metadata }) => metadata.deletionTimestamp !== undefined);

@@ -1,5 +1,5 @@
-// One pod as the kubelet would run it: a shipped script as process 1 of its own namespaces, in a read-only root that
-// holds nothing but the toolbox, etcd and the scripts; hooks and probes run inside it.
+// One pod, run as the kubelet would run it. A shipped script is PID 1 in its own namespaces, with a read-only root that
+// holds only the toolbox, etcd and the scripts. Hooks and probes run inside it.
 import { ChildProcess, spawn } from "child_process";
 import * as fs from "fs";
 import * as path from "path";
@@ -10,7 +10,7 @@ import type { Proxy } from "./proxy";
 import { waitFor } from "./wait";
 
 const CONTAINER = path.join(__dirname, "container.sh");
-/** Seconds that the kubelet gives a probe, and a pod to stop (preStop included). */
+/** The probe timeout and the termination grace period (including preStop), in seconds. */
 const PROBE_LIMIT = 8;
 const GRACE = 180;
 
@@ -19,7 +19,7 @@ export interface PodSpec {
     ordinal: number;
     /** Its loopback address. */
     address: string;
-    /** Its DNS names: its own, and its Service's. */
+    /** The DNS names of the pod and its Service. */
     hosts: string[];
     folder: string;
     image: string;
@@ -27,13 +27,13 @@ export interface PodSpec {
     secrets: Record<string, string>;
     serviceAccount: Record<string, string>;
     resolvConf: string;
-    /** What process 1 runs. */
+    /** The script that runs as PID 1. */
     script: string;
-    /** A member, whose container is always started again and which has a volume; or a Job's pod, which has neither. */
+    /** A member has a volume, and its container is always restarted. A Job's pod has no volume and runs once. */
     kind: "member" | "job";
-    /** What runs its script, and member/pre-stop.sh; the toolbox's shell. */
+    /** The command that runs the script and member/pre-stop.sh, normally the toolbox's shell. */
     shell: string[];
-    /** Seconds that it has to stop, preStop included. */
+    /** The termination grace period in seconds, including preStop. */
     grace?: number;
 }
 
@@ -50,7 +50,7 @@ export interface Process {
 }
 
 export class FakePod {
-    /** How often the kubelet had to start the container again. */
+    /** How often the container was restarted. */
     restarts = 0;
     /** How the container last ended. */
     exit: { code: number | null; signal: NodeJS.Signals | null } | undefined;
@@ -62,7 +62,7 @@ export class FakePod {
         readonly spec: PodSpec,
         readonly api: Proxy,
         private readonly dns: DnsServer,
-        /** Where it serves without TLS; with TLS that is for the pod itself and for these tests. */
+        /** The plaintext client port. With TLS, only the pod itself and the tests use it. */
         private readonly plainPort = 2379,
     ) {}
 
@@ -75,7 +75,7 @@ export class FakePod {
         return this.file("log");
     }
 
-    /** What the scripts said of that, without etcd's own log. */
+    /** The scripts' output, without etcd's log. */
     get said(): string {
         const lines = this.log.split("\n").filter((line) => !line.startsWith("{"));
         return lines.join("\n");
@@ -101,7 +101,10 @@ export class FakePod {
         return path.join(this.spec.folder, ...parts);
     }
 
-    /** A new pod: name published, memory empty, container started. The volume is what it was. */
+    /**
+     * Creates the pod: publishes its DNS names, clears its in-memory state and starts the container. The volume is
+     * kept.
+     */
     async create(): Promise<void> {
         fs.rmSync(this.path("state"), { recursive: true, force: true });
         this.spec.hosts.forEach((host) => this.dns.publish(host, this.spec.address));
@@ -126,7 +129,7 @@ export class FakePod {
             ...this.spec.shell,
             `/scripts/${this.spec.script}`,
         ];
-        // A file, because Node's own pipes are sockets, which nobody can open again through /proc/1/fd/2 as hooks do.
+        // Log to a file: Node's pipes are sockets, which hooks cannot reopen through /proc/1/fd/2.
         const log = fs.openSync(this.path("log"), "a");
         const container = spawn("unshare", [...namespaces, ...command], { env, stdio: ["ignore", log, log] });
         fs.closeSync(log);
@@ -137,7 +140,7 @@ export class FakePod {
         await this.findInit(container);
     }
 
-    /** The kubelet stops the container: TERM, and KILL when the grace period is over. Gives the milliseconds it took. */
+    /** Sends SIGTERM, and SIGKILL after the grace period, as the kubelet does. Returns the elapsed milliseconds. */
     async term(grace = this.grace): Promise<number> {
         this.wanted = false;
         const began = Date.now();
@@ -149,7 +152,7 @@ export class FakePod {
         return Date.now() - began;
     }
 
-    /** SIGKILL to process 1, and with it to everything in the container. */
+    /** Sends SIGKILL to PID 1, which kills every process in the container. */
     async kill9(): Promise<void> {
         this.wanted = false;
         await this.begun();
@@ -158,8 +161,8 @@ export class FakePod {
     }
 
     /**
-     * Process 1 is killed, by nobody's wish: the kubelet starts the container again, unless the pod is being stopped. Gives false
-     * when there is no process 1 yet.
+     * Simulates a crash of PID 1: the container is restarted unless the pod is being stopped. Returns false if PID 1
+     * does not exist yet.
      */
     crash(): boolean {
         const begun = this.running && this.init > 0;
@@ -167,7 +170,10 @@ export class FakePod {
         return begun;
     }
 
-    /** `kubectl delete pod`: preStop, TERM; the name and the memory go, the volume stays. */
+    /**
+     * `kubectl delete pod`: runs preStop, sends SIGTERM, and removes the DNS names and in-memory state. The volume is
+     * kept.
+     */
     async delete(): Promise<Result> {
         const began = Date.now();
         const hook = await this.preStop();
@@ -178,7 +184,7 @@ export class FakePod {
 
     /** Force deletion or the loss of the node: no preStop, no TERM. */
     async vanish(): Promise<void> {
-        // Also one that has just ended is not started again.
+        // Also prevents the restart of a container that has just exited.
         this.wanted = false;
         if (this.running) {
             await this.kill9();
@@ -206,7 +212,10 @@ export class FakePod {
         return this.exec(["/toolbox/sh", `/scripts/${name}`], limit);
     }
 
-    /** `kubectl exec`: a command inside the running container, killed when the limit (seconds) is over; `-i` with a file. */
+    /**
+     * `kubectl exec`: runs a command in the container, and kills it after `limit` seconds. `input` is a file for
+     * standard input.
+     */
     exec(argv: string[], limit: number, input = "/dev/null"): Promise<Result> {
         const began = Date.now();
         const enter = ["--target", String(this.init), "--mount", "--pid", "--root", "--wd", "--"];
@@ -241,12 +250,12 @@ export class FakePod {
             .flatMap((pid) => describeProcess(Number(pid)));
     }
 
-    /** The process that is etcd, if it runs. */
+    /** etcd's PID, if it is running. */
     get etcd(): number | undefined {
         return this.processes().find((each) => each.name === "etcd")?.pid;
     }
 
-    /** A signal to etcd alone, not to the script that runs it. */
+    /** Signals only etcd, not the script that runs it. */
     signalEtcd(signal: NodeJS.Signals): void {
         const { etcd } = this;
         if (!etcd) {
@@ -255,13 +264,13 @@ export class FakePod {
         process.kill(etcd, signal);
     }
 
-    /** Other content of its Secrets, from now on. */
+    /** Updates the mounted Secrets. */
     mountSecrets(secrets: Record<string, string>): void {
         Object.assign(this.spec.secrets, secrets);
         this.writeFiles();
     }
 
-    /** Other files in the service account's volume, from now on. */
+    /** Replaces the files in the service account volume. */
     mount(serviceAccount: Record<string, string>): void {
         this.spec.serviceAccount = serviceAccount;
         this.writeFiles();
@@ -278,7 +287,7 @@ export class FakePod {
         return fs.existsSync(this.path(name)) ? fs.readFileSync(this.path(name), "utf8").trim() : "";
     }
 
-    /** Path and content of the files whose path begins like this ("state/gone-"). */
+    /** The path and content of each file whose path starts with this prefix ("state/last-"). */
     files(begin: string): string[] {
         const folder = path.dirname(begin);
         const found = fs.existsSync(this.path(folder)) ? fs.readdirSync(this.path(folder)) : [];
@@ -286,10 +295,10 @@ export class FakePod {
         return paths.map((name) => `${this.path(name)}: ${this.file(name)}`);
     }
 
-    /** A container that is just being started hears of its end as soon as there is somebody to hear. */
+    /** Waits until a starting container can receive signals, or has exited. */
     private async begun(): Promise<void> {
         const isSo = () => !this.running || this.init > 0;
-        await waitFor(`${this.name} to have begun or ended`, isSo, {
+        await waitFor(`${this.name} to start or exit`, isSo, {
             limit: 180,
             interval: 10,
             report: () => this.log,
@@ -311,7 +320,7 @@ export class FakePod {
         fs.rmSync(this.path("state"), { recursive: true, force: true });
     }
 
-    /** The kubelet starts a container again that ended by itself. */
+    /** Restarts a container that exited unexpectedly, as the kubelet does. */
     private ended(code: number | null, signal: NodeJS.Signals | null): void {
         this.container = undefined;
         this.exit = { code, signal };
@@ -338,8 +347,8 @@ export class FakePod {
     }
 
     /**
-     * Process 1 of the container is the one child of unshare; it has begun once it sees the container's root and hears TERM. A
-     * script that is done already has begun as well.
+     * The container's PID 1 is the only child of unshare. It has started once it has entered the container's root and
+     * handles SIGTERM. A script that has already exited also counts as started.
      */
     private async findInit(container: ChildProcess): Promise<void> {
         const children = `/proc/${container.pid}/task/${container.pid}/children`;
@@ -361,7 +370,7 @@ function prefixed(folder: string, files: Record<string, string>): Record<string,
     return Object.fromEntries(Object.entries(files).map(([name, content]) => [path.join(folder, name), content]));
 }
 
-/** Whether the process has a handler for TERM: without one, process 1 of a namespace never hears of it. */
+/** Whether the process handles SIGTERM. PID 1 of a namespace never receives it otherwise. */
 function hearsTerm(pid: number): boolean {
     const status = fs.readFileSync(`/proc/${pid}/status`, "utf8");
     const caught = BigInt(`0x${/^SigCgt:\s+([0-9a-f]+)$/m.exec(status)?.[1] ?? "0"}`);

@@ -1,9 +1,9 @@
-// Stopping a pod at a known point of its script, rather than by luck: the moment a file appears that the script keeps.
+// Kills a pod at a known point in its script: the moment when one of the script's state files appears.
 import type { FakePod } from "./pod";
 import { waitFor } from "./wait";
 import * as fs from "fs";
 
-/** Kills the pod (SIGKILL to process 1) as soon as that file of it exists. */
+/** Sends SIGKILL to the pod's PID 1 as soon as the file exists. */
 export async function killWhen(pod: FakePod, file: string, limit = 60): Promise<void> {
     await waitFor(`${pod.name} to have ${file}`, () => fs.existsSync(pod.path(file)), {
         limit,

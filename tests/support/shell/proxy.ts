@@ -1,19 +1,19 @@
-// A TCP forwarder that a test can cut, make silent, and restore. A pod's way to the API server is one.
+// A TCP proxy that tests can cut, silence and restore. Each pod reaches the API server through one.
 import * as net from "net";
 
 export type Link = "up" | "refused" | "silent" | "slow";
 
-/** What a slow link adds to every connection, milliseconds: within the time that scripts give a call. */
+/** The milliseconds that a slow link adds to every connection. This is within the scripts' timeout for a call. */
 const SLOW = 2500;
 
 export class Proxy {
-    /** How many of the next connections end before anything is said. */
+    /** How many of the next connections are closed without a response. */
     refusing = 0;
     private link: Link = "up";
     private readonly sockets = new Set<net.Socket>();
     private server = net.createServer();
 
-    /** `host` and `port`: where it listens. Port 0 becomes a free one at the start. */
+    /** Listens on `host` and `port`. Port 0 selects a free port at the start. */
     constructor(
         private readonly target: { host: string; port: number },
         private readonly host = "127.0.0.1",
@@ -29,7 +29,10 @@ export class Proxy {
         this.port = (this.server.address() as net.AddressInfo).port;
     }
 
-    /** up: forwards. slow: forwards after a while. refused: nobody listens. silent: accepts, and never answers. Open connections end. */
+    /**
+     * Changes the link and closes open connections. up: forwards. slow: forwards after a delay. refused: does not
+     * listen. silent: accepts but never answers.
+     */
     async set(link: Link): Promise<void> {
         if (link === this.link) {
             return;

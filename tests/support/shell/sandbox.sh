@@ -1,6 +1,6 @@
 #!/bin/sh
-# Process 1 of the sandbox of the script tests: loopback, a folder in memory, then the given command; reaps whatever the
-# tests leave without a parent, and passes a request to stop on.
+# PID 1 of the test sandbox. Brings up loopback, mounts a tmpfs and runs the given command. It reaps orphaned processes
+# and forwards termination signals.
 set -eu
 
 busybox ip link set lo up

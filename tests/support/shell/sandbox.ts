@@ -1,15 +1,15 @@
-// Where the script tests run: fresh mount, network and process namespaces, so that they may own port 53 and all of
-// 127.0.0.0/8, never meet anything else on the machine, and leave nothing behind however they end.
+// The script tests run in new mount, network and PID namespaces. There they own port 53 and all of 127.0.0.0/8, cannot
+// conflict with anything else on the machine, and leave nothing behind however they end.
 import { spawnSync } from "child_process";
 import * as fs from "fs";
 import * as path from "path";
 
 const INIT = path.join(__dirname, "sandbox.sh");
 
-/** Where that script mounts the folder of {@link sandboxRoot}. */
+/** Where sandbox.sh mounts {@link sandboxRoot}. */
 export const SANDBOX_ROOT = "/mnt";
 
-/** The folder inside the sandbox that holds everything the tests write; memory, gone with the sandbox. */
+/** The in-memory directory that holds everything the tests write. It is discarded with the sandbox. */
 export function sandboxRoot(): string {
     const root = process.env.SCRIPTS_SANDBOX;
     if (!root) {
@@ -23,13 +23,13 @@ export function sandboxUnavailable(): string | undefined {
     if (process.platform !== "linux") {
         return `the script tests need Linux namespaces; this is ${process.platform}`;
     }
-    // Without the sandbox's own process 1: it needs busybox, which may not be installed yet.
+    // Skip sandbox.sh: it needs busybox, which may not be installed yet.
     const attempt = spawnSync("unshare", [...namespaces(), "true"], { encoding: "utf8", timeout: 20_000 });
     if (attempt.status === 0) {
         return undefined;
     }
     const reason = attempt.error?.message ?? (attempt.stderr.trim() || `status ${attempt.status}`);
-    return `namespaces for the script tests cannot be made (unshare): ${reason}`;
+    return `cannot create namespaces for the script tests (unshare): ${reason}`;
 }
 
 /**
@@ -45,7 +45,10 @@ function namespaces(): string[] {
     return [...user, ...longAgo(), "--mount", "--net", "--pid", "--fork", "--mount-proc", "--kill-child"];
 }
 
-/** The machine seems to run for a day already, where its kernel can say so: tests set moments before now, and CI's machines have just begun. */
+/**
+ * Sets the uptime to one day if the kernel has time namespaces. Tests use timestamps in the past, and CI machines have
+ * only just booted.
+ */
 function longAgo(): string[] {
     return fs.existsSync("/proc/self/ns/time") ? ["--time", "--boottime", "86400"] : [];
 }

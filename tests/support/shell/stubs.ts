@@ -1,19 +1,21 @@
-// Shell code that takes the place of functions, for Shell.run of scripts-functions.ts.
+// Shell code that replaces functions, for `Shell.run` in functions.ts.
 
-/** These only print their names. */
+/** Stubs that print their own names. */
 export const named = (...names: string[]) => names.map((name) => `${name}() { echo ${name}; }`).join("\n");
 
-/** These fail, and say nothing. */
+/** Stubs that fail silently. */
 export const failing = (...names: string[]) => names.map((name) => `${name}() { return 1; }`).join("\n");
 
-/** The clock stands at that second. */
+/** Freezes the clock at the given second. */
 export const at = (second: number) => `clock_read() { NOW=${second}; }`;
 
-/** The API server refuses cluster_state_compare_and_set for that reason. */
+/** Makes cluster_state_compare_and_set fail with the given API error. */
 export const unwritten = (reason: "Conflict" | "Forbidden") =>
     `cluster_state_compare_and_set() { KUBE_ERROR='(${reason})'; return 1; }`;
 
-/** A clock, CLOCK, that begins at 0 and that only `sleep` moves. A shell that still waits after `most` seconds ends with 99. */
+/**
+ * A clock, CLOCK, that starts at 0 and advances only in `sleep`. The shell exits with 99 once it passes `most` seconds.
+ */
 export const sleepsUpTo = (most: number) => `
     CLOCK=0
     clock_read() { NOW=$CLOCK; }

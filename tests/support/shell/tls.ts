@@ -1,4 +1,4 @@
-// Certificates for the script tests, made out to the names that the program uses.
+// Test certificates, issued for the names that the program uses.
 import type { EtcdOptions } from "../../../components/etcd-cluster/config/options";
 import { certificateNames } from "../../../components/etcd-cluster/tls/subject-alternative-names";
 import { reveal } from "../../../tools/dev-cluster/providers/shared/values";
@@ -19,7 +19,7 @@ interface Names {
     commonName: string;
     dnsNames: string[];
     ipAddresses: string[];
-    /** How long it is valid; a day, if that is not said. */
+    /** The validity period. Defaults to one day. */
     hours?: number;
 }
 
@@ -42,7 +42,7 @@ export class TestCa {
         return new TestCa(ca.outputs["certPem"] as string, privateKeyPem);
     }
 
-    /** A certificate of this CA; that of a member, unless told otherwise. */
+    /** Issues a member certificate, with any fields overridden by `other`. */
     issue(options: EtcdOptions, other: Partial<Names> = {}): Promise<CertificateFiles> {
         return this.sign({
             ...other,
@@ -53,7 +53,7 @@ export class TestCa {
         });
     }
 
-    /** A certificate of this CA for a new key. */
+    /** Issues a certificate for a new key. */
     async sign({
         commonName,
         dnsNames,

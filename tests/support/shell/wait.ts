@@ -1,9 +1,9 @@
-// Waiting for a condition, with a generous limit, and a report of what was there instead when it runs out.
+// Polls for a condition, and reports the last result when it times out.
 
 export interface WaitOptions {
     /** Seconds. Generous on purpose: a slow machine must not fail a test that is about order, not speed. */
     limit?: number;
-    /** Milliseconds between two looks, at least: one that takes long is followed by a longer pause, see {@link pauseAfter}. */
+    /** The minimum milliseconds between polls. A slow poll is followed by a longer pause; see {@link pauseAfter}. */
     interval?: number;
     /** Shown when the limit is reached, e.g. the tail of every log. */
     report?: () => string;
@@ -13,10 +13,13 @@ export function sleep(milliseconds: number): Promise<void> {
     return new Promise((resolve) => setTimeout(resolve, milliseconds));
 }
 
-/** A look is mostly a program that is started. On a busy machine it takes long because everybody looks, so whoever looks takes a quarter of the time. */
+/**
+ * Most polls start a process, and concurrent polls slow a busy machine further, so each poller runs about a quarter of
+ * the time.
+ */
 const pauseAfter = (took: number) => Math.min(3 * took, 2000);
 
-/** Polls until `condition` gives something truthy, and returns it. An error counts as "not yet". */
+/** Polls until `condition` returns a truthy value, and returns that value. An error counts as "not yet". */
 export async function waitFor<T>(
     what: string,
     condition: () => T | Promise<T>,
