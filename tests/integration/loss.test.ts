@@ -48,8 +48,9 @@ describe("a lost disk", () => {
             await cluster.settledAt(3);
             await cluster.emptyMarker();
             await cluster.waitFor("the leader to write it again", async () => (await cluster.readMarker()).formed);
-            const { initialClusterSize, ...written } = await cluster.readMarker();
-            assert.deepEqual([initialClusterSize, written], ["3", { formed, root: "made" }]);
+            // Each member publishes its epoch again at a time of its own.
+            const written = Object.entries(await cluster.readMarker()).filter(([key]) => !key.startsWith("epoch-"));
+            assert.deepEqual(Object.fromEntries(written), { initialClusterSize: "3", formed, root: "made" });
             // The rewrite needs no restart, and it is all that replacing a disk needs.
             cluster.pods.forEach((pod) => assert.equal(etcdRuns(pod), true));
             const lost = cluster.pod(2);

@@ -9,6 +9,7 @@ import { killContainer } from "../../support/e2e/faults";
 import { EtcdStack } from "../../support/e2e/stack";
 import { DAMAGE, hashOfWal } from "../../support/corruption";
 import { firstUp } from "../../support/e2e/first-up";
+import { call, login } from "../../support/shell/client";
 import { waitFor } from "../../support/shell/wait";
 
 const restarted = (view: EtcdView, times: number) =>
@@ -25,9 +26,12 @@ describe("members that keep crashing", () => {
                 await stack.configureAt('etcdFlags["snapshot-catchup-entries"]', "5000");
                 const { view, text } = await firstUp(stack, 1);
                 assert.match(text, /resources\.limits\.memory is 256Mi: members may be OOM-killed/);
-                // Close to the limit etcd slows down, and writes time out before the kernel kills it.
+                // Each read holds all values in memory. A slow rise would make etcd thrash for minutes before the kill.
+                const everything = { key: "AA==", range_end: "AA==" };
+                const token = await login(view.endpoint, view.password);
                 const isKilled = async () => {
-                    await seed(view, 100).catch(() => {});
+                    const read = () => call(view.endpoint, "kv/range", everything, token, 30_000);
+                    await Promise.allSettled(Array.from({ length: 64 }, read));
                     return (await view.pods())[0]!.restarts > 0;
                 };
                 await waitFor("an OOM kill", isKilled, { limit: 400 });

@@ -72,7 +72,7 @@ async function withNamespaces(stack: EtcdStack, work: (namespaces: Namespaces) =
 /** The NetworkPolicy printed in docs/production.md. */
 function documented(namespace: string): string {
     const text = fs.readFileSync(path.join(__dirname, "../../../docs/production.md"), "utf8");
-    const section = text.split(/^## /m).find((each) => each.startsWith("A namespace that denies all traffic\n"))!;
+    const section = text.split(/^## /m).find((each) => each.startsWith("Default-deny namespaces\n"))!;
     return /```yaml\n(.*?)```/s.exec(section)![1]!.replace("NAMESPACE", namespace);
 }
 
