@@ -18,7 +18,13 @@ interface Rule {
 }
 
 /** Expands a rule into single permissions: "verb resource.group name". */
-function rightsIn({ verbs, apiGroups = [], resources = [], resourceNames = [], nonResourceURLs = [] }: Rule): string[] {
+function permissionsIn({
+    verbs,
+    apiGroups = [],
+    resources = [],
+    resourceNames = [],
+    nonResourceURLs = [],
+}: Rule): string[] {
     const kinds = resources.flatMap((each) => apiGroups.map((group) => (group ? `${each}.${group}` : each)));
     const names = resourceNames.length > 0 ? resourceNames : ["*"];
     const objects = [...kinds.flatMap((kind) => names.map((name) => `${kind} ${name}`)), ...nonResourceURLs];
@@ -29,7 +35,7 @@ describe("the component's service accounts", () => {
     const kubectl = (args: string[], input?: string) => environment().api.kubectl(args, input);
 
     /** What `kubectl auth can-i --list` prints, as data. */
-    async function rightsOf(account: string, namespace: string): Promise<string[]> {
+    async function permissionsOf(account: string, namespace: string): Promise<string[]> {
         const review = {
             apiVersion: "authorization.k8s.io/v1",
             kind: "SelfSubjectRulesReview",
@@ -47,14 +53,14 @@ describe("the component's service accounts", () => {
             status: { resourceRules: Rule[]; nonResourceRules: Rule[]; incomplete: boolean };
         };
         assert.equal(status.incomplete, false);
-        return [...new Set([...status.resourceRules, ...status.nonResourceRules].flatMap(rightsIn))].sort();
+        return [...new Set([...status.resourceRules, ...status.nonResourceRules].flatMap(permissionsIn))].sort();
     }
 
     /** The permissions that an account has in addition to those of an account without bindings. */
     async function granted(account: string, namespace = NAMESPACE): Promise<string[]> {
-        const everybody = await rightsOf("nobody", namespace);
+        const everybody = await permissionsOf("nobody", namespace);
         assert.ok(everybody.length > 0);
-        return (await rightsOf(account, namespace)).filter((right) => !everybody.includes(right));
+        return (await permissionsOf(account, namespace)).filter((right) => !everybody.includes(right));
     }
 
     before(async () => {

@@ -100,7 +100,7 @@ describe("auth", () => {
             await cluster.etcdctl(pod, ["auth", "disable"]);
             // Make the cluster state say that the scripts have not created the root user yet.
             const patch = JSON.stringify([{ op: "remove", path: "/data/root" }]);
-            await cluster.kubectl("patch", "configmap", cluster.marker, "--type=json", "-p", patch);
+            await cluster.kubectl("patch", "configmap", cluster.clusterStateName, "--type=json", "-p", patch);
             await pod.kill9();
             await pod.start();
             await cluster.saysUnready(pod, /a user 'root' that this program did not create/);
@@ -152,10 +152,10 @@ describe("auth", () => {
             for (const { clientUrl } of pods) {
                 assert.deepEqual(await Promise.all([cluster.password, password].map(opens(clientUrl))), [false, true]);
             }
-            const proofs = () => pods.map((pod) => pod.file("state/auth-verified").split(" ")[0]);
+            const verifiedHashes = () => pods.map((pod) => pod.file("state/auth-verified").split(" ")[0]);
             const hash = createHash("sha256").update(password).digest("hex");
             await cluster.waitFor("every pod to verify the new password", () =>
-                proofs().every((proof) => proof === hash),
+                verifiedHashes().every((proof) => proof === hash),
             );
             assert.equal(pods[0]!.restarts, 0);
             assert.deepEqual(

@@ -65,16 +65,16 @@ describe("restoring a backup", () => {
                 const backup = await Backup.make(cluster, store);
                 assert.equal(await backup.all(), undefined, backup.verdict);
                 name = backup.name;
-                const life = backup.fact("cluster");
+                const clusterId = backup.fact("cluster");
 
                 const stored = path.join(backup.folder, `${name}.db`);
                 const refused = async (wanted: string, of: string, why: RegExp) =>
                     assert.match((await Backup.fetch(cluster, store, wanted, of)).verdict, why);
-                await refused("20010101T000000Z", life, /^choice: no verified backup .* the oldest is /);
+                await refused("20010101T000000Z", clusterId, /^choice: no verified backup .* the oldest is /);
                 await refused("latest", "abc", /^choice: no backup matches this cluster \(ID abc\)/);
                 const whole = fs.readFileSync(store.file(stored));
                 await store.put(stored, whole.toString("hex"));
-                await refused(name, life, /^read-back: .* does not match the SHA-256 in its manifest/);
+                await refused(name, clusterId, /^read-back: .* does not match the SHA-256 in its manifest/);
                 await store.put(stored, whole);
 
                 // All disks are gone.
@@ -82,7 +82,7 @@ describe("restoring a backup", () => {
                 cluster.pod(0).wipeData();
                 await cluster.createPods();
                 await cluster.saysUnready(cluster.pod(0), /WAITING to join/);
-                const { file, verdict, fact } = await Backup.fetch(cluster, store, "latest", life);
+                const { file, verdict, fact } = await Backup.fetch(cluster, store, "latest", clusterId);
                 assert.ok(file, verdict);
                 assert.match(fact("backup"), new RegExp(`/${name}, revision \\d+, \\d+ keys$`));
                 await restoreInto(cluster, 0, file);

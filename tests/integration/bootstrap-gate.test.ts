@@ -74,7 +74,7 @@ describe("the bootstrap gate", () => {
             await Promise.all(cluster.pods.map((pod) => pod.vanish()));
             cluster.pod(1).wipeData();
             cluster.pod(2).wipeData();
-            await cluster.remakeMarker();
+            await cluster.recreateClusterState();
             await cluster.createPods();
             await cluster.saysUnready(cluster.pod(0), /no leader/);
             await cluster.saysUnready(cluster.pod(1), /ordinal 0 holds data of this cluster/);
@@ -92,7 +92,7 @@ describe("the bootstrap gate", () => {
             await Promise.all(cluster.pods.map((pod) => pod.vanish()));
             const lost = [0, 1, 2].map((ordinal) => cluster.pod(ordinal));
             lost.forEach((pod) => pod.wipeData());
-            await cluster.remakeMarker();
+            await cluster.recreateClusterState();
             await cluster.createPods();
             for (const pod of lost) {
                 await cluster.saysUnready(pod, /ordinal 3 holds data of this cluster.*ordinal 4 holds data/);
@@ -101,7 +101,7 @@ describe("the bootstrap gate", () => {
             for (const pod of lost) {
                 await waits(pod);
             }
-            assert.equal((await cluster.readMarker()).formed, undefined);
+            assert.equal((await cluster.readClusterState()).formed, undefined);
         });
     });
 
@@ -113,7 +113,7 @@ describe("the bootstrap gate", () => {
             await cluster.etcdctl(cluster.pod(1), ["put", "kept", "yes"]);
             await Promise.all(cluster.pods.map((pod) => pod.vanish()));
             cluster.pod(0).wipeData();
-            await cluster.remakeMarker();
+            await cluster.recreateClusterState();
             await cluster.createPods();
             await cluster.allReady();
             const after = await cluster.settledAt(3);
@@ -134,14 +134,14 @@ describe("the bootstrap gate", () => {
             await cluster.etcdctl(cluster.pod(0), ["put", "kept", "yes"]);
             await Promise.all(cluster.pods.map((pod) => pod.vanish()));
             cluster.pod(2).wipeData();
-            await cluster.remakeMarker();
+            await cluster.recreateClusterState();
             await cluster.createPods();
             await cluster.allReady();
             const members = await cluster.settledAt(3);
             assert.ok(!members.some((member) => member.id === lost), `member ID ${lost} was reused`);
             assert.equal(await cluster.clusterId(cluster.pod(2)), id);
             assert.equal(await cluster.etcdctl(cluster.pod(2), ["get", "kept", "--print-value-only"]), "yes");
-            assert.equal((await cluster.readMarker()).formed, id);
+            assert.equal((await cluster.readClusterState()).formed, id);
         });
     });
 
@@ -152,7 +152,7 @@ describe("the bootstrap gate", () => {
             const held = async (pattern: RegExp) => {
                 await cluster.saysUnready(
                     pod,
-                    new RegExp(`cannot read ConfigMap ${cluster.marker}.*(${pattern.source})`, "is"),
+                    new RegExp(`cannot read ConfigMap ${cluster.clusterStateName}.*(${pattern.source})`, "is"),
                 );
                 await waits(pod);
             };
@@ -170,7 +170,7 @@ describe("the bootstrap gate", () => {
             await cluster.kubectl("delete", "rolebinding", cluster.set);
             await held(/forbidden/);
             await cluster.applyObjects();
-            await cluster.kubectl("delete", "configmap", cluster.marker);
+            await cluster.kubectl("delete", "configmap", cluster.clusterStateName);
             await held(/not ?found/);
             await cluster.applyObjects();
             await cluster.allReady();

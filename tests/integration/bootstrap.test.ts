@@ -14,7 +14,7 @@ describe("bootstrap", () => {
                 const urls = cluster.pods.map((_, ordinal) => cluster.peerUrl(ordinal));
                 assert.deepEqual(members.map((member) => member.peerUrl).sort(), urls);
                 assert.deepEqual(new Set(cluster.pods.map((pod) => pod.restarts)), new Set([0]));
-                assert.equal((await cluster.readMarker()).formed, await cluster.clusterId(cluster.pod(0)));
+                assert.equal((await cluster.readClusterState()).formed, await cluster.clusterId(cluster.pod(0)));
                 // No member was removed and added again for being slow.
                 cluster.pods.forEach((pod) => assert.doesNotMatch(pod.said, /removing member|learner/));
                 await cluster.sameData();
@@ -29,7 +29,7 @@ describe("bootstrap", () => {
             await cluster.saysUnready(late, /ordinal 0 has not reported/);
             await late.api.set("refused");
             await cluster.createPods(0, 1);
-            await cluster.waitFor("the others to bootstrap", async () => (await cluster.readMarker()).formed);
+            await cluster.waitFor("the others to bootstrap", async () => (await cluster.readClusterState()).formed);
             await late.api.set("up");
             await cluster.allReady();
             await cluster.settledAt(3);
@@ -67,7 +67,7 @@ describe("bootstrap", () => {
                 await cluster.allReady();
                 await cluster.settledAt(3);
                 const ids = await Promise.all(cluster.pods.map((pod) => cluster.clusterId(pod)));
-                assert.deepEqual(new Set(ids), new Set([(await cluster.readMarker()).formed]));
+                assert.deepEqual(new Set(ids), new Set([(await cluster.readClusterState()).formed]));
                 await cluster.sameData();
             });
         });

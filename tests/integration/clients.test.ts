@@ -166,7 +166,7 @@ describe("client users", () => {
             await rollOut(cluster, { registry: { login: "certificate", access: [{ prefix: "/registry/" }] } });
             const pod = cluster.pod(0);
             const asked = async (commonName: string, key: string) => {
-                const files = await cluster.ca.issue(cluster.programsOptions, { commonName });
+                const files = await cluster.ca.issue(cluster.componentOptions, { commonName });
                 pod.mountSecrets({ "app/tls.crt": files["tls.crt"], "app/tls.key": files["tls.key"] });
                 const identity = "--cacert=/secrets/tls/ca.crt --cert=/secrets/app/tls.crt --key=/secrets/app/tls.key";
                 const command = `etcdctl ${identity} --endpoints=https://${cluster.host(0)}:2379 put ${key} a`;

@@ -14,7 +14,7 @@ function etcdctl(pod: FakePod, args: string[], input = ""): Promise<Result> {
     return pod.exec(["/toolbox/sh", "/scripts/etcdctl.sh", ...args], 60, pod.path("stdin"));
 }
 
-async function told(pod: FakePod, args: string[], input?: string): Promise<string> {
+async function outputOf(pod: FakePod, args: string[], input?: string): Promise<string> {
     const { code, output } = await etcdctl(pod, args, input);
     assert.equal(code, 0, `${args.join(" ")}: ${output}`);
     return output.trim();
@@ -34,22 +34,25 @@ describe("etcdctl.sh", () => {
                 await cluster.allReady();
                 const [first, second] = cluster.pods as [FakePod, FakePod];
 
-                const status = await told(first, ["endpoint", "status", "--cluster", "-w", "json"]);
+                const status = await outputOf(first, ["endpoint", "status", "--cluster", "-w", "json"]);
                 assert.equal((status.match(/"revision"/g) ?? []).length, 2, status);
-                const alone = await told(second, ["endpoint", "status", "-w", "simple"]);
+                const alone = await outputOf(second, ["endpoint", "status", "-w", "simple"]);
                 const itself = (await cluster.memberList()).find((member) => member.name === second.name)!;
                 assert.deepEqual([alone.split("\n").length, alone.split(", ")[1]], [1, itself.id]);
 
-                assert.equal(await told(first, ["put", "key"], "a value\nof two lines"), "OK");
-                assert.match(await told(second, ["txn"], 'value("key") = "other"\n\n\nget key\n\n'), /of two lines/);
-                assert.match(await told(first, ["snapshot", "save", "/var/run/etcd/s.db"]), /saved at/);
+                assert.equal(await outputOf(first, ["put", "key"], "a value\nof two lines"), "OK");
+                assert.match(
+                    await outputOf(second, ["txn"], 'value("key") = "other"\n\n\nget key\n\n'),
+                    /of two lines/,
+                );
+                assert.match(await outputOf(first, ["snapshot", "save", "/var/run/etcd/s.db"]), /saved at/);
                 assert.ok(fs.statSync(first.path("data/s.db")).size > 0);
 
                 const wrong = await etcdctl(first, ["get", "key", "--rev=1000000"]);
                 assert.notEqual(wrong.code, 0);
                 assert.match(wrong.output, /future revision/);
 
-                await told(first, ["user", "add", "app", "--interactive=false"], "words");
+                await outputOf(first, ["user", "add", "app", "--interactive=false"], "words");
                 const denied = await etcdctl(first, ["--user=app:words", "get", "key"]);
                 assert.match(denied.output, /permission denied/, "explicit credentials take precedence");
                 const unknown = await etcdctl(first, ["--user=app", "--password", "other", "get", "key"]);
@@ -62,9 +65,9 @@ describe("etcdctl.sh", () => {
                 );
                 if (cluster.tls) {
                     const others = [`--endpoints=https://${cluster.host(1)}:2379`, "get", "key"];
-                    assert.match(await told(first, others), /of two lines/);
+                    assert.match(await outputOf(first, others), /of two lines/);
                     const files = ["--cert", "/secrets/tls/tls.crt", "--key", "/secrets/tls/tls.key"];
-                    assert.match(await told(first, [...files, "--cacert=/secrets/tls/ca.crt", ...others]), /two/);
+                    assert.match(await outputOf(first, [...files, "--cacert=/secrets/tls/ca.crt", ...others]), /two/);
                     const foreign = await etcdctl(first, ["--cacert=/etc/resolv.conf", ...others]);
                     assert.notEqual(foreign.code, 0, "an explicit CA takes precedence");
                 }
@@ -76,10 +79,10 @@ describe("etcdctl.sh", () => {
             await cluster.createPods();
             await cluster.allReady();
             const pod = cluster.pod(0);
-            await told(pod, ["auth", "disable"]);
-            assert.match(await told(pod, ["user", "list"]), /^root$/m);
-            await told(pod, ["auth", "enable"]);
-            assert.match(await told(pod, ["auth", "status"]), /true/);
+            await outputOf(pod, ["auth", "disable"]);
+            assert.match(await outputOf(pod, ["user", "list"]), /^root$/m);
+            await outputOf(pod, ["auth", "enable"]);
+            assert.match(await outputOf(pod, ["auth", "status"]), /true/);
         }));
 
     it("logs in with the current or the previous password, and changes it through standard input", () =>
@@ -91,10 +94,10 @@ describe("etcdctl.sh", () => {
             await cluster.allReady();
             const pod = cluster.pod(0);
             pod.mountSecrets({ "root-password/password": spaced, "root-password/previous": cluster.password });
-            assert.match(await told(pod, ["user", "list"]), /^root$/m);
-            await told(pod, ["user", "passwd", "root", "--interactive=false"], `${later}\n`);
+            assert.match(await outputOf(pod, ["user", "list"]), /^root$/m);
+            await outputOf(pod, ["user", "passwd", "root", "--interactive=false"], `${later}\n`);
             await login(pod.clientUrl, later);
             pod.mountSecrets({ "root-password/password": later });
-            assert.match(await told(pod, ["user", "list"]), /^root$/m);
+            assert.match(await outputOf(pod, ["user", "list"]), /^root$/m);
         }));
 });

@@ -16,7 +16,7 @@ const signalAll = (pod: FakePod, name: NodeJS.Signals) => pod.processes().forEac
 const value = (cluster: Cluster, pod: FakePod, key: string) => cluster.etcdctl(pod, ["get", key, "--print-value-only"]);
 
 /** Loses two of three members, and requests a recovery from the third. */
-async function askedToGoOnAlone(cluster: Cluster): Promise<FakePod> {
+async function requestRecovery(cluster: Cluster): Promise<FakePod> {
     await cluster.createPods();
     await cluster.allReady();
     await cluster.settledAt(3);
@@ -28,7 +28,7 @@ async function askedToGoOnAlone(cluster: Cluster): Promise<FakePod> {
 }
 
 /** Pauses two of three members, recovers the third from a snapshot, and writes to it. */
-async function pausedBesideASnapshot(cluster: Cluster): Promise<[FakePod, FakePod, FakePod]> {
+async function restoreWhileMajorityPaused(cluster: Cluster): Promise<[FakePod, FakePod, FakePod]> {
     await cluster.createPods();
     await cluster.allReady();
     await cluster.settledAt(3);
@@ -46,8 +46,8 @@ async function pausedBesideASnapshot(cluster: Cluster): Promise<[FakePod, FakePo
 }
 
 /** Also loses the survivor, just after its etcd has started as a single-member cluster. */
-async function lostWhileItGoesOnAlone(cluster: Cluster): Promise<FakePod> {
-    const survivor = await askedToGoOnAlone(cluster);
+async function loseSurvivorDuringRecovery(cluster: Cluster): Promise<FakePod> {
+    const survivor = await requestRecovery(cluster);
     await cluster.waitFor("etcd to start alone", () => survivor.file("data/forced") !== "");
     await survivor.vanish();
     return survivor;
@@ -56,7 +56,7 @@ async function lostWhileItGoesOnAlone(cluster: Cluster): Promise<FakePod> {
 describe("two recovery generations", () => {
     it("converge when a snapshot was restored while the majority was only paused", async () => {
         await Cluster.with({ replicas: 3, env: ENV }, async (cluster) => {
-            const [first, second, survivor] = await pausedBesideASnapshot(cluster);
+            const [first, second, survivor] = await restoreWhileMajorityPaused(cluster);
             [first, second].forEach((pod) => signalAll(pod, "SIGCONT"));
             // Ask the survivor: the others already list three members, from the previous generation.
             await cluster.waitFor(
@@ -70,7 +70,7 @@ describe("two recovery generations", () => {
             await cluster.allReady();
             const clusters = await Promise.all(cluster.pods.map((pod) => cluster.clusterId(pod)));
             assert.equal(new Set(clusters).size, 1);
-            assert.equal((await cluster.readMarker()).formed, clusters[2]);
+            assert.equal((await cluster.readClusterState()).formed, clusters[2]);
             for (const pod of cluster.pods) {
                 assert.equal(await value(cluster, pod, "new"), "acknowledged");
             }
@@ -86,7 +86,7 @@ describe("two recovery generations", () => {
 
     it("converge when only a follower of the paused majority can reach the API server", async () => {
         await Cluster.with({ replicas: 3, env: ENV }, async (cluster) => {
-            const [first, second, survivor] = await pausedBesideASnapshot(cluster);
+            const [first, second, survivor] = await restoreWhileMajorityPaused(cluster);
             const paused = [first, second];
             await Promise.all(paused.map((pod) => pod.api.set("refused")));
             paused.forEach((pod) => signalAll(pod, "SIGCONT"));
@@ -112,11 +112,14 @@ describe("two recovery generations", () => {
             await cluster.etcdctl(cluster.pod(0), ["put", "precious", "yes"]);
             const edit = () =>
                 cluster.kubectl(
-                    ...["patch", "configmap", cluster.marker, "--type=merge"],
+                    ...["patch", "configmap", cluster.clusterStateName, "--type=merge"],
                     ...["-p", '{"data":{"recovered":"9 whatever"}}'],
                 );
             const corrected = () =>
-                cluster.waitFor("the key to be corrected", async () => !("recovered" in (await cluster.readMarker())));
+                cluster.waitFor(
+                    "the key to be corrected",
+                    async () => !("recovered" in (await cluster.readClusterState())),
+                );
             // Edit while the cluster is running with one member down.
             await cluster.pod(2).vanish();
             await edit();
@@ -145,7 +148,7 @@ describe("two recovery generations", () => {
             const keys = ["recover-from", "accept-volumes", "announced", "etcd-minor", "statefulset"];
             const data = Object.fromEntries([...keys, "own"].map((key) => [key, "0 x"]));
             const patch = ["--type=merge", "-p", JSON.stringify({ data })];
-            await cluster.kubectl("patch", "configmap", cluster.marker, ...patch);
+            await cluster.kubectl("patch", "configmap", cluster.clusterStateName, ...patch);
             const libraries = ["env", "text", "kube", "cluster-state"]
                 .map((name) => `. /scripts/lib/${name}.sh`)
                 .join("; ");
@@ -158,8 +161,8 @@ describe("two recovery generations", () => {
 
     it("never both accept writes: once a recovery has begun, the others are fenced until they can join it", async () => {
         await Cluster.with({ replicas: 3, env: ENV }, async (cluster) => {
-            const survivor = await lostWhileItGoesOnAlone(cluster);
-            assert.equal((await cluster.readMarker())["recovery-begun"], "2 abc");
+            const survivor = await loseSurvivorDuringRecovery(cluster);
+            assert.equal((await cluster.readClusterState())["recovery-begun"], "2 abc");
             await cluster.createPods(0, 1);
             for (const ordinal of [0, 1]) {
                 await cluster.saysUnready(
@@ -171,18 +174,18 @@ describe("two recovery generations", () => {
             await survivor.create();
             await cluster.settledAt(3);
             await cluster.allReady();
-            assert.equal((await cluster.readMarker()).recovered, "2 abc");
+            assert.equal((await cluster.readClusterState()).recovered, "2 abc");
             await cluster.sameData();
         });
     });
 
     it("never both accept writes, even when the request was withdrawn before the majority returns", async () => {
         await Cluster.with({ replicas: 3, env: ENV }, async (cluster) => {
-            await askedToGoOnAlone(cluster);
+            await requestRecovery(cluster);
             await cluster.allReady(2);
             await cluster.waitFor(
                 "the cluster state to record the recovery",
-                async () => (await cluster.readMarker()).recovered === "2 abc",
+                async () => (await cluster.readClusterState()).recovered === "2 abc",
             );
             await cluster.ask("");
             await cluster.createPods(0, 1);
@@ -197,9 +200,9 @@ describe("two recovery generations", () => {
 
     it("converge when the recovery was refused after it had begun, as older scripts can do", async () => {
         await Cluster.with({ replicas: 3, env: ENV }, async (cluster) => {
-            const survivor = await lostWhileItGoesOnAlone(cluster);
+            const survivor = await loseSurvivorDuringRecovery(cluster);
             await cluster.kubectl(
-                ...["patch", "configmap", cluster.marker, "--type=merge"],
+                ...["patch", "configmap", cluster.clusterStateName, "--type=merge"],
                 ...["-p", '{"data":{"recovery-refused":"2 abc"}}'],
             );
             await survivor.create();
@@ -226,18 +229,18 @@ describe("two recovery generations", () => {
             await Promise.all(cluster.pods.map((pod) => pod.vanish()));
             // Simulates `pulumi destroy` and `pulumi up` with the request left in the stack's config.
             await cluster.ask("2 left");
-            await cluster.remakeMarker();
+            await cluster.recreateClusterState();
             await cluster.ask("2 left");
             await cluster.createPods(2);
             await cluster.waitFor("the request to be refused", async () => {
-                return (await cluster.readMarker())["recovery-refused"] === "2 left";
+                return (await cluster.readClusterState())["recovery-refused"] === "2 left";
             });
             await cluster.saysUnready(cluster.pod(2), /NOT READY: .* has no leader/);
             await cluster.ask("2 later");
             await cluster.saysUnready(cluster.pod(2), /RECOVERY from the data of/);
             await cluster.createPods(0, 1);
             await cluster.allReady();
-            await cluster.objectsTo("2 later");
+            await cluster.waitForVeto("2 later");
             assert.equal(await value(cluster, cluster.pod(2), "key"), "acknowledged");
         });
     });
@@ -248,7 +251,7 @@ describe("two recovery generations", () => {
             await cluster.allReady();
             const before = await cluster.settledAt(3);
             await Promise.all(cluster.pods.map((pod) => pod.vanish()));
-            await cluster.remakeMarker();
+            await cluster.recreateClusterState();
             for (const pod of cluster.pods) {
                 fs.rmSync(pod.path("data"), { recursive: true });
                 fs.mkdirSync(pod.path("data"));

@@ -17,7 +17,7 @@ describe("volume expansion", () => {
     const claim = (ordinal: number) => `datadir-${cluster.set}-${ordinal}`;
 
     /** Creates a bound PVC of the original size. */
-    async function makeClaim(ordinal: number, storageClassName: string): Promise<void> {
+    async function createPvc(ordinal: number, storageClassName: string): Promise<void> {
         const name = claim(ordinal);
         await apply({
             apiVersion: "v1",
@@ -62,7 +62,7 @@ describe("volume expansion", () => {
         // What `pulumi up` with a larger storageSize does.
         await cluster.kubectl("annotate", "statefulset", cluster.set, "etcd-cluster/storage-size=5Gi");
         for (const { role } of [memberAccess, rolloutAccess].map((of) =>
-            of(cluster.programsOptions, claimVerbs("5Gi")),
+            of(cluster.componentOptions, claimVerbs("5Gi")),
         )) {
             await apply({ apiVersion: "rbac.authorization.k8s.io/v1", kind: "Role", ...role });
         }
@@ -74,7 +74,7 @@ describe("volume expansion", () => {
     });
 
     it("fails before any PVC has changed if one StorageClass does not allow it", async () => {
-        await Promise.all([makeClaim(0, classes[1]!), makeClaim(1, classes[1]!), makeClaim(2, classes[0]!)]);
+        await Promise.all([createPvc(0, classes[1]!), createPvc(1, classes[1]!), createPvc(2, classes[0]!)]);
         const job = await rollOut({ UNREADY_SECONDS: "3" });
         await cluster.waitFor("the rollout to end", () => job.exit);
         assert.equal(job.exit!.code, 1, job.said);
@@ -87,7 +87,7 @@ describe("volume expansion", () => {
 
     it("is requested and awaited by the rollout", async () => {
         await cluster.kubectl("delete", "pvc", claim(2));
-        await makeClaim(2, classes[1]!);
+        await createPvc(2, classes[1]!);
         const job = await rollOut();
         await said(job, /waiting: the volume of datadir-.*-0 is being expanded to 5Gi/);
         assert.deepEqual(Object.values(await driver.asked()), ["5Gi", "5Gi", "5Gi"]);
@@ -102,7 +102,7 @@ describe("volume expansion", () => {
         await lost.vanish();
         lost.wipeData();
         await cluster.kubectl("delete", "pvc", claim(2));
-        await makeClaim(2, classes[1]!);
+        await createPvc(2, classes[1]!);
         await lost.create();
         await cluster.saysUnready(lost, /^WAITING to join: the volume of datadir-.*-2 is being expanded to 5Gi/);
         await driver.enlarge();

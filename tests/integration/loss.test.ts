@@ -44,12 +44,17 @@ describe("a lost disk", () => {
         await Cluster.with({ replicas: 3 }, async (cluster) => {
             await cluster.createPods();
             await cluster.allReady();
-            const { formed } = await cluster.readMarker();
+            const { formed } = await cluster.readClusterState();
             await cluster.settledAt(3);
-            await cluster.emptyMarker();
-            await cluster.waitFor("the leader to write it again", async () => (await cluster.readMarker()).formed);
+            await cluster.emptyClusterState();
+            await cluster.waitFor(
+                "the leader to write it again",
+                async () => (await cluster.readClusterState()).formed,
+            );
             // Each member publishes its epoch again at a time of its own.
-            const written = Object.entries(await cluster.readMarker()).filter(([key]) => !key.startsWith("epoch-"));
+            const written = Object.entries(await cluster.readClusterState()).filter(
+                ([key]) => !key.startsWith("epoch-"),
+            );
             assert.deepEqual(Object.fromEntries(written), { initialClusterSize: "3", formed, root: "made" });
             // The rewrite needs no restart, and it is all that replacing a disk needs.
             cluster.pods.forEach((pod) => assert.equal(etcdRuns(pod), true));

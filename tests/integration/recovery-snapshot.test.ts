@@ -60,7 +60,7 @@ async function assertRestored(cluster: Cluster, request: string): Promise<void> 
         assert.equal(pod.restarts, 0);
     }
     await cluster.sameData();
-    const { recovered, formed } = await cluster.readMarker();
+    const { recovered, formed } = await cluster.readClusterState();
     assert.equal(recovered, request);
     assert.equal(formed, await cluster.clusterId(cluster.pod(0)));
 }
@@ -139,7 +139,7 @@ describe("recovery from a snapshot", () => {
             await cluster.saysUnready(lonely, /WAITING to join/);
             await place(lonely, file);
             await cluster.ask(`2 third ${NAME}`);
-            await cluster.objectsTo(`2 third ${NAME}`);
+            await cluster.waitForVeto(`2 third ${NAME}`);
             await cluster.saysUnready(lonely, /WAITING to join: no voter/);
             assert.doesNotMatch(lonely.said, /restoring the snapshot/);
             await lonely.vanish();
@@ -180,7 +180,7 @@ describe("recovery from a snapshot", () => {
                     pod,
                     new RegExp(`RECOVERY from ordinal \\d is blocked: .*${reason.source}.*Nothing was changed`),
                 );
-                assert.match((await cluster.readMarker())["recovery-hold"] ?? "", reason);
+                assert.match((await cluster.readClusterState())["recovery-hold"] ?? "", reason);
             }
             assert.deepEqual([pod.etcd, pod.file("data/member-id")], before, "something was changed");
             assert.doesNotMatch(pod.said, /restoring the snapshot/);
@@ -189,7 +189,7 @@ describe("recovery from a snapshot", () => {
             await cluster.createPods(0, 1);
             await cluster.allReady();
             // The two returning members restore the quorum, so no recovery is needed.
-            await cluster.objectsTo(`2 fourth ${NAME}`);
+            await cluster.waitForVeto(`2 fourth ${NAME}`);
             assert.equal(pod.file("data/member-id"), before[1]);
         });
     });
@@ -267,7 +267,7 @@ describe("recovery from a snapshot", () => {
             fs.writeFileSync(pod.path("data/restoring"), `${request}\n`);
             await cluster.ask(request);
             const refused = JSON.stringify({ data: { "recovery-refused": request } });
-            await cluster.kubectl("patch", "configmap", cluster.marker, "--type=merge", "-p", refused);
+            await cluster.kubectl("patch", "configmap", cluster.clusterStateName, "--type=merge", "-p", refused);
             await pod.create();
             await cluster.allReady();
             assert.match(pod.said, /not restoring .*Nothing was changed/);

@@ -32,7 +32,7 @@ describe("recovery", () => {
             const members = await cluster.settledAt(3);
             assert.equal(members.find(({ name }) => name === survivor.name)?.id, id);
             assert.equal(await cluster.clusterId(survivor), identity);
-            assert.equal((await cluster.readMarker()).recovered, "1 first");
+            assert.equal((await cluster.readClusterState()).recovered, "1 first");
             await cluster.waitFor("the announcement to be removed", async () => !(await cluster.announced()));
             for (const pod of cluster.pods) {
                 assert.equal(await cluster.etcdctl(pod, ["get", "kept", "--print-value-only"]), "yes");
@@ -59,7 +59,7 @@ describe("recovery", () => {
             lonely.spec.hosts.forEach((host) => environment().dns.unpublish(host, lonely.spec.address));
             await cluster.saysUnready(lonely, /no leader/);
             await cluster.ask("2 second");
-            await cluster.objectsTo("2 second");
+            await cluster.waitForVeto("2 second");
             await assert.rejects(
                 cluster.waitFor("a second cluster", () => /recovering as a cluster of one/.test(lonely.said), 40),
                 /waited 40 s/,

@@ -76,7 +76,7 @@ describe("TLS", () => {
     });
 
     it("rejects peers with no certificate, one from another CA, or a client certificate from the same CA", async () => {
-        const options = cluster.programsOptions;
+        const options = cluster.componentOptions;
         const other = await TestCa.make();
         const app = { commonName: options.name, dnsNames: ["app.example.org"] };
         const ask = async (files?: CertificateFiles) => askAsPeer(cluster.pod(0), cluster.ca, files);
@@ -94,7 +94,7 @@ describe("TLS", () => {
         assert.equal(cluster.pod(4).spec.secrets["tls/tls.crt"], before);
 
         const served = await serialNumber(cluster.pod(1), cluster.ca);
-        const files = await cluster.ca.issue(cluster.programsOptions);
+        const files = await cluster.ca.issue(cluster.componentOptions);
         cluster.pods.forEach((pod) => pod.mountSecrets(mounted(files)));
         const renewed = await serialNumber(cluster.pod(1), cluster.ca);
         assert.notEqual(renewed, served);
@@ -109,7 +109,7 @@ describe("TLS", () => {
         // Earlier tests may have added and stopped other pods.
         const members = cluster.live();
         const good = { ...cluster.pod(0).spec.secrets };
-        const ended = mounted(await cluster.ca.issue(cluster.programsOptions, { hours: 0 }));
+        const ended = mounted(await cluster.ca.issue(cluster.componentOptions, { hours: 0 }));
         await Promise.all(members.map((pod) => pod.delete()));
         members.forEach((pod) => pod.mountSecrets(ended));
         await Promise.all(members.map((pod) => pod.create()));
@@ -124,7 +124,7 @@ describe("TLS", () => {
         const pod = cluster.pod(2);
         const [good, other] = [{ ...pod.spec.secrets }, await TestCa.make("another CA")];
         await pod.delete();
-        pod.mountSecrets(mounted(await other.issue(cluster.programsOptions)));
+        pod.mountSecrets(mounted(await other.issue(cluster.componentOptions)));
         await pod.create();
         await cluster.waitFor("the others to refuse it", () =>
             /rejected connection on peer endpoint|certificate signed by unknown authority/.test(cluster.pod(0).log),
@@ -154,7 +154,7 @@ describe("TLS with client certificates", () => {
         const pod = cluster.pod(0);
         assert.equal((await client(pod, `${url()} ${CA} ${OWN}`, "put key value")).output.trim(), "OK");
         assert.notEqual((await client(pod, `${url()} ${CA}`, "get key")).code, 0);
-        const foreign = await (await TestCa.make()).issue(cluster.programsOptions);
+        const foreign = await (await TestCa.make()).issue(cluster.componentOptions);
         pod.mountSecrets({ "tls/other.crt": foreign["tls.crt"], "tls/other.key": foreign["tls.key"] });
         const other = "--cert=/secrets/tls/other.crt --key=/secrets/tls/other.key";
         assert.notEqual((await client(pod, `${url()} ${CA} ${other}`, "get key")).code, 0);
@@ -170,7 +170,7 @@ describe("TLS with client certificates", () => {
         ]) {
             assert.equal((await client(pod, `${url()} ${CA} ${OWN}`, command)).code, 0, command);
         }
-        const files = await cluster.ca.issue(cluster.programsOptions, { commonName: "app", dnsNames: [] });
+        const files = await cluster.ca.issue(cluster.componentOptions, { commonName: "app", dnsNames: [] });
         pod.mountSecrets({ "tls/app.crt": files["tls.crt"], "tls/app.key": files["tls.key"] });
         const app = "--cert=/secrets/tls/app.crt --key=/secrets/tls/app.key";
         assert.equal((await client(pod, `${url()} ${CA} ${app}`, "put app 1", "")).output.trim(), "OK");

@@ -83,7 +83,7 @@ describe("the v2 API", () => {
             await cluster.createPods();
             await cluster.allReady();
             assert.equal(await statusOf(pod, "PUT", "keys/key", password, "value=mine"), 201);
-            const found = async () => (await cluster.readMarker())["v2-0"];
+            const found = async () => (await cluster.readClusterState())["v2-0"];
             /** Restarts the member with the v2 API disabled. */
             const closed = async () => {
                 await cluster.wantMinor("3.5");

@@ -16,26 +16,26 @@ function copyOf(pod: FakePod): () => void {
     };
 }
 
-const told = (cluster: Cluster, pod: FakePod) =>
+const epochPublished = (cluster: Cluster, pod: FakePod) =>
     cluster.waitFor(`the cluster state to record the epoch of ${pod.name}`, async () => {
         const ordinal = pod.name.replace(/^.*-/, "");
-        const { [`epoch-${ordinal}`]: line } = await cluster.readMarker();
+        const { [`epoch-${ordinal}`]: line } = await cluster.readClusterState();
         return line === `${pod.file("data/member-id").trim()} ${pod.file("data/epoch").trim()}`;
     });
 
 /** Leaves all pods stopped, with their volumes rolled back to before a restart. */
-async function allPutBack(cluster: Cluster): Promise<void> {
-    await Promise.all(cluster.pods.map((pod) => told(cluster, pod)));
+async function rollBackAll(cluster: Cluster): Promise<void> {
+    await Promise.all(cluster.pods.map((pod) => epochPublished(cluster, pod)));
     await Promise.all(cluster.pods.map((pod) => pod.delete()));
-    const putBack = cluster.pods.map(copyOf);
+    const rollBack = cluster.pods.map(copyOf);
     await cluster.createPods();
     await cluster.allReady();
-    await Promise.all(cluster.pods.map((pod) => told(cluster, pod)));
+    await Promise.all(cluster.pods.map((pod) => epochPublished(cluster, pod)));
     await Promise.all(cluster.pods.map((pod) => pod.vanish()));
-    putBack.forEach((put) => put());
+    rollBack.forEach((put) => put());
 }
 
-const areHeld = async (cluster: Cluster) => {
+const waitUntilFenced = async (cluster: Cluster) => {
     for (const pod of cluster.pods) {
         await cluster.saysUnready(pod, /HELD: the volume of \S+ was rolled back/);
     }
@@ -49,15 +49,15 @@ describe("a rolled-back volume", () => {
             const before = await cluster.settledAt(3);
             const pod = cluster.pod(2);
             const forgetful = before.find(({ name }) => name === pod.name)!.id;
-            await told(cluster, pod);
+            await epochPublished(cluster, pod);
             await pod.delete();
-            const putBack = copyOf(pod);
+            const rollBack = copyOf(pod);
             await pod.create();
             await cluster.allReady();
             await cluster.etcdctl(pod, ["put", "later", "acknowledged"]);
-            await told(cluster, pod);
+            await epochPublished(cluster, pod);
             await pod.vanish();
-            putBack();
+            rollBack();
             await pod.create();
             await cluster.waitFor(
                 "another member",
@@ -80,10 +80,10 @@ describe("a rolled-back volume", () => {
             await cluster.allReady();
             const before = await cluster.settledAt(3);
             await cluster.etcdctl(cluster.pod(0), ["put", "early", "yes"]);
-            await allPutBack(cluster);
+            await rollBackAll(cluster);
             await cluster.acceptVolumes("left from the last time");
             await cluster.createPods();
-            await areHeld(cluster);
+            await waitUntilFenced(cluster);
             await cluster.acceptVolumes("restored on purpose");
             await cluster.allReady();
             assert.deepEqual(await cluster.settledAt(3), before, "the same members");
@@ -96,13 +96,13 @@ describe("a rolled-back volume", () => {
             await cluster.createPods();
             await cluster.allReady();
             await cluster.settledAt(3);
-            await allPutBack(cluster);
+            await rollBackAll(cluster);
             await cluster.createPods();
-            await areHeld(cluster);
+            await waitUntilFenced(cluster);
             await Promise.all(cluster.pods.map((pod) => pod.vanish()));
-            await cluster.remakeMarker();
+            await cluster.recreateClusterState();
             await cluster.createPods();
-            await areHeld(cluster);
+            await waitUntilFenced(cluster);
             await cluster.acceptVolumes("restored on purpose");
             await cluster.allReady();
             await cluster.settledAt(3);
@@ -115,9 +115,9 @@ describe("a rolled-back volume", () => {
             await cluster.createPods();
             await cluster.allReady();
             const before = await cluster.settledAt(3);
-            await allPutBack(cluster);
+            await rollBackAll(cluster);
             await cluster.createPods();
-            await areHeld(cluster);
+            await waitUntilFenced(cluster);
             await cluster.ask("1 first");
             await cluster.allReady();
             const idOf = (members: typeof before, { name }: FakePod) => members.find((each) => each.name === name)?.id;
@@ -133,14 +133,14 @@ describe("a rolled-back volume", () => {
             await cluster.createPods();
             await cluster.allReady();
             const pod = cluster.pod(0);
-            await told(cluster, pod);
+            await epochPublished(cluster, pod);
             await pod.delete();
-            const putBack = copyOf(pod);
+            const rollBack = copyOf(pod);
             await pod.create();
             await cluster.allReady();
-            await told(cluster, pod);
+            await epochPublished(cluster, pod);
             await pod.vanish();
-            putBack();
+            rollBack();
             await pod.api.set("silent");
             await pod.create();
             await cluster.allReady();

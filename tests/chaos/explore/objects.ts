@@ -27,7 +27,13 @@ export class Objects {
     async destroy(): Promise<void> {
         const { recoveryRequest } = namesOf(this.cluster.set);
         await this.deleteSet();
-        await this.cluster.kubectl("delete", "configmap", this.cluster.marker, recoveryRequest, "--ignore-not-found");
+        await this.cluster.kubectl(
+            "delete",
+            "configmap",
+            this.cluster.clusterStateName,
+            recoveryRequest,
+            "--ignore-not-found",
+        );
     }
 
     async deleteSet(): Promise<void> {
@@ -76,13 +82,13 @@ export class Objects {
 
     /** The data of the cluster-state ConfigMap. Throws if it does not exist. */
     clusterState(): Promise<Data> {
-        return this.cluster.readMarker();
+        return this.cluster.readClusterState();
     }
 
     /** A null value deletes its key. */
     async patchClusterState(lines: Record<string, string | null>): Promise<void> {
         const patch = JSON.stringify({ data: lines });
-        await this.cluster.kubectl("patch", "configmap", this.cluster.marker, "--type=merge", "-p", patch);
+        await this.cluster.kubectl("patch", "configmap", this.cluster.clusterStateName, "--type=merge", "-p", patch);
     }
 
     /** Replaces all keys, as a restore from a backup would. */
@@ -93,7 +99,7 @@ export class Objects {
     }
 
     async deleteClusterState(): Promise<void> {
-        await this.cluster.kubectl("delete", "configmap", this.cluster.marker, "--ignore-not-found");
+        await this.cluster.kubectl("delete", "configmap", this.cluster.clusterStateName, "--ignore-not-found");
     }
 
     private pvcName(ordinal: number): string {

@@ -36,7 +36,7 @@ export class World {
         const { cluster } = this;
         await Promise.all(cluster.pods.map((pod) => pod.vanish()));
         cluster.pods.forEach((pod) => pod.wipeData());
-        await cluster.remakeMarker();
+        await cluster.recreateClusterState();
         this.acknowledged.clear();
         this.identity = undefined;
         this.formed = false;
@@ -106,7 +106,7 @@ export class World {
         const lost = [...this.acknowledged].filter(([key, value]) => found.get(key) !== value);
         assert.deepEqual(lost, [], "acknowledged writes were lost");
 
-        const clusterState = await cluster.readMarker();
+        const clusterState = await cluster.readClusterState();
         this.identity ??= clusterState.formed;
         assert.match(this.identity ?? "", /^[0-9a-f]+$/, "the cluster-state ConfigMap does not record the bootstrap");
         const identities = await Promise.all(pods.map((pod) => cluster.clusterId(pod)));

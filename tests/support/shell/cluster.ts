@@ -12,7 +12,7 @@ import { resolve, type EtcdOptions } from "../../../components/etcd-cluster/conf
 import { Writer } from "./client";
 import { environment } from "./environment";
 import type { DnsServer } from "./dns";
-import { clusterObjects, markerName } from "./objects";
+import { clusterObjects, clusterStateName } from "./objects";
 import { FakePod, PodSpec, Result } from "./pod";
 import { TestCa } from "./tls";
 import { Proxy } from "./proxy";
@@ -132,8 +132,8 @@ export class Cluster {
         return `127.${this.index >> 8}.${this.index & 255}`;
     }
 
-    get marker(): string {
-        return markerName(this.names);
+    get clusterStateName(): string {
+        return clusterStateName(this.names);
     }
 
     pod(ordinal: number): FakePod {
@@ -153,7 +153,7 @@ export class Cluster {
     }
 
     /** The component options that correspond to this cluster. */
-    get programsOptions(): EtcdOptions {
+    get componentOptions(): EtcdOptions {
         const { set: name, namespace, tls } = this;
         const tlsClientAuth = this.options.tlsClientAuth ?? false;
         return resolve({
@@ -181,16 +181,16 @@ export class Cluster {
     }
 
     /** Recreates the cluster-state ConfigMap, as `pulumi up` does after `pulumi destroy`. */
-    async remakeMarker(): Promise<void> {
-        await this.kubectl("delete", "configmap", this.marker);
+    async recreateClusterState(): Promise<void> {
+        await this.kubectl("delete", "configmap", this.clusterStateName);
         await this.applyObjects();
     }
 
     /** Deletes every key of the cluster-state ConfigMap except `initialClusterSize`. */
-    async emptyMarker(): Promise<void> {
-        const { initialClusterSize } = await this.readMarker();
+    async emptyClusterState(): Promise<void> {
+        const { initialClusterSize } = await this.readClusterState();
         const patch = JSON.stringify([{ op: "replace", path: "/data", value: { initialClusterSize } }]);
-        await this.kubectl("patch", "configmap", this.marker, "--type=json", "-p", patch);
+        await this.kubectl("patch", "configmap", this.clusterStateName, "--type=json", "-p", patch);
     }
 
     /** Creates a service account token. No kubelet renews it here, so it must outlast the longest run. */
@@ -264,8 +264,8 @@ export class Cluster {
         await this.kubectl("patch", "statefulset", this.set, "--subresource=status", "--type=merge", "-p", patch);
     }
 
-    async readMarker(): Promise<Record<string, string>> {
-        const json = await this.kubectl("get", "configmap", this.marker, "-o", "json");
+    async readClusterState(): Promise<Record<string, string>> {
+        const json = await this.kubectl("get", "configmap", this.clusterStateName, "-o", "json");
         return (JSON.parse(json) as { data?: Record<string, string> }).data ?? {};
     }
 
@@ -304,16 +304,18 @@ export class Cluster {
 
     /** The request that a pod has announced in the cluster-state ConfigMap. */
     async announced(): Promise<string | undefined> {
-        const { metadata } = JSON.parse(await this.kubectl("get", "configmap", this.marker, "-o", "json")) as {
+        const { metadata } = JSON.parse(
+            await this.kubectl("get", "configmap", this.clusterStateName, "-o", "json"),
+        ) as {
             metadata: { annotations?: Record<string, string> };
         };
         return metadata.annotations?.[RECOVER_FROM];
     }
 
     /** Waits until the leader has vetoed the request. */
-    async objectsTo(request: string): Promise<void> {
+    async waitForVeto(request: string): Promise<void> {
         await this.waitFor("the leader's veto", async () => {
-            return (await this.readMarker())["recovery-refused"] === request;
+            return (await this.readClusterState())["recovery-refused"] === request;
         });
     }
 
@@ -509,8 +511,8 @@ export class Cluster {
     }
 
     /** The variables that the program sets in every pod, except those that Kubernetes fills in. */
-    private programsEnvironment(): Record<string, string> {
-        const variables = scriptEnvironment(this.programsOptions, this.token) as { name: string; value?: string }[];
+    private componentEnvironment(): Record<string, string> {
+        const variables = scriptEnvironment(this.componentOptions, this.token) as { name: string; value?: string }[];
         return Object.fromEntries(variables.flatMap(({ name, value }) => (value === undefined ? [] : [[name, value]])));
     }
 
@@ -520,14 +522,14 @@ export class Cluster {
             return {};
         }
         const first = this.pods[0]?.spec.secrets;
-        const files = first ? undefined : await this.ca.issue(this.programsOptions);
+        const files = first ? undefined : await this.ca.issue(this.componentOptions);
         const names = ["ca.crt", "tls.crt", "tls.key"] as const;
         return Object.fromEntries(names.map((name) => [`tls/${name}`, files?.[name] ?? first![`tls/${name}`]!]));
     }
 
     private environmentOf(name: string): Record<string, string> {
         return {
-            ...this.programsEnvironment(),
+            ...this.componentEnvironment(),
             POD_NAME: name,
             POD_NAMESPACE: this.namespace,
             ...CHEAP_LOGINS,

@@ -17,7 +17,7 @@ export interface Names {
     namespace: string;
 }
 
-export function markerName(names: Names): string {
+export function clusterStateName(names: Names): string {
     return namesOf(names.set).marker;
 }
 

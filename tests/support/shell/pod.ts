@@ -359,7 +359,7 @@ export class FakePod {
                     return -1;
                 }
                 const pid = Number(fs.readFileSync(children, "utf8").trim());
-                return link(`/proc/${pid}/root`) === this.spec.image && hearsTerm(pid) ? pid : 0;
+                return link(`/proc/${pid}/root`) === this.spec.image && handlesTerm(pid) ? pid : 0;
             },
             { limit: 180, interval: 5, report: () => this.log },
         );
@@ -371,7 +371,7 @@ function prefixed(folder: string, files: Record<string, string>): Record<string,
 }
 
 /** Whether the process handles SIGTERM. PID 1 of a namespace never receives it otherwise. */
-function hearsTerm(pid: number): boolean {
+function handlesTerm(pid: number): boolean {
     const status = fs.readFileSync(`/proc/${pid}/status`, "utf8");
     const caught = BigInt(`0x${/^SigCgt:\s+([0-9a-f]+)$/m.exec(status)?.[1] ?? "0"}`);
     return (caught & (1n << 14n)) !== 0n;

@@ -42,13 +42,13 @@ export function sandboxCommand(argv: string[]): string[] {
 
 function namespaces(): string[] {
     const user = process.getuid?.() === 0 ? [] : ["--user", "--map-root-user"];
-    return [...user, ...longAgo(), "--mount", "--net", "--pid", "--fork", "--mount-proc", "--kill-child"];
+    return [...user, ...uptimeOffset(), "--mount", "--net", "--pid", "--fork", "--mount-proc", "--kill-child"];
 }
 
 /**
  * Sets the uptime to one day if the kernel has time namespaces. Tests use timestamps in the past, and CI machines have
  * only just booted.
  */
-function longAgo(): string[] {
+function uptimeOffset(): string[] {
     return fs.existsSync("/proc/self/ns/time") ? ["--time", "--boottime", "86400"] : [];
 }
