@@ -1,18 +1,19 @@
-// One stack, one cluster: `pulumi config` says how it looks, the outputs below say how to reach it.
+// The stack's program: one etcd cluster, configured by `pulumi config`.
 import { EtcdCluster } from "./components";
 import { onClusterOfStack } from "./stacks/cluster-of-stack";
 import { clusterArgs } from "./stacks/config";
 import { warnIfUnhealthy } from "./stacks/health";
 import { watchRollout } from "./stacks/refused-rollout";
 
-// A constant: were it the configured name, a new name would be a second cluster instead of an error.
+// The resource name is constant. If it followed the `name` setting, changing that would create a second cluster instead of
+// failing.
 const cluster = onClusterOfStack((opts) => new EtcdCluster("etcd", clusterArgs(), opts));
 watchRollout(cluster);
 warnIfUnhealthy(cluster);
 
 export const endpoint = cluster.endpoint;
 export const endpoints = cluster.endpoints;
-// An output that is undefined is a warning on every run.
+// Pulumi warns about an undefined output on every run, so these default to "".
 export const externalEndpoint = cluster.externalEndpoint.apply((url) => url ?? "");
 export const externalEndpoints = cluster.externalEndpoints;
 export const caCert = cluster.caCert.apply((pem) => pem ?? "");

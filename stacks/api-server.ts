@@ -1,7 +1,7 @@
 /**
- * Questions to the API server of the stack's cluster that no resource answers, by the stack's own kubeconfig: with the rights of whoever runs
- * `pulumi up`, and no others. Whoever asks must go on without an answer: the right may be missing, or the kubeconfig be one that only the
- * provider understands.
+ * Direct requests to the stack's API server, for facts that no resource provides. They use the stack's kubeconfig, and so the
+ * permissions of the user who runs `pulumi up`. Callers must tolerate failure: a permission may be missing, or only the provider
+ * may understand the kubeconfig.
  */
 import type { BatchV1Api, CoreV1Api } from "@kubernetes/client-node";
 
@@ -12,11 +12,11 @@ export interface ApiServer {
     batch: BatchV1Api;
 }
 
-/** Errors: rejects where the settings lead to no cluster. The library takes a second to load, so only who has a question does that. */
+/** Rejects if the settings select no cluster. The client library takes a second to load, so it is imported on demand. */
 export async function apiServerOf({ kubeconfig, context, cluster }: ProviderSettings): Promise<ApiServer> {
     const { BatchV1Api, CoreV1Api, KubeConfig } = await import("@kubernetes/client-node");
     if (cluster !== undefined) {
-        throw new Error("another cluster than the context's is only known to the provider");
+        throw new Error("kubernetes:cluster is set, which only the provider supports");
     }
     const config = new KubeConfig();
     if (kubeconfig === undefined) {
@@ -32,9 +32,9 @@ export async function apiServerOf({ kubeconfig, context, cluster }: ProviderSett
     return { core: config.makeApiClient(CoreV1Api), batch: config.makeApiClient(BatchV1Api) };
 }
 
-/** What is answered within fifteen seconds; undefined for any other end. */
-export async function answered<T>(question: Promise<T>): Promise<T | undefined> {
+/** The result, or undefined if the request fails or takes more than 15 s. */
+export async function tryRequest<T>(request: Promise<T>): Promise<T | undefined> {
     let timer: NodeJS.Timeout;
-    const late = new Promise<undefined>((resolve) => (timer = setTimeout(resolve, 15_000, undefined)));
-    return Promise.race([question.catch(() => undefined), late]).finally(() => clearTimeout(timer));
+    const timeout = new Promise<undefined>((resolve) => (timer = setTimeout(resolve, 15_000, undefined)));
+    return Promise.race([request.catch(() => undefined), timeout]).finally(() => clearTimeout(timer));
 }

@@ -1,78 +1,83 @@
 /**
- * A stack stays on its Kubernetes cluster. What is only current somewhere can be another cluster tomorrow, and `pulumi up` would make a
- * second etcd there and forget the first: so a new stack must name its cluster, and each notes which one it is on. `refresh` and `destroy`
- * run no program; they go where the last `pulumi up` went, which is safe only when that is a name.
+ * Pins a stack to its Kubernetes cluster. If the current context changed, `pulumi up` would create a second etcd cluster
+ * elsewhere and lose track of the first. So a new stack must name its context, and every stack records its cluster. `refresh` and
+ * `destroy` do not run the program; they reuse the provider settings of the last `pulumi up`, which is safe only with a named
+ * context.
  */
 import * as pulumi from "@pulumi/pulumi";
 
 import { providerSettings, targetOf, type ProviderSettings, type Target } from "./kubeconfig";
 import { refuseMissingNamespace } from "./namespace";
 
-/** The note in the state. `ambient`: nobody had named it, it was current. */
-interface Noted {
+/** Stored in state. `ambient` means that the stack named no context and used the current one. */
+interface RecordedCluster {
     cluster?: string;
     ambient?: true;
 }
 
-/** Whether that is the same cluster always: said by the stack, or the one that a pod runs on. */
+/** Whether the stack's configuration fixes the cluster, or the program runs in a pod and uses that pod's cluster. */
 const isNamed = ({ context, kubeconfig }: ProviderSettings, target?: Target) =>
     context !== undefined || kubeconfig !== undefined || (target !== undefined && target.context === undefined);
 
-/** A word for a shell. */
-const word = (text: string) => (/^[\w.@:/-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`);
+const shellQuote = (text: string) => (/^[\w.@:/-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`);
 
 const set = (key: string, value: string) => `pulumi config set ${key} ${value}`;
-const nameIt = (target?: Target) => `  ${set("kubernetes:context", target?.context ? word(target.context) : "NAME")}`;
-const ACCEPT = "stack:kubernetesCluster";
+const contextCommand = (target?: Target) =>
+    `  ${set("kubernetes:context", target?.context ? shellQuote(target.context) : "NAME")}`;
+const ACCEPTED_CLUSTER_KEY = "stack:kubernetesCluster";
 
-/** Why a stack must not be made, where nobody named its cluster. */
-export function unnamed(target?: Target): string {
+/** The error for a new stack that names no context. */
+export function unnamedContextError(target?: Target): string {
     const now = target
-        ? `Now it is ${target.context}, ${target.server}. To take that one:`
-        : "To name it, by a context of the kubeconfig:";
+        ? `The current context is ${target.context} (${target.server}). To use it:`
+        : "Choose a context from your kubeconfig:";
     return [
-        "refused, nothing of the cluster was made: this stack does not say on which Kubernetes cluster it is. Whichever is current would count, and with another one current the next pulumi up would make a second etcd there.",
+        "refused, nothing was created: this stack does not name its Kubernetes context. If the current context changed, the next pulumi up would create a second etcd cluster elsewhere.",
         now,
-        nameIt(target),
+        contextCommand(target),
     ].join("\n");
 }
 
-/** What a stack is told that was made without. */
-export function warning(target?: Target): string {
-    return `this stack does not say on which Kubernetes cluster it is: whichever is current counts, also for pulumi refresh and pulumi destroy, which then forget what is not there. To name it:\n${nameIt(target)}`;
+/** The warning for an existing stack that names no context. */
+export function unnamedContextWarning(target?: Target): string {
+    return `this stack does not name its Kubernetes context, so it uses the current one. On the wrong cluster, pulumi refresh and pulumi destroy would drop its resources from the state. To name the context:\n${contextCommand(target)}`;
 }
 
-/** Why the cluster that the settings lead to is not the stack's, or nothing. */
-export function moved(noted: Noted, now: Noted, target?: Target): string | undefined {
-    // Who names a cluster for a stack that had none knows better than what was current once.
-    if (noted.cluster === undefined || noted.cluster === now.cluster || (noted.ambient && !now.ambient)) {
+/** The error if the settings select a cluster other than the recorded one, otherwise undefined. */
+export function clusterChangedError(
+    recorded: RecordedCluster,
+    now: RecordedCluster,
+    target?: Target,
+): string | undefined {
+    // An explicitly named cluster overrides one that was recorded only because it was current.
+    if (recorded.cluster === undefined || recorded.cluster === now.cluster || (recorded.ambient && !now.ambient)) {
         return undefined;
     }
-    const lead = `refused, nothing was changed: this stack is on the Kubernetes cluster ${noted.cluster}, and`;
+    const lead = `refused, nothing was changed: this stack is on the Kubernetes cluster ${recorded.cluster}, but`;
     if (target === undefined) {
-        return `${lead} which one the kubeconfig means now cannot be told. Give kubernetes:context and the kubeconfig of before.`;
+        return `${lead} the kubeconfig selects no cluster. Restore the kubeconfig that the stack used, and set kubernetes:context.`;
     }
     return [
-        `${lead} ${target.context === undefined ? "this pod's is" : `context ${target.context} leads to`} ${target.id} (${target.server}). Name the one of before:`,
+        `${lead} ${target.context === undefined ? "this pod runs on" : `context ${target.context} leads to`} ${target.id} (${target.server}). Set the context of the original cluster:`,
         `  ${set("kubernetes:context", "NAME")}`,
-        "Only if it is the same cluster, whose CA or address was changed:",
-        `  ${set(ACCEPT, word(target.id))}`,
-        "For another etcd on the other cluster make another stack (pulumi stack init).",
+        "Or, only if this is the same cluster with a new CA or address:",
+        `  ${set(ACCEPTED_CLUSTER_KEY, shellQuote(target.id))}`,
+        "To run etcd on the other cluster too, create another stack with pulumi stack init.",
     ].join("\n");
 }
 
-/** The note, a resource of the stack; its hook refuses another cluster. */
+/** Records the Kubernetes cluster in state. Its hook refuses a different one. */
 class ClusterOfStack extends pulumi.ComponentResource {
-    constructor(now: Noted, target: Target | undefined, accepted: string | undefined) {
+    constructor(now: RecordedCluster, target: Target | undefined, accepted: string | undefined) {
         const hook = new pulumi.ResourceHook(
             "kubernetes-cluster",
             async ({ oldInputs, newInputs }) => {
-                const wrong =
+                const error =
                     accepted === target?.id && accepted
                         ? undefined
-                        : moved(oldInputs as Noted, newInputs as Noted, target);
-                if (wrong !== undefined) {
-                    throw new Error(wrong);
+                        : clusterChangedError(oldInputs as RecordedCluster, newInputs as RecordedCluster, target);
+                if (error !== undefined) {
+                    throw new Error(error);
                 }
             },
             { onDryRun: true },
@@ -83,41 +88,41 @@ class ClusterOfStack extends pulumi.ComponentResource {
 }
 
 /**
- * Makes something on the stack's cluster, and touches nothing of it before that is known to be the right one. Errors: pulumi.RunError where
- * the configuration names another cluster.
+ * Calls `create` with options that delay the resource until the Kubernetes cluster is verified. Throws a pulumi.RunError if
+ * `stack:kubernetesCluster` names a different cluster.
  */
-export function onClusterOfStack<T extends pulumi.Resource>(make: (opts: pulumi.ComponentResourceOptions) => T): T {
+export function onClusterOfStack<T extends pulumi.Resource>(create: (opts: pulumi.ComponentResourceOptions) => T): T {
     const settings = providerSettings();
     const target = targetOf(settings);
-    const accepted = pulumi.runtime.getConfig(ACCEPT) || undefined;
+    const accepted = pulumi.runtime.getConfig(ACCEPTED_CLUSTER_KEY) || undefined;
     if (accepted !== undefined && target !== undefined && accepted !== target.id) {
         throw new pulumi.RunError(
-            `${ACCEPT} is ${accepted}, and the Kubernetes cluster is ${target.id} (${target.server}). Nothing was changed. Name the right one, or take the key out (pulumi config rm ${ACCEPT}).`,
+            `${ACCEPTED_CLUSTER_KEY} is ${accepted}, but the selected Kubernetes cluster is ${target.id} (${target.server}). Nothing was changed. Set kubernetes:context to the right cluster, or remove the key (pulumi config rm ${ACCEPTED_CLUSTER_KEY}).`,
         );
     }
     const named = isNamed(settings, target);
-    const note = new ClusterOfStack(
+    const record = new ClusterOfStack(
         { cluster: target?.id, ...(!named && { ambient: true as const }) },
         target,
         accepted,
     );
-    // Not `[note]`: of a component the engine's SDK waits for the children, and it has none.
-    const dependsOn = note.urn.apply(() => []);
+    // Depending on the component itself would not wait: the SDK waits for a component's children, and this one has none.
+    const dependsOn = record.urn.apply(() => []);
     if (named) {
-        return make({ dependsOn, hooks: { beforeCreate: [refuseMissingNamespace(settings)] } });
+        return create({ dependsOn, hooks: { beforeCreate: [refuseMissingNamespace(settings)] } });
     }
-    const made = make({ dependsOn, hooks: { beforeCreate: [refuseUnnamed(target)] } });
-    // Who was refused has heard it.
-    made.urn.apply(() => void pulumi.log.warn(warning(target), note));
-    return made;
+    const created = create({ dependsOn, hooks: { beforeCreate: [refuseUnnamed(target)] } });
+    // The URN resolves only if the hook did not refuse, so a new stack does not get both messages.
+    created.urn.apply(() => void pulumi.log.warn(unnamedContextWarning(target), record));
+    return created;
 }
 
-/** Only the first `pulumi up` makes the cluster; a stack from before has one, and is warned. */
+/** Runs only on create, so existing stacks get the warning instead. */
 function refuseUnnamed(target?: Target): pulumi.ResourceHook {
     return new pulumi.ResourceHook(
         "kubernetes-cluster-named",
         async () => {
-            throw new Error(unnamed(target));
+            throw new Error(unnamedContextError(target));
         },
         { onDryRun: true },
     );

@@ -1,6 +1,6 @@
 /**
- * The typed configuration of a stack. It reads and converts, as settings/ says of what kind each key is; what is allowed is the
- * component's business, so a value that cannot be converted is passed on as it is and refused there, together with all others.
+ * Converts a stack's configuration to the component's arguments, by each setting's `kind`. It does not validate: a value that
+ * cannot be converted is passed on unchanged, so that the component reports it with all other problems.
  */
 import * as pulumi from "@pulumi/pulumi";
 
@@ -8,24 +8,23 @@ import type { EtcdClusterArgs } from "../components";
 import { EACH_SETTING } from "../components/etcd-cluster/config/settings";
 import type { AnySetting } from "../components/etcd-cluster/config/settings/setting";
 
-/** The arguments of EtcdCluster as the stack's configuration has them. */
 export function clusterArgs(config = new pulumi.Config()): EtcdClusterArgs {
     const prefix = `${config.name}:`;
     const settings = new Map<string, AnySetting>(EACH_SETTING);
-    // A key that nobody reads is a slip of the pen; the component refuses it by its name.
+    // Unknown keys are passed on too, so that the component reports typos.
     const set = Object.keys(pulumi.runtime.allConfig())
         .filter((key) => key.startsWith(prefix))
         .map((key) => key.slice(prefix.length));
     const keys = [...new Set([...settings.keys(), ...set])];
     const entries = keys.map((key): [string, unknown] => {
-        // A secret too is read as it is, so that a bad one is refused with the others; the component makes it a secret.
+        // Secrets are read as plain values so that they can be validated. The component marks them as secret again.
         const text = pulumi.runtime.getConfig(`${prefix}${key}`);
         return [key, text === undefined || text === "" ? undefined : valueOf(key, text, settings.get(key))];
     });
     return Object.fromEntries(entries.filter(([, value]) => value !== undefined));
 }
 
-/** Undefined where the text says "not set", as Pulumi.yaml does where a key has no default of its own: 0, {} and []. */
+/** Undefined for the placeholders that mean "not set" in Pulumi.yaml, such as 0, {} and []. */
 function valueOf(key: string, text: string, setting?: AnySetting): unknown {
     switch (setting?.kind) {
         case "integer":
@@ -35,7 +34,7 @@ function valueOf(key: string, text: string, setting?: AnySetting): unknown {
         case "integers":
             return object(text);
         case "structure":
-            // A part of a pod has numbers and switches of all kinds.
+            // A PodSpec has real numbers and booleans, which must keep their types.
             return object(text, key === "pod" ? undefined : asText);
         case "texts":
         case "object":
@@ -53,7 +52,10 @@ function integer(text: string, unset: number | undefined): unknown {
     return value === unset ? undefined : value;
 }
 
-/** `pulumi config set --path resources.requests.cpu 4` stores a number, and a label may look like one: both are texts here, but for one number. */
+/**
+ * `pulumi config set --path` stores values such as `4` or `true` unquoted, but Kubernetes wants strings except for
+ * tolerationSeconds.
+ */
 const asText = (key: string, value: unknown) =>
     key !== "tolerationSeconds" && (typeof value === "number" || typeof value === "boolean") ? String(value) : value;
 

@@ -1,25 +1,25 @@
 /**
- * A `pulumi up` that changes nothing runs no rollout, and so would succeed in silence on a cluster that is down. So every update ends with
- * one look at the pods.
+ * Checks the pods at the end of every update. A `pulumi up` without changes runs no rollout, so it would otherwise succeed
+ * silently on a cluster that is down.
  */
 import type { V1Pod } from "@kubernetes/client-node";
 import * as pulumi from "@pulumi/pulumi";
 
 import { labelsOf } from "../components/etcd-cluster/names";
-import { answered, apiServerOf } from "./api-server";
+import { tryRequest, apiServerOf } from "./api-server";
 import { providerSettings, type ProviderSettings } from "./kubeconfig";
 
 type Cluster = Record<"namespace" | "statefulSet" | "version", pulumi.Output<string>>;
 
-/** Warns when members are not Ready after the update. Without an answer from the API server it says nothing. */
+/** Warns if members are not Ready after the update. Stays silent if the API server does not answer. */
 export function warnIfUnhealthy(cluster: Cluster): void {
     if (pulumi.runtime.isDryRun()) {
         return;
     }
     const settings = providerSettings();
-    // The version resolves when the rollout has ended, or was not needed.
+    // The version resolves when the rollout has finished or was not needed.
     pulumi.all([cluster.namespace, cluster.statefulSet, cluster.version]).apply(async ([namespace, name]) => {
-        const pods = await answered(membersOf(settings, namespace, name));
+        const pods = await tryRequest(membersOf(settings, namespace, name));
         const warning = pods && healthWarning(namespace, name, pods);
         if (warning !== undefined) {
             await pulumi.log.warn(warning);
@@ -35,7 +35,7 @@ async function membersOf(settings: ProviderSettings, namespace: string, name: st
     return (await core.listNamespacedPod({ namespace, labelSelector })).items;
 }
 
-/** What is wrong with these pods of the StatefulSet, or undefined. Pods that a scale-down is stopping do not count. */
+/** The warning for these member pods, or undefined if all are Ready. Terminating pods are ignored. */
 export function healthWarning(namespace: string, name: string, pods: V1Pod[]): string | undefined {
     const members = pods.filter(({ metadata }) => !metadata?.deletionTimestamp);
     if (members.length === 0) {
@@ -59,5 +59,5 @@ function lastCrash({ metadata, status }: V1Pod): string[] {
     const container = status?.containerStatuses?.find(({ name }) => name === "etcd");
     const { message, reason } = container?.state?.terminated ?? container?.lastState?.terminated ?? {};
     const cause = message?.trim() || (reason === "OOMKilled" ? "out of memory. Raise resources.limits.memory." : "");
-    return cause === "" ? [] : [`  ${metadata?.name} last ended with: ${cause}`];
+    return cause === "" ? [] : [`  ${metadata?.name} last exited with: ${cause}`];
 }

@@ -1,6 +1,6 @@
 /**
- * Which Kubernetes cluster the provider's settings lead to, read as kubectl reads it: of several files the first that has a name has the say.
- * Read only: nothing is asked of the cluster, so it takes no right there.
+ * Identifies the Kubernetes cluster that the provider's settings select. As with kubectl, the first file that defines a name
+ * wins. It only reads files, so it needs no permissions on the cluster.
  */
 import * as fs from "fs";
 import * as os from "os";
@@ -11,27 +11,27 @@ import { createHash, X509Certificate } from "crypto";
 import { isIPv6 } from "net";
 import { parse } from "yaml";
 
-/** What the stack's configuration says; the environment says the rest. */
+/** From the stack's configuration. The environment supplies the rest. */
 export interface ProviderSettings {
     context?: string;
-    /** A file, or what stands in one. */
+    /** A path, or the contents of a kubeconfig. */
     kubeconfig?: string;
     cluster?: string;
 }
 
-/** What the stack that runs now tells the provider. */
+/** The current stack's `kubernetes:` settings. */
 export function providerSettings(): ProviderSettings {
     const setting = (key: string) => pulumi.runtime.getConfig(`kubernetes:${key}`) || undefined;
-    // The provider knows `~` as well.
+    // The provider expands `~` too.
     const kubeconfig = setting("kubeconfig")?.replace(/^~(?=\/)/, os.homedir());
     return { context: setting("context"), kubeconfig, cluster: setting("cluster") };
 }
 
 export interface Target {
-    /** Of the kubeconfig; none in a pod. */
+    /** The kubeconfig context. Undefined inside a pod. */
     context?: string;
     server: string;
-    /** The same as long as it is the same cluster. */
+    /** Stable for the lifetime of the cluster's CA; see `identify`. */
     id: string;
 }
 
@@ -47,10 +47,10 @@ interface Kubeconfig {
     contexts?: { name: string; context: { cluster?: string } }[];
 }
 
-/** Where a pod finds the cluster that it runs on. */
+/** The CA of the cluster that a pod runs on. */
 const IN_CLUSTER = "/var/run/secrets/kubernetes.io/serviceaccount/ca.crt";
 
-/** Undefined where it cannot be told: the provider then says what is missing. */
+/** Undefined if the settings select no cluster. The provider then reports what is missing. */
 export function targetOf(settings: ProviderSettings, env: NodeJS.ProcessEnv = process.env): Target | undefined {
     const configs = kubeconfigs(settings, env);
     if (configs.length === 0) {
@@ -60,10 +60,10 @@ export function targetOf(settings: ProviderSettings, env: NodeJS.ProcessEnv = pr
     const named = firstOf(configs, ({ contexts }) => contexts?.find(({ name }) => name === context)?.context);
     const name = settings.cluster ?? named?.cluster;
     const cluster = firstOf(configs, ({ clusters }) => clusters?.find((each) => each.name === name)?.cluster);
-    return cluster?.server === undefined ? undefined : { context, ...identified(cluster.server, authorityOf(cluster)) };
+    return cluster?.server === undefined ? undefined : { context, ...identify(cluster.server, authorityOf(cluster)) };
 }
 
-/** The parsed files, paths in them made whole. One that cannot be read is none. */
+/** The parsed kubeconfigs, with absolute CA paths. Unreadable files are skipped. */
 function kubeconfigs({ kubeconfig }: ProviderSettings, env: NodeJS.ProcessEnv): Kubeconfig[] {
     const given = kubeconfig ?? env.KUBECONFIG;
     if (given && /[\n{]/.test(given)) {
@@ -73,8 +73,8 @@ function kubeconfigs({ kubeconfig }: ProviderSettings, env: NodeJS.ProcessEnv): 
     return files.flatMap((file) => parsed(() => fs.readFileSync(file, "utf8"), path.dirname(file)));
 }
 
-/** `read`: may fail, for a file that is missing, forbidden or a folder. */
-function parsed(read: () => string, folder: string): Kubeconfig[] {
+/** `read` may throw, for a missing or unreadable file or a directory. */
+function parsed(read: () => string, directory: string): Kubeconfig[] {
     let config: Kubeconfig | null;
     try {
         config = parse(read()) as Kubeconfig | null;
@@ -84,7 +84,7 @@ function parsed(read: () => string, folder: string): Kubeconfig[] {
     for (const { cluster } of config?.clusters ?? []) {
         const file = cluster["certificate-authority"];
         if (file) {
-            cluster["certificate-authority"] = path.resolve(folder, file);
+            cluster["certificate-authority"] = path.resolve(directory, file);
         }
     }
     return config ? [config] : [];
@@ -105,22 +105,22 @@ function authorityOf(cluster: Cluster): string | undefined {
 function inCluster(env: NodeJS.ProcessEnv): Target | undefined {
     const { KUBERNETES_SERVICE_HOST: host, KUBERNETES_SERVICE_PORT: port = "443" } = env;
     return host && fs.existsSync(IN_CLUSTER)
-        ? identified(`https://${isIPv6(host) ? `[${host}]` : host}:${port}`, fs.readFileSync(IN_CLUSTER, "utf8"))
+        ? identify(`https://${isIPv6(host) ? `[${host}]` : host}:${port}`, fs.readFileSync(IN_CLUSTER, "utf8"))
         : undefined;
 }
 
 /**
- * A cluster is its CA: one has many addresses, from inside, from outside, through a tunnel, and its CA stays. Behind a proxy for several
- * clusters they have one CA and differ by the path. Without a CA the address is all there is.
+ * Identifies a cluster by its CA, because one cluster can have many addresses (internal, external, tunneled). Clusters behind one
+ * proxy share a CA and differ by URL path. Without a CA, the address is the ID.
  */
-function identified(server: string, authority: string | undefined): { server: string; id: string } {
+function identify(server: string, authority: string | undefined): { server: string; id: string } {
     const url = new URL(server);
     const where = url.pathname.replace(/\/+$/, "");
     const id = authority === undefined ? `${url.host}${where}` : `ca:${fingerprint(authority)}${where}`;
     return { server, id };
 }
 
-/** Of the certificates, in whatever order and form they are written. */
+/** Independent of the order and formatting of the certificates. */
 function fingerprint(pem: string): string {
     const blocks = pem.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? [];
     const certificates = blocks.map(certificateOf).sort();

@@ -1,3 +1,3 @@
-description: What a stack with an etcd cluster must keep to, checked on every preview that is run with this pack.
+description: Rules for a stack with an etcd cluster, checked on every preview that uses this pack.
 runtime: nodejs
 main: index.ts

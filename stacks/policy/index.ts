@@ -1,5 +1,5 @@
-// A policy pack: `pulumi preview --policy-pack stacks/policy`. The rules are in policies.ts, so that tests can have them without
-// the server that this starts.
+// The policy pack: `pulumi preview --policy-pack stacks/policy`. The rules are in policies.ts so that tests can import them
+// without starting the policy server.
 import { PolicyPack } from "@pulumi/policy";
 
 import { policies } from "./policies";

@@ -1,4 +1,4 @@
-/** Where pods are described among a stack's resources. In a preview any value may be unknown, and reading it ends the rule. */
+/** Finds pod specs in a stack's resources. In a preview any value may be unknown, and reading one skips the rest of the rule. */
 
 export interface Container {
     name: string;
@@ -7,8 +7,8 @@ export interface Container {
     env?: { name: string; value?: unknown; valueFrom?: unknown }[];
 }
 
-/** A Service, as far as its balancer is concerned. */
-export interface BalancedService {
+/** The load balancer fields of a Service. */
+export interface LoadBalancerService {
     metadata?: { annotations?: Record<string, string> };
     spec?: { type?: string; loadBalancerSourceRanges?: string[]; loadBalancerClass?: string };
 }
@@ -42,7 +42,7 @@ export function workloadOf(type: string, props: Properties): Workload | undefine
     return KINDS.test(type) ? (props as Workload) : undefined;
 }
 
-/** All containers of a workload, those that run first included. */
+/** All containers of a workload, including init containers. */
 export function containersOf(workload: Workload): Container[] {
     const { template = workload.spec?.jobTemplate?.spec?.template } = workload.spec ?? {};
     const spec = template?.spec ?? workload.spec;
@@ -52,17 +52,17 @@ export function containersOf(workload: Workload): Container[] {
 export const isStatefulSet = (type: string) => type === "kubernetes:apps/v1:StatefulSet";
 export const isDisruptionBudget = (type: string) => type === "kubernetes:policy/v1:PodDisruptionBudget";
 
-/** Whether a budget in the same namespace counts the pods of this set. */
+/** Whether the PodDisruptionBudget selects the StatefulSet's pods. */
 export function covers(budget: Properties, set: Workload): boolean {
     const { metadata, spec } = budget as Workload;
-    const wanted = Object.entries(spec?.selector?.matchLabels ?? {});
+    const selector = Object.entries(spec?.selector?.matchLabels ?? {});
     const labels = set.spec?.template?.metadata?.labels ?? {};
     const sameNamespace = (metadata?.namespace ?? "default") === (set.metadata?.namespace ?? "default");
-    return sameNamespace && wanted.length > 0 && wanted.every(([name, value]) => labels[name] === value);
+    return sameNamespace && selector.length > 0 && selector.every(([name, value]) => labels[name] === value);
 }
 
-/** Whether a CronJob of this program makes backups of the cluster of this set. */
-export function makesBackupsOf(cronJob: Properties, set: Workload): boolean {
+/** Whether the CronJob is the backup CronJob of this StatefulSet. */
+export function backsUp(cronJob: Properties, set: Workload): boolean {
     const { metadata } = cronJob as Workload;
     const sameNamespace = (metadata?.namespace ?? "default") === (set.metadata?.namespace ?? "default");
     const { app, "k8s-app": cluster } = metadata?.labels ?? {};

@@ -1,28 +1,28 @@
-/** The rules of the pack. Each can be set to another level, or switched off, by `--policy-pack-config`. */
+/** The policy pack's rules. `--policy-pack-config` can change the level of each rule or disable it. */
 import type { ResourceValidationArgs, ResourceValidationPolicy, StackValidationPolicy } from "@pulumi/policy";
 import * as pulumi from "@pulumi/pulumi";
 
-import { isNarrow } from "../../components/etcd-cluster/config/validation/balancer";
+import { isRestricted } from "../../components/etcd-cluster/config/validation/balancer";
 import {
     containersOf,
     covers,
     isDisruptionBudget,
     isStatefulSet,
-    makesBackupsOf,
+    backsUp,
     workloadOf,
-    type BalancedService,
+    type LoadBalancerService,
     type Properties,
 } from "./pods";
 
-/** Names under which people keep what nobody may read. */
+/** Names that suggest a secret value. */
 const SECRET_NAME =
     /password|passwd|passphrase|(^|[-_])pass$|secret|token|credential|(api|private|access|jwt)[-_]?key/i;
-/** The identity of the cluster's data; etcd sends it in the clear, and knowing it opens nothing. */
+/** The cluster token only identifies the data. etcd sends it in plain text, and it grants no access. */
 const NO_SECRETS = ["INITIAL_CLUSTER_TOKEN"];
 
 const noPlainTextSecrets: ResourceValidationPolicy = {
     name: "no-plain-text-secrets",
-    description: "Passwords and keys are in Secrets that pods mount, never in the environment or in a ConfigMap.",
+    description: "Passwords and keys come from Secrets, never from plain environment variables or ConfigMaps.",
     validateResource: ({ type, props }, reportViolation) => {
         const workload = workloadOf(type, props);
         for (const { name, env = [] } of workload ? containersOf(workload) : []) {
@@ -35,12 +35,12 @@ const noPlainTextSecrets: ResourceValidationPolicy = {
         }
         const data = type === "kubernetes:core/v1:ConfigMap" ? ((props as Properties).data ?? {}) : {};
         for (const key of Object.keys(data).filter((each) => SECRET_NAME.test(each))) {
-            reportViolation(`${key} is in a ConfigMap, which many may read; use a Secret`);
+            reportViolation(`${key} is in a ConfigMap, which is widely readable; use a Secret`);
         }
     },
 };
 
-/** A name with a tag that is meant to stay, or a digest. A port is no tag. */
+/** A digest, or a tag other than latest. A registry port is not a tag. */
 const PINNED = /@sha256:[0-9a-f]{64}$|:(?!latest$)[\w][\w.-]*$/;
 
 const imagesPinned: ResourceValidationPolicy = {
@@ -50,20 +50,22 @@ const imagesPinned: ResourceValidationPolicy = {
         const workload = workloadOf(type, props);
         for (const { name, image } of workload ? containersOf(workload) : []) {
             if (image !== undefined && !PINNED.test(image)) {
-                reportViolation(`container ${name}: image ${image} has no digest and no tag, or the tag latest`);
+                reportViolation(
+                    `container ${name}: image ${image} is not pinned; use a digest or a tag other than latest`,
+                );
             }
         }
     },
 };
 
-/** By the policy's own setting `production`, else by the stack's name: prod, production, prod-eu, eu-prod. */
+/** The rule's `production` setting decides. Without it, the stack name does: prod, production, prod-eu, eu-prod. */
 function isProduction(production: boolean | undefined): boolean {
     return production ?? /(^|[-_.])prod(uction)?([-_.]|$)/i.test(pulumi.getStack());
 }
 
 const PRODUCTION = { properties: { production: { type: "boolean" as const } } };
 
-/** The resource as the StatefulSet of an etcd cluster in production, if it is one. */
+/** The resource, if it is the StatefulSet of a production etcd cluster. */
 function productionSetOf({ type, props, getConfig }: Pick<ResourceValidationArgs, "type" | "props" | "getConfig">) {
     const { production } = getConfig<{ production?: boolean }>();
     const set = isStatefulSet(type) ? workloadOf(type, props) : undefined;
@@ -73,7 +75,7 @@ function productionSetOf({ type, props, getConfig }: Pick<ResourceValidationArgs
 const oddReplicas: ResourceValidationPolicy = {
     name: "odd-replicas-in-production",
     description:
-        "In production an etcd cluster has 3, 5, 7 or 9 members: fewer survive no failure, an even one adds nothing.",
+        "A production etcd cluster has 3, 5, 7 or 9 members. Fewer tolerate no failure, and an even number adds no tolerance.",
     configSchema: PRODUCTION,
     validateResource: (args, reportViolation) => {
         const set = productionSetOf(args);
@@ -82,7 +84,7 @@ const oddReplicas: ResourceValidationPolicy = {
         }
         const replicas = set.spec?.replicas ?? 1;
         if (replicas < 3 || replicas % 2 === 0) {
-            reportViolation(`replicas is ${replicas}; in production it is odd and at least 3`);
+            reportViolation(`replicas is ${replicas}; in production, use an odd number of at least 3`);
         }
     },
 };
@@ -104,20 +106,20 @@ const disruptionBudget: StackValidationPolicy = {
     },
 };
 
-/** Auth needs no rule: no member is Ready without it, whatever is configured. */
+/** Auth needs no rule, because the program enables it before a member is Ready. */
 const tlsInProduction: ResourceValidationPolicy = {
     name: "tls-in-production",
-    description: "In production members and clients of an etcd cluster speak TLS.",
+    description: "A production etcd cluster uses TLS for clients and peers.",
     configSchema: PRODUCTION,
     validateResource: (args, reportViolation) => {
         const set = productionSetOf(args);
         if (!set) {
             return;
         }
-        // The scripts take certificates from there, and etcd gets its flags from the scripts.
-        const speaks = containersOf(set).some(({ env }) => env?.some(({ name }) => name === "TLS_DIR"));
-        if (!speaks) {
-            reportViolation("tls is off; in production it is generated, secret or cert-manager");
+        // The scripts derive etcd's TLS flags from this variable.
+        const usesTls = containersOf(set).some(({ env }) => env?.some(({ name }) => name === "TLS_DIR"));
+        if (!usesTls) {
+            reportViolation("tls is off; in production, use generated, secret or cert-manager");
         }
     },
 };
@@ -125,16 +127,16 @@ const tlsInProduction: ResourceValidationPolicy = {
 const backupsInProduction: StackValidationPolicy = {
     name: "backups-in-production",
     description:
-        "In production an etcd cluster has backups by a schedule: volumes can be lost all at once, also by a mistake.",
-    // There may be others, which are none of the program's.
+        "A production etcd cluster has scheduled backups, because one fault or mistake can destroy all volumes.",
+    // Backups may be taken by other means.
     enforcementLevel: "advisory",
     configSchema: PRODUCTION,
     validateStack: ({ resources, getConfig }, reportViolation) => {
         const schedules = resources.filter(({ type }) => type === "kubernetes:batch/v1:CronJob");
         for (const { type, props, urn } of resources) {
             const set = productionSetOf({ type, props, getConfig });
-            if (set && !schedules.some((each) => makesBackupsOf(each.props, set))) {
-                reportViolation(`no CronJob makes backups of ${set.metadata?.name}; set backup`, urn);
+            if (set && !schedules.some((each) => backsUp(each.props, set))) {
+                reportViolation(`no CronJob backs up ${set.metadata?.name}; set backup`, urn);
             }
         }
     },
@@ -143,28 +145,28 @@ const backupsInProduction: StackValidationPolicy = {
 const resourcesSet: ResourceValidationPolicy = {
     name: "resources-set",
     description:
-        "Every container asks for CPU and memory and has a limit of memory, so that quotas admit it and a node is shared fairly.",
+        "Every container has CPU and memory requests and a memory limit, so that quotas admit it and nodes are shared fairly.",
     validateResource: ({ type, props }, reportViolation) => {
         const workload = workloadOf(type, props);
         for (const { name, resources: { requests = {}, limits = {} } = {} } of workload ? containersOf(workload) : []) {
             const missing = [
-                ...["cpu", "memory"].filter((each) => requests[each] === undefined).map((each) => `request of ${each}`),
-                ...(limits.memory === undefined ? ["limit of memory"] : []),
+                ...["cpu", "memory"].filter((each) => requests[each] === undefined).map((each) => `${each} request`),
+                ...(limits.memory === undefined ? ["memory limit"] : []),
             ];
             if (missing.length > 0) {
                 reportViolation(
-                    `container ${name} has no ${missing.join(", no ")}; set resources, helperResources, or those of the container in pod`,
+                    `container ${name} has no ${missing.join(", no ")}; set resources, helperResources, or the container's resources in pod`,
                 );
             }
         }
     },
 };
 
-const balancerInside: ResourceValidationPolicy = {
+const loadBalancerRestricted: ResourceValidationPolicy = {
     name: "load-balancer-inside",
-    description: "A balancer takes connections from named ranges, or is inside by its class or annotations.",
+    description: "A load balancer is limited to source ranges, or is internal by its class or annotations.",
     validateResource: ({ type, props }, reportViolation) => {
-        const { metadata, spec } = props as BalancedService;
+        const { metadata, spec } = props as LoadBalancerService;
         if (type !== "kubernetes:core/v1:Service" || spec?.type !== "LoadBalancer") {
             return;
         }
@@ -173,8 +175,8 @@ const balancerInside: ResourceValidationPolicy = {
             class: spec.loadBalancerClass,
             annotations: metadata?.annotations ?? {},
         };
-        if (!isNarrow(balancer)) {
-            reportViolation("the balancer takes connections from everywhere; set loadBalancerSourceRanges");
+        if (!isRestricted(balancer)) {
+            reportViolation("the load balancer accepts connections from any address; set loadBalancerSourceRanges");
         }
     },
 };
@@ -187,5 +189,5 @@ export const policies = [
     disruptionBudget,
     tlsInProduction,
     backupsInProduction,
-    balancerInside,
+    loadBalancerRestricted,
 ];

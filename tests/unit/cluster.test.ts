@@ -199,7 +199,7 @@ describe("EtcdCluster", () => {
 
     it("makes the same of outputs as of the texts that they come to", async () => {
         const tried = new Set(LATER.flatMap((args) => Object.keys(args)));
-        const later = EACH_SETTING.filter((each) => each[1].later).map(([key]) => key);
+        const later = EACH_SETTING.filter((each) => each[1].acceptsOutput).map(([key]) => key);
         assert.deepEqual(
             later.filter((key) => !tried.has(key)),
             [],

@@ -1,40 +1,43 @@
 // Scheduled backups.
 
-/** Whether members leave, or run another image of etcd, only after a backup was made and proven. */
+/** Whether a scale-down or a change of the etcd image waits for a verified backup. */
 export const EtcdBackupBeforeChange = {
-    /** Without one `pulumi up` fails, and nothing of the cluster was changed. */
+    /** If the backup fails, `pulumi up` fails without changing the cluster. */
     Require: "require",
-    /** Without one it warns and goes on. */
+    /** If the backup fails, `pulumi up` warns and continues. */
     Try: "try",
-    /** None is made. */
+    /** No backup is taken. */
     Off: "off",
 } as const;
 export type EtcdBackupBeforeChange = (typeof EtcdBackupBeforeChange)[keyof typeof EtcdBackupBeforeChange];
 
-/** Backups by a schedule; `schedule` and one destination are needed. */
+/** Scheduled backups. `schedule` and exactly one destination are required. */
 export interface EtcdBackup {
-    /** When, as cron has it: `0 * * * *` is every hour. What was written after the last backup is lost with all volumes. */
+    /** Cron schedule; `0 * * * *` is hourly. If all volumes are lost, so are the writes since the last backup. */
     schedule: string;
-    /** Time zone of the schedule. By default `Etc/UTC`. */
+    /** Time zone of the schedule. Defaults to `Etc/UTC`. */
     timeZone?: string;
-    /** An existing PersistentVolumeClaim of the namespace to keep them on. */
+    /** Store backups on this existing PVC in the cluster's namespace. */
     volume?: string;
-    /** An existing bucket to keep them in. */
+    /** Store backups in an existing S3 bucket. */
     s3?: EtcdBackupS3;
-    /** An existing container of Azure's Blob Storage to keep them in. */
+    /** Store backups in an existing Azure Blob Storage container. */
     azure?: EtcdBackupAzure;
-    /** How many are kept; those that were not restored and compared do not count. */
+    /** How many backups to keep. Only verified backups count. */
     keep?: EtcdBackupKeep;
     /**
-     * Whether `pulumi up` has one made, and proven, before it lets members leave or run another image of etcd. More members, all other
-     * settings, and a cluster without a quorum wait for none; nor does `kubectl scale`. By default `require`.
+     * Whether `pulumi up` takes and verifies a backup before a scale-down or a change of the etcd image. Other changes, a cluster
+     * without a quorum, and `kubectl scale` never wait for a backup. Defaults to `require`.
      */
     beforeChange?: EtcdBackupBeforeChange;
-    /** Image with rclone on its path, which speaks to the store; needs no shell. By default `docker.io/rclone/rclone:1.76.0`, from the mirror `imageRegistry` if there is one. */
+    /**
+     * Image with rclone on its PATH; it needs no shell. Defaults to `docker.io/rclone/rclone:1.76.0`, from `imageRegistry` if
+     * that is set.
+     */
     image?: string;
 }
 
-/** Where the name of a bucket stands in a URL. */
+/** Where the bucket name goes in a URL. */
 export const EtcdS3Addressing = {
     /** `https://ENDPOINT/BUCKET`. */
     Path: "path",
@@ -43,67 +46,67 @@ export const EtcdS3Addressing = {
 } as const;
 export type EtcdS3Addressing = (typeof EtcdS3Addressing)[keyof typeof EtcdS3Addressing];
 
-/** With which keys a store encrypts what it keeps. */
+/** Server-side encryption of the backups. */
 export const EtcdS3Encryption = {
-    /** Its own. */
+    /** With keys that the store manages. */
     AES256: "AES256",
-    /** One of its key management. */
+    /** With a KMS key. */
     KMS: "aws:kms",
 } as const;
 export type EtcdS3Encryption = (typeof EtcdS3Encryption)[keyof typeof EtcdS3Encryption];
 
-/** A bucket of S3, or of anything that speaks like it. */
+/** A bucket in S3 or an S3-compatible store. */
 export interface EtcdBackupS3 {
-    /** Its name; it must be there. */
+    /** Name of an existing bucket. */
     bucket: string;
-    /** Name of a Secret with `access-key-id` and `secret-access-key`, and `session-token` or `ca.crt` where there are such. */
+    /** Name of a Secret with `access-key-id` and `secret-access-key`, and optionally `session-token` and `ca.crt`. */
     secret: string;
-    /** URL of the service. By default that of AWS in `region`. */
+    /** URL of the service. Defaults to the AWS endpoint for `region`. */
     endpoint?: string;
-    /** Its region; needed without `endpoint`. */
+    /** Region of the bucket. Required unless `endpoint` is set. */
     region?: string;
-    /** Folder in the bucket. By default its root. */
+    /** Directory in the bucket. Defaults to the root. */
     prefix?: string;
-    /** With `endpoint`, where the name of the bucket stands in URLs. By default `path`; AWS always has it in the host. */
+    /** Addressing style for `endpoint`. Defaults to `path`; AWS always uses `virtual-host`. */
     addressing?: EtcdS3Addressing;
-    /** How the store is asked to encrypt each object. By default not at all: then it does what the bucket is set to. */
+    /** Server-side encryption to request for each object. By default the bucket's own setting applies. */
     encryption?: EtcdS3Encryption;
-    /** With `encryption: aws:kms`: ARN or ID of the key. By default the store's own. */
+    /** With `encryption: aws:kms`: the key's ARN or ID. Defaults to the store's own key. */
     kmsKey?: string;
 }
 
-/** A container of Azure's Blob Storage. */
+/** An Azure Blob Storage container. */
 export interface EtcdBackupAzure {
-    /** Its name; it must be there. */
+    /** Name of an existing container. */
     container: string;
     /** Name of the storage account. */
     account: string;
-    /** Name of a Secret with `account-key`, or with `sas-url`, that of the container; and `ca.crt` where there is such. */
+    /** Name of a Secret with `account-key` or the container's `sas-url`, and optionally `ca.crt`. */
     secret: string;
-    /** URL of the account's Blob service. By default `https://ACCOUNT.blob.core.windows.net`. */
+    /** URL of the account's Blob service. Defaults to `https://ACCOUNT.blob.core.windows.net`. */
     endpoint?: string;
-    /** Folder in the container. By default its root. */
+    /** Directory in the container. Defaults to the root. */
     prefix?: string;
 }
 
-/** The newest of each of so many hours, days and weeks, in UTC, that have a backup, and so many beside them. */
+/** Retention. Periods are in UTC, and only periods that have a backup count. */
 export interface EtcdBackupKeep {
-    /** The newest ones, at least 1. By default 6. */
+    /** Number of most recent backups to keep, at least 1. Defaults to 6. */
     last?: number;
-    /** By default 24. */
+    /** Number of hours for which the newest backup is kept. Defaults to 24. */
     hourly?: number;
-    /** By default 7. */
+    /** Number of days for which the newest backup is kept. Defaults to 7. */
     daily?: number;
-    /** By default 4. */
+    /** Number of weeks for which the newest backup is kept. Defaults to 4. */
     weekly?: number;
 }
 
 export interface BackupArgs {
     /**
-     * Backups by a schedule, by a CronJob that members know nothing of. Each is uploaded, read back, restored into an etcd of its own and
-     * compared with the living members; only then it counts, and older ones are deleted. What was written after the last one is lost
-     * where all volumes are: the schedule is the answer to how much that may be.
-     * Changing it is made in place and restarts nobody.
+     * Scheduled backups, taken by a CronJob that is independent of the members. Each backup is uploaded, downloaded again,
+     * restored into a temporary etcd and compared with the live cluster. Only then does it count, and older backups are deleted.
+     * The schedule determines how many writes you lose if all volumes are lost.
+     * Changing it restarts no members.
      * @default none
      */
     backup?: EtcdBackup;

@@ -2,48 +2,51 @@
 
 /** How an application logs in. */
 export const EtcdClientLogin = {
-    /** By name and password. */
+    /** With a user name and password. */
     Password: "password",
-    /** By a certificate that is made out to its name; members must ask for one (`tlsClientAuth`). */
+    /** With a client certificate issued for its name. Requires `tlsClientAuth`. */
     Certificate: "certificate",
 } as const;
 export type EtcdClientLogin = (typeof EtcdClientLogin)[keyof typeof EtcdClientLogin];
 
-/** What may be done with keys. */
+/** A permission on keys. */
 export const EtcdRights = { Read: "read", Write: "write", ReadWrite: "readwrite" } as const;
 export type EtcdRights = (typeof EtcdRights)[keyof typeof EtcdRights];
 
-/** Keys, by `prefix` or by `key`, and what may be done with them. */
+/** A permission on the keys that `prefix` or `key` selects. */
 export interface EtcdClientAccess {
-    /** All keys that begin like this; empty for all there are. */
+    /** All keys with this prefix. An empty prefix means all keys. */
     prefix?: string;
-    /** One key, or with `rangeEnd` the first of several. */
+    /** A single key, or the start of a range with `rangeEnd`. */
     key?: string;
-    /** The first key behind them. */
+    /** The exclusive end of the range. */
     rangeEnd?: string;
-    /** By default `readwrite`. */
+    /** Defaults to `readwrite`. */
     rights?: EtcdRights;
 }
 
-/** An application with a user of its own. It finds name, password or certificate, and endpoints in the Secret `<name>-client-<client>`. */
+/** An application with its own etcd user. The Secret `<name>-client-<client>` holds its credentials and the endpoints. */
 export interface EtcdClient {
-    /** What it may read and write. */
+    /** The keys that it may read or write. */
     access?: EtcdClientAccess[];
-    /** Whether it may do everything, also with users and members. By default `false`. */
+    /** Grants full access, including user and member management. Defaults to `false`. */
     admin?: boolean;
-    /** By default `password`. */
+    /** Defaults to `password`. */
     login?: EtcdClientLogin;
-    /** Namespace of its Secret, which must be there. By default that of the cluster. */
+    /** An existing namespace for its Secret. Defaults to the cluster's namespace. */
     namespace?: string;
-    /** Numbers of its logins, one or two: the first is in the Secret, both work. `[1]`, `[2, 1]`, `[2]` is a rotation. By default `[1]`. */
+    /**
+     * One or two login generations. Both work, and the Secret holds the first. To rotate, apply `[2, 1]` and then `[2]`. Defaults
+     * to `[1]`.
+     */
     generations?: number[];
 }
 
 export interface ClientArgs {
     /**
-     * Users of etcd for applications, by name: up to 40 of a-z 0-9 -. Each gets a role with the rights of `access`, and a Secret. Who is taken
-     * out loses user, role and Secret; users that somebody made by hand are never touched.
-     * Changing it is made in place and restarts nobody.
+     * etcd users for applications, by name (up to 40 characters of a-z 0-9 -). Each gets a Secret and a role with the permissions
+     * in `access`. Removing an entry deletes its user, role and Secret. Users that were created by hand are never changed.
+     * Changing it restarts no members.
      * @default none
      */
     clients?: Record<string, EtcdClient>;

@@ -3,38 +3,38 @@ import type * as pulumi from "@pulumi/pulumi";
 
 export interface CredentialArgs {
     /**
-     * Password of etcd's user root: 8 to 72 printable ASCII characters. Treated as a secret.
-     * Changing it is refused without `previousRootPassword`; with it, members replace the one that etcd has, and none restarts.
+     * The root password: 8 to 72 printable ASCII characters. Treated as a secret.
+     * Changing it is refused without `previousRootPassword`. With that, the password is rotated without a restart.
      * @default generated, 32 characters
      */
     rootPassword?: pulumi.Input<string>;
     /**
-     * The password that etcd has now (the output `rootPassword`), to rotate it: `rootPassword` is then the new one, or generated
-     * anew when that is taken out, and has no space. Needed until `pulumi up` has succeeded. Treated as a secret.
-     * Changing it alone restarts nobody.
+     * The current password (the output `rootPassword`), during a rotation. `rootPassword` is then the new password, without
+     * spaces; if it is unset, a new one is generated. Keep this set until `pulumi up` succeeds. Treated as a secret.
+     * Changing it alone restarts no members.
      * @default none
      */
     previousRootPassword?: pulumi.Input<string>;
     /**
-     * An existing Secret that has the password of etcd's user root under the key `password`, instead of `rootPassword`: 8 to 72 printable
-     * ASCII characters. It is yours: nothing of it is read into the stack, so the output `rootPassword` is undefined. To rotate the
-     * password, write the new one, without a space, into `password` and the one before into `previous`; members follow within a minute or
-     * two, without `pulumi up`.
+     * An existing Secret with the root password in the key `password` (8 to 72 printable ASCII characters), instead of
+     * `rootPassword`. The stack never reads the Secret, so the output `rootPassword` is undefined. To rotate, write the new
+     * password, without spaces, to `password` and the old one to `previous`. Members apply it within a minute or two, without
+     * `pulumi up`.
      * Changing it is refused.
-     * @default none: a Secret of the cluster's own
+     * @default none: the component creates a Secret
      */
     rootPasswordSecret?: pulumi.Input<string>;
     /**
-     * Identity of the cluster: data on a volume that carries another identity is refused. Set it, together with
-     * `rootPassword`, to bring kept volumes back under a new stack. 1 to 64 of A-Z a-z 0-9 . _ -
+     * Identifies the cluster's data; members refuse a volume with a different token. Set it together with `rootPassword` to reuse
+     * the PVCs of a destroyed stack. 1 to 64 characters of A-Z a-z 0-9 . _ -
      * Changing it is refused.
      * @default generated
      */
     initialClusterToken?: pulumi.Input<string>;
     /**
-     * Number of the key that signs login tokens, 0 to 999999. Another number makes another key; raise it to rotate. Half way through,
-     * a token of a member with one key is refused by those with the other, and clients log in again.
-     * Changing it restarts one member at a time; the key before is deleted when all have the new one.
+     * Generation of the key that signs login tokens, 0 to 999999. Raise it to rotate the key. During the rollout, members reject
+     * tokens that were signed with the other key, and clients log in again.
+     * Changing it restarts one member at a time. The old key is deleted when all members have the new one.
      * @default 0
      */
     jwtKeyGeneration?: number;

@@ -3,43 +3,41 @@ import type * as pulumi from "@pulumi/pulumi";
 
 export interface ImageArgs {
     /**
-     * etcd version: 3.5.33+, 3.6.14+ or 3.7.1+; with `allowVulnerableVersion` also 3.4.42+, 3.5.32+, 3.6.12+.
-     * One minor at a time, upwards; anything else is refused, but for taking an upgrade back that has not reached every member, and with `allowDowngrade`.
+     * etcd version: 3.5.33+, 3.6.14+ or 3.7.1+; with `allowVulnerableVersion` also 3.4.42+, 3.5.32+, 3.6.12+. Upgrade one minor
+     * version at a time. A minor downgrade is refused unless it reverts an unfinished upgrade or `allowDowngrade` is set.
      * Changing it restarts one member at a time.
-     * @default the version in the tag of `image`, else "3.6.16"
+     * @default the version in the tag of `image`, otherwise "3.6.16"
      * @see https://etcd.io/docs/latest/upgrades/
      */
     version?: string;
     /**
-     * Whether `version` may be one with known vulnerabilities: CVE-2026-73499 lets a user who may read one key watch every later key, and
-     * CVE-2026-73500 lets whoever reaches a TLS port use up memory. It is for the version that is asked for; a cluster that runs such a
-     * version can be upgraded without it.
+     * Allow a `version` with known vulnerabilities. CVE-2026-73499 lets a user who can read one key watch every later key, and
+     * CVE-2026-73500 lets anyone who reaches a TLS port exhaust memory. Not needed to upgrade from such a version.
      * Changing it has no effect by itself.
      * @default false
      */
     allowVulnerableVersion?: boolean;
     /**
-     * Whether `version` may be one minor below what members run: 3.6 after 3.7, or 3.5 after 3.6. Members first bring their data into the form
-     * of the older one (`etcdctl downgrade`), and then restart one by one. Where etcd refuses that nobody restarts, and `pulumi up` says why.
-     * Take it out again afterwards.
+     * Allow a downgrade by one minor version: 3.7 to 3.6, or 3.6 to 3.5. The members convert their data (`etcdctl downgrade`) and
+     * then restart one at a time. If etcd refuses, no member restarts and `pulumi up` reports why. Unset it afterwards.
      * Changing it has no effect by itself.
      * @default false
      */
     allowDowngrade?: boolean;
     /**
-     * Image with `etcd` and `etcdctl` on its path; needs no shell. A digest is welcome. An output needs `version` beside it.
+     * Image with `etcd` and `etcdctl` on its PATH; it needs no shell and may have a digest. If it is an Output, set `version` too.
      * Changing it restarts one member at a time.
      * @default "gcr.io/etcd-development/etcd:v<version>"
      */
     image?: pulumi.Input<string>;
     /**
-     * Image with a static busybox at /bin/busybox: the shell and tools of the scripts.
+     * Image with a static busybox at /bin/busybox, which runs the scripts.
      * Changing it restarts one member at a time.
      * @default "docker.io/library/busybox:1.37.0-musl"
      */
     toolboxImage?: pulumi.Input<string>;
     /**
-     * Image with kubectl at /bin/kubectl: the scripts' client of the API server.
+     * Image with kubectl at /bin/kubectl, which the scripts use to call the API server.
      * Changing it restarts one member at a time.
      * @default "registry.k8s.io/kubectl:v1.34.4"
      */
@@ -51,9 +49,9 @@ export interface ImageArgs {
      */
     imagePullPolicy?: string;
     /**
-     * A mirror of the default images, which it has under their whole names: `<imageRegistry>/gcr.io/etcd-development/etcd:v3.6.16`,
+     * A mirror that holds the default images under their full names: `<imageRegistry>/gcr.io/etcd-development/etcd:v3.6.16`,
      * `<imageRegistry>/docker.io/library/busybox:...`, `<imageRegistry>/registry.k8s.io/kubectl:...`, and with `backup`
-     * `<imageRegistry>/docker.io/rclone/rclone:...`. An image that is set itself is taken as it is.
+     * `<imageRegistry>/docker.io/rclone/rclone:...`. It does not apply to images that you set.
      * Changing it restarts one member at a time.
      * @default none
      */

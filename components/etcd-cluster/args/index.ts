@@ -33,11 +33,14 @@ export { EtcdPodSecurity, type EtcdPod } from "./pods";
 export { EtcdTls } from "./tls";
 
 /**
- * Arguments of {@link EtcdCluster}. Plain values that are bad are refused at preview, all of them in one error. Those that are `Input` may
- * be outputs of other resources: what is known at preview is checked there, the rest in `pulumi up` before any object of the cluster is made. "Refused" below means that the change is refused at preview, because it would delete the
- * StatefulSet under a running cluster or leave etcd and its Secrets apart.
+ * Arguments of {@link EtcdCluster}. Invalid values are refused at preview, all in one error. An `Input` argument may be an Output
+ * of another resource; if the preview does not know its value, `pulumi up` validates it before creating any of the cluster's
+ * objects.
  *
- * `Pod` is the type of `pod` and nobody's to set: Pulumi's schema inference has no words for that of the Kubernetes SDK.
+ * A change that "is refused" fails at preview, because it would delete the StatefulSet of a running cluster or leave etcd out of
+ * step with its Secrets.
+ *
+ * Do not set the type parameter `Pod`. It exists because Pulumi's schema inference cannot express the Kubernetes SDK's PodSpec.
  */
 export interface EtcdClusterArgs<Pod = EtcdPod>
     extends

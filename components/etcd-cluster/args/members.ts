@@ -1,60 +1,60 @@
 // Member count, name and placement.
 import type * as pulumi from "@pulumi/pulumi";
 
-/** Requests and limits of a container, as Kubernetes quantities. What is not set keeps its default. */
+/** Requests and limits of a container, as Kubernetes quantities. Omitted values keep their defaults. */
 export interface EtcdResources {
     /** What the scheduler reserves, e.g. `{ cpu: "4", memory: "4Gi" }`. */
     requests?: Record<string, string>;
-    /** What the kernel enforces. A CPU limit throttles etcd's heartbeats; leave it out unless you must. */
+    /** What the kernel enforces. Avoid a CPU limit: throttling delays etcd's heartbeats. */
     limits?: Record<string, string>;
 }
 
-/** How members are spread over nodes, and over zones. The texts themselves are fine too, as with the others below. */
+/** How members are spread across nodes or zones. As with the other enums, the plain strings work too. */
 export const EtcdAffinity = {
-    /** On different ones, if there are enough. */
+    /** Spread them if possible. */
     Soft: "soft",
-    /** On different ones; a member that finds none waits. */
+    /** Always spread them. A pod that cannot be placed stays Pending. */
     Hard: "hard",
-    /** As the scheduler likes. */
+    /** Leave placement to the scheduler. */
     None: "none",
 } as const;
 export type EtcdAffinity = (typeof EtcdAffinity)[keyof typeof EtcdAffinity];
 
 export interface MemberArgs {
     /**
-     * Number of members, 1 to 9; an even number tolerates no more failures than the odd one below it.
-     * Changing it joins (as learners, one at a time) or removes members; no running pod restarts.
+     * Number of members, 1 to 9. An even number tolerates no more failures than the odd number below it.
+     * Changing it adds members (as learners) or removes them, one at a time. No running pod restarts.
      * @default 3
      */
     replicas?: number;
     /**
-     * How many members form the cluster together on the very first start; the others join one by one.
-     * Changing it after formation has no effect.
+     * Number of members that bootstrap the cluster together. The rest join one at a time.
+     * Changing it after bootstrap has no effect.
      * @default the smaller of 3 and `replicas`
      */
     initialClusterSize?: number;
     /**
-     * Name of the StatefulSet and prefix of everything else: a DNS label of at most 52 characters.
+     * Name of the StatefulSet and prefix of all other objects: a DNS label of at most 52 characters.
      * Changing it is refused.
      * @default "infra-etcd-cluster"
      */
     name?: string;
     /**
-     * An existing namespace, or one that the same program makes: `namespace.metadata.name`.
+     * An existing namespace, or one that the same program creates: `namespace.metadata.name`.
      * Changing it is refused.
      * @default "default"
      */
     namespace?: pulumi.Input<string>;
     /**
-     * Requests and limits of the etcd container. The default fits a laptop; a busy cluster wants 4 CPU and 4Gi. What is not set keeps its
-     * default, but no request is above a limit that is set, and no limit below a request.
+     * Requests and limits of the etcd container. The default fits a laptop; for a busy cluster, start with 4 CPUs and 4Gi.
+     * Omitted values keep their defaults, adjusted so that no request exceeds its limit.
      * Changing it restarts one member at a time.
-     * @default requests 100m CPU and 256Mi memory; memory limit 768Mi above the quota, at least 1Gi
+     * @default requests of 100m CPU and 256Mi memory; a memory limit of the quota plus 768Mi, at least 1Gi
      */
     resources?: EtcdResources;
     /**
-     * Spread over nodes: `soft` prefers, `hard` requires one node a member, `none` leaves it to the scheduler. With `hard`
-     * a preview says how many nodes it takes; whether they are there is not looked up.
+     * Spread members across nodes: `soft` prefers it, `hard` requires one node per member, and `none` leaves it to the scheduler.
+     * With `hard`, the preview says how many nodes are needed but does not check that they exist.
      * Changing it restarts one member at a time.
      * @default "soft"
      */

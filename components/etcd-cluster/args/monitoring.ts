@@ -1,24 +1,24 @@
 // Alerts and dashboard.
 
-/** Alerts and a dashboard; `enabled` is needed. */
+/** Alerts and a dashboard. */
 export interface EtcdMonitoring {
-    /** Whether the objects are made. */
+    /** Whether to create the monitoring objects. */
     enabled: boolean;
     /**
-     * Labels of the PodMonitor and the PrometheusRule, by which a Prometheus chooses them: what its `podMonitorSelector` and `ruleSelector`
-     * say, `{"release": "NAME"}` with the chart kube-prometheus-stack. By default none.
+     * Labels of the PodMonitor and the PrometheusRule. They must match the `podMonitorSelector` and `ruleSelector` of your
+     * Prometheus: `{"release": "NAME"}` with the kube-prometheus-stack chart. Defaults to none.
      */
     labels?: Record<string, string>;
-    /** URL of the copy of this checkout that your people read. Alerts link what to do below it. By default they name the file alone. */
+    /** URL of a browsable copy of this repository, for the runbook links in alerts. By default the links are relative paths. */
     documents?: string;
 }
 
 export interface MonitoringArgs {
     /**
-     * What the Prometheus operator and Grafana take up by themselves: a PodMonitor, alerts, and a dashboard. Prometheus reads the members
-     * from `monitoringNamespace`, which is needed with it. The Kubernetes cluster must know the operator's kinds; where it does not, `pulumi
-     * up` ends with an error that says so, and etcd runs all the same.
-     * Changing it is made in place and restarts nobody.
+     * A PodMonitor, alerts and a dashboard, which the Prometheus operator and Grafana discover automatically. Requires
+     * `monitoringNamespace`. If the operator's CRDs are missing, `pulumi up` fails with an error that says so, but etcd still
+     * runs.
+     * Changing it restarts no members.
      * @default none
      */
     monitoring?: EtcdMonitoring;

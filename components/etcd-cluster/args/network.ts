@@ -3,29 +3,29 @@ import type * as pulumi from "@pulumi/pulumi";
 
 /** How clients outside the Kubernetes cluster reach the client Service. */
 export const ClientServiceType = {
-    /** They do not. */
+    /** No external access. */
     ClusterIP: "ClusterIP",
     NodePort: "NodePort",
     LoadBalancer: "LoadBalancer",
 } as const;
 export type ClientServiceType = (typeof ClientServiceType)[keyof typeof ClientServiceType];
 
-/** What pods may connect to, by NetworkPolicy. */
+/** Whether a NetworkPolicy limits the pods' outgoing connections. */
 export const Egress = {
-    /** Nothing of the program's limits it. */
+    /** No egress policy. */
     Open: "open",
-    /** DNS, the API server and the members. */
+    /** Only DNS, the API server and the members. */
     Restricted: "restricted",
 } as const;
 export type Egress = (typeof Egress)[keyof typeof Egress];
 
-/** A Service for each member, for clients outside the Kubernetes cluster that balance by themselves. */
+/** One Service per member, for external clients that do their own load balancing. */
 export interface EtcdMemberServices {
-    /** As of `clientServiceType`; `ClusterIP` is for a gateway before them. */
+    /** Type of the Services. Use `ClusterIP` behind a gateway. */
     type: ClientServiceType;
     /**
-     * Where clients outside find a member; `%d` is its ordinal, as in `etcd-%d.example.org`. By default the address of its balancer, or with
-     * NodePort `externalHost`.
+     * External host of each member, where `%d` is its ordinal, as in `etcd-%d.example.org`. Defaults to the address of its load
+     * balancer, or to `externalHost` with NodePort.
      */
     host?: string;
     /** Annotations of these Services; `%d` is the ordinal. */
@@ -35,80 +35,81 @@ export interface EtcdMemberServices {
 export interface NetworkArgs {
     /**
      * Type of the client Service.
-     * Changing it updates the Service in place; members are not touched.
+     * Changing it updates the Service in place and restarts no members.
      * @default "ClusterIP"
      */
     clientServiceType?: ClientServiceType;
     /**
-     * Port on every node, 30000 to 32767; only with `clientServiceType` NodePort or LoadBalancer.
+     * Node port of the client Service, 30000 to 32767. Requires `clientServiceType` NodePort or LoadBalancer.
      * Changing it updates the Service in place.
      * @default chosen by Kubernetes
      */
     nodePort?: number;
     /**
-     * Annotations of the client Service, by which many clouds take the settings of a balancer.
+     * Annotations of the client Service, which many clouds use to configure the load balancer.
      * Changing it updates the Service in place.
      * @default none
      */
     serviceAnnotations?: Record<string, string>;
     /**
-     * Ranges of addresses from which balancers take connections, e.g. `["10.0.0.0/8"]`; only with `clientServiceType` or `memberServices`
-     * LoadBalancer. A balancer without them, and without a class or annotation that keeps it inside, is a warning.
+     * CIDR ranges that may connect to the load balancers, such as `["10.0.0.0/8"]`. Requires `clientServiceType` or
+     * `memberServices.type` LoadBalancer. The preview warns about a load balancer that has no ranges, class or internal
+     * annotation.
      * Changing it updates the Service in place.
-     * @default from everywhere
+     * @default any address
      */
     loadBalancerSourceRanges?: string[];
     /**
-     * Class of the balancers, e.g. `service.k8s.aws/nlb`; only with `clientServiceType` or `memberServices` LoadBalancer.
-     * Changing it needs a `pulumi up` without any balancer in between: Kubernetes refuses it otherwise.
-     * @default the Kubernetes cluster's
+     * Load balancer class, such as `service.k8s.aws/nlb`. Requires `clientServiceType` or `memberServices.type` LoadBalancer.
+     * Changing it needs an intermediate `pulumi up` without a load balancer, because Kubernetes cannot change the class in place.
+     * @default the Kubernetes cluster's default
      */
     loadBalancerClass?: string;
     /**
-     * A Service for each member, so that clients outside the Kubernetes cluster balance by themselves, e.g.
-     * `{ type: "LoadBalancer", host: "etcd-%d.example.org" }`; the output `externalEndpoints` has their URLs. With `tls` `generated` or
-     * `cert-manager` the certificate is made out to their hosts.
-     * Changing it is made in place; members are not touched.
+     * One Service per member, for external clients that do their own load balancing, such as `{ type: "LoadBalancer", host:
+     * "etcd-%d.example.org" }`. The output `externalEndpoints` lists their URLs. With `tls: generated` or `cert-manager`, the
+     * certificate includes their hosts.
+     * Changing it restarts no members.
      * @default none
      */
     memberServices?: EtcdMemberServices;
     /**
-     * Namespaces from which clients may connect, by NetworkPolicy, where the cluster's network enforces it; only with
-     * Services of type ClusterIP. Members and the rollout always may.
+     * Namespaces that the NetworkPolicy allows to reach the client port, if the network enforces policies. The members and the
+     * rollout always have access. Requires Services of type ClusterIP.
      * Changing it updates the NetworkPolicy in place.
-     * @default none: from everywhere
+     * @default any namespace
      */
     clientNamespaces?: pulumi.Input<pulumi.Input<string>[]>;
     /**
-     * Namespace whose pods may read the metrics port, 2381, beside the members.
+     * Namespace that may reach the metrics port, 2381, in addition to the members.
      * Changing it updates the NetworkPolicy in place.
      * @default none
      */
     monitoringNamespace?: pulumi.Input<string>;
     /**
-     * What the program's pods may connect to, where the cluster's network enforces it. `open`: nothing of ours limits it. `restricted`: a second
-     * NetworkPolicy allows DNS, the API server and the members, and nothing else; a namespace that denies all traffic by default needs it.
-     * Changing it makes or deletes that NetworkPolicy; members are not touched.
+     * `open` does not limit outgoing connections. `restricted` adds a NetworkPolicy that allows only DNS, the API server and the
+     * members, if the network enforces policies. Use it in a namespace that denies all traffic by default.
+     * Changing it creates or deletes that NetworkPolicy and restarts no members.
      * @default "open"
      */
     egress?: Egress;
     /**
-     * Ranges of addresses of the Kubernetes API server, e.g. `["192.0.2.10/32"]`; only with `egress` restricted. Pods may connect to all
-     * TCP ports of them, and no longer to ports 443 and 6443 everywhere.
+     * CIDR ranges of the Kubernetes API server, such as `["192.0.2.10/32"]`. Pods may then reach all TCP ports in these ranges,
+     * instead of ports 443 and 6443 on any address. Requires `egress: restricted`.
      * Changing it updates the NetworkPolicy in place.
-     * @default none: ports 443 and 6443 everywhere
+     * @default ports 443 and 6443 on any address
      */
     apiServerCidrs?: string[];
     /**
-     * Host name or address under which clients outside reach a node or balancer: for the output `externalEndpoint`, and, with `tls`
-     * `generated` or `cert-manager`, for the certificate.
-     * Changing it is made in place: the certificate is replaced, no member is restarted.
-     * @default none: the output is just the port, and clients outside cannot verify members
+     * Host name or IP address of the node or load balancer that external clients connect to. It goes into the output
+     * `externalEndpoint` and, with `tls: generated` or `cert-manager`, into the certificate.
+     * Changing it replaces the certificate and restarts no members.
+     * @default none: the output is only the port, and external clients cannot verify the members
      */
     externalHost?: pulumi.Input<string>;
     /**
      * DNS domain of the Kubernetes cluster.
-     * Changing it is refused with TLS; without it, it restarts one member at a time, and each updates its URL in the member list.
+     * Changing it is refused with TLS. Without TLS, it restarts one member at a time, and each updates its URL in the member list.
      * @default "cluster.local"
      */
     clusterDomain?: pulumi.Input<string>;

@@ -3,89 +3,88 @@ import type * as k8s from "@pulumi/kubernetes";
 
 import type { EtcdAffinity, EtcdResources } from "./members";
 
-/** Who says as which user the pods run. */
+/** Who chooses the user that the pods run as. */
 export const EtcdPodSecurity = {
-    /** The program: user and group 65532. */
+    /** The program uses user and group 65532. */
     Fixed: "fixed",
-    /** The Kubernetes cluster, which must do so. */
+    /** The Kubernetes cluster must assign them. */
     Platform: "platform",
 } as const;
 export type EtcdPodSecurity = (typeof EtcdPodSecurity)[keyof typeof EtcdPodSecurity];
 
-/** A part of a pod as Kubernetes has it. Values may be outputs; lists and maps are plain, and so are names in them. */
+/** A partial PodSpec. Values may be Outputs, but lists, maps and item names must be plain values. */
 export type EtcdPod = Partial<k8s.types.input.core.v1.PodSpec>;
 
 export interface PodArgs<Pod> {
     /**
-     * Names of Secrets of the namespace with the login to a registry, for all pods.
+     * Names of the image pull Secrets for all pods.
      * Changing it restarts one member at a time.
      * @default none
      */
     imagePullSecrets?: string[];
     /**
-     * Taints of nodes that the pods tolerate, members and Jobs alike.
+     * Tolerations of member and Job pods.
      * Changing it restarts one member at a time.
      * @default none
      */
     tolerations?: k8s.types.input.core.v1.Toleration[];
     /**
-     * Labels of the nodes on which the pods may run, members and Jobs alike.
-     * Changing it restarts one member at a time; one whose volume cannot come along waits.
+     * Labels of the nodes that member and Job pods may run on.
+     * Changing it restarts one member at a time. A member stays Pending if its volume cannot be attached to a matching node.
      * @default none
      */
     nodeSelector?: Record<string, string>;
     /**
-     * PriorityClass of the pods, members and Jobs alike.
+     * PriorityClass of member and Job pods.
      * Changing it restarts one member at a time.
-     * @default that of the Kubernetes cluster
+     * @default the Kubernetes cluster's default
      */
     priorityClassName?: string;
     /**
-     * Spread over zones (`topology.kubernetes.io/zone`), beside the spread over nodes that `affinity` is: `soft` prefers, with `hard`
-     * a member waits rather than make numbers differ by more than one, `none` leaves it to the scheduler.
+     * Spread members across zones (`topology.kubernetes.io/zone`), in addition to `affinity`: `soft` prefers it, `hard` keeps a
+     * pod Pending rather than let zones differ by more than one member, and `none` leaves it to the scheduler.
      * Changing it restarts one member at a time.
      * @default "soft"
      */
     topologySpread?: EtcdAffinity;
     /**
-     * Labels of the pods, members and Jobs alike, beside those of the program; `app` and `k8s-app` are its own.
+     * Additional labels of member and Job pods. `app` and `k8s-app` are reserved.
      * Changing it restarts one member at a time.
      * @default none
      */
     podLabels?: Record<string, string>;
     /**
-     * Annotations of the pods, members and Jobs alike. Service meshes are told to keep out, unless their own annotations here say
-     * otherwise.
+     * Annotations of member and Job pods. Service mesh injection is disabled unless you enable it here.
      * Changing it restarts one member at a time.
      * @default none
      */
     podAnnotations?: Record<string, string>;
     /**
-     * Labels of all objects and pods, beside those of the program; `app` and `k8s-app` are its own. The claims of the volumes, which
-     * Kubernetes makes, and a marker that is there already keep what they have.
+     * Additional labels of all objects and pods. `app` and `k8s-app` are reserved. PVCs and an existing cluster-state ConfigMap
+     * keep their labels.
      * Changing it restarts one member at a time.
      * @default none
      */
     commonLabels?: Record<string, string>;
     /**
-     * Requests and limits of everything beside etcd: init containers and Jobs. What is not set keeps its default, as with `resources`. Backups
-     * and restores have larger defaults.
+     * Requests and limits of init containers and Jobs. Omitted values keep their defaults, as with `resources`. Backups and
+     * restores have larger defaults.
      * Changing it restarts one member at a time.
-     * @default 10m CPU and 16Mi memory, limit 128Mi memory; Jobs 10m CPU and 64Mi memory, limit 256Mi memory
+     * @default 10m CPU and 16Mi memory with a 128Mi limit; for Jobs, 10m CPU and 64Mi memory with a 256Mi limit
      */
     helperResources?: EtcdResources;
     /**
-     * User and group of the pods: `fixed` is 65532, `platform` leaves them to the Kubernetes cluster, which must set a user and the group
-     * of the volumes, as OpenShift does.
+     * User and group of the pods. `fixed` uses 65532. With `platform`, the Kubernetes cluster must assign a user and an fsGroup,
+     * as OpenShift does.
      * Changing it restarts one member at a time.
      * @default "fixed"
      */
     podSecurity?: EtcdPodSecurity;
     /**
-     * A part of a PodSpec that is laid over all pods, members and Jobs alike, last of all. Maps are merged; of lists, containers, init
-     * containers, volumes, variables and pull secrets are merged by name, mounts by path, host aliases by address, and others are
-     * replaced. More containers are for members alone, since a Job ends with its last container; more init containers and volumes are for
-     * all. What the scripts own is refused, with the reason.
+     * A partial PodSpec that is merged last into member and Job pods. Maps are merged. Containers, init containers, volumes,
+     * environment variables and pull Secrets are merged by name, mounts by path, and host aliases by IP address; other lists are
+     * replaced. Additional containers go only into member pods, because they would keep a Job from finishing. Additional init
+     * containers and volumes go into all pods. Fields that the scripts depend on are refused.
      * Changing it restarts one member at a time.
      * @default none
      */

@@ -2,25 +2,27 @@
 
 export interface RecoveryArgs {
     /**
-     * One-shot: quorum is lost for good, and the ordinal named here, whose data survived, goes on alone; the others join it
-     * anew with empty disks. Refused while a quorum lives. Take it out again afterwards; set once more, it is a new request.
-     * Changing it restarts nobody but the member that it names.
+     * After a permanent loss of quorum, the ordinal of the member to recover from. It restarts as a one-member cluster, and the
+     * others rejoin with empty data. Refused while the cluster has a quorum. The request runs once: unset it afterwards, and set
+     * it again for another recovery.
+     * Changing it restarts only the member that it names.
      * @default none
      */
     recoverFrom?: number;
     /**
-     * With `recoverFrom`: what the cluster is to go on from instead of that ordinal's own data. `backup:latest` is the newest proven
-     * backup in the store of `backup`, `backup:2026-11-27T03:00:00Z` the newest one of that time or before (UTC), `backup:NAME` the one of
-     * that name; anything else is the name of a snapshot in the root of the ordinal's volume. Another text is another request.
-     * Changing it restarts nobody but the member that `recoverFrom` names.
+     * With `recoverFrom`, what to restore instead of using that member's data. `backup:latest` is the newest verified backup in
+     * the store of `backup`, `backup:2026-11-27T03:00:00Z` the newest one at or before that UTC time, and `backup:NAME` a
+     * specific one. Any other value names a snapshot file in the root directory of that member's volume. A new value is a new
+     * request.
+     * Changing it restarts only the member that `recoverFrom` names.
      * @default none
      */
     recoverSnapshot?: string;
     /**
-     * One-shot: the volumes were put back from older copies on purpose, all of them, and members are held for that; they start on them as
-     * they are. Any word, a date say. One that was there before a member was held counts for nothing: give another one. What was
-     * acknowledged after the copies were made is lost. Not needed while a quorum lives: such a member is replaced.
-     * Changing it restarts nobody but members that are held.
+     * Confirms that all volumes were rolled back on purpose, so that the fenced members start on them. Writes after the volume
+     * snapshots were taken are lost. Use any new value, such as a date; a value that was already set when a member was fenced has
+     * no effect. Not needed while the cluster has a quorum, because a rolled-back member is then replaced.
+     * Changing it restarts only fenced members.
      * @default none
      */
     acceptVolumes?: string;

@@ -3,50 +3,48 @@ import type * as pulumi from "@pulumi/pulumi";
 
 export interface StorageArgs {
     /**
-     * Storage class of the volumes.
+     * StorageClass of the volumes.
      * Changing it is refused.
      * @default the Kubernetes cluster's default class
      */
     storageClass?: pulumi.Input<string>;
     /**
-     * Size of each member's volume, a Kubernetes quantity of at least 256Mi. How much data fits is `quotaBackendBytes`, which follows
-     * from it: 256Mi by default, 2Gi from 4608Mi on, so take 5Gi where data will grow. The default is for a trial.
-     * Changing it to a larger one enlarges the volumes in place, where the storage class can, and then restarts one member at a time if the
-     * quota follows; to a smaller one is refused.
+     * Size of each member's volume, a Kubernetes quantity of at least 256Mi. It determines the default `quotaBackendBytes`: 256Mi
+     * for 1Gi, and 2Gi from 4608Mi up. The default suits a trial; use 5Gi if the data will grow.
+     * Changing it expands the volumes in place if the StorageClass allows that, then restarts one member at a time if the quota
+     * changes. Shrinking is refused.
      * @default "1Gi"
      */
     storageSize?: string;
     /**
-     * Size of the database at which etcd stops writes (alarm NOSPACE, `--quota-backend-bytes`): a Kubernetes quantity of at least
-     * 16Mi and less than `storageSize`. A volume that is full before that ends the member instead, so it needs twice the quota
-     * (defragmentation, and a member that is sent a whole database, write a second one beside the first) and 512Mi for the log: etcd
-     * keeps five files of 64 MB and the next one, and more where the last 10,000 writes (100,000 before 3.6) are larger, which
-     * is so when values have more than 25 kB (2.5 kB) in the mean. A volume that needs more than `storageSize` is a warning,
-     * and so is a quota above 8Gi, the most that etcd advises.
-     * Changing it restarts one member at a time. Below the size of the database it stops writes at once; raised, it needs
-     * `etcdctl alarm disarm` where the alarm is on.
-     * @default half of what `storageSize` leaves beside those 512Mi, at least a quarter of it, at most 2Gi, etcd's own default
+     * Database size at which etcd raises the NOSPACE alarm and rejects writes (`--quota-backend-bytes`): a Kubernetes quantity of
+     * at least 16Mi and less than `storageSize`. A full volume crashes the member, so the volume needs 512Mi for the WAL plus
+     * twice the quota, because defragmentation and snapshots from the leader write a second copy of the database. The preview
+     * warns if `storageSize` is too small for that, or if the quota exceeds etcd's recommended maximum of 8Gi.
+     * Changing it restarts one member at a time. A quota below the database size stops writes at once. After raising it, clear an
+     * active alarm with `etcdctl alarm disarm`.
+     * @default half of (`storageSize` minus 512Mi), at least a quarter of `storageSize`, at most 2Gi
      */
     quotaBackendBytes?: string;
     /**
-     * How long etcd keeps what was overwritten or deleted: a whole number of minutes or hours from `5m` to `168h`, or `off`. The leader
-     * compacts what is older each time that this has passed, at least once an hour (`--auto-compaction-mode periodic`), but not before
-     * it has run that long itself. Without it the database grows with every write. A watcher that is further behind, and a read of an
-     * older revision, are told so and must read anew.
+     * How long etcd keeps old revisions: a whole number of minutes or hours from `5m` to `168h`, or `off`. The leader compacts
+     * once per period and at least hourly (`--auto-compaction-mode periodic`), starting after it has run for one full period.
+     * With `off`, the database grows with every write. Watches and reads of a compacted revision fail, and the client must read
+     * the current state.
      * Changing it restarts one member at a time.
      * @default "1h"
      */
     autoCompaction?: string;
     /**
-     * When members give room back to their volumes that their databases do not use any more: a schedule as cron has it (in UTC), or `off`. A
-     * CronJob looks then, and does something only where a database is large and mostly empty, or near its quota: one member at a time, the
-     * leader last and never while it leads, and nobody while anything is not well. An alarm NOSPACE that history has caused is taken back.
-     * Changing it is made in place and restarts nobody.
+     * Cron schedule in UTC for defragmentation, or `off`. A CronJob defragments only databases that are large and mostly unused,
+     * or near their quota. It handles one member at a time and the leader last, after moving leadership, and does nothing while
+     * the cluster is unhealthy. It also clears a NOSPACE alarm that old revisions caused.
+     * Changing it restarts no members.
      * @default "off"
      */
     defragmentation?: string;
     /**
-     * Labels of PersistentVolumes made beforehand that the claims shall bind to, e.g. `{"k8s.cloud/storage-type": "ceph-rbd"}`.
+     * Labels of existing PersistentVolumes that the PVCs must bind to, such as `{"k8s.cloud/storage-type": "ceph-rbd"}`.
      * Changing it is refused.
      * @default none
      */

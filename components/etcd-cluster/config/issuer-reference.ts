@@ -1,10 +1,10 @@
-/** Who issues the members' certificate with `tls: cert-manager`, in one text: `NAME`, `KIND/NAME` or `KIND.GROUP/NAME`. */
+/** Parses `tlsIssuer`, which is `NAME`, `KIND/NAME` or `KIND.GROUP/NAME`. */
 import { isLater } from "../util/unresolved";
 import type { EtcdOptions } from "./options";
 import type { Client } from "./settings/client-options";
 import { isDomain, isObjectName } from "./validation/checks";
 
-/** As cert-manager's Certificate names it. */
+/** The `issuerRef` of a cert-manager Certificate. */
 export interface IssuerRef {
     name: string;
     kind: string;
@@ -12,21 +12,22 @@ export interface IssuerRef {
 }
 
 export const CERT_MANAGER_GROUP = "cert-manager.io";
-const OWN_KINDS = ["Issuer", "ClusterIssuer"];
-const FORM = /^(?:([A-Z][A-Za-z0-9]{0,62})(?:\.([a-z0-9.-]+))?\/)?([^/]+)$/;
+const BUILT_IN_KINDS = ["Issuer", "ClusterIssuer"];
+const ISSUER_PATTERN = /^(?:([A-Z][A-Za-z0-9]{0,62})(?:\.([a-z0-9.-]+))?\/)?([^/]+)$/;
 
-/** What the text says, or undefined where it says nothing. A kind that is not cert-manager's own comes with its API group. */
+/** Undefined if the text is invalid. Kinds other than cert-manager's own must include their API group. */
 export function parseIssuer(text: string): IssuerRef | undefined {
-    const [, kind = "Issuer", group = CERT_MANAGER_GROUP, name = ""] = FORM.exec(text) ?? [];
-    const isKnown = group === CERT_MANAGER_GROUP ? OWN_KINDS.includes(kind) : group.includes(".") && isDomain(group);
+    const [, kind = "Issuer", group = CERT_MANAGER_GROUP, name = ""] = ISSUER_PATTERN.exec(text) ?? [];
+    const isKnown =
+        group === CERT_MANAGER_GROUP ? BUILT_IN_KINDS.includes(kind) : group.includes(".") && isDomain(group);
     return isKnown && isObjectName(name) ? { name, kind, group } : undefined;
 }
 
-/** Whether it signs in every namespace, and not in that of the cluster alone. One that is known only later is taken for such. */
-const signsEverywhere = (issuer: unknown) =>
+/** Whether the issuer can sign in every namespace. An unresolved Output is assumed to. */
+const isClusterScoped = (issuer: unknown) =>
     isLater(issuer) || (typeof issuer === "string" && parseIssuer(issuer)?.kind.includes("Cluster") === true);
 
-/** Whether cert-manager signs a certificate for it, as far as that is known: an Issuer does so in its own namespace alone. */
+/** Whether cert-manager can issue this client's certificate, as far as is known. An Issuer signs only in its own namespace. */
 export const isIssuedTo = ({ tls, tlsIssuer, namespace }: EtcdOptions, client: Client) =>
     tls === "cert-manager" &&
-    (isLater(namespace) || (client.namespace ?? namespace) === namespace || signsEverywhere(tlsIssuer));
+    (isLater(namespace) || (client.namespace ?? namespace) === namespace || isClusterScoped(tlsIssuer));

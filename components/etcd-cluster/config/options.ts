@@ -1,4 +1,4 @@
-/** The arguments with every default filled in: what the objects are built from. Pure. */
+/** The arguments with all defaults applied. Manifests are built from these options. */
 import type { EtcdClusterArgs } from "../args";
 import { EACH_SETTING, type SettingsTable } from "./settings";
 import type { Key } from "./settings/setting";
@@ -11,10 +11,10 @@ type Option<K extends Known> = SettingsTable[K] extends { option: (args: EtcdClu
       ? EtcdClusterArgs[K]
       : NonNullable<EtcdClusterArgs[K]>;
 
-/** All but secrets, which do not pass through here. Undefined is only what is left to Kubernetes, or not there at all. */
+/** Excludes secrets. An option is undefined only if it has no default or Kubernetes chooses it. */
 export type EtcdOptions = { [K in Known as SettingsTable[K] extends { secret: true } ? never : K]: Option<K> };
 
-/** Fills in the defaults. Expects arguments that validation has passed. */
+/** Applies the defaults. The arguments must be valid. */
 export function resolve(args: EtcdClusterArgs): EtcdOptions {
     const entries = EACH_SETTING.filter(([, { secret }]) => !secret).map(([key, setting]) => [
         key,

@@ -1,7 +1,7 @@
-/** What is ours in the pods, whatever else is laid over them. A test compares it with the pods as they are made. */
+/** Names, paths and ports that pod overrides must not take. A test compares these lists with the rendered pods. */
 import { CLAIM, CLIENT_PORT, CONTAINER, METRICS_PORT, PEER_PORT } from "../names";
 
-/** Names of containers that scripts of ours run in: of members, and of Jobs. */
+/** The containers that run the scripts, in member pods and Jobs. */
 export const OUR_CONTAINERS = [
     CONTAINER,
     "rollout",
@@ -17,15 +17,15 @@ export const OUR_INIT_CONTAINERS = ["toolbox", "kubectl", "ownership", "save", "
 
 export const OUR_VOLUMES = [
     ...[CLAIM, "toolbox", "state", "scripts", "root-password", "jwt-key", "tls"],
-    // Of the rollout: the users that it makes.
+    // The rollout's list of users to create.
     "clients",
-    // Of backups.
+    // Backup pods.
     ...["work", "store", "backup", "results", "account"],
 ];
-/** Those that no other container may have: the data, what the scripts note, their tools, and the key that signs tokens. */
+/** Volumes that the user's containers must not mount: the data, the scripts' tools and state, and the token key. */
 export const PRIVATE_VOLUMES = [CLAIM, "toolbox", "state", "jwt-key"];
 
-/** Where they are mounted, and where etcd's image has its programs. */
+/** The mount paths of those volumes, and the directory of etcd's binaries. */
 export const OUR_PATHS = [
     ...["/toolbox", "/state", "/scripts", "/secrets", "/var/run/etcd", "/usr/local/bin"],
     ...["/work", "/backup", "/results"],
@@ -33,5 +33,5 @@ export const OUR_PATHS = [
 
 export const OUR_PORTS = [CLIENT_PORT, PEER_PORT, METRICS_PORT];
 
-/** Longest stop of a member that leaves: preStop 145 s (scripts/member/pre-stop.sh), and etcd at least 30 s. Others take a few seconds. */
+/** Covers the slowest stop, when a member leaves: 145 s for scripts/member/pre-stop.sh and at least 30 s for etcd. */
 export const GRACE_SECONDS = 180;

@@ -1,12 +1,12 @@
-/** Requests and limits of a container, where only some of them are set. Pure. */
+/** Merges a user's requests and limits with the defaults. */
 import type { EtcdResources } from "../args";
 import { parseQuantity } from "./validation/quantity";
 
 type List = Record<string, string>;
 
 /**
- * What is set, with the rest from `defaults`. A default gives way to what is set: no request is above its limit, no limit below its
- * request. So one number alone can be set, and the container keeps both requests and limits, which quotas of a namespace may ask for.
+ * Fills in omitted values from `defaults`, adjusted so that no request exceeds its limit. A user can therefore set a single
+ * value, and the container still has the requests and limits that a ResourceQuota may require.
  */
 export function completed(defaults: EtcdResources, given: EtcdResources = {}): { requests: List; limits: List } {
     const requests = bounded(defaults.requests, given.limits, Math.min);
@@ -14,7 +14,9 @@ export function completed(defaults: EtcdResources, given: EtcdResources = {}): {
     return { requests: { ...requests, ...given.requests }, limits: { ...limits, ...given.limits } };
 }
 
-/** Each default, or what is set on the other side of it, whichever `choose` prefers. */
+/**
+ * For each resource, `choose` picks between the default and the user's opposite value (the limit for a request, and vice versa).
+ */
 function bounded(defaults: List = {}, others: List = {}, choose: (a: number, b: number) => number): List {
     const entries = Object.entries(defaults).map(([name, value]) => {
         const other = others[name];

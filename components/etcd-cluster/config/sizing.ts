@@ -1,10 +1,10 @@
 /**
  * Makes the database quota the first limit that a cluster hits, before memory and before the volume: only NOSPACE is recoverable online.
  * etcd bounds its raft log by a number of entries, not by bytes, so the numbers here assume that every entry is as large as a request may be.
- * Pure; all sizes are in bytes.
+ * All sizes are in bytes.
  */
 import type { EtcdOptions } from "./options";
-import { inMebi, memoryFor, roomFor } from "./validation/database-quota";
+import { formatMi, memoryFor, volumeSizeFor } from "./validation/database-quota";
 import { parseQuantity } from "./validation/quantity";
 
 const MEBI = 2 ** 20;
@@ -12,7 +12,7 @@ const MEBI = 2 ** 20;
 /** etcd's own defaults. Nothing is ever raised above them. */
 const ETCD_DEFAULTS = { requestBytes: 1.5 * MEBI, snapshotCount: 10_000, catchUpEntries: 5000 };
 /** Fewer would make snapshots more frequent without saving a WAL file. From 3.6 on, etcd also trims its log in memory at this interval. */
-const LEAST_ENTRIES = 100;
+const MIN_ENTRIES = 100;
 
 /** Shares of the memory limit: for the raft log, and for the whole Go heap. The rest is for kubectl, etcdctl and the page cache. */
 const LOG_SHARE = 0.4;
@@ -38,14 +38,14 @@ function entriesOnVolume(options: Sized): number {
     return Math.floor((usable - 2 * options.quotaBackendBytes - 128 * MEBI) / 2 / entryBytes(options));
 }
 
-const entries = (fitting: number): number => Math.max(LEAST_ENTRIES, Math.floor(fitting));
+const entries = (fitting: number): number => Math.max(MIN_ENTRIES, Math.floor(fitting));
 
 /** The largest values that fit. Before 3.6 the log in memory is trimmed only at a snapshot, so the two share that memory. */
 function fittingEntries(options: Sized): { snapshotCount: number; catchUpEntries: number } {
     const inMemory = entriesInMemory(options);
     const shared = ["3.4", "3.5"].includes(minorOf(options));
     const snapshotCount = entries(Math.min(entriesOnVolume(options), shared ? inMemory / 2 : inMemory));
-    return { snapshotCount, catchUpEntries: entries(inMemory - (shared ? snapshotCount : LEAST_ENTRIES)) };
+    return { snapshotCount, catchUpEntries: entries(inMemory - (shared ? snapshotCount : MIN_ENTRIES)) };
 }
 
 /** The flag for catch-up entries: under the name that the user chose, else that of the version. 3.4 has none. */
@@ -61,7 +61,7 @@ function catchUpFlag(options: Sized): string | undefined {
 export function sizedFlags(options: Sized): Record<string, string> {
     const { snapshotCount, catchUpEntries } = fittingEntries(options);
     // With fewer entries a member that restarts is sent a second copy of the database. Where that may not fit, the volume is the greater risk.
-    const holdsTwoCopies = roomFor(options.quotaBackendBytes) <= parseQuantity(options.storageSize)!;
+    const holdsTwoCopies = volumeSizeFor(options.quotaBackendBytes) <= parseQuantity(options.storageSize)!;
     const catchUp = holdsTwoCopies ? catchUpFlag(options) : undefined;
     return {
         "snapshot-count": String(Math.min(snapshotCount, ETCD_DEFAULTS.snapshotCount)),
@@ -75,24 +75,24 @@ export function sizedFlags(options: Sized): Record<string, string> {
 /** Without it Go lets the heap grow to twice what is in use, whatever the container's limit is. */
 export const goMemoryLimit = (options: Sized): string => `${Math.floor((HEAP_SHARE * memoryLimit(options)) / MEBI)}MiB`;
 
-/** One sentence for each value of the user's that cannot hold the quota. */
+/** One warning for each user-set value that does not fit the quota. */
 export function sizingWarnings(options: Sized): string[] {
     const { quotaBackendBytes: quota, resources, etcdFlags } = options;
     const warnings: string[] = [];
     if (memoryLimit(options) < memoryFor(quota)) {
         warnings.push(
-            `resources.limits.memory is ${resources.limits.memory}: members may be OOM-killed before the database reaches its quota of ${inMebi(quota)}. Raise the limit to ${inMebi(memoryFor(quota))}, or lower quotaBackendBytes. See docs/sizing.md, 'Memory and volume'.`,
+            `resources.limits.memory is ${resources.limits.memory}: members may be OOM-killed before the database reaches its quota of ${formatMi(quota)}. Raise the limit to ${formatMi(memoryFor(quota))}, or lower quotaBackendBytes. See docs/production.md, 'Sizing'.`,
         );
     }
     const { snapshotCount, catchUpEntries } = fittingEntries(options);
-    const limits: [flag: string | undefined, most: number, outcome: string][] = [
+    const limits: [flag: string | undefined, max: number, outcome: string][] = [
         ["snapshot-count", snapshotCount, "fill the volume or the memory"],
         [catchUpFlag(options), catchUpEntries, "fill the memory"],
     ];
-    for (const [flag, most, outcome] of limits) {
-        if (flag !== undefined && Number(etcdFlags[flag]) > most) {
+    for (const [flag, max, outcome] of limits) {
+        if (flag !== undefined && Number(etcdFlags[flag]) > max) {
             warnings.push(
-                `etcdFlags.${flag} is ${etcdFlags[flag]}: with large values that many raft entries ${outcome} before the quota stops writes. Set it to at most ${most}, unset it, or lower max-request-bytes. See docs/sizing.md, 'Memory and volume'.`,
+                `etcdFlags.${flag} is ${etcdFlags[flag]}: with large values, that many raft entries ${outcome} before the quota stops writes. Set it to at most ${max}, unset it, or lower max-request-bytes. See docs/production.md, 'Sizing'.`,
             );
         }
     }

@@ -35,13 +35,13 @@ describe("engine behaviour", () => {
             const reasons = [
                 /name cannot be changed from "infra-etcd-cluster" to "other"/,
                 new RegExp(`namespace cannot be changed from "${stack.namespace}" to "other"`),
-                /storageSize cannot be changed from "1Gi" to "512Mi": a volume cannot become smaller/,
+                /storageSize cannot be changed from "1Gi" to "512Mi": a volume cannot shrink/,
                 /storageClass cannot be changed from the default to "other"/,
                 /storageSelector cannot be changed from .* to \{"a":"b"\}/,
                 /initialClusterToken cannot be changed from the default to "other"/,
                 /version cannot be changed from 3.6.16 to 3.4.42: all members have used the newer minor/,
                 /rootPassword cannot be changed: /,
-                /tls cannot be changed from "generated" to "off": members with and without it/,
+                /tls cannot be changed from "generated" to "off": members with different TLS modes/,
                 /nothing was changed/,
             ];
             for (const outcome of [await stack.preview(), await stack.up()]) {
@@ -82,7 +82,7 @@ describe("engine behaviour", () => {
                     await running.only("destroy"),
                 ];
                 const reason =
-                    /this stack is on the Kubernetes cluster (ca:\w+), and context test leads to (ca:\w+) \(/;
+                    /this stack is on the Kubernetes cluster (ca:\w+), but context test leads to (ca:\w+) \(/;
                 for (const outcome of refused) {
                     assert.ok(!outcome.ok, outcome.text);
                     assert.match(outcome.text, reason);
@@ -103,7 +103,7 @@ describe("engine behaviour", () => {
                 assert.ok(warned.ok, warned.text);
                 assert.match(
                     warned.text,
-                    /does not say on which Kubernetes cluster it is[^]*\n *pulumi config set kubernetes:context local\n/,
+                    /does not name its Kubernetes context[^]*\n *pulumi config set kubernetes:context local\n/,
                 );
                 await stack.configure({ "kubernetes:context": "local" });
                 assert.deepEqual(changed(await stack.up()), {});
@@ -142,10 +142,7 @@ describe("engine behaviour", () => {
             await stack.unset("kubernetes:context");
             for (const unnamed of [await stack.preview(), await stack.up()]) {
                 assert.ok(!unnamed.ok);
-                assert.match(
-                    unnamed.text,
-                    /nothing of the cluster was made: [^]*\n *pulumi config set kubernetes:context local\n/,
-                );
+                assert.match(unnamed.text, /nothing was created: [^]*\n *pulumi config set kubernetes:context local\n/);
             }
             assert.equal(await stack.kubectl("get", "all,secret,role,pdb", "-o", "name"), "");
             await stack.configure({ "kubernetes:context": "local" });
@@ -155,12 +152,12 @@ describe("engine behaviour", () => {
             assert.match(warned.text, /namespace nowhere does not exist\./);
             const homeless = await stack.up();
             assert.ok(!homeless.ok);
-            assert.match(homeless.text, /nothing of the cluster was made: [^]*\n *kubectl create namespace nowhere\n/);
+            assert.match(homeless.text, /nothing was created: [^]*\n *kubectl create namespace nowhere\n/);
             assert.doesNotMatch(homeless.text, /failed, trying again|Retry #/);
             await stack.configure({ namespace: stack.namespace });
             const nowhere = await stack.withEnvironment({ KUBECONFIG: "/nowhere", HOME: "/nowhere" }).up();
             assert.ok(!nowhere.ok);
-            assert.match(nowhere.text, /nothing was changed: .* which one the kubeconfig means now cannot be told/);
+            assert.match(nowhere.text, /nothing was changed: .* the kubeconfig selects no cluster/);
             assert.equal(await stack.kubectl("get", "all,secret,role,pdb", "-o", "name"), "");
         });
     });

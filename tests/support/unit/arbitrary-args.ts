@@ -1,5 +1,5 @@
-// Arguments as somebody might write them: all of them fine by themselves, or a few of them spoilt. Every argument takes part,
-// with all values of its cases and, where there are infinitely many, generated ones.
+// Random arguments: either all individually valid, or with a few invalid ones. Values come from argument-cases/ and from
+// generators.
 import * as fc from "fast-check";
 
 import type { EtcdClusterArgs } from "../../../components";
@@ -8,7 +8,7 @@ import { CASES, HOSTILE, type Cases } from "./argument-cases";
 type Key = keyof EtcdClusterArgs;
 const KEYS = Object.keys(CASES) as Key[];
 
-/** Fixed: a failure is seen again by whoever looks for it. */
+/** A fixed seed makes failures reproducible. */
 export const SEED = 20240229;
 
 const quantity = fc
@@ -43,7 +43,7 @@ const quantity = fc
 const label = fc.stringMatching(/^[A-Za-z0-9]([-A-Za-z0-9_.]{0,20}[A-Za-z0-9])?$/);
 const list = fc.dictionary(fc.constantFrom("cpu", "memory", "ephemeral-storage"), quantity);
 
-/** Mostly fine, and where not, the API server and validation must agree. */
+/** Mostly valid values. For the rest, validation must agree with the API server. */
 const GENERATED: Partial<Record<Key, fc.Arbitrary<unknown>>> = {
     name: fc.stringMatching(/^[a-z]([-a-z0-9]{0,30}[a-z0-9])?$/),
     storageSize: quantity,
@@ -61,21 +61,21 @@ const GENERATED: Partial<Record<Key, fc.Arbitrary<unknown>>> = {
     rootPassword: fc.string({ minLength: 8, maxLength: 128, unit: "grapheme-ascii" }),
 };
 
-const fine = (key: Key): fc.Arbitrary<unknown> => {
+const valid = (key: Key): fc.Arbitrary<unknown> => {
     const { good, together = [] } = CASES[key];
     const known = fc.constantFrom(...good, ...together);
     const generated = GENERATED[key];
     return generated ? fc.oneof({ arbitrary: known, weight: 2 }, { arbitrary: generated, weight: 1 }) : known;
 };
 
-function spoilt(key: Key): fc.Arbitrary<unknown> {
+function invalid(key: Key): fc.Arbitrary<unknown> {
     const { type, range, carry = (text) => [text] }: Cases = CASES[key];
     return fc.oneof(fc.constantFrom(...type, ...range), fc.constantFrom(...HOSTILE.flatMap(carry)), fc.jsonValue());
 }
 
 const each = (of: (key: Key) => fc.Arbitrary<unknown>) => Object.fromEntries(KEYS.map((key) => [key, of(key)]));
 
-/** Each argument is there in one of six, so that defaults and few at a time are met as well. */
+/** Each argument is set one time in six, so that defaults and small combinations are covered too. */
 const sparse = (of: (key: Key) => fc.Arbitrary<unknown>) =>
     fc
         .record(
@@ -85,8 +85,8 @@ const sparse = (of: (key: Key) => fc.Arbitrary<unknown>) =>
         )
         .map((args) => Object.fromEntries(Object.entries(args).filter(([, value]) => value !== undefined)));
 
-/** What needs another argument gets it. */
-function completed(args: EtcdClusterArgs): EtcdClusterArgs {
+/** Adds the arguments that the chosen ones require. */
+function withRequirements(args: EtcdClusterArgs): EtcdClusterArgs {
     const needs: EtcdClusterArgs = {
         ...(args.tlsClientAuth && { tls: "generated" }),
         ...(args.tlsCaGenerations && { tls: "generated" }),
@@ -118,19 +118,19 @@ function completed(args: EtcdClusterArgs): EtcdClusterArgs {
     return { ...args, ...needs };
 }
 
-/** All fine by themselves; together they may contradict each other, but mostly one comes with what it needs. */
-const single = sparse(fine) as fc.Arbitrary<EtcdClusterArgs>;
+/** Individually valid arguments. They may conflict, but most get the arguments that they require. */
+const single = sparse(valid) as fc.Arbitrary<EtcdClusterArgs>;
 export const plausibleArgs = fc.oneof(
-    { arbitrary: single.map(completed), weight: 3 },
+    { arbitrary: single.map(withRequirements), weight: 3 },
     { arbitrary: single, weight: 1 },
 );
 
-const spoiltKeys = fc
+const invalidArgs = fc
     .subarray(KEYS, { minLength: 1, maxLength: 3 })
-    .chain((keys) => fc.record(Object.fromEntries(keys.map((key) => [key, spoilt(key)]))));
+    .chain((keys) => fc.record(Object.fromEntries(keys.map((key) => [key, invalid(key)]))));
 
-/** Anything: of three, two are plausible, one is not. */
+/** Two thirds plausible, one third with invalid values. */
 export const arbitraryArgs = fc.oneof(
     { arbitrary: plausibleArgs, weight: 2 },
-    { arbitrary: fc.tuple(plausibleArgs, spoiltKeys).map(([args, bad]) => ({ ...args, ...bad })), weight: 1 },
+    { arbitrary: fc.tuple(plausibleArgs, invalidArgs).map(([args, bad]) => ({ ...args, ...bad })), weight: 1 },
 ) as fc.Arbitrary<EtcdClusterArgs>;

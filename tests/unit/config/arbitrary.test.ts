@@ -1,5 +1,5 @@
-// Whatever somebody writes: either one error that lists what is wrong, or objects. tests/integration/objects.test.ts asks a real API
-// server what it thinks of those.
+// Any arguments produce either one error that lists the problems, or manifests. tests/integration/objects.test.ts submits those
+// manifests to a real API server.
 import assert from "assert";
 
 import * as pulumi from "@pulumi/pulumi";
@@ -24,22 +24,22 @@ import { arbitraryArgs, SEED } from "../../support/unit/arbitrary-args";
 const RUNS = 1000;
 const scripts = scriptsFor("member");
 
-/** How many problems the one error lists, or nothing when the arguments are accepted. */
+/** The number of problems in the error, or undefined if the arguments are accepted. */
 function refusalOf(args: EtcdClusterArgs): number | undefined {
     try {
         validated(args);
         return undefined;
     } catch (error) {
-        assert.ok(pulumi.RunError.isInstance(error), `not an error for users: ${String(error)}`);
+        assert.ok(pulumi.RunError.isInstance(error), `not a user-facing error: ${String(error)}`);
         const [head, ...lines] = error.message.split("\n");
         assert.equal(lines.pop(), "Nothing was changed.");
-        assert.ok(lines.every((line) => /^ {2}.+ is .+; allowed: ./.test(line)));
+        assert.ok(lines.every((line) => /^ {2}.+ is .+(; allowed: .|\. .+\.$)/.test(line)));
         assert.match(head!, new RegExp(`has ${lines.length} problems?:$`));
         return lines.length;
     }
 }
 
-/** Builds every object; the Secrets do not depend on the arguments beyond the names. */
+/** Builds the manifests. Secrets are left out because only their names depend on the arguments. */
 function build(args: EtcdClusterArgs): unknown[] {
     const options = resolve(args);
     const template = podTemplate(options, scripts, "token");
@@ -54,7 +54,7 @@ function build(args: EtcdClusterArgs): unknown[] {
     ];
     const issued = options.tls === "cert-manager" ? [caCertificate, caIssuer, memberCertificate] : [];
     return [
-        ...issued.map((make) => make(options)),
+        ...issued.map((manifest) => manifest(options)),
         ...pure,
         ...more,
         rollout(options, scripts, "token", { generation: 1 }),
@@ -63,7 +63,7 @@ function build(args: EtcdClusterArgs): unknown[] {
 }
 
 describe("arbitrary arguments", () => {
-    it("are refused by one error that lists everything, or make objects", function () {
+    it("produce either manifests or one error that lists every problem", function () {
         this.timeout(120_000);
         const seen = new Set<string>();
         let accepted = 0;
@@ -76,7 +76,7 @@ describe("arbitrary arguments", () => {
         });
         fc.assert(property, { seed: SEED, numRuns: RUNS });
         console.log(`      ${accepted} accepted, ${RUNS - accepted} refused`);
-        // A generator that makes nothing but nonsense, or nothing but sense, would prove little.
+        // The test means little unless the generator produces both valid and invalid arguments.
         assert.ok(accepted >= 0.3 * RUNS && accepted <= 0.9 * RUNS, `${accepted} of ${RUNS} were accepted`);
         assert.deepEqual([...seen].sort(), [...KEYS].sort());
     });

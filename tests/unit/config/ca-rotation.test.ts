@@ -1,23 +1,23 @@
-// Which change of the CAs is refused before a member is restarted with it.
+// The guard on changes of tlsCaGenerations.
 import assert from "assert";
 
 import * as fc from "fast-check";
 
 import { caRefusals } from "../../../components/etcd-cluster/config/guards/ca-rotation";
 
-/** All members run that list. */
-const settled = (before: number[] | undefined, wanted: number[] | undefined) =>
-    caRefusals({ before, wanted, settled: true });
-/** The last `pulumi up`, to that list, failed. */
-const failed = (before: number[] | undefined, wanted: number[] | undefined) =>
-    caRefusals({ before, wanted, settled: false });
+/** All members run the list `before`. */
+const succeeded = (before: number[] | undefined, desired: number[] | undefined) =>
+    caRefusals({ before, desired, succeeded: true });
+/** The last `pulumi up`, to the list `before`, failed. */
+const failed = (before: number[] | undefined, desired: number[] | undefined) =>
+    caRefusals({ before, desired, succeeded: false });
 
 /** Members with these lists verify each other. */
 const agree = (one: number[], other: number[]) => one.includes(other[0]!) && other.includes(one[0]!);
 
-describe("a change of the CAs", () => {
-    it("is fine on the way to another one, and back", () => {
-        for (const [before, wanted] of [
+describe("a change of tlsCaGenerations", () => {
+    it("is allowed for each step of a rotation, forward and back", () => {
+        for (const [before, desired] of [
             [undefined, [1, 2]],
             [[1], [1, 2]],
             [
@@ -34,61 +34,70 @@ describe("a change of the CAs", () => {
             [undefined, undefined],
             [undefined, [1]],
         ] as [number[] | undefined, number[] | undefined][]) {
-            assert.deepEqual(settled(before, wanted), [], `${before} to ${wanted}`);
+            assert.deepEqual(succeeded(before, desired), [], `${before} to ${desired}`);
         }
     });
 
-    it("is refused when a CA would sign that members do not trust yet, with the step before it", () => {
-        for (const wanted of [[2], [2, 1]]) {
-            const [text, ...more] = settled(undefined, wanted);
+    it("is refused if an untrusted CA would sign, and the error names the missing step", () => {
+        for (const desired of [[2], [2, 1]]) {
+            const [text, ...more] = succeeded(undefined, desired);
             assert.deepEqual(more, []);
             assert.match(text!, /^ {2}tlsCaGenerations cannot be changed from \[1\] to \[2.*\]: CA 2 would sign/);
-            assert.match(text!, /Allowed: a list that begins with one of \[1\] and has 1 in it, here \[1,2\] first/);
+            assert.match(
+                text!,
+                /Run pulumi up with \[1,2\] first\. The new list must start with one of \[1\] and contain 1/,
+            );
         }
     });
 
-    it("is refused when the CA goes by which members have their certificates, with the step before it", () => {
-        const [text, ...more] = settled([1, 2], [2]);
+    it("is refused if it drops the signing CA, and the error names the missing step", () => {
+        const [text, ...more] = succeeded([1, 2], [2]);
         assert.deepEqual(more, []);
-        assert.match(text!, /from \[1,2\] to \[2\]: CA 1 signs what the members have now/);
-        assert.match(text!, /Allowed: a list that begins with one of \[1,2\] and has 1 in it, here \[2,1\] first/);
-        assert.equal(settled([1, 2], [2, 3]).length, 1);
-        assert.equal(settled([2], undefined).length, 1);
+        assert.match(text!, /from \[1,2\] to \[2\]: CA 1 signed the members' current certificate/);
+        assert.match(
+            text!,
+            /Run pulumi up with \[2,1\] first\. The new list must start with one of \[1,2\] and contain 1/,
+        );
+        assert.equal(succeeded([1, 2], [2, 3]).length, 1);
+        assert.equal(succeeded([2], undefined).length, 1);
     });
 
-    it("is refused after a failure but for its end, and what can only add to it", () => {
+    it("may only keep or extend the list after a failed update", () => {
         assert.deepEqual(failed([1, 2], [1, 2]), []);
         assert.deepEqual(failed([1, 2], [1, 3, 2]), []);
         assert.deepEqual(failed(undefined, [1, 2]), []);
-        for (const wanted of [[2, 1], [2], [1], [1, 3], [3, 1, 2]]) {
-            const [text, ...more] = failed([1, 2], wanted);
-            assert.deepEqual(more, [], wanted.join());
-            assert.match(text!, /did not end well.* Allowed: \[1,2\] until a pulumi up ends well/);
+        for (const desired of [[2, 1], [2], [1], [1, 3], [3, 1, 2]]) {
+            const [text, ...more] = failed([1, 2], desired);
+            assert.deepEqual(more, [], desired.join());
+            assert.match(
+                text!,
+                /the last pulumi up failed.* Keep \[1,2\], or only append to it, until pulumi up succeeds/,
+            );
         }
-        // Were it taken for settled, [1] would be left without the CA by which the members of [2,1] have their certificates.
+        // Some members may still run [2,1], and [1] would not trust their certificate.
         assert.equal(failed([1, 2], undefined).length, 1);
     });
 
-    it("never leaves two members that do not verify each other, whatever failed on the way", () => {
+    it("never leaves two members that distrust each other, whichever updates fail", () => {
         const list = fc.uniqueArray(fc.integer({ min: 1, max: 4 }), { minLength: 1, maxLength: 3 });
-        const ups = fc.array(fc.record({ wanted: list, ends: fc.boolean() }), { maxLength: 12 });
+        const ups = fc.array(fc.record({ desired: list, succeeds: fc.boolean() }), { maxLength: 12 });
         fc.assert(
-            fc.property(ups, (tried) => {
+            fc.property(ups, (updates) => {
                 let before = [1];
-                let isSettled = true;
-                // What some member may run.
+                let hasSucceeded = true;
+                // The lists that some member may be running.
                 let running = [[1]];
-                for (const { wanted, ends } of tried) {
-                    if (caRefusals({ before, wanted, settled: isSettled }).length === 0) {
-                        running = [...running, wanted];
+                for (const { desired, succeeds } of updates) {
+                    if (caRefusals({ before, desired, succeeded: hasSucceeded }).length === 0) {
+                        running = [...running, desired];
                         assert.ok(
                             running.every((one) => running.every((other) => agree(one, other))),
                             JSON.stringify(running),
                         );
-                        // An `up` with the same list is no update of the component: what is noted stays.
-                        isSettled = ends || (isSettled && wanted.join() === before.join());
-                        running = ends ? [wanted] : running;
-                        before = wanted;
+                        // An update with the same list does not update the component, so the recorded state stays.
+                        hasSucceeded = succeeds || (hasSucceeded && desired.join() === before.join());
+                        running = succeeds ? [desired] : running;
+                        before = desired;
                     }
                 }
             }),

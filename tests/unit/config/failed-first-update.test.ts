@@ -1,53 +1,57 @@
-// The commands that remove a first try, typed where kubectl and pulumi are made up: what they take for proof, and what they do then.
+// The cleanup commands for a failed first update, run against stubs of kubectl and pulumi.
 import assert from "assert";
 import { spawnSync } from "child_process";
 import * as fs from "fs";
 import * as os from "os";
 import * as path from "path";
 
-import { firstTry } from "../../../components/etcd-cluster/config/guards/failed-first-update";
+import { cleanupInstructions } from "../../../components/etcd-cluster/config/guards/failed-first-update";
 
-let folder: string;
-beforeEach(() => void (folder = fs.mkdtempSync(path.join(os.tmpdir(), "first-try-"))));
-afterEach(() => fs.rmSync(folder, { recursive: true, force: true }));
+let directory: string;
+beforeEach(() => void (directory = fs.mkdtempSync(path.join(os.tmpdir(), "failed-first-update-"))));
+afterEach(() => fs.rmSync(directory, { recursive: true, force: true }));
 
 const URN = "urn:pulumi:dev::apps::a$etcd:index:EtcdCluster::mine";
-const [, ...LINES] = firstTry("mine", "apps", URN).split("\n");
+const [, ...LINES] = cleanupInstructions("mine", "apps", URN).split("\n");
 
-/** What they did, but for asking; `later`: what the marker says when the pods are gone. */
-function typed(
-    marker: Record<string, string> | undefined,
+/** Runs the commands and returns the changes that they made. `stateAfterStop` is the cluster state once the pods are gone. */
+function run(
+    state: Record<string, string> | undefined,
     claims: string,
-    later = marker,
-): { did: string[]; said: string; ok: boolean } {
-    const did = path.join(folder, "did");
+    stateAfterStop = state,
+): { changes: string[]; output: string; ok: boolean } {
+    const log = path.join(directory, "did");
     const program = (name: string, text: string) => {
-        fs.writeFileSync(path.join(folder, name), `#!/bin/sh\n${text}`, { mode: 0o755 });
+        fs.writeFileSync(path.join(directory, name), `#!/bin/sh\n${text}`, { mode: 0o755 });
     };
-    const said = (text: Record<string, string>) => (Object.keys(text).length > 0 ? JSON.stringify(text) : "");
-    for (const [file, text] of Object.entries({ marker, later })) {
-        fs.rmSync(path.join(folder, file), { force: true });
+    const json = (text: Record<string, string>) => (Object.keys(text).length > 0 ? JSON.stringify(text) : "");
+    for (const [file, text] of Object.entries({ state, stateAfterStop })) {
+        fs.rmSync(path.join(directory, file), { force: true });
         if (text) {
-            fs.writeFileSync(path.join(folder, file), said(text));
+            fs.writeFileSync(path.join(directory, file), json(text));
         }
     }
-    fs.writeFileSync(path.join(folder, "claims"), claims);
-    program("pulumi", `case $1 in config) echo here ;; *) echo "pulumi $*" >>"${did}" ;; esac`);
+    fs.writeFileSync(path.join(directory, "claims"), claims);
+    program("pulumi", `case $1 in config) echo here ;; *) echo "pulumi $*" >>"${log}" ;; esac`);
     program(
         "kubectl",
         `[ "$1 $2 $3 $4" = "--context here --namespace apps" ] || exit 1
         shift 4
         case $1,$2 in
-            get,configmap) cat "${folder}/marker" ;;
-            get,persistentvolumeclaims) cat "${folder}/claims" ;;
-            wait,*) cp "${folder}/later" "${folder}/marker"; echo "$1" >>"${did}" ;;
-            *) echo "$1 $2" >>"${did}" ;;
+            get,configmap) cat "${directory}/state" ;;
+            get,persistentvolumeclaims) cat "${directory}/claims" ;;
+            wait,*) cp "${directory}/stateAfterStop" "${directory}/state"; echo "$1" >>"${log}" ;;
+            *) echo "$1 $2" >>"${log}" ;;
         esac`,
     );
-    fs.writeFileSync(did, "");
-    const env = { PATH: `${folder}:${process.env.PATH}` };
+    fs.writeFileSync(log, "");
+    const env = { PATH: `${directory}:${process.env.PATH}` };
     const { status, stdout } = spawnSync("/bin/sh", ["-c", LINES.join("\n")], { env, encoding: "utf8" });
-    return { did: fs.readFileSync(did, "utf8").trim().split("\n").filter(Boolean), said: stdout, ok: status === 0 };
+    return {
+        changes: fs.readFileSync(log, "utf8").trim().split("\n").filter(Boolean),
+        output: stdout,
+        ok: status === 0,
+    };
 }
 
 const ALL = [
@@ -58,46 +62,42 @@ const ALL = [
 ];
 const claim = (ordinal: number, phase: string) => `datadir-mine-${ordinal},${phase}\n`;
 
-describe("the commands that remove a first try", () => {
-    it("take for proof that nothing formed, and that each volume was never bound or was reported as empty", () => {
+describe("the cleanup commands for a failed first update", () => {
+    it("delete a cluster that never bootstrapped and whose PVCs are all unbound or reported empty", () => {
         const reported = { "member-0": "empty 1a", "member-1": "started 2b", initialClusterSize: "3" };
         const bound = claim(0, "Bound") + claim(1, "Bound") + claim(2, "Pending");
-        for (const [marker, claims] of [
+        for (const [state, claims] of [
             [{}, ""],
             [{}, claim(0, "Pending")],
             [reported, bound],
         ] as const) {
-            const { did, ok } = typed(marker, claims);
-            assert.deepEqual([did, ok], [ALL, true], JSON.stringify(marker));
+            const { changes, ok } = run(state, claims);
+            assert.deepEqual([changes, ok], [ALL, true], JSON.stringify(state));
         }
     });
 
-    it("stop before anything, and say why, where there may be data", () => {
-        for (const [marker, claims, reason] of [
-            [{ formed: "1f" }, "", /There is or was data: \{"formed":"1f"\}/],
-            [{ "member-0": "data 1f" }, claim(0, "Bound"), /There is or was data/],
-            [{ "member-0": "empty 1a", "member-1": "foreign 1f" }, claim(0, "Bound"), /There is or was data/],
-            [
-                { "member-0": "empty 1a" },
-                claim(0, "Bound") + claim(1, "Bound"),
-                /There may be data on datadir-mine-1,Bound/,
-            ],
-            [{ "member-10": "empty 1a" }, claim(1, "Bound"), /There may be data/],
-            [{}, claim(0, "Lost"), /There may be data/],
+    it("change nothing, and say why, if there may be data", () => {
+        for (const [state, claims, reason] of [
+            [{ formed: "1f" }, "", /this cluster has or had data: \{"formed":"1f"\}/],
+            [{ "member-0": "data 1f" }, claim(0, "Bound"), /this cluster has or had data/],
+            [{ "member-0": "empty 1a", "member-1": "foreign 1f" }, claim(0, "Bound"), /this cluster has or had data/],
+            [{ "member-0": "empty 1a" }, claim(0, "Bound") + claim(1, "Bound"), /datadir-mine-1,Bound may hold data/],
+            [{ "member-10": "empty 1a" }, claim(1, "Bound"), /may hold data/],
+            [{}, claim(0, "Lost"), /may hold data/],
         ] as const) {
-            const { did, said, ok } = typed(marker, claims);
-            assert.deepEqual([did, ok], [[], false], JSON.stringify(marker));
-            assert.match(said, reason);
+            const { changes, output, ok } = run(state, claims);
+            assert.deepEqual([changes, ok], [[], false], JSON.stringify(state));
+            assert.match(output, reason);
         }
     });
 
-    it("stop where there is no marker to be read, as on another cluster", () => {
-        const { did, ok } = typed(undefined, "");
-        assert.deepEqual([did, ok], [[], false]);
+    it("stop if the cluster-state ConfigMap cannot be read, as on the wrong cluster", () => {
+        const { changes, ok } = run(undefined, "");
+        assert.deepEqual([changes, ok], [[], false]);
     });
 
-    it("remove nothing of what formed while the pods were stopped", () => {
-        const { did, ok } = typed({}, claim(0, "Pending"), { formed: "1f" });
-        assert.deepEqual([did, ok], [ALL.slice(0, 2), false]);
+    it("delete nothing if the cluster bootstrapped while its pods were stopping", () => {
+        const { changes, ok } = run({}, claim(0, "Pending"), { formed: "1f" });
+        assert.deepEqual([changes, ok], [ALL.slice(0, 2), false]);
     });
 });

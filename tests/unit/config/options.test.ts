@@ -1,4 +1,4 @@
-// What the arguments come to, names, and the few forms of text that are read.
+// Defaults, object names, quantities and versions.
 import assert from "assert";
 import * as fs from "fs";
 import * as path from "path";
@@ -19,15 +19,15 @@ describe("options", () => {
         assert.deepEqual(resolve({}), DEFAULTS);
     });
 
-    it("form with at most three members, and with no more than there are", () => {
+    it("bootstrap with at most three members, and never more than replicas", () => {
         const sizes = [1, 2, 3, 5, 9].map((replicas) => resolve({ replicas }).initialClusterSize);
         assert.deepEqual(sizes, [1, 2, 3, 3, 3]);
         assert.equal(resolve({ replicas: 5, initialClusterSize: 5 }).initialClusterSize, 5);
-        // It stays in the settings after formation, and must not stand in the way of scaling down.
+        // The key stays in the configuration after bootstrap, so it must not block a scale-down.
         assert.equal(resolve({ replicas: 3, initialClusterSize: 5 }).initialClusterSize, 3);
     });
 
-    it("have a quota that the volume has room for: twice, beside 512Mi of log, and never more than etcd's own", () => {
+    it("derive a quota that fits the volume twice, plus 512Mi, up to etcd's default", () => {
         const quota = (storageSize: string) => resolve({ storageSize }).quotaBackendBytes / 2 ** 20;
         const sizes = ["256Mi", "512Mi", "1Gi", "2Gi", "4Gi", "4607Mi", "4608Mi", "5Gi", "1Ti", "8E"];
         assert.deepEqual(sizes.map(quota), [64, 128, 256, 768, 1792, 2047.5, 2048, 2048, 2048, 2048]);
@@ -36,8 +36,8 @@ describe("options", () => {
         }
     });
 
-    it("have the quota that docs/sizing.md says they have", () => {
-        const text = fs.readFileSync(path.join(__dirname, "../../../docs/sizing.md"), "utf8");
+    it("have the quota that docs/production.md says they have", () => {
+        const text = fs.readFileSync(path.join(__dirname, "../../../docs/production.md"), "utf8");
         const rows = [...text.matchAll(/^\| (\d+Gi)(?: and more|, the default)? \| (\d+[MG]i)\b/gm)];
         assert.equal(rows.length, 4);
         for (const [row, storageSize, quota] of rows) {
@@ -45,20 +45,20 @@ describe("options", () => {
         }
     });
 
-    it("take a quota as it is set, in whole bytes", () => {
+    it("round an explicit quota down to whole bytes", () => {
         const quota = (quotaBackendBytes: string) =>
             resolve({ storageSize: "64Gi", quotaBackendBytes }).quotaBackendBytes;
         const values = ["16Mi", "8Gi", "0.1Gi", "1e9", "33554433"].map(quota);
         assert.deepEqual(values, [2 ** 24, 2 ** 33, 107374182, 1e9, 33554433]);
     });
 
-    it("take version and image from each other", () => {
+    it("derive version and image from each other", () => {
         assert.equal(resolve({ version: "v3.5.32" }).image, "gcr.io/etcd-development/etcd:v3.5.32");
         assert.equal(resolve({ image: "mirror/etcd:v3.5.40-arm64" }).version, "3.5.40");
         assert.equal(resolve({ image: "mirror/etcd:prod", version: "3.7.2" }).version, "3.7.2");
     });
 
-    it("give one right to a range that is named twice, as etcd keeps only one", () => {
+    it("merge permissions on the same range, because etcd stores only one", () => {
         const { Read, Write, ReadWrite } = EtcdRights;
         const rights = (...named: EtcdRights[]) =>
             resolve({
@@ -73,7 +73,7 @@ describe("options", () => {
 });
 
 describe("names", () => {
-    it("are derived from one, and stay", () => {
+    it("derive from the cluster name and are stable", () => {
         assert.deepEqual(namesOf("etcd"), {
             statefulSet: "etcd",
             headlessService: "etcd",
@@ -103,13 +103,13 @@ describe("names", () => {
     });
 });
 
-describe("names of CAs and of their Secrets", () => {
-    it("are for the first CA what they were before there could be others", () => {
+describe("CA and TLS Secret names", () => {
+    it("have no suffix for the first CA", () => {
         assert.equal(caName("etcd", 1), "etcd-ca");
         assert.equal(tlsName("etcd", [1]), "etcd-tls");
     });
 
-    it("are others for each CA, and for each list in each order", () => {
+    it("differ for each CA and for each ordered list of CAs", () => {
         const lists = [[1], [2], [1, 2], [2, 1], [12], [1, 2, 3], [1, 23], [11], [1, 1]];
         assert.equal(new Set(lists.map((list) => tlsName("etcd", list))).size, lists.length);
         assert.equal(tlsName("etcd", [2, 1]), "etcd-tls-2-1");
@@ -118,7 +118,7 @@ describe("names of CAs and of their Secrets", () => {
 });
 
 describe("quantities", () => {
-    it("are read as Kubernetes reads them", () => {
+    it("are parsed as Kubernetes parses them", () => {
         const values = ["1Gi", "500m", "2e3", "1.5k", "0", "1E", "100"].map(parseQuantity);
         assert.deepEqual(values, [2 ** 30, 0.5, 2000, 1500, 0, 1e18, 100]);
         for (const text of ["", "Gi", "1GB", "1 Gi", "one", "1gi", "--1", "1e"]) {
@@ -128,7 +128,7 @@ describe("quantities", () => {
 });
 
 describe("versions", () => {
-    it("are supported from the patch on that fixed what the scripts rely on", () => {
+    it("are supported from the minimum patch of each minor version", () => {
         for (const version of ["3.4.42", "3.5.32", "3.6.12", "3.7.1", "v3.6.16", "3.6.100"]) {
             assert.ok(isSupportedVersion(version), version);
         }
@@ -147,7 +147,7 @@ describe("versions", () => {
         }
     });
 
-    it("are safe from the patch on that fixed what etcd's changelogs name, and never in a line that ended before", () => {
+    it("are safe from the patch that fixed the known vulnerabilities, and never in 3.4", () => {
         for (const version of ["3.5.33", "3.6.14", "3.7.1", "v3.6.16"]) {
             assert.ok(isSafeVersion(version), version);
         }

@@ -1,5 +1,5 @@
-// The component can be used from other languages and from YAML: what the Pulumi SDK itself makes of the arguments' types and comments.
-// components/schema.json is that; `npm run lint` fails where it would change.
+// components/schema.json, which the Pulumi SDK infers from the arguments' types and comments for YAML and other languages. `npm
+// run lint` fails if the file is out of date.
 import assert from "assert";
 import * as fs from "fs";
 import * as path from "path";
@@ -31,18 +31,18 @@ describe("the schema that Pulumi infers", () => {
             assert.match(description, /(^|\s)Changing it /, key);
             assert.doesNotMatch(description, /@|\[object/, key);
         }
-        // A part of a pod is of any form there; what is in it may be known later.
-        for (const [key, { later }] of EACH_SETTING.filter(([key]) => key !== "pod")) {
+        // `pod` has the type Any in the schema, which may contain Outputs.
+        for (const [key, { acceptsOutput }] of EACH_SETTING.filter(([key]) => key !== "pod")) {
             assert.equal(
                 inputs[key]?.plain,
-                later ? undefined : true,
-                `${key} may be an output of something else, or not`,
+                acceptsOutput ? undefined : true,
+                `${key}: the schema and the setting disagree on whether it accepts an Output`,
             );
         }
         assert.ok(Object.values(properties).length >= 10);
     });
 
-    it("has the texts that are allowed where there are few", () => {
+    it("has the values of the enums", () => {
         const values = (name: string) => schema.types[`etcd-cluster:index:${name}`]!.enum?.map(({ value }) => value);
         assert.deepEqual(values("EtcdAffinity"), ["soft", "hard", "none"]);
         assert.deepEqual(values("ClientServiceType"), ["ClusterIP", "NodePort", "LoadBalancer"]);

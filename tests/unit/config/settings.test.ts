@@ -1,19 +1,21 @@
-// The one table of settings agrees with itself, with the comments of args.ts, which are written by hand, and with the documents that
-// it points to. What is made from it (Pulumi.yaml, the README's table) is compared by `npm run lint`.
+// The settings table is consistent with itself, the doc comments in args/ and the pages that it links to. `npm run lint` checks
+// the files that are generated from it.
 import assert from "assert";
 import * as fs from "fs";
 import * as path from "path";
 
+import * as pulumi from "@pulumi/pulumi";
 import ts from "typescript";
 
 import type { EtcdClusterArgs } from "../../../components";
-import { EACH_SETTING, KEYS } from "../../../components/etcd-cluster/config/settings";
+import { EACH_SETTING, KEYS, TOPICS } from "../../../components/etcd-cluster/config/settings";
 import { problemsOf } from "../../../components/etcd-cluster/config/validation/validate";
+import { clusterArgs } from "../../../stacks/config";
 
 const ROOT = path.join(__dirname, "../../..");
 const read = (file: string) => fs.readFileSync(path.join(ROOT, file), "utf8");
 
-/** What stands behind `@default` above each argument. */
+/** The `@default` tag of each argument. */
 function documentedDefaults(): Map<string, string> {
     const directory = "components/etcd-cluster/args";
     const interfaces = fs.readdirSync(path.join(ROOT, directory)).flatMap((name) => {
@@ -32,7 +34,23 @@ function documentedDefaults(): Map<string, string> {
     );
 }
 
-/** As the forge makes them of headings. */
+/** The stack configuration after `pulumi config set --path PATH VALUE` for each entry. */
+function configAfter(example: Record<string, string>): Record<string, string> {
+    const root: Record<string, unknown> = {};
+    for (const [configPath, value] of Object.entries(example)) {
+        const steps = [...configPath.matchAll(/\["([^"]+)"\]|(\w+)/g)].map(([, quoted, name]) => (quoted ?? name)!);
+        let parent = root;
+        for (const [index, step] of steps.slice(0, -1).entries()) {
+            parent = (parent[step] ??= /^\d+$/.test(steps[index + 1]!) ? [] : {}) as Record<string, unknown>;
+        }
+        // The CLI stores integers and booleans unquoted.
+        parent[steps.at(-1)!] = /^(\d+|true|false)$/.test(value) ? JSON.parse(value) : value;
+    }
+    const asText = (value: unknown) => (typeof value === "string" ? value : JSON.stringify(value));
+    return Object.fromEntries(Object.entries(root).map(([key, value]) => [`etcd:${key}`, asText(value)]));
+}
+
+/** The anchor that GitHub generates for a heading. */
 const anchorOf = (heading: string) =>
     heading
         .toLowerCase()
@@ -40,7 +58,7 @@ const anchorOf = (heading: string) =>
         .replace(/ /g, "-");
 
 describe("settings", () => {
-    it("stand in the order of the arguments, with the same defaults", () => {
+    it("have the same order and defaults as the arguments", () => {
         const documented = documentedDefaults();
         assert.deepEqual([...documented.keys()], KEYS);
         for (const [key, setting] of EACH_SETTING) {
@@ -50,20 +68,45 @@ describe("settings", () => {
         }
     });
 
-    it("have defaults that are fine, alone and together", () => {
+    it("each appear under exactly one topic", () => {
+        assert.deepEqual(Object.values(TOPICS).flatMap(Object.keys), KEYS);
+    });
+
+    it("have examples that pass validation", () => {
+        const withExample = EACH_SETTING.filter(([, { example }]) => example !== undefined);
+        assert.ok(withExample.length >= 8);
+        try {
+            for (const [key, { example }] of withExample) {
+                pulumi.runtime.setAllConfig(configAfter(example!));
+                const args = clusterArgs(new pulumi.Config("etcd"));
+                assert.notEqual(args[key], undefined, key);
+                assert.deepEqual(problemsOf(args), [], key);
+            }
+        } finally {
+            pulumi.runtime.setAllConfig({});
+        }
+    });
+
+    it("keep commands out of their descriptions, where no test would check them", () => {
+        for (const [key, { description }] of EACH_SETTING) {
+            assert.doesNotMatch(description, /pulumi config set/, key);
+        }
+    });
+
+    it("have defaults that are valid together", () => {
         const defaults = Object.fromEntries(EACH_SETTING.map(([key, setting]) => [key, setting.default]));
         assert.deepEqual(problemsOf(defaults as EtcdClusterArgs), []);
     });
 
-    it("say that a change is refused where it is", () => {
-        for (const [key, { change, wayOut }] of EACH_SETTING) {
-            assert.equal(change.startsWith("is refused"), wayOut !== undefined, key);
+    it("say that a change is refused exactly if they are immutable", () => {
+        for (const [key, { change, refusal }] of EACH_SETTING) {
+            assert.equal(change.startsWith("is refused"), refusal !== undefined, key);
         }
     });
 
-    it("are sentences in whose middle a table and a list can break off, and point to what is there", () => {
-        for (const [key, { description, change, wayOut = "", allowed }] of EACH_SETTING) {
-            for (const text of [description, change, wayOut, allowed]) {
+    it("have texts that fit in a table cell, and link to headings that exist", () => {
+        for (const [key, { description, change, refusal = "", allowed }] of EACH_SETTING) {
+            for (const text of [description, change, refusal, allowed]) {
                 assert.doesNotMatch(text, /[|\n]|\.$/, key);
             }
             for (const [, file, anchor] of `${description} ${change}`.matchAll(/\]\(([^)#]*)#([^)]*)\)/g)) {

@@ -14,7 +14,7 @@ function sized(args: EtcdClusterArgs): string {
 }
 
 describe("sizing", () => {
-    it("follows the quota and the volume, as in docs/sizing.md", () => {
+    it("follows the quota and the volume, as in docs/production.md", () => {
         assert.equal(sized({}), "1Gi 768MiB 100 173");
         assert.equal(sized({ storageSize: "2Gi" }), "1536Mi 1152MiB 100 309");
         assert.equal(sized({ storageSize: "5Gi" }), "2816Mi 2112MiB 223 650");
@@ -47,7 +47,7 @@ describe("sizing", () => {
         assert.equal(sized({ storageSize: "5Gi", resources: { limits: { memory: "1Gi" } } }), "1Gi 768MiB 223 173");
     });
 
-    it("warns of values that cannot hold the quota, and of no default", () => {
+    it("warns about values that do not fit the quota, and never about the defaults", () => {
         const warnings = (args: EtcdClusterArgs) => sizingWarnings(resolve(args)).join("\n");
         assert.equal(
             ["256Mi", "1Gi", "1500M", "5Gi", "1Ti"].map((storageSize) => warnings({ storageSize })).join(""),

@@ -1,44 +1,47 @@
-// Which change of version is refused before a member is restarted with it.
+// The guard on changes of version.
 import assert from "assert";
 
 import { versionRefusals, type Versions } from "../../../components/etcd-cluster/config/guards/upgrade";
 
-const from = (running: string, wanted: string): Versions => ({ running, attempted: running, wanted });
+const from = (running: string, desired: string): Versions => ({ running, attempted: running, desired });
 /** The last `pulumi up`, to that version, failed. */
-const failed = (attempted: string, wanted: string): Versions => ({ attempted, wanted });
+const failed = (attempted: string, desired: string): Versions => ({ attempted, desired });
 
 describe("a change of version", () => {
-    it("is fine within a minor, and one minor up", () => {
-        const fine = [
+    it("is allowed within a minor version and up by one", () => {
+        const valid = [
             from("3.5.32", "3.5.40"),
             from("3.6.16", "3.6.12"),
             from("3.5.32", "3.6.16"),
             from("3.6.16", "3.7.1"),
         ];
-        for (const versions of [...fine, from("3.6.16", "3.6.16"), from("v3.6.16", "3.6.16")]) {
+        for (const versions of [...valid, from("3.6.16", "3.6.16"), from("v3.6.16", "3.6.16")]) {
             assert.deepEqual(versionRefusals(versions), [], JSON.stringify(versions));
         }
     });
 
-    it("is refused over a minor, with the way there", () => {
+    it("is refused if it skips a minor version", () => {
         for (const versions of [from("3.4.42", "3.6.16"), from("3.5.32", "3.7.1"), from("3.6.16", "4.6.16")]) {
             assert.match(
                 versionRefusals(versions).join(),
-                /^ {2}version cannot be changed from .* one minor at a time/,
+                /^ {2}version cannot be changed from .* one minor version at a time/,
             );
         }
     });
 
-    it("is refused downwards once all members have used the newer minor", () => {
+    it("is refused if etcd cannot downgrade to it, even with allowDowngrade", () => {
         for (const versions of [from("3.5.32", "3.4.42"), from("3.7.1", "3.5.32")]) {
             const allowed = { ...versions, allowDowngrade: true };
-            assert.match(versionRefusals(allowed).join(), /^ {2}version cannot be changed from .* an older one/);
+            assert.match(
+                versionRefusals(allowed).join(),
+                /^ {2}version cannot be changed from .* the older etcd cannot read/,
+            );
         }
-        // Also when a later change of something else failed, or is half way.
-        assert.equal(versionRefusals({ running: "3.6.16", attempted: "3.6.20", wanted: "3.5.32" }).length, 1);
+        // The running version decides, even if a later update failed or is unfinished.
+        assert.equal(versionRefusals({ running: "3.6.16", attempted: "3.6.20", desired: "3.5.32" }).length, 1);
     });
 
-    it("goes back by a minor when somebody allows it, and etcd has a way", () => {
+    it("may go down by one minor version with allowDowngrade, if the members' scripts support it", () => {
         for (const versions of [from("3.7.1", "3.6.16"), from("3.6.16", "3.5.33")]) {
             assert.match(versionRefusals(versions).join(), /set allowDowngrade to true/);
             const allowed = { ...versions, allowDowngrade: true };
@@ -47,20 +50,20 @@ describe("a change of version", () => {
         }
     });
 
-    it("that went back and failed can be undone", () => {
+    it("can be reverted after a failed downgrade", () => {
         assert.equal(versionRefusals(failed("3.6.16", "3.7.1")).length, 1);
         assert.deepEqual(versionRefusals({ ...failed("3.6.16", "3.7.1"), allowedDowngrade: true }), []);
     });
 
-    it("can be taken back or finished after a failure, and not be added to", () => {
+    it("can be reverted or finished after a failed upgrade, but not extended", () => {
         assert.deepEqual(versionRefusals(failed("3.6.16", "3.5.32")), []);
         assert.deepEqual(versionRefusals(failed("3.6.16", "3.6.17")), []);
-        assert.match(versionRefusals(failed("3.6.16", "3.7.1")).join(), /did not end well/);
-        assert.match(versionRefusals(failed("3.6.16", "3.4.42")).join(), /did not end well/);
+        assert.match(versionRefusals(failed("3.6.16", "3.7.1")).join(), /the last pulumi up failed/);
+        assert.match(versionRefusals(failed("3.6.16", "3.4.42")).join(), /the last pulumi up failed/);
     });
 
-    it("of a stack that did not note its version is left to etcd", () => {
-        assert.deepEqual(versionRefusals({ wanted: "3.6.16" }), []);
+    it("is left to etcd if the stack recorded no version", () => {
+        assert.deepEqual(versionRefusals({ desired: "3.6.16" }), []);
         assert.deepEqual(versionRefusals({ running: "3.6.16" }), []);
     });
 });

@@ -1,4 +1,4 @@
-// Bad input is refused with everything that is wrong, in one error; good input is not.
+// Invalid arguments are refused in one error that lists every problem. Valid ones are accepted.
 import assert from "assert";
 
 import * as pulumi from "@pulumi/pulumi";
@@ -6,28 +6,28 @@ import * as fc from "fast-check";
 
 import type { EtcdClusterArgs } from "../../../components";
 import { KEYS, SETTINGS } from "../../../components/etcd-cluster/config/settings";
-import { problemsOf, validated, problemsLater } from "../../../components/etcd-cluster/config/validation/validate";
+import { problemsOf, validated, problemsOfOutputs } from "../../../components/etcd-cluster/config/validation/validate";
 import { CASES, HOSTILE } from "../../support/unit/argument-cases";
 
-/** Fine by itself; a member's whole name has 253 characters at most. */
+/** Valid alone, but it can push a member's host name over 253 characters. */
 const LONG_DOMAIN = `${"d".repeat(60)}.${"e".repeat(60)}.local`;
 
 const args = (key: string, value: unknown) => ({ [key]: value }) as EtcdClusterArgs;
 
 function refused(key: string, value: unknown): void {
     const problems = problemsOf(args(key, value));
-    // Of a value with parts each bad one is told by its own key.
+    // An object argument reports each invalid field under its own key.
     const keys = new Set(problems.map((problem) => problem.key.split(".")[0]));
     assert.deepEqual([...keys], [key], JSON.stringify(value));
     assert.ok(SETTINGS[key as keyof EtcdClusterArgs].problems !== undefined || problems.length === 1);
-    assert.ok(problems.every(({ allowed }) => allowed !== ""));
+    assert.ok(problems.every(({ allowed, fix }) => (allowed ?? fix) !== ""));
 }
 
 const BY_CERTIFICATE: EtcdClusterArgs["clients"] = { a: { admin: true, login: "certificate" } };
 const ELSEWHERE: EtcdClusterArgs["clients"] = { a: { admin: true, namespace: "shop" } };
 
 describe("validation", () => {
-    it("has cases for every argument, of every kind", () => {
+    it("has valid, wrongly typed and out-of-range cases for every argument", () => {
         assert.deepEqual(Object.keys(CASES).sort(), [...KEYS].sort());
         for (const [key, { good, together = [], type, range }] of Object.entries(CASES)) {
             assert.ok(good.length + together.length > 0, key);
@@ -36,7 +36,7 @@ describe("validation", () => {
     });
 
     for (const [key, { good, type, range, carry = (text: string) => [text], harmless = [] }] of Object.entries(CASES)) {
-        it(`of ${key}`, () => {
+        it(`accepts valid values of ${key} and refuses invalid ones`, () => {
             for (const value of good) {
                 assert.deepEqual(problemsOf(args(key, value)), [], JSON.stringify(value));
             }
@@ -44,11 +44,11 @@ describe("validation", () => {
             range.forEach((value) => refused(key, value));
         });
 
-        it(`of ${key}, against texts that are more than text`, () => {
+        it(`refuses special characters in ${key} unless they are harmless there`, () => {
             for (const text of HOSTILE) {
-                const fine = harmless.includes(text);
+                const valid = harmless.includes(text);
                 for (const value of carry(text)) {
-                    if (fine) {
+                    if (valid) {
                         assert.deepEqual(problemsOf(args(key, value)), [], JSON.stringify(value));
                     } else {
                         refused(key, value);
@@ -58,7 +58,7 @@ describe("validation", () => {
         });
     }
 
-    it("shows what was refused on one short line, and nothing that steers a terminal", () => {
+    it("shows a refused value on one short line, without control characters", () => {
         for (const text of HOSTILE) {
             assert.throws(
                 () => validated({ namespace: text, [text]: 1 } as EtcdClusterArgs),
@@ -73,7 +73,7 @@ describe("validation", () => {
         }
     });
 
-    it("refuses what is no argument at all", () => {
+    it("refuses values of unsupported types, such as functions and circular objects", () => {
         const circle: Record<string, unknown> = {};
         circle.circle = circle;
         const odd = [null, "replicas", [1], { name: 1n }, { name: circle }, { name: () => "a" }, { name: Symbol("a") }];
@@ -89,7 +89,7 @@ describe("validation", () => {
         const bad = { replicas: 0, storageSize: "big", clientServiceType: "Internal" } as unknown as EtcdClusterArgs;
         assert.throws(() => validated(bad), {
             message: [
-                "the configuration of the etcd cluster has 3 problems:",
+                "the etcd cluster's configuration has 3 problems:",
                 "  replicas is 0; allowed: an integer from 1 to 9",
                 '  storageSize is "big"; allowed: a positive Kubernetes quantity such as 1Gi, at least 256Mi',
                 '  clientServiceType is "Internal"; allowed: ClusterIP, NodePort or LoadBalancer',
@@ -98,7 +98,14 @@ describe("validation", () => {
         });
     });
 
-    it("refuses what is fine alone and not together", () => {
+    it("gives the fix for a conflict, and calls a missing value not set", () => {
+        assert.throws(
+            () => validated({ tls: "secret" }),
+            /\n {2}tlsSecret is not set\. With tls secret, set it to the name of the Secret/,
+        );
+    });
+
+    it("refuses arguments that are valid alone but conflict", () => {
         const together: [EtcdClusterArgs, string[]][] = [
             [{ replicas: 3, initialClusterSize: 5 }, []],
             [{ replicas: 3, recoverFrom: 3 }, ["recoverFrom"]],
@@ -185,45 +192,45 @@ describe("validation", () => {
         }
     });
 
-    it("checks what is known only later when it is, all of it in one error, and shows nothing that is secret", async () => {
-        const later = (value: unknown) => pulumi.output(Promise.resolve(value)) as pulumi.Output<never>;
+    it("validates Outputs when they resolve, in one error that hides secrets", async () => {
+        const unresolved = (value: unknown) => pulumi.output(Promise.resolve(value)) as pulumi.Output<never>;
         const bad: EtcdClusterArgs = {
-            namespace: later("Apps"),
-            image: later("etcd:v3.5.32"),
+            namespace: unresolved("Apps"),
+            image: unresolved("etcd:v3.5.32"),
             version: "3.6.16",
             storageClass: pulumi.secret("Fast"),
-            clientNamespaces: ["a", later("B")],
-            tlsSecret: later(undefined),
+            clientNamespaces: ["a", unresolved("B")],
+            tlsSecret: unresolved(undefined),
             tls: "secret",
-            rootPassword: later("short"),
+            rootPassword: unresolved("short"),
         };
         assert.deepEqual(problemsOf(bad), [], "nothing is known yet");
-        const told = (await problemsLater(bad))!;
-        assert.match(told, /has 6 problems:\n/);
+        const message = (await problemsOfOutputs(bad))!;
+        assert.match(message, /has 6 problems:\n/);
         for (const line of [
             /namespace is "Apps"; allowed: a DNS label/,
-            /image is "etcd:v3.5.32"; allowed: an image of `version`, which is 3.6.16/,
+            /image is "etcd:v3.5.32"\. Its tag does not match version \(3.6.16\)/,
             /storageClass is "\(not shown\)"/,
             /clientNamespaces is \["a","B"\]/,
             /tlsSecret is null; allowed: the name of a Secret/,
             /rootPassword is "\(not shown\)"/,
         ]) {
-            assert.match(told, line);
+            assert.match(message, line);
         }
-        assert.doesNotMatch(told, /Fast|short/);
-        const fine = await problemsLater({
+        assert.doesNotMatch(message, /Fast|short/);
+        const valid = await problemsOfOutputs({
             ...bad,
-            namespace: later("apps"),
-            image: later("etcd:v3.6.16"),
-            storageClass: later("fast"),
-            clientNamespaces: later(["b"]),
-            tlsSecret: later("a"),
-            rootPassword: later("long enough"),
+            namespace: unresolved("apps"),
+            image: unresolved("etcd:v3.6.16"),
+            storageClass: unresolved("fast"),
+            clientNamespaces: unresolved(["b"]),
+            tlsSecret: unresolved("a"),
+            rootPassword: unresolved("long enough"),
         });
-        assert.equal(fine, undefined);
+        assert.equal(valid, undefined);
     });
 
-    it("refuses at once what is wrong whatever an output comes to", () => {
+    it("refuses conflicts that do not depend on an Output's value without waiting for it", () => {
         const one = pulumi.output("a");
         const keys = (args: EtcdClusterArgs) => problemsOf(args).map(({ key }) => key);
         assert.deepEqual(keys({ image: one }), ["version"]);
@@ -239,9 +246,13 @@ describe("validation", () => {
 
     it("names an argument that does not exist", () => {
         assert.deepEqual(problemsOf({ replica: 3 } as EtcdClusterArgs), [
-            { key: "replica", value: 3, allowed: "no such argument" },
+            {
+                key: "replica",
+                value: 3,
+                fix: "There is no such setting. Check the spelling in docs/configuration.md, or remove it.",
+            },
         ]);
-        // Whose name is misspelt may be a secret.
+        // The value of a misspelled key may be a secret.
         const misspelt = { rootPasword: "hidden-7d1" } as EtcdClusterArgs;
         assert.throws(
             () => validated(misspelt),
@@ -249,7 +260,7 @@ describe("validation", () => {
         );
     });
 
-    it("takes a new password that etcdctl can set, and that is new", () => {
+    it("requires the new password of a rotation to differ from the old one and contain no space", () => {
         const problems = (rootPassword: string) =>
             problemsOf({ rootPassword, previousRootPassword: "the old one" }).map(({ key }) => key);
         assert.deepEqual(problems("the-new-one"), []);
@@ -270,7 +281,7 @@ describe("validation", () => {
         );
     });
 
-    it("never breaks, whatever it is given", () => {
+    it("never throws on arbitrary JSON values", () => {
         const anything = fc.dictionary(fc.constantFrom(...Object.keys(CASES)), fc.jsonValue());
         fc.assert(
             fc.property(anything, (some) => Array.isArray(problemsOf(some as EtcdClusterArgs))),

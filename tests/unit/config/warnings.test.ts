@@ -1,4 +1,4 @@
-// What is allowed and probably not meant; silence about everything else.
+// Warnings about settings that are valid but probably unintended.
 import assert from "assert";
 
 import type { EtcdClusterArgs, EtcdMemberServices } from "../../../components";
@@ -8,7 +8,7 @@ import * as warnings from "../../../components/etcd-cluster/config/validation/wa
 const warningsOf = (args: EtcdClusterArgs) => warnings.warningsOf(validated(args), args);
 
 describe("warnings", () => {
-    it("are not given for the defaults, nor for what is usual", () => {
+    it("are not given for the defaults or for common settings", () => {
         const quiet: EtcdClusterArgs[] = [
             {},
             { storageSize: "1Gi" },
@@ -33,38 +33,40 @@ describe("warnings", () => {
         quiet.forEach((args) => assert.deepEqual(warningsOf(args), [], JSON.stringify(args)));
     });
 
-    it("are given for an even number of members, with what it survives", () => {
+    it("are given for an even number of members, with the failures that it tolerates", () => {
         for (const replicas of [2, 4, 6, 8]) {
             const [warning, ...others] = warningsOf({ replicas });
             assert.match(
                 warning!,
-                new RegExp(`^replicas is ${replicas}: .* the loss of ${replicas / 2 - 1}, as ${replicas - 1}`),
+                new RegExp(
+                    `^replicas is ${replicas}: .* the loss of ${replicas / 2 - 1}, the same as with ${replicas - 1}`,
+                ),
             );
             assert.deepEqual(others, []);
         }
     });
 
-    it("are given for a node of its own for each member, with how many that are", () => {
+    it("are given for hard affinity, with the number of nodes that it needs", () => {
         assert.match(warningsOf({ affinity: "hard", replicas: 5 }).join(), /^affinity is hard: 5 members need 5 nodes/);
         assert.equal(warningsOf({ affinity: "hard", replicas: 4 }).length, 2);
     });
 
-    it("are given for a cluster that may have no auth, until it is taken over", () => {
+    it("are given during a migration, when auth may be off", () => {
         assert.match(
             warningsOf({ adopt: true, tls: "off", version: "3.5.33" }).join(),
-            /^adopt is set: .* take adopt out/,
+            /^adopt is set: .* unset adopt/,
         );
         const joinExisting = ["http://etcd-0.old:2379"];
         assert.match(warningsOf({ joinExisting, tls: "off" }).join(), /^joinExisting is set: /);
     });
 
-    it("are given for data that no backup has", () => {
+    it("are given for v2 data, which backups do not include", () => {
         const enableV2 = { enableV2: true, version: "3.5.35" };
         assert.match(
             warningsOf({ ...enableV2, backup: { schedule: "@daily", volume: "a" } }).join(),
-            /backups hold no data of the API of version 2/,
+            /backups do not include v2 data/,
         );
-        assert.doesNotMatch(warningsOf(enableV2).join(), /version 2/);
+        assert.doesNotMatch(warningsOf(enableV2).join(), /v2/);
     });
 
     it("are given for a volume that may be full before etcd stops writes", () => {
@@ -76,29 +78,29 @@ describe("warnings", () => {
         assert.equal(warningsOf({ storageSize: "1000Mi", replicas: 2 }).length, 2);
     });
 
-    it("are given for a quota that needs a larger volume, with that and with the most that this one bears", () => {
+    it("are given for a quota that does not fit the volume, with both ways to fix it", () => {
         const [warning, ...others] = warningsOf({ quotaBackendBytes: "257Mi" });
         assert.match(
             warning!,
-            /^quotaBackendBytes is 257Mi: .* a volume of 1026Mi, and storageSize is 1Gi, .* At most 256Mi/,
+            /^quotaBackendBytes is 257Mi: .* a volume of 1026Mi\. storageSize is 1Gi, .* lower the quota to 256Mi/,
         );
         assert.deepEqual(others, []);
-        assert.match(warningsOf({ quotaBackendBytes: "2Gi", storageSize: "4Gi" }).join(), /At most 1792Mi/);
+        assert.match(warningsOf({ quotaBackendBytes: "2Gi", storageSize: "4Gi" }).join(), /lower the quota to 1792Mi/);
         assert.match(warningsOf({ quotaBackendBytes: "200Mi", storageSize: "512Mi" }).join(), /^quotaBackendBytes is/);
-        // What it advises is not what it objects to: then it is the volume that is too small for any.
+        // These quotas are already at or below the advised value, so the warning is about the volume.
         for (const quotaBackendBytes of ["128Mi", "64Mi"]) {
             assert.match(warningsOf({ quotaBackendBytes, storageSize: "512Mi" }).join(), /^storageSize is 512Mi/);
         }
     });
 
-    it("are given for a quota above what etcd advises", () => {
+    it("are given for a quota above etcd's recommended maximum", () => {
         const warnings = warningsOf({ quotaBackendBytes: "8193Mi", storageSize: "64Gi" });
         assert.equal(warnings.length, 1);
-        assert.match(warnings[0]!, /^quotaBackendBytes is 8193Mi: etcd advises 8Gi/);
+        assert.match(warnings[0]!, /^quotaBackendBytes is 8193Mi: etcd recommends at most 8Gi/);
         assert.equal(warningsOf({ quotaBackendBytes: "10Gi", storageSize: "11Gi" }).length, 2);
     });
 
-    it("are given for clients from outside, to whose address no certificate is made out", () => {
+    it("are given if the certificate does not cover the external address", () => {
         for (const tls of ["generated", "cert-manager"] as const) {
             for (const clientServiceType of ["NodePort", "LoadBalancer"] as const) {
                 const warnings = warningsOf({ tls, clientServiceType });
@@ -107,7 +109,7 @@ describe("warnings", () => {
         }
     });
 
-    it("are given for members that clients from outside cannot verify, or that all the world can reach", () => {
+    it("are given for member Services that are public or that the certificate does not cover", () => {
         const host = "etcd-%d.example";
         const warned = (memberServices: EtcdMemberServices, more: EtcdClusterArgs = {}) =>
             warningsOf({ memberServices, ...more }).map((text) => text.split(/[:,]/)[0]);
@@ -118,7 +120,7 @@ describe("warnings", () => {
         const narrow = { loadBalancerSourceRanges: ["10.0.0.0/8"] };
         assert.deepEqual(warned(open, narrow), []);
         assert.deepEqual(warned({ ...open, annotations: { "a.io/internal": "true" } }), []);
-        // That is where another balancer is.
+        // externalHost is the address of a different load balancer.
         assert.deepEqual(warned({ type: "LoadBalancer" }, { ...narrow, externalHost: "lb.example" }), [
             "memberServices.type is LoadBalancer without memberServices.host",
         ]);
@@ -126,7 +128,7 @@ describe("warnings", () => {
         assert.deepEqual(warned({ type: "ClusterIP" }), []);
     });
 
-    it("are given for an application that cert-manager gives no certificate, where members want one", () => {
+    it("are given for a client that needs a certificate that cert-manager cannot issue", () => {
         const clients = { orders: { admin: true, namespace: "shop" } };
         const warned = (more: EtcdClusterArgs) =>
             warningsOf({ clients, tls: "cert-manager", tlsClientAuth: true, ...more });
@@ -138,20 +140,20 @@ describe("warnings", () => {
         }
     });
 
-    it("are given for a balancer that takes connections from everywhere", () => {
-        const everybody: EtcdClusterArgs[] = [
+    it("are given for a load balancer that accepts connections from any address", () => {
+        const publicVariants: EtcdClusterArgs[] = [
             {},
             { loadBalancerSourceRanges: ["0.0.0.0/0"] },
             { serviceAnnotations: { "a.io/internal": "false" } },
             { serviceAnnotations: { "a.io/scheme": "internet-facing" } },
         ];
-        for (const more of everybody) {
+        for (const more of publicVariants) {
             const warnings = warningsOf({ clientServiceType: "LoadBalancer", externalHost: "a.example", ...more });
             assert.match(warnings.join(), /^clientServiceType is LoadBalancer, without loadBalancerSourceRanges/);
         }
     });
 
-    it("are given for pods to which the platform must give a user", () => {
+    it("are given if the platform must assign the pods' user", () => {
         assert.match(warningsOf({ podSecurity: "platform" }).join(), /^podSecurity is platform: /);
     });
 });

@@ -8,7 +8,7 @@ import { resolve } from "../../../components/etcd-cluster/config/options";
 import { problemsOf } from "../../../components/etcd-cluster/config/validation/validate";
 
 const said = (etcdFlags: Record<string, string>, more: EtcdClusterArgs = {}) =>
-    problemsOf({ ...more, etcdFlags }).map(({ key, allowed }) => `${key}: ${allowed}`);
+    problemsOf({ ...more, etcdFlags }).map(({ key, fix }) => `${key}: ${fix}`);
 
 describe("flags of etcd", () => {
     it("reach it by its environment, and it alone", () => {
@@ -68,20 +68,21 @@ describe("flags of etcd", () => {
         const check = { "corrupt-check-time": "1h" };
         assert.deepEqual(said(check), []);
         assert.deepEqual(said(check, { version: "3.7.3" }), []);
-        const renamed = "etcdFlags.corrupt-check-time: experimental-corrupt-check-time: so etcd 3.5 calls it";
+        const renamed =
+            "etcdFlags.corrupt-check-time: In etcd 3.5 this flag is called experimental-corrupt-check-time. Use that name.";
         assert.deepEqual(said(check, { version: "3.5.40" }), [renamed]);
         assert.deepEqual(said({ "experimental-corrupt-check-time": "1h" }, { version: "3.5.40" }), []);
         assert.match(
             said({ "experimental-corrupt-check-time": "1h" }, { version: "3.7.3" }).join(),
-            / corrupt-check-time: so/,
+            /is called corrupt-check-time\./,
         );
         assert.match(
             said({ "raft-read-timeout": "10s" }, { version: "3.4.45" }).join(),
-            /only 3\.5, 3\.6, 3\.7 have it/,
+            /it exists in 3\.5, 3\.6, 3\.7/,
         );
         const gated = { "experimental-initial-corrupt-check": "true" };
         assert.deepEqual(said(gated), []);
-        assert.match(said(gated, { version: "3.7.3" }).join(), /not set with etcd 3\.7.*feature-gates/);
+        assert.match(said(gated, { version: "3.7.3" }).join(), /etcd 3\.7 does not have.*feature-gates/);
     });
 
     it("are refused by name where they are the program's or the scripts'", () => {
@@ -97,12 +98,12 @@ describe("flags of etcd", () => {
             "unsafe-no-fsync": /lost/,
         })) {
             const [sentence, ...more] = said({ [flag]: "1" });
-            assert.match(sentence!, new RegExp(`^etcdFlags\\.${flag}: not set: `));
+            assert.match(sentence!, new RegExp(`^etcdFlags\\.${flag}: Remove it: `));
             assert.match(sentence!, why);
             assert.deepEqual(more, []);
         }
         assert.deepEqual(said({ heartbeat: "100" }), [
-            "etcdFlags.heartbeat: a flag of etcd, as its documentation names it",
+            "etcdFlags.heartbeat: etcd has no such flag. Check the name against etcd --help.",
         ]);
     });
 
@@ -110,7 +111,7 @@ describe("flags of etcd", () => {
         assert.deepEqual(said({ "heartbeat-interval": "200" }), []);
         assert.match(
             said({ "heartbeat-interval": "201" }).join(),
-            /heartbeat-interval: election-timeout \(1000\) at least five/,
+            /heartbeat-interval: Make election-timeout \(1000\) at least five/,
         );
         assert.match(said({ "election-timeout": "400" }).join(), /^etcdFlags\.election-timeout: .* five times/);
         assert.deepEqual(said({ "election-timeout": "2500", "heartbeat-interval": "500" }), []);
@@ -120,7 +121,7 @@ describe("flags of etcd", () => {
             said({ "cipher-suites": suites, "tls-min-version": "TLS1.3" }).join(),
             /^etcdFlags\.cipher-suites/,
         );
-        assert.match(said({ "tls-min-version": "TLS1.2" }, { tls: "off" }).join(), /with tls other than off/);
+        assert.match(said({ "tls-min-version": "TLS1.2" }, { tls: "off" }).join(), /requires TLS/);
         const both = { "corrupt-check-time": "1h", "experimental-corrupt-check-time": "1h" };
         assert.match(said(both).join(), /^etcdFlags\.experimental-corrupt-check-time/);
         const twice = { "experimental-initial-corrupt-check": "true", "feature-gates": "InitialCorruptCheck=true" };
@@ -128,7 +129,7 @@ describe("flags of etcd", () => {
         const persist = "LeaseCheckpointPersist=true";
         assert.match(
             said({ "feature-gates": persist }).join(),
-            /^etcdFlags\.feature-gates: with .*LeaseCheckpoint true/,
+            /^etcdFlags\.feature-gates: Set .*LeaseCheckpoint to true/,
         );
         assert.deepEqual(said({ "feature-gates": `LeaseCheckpoint=true,${persist}` }), []);
     });

@@ -279,15 +279,14 @@ describe("the shape of the pods", () => {
     });
 
     it("refuses what the scripts own, each with the reason", () => {
-        const refused = (pod: EtcdClusterArgs["pod"]) =>
-            problemsOf({ pod }).map(({ key, allowed }) => `${key}: ${allowed}`);
+        const refused = (pod: EtcdClusterArgs["pod"]) => problemsOf({ pod }).map(({ key, fix }) => `${key}: ${fix}`);
         const [one, two, three, ...more] = refused({
             restartPolicy: "Never",
             containers: [{ name: "etcd", readinessProbe: {}, env: [{ name: "ETCDCTL_API", value: "2" }] }],
         });
-        assert.match(one!, /^pod\.restartPolicy: not set: members are restarted/);
-        assert.match(two!, /^pod\.containers\.etcd\.readinessProbe: not set: the scripts know when/);
-        assert.match(three!, /^pod\.containers\.etcd\.env\.ETCDCTL_API: not set: .*etcdFlags/);
+        assert.match(one!, /^pod\.restartPolicy: Remove it: members must always restart/);
+        assert.match(two!, /^pod\.containers\.etcd\.readinessProbe: Remove it: the rollout relies on/);
+        assert.match(three!, /^pod\.containers\.etcd\.env\.ETCDCTL_API: Remove it: .*etcdFlags/);
         assert.deepEqual(more, []);
         const fields =
             "serviceAccountName serviceAccount automountServiceAccountToken hostname subdomain hostNetwork hostPID shareProcessNamespace nodeName dnsPolicy enableServiceLinks activeDeadlineSeconds ephemeralContainers";

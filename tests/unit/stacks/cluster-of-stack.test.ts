@@ -1,4 +1,4 @@
-// Which Kubernetes cluster a kubeconfig leads to, and what a stack says that finds itself on another one.
+// Identifying the Kubernetes cluster of a kubeconfig, and refusing to move a stack to another one.
 import assert from "assert";
 import * as fs from "fs";
 import * as os from "os";
@@ -7,18 +7,23 @@ import * as path from "path";
 import * as pulumi from "@pulumi/pulumi";
 import { stringify } from "yaml";
 
-import { moved, onClusterOfStack, unnamed, warning } from "../../../stacks/cluster-of-stack";
+import {
+    clusterChangedError,
+    onClusterOfStack,
+    unnamedContextError,
+    unnamedContextWarning,
+} from "../../../stacks/cluster-of-stack";
 import { targetOf } from "../../../stacks/kubeconfig";
 import { mockEngine, settled } from "../../support/unit/mocks";
 
-let folder: string;
-beforeEach(() => void (folder = fs.mkdtempSync(path.join(os.tmpdir(), "kubeconfig-"))));
-afterEach(() => fs.rmSync(folder, { recursive: true, force: true }));
+let directory: string;
+beforeEach(() => void (directory = fs.mkdtempSync(path.join(os.tmpdir(), "kubeconfig-"))));
+afterEach(() => fs.rmSync(directory, { recursive: true, force: true }));
 
 const pem = (text: string) => `-----BEGIN CERTIFICATE-----\n${text}\n-----END CERTIFICATE-----\n`;
 const base64 = (text: string) => Buffer.from(text).toString("base64");
 
-/** A kubeconfig with these clusters, a context of the same name for each; the first is current. */
+/** A kubeconfig with one context per cluster, of the same name. By default the first is current. */
 function kubeconfig(clusters: Record<string, object>, current: string | undefined = Object.keys(clusters)[0]): string {
     return stringify({
         "current-context": current,
@@ -27,8 +32,8 @@ function kubeconfig(clusters: Record<string, object>, current: string | undefine
     });
 }
 
-function written(name: string, text: string): string {
-    const file = path.join(folder, name);
+function writeFile(name: string, text: string): string {
+    const file = path.join(directory, name);
     fs.writeFileSync(file, text);
     return file;
 }
@@ -39,7 +44,7 @@ const B = { server: "https://b.example:6443", "certificate-authority-data": base
 describe("the cluster of a kubeconfig", () => {
     const target = (text: string, settings: object = {}) => targetOf({ kubeconfig: text, ...settings }, {});
 
-    it("is that of the context that the stack names, else of the one that is current", () => {
+    it("comes from the stack's context, or otherwise from the current one", () => {
         const both = kubeconfig({ a: A, b: B });
         assert.deepEqual([target(both)?.context, target(both)?.server], ["a", A.server]);
         assert.equal(target(both, { context: "b" })?.server, B.server);
@@ -49,7 +54,7 @@ describe("the cluster of a kubeconfig", () => {
         assert.equal(target(kubeconfig({}, "a")), undefined);
     });
 
-    it("is the same by its CA, under whatever address; behind a proxy by the path as well; without a CA by the address", () => {
+    it("is identified by its CA and URL path, or by its address if it has no CA", () => {
         const id = (cluster: object) => target(kubeconfig({ a: cluster }))!.id;
         assert.match(id(A), /^ca:[0-9a-f]{16}$/);
         assert.equal(id({ ...A, server: "https://127.0.0.1:40123" }), id(A));
@@ -67,63 +72,63 @@ describe("the cluster of a kubeconfig", () => {
         assert.notEqual(id({ server: "https://public.example:1" }), id({ server: "https://public.example:2" }));
     });
 
-    it("is read from files as kubectl reads them: the first that has a name has the say, CAs lie beside the file", () => {
-        const first = written("first", stringify({ "current-context": "b" }));
-        const second = written(
+    it("is read as kubectl does: the first file that defines a name wins, and CA paths are relative to the file", () => {
+        const first = writeFile("first", stringify({ "current-context": "b" }));
+        const second = writeFile(
             "second",
             kubeconfig({ a: A, b: { server: B.server, "certificate-authority": "ca.crt" } }),
         );
-        written("ca.crt", pem("Yg=="));
-        const KUBECONFIG = [first, path.join(folder, "missing"), folder, second].join(path.delimiter);
+        writeFile("ca.crt", pem("Yg=="));
+        const KUBECONFIG = [first, path.join(directory, "missing"), directory, second].join(path.delimiter);
         const found = targetOf({}, { KUBECONFIG })!;
         assert.deepEqual(found, { context: "b", server: B.server, id: target(kubeconfig({ b: B }))!.id });
-        fs.mkdirSync(path.join(folder, ".kube"));
-        written(".kube/config", kubeconfig({ a: A }));
-        assert.equal(targetOf({}, { HOME: folder })?.server, A.server);
-        assert.equal(targetOf({}, { HOME: path.join(folder, "nobody") }), undefined);
+        fs.mkdirSync(path.join(directory, ".kube"));
+        writeFile(".kube/config", kubeconfig({ a: A }));
+        assert.equal(targetOf({}, { HOME: directory })?.server, A.server);
+        assert.equal(targetOf({}, { HOME: path.join(directory, "nobody") }), undefined);
     });
 });
 
-describe("a stack and its cluster", () => {
+describe("a stack", () => {
     const target = { context: "mine", server: "https://a.example", id: "ca:a" };
 
-    it("is told what to type when it names none", () => {
+    it("that names no context is refused with the command to set one", () => {
         assert.match(
-            unnamed(target),
-            /^refused, nothing of the cluster was made: [^]*\n {2}pulumi config set kubernetes:context mine$/,
+            unnamedContextError(target),
+            /^refused, nothing was created: [^]*\n {2}pulumi config set kubernetes:context mine$/,
         );
-        assert.match(unnamed(), /\n {2}pulumi config set kubernetes:context NAME$/);
-        assert.match(warning({ ...target, context: "it's mine" }), /kubernetes:context 'it'\\''s mine'$/);
+        assert.match(unnamedContextError(), /\n {2}pulumi config set kubernetes:context NAME$/);
+        assert.match(unnamedContextWarning({ ...target, context: "it's mine" }), /kubernetes:context 'it'\\''s mine'$/);
     });
 
-    it("stays on it, whoever switches; a name that is given to one without is believed", () => {
+    it("stays on its cluster when the context changes, unless it names a context for the first time", () => {
         const on = (cluster?: string) => ({ cluster });
-        assert.equal(moved({}, on("ca:a"), target), undefined);
-        assert.equal(moved(on("ca:a"), on("ca:a"), target), undefined);
-        assert.equal(moved({ ...on("ca:b"), ambient: true }, on("ca:a"), target), undefined);
-        for (const noted of [on("ca:b"), { ...on("ca:b"), ambient: true as const }]) {
-            const refused = moved(noted, { ...on("ca:a"), ambient: true }, target)!;
+        assert.equal(clusterChangedError({}, on("ca:a"), target), undefined);
+        assert.equal(clusterChangedError(on("ca:a"), on("ca:a"), target), undefined);
+        assert.equal(clusterChangedError({ ...on("ca:b"), ambient: true }, on("ca:a"), target), undefined);
+        for (const recorded of [on("ca:b"), { ...on("ca:b"), ambient: true as const }]) {
+            const refused = clusterChangedError(recorded, { ...on("ca:a"), ambient: true }, target)!;
             assert.match(
                 refused,
-                /nothing was changed: this stack is on the Kubernetes cluster ca:b, and context mine leads to ca:a/,
+                /nothing was changed: this stack is on the Kubernetes cluster ca:b, but context mine leads to ca:a/,
             );
             assert.match(refused, /\n {2}pulumi config set stack:kubernetesCluster ca:a\n/);
         }
-        assert.match(moved(on("ca:b"), on("ca:a"), target)!, /leads to ca:a/);
-        assert.match(moved(on("ca:b"), on(), undefined)!, /cannot be told/);
+        assert.match(clusterChangedError(on("ca:b"), on("ca:a"), target)!, /leads to ca:a/);
+        assert.match(clusterChangedError(on("ca:b"), on(), undefined)!, /the kubeconfig selects no cluster/);
     });
 
     const config = (settings: Record<string, string>) => pulumi.runtime.setAllConfig(settings);
-    const made = async (settings: Record<string, string>) => {
+    const create = async (settings: Record<string, string>) => {
         const registered = mockEngine();
         config(settings);
-        class Made extends pulumi.ComponentResource {
+        class Created extends pulumi.ComponentResource {
             constructor(opts: pulumi.ComponentResourceOptions) {
                 super("test:index:Made", "made", {}, opts);
             }
         }
         try {
-            onClusterOfStack((opts) => new Made(opts));
+            onClusterOfStack((opts) => new Created(opts));
             await settled();
         } finally {
             config({});
@@ -131,18 +136,18 @@ describe("a stack and its cluster", () => {
         return registered.map(({ type, inputs }) => ({ type, inputs }));
     };
 
-    it("notes which one it is, before it makes anything there", async () => {
+    it("records its cluster before it creates anything there", async () => {
         const settings = { "kubernetes:kubeconfig": kubeconfig({ a: A }), "kubernetes:context": "a" };
-        const [note, other] = await made(settings);
-        assert.deepEqual(note!.inputs, { cluster: targetOf({ kubeconfig: kubeconfig({ a: A }) }, {})!.id });
+        const [record, other] = await create(settings);
+        assert.deepEqual(record!.inputs, { cluster: targetOf({ kubeconfig: kubeconfig({ a: A }) }, {})!.id });
         assert.equal(other!.type, "test:index:Made");
     });
 
-    it("takes no other than the one that its configuration names", async () => {
+    it("refuses a cluster other than the one in stack:kubernetesCluster", async () => {
         const settings = { "kubernetes:kubeconfig": kubeconfig({ a: A }), "stack:kubernetesCluster": "ca:other" };
         await assert.rejects(
-            made(settings),
-            /stack:kubernetesCluster is ca:other, and the Kubernetes cluster is ca:.*pulumi config rm/,
+            create(settings),
+            /stack:kubernetesCluster is ca:other, but the selected Kubernetes cluster is ca:.*pulumi config rm/,
         );
     });
 });

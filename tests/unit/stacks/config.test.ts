@@ -1,4 +1,4 @@
-// Pulumi.yaml and stacks/config.ts mean the same; values reach the component as a user wrote them.
+// Pulumi.yaml and stacks/config.ts agree, and values reach the component as the user wrote them.
 import assert from "assert";
 import * as fs from "fs";
 import * as path from "path";
@@ -30,7 +30,7 @@ function configured(settings: Record<string, string>): object {
     return clusterArgs(new pulumi.Config("etcd"));
 }
 
-/** The defaults as the engine hands them to the program. */
+/** The defaults as the engine passes them to the program. */
 const DEFAULTS = Object.fromEntries(
     Object.entries(project.config).map(([key, { default: value }]) => [
         key,
@@ -54,14 +54,14 @@ describe("configuration", () => {
         const bad = Object.fromEntries(Object.keys(project.config).map((key) => [key, "\u0000"]));
         const args = configured(bad);
         assert.deepEqual(Object.keys(args).sort(), Object.keys(project.config).sort());
-        // Each of them reaches validation under the name of the key, so none is unknown to the component.
+        // Every key is reported under its own name, and none as unknown.
         const problems = problemsOf(args);
         assert.deepEqual(problems.map(({ key }) => key).sort(), Object.keys(project.config).sort());
-        assert.ok(problems.every(({ allowed }) => allowed !== "no such argument"));
+        assert.ok(problems.every(({ fix }) => !fix?.includes("no such setting")));
     });
 
-    it("leaves what is not set to the component", () => {
-        // Only a default of a key's own comes through; all else stands for "not set".
+    it("leaves derived defaults to the component", () => {
+        // Only constant defaults are passed on. The other values in Pulumi.yaml mean "not set".
         const own = EACH_SETTING.filter(([, setting]) => setting.default !== undefined);
         assert.deepEqual(configured(DEFAULTS), Object.fromEntries(own.map(([key, setting]) => [key, setting.default])));
         assert.deepEqual(resolve(configured(DEFAULTS)), resolve({}));
@@ -69,7 +69,7 @@ describe("configuration", () => {
         assert.deepEqual(configured({}), {});
     });
 
-    it("converts numbers, switches and objects", () => {
+    it("converts numbers, booleans and objects", () => {
         const settings = {
             replicas: "5",
             nodePort: "30001",
@@ -88,14 +88,14 @@ describe("configuration", () => {
             storageSelector: { a: "b" },
             resources: { limits: { cpu: "1" } },
             tlsCaGenerations: [2, 1],
-            // As Kubernetes takes them, with numbers and switches.
+            // Kubernetes needs these numbers and booleans unconverted.
             tolerations: [{ key: "a", operator: "Exists", effect: "NoExecute", tolerationSeconds: 30 }],
             pod: { hostUsers: false, priority: 1 },
             etcdFlags: { "snapshot-count": "5000", "enable-pprof": "true" },
         });
     });
 
-    it("takes quantities and labels that look like numbers", () => {
+    it("converts quantities and labels that look like numbers to strings", () => {
         const args = configured({
             resources: '{"requests":{"cpu":4}}',
             storageSelector: '{"fast":true,"tier":1}',
@@ -111,7 +111,7 @@ describe("configuration", () => {
         assert.deepEqual(problemsOf(args), []);
     });
 
-    it("passes on what cannot be converted, to be refused with everything else", () => {
+    it("passes on a value that it cannot convert, so that validation reports it", () => {
         const args = configured({ replicas: "three", storageSelector: "{a", nodePort: "x" });
         assert.deepEqual(args, { replicas: "three", storageSelector: "{a", nodePort: "x" });
         assert.deepEqual(
@@ -121,22 +121,28 @@ describe("configuration", () => {
         assert.deepEqual(configured({ replicas: "0" }), { replicas: 0 });
     });
 
-    it("has no key that nobody reads", () => {
+    it("passes on an unknown key, so that validation reports it", () => {
         const problems = problemsOf(configured({ replica: "5", replicas: "5" }));
-        assert.deepEqual(problems, [{ key: "replica", value: "(not shown)", allowed: "no such argument" }]);
+        assert.deepEqual(problems, [
+            {
+                key: "replica",
+                value: "(not shown)",
+                fix: "There is no such setting. Check the spelling in docs/configuration.md, or remove it.",
+            },
+        ]);
     });
 
-    it("makes no hostile text harmless, nor an error of another kind", () => {
+    it("reports malformed text as a problem of its own key", () => {
         const never = ["$(id)", "a\nb", "a'b", "é", "x".repeat(300), '{"a', "[]", " ", "\u0000"];
-        // What is a text like any other to a password.
-        const fine = ["rootPassword"];
+        // A password may contain any printable character.
+        const valid = ["rootPassword"];
         for (const key of KEYS) {
             for (const text of never) {
                 const problems = problemsOf(configured({ [key]: text })).map((problem) => problem.key);
                 const unset = OBJECT_KEYS.includes(key) && text === "[]";
                 assert.ok(
                     unset ||
-                        fine.includes(key) ||
+                        valid.includes(key) ||
                         (problems.length > 0 && problems.every((each) => each.split(".")[0] === key)),
                     `${key}: ${JSON.stringify(text)}`,
                 );

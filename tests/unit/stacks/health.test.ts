@@ -14,10 +14,10 @@ const pod = (name: string, ready: boolean, terminated?: object, deletionTimestam
         },
     }) as V1Pod;
 
-describe("the last look of pulumi up", () => {
+describe("the health check at the end of pulumi up", () => {
     const warning = (...pods: V1Pod[]) => healthWarning("data", "db", pods);
 
-    it("is silent about Ready pods, whatever happened to them before, and about pods that leave", () => {
+    it("ignores terminating pods, and Ready pods that crashed earlier", () => {
         assert.equal(
             warning(pod("db-0", true, { reason: "OOMKilled" }), pod("db-1", false, {}, new Date())),
             undefined,
@@ -34,8 +34,8 @@ describe("the last look of pulumi up", () => {
             ),
             [
                 "etcd is degraded: 2 of 3 pods are not Ready. To see why: kubectl -n data describe pod db-1",
-                "  db-1 last ended with: CRASHED: full",
-                "  db-2 last ended with: out of memory. Raise resources.limits.memory.",
+                "  db-1 last exited with: CRASHED: full",
+                "  db-2 last exited with: out of memory. Raise resources.limits.memory.",
             ].join("\n"),
         );
     });
@@ -53,7 +53,7 @@ describe("previousRootPassword", () => {
         assert.deepEqual(rotationRefusals({}, {}, false), []);
     });
 
-    it("may not give way to a second rotation while the first has failed, unless that goes back to it", () => {
+    it("blocks a second rotation after a failed one, unless it returns to the previous password", () => {
         const first = { ...rotating, rootPassword: "second" };
         const then = (rootPassword: string) =>
             rotationRefusals(first, { previousRootPassword: "second", rootPassword }, false);

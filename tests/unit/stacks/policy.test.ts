@@ -1,4 +1,4 @@
-// The policy pack passes what the program makes, and each rule finds what it is for.
+// The policy pack accepts the program's resources, and each rule detects its violation.
 import assert from "assert";
 import * as fs from "fs";
 import * as path from "path";
@@ -26,11 +26,11 @@ interface Resource {
     props: object;
 }
 
-/** What all rules say to these resources, as "rule: sentence". */
+/** All violations in these resources, as "rule: message". */
 function violations(resources: Resource[], config: object = {}): string[] {
-    const said: string[] = [];
+    const output: string[] = [];
     for (const policy of policies) {
-        const report = (sentence: string) => said.push(`${policy.name}: ${sentence}`);
+        const report = (sentence: string) => output.push(`${policy.name}: ${sentence}`);
         const getConfig = () => config;
         const { validateResource } = policy as ResourceValidationPolicy;
         const { validateStack } = policy as StackValidationPolicy;
@@ -39,19 +39,19 @@ function violations(resources: Resource[], config: object = {}): string[] {
         }
         validateStack?.({ resources, getConfig } as unknown as StackValidationArgs, report);
     }
-    return said;
+    return output;
 }
 
 const RESOURCES = { requests: { cpu: "1", memory: "1Gi" }, limits: { memory: "1Gi" } };
 const container = (more: object) => ({ name: "main", image: "etcd:v3.6.16", resources: RESOURCES, ...more });
 const pod = (more: object) => ({ type: "kubernetes:core/v1:Pod", props: { spec: { containers: [container(more)] } } });
 const labels = { app: "etcd", "k8s-app": "etcd" };
-const SPEAKS_TLS = { containers: [container({ env: [{ name: "TLS_DIR", value: "/tls" }] })] };
+const WITH_TLS = { containers: [container({ env: [{ name: "TLS_DIR", value: "/tls" }] })] };
 const set = (replicas: number) => ({
     type: "kubernetes:apps/v1:StatefulSet",
     props: {
         metadata: { name: "etcd", labels },
-        spec: { replicas, template: { metadata: { labels }, spec: SPEAKS_TLS } },
+        spec: { replicas, template: { metadata: { labels }, spec: WITH_TLS } },
     },
 });
 const budget = (matchLabels: object, namespace = "default") => ({
@@ -62,15 +62,15 @@ const schedule = (more: object = {}, namespace = "default") => ({
     type: "kubernetes:batch/v1:CronJob",
     props: { metadata: { namespace, labels: { "k8s-app": "etcd", app: "etcd-backup", ...more } } },
 });
-const balanced = (spec: object, annotations: object = {}) => ({
+const loadBalancer = (spec: object, annotations: object = {}) => ({
     type: "kubernetes:core/v1:Service",
     props: { metadata: { annotations }, spec: { type: "LoadBalancer", ...spec } },
 });
 const config = (data: object) => ({ type: "kubernetes:core/v1:ConfigMap", props: { data } });
 
 describe("the policy pack", () => {
-    it("passes what the program makes, in production too", async () => {
-        const made = async (args: EtcdClusterArgs) => {
+    it("accepts the program's resources, in production too", async () => {
+        const create = async (args: EtcdClusterArgs) => {
             const registered = mockEngine();
             new EtcdCluster("etcd", args);
             await settled();
@@ -79,32 +79,32 @@ describe("the policy pack", () => {
         const backup = { schedule: "@daily", volume: "backups" };
         const resources = (
             await Promise.all(
-                [{}, { tls: "cert-manager" as const }, EVERY_SHAPE].map((args) => made({ ...args, backup })),
+                [{}, { tls: "cert-manager" as const }, EVERY_SHAPE].map((args) => create({ ...args, backup })),
             )
         ).flat();
         assert.ok(resources.length > 15);
         assert.deepEqual(violations(resources, { production: true }), []);
-        const plain = await made({ tls: "off", backup });
+        const plain = await create({ tls: "off", backup });
         assert.deepEqual(violations(plain, { production: false }), []);
         assert.deepEqual(violations(plain, { production: true }), [
-            "tls-in-production: tls is off; in production it is generated, secret or cert-manager",
+            "tls-in-production: tls is off; in production, use generated, secret or cert-manager",
         ]);
     });
 
     it("finds secrets in plain text", () => {
         for (const name of ["ROOT_PASSWORD", "DB_PASS", "API_KEY", "AUTH_TOKEN", "clientSecret"]) {
-            const [said, ...more] = violations([pod({ env: [{ name, value: "x" }] })]);
-            assert.match(said!, new RegExp(`^no-plain-text-secrets: .*${name}`));
+            const [output, ...more] = violations([pod({ env: [{ name, value: "x" }] })]);
+            assert.match(output!, new RegExp(`^no-plain-text-secrets: .*${name}`));
             assert.deepEqual(more, []);
             assert.deepEqual(violations([pod({ env: [{ name, valueFrom: {} }] })]), []);
         }
         assert.match(violations([config({ "root-password": "x" })]).join(), /^no-plain-text-secrets: root-password/);
-        const fine = ["INITIAL_CLUSTER_TOKEN", "PATH", "COMPASS", "PASSIVE"];
-        assert.deepEqual(violations([pod({ env: fine.map((name) => ({ name, value: "x" })) })]), []);
+        const valid = ["INITIAL_CLUSTER_TOKEN", "PATH", "COMPASS", "PASSIVE"];
+        assert.deepEqual(violations([pod({ env: valid.map((name) => ({ name, value: "x" })) })]), []);
         assert.deepEqual(violations([config({ initialClusterSize: "3" })]), []);
     });
 
-    it("finds images that may change", () => {
+    it("finds unpinned images", () => {
         const digest = `@sha256:${"a".repeat(64)}`;
         for (const image of ["etcd", "etcd:latest", "localhost:5000/etcd", "localhost:5000/etcd:latest"]) {
             assert.match(violations([pod({ image })]).join(), new RegExp(`^images-pinned: .*${image}`));
@@ -120,16 +120,16 @@ describe("the policy pack", () => {
         assert.match(violations([scheduled]).join(), /^images-pinned: .*busybox/);
     });
 
-    it("finds too few and even members in production, and only there", () => {
+    it("finds too few members or an even number, only in production", () => {
         for (const replicas of [1, 2, 4]) {
-            const said = violations([set(replicas), budget(labels)], { production: true }).join();
-            assert.match(said, new RegExp(`^odd-replicas-in-production: replicas is ${replicas}`));
+            const output = violations([set(replicas), budget(labels)], { production: true }).join();
+            assert.match(output, new RegExp(`^odd-replicas-in-production: replicas is ${replicas}`));
             assert.deepEqual(violations([set(replicas), budget(labels)], { production: false }), []);
         }
         assert.deepEqual(violations([set(5), budget(labels), schedule()], { production: true }), []);
     });
 
-    it("takes the stack's name for its purpose when nothing else is said", () => {
+    it("detects production from the stack name by default", () => {
         for (const [stack, count] of [
             ["prod", 1],
             ["eu-production", 1],
@@ -141,7 +141,7 @@ describe("the policy pack", () => {
         }
     });
 
-    it("passes what Pulumi.production.yaml makes, which is fine but for a store of backups, and warns of nodes alone", async () => {
+    it("accepts Pulumi.production.yaml except for its missing backup store, with only the affinity warning", async () => {
         const text = fs.readFileSync(path.join(__dirname, "../../../Pulumi.production.yaml"), "utf8");
         const { config: values } = parse(text) as { config: Record<string, unknown> };
         const asText = (value: unknown) => (typeof value === "object" ? JSON.stringify(value) : String(value));
@@ -159,59 +159,59 @@ describe("the policy pack", () => {
         await settled();
         const resources = registered.map(({ type, inputs }) => ({ type, props: inputs }));
         assert.deepEqual(violations(resources), [
-            "backups-in-production: no CronJob makes backups of infra-etcd-cluster; set backup",
+            "backups-in-production: no CronJob backs up infra-etcd-cluster; set backup",
         ]);
     });
 
-    it("advises backups in production, of the very cluster", () => {
+    it("advises backups of each production cluster", () => {
         const policy = policies.find(({ name }) => name === "backups-in-production")!;
         assert.equal(policy.enforcementLevel, "advisory");
-        const said = (...more: Resource[]) => violations([set(3), budget(labels), ...more], { production: true });
-        const missing = ["backups-in-production: no CronJob makes backups of etcd; set backup"];
-        assert.deepEqual(said(), missing);
-        assert.deepEqual(said(schedule({ "k8s-app": "other" })), missing);
-        assert.deepEqual(said(schedule({ app: "cleaner" })), missing);
-        assert.deepEqual(said(schedule({}, "other")), missing);
-        assert.deepEqual(said(schedule({})), []);
+        const output = (...more: Resource[]) => violations([set(3), budget(labels), ...more], { production: true });
+        const missing = ["backups-in-production: no CronJob backs up etcd; set backup"];
+        assert.deepEqual(output(), missing);
+        assert.deepEqual(output(schedule({ "k8s-app": "other" })), missing);
+        assert.deepEqual(output(schedule({ app: "cleaner" })), missing);
+        assert.deepEqual(output(schedule({}, "other")), missing);
+        assert.deepEqual(output(schedule({})), []);
         assert.deepEqual(violations([set(3), budget(labels)], { production: false }), []);
     });
 
     it("finds containers without requests or a limit", () => {
-        const said = (resources?: object) => violations([pod({ resources })]).join();
-        assert.match(said(), /^resources-set: container main has no request of cpu, no request of memory, no limit/);
+        const output = (resources?: object) => violations([pod({ resources })]).join();
+        assert.match(output(), /^resources-set: container main has no cpu request, no memory request, no memory limit/);
         assert.match(
-            said({ ...RESOURCES, limits: { cpu: "1" } }),
-            /^resources-set: container main has no limit of memory;/,
+            output({ ...RESOURCES, limits: { cpu: "1" } }),
+            /^resources-set: container main has no memory limit;/,
         );
-        assert.equal(said(RESOURCES), "");
+        assert.equal(output(RESOURCES), "");
     });
 
-    it("finds balancers for everybody", () => {
+    it("finds public load balancers", () => {
         const found = /^load-balancer-inside: /;
         for (const each of [
-            balanced({}),
-            balanced({ loadBalancerSourceRanges: ["0.0.0.0/0"] }),
-            balanced({}, { "service.beta.kubernetes.io/aws-load-balancer-scheme": "internet-facing" }),
+            loadBalancer({}),
+            loadBalancer({ loadBalancerSourceRanges: ["0.0.0.0/0"] }),
+            loadBalancer({}, { "service.beta.kubernetes.io/aws-load-balancer-scheme": "internet-facing" }),
         ]) {
             assert.match(violations([each]).join(), found);
         }
         for (const each of [
-            balanced({ type: "ClusterIP" }),
-            balanced({ loadBalancerSourceRanges: ["10.0.0.0/8"] }),
-            balanced({ loadBalancerClass: "inside" }),
-            balanced({}, { "service.beta.kubernetes.io/aws-load-balancer-scheme": "internal" }),
+            loadBalancer({ type: "ClusterIP" }),
+            loadBalancer({ loadBalancerSourceRanges: ["10.0.0.0/8"] }),
+            loadBalancer({ loadBalancerClass: "inside" }),
+            loadBalancer({}, { "service.beta.kubernetes.io/aws-load-balancer-scheme": "internal" }),
         ]) {
             assert.deepEqual(violations([each]), []);
         }
     });
 
-    it("finds a StatefulSet without a budget for its pods", () => {
+    it("finds a StatefulSet without a PodDisruptionBudget", () => {
         const missing = /^disruption-budget-present: no PodDisruptionBudget .* of etcd$/;
-        const said = (...more: Resource[]) => violations([set(3), schedule(), ...more]).join();
-        assert.match(said(), missing);
-        assert.match(said(budget({ app: "other" })), missing);
-        assert.match(said(budget(labels, "other")), missing);
-        assert.match(said(budget({})), missing);
-        assert.equal(said(budget(labels)), "");
+        const output = (...more: Resource[]) => violations([set(3), schedule(), ...more]).join();
+        assert.match(output(), missing);
+        assert.match(output(budget({ app: "other" })), missing);
+        assert.match(output(budget(labels, "other")), missing);
+        assert.match(output(budget({})), missing);
+        assert.equal(output(budget(labels)), "");
     });
 });

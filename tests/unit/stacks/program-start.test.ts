@@ -1,5 +1,5 @@
-// `pulumi up` translates the program without checking its types, by the file that Pulumi.yaml names. Everything else is checked as
-// ever, and understood alike.
+// `pulumi up` compiles the program without a type check, using the tsconfig that Pulumi.yaml names. All other compiler options
+// must match tsconfig.json.
 import assert from "assert";
 import * as fs from "fs";
 import * as path from "path";
@@ -15,12 +15,12 @@ const { runtime } = parse(read("Pulumi.yaml")) as { runtime: { options: { tsconf
 const CHECKED = "tsconfig.json";
 const UNCHECKED = runtime.options.tsconfig;
 
-/** What stands in that one file: Pulumi itself does not follow `extends`. */
+/** The options in the file itself, because Pulumi does not follow `extends`. */
 const options = (file: string) =>
     (ts.parseConfigFileTextToJson(file, read(file)).config as { compilerOptions: Record<string, unknown> })
         .compilerOptions;
 
-/** With what it extends. */
+/** The options including inherited ones. */
 function resolved(file: string): ts.ParsedCommandLine {
     const { config } = ts.readConfigFile(path.join(CHECKOUT, file), ts.sys.readFile);
     const parsed = ts.parseJsonConfigFileContent(config, ts.sys, CHECKOUT);
@@ -28,8 +28,8 @@ function resolved(file: string): ts.ParsedCommandLine {
     return parsed;
 }
 
-/** Translates a program as Pulumi does with that file. */
-function translate(file: string, program: string): string {
+/** Compiles a program as Pulumi does with this tsconfig. */
+function compile(file: string, program: string): string {
     const compilerOptions = options(file);
     const transpileOnly = compilerOptions.noCheck === true;
     const project = path.join(CHECKOUT, file);
@@ -37,35 +37,35 @@ function translate(file: string, program: string): string {
     return service.compile(program, path.join(CHECKOUT, "index.ts"));
 }
 
-describe("the start of the program", () => {
+describe("program startup", () => {
     const wrong = `export const count: number = "text";`;
 
-    it("does not wait for a type check", () => {
-        assert.match(translate(UNCHECKED, wrong), /^const count = "text";$/m);
+    it("skips the type check", () => {
+        assert.match(compile(UNCHECKED, wrong), /^const count = "text";$/m);
     });
 
-    it("leaves that to editors and `npm run typecheck`, which see every file", () => {
-        assert.throws(() => translate(CHECKED, wrong), /'string' is not assignable to type 'number'/);
+    it("leaves the type check to `npm run typecheck`, which covers every file", () => {
+        assert.throws(() => compile(CHECKED, wrong), /'string' is not assignable to type 'number'/);
         const { scripts } = JSON.parse(read("package.json")) as { scripts: Record<string, string> };
         assert.equal(scripts.typecheck, "tsc --noEmit");
         const seen = resolved(CHECKED).fileNames.map((file) => path.relative(CHECKOUT, file));
-        const folders = ["components", "stacks"].flatMap((folder) =>
+        const sources = ["components", "stacks"].flatMap((directory) =>
             fs
-                .readdirSync(path.join(CHECKOUT, folder), { recursive: true, encoding: "utf8" })
+                .readdirSync(path.join(CHECKOUT, directory), { recursive: true, encoding: "utf8" })
                 .filter((file) => file.endsWith(".ts"))
-                .map((file) => path.join(folder, file)),
+                .map((file) => path.join(directory, file)),
         );
         assert.deepEqual(
-            ["index.ts", ...folders].filter((file) => !seen.includes(file)),
+            ["index.ts", ...sources].filter((file) => !seen.includes(file)),
             [],
         );
     });
 
-    it("takes every other setting from the file that they use", () => {
+    it("inherits all other compiler options from tsconfig.json", () => {
         const { noCheck, ...unchecked } = resolved(UNCHECKED).options;
         assert.equal(noCheck, true);
         assert.deepEqual(unchecked, resolved(CHECKED).options);
-        // In this file alone Pulumi looks for what it would otherwise choose itself.
+        // Pulumi uses its own default target unless this file sets one.
         assert.equal(options(UNCHECKED).target, options(CHECKED).target);
     });
 });

@@ -1,30 +1,31 @@
-/** `npm run generate`: writes what is made from the settings. With --check it writes nothing, and fails where a file would change. */
+/** `npm run generate`: writes the files that derive from the settings. With --check, it only fails if one is out of date. */
 import * as fs from "fs";
 import * as path from "path";
 
 import { CHECKOUT } from "../../support/paths";
-import { pulumiYaml, readme } from "./documents";
+import { configurationPage } from "./configuration-page";
+import { pulumiYaml } from "./documents";
 import { schema } from "./schema";
 
 const FILES: Record<string, (text: string) => string | Promise<string>> = {
     "Pulumi.yaml": pulumiYaml,
-    "README.md": readme,
+    "docs/configuration.md": configurationPage,
     "components/schema.json": schema,
 };
 
 async function main(check: boolean): Promise<void> {
-    for (const [name, make] of Object.entries(FILES)) {
+    for (const [name, generate] of Object.entries(FILES)) {
         const file = path.join(CHECKOUT, name);
-        const text = fs.readFileSync(file, "utf8");
-        const wanted = await make(text);
-        if (text === wanted) {
+        const text = fs.existsSync(file) ? fs.readFileSync(file, "utf8") : "";
+        const generated = await generate(text);
+        if (text === generated) {
             continue;
         }
         if (check) {
-            console.error(`${name} is not what components/etcd-cluster says. To write it: npm run generate`);
+            console.error(`${name} is out of date. Run npm run generate.`);
             process.exitCode = 1;
         } else {
-            fs.writeFileSync(file, wanted);
+            fs.writeFileSync(file, generated);
             console.log(`- wrote ${name}`);
         }
     }

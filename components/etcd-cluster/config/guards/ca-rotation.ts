@@ -1,46 +1,47 @@
 /**
- * Which change of the list of CAs members can follow one by one. While it is rolled out some run the list before and some the one
- * after, and every pair of them must verify each other: what signs on either side must be trusted on both. So a CA signs only
- * when all members trust it, and is taken out only when it signs for none.
+ * Guards changes of `tlsCaGenerations`. During a rollout some members run the old list and some the new one, and each must trust
+ * the CA that signs for the other. So a CA may sign only after all members trust it, and may be removed only after it has stopped
+ * signing.
  */
 import { FIRST_CA } from "../settings/tls";
 
-/** Lists as the hook of immutable.ts sees them. A list that is not noted is the one of a cluster's first CA. */
+/** CA lists from the component's inputs. A missing list means the first CA. */
 export interface CaLists {
-    /** What the last `pulumi up` was for. */
+    /** The list of the last `pulumi up`. */
     before?: unknown;
-    /** Whether that ended well, so that all members run it. */
-    settled: boolean;
-    wanted?: unknown;
+    /** Whether that update succeeded, so that all members run its list. */
+    succeeded: boolean;
+    desired?: unknown;
 }
 
-/** One sentence when the wanted list must not be rolled out, else nothing. */
-export function caRefusals({ before, settled, wanted }: CaLists): string[] {
-    const [from, to] = [listOf(before), listOf(wanted)];
-    if (shown(from) === shown(to)) {
+/** One message if the desired list is refused, otherwise none. */
+export function caRefusals({ before, succeeded, desired }: CaLists): string[] {
+    const [from, to] = [listOf(before), listOf(desired)];
+    if (format(from) === format(to)) {
         return [];
     }
-    const change = `  tlsCaGenerations cannot be changed from ${shown(from)} to ${shown(to)}: `;
-    const [signsNow, signsThen] = [from[0]!, to[0]!];
-    if (!settled) {
-        // Members may still run a list before that one, which is known only to trust what signs in this one, and to sign by one of it.
-        return signsThen === signsNow && from.every((each) => to.includes(each))
+    const change = `  tlsCaGenerations cannot be changed from ${format(from)} to ${format(to)}: `;
+    const [currentSigner, nextSigner] = [from[0]!, to[0]!];
+    if (!succeeded) {
+        // Members may still run an older list. All that is known of it: it trusts the current signer, and its own signer is in
+        // the current list.
+        return nextSigner === currentSigner && from.every((each) => to.includes(each))
             ? []
             : [
-                  `${change}the last pulumi up did not end well, and members may still run the list before ${shown(from)}. Allowed: ${shown(from)} until a pulumi up ends well, or the same with others behind.`,
+                  `${change}the last pulumi up failed, so members may still run the list before ${format(from)}. Keep ${format(from)}, or only append to it, until pulumi up succeeds.`,
               ];
     }
-    if (!from.includes(signsThen)) {
+    if (!from.includes(nextSigner)) {
         return [
-            `${change}CA ${signsThen} would sign, and the members do not trust it yet. Allowed: a list that begins with one of ${shown(from)} and has ${signsNow} in it, here ${shown([signsNow, signsThen])} first, with a pulumi up of its own.`,
+            `${change}CA ${nextSigner} would sign before the members trust it. Run pulumi up with ${format([currentSigner, nextSigner])} first. The new list must start with one of ${format(from)} and contain ${currentSigner}.`,
         ];
     }
-    return to.includes(signsNow)
+    return to.includes(currentSigner)
         ? []
         : [
-              `${change}CA ${signsNow} signs what the members have now, and would not be trusted any more. Allowed: a list that begins with one of ${shown(from)} and has ${signsNow} in it, here ${shown([signsThen, signsNow])} first, with a pulumi up of its own.`,
+              `${change}CA ${currentSigner} signed the members' current certificate and would lose their trust. Run pulumi up with ${format([nextSigner, currentSigner])} first. The new list must start with one of ${format(from)} and contain ${currentSigner}.`,
           ];
 }
 
 const listOf = (list: unknown) => (list ?? FIRST_CA) as number[];
-const shown = (list: number[]) => JSON.stringify(list);
+const format = (list: number[]) => JSON.stringify(list);

@@ -1,7 +1,7 @@
 /**
- * Refuses, at preview and in `up --skip-preview` alike, what cannot be changed under a running cluster. Left alone, the
- * engine would delete the StatefulSet and make it anew, all pods at once, or put a password into the Secret that etcd does
- * not know. A hook is the one place that sees old and new values before anything is touched.
+ * Refuses unsafe changes to a running cluster, both at preview and in `up --skip-preview`. Otherwise the engine would replace the
+ * StatefulSet and all its pods at once, or write a password to the Secret that etcd does not know. Only a resource hook sees both
+ * old and new values before anything is changed.
  */
 import * as pulumi from "@pulumi/pulumi";
 
@@ -13,33 +13,35 @@ import { EACH_SETTING } from "../settings";
 import type { Key } from "../settings/setting";
 import { FIRST_CA } from "../settings/tls";
 import { parseIssuer } from "../issuer-reference";
-import { problemsLater } from "../validation/validate";
+import { problemsOfOutputs } from "../validation/validate";
 import { caRefusals } from "./ca-rotation";
-import { firstTry } from "./failed-first-update";
+import { cleanupInstructions } from "./failed-first-update";
 import { hookName } from "../../util/hook-name";
 import { rotationRefusals } from "./password-rotation";
 import { versionRefusals } from "./upgrade";
 import { sizeRefusals, sizeWarning } from "./volume-resize";
 
-/** What cannot change. */
-const FROZEN = EACH_SETTING.filter(([, { wayOut }]) => wayOut !== undefined);
+/** The immutable settings. */
+const IMMUTABLE = EACH_SETTING.filter(([, { refusal }]) => refusal !== undefined);
 
-/** What is noted with TLS only: beside the mode itself it seems to differ when the mode does. */
+/** Recorded only with TLS. When the mode changes they seem to change too, so only the mode is reported. */
 const WITH_TLS: Key[] = ["tls", "tlsSecret", "tlsIssuer", "clusterDomain"];
 
 /**
- * What is registered as the inputs of the component, for the hook to compare. Version, password, CAs and the volumes' size may change, within limits;
- * `marker`, `claims` and `knownDowngrade` are only looked at. `problems` are those of arguments that are known only later, for the other hook: the component, and with it
- * all its children, waits for them, and where there are none nothing is noted.
+ * The component's recorded inputs, which the hook compares. They are stored in state, so their names and values must not change.
+ *
+ * The version, password, CA list and volume size may change within limits. FORMAT_2_INPUTS identifies the stack's format.
+ * `problems` holds the validation errors of Output arguments, for `refuseProblems`; the component and its children wait for it,
+ * and it is not recorded if there are none.
  */
 type FrozenInputs = Partial<Record<Key | keyof typeof FORMAT_2_INPUTS | "problems", unknown>>;
 
 export function frozenInputs(args: EtcdClusterArgs, options: EtcdOptions): FrozenInputs {
-    const always = FROZEN.filter(([key, { secret }]) => !secret && !WITH_TLS.includes(key));
+    const always = IMMUTABLE.filter(([key, { secret }]) => !secret && !WITH_TLS.includes(key));
     const { rootPassword, previousRootPassword } = args;
     return {
-        ...(hasLater(args) && { problems: problemsLater(args) }),
-        ...noted(
+        ...(hasLater(args) && { problems: problemsOfOutputs(args) }),
+        ...pick(
             options,
             always.map(([key]) => key),
         ),
@@ -49,42 +51,42 @@ export function frozenInputs(args: EtcdClusterArgs, options: EtcdOptions): Froze
         ...(options.allowDowngrade && { allowDowngrade: true }),
         storageSize: options.storageSize,
         ...FORMAT_2_INPUTS,
-        ...frozenByTls(options),
+        ...tlsInputs(options),
     };
 }
 
-/** What TLS adds to them, and other CAs than the first; without it, nothing: a stack that never had it has never noted that. */
-export function frozenByTls(options: EtcdOptions): FrozenInputs {
+/** The inputs that TLS adds. Defaults are omitted (no TLS, the first CA), because older stacks never recorded them. */
+export function tlsInputs(options: EtcdOptions): FrozenInputs {
     const { tls, tlsCaGenerations } = options;
     const first = tlsCaGenerations.join() === FIRST_CA.join();
-    return tls === "off" ? {} : { ...noted(options, WITH_TLS), ...(!first && { tlsCaGenerations }) };
+    return tls === "off" ? {} : { ...pick(options, WITH_TLS), ...(!first && { tlsCaGenerations }) };
 }
 
-const noted = (options: EtcdOptions, keys: Key[]): FrozenInputs =>
+const pick = (options: EtcdOptions, keys: Key[]): FrozenInputs =>
     Object.fromEntries(keys.map((key) => [key, options[key as keyof EtcdOptions]]));
 
-/** One sentence for each frozen input that differs. */
+/** One message for each immutable input that changed. */
 export function refusals(oldInputs: Record<string, unknown>, newInputs: Record<string, unknown>): string[] {
-    const otherMode = oldInputs.tls !== newInputs.tls;
-    return FROZEN.flatMap(([key, { wayOut, secret }]) => {
-        const [before, after] = [plain(oldInputs[key]), plain(newInputs[key])];
+    const tlsModeChanged = oldInputs.tls !== newInputs.tls;
+    return IMMUTABLE.flatMap(([key, { refusal, secret }]) => {
+        const [before, after] = [canonicalJson(oldInputs[key]), canonicalJson(newInputs[key])];
         if (
-            meaning(key, oldInputs[key]) === meaning(key, newInputs[key]) ||
-            (otherMode && key !== "tls" && WITH_TLS.includes(key))
+            comparable(key, oldInputs[key]) === comparable(key, newInputs[key]) ||
+            (tlsModeChanged && key !== "tls" && WITH_TLS.includes(key))
         ) {
             return [];
         }
         const absent = key === "tls" ? '"off"' : "the default";
         const values = secret ? "" : ` from ${before ?? absent} to ${after ?? absent}`;
-        return [`  ${key} cannot be changed${values}: ${wayOut}.`];
+        return [`  ${key} cannot be changed${values}: ${refusal}.`];
     });
 }
 
 /**
- * Whether the password changes in the way that the pods can follow: the one that etcd has is given along, so that they can log in
- * with it and replace it. `known`: the output of the last `pulumi up`, absent when that failed.
+ * Whether this is a valid password rotation: `previousRootPassword` is etcd's current password, so the pods can log in and
+ * replace it. `known` is the `rootPassword` output of the last `pulumi up`, which is missing if that update failed.
  */
-export function rotates(
+export function isValidRotation(
     oldInputs: Record<string, unknown>,
     newInputs: Record<string, unknown>,
     known: unknown,
@@ -93,13 +95,13 @@ export function rotates(
     return previous !== undefined && previous === (known ?? oldInputs.rootPassword);
 }
 
-/** Comparable text of what a value says: the same issuer can be written in two ways. */
-function meaning(key: Key, value: unknown): string | undefined {
-    return plain(key === "tlsIssuer" && typeof value === "string" ? parseIssuer(value) : value);
+/** Like `canonicalJson`, but treats the two spellings of an issuer as equal. */
+function comparable(key: Key, value: unknown): string | undefined {
+    return canonicalJson(key === "tlsIssuer" && typeof value === "string" ? parseIssuer(value) : value);
 }
 
-/** Comparable text of a value. */
-function plain(value: unknown): string | undefined {
+/** JSON with sorted top-level keys, for comparison. */
+function canonicalJson(value: unknown): string | undefined {
     if (value === undefined || value === null) {
         return undefined;
     }
@@ -110,26 +112,26 @@ function plain(value: unknown): string | undefined {
 }
 
 /**
- * The inputs with what is secret among them bared, to be compared here and shown nowhere. A value that the preview does not
- * know yet is the old one for now; the update compares it again.
+ * Resolves Outputs, including secrets, for comparison only. A value that the preview does not know is taken from `fallback`; the
+ * update compares it again.
  */
-async function bare(
+async function unwrap(
     inputs: Record<string, unknown>,
-    unknown: Record<string, unknown>,
+    fallback: Record<string, unknown>,
 ): Promise<Record<string, unknown>> {
     const entries = Object.entries(inputs).map(async ([key, value]): Promise<[string, unknown]> => {
         if (!pulumi.Output.isInstance(value)) {
             return [key, value];
         }
         const found = (await settled(value)).value;
-        return [key, pulumi.Output.isInstance(found) ? unknown[key] : found];
+        return [key, pulumi.Output.isInstance(found) ? fallback[key] : found];
     });
     return Object.fromEntries(await Promise.all(entries));
 }
 
 /**
- * The hook; bind it to `beforeUpdate` of the component. `found` is told the inputs of before. Errors: lists every refused change and its
- * way out.
+ * The hook for the component's `beforeUpdate`. It passes the previous inputs to `found`, and throws one error that lists every
+ * refused change and what to do instead.
  */
 export function refuseFrozenChanges(
     name: string,
@@ -138,51 +140,51 @@ export function refuseFrozenChanges(
     return new pulumi.ResourceHook(
         hookName(`${name}-frozen`),
         async ({ urn, oldInputs, newInputs, oldOutputs }) => {
-            const before = await bare(oldInputs ?? {}, {});
+            const before = await unwrap(oldInputs ?? {}, {});
             found(before);
-            const after = await bare(newInputs ?? {}, before);
-            const { version, rootPassword } = await bare(
+            const after = await unwrap(newInputs ?? {}, before);
+            const { version, rootPassword } = await unwrap(
                 { version: oldOutputs?.version, rootPassword: oldOutputs?.rootPassword },
                 {},
             );
-            const withRotation = rotates(before, after, rootPassword)
+            const withRotation = isValidRotation(before, after, rootPassword)
                 ? { ...before, rootPassword: after.rootPassword }
                 : before;
-            // The version is noted when a rollout has ended well.
-            const settled = version !== undefined;
+            // The version output is recorded only after a successful rollout.
+            const succeeded = version !== undefined;
             const sizes = {
                 before: before.storageSize,
-                settled,
+                succeeded,
                 layout: before.claims,
-                wanted: after.storageSize,
+                desired: after.storageSize,
             };
             const refused = [
                 ...refusals(withRotation, after),
                 ...versionRefusals({
                     running: version,
                     attempted: before.version,
-                    wanted: after.version,
+                    desired: after.version,
                     allowDowngrade: after.allowDowngrade,
                     allowedDowngrade: before.allowDowngrade,
                     knownDowngrade: before.knownDowngrade,
                 }),
-                ...caRefusals({ before: before.tlsCaGenerations, settled, wanted: after.tlsCaGenerations }),
+                ...caRefusals({ before: before.tlsCaGenerations, succeeded, desired: after.tlsCaGenerations }),
                 ...sizeRefusals(sizes),
             ];
-            const anew = () => firstTry(String(before.name), String(before.namespace), urn);
-            const rotation = rotationRefusals(before, after, settled);
+            const cleanup = () => cleanupInstructions(String(before.name), String(before.namespace), urn);
+            const rotation = rotationRefusals(before, after, succeeded);
             if (refused.length + rotation.length > 0) {
-                // No version is noted when the last `pulumi up` failed, and none was before the first that ended well.
+                // After a failed update, the cluster may never have bootstrapped, so offer the cleanup commands.
                 throw new Error(
                     [
                         "refused, nothing was changed:",
                         ...rotation,
                         ...refused,
-                        ...(!settled && refused.length > 0 ? [anew()] : []),
+                        ...(!succeeded && refused.length > 0 ? [cleanup()] : []),
                     ].join("\n"),
                 );
             }
-            const warning = sizeWarning(sizes, anew);
+            const warning = sizeWarning(sizes, cleanup);
             if (warning !== undefined) {
                 void pulumi.log.warn(warning);
             }
@@ -192,15 +194,14 @@ export function refuseFrozenChanges(
 }
 
 /**
- * The hook for what is known only later; bind it to `beforeCreate` and `beforeUpdate` of the component. An argument that turns out to be bad
- * is an error of the engine's there, which ends the program as well; a promise that is rejected would leave it waiting. Errors: lists all
- * problems.
+ * The hook for the component's `beforeCreate` and `beforeUpdate` that reports invalid Output arguments. An error in a hook makes
+ * the engine stop the program, whereas a rejected promise would leave it waiting.
  */
 export function refuseProblems(name: string): pulumi.ResourceHook {
     return new pulumi.ResourceHook(
         hookName(`${name}-problems`),
         async ({ newInputs }) => {
-            const { problems } = await bare({ problems: newInputs?.problems }, {});
+            const { problems } = await unwrap({ problems: newInputs?.problems }, {});
             if (problems !== undefined) {
                 throw new Error(String(problems));
             }

@@ -4,14 +4,14 @@ import { namesOf } from "../../names";
 type Inputs = Record<string, unknown>;
 
 /**
- * One sentence if `after` drops the previous password too early: by removing it, or by starting another rotation. Correcting it alone is
- * allowed, because that is the remedy for a wrong one. `settled`: whether the last `pulumi up` succeeded.
+ * One message if `after` drops the previous password too early, by removing it or by starting another rotation. Correcting only
+ * that password is allowed, because it is the fix for a wrong one. `succeeded` refers to the last `pulumi up`.
  */
-export function rotationRefusals(before: Inputs, after: Inputs, settled: boolean): string[] {
+export function rotationRefusals(before: Inputs, after: Inputs, succeeded: boolean): string[] {
     const previous = before.previousRootPassword;
     const isKept = previous === after.previousRootPassword || previous === after.rootPassword;
     const isCorrected = after.previousRootPassword !== undefined && after.rootPassword === before.rootPassword;
-    if (settled || previous === undefined || isKept || isCorrected) {
+    if (succeeded || previous === undefined || isKept || isCorrected) {
         return [];
     }
     const secret = namesOf(String(before.name)).rootPasswordSecret;

@@ -1,52 +1,52 @@
-/** Which change of the volumes' size can be made: they grow in place, and never shrink. */
+/** Guards changes of `storageSize`. Volumes grow in place and never shrink. */
 import { format1ResizeRefusal } from "../../compat/format-1";
 import { parseQuantity } from "../validation/quantity";
 
 export interface Sizes {
-    /** What the last `pulumi up` was for. */
+    /** The size of the last `pulumi up`. */
     before?: unknown;
-    /** Whether that ended well. */
-    settled: boolean;
-    /** What that program noted of its layout. */
+    /** Whether that update succeeded. */
+    succeeded: boolean;
+    /** The recorded `claims` input, which identifies the stack's format. */
     layout?: unknown;
-    wanted?: unknown;
+    desired?: unknown;
 }
 
 /**
- * What to know of a change after a failure, or nothing: whether that was about the size nobody here can tell. `wayOut`: how to begin anew where
- * no cluster has ever formed.
+ * A warning if the size changes after a failed update, which may or may not have failed because of the size. `cleanup` returns
+ * the commands that delete a cluster that never bootstrapped.
  */
-export function sizeWarning(sizes: Sizes, wayOut: () => string): string | undefined {
-    return sizes.settled || changeOf(sizes) === undefined
+export function sizeWarning(sizes: Sizes, cleanup: () => string): string | undefined {
+    return sizes.succeeded || changeOf(sizes) === undefined
         ? undefined
-        : `storageSize was ${String(sizes.before)} when pulumi up failed. Volumes that exist are enlarged. Claims that have none, because the storage refused that size, ask for it for ever: Kubernetes lets nobody change them.\n${wayOut()}`;
+        : `storageSize was ${String(sizes.before)} when pulumi up failed. Bound volumes can be expanded. If the storage refused that size, the unbound PVCs keep requesting it, because Kubernetes cannot resize them.\n${cleanup()}`;
 }
 
-/** Whether volumes are to grow or to shrink; nothing where the size is the same, or one of them is none. */
-function changeOf({ before, wanted }: Sizes): "grow" | "shrink" | undefined {
-    const [from, to] = [before, wanted].map((size) => parseQuantity(String(size)));
+/** Undefined if the sizes are equal or one of them is missing. */
+function changeOf({ before, desired }: Sizes): "grow" | "shrink" | undefined {
+    const [from, to] = [before, desired].map((size) => parseQuantity(String(size)));
     if (from === undefined || to === undefined || from === to) {
         return undefined;
     }
     return to > from ? "grow" : "shrink";
 }
 
-/** One sentence when that size must not be tried, else nothing. */
+/** One message if the desired size is refused, otherwise none. */
 export function sizeRefusals(sizes: Sizes): string[] {
-    const { before, settled, layout, wanted } = sizes;
+    const { before, succeeded, layout, desired } = sizes;
     const direction = changeOf(sizes);
     if (direction === undefined) {
         return [];
     }
-    const change = `  storageSize cannot be changed from ${JSON.stringify(before)} to ${JSON.stringify(wanted)}`;
-    const format1Refusal = format1ResizeRefusal(layout, before, wanted);
+    const change = `  storageSize cannot be changed from ${JSON.stringify(before)} to ${JSON.stringify(desired)}`;
+    const format1Refusal = format1ResizeRefusal(layout, before, desired);
     if (format1Refusal !== undefined) {
         return [format1Refusal];
     }
-    // After a failure it may be that nothing grew, because the storage class cannot; volumes that did are larger than need be.
-    return direction === "grow" || !settled
+    // After a failure, reverting is allowed: the StorageClass may not support expansion, and volumes that did grow do no harm.
+    return direction === "grow" || !succeeded
         ? []
         : [
-              `${change}: a volume cannot become smaller. Keep it, or make a second stack and bring the data there by a backup or a snapshot.`,
+              `${change}: a volume cannot shrink. Keep the size, or create a new stack and restore a backup or snapshot into it.`,
           ];
 }

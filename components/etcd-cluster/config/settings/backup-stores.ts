@@ -1,10 +1,10 @@
-/** The stores in which backups may be kept: what each is told of itself. */
+/** Validation for the fields of `backup.s3` and `backup.azure`. */
 import { EtcdS3Addressing, EtcdS3Encryption } from "../../args";
 import { isObjectName, isOneOf, isText } from "../validation/checks";
-import type { Parts } from "../validation/parts";
+import type { Fields } from "../validation/parts";
 import type { Problem } from "../validation/problem";
 
-function oneOf(choices: Record<string, string>): Parts[string] {
+function oneOf(choices: Record<string, string>): Fields[string] {
     const all = Object.values(choices);
     return { check: isOneOf(all), allowed: all.join(", ") };
 }
@@ -12,14 +12,14 @@ function oneOf(choices: Record<string, string>): Parts[string] {
 const HOST = "([A-Za-z0-9]([-A-Za-z0-9.]*[A-Za-z0-9])?|\\[[0-9a-fA-F:]+\\])(:\\d{1,5})?";
 const PATH = "[A-Za-z0-9_][A-Za-z0-9._-]*(/[A-Za-z0-9_][A-Za-z0-9._-]*)*";
 
-function prefixIn(what: string): Parts[string] {
+function prefixIn(what: string): Fields[string] {
     return {
         check: isText(new RegExp(`^${PATH}$`), 200),
-        allowed: `a folder in the ${what}: names of A-Z a-z 0-9 . _ - parted by single slashes`,
+        allowed: `a path in the ${what}: names of A-Z a-z 0-9 . _ - separated by single slashes`,
     };
 }
 
-export const S3: Parts = {
+export const S3: Fields = {
     bucket: {
         check: isText(/^[A-Za-z0-9][A-Za-z0-9._-]{1,61}[A-Za-z0-9]$/),
         allowed: "the name of an existing bucket: 3 to 63 characters of A-Z a-z 0-9 . _ -",
@@ -27,7 +27,7 @@ export const S3: Parts = {
     },
     secret: {
         check: isObjectName,
-        allowed: "the name of a Secret with access-key-id and secret-access-key, in the namespace of the cluster",
+        allowed: "the name of a Secret in the cluster's namespace with the keys access-key-id and secret-access-key",
         required: true,
     },
     endpoint: {
@@ -41,11 +41,11 @@ export const S3: Parts = {
     kmsKey: {
         check: isText(/^[A-Za-z0-9][A-Za-z0-9:/_-]*$/, 2048),
         allowed:
-            "the ARN or the ID of a key, such as arn:aws:kms:eu-central-1:111122223333:key/1234abcd-12ab-34cd-56ef-1234567890ab",
+            "a key ARN or ID such as arn:aws:kms:eu-central-1:111122223333:key/1234abcd-12ab-34cd-56ef-1234567890ab",
     },
 };
 
-export const AZURE: Parts = {
+export const AZURE: Fields = {
     container: {
         check: isText(/^[a-z0-9](-?[a-z0-9]){2,62}$/, 63),
         allowed: "the name of an existing container: 3 to 63 characters of a-z 0-9, and single dashes between them",
@@ -58,7 +58,7 @@ export const AZURE: Parts = {
     },
     secret: {
         check: isObjectName,
-        allowed: "the name of a Secret with account-key or sas-url, in the namespace of the cluster",
+        allowed: "the name of a Secret in the cluster's namespace with the key account-key or sas-url",
         required: true,
     },
     endpoint: {
@@ -68,35 +68,29 @@ export const AZURE: Parts = {
     prefix: prefixIn("container"),
 };
 
-/** What does not go together. */
-export function s3Contradictions({
-    endpoint,
-    region,
-    addressing,
-    encryption,
-    kmsKey,
-}: Record<string, unknown>): Problem[] {
-    const found: [wrong: boolean, key: string, value: unknown, allowed: string][] = [
+/** Fields that are valid alone but conflict with each other. */
+export function s3Conflicts({ endpoint, region, addressing, encryption, kmsKey }: Record<string, unknown>): Problem[] {
+    const checks: [conflicts: boolean, key: string, value: unknown, fix: string][] = [
         [
             endpoint === undefined && region === undefined,
             "region",
             region,
-            "a region of AWS such as eu-central-1; or endpoint is set",
+            "Set it to an AWS region such as eu-central-1, or set backup.s3.endpoint.",
         ],
         [
             endpoint === undefined && addressing === EtcdS3Addressing.Path,
             "addressing",
             addressing,
-            "virtual-host, or not set: AWS has the bucket in the host; or endpoint is set",
+            "AWS uses virtual-host addressing. Unset addressing, or set backup.s3.endpoint.",
         ],
         [
             kmsKey !== undefined && encryption !== EtcdS3Encryption.KMS,
             "kmsKey",
             kmsKey,
-            "not set, or with encryption aws:kms",
+            "It requires backup.s3.encryption aws:kms. Set that, or unset kmsKey.",
         ],
     ];
-    return found
-        .filter(([wrong]) => wrong)
-        .map(([, key, value, allowed]) => ({ key: `backup.s3.${key}`, value, allowed }));
+    return checks
+        .filter(([conflicts]) => conflicts)
+        .map(([, key, value, fix]) => ({ key: `backup.s3.${key}`, value, fix }));
 }

@@ -1,16 +1,17 @@
-/** Backups by a schedule. */
-import { byParts, type Settings } from "./setting";
+/** Scheduled backups. */
+import { checkedByField, NO_RESTART, type Settings } from "./setting";
 import { backupOption, backupProblems } from "./backup-options";
 
 export const BACKUP = {
     backup: {
         kind: "object",
-        ...byParts(backupProblems),
-        allowed: "schedule, and volume, s3 or azure",
+        ...checkedByField(backupProblems),
+        allowed: "an object with schedule and one of volume, s3 or azure",
         defaultText: "none",
         option: backupOption,
         description:
-            "[Backups](docs/backups.md) by a `schedule` into an existing `volume`, an `s3` bucket or an `azure` container, each restored once and compared with the members before it counts (`pulumi config set --path backup.schedule '0 * * * *'`)",
-        change: "is made in place; no member is touched",
+            "[Backups](docs/backups.md) on a `schedule` to an existing `volume`, `s3` bucket or `azure` container. A backup counts only after it was restored and compared with the members",
+        example: { "backup.schedule": "0 * * * *", "backup.volume": "etcd-backups" },
+        change: NO_RESTART,
     },
 } satisfies Partial<Settings>;

@@ -1,52 +1,57 @@
-/** What `clients` may be, and what it comes to with its defaults. */
+/** Validation and defaults for the fields of `clients`. */
 import { EtcdClientLogin, EtcdRights, type EtcdClient } from "../../args";
 import { isDnsLabel, isInteger, isListOf, isOneOf, isRecord, isText } from "../validation/checks";
-import { brokenParts, type Parts } from "../validation/parts";
+import { fieldProblems, type Fields } from "../validation/parts";
 import type { Problem } from "../validation/problem";
 
-/** Keys from `key` up to `end`, which is left out, or that one key alone; both are a zero byte for all there are, as etcd has it. */
+/**
+ * A permission on one key, or on the range from `key` up to but excluding `end`. As in etcd, a zero byte in both means all keys.
+ */
 export interface Grant {
     rights: EtcdRights;
     key: string;
     end?: string;
 }
 
-/** As the objects of Kubernetes and the users of etcd are made of it. */
+/**
+ * An entry of `clients` with its defaults applied. Its JSON is hashed into a Secret name, so property names and order must not
+ * change.
+ */
 export interface Client {
     name: string;
     login: EtcdClientLogin;
     namespace?: string;
     generations: number[];
-    /** Everything there is, other users included. */
+    /** Full access, including user management. */
     admin: boolean;
     grants: Grant[];
 }
 
-const ALL = "\0";
-const SHAPE = "a map of names to access, admin, login, namespace, generations";
-const MOST_GRANTS = 50;
+const ALL_KEYS = "\0";
+const SHAPE = "an object per client name, with access, admin, login, namespace or generations";
+const MAX_GRANTS = 50;
 
 export function clientsOption({ clients = {} }: { clients?: Record<string, EtcdClient> }): Client[] {
     return Object.entries(clients).map(([name, { login, namespace, generations = [1], admin, access = [] }]) => ({
         name,
         login: login ?? EtcdClientLogin.Password,
         ...(namespace !== undefined && { namespace }),
-        // `pulumi config` has texts in an object.
+        // Values in a `pulumi config` object arrive as strings.
         generations: generations.map(Number),
         admin: String(admin) === "true",
-        grants: merged(
+        grants: mergeGrants(
             access.map(({ rights = EtcdRights.ReadWrite, prefix, key = "", rangeEnd }) => ({
                 rights,
                 ...(prefix === undefined
                     ? { key, ...(rangeEnd !== undefined && { end: rangeEnd }) }
-                    : { key: prefix || ALL, end: endOf(prefix) }),
+                    : { key: prefix || ALL_KEYS, end: prefixEnd(prefix) }),
             })),
         ),
     }));
 }
 
-/** etcd has one right for a range, so one to read and one to write are the right to both. */
-function merged(grants: Grant[]): Grant[] {
+/** etcd stores one permission per range, so a read grant and a write grant on the same range become one readwrite grant. */
+function mergeGrants(grants: Grant[]): Grant[] {
     const ranges = new Map<string, Grant>();
     for (const grant of grants) {
         const range = JSON.stringify([grant.key, grant.end]);
@@ -56,37 +61,39 @@ function merged(grants: Grant[]): Grant[] {
     return [...ranges.values()];
 }
 
-/** The first key behind all that begin like that. */
-function endOf(prefix: string): string {
-    return prefix === "" ? ALL : prefix.slice(0, -1) + String.fromCharCode(prefix.charCodeAt(prefix.length - 1) + 1);
+/** The first key that sorts after every key with this prefix. */
+function prefixEnd(prefix: string): string {
+    return prefix === ""
+        ? ALL_KEYS
+        : prefix.slice(0, -1) + String.fromCharCode(prefix.charCodeAt(prefix.length - 1) + 1);
 }
 
-const isSwitch = isOneOf(["true", "false"]);
+const isBooleanLike = isOneOf(["true", "false"]);
 const isNumber = (value: unknown) => isInteger(1, 999_999)(typeof value === "string" ? Number(value || NaN) : value);
 const isGenerations = (value: unknown) =>
     isListOf(isNumber, 2)(value) &&
     (value as unknown[]).length > 0 &&
     new Set((value as unknown[]).map(Number)).size === (value as unknown[]).length;
 
-const KEY = "1 to 512 printable ASCII characters without a space";
+const KEY = "1 to 512 printable ASCII characters without spaces";
 const isKey = isText(/^[!-~]+$/, 512);
 
-const TOP: Parts = {
-    access: { check: isListOf(isRecord, MOST_GRANTS), allowed: `a list of up to ${MOST_GRANTS} prefixes or keys` },
-    admin: { check: (value) => isSwitch(String(value)), allowed: "true or false" },
+const FIELDS: Fields = {
+    access: { check: isListOf(isRecord, MAX_GRANTS), allowed: `a list of up to ${MAX_GRANTS} prefixes or keys` },
+    admin: { check: (value) => isBooleanLike(String(value)), allowed: "true or false" },
     login: { check: isOneOf(Object.values(EtcdClientLogin)), allowed: "password or certificate" },
     namespace: { check: isDnsLabel, allowed: "the name of a namespace" },
     generations: { check: isGenerations, allowed: "a list of one or two different integers from 1 to 999999" },
 };
 
-const GRANT: Parts = {
+const GRANT: Fields = {
     prefix: { check: isText(/^[!-~]*$/, 512), allowed: `${KEY}, or empty for all keys` },
     key: { check: isKey, allowed: KEY },
     rangeEnd: { check: isKey, allowed: KEY },
     rights: { check: isOneOf(Object.values(EtcdRights)), allowed: "read, write or readwrite" },
 };
 
-/** All that is wrong with it, each under its own key. */
+/** Every problem in `clients`, by field. */
 export function clientProblems(value: unknown): Problem[] {
     if (!isRecord(value)) {
         return [{ key: "clients", value, allowed: SHAPE }];
@@ -95,7 +102,11 @@ export function clientProblems(value: unknown): Problem[] {
         const key = `clients.${name}`;
         if (name === "root" || !isText(/^[a-z]([-a-z0-9]*[a-z0-9])?$/, 40)(name)) {
             return [
-                { key, value: name, allowed: "a name of up to 40 of a-z 0-9 -, beginning with a letter, but root" },
+                {
+                    key,
+                    value: name,
+                    allowed: "a name other than root, of up to 40 characters of a-z 0-9 -, starting with a letter",
+                },
             ];
         }
         return isRecord(client) ? problemsOf(key, client) : [{ key, value: client, allowed: SHAPE }];
@@ -103,21 +114,29 @@ export function clientProblems(value: unknown): Problem[] {
 }
 
 function problemsOf(key: string, client: Record<string, unknown>): Problem[] {
-    const found = brokenParts(key, client, TOP);
-    const access = isListOf(isRecord, MOST_GRANTS)(client.access) ? (client.access as Record<string, unknown>[]) : [];
+    const found = fieldProblems(key, client, FIELDS);
+    const access = isListOf(isRecord, MAX_GRANTS)(client.access) ? (client.access as Record<string, unknown>[]) : [];
     const grants = access.flatMap((grant, n) => {
         const where = `${key}.access[${n}]`;
         const [byPrefix, byKey] = [grant.prefix !== undefined, grant.key !== undefined];
         return [
-            ...brokenParts(where, grant, GRANT),
-            ...(byPrefix === byKey ? [{ key: where, value: grant, allowed: "either prefix or key" }] : []),
+            ...fieldProblems(where, grant, GRANT),
+            ...(byPrefix === byKey ? [{ key: where, value: grant, fix: "Set exactly one of prefix and key." }] : []),
             ...(grant.rangeEnd !== undefined && !(String(grant.rangeEnd) > String(grant.key ?? "\x7f"))
-                ? [{ key: `${where}.rangeEnd`, value: grant.rangeEnd, allowed: "with key, and behind it" }]
+                ? [
+                      {
+                          key: `${where}.rangeEnd`,
+                          value: grant.rangeEnd,
+                          fix: "Set key too, and make rangeEnd sort after it.",
+                      },
+                  ]
                 : []),
         ];
     });
     const isAdmin = String(client.admin) === "true";
-    const useless =
-        client.access === undefined && !isAdmin ? [{ key, value: client, allowed: "access, or admin" }] : [];
-    return [...found, ...grants, ...useless];
+    const noPermissions =
+        client.access === undefined && !isAdmin
+            ? [{ key, value: client, fix: "The client has no permissions. Set access or admin." }]
+            : [];
+    return [...found, ...grants, ...noPermissions];
 }

@@ -1,16 +1,17 @@
-/** Users of etcd for applications. */
+/** etcd users for applications. */
 import { clientProblems, clientsOption } from "./client-options";
-import { byParts, type Settings } from "./setting";
+import { checkedByField, NO_RESTART, type Settings } from "./setting";
 
 export const CLIENTS = {
     clients: {
         kind: "object",
-        ...byParts(clientProblems),
-        allowed: "a map of names to access, admin, login, namespace, generations",
+        ...checkedByField(clientProblems),
+        allowed: "an object per client name, with access, admin, login, namespace or generations",
         defaultText: "none",
         option: clientsOption,
         description:
-            "[Users for applications](docs/clients.md) by name, each with its rights and a Secret (`pulumi config set --path 'clients.orders.access[0].prefix' /orders/`)",
-        change: "is made in place; no member is touched",
+            "[etcd users for applications](docs/clients.md), by name. Each gets its own permissions and Secret",
+        example: { "clients.orders.access[0].prefix": "/orders/" },
+        change: NO_RESTART,
     },
 } satisfies Partial<Settings>;

@@ -1,4 +1,4 @@
-/** Flags of etcd itself. */
+/** Flags of the etcd server. */
 import { isBoolean } from "../validation/checks";
 import { isFlags } from "../validation/etcd-flags";
 import { RESTARTS, type Settings } from "./setting";
@@ -7,12 +7,12 @@ export const ETCD = {
     etcdFlags: {
         kind: "object",
         check: isFlags,
-        allowed: "a map of names of etcd's flags, without dashes before them, to texts",
+        allowed: "a map of etcd flag names, without leading dashes, to strings",
         defaultText:
-            "etcd's own, but for `snapshot-count`, `snapshot-catchup-entries` and `max-wals`, which follow memory and volume",
+            "etcd's defaults, except that `snapshot-count`, `snapshot-catchup-entries` and `max-wals` are sized to fit the memory and the volume",
         option: ({ etcdFlags = {} }) => etcdFlags,
-        description:
-            "[Flags of etcd](docs/clusters.md#flags-of-etcd) by name, such as `heartbeat-interval` (`pulumi config set --path 'etcdFlags[\"heartbeat-interval\"]' 500`); those that the program owns are refused",
+        description: "[etcd flags](docs/production.md#etcd-flags) by name. Flags that the program manages are refused",
+        example: { 'etcdFlags["heartbeat-interval"]': "500", 'etcdFlags["election-timeout"]': "5000" },
         change: RESTARTS,
     },
     enableV2: {
@@ -21,7 +21,7 @@ export const ETCD = {
         allowed: "true or false",
         default: false,
         description:
-            "Whether members also serve [the API of version 2](docs/coming-from-the-yaml.md#the-v2-api), behind the same password. Only etcd 3.4 and 3.5 have it",
+            "Also serve [the v2 API](docs/migration.md#the-v2-api), with the same root password. Requires etcd 3.4 or 3.5",
         change: RESTARTS,
     },
 } satisfies Partial<Settings>;

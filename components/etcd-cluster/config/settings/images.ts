@@ -1,25 +1,25 @@
-/** The version of etcd, and the images that it and the scripts come from. */
+/** The etcd version and the container images. */
 import type { EtcdClusterArgs } from "../../args";
 import { isBoolean, isImage, isOneOf, isRegistry } from "../validation/checks";
 import {
     isSupportedVersion,
-    LEAST_VERSIONS,
+    SUPPORTED_VERSIONS_SHORT,
     SUPPORTED_VERSIONS,
     versionOfImage,
 } from "../validation/supported-versions";
 import { RESTARTS, type Settings } from "./setting";
 
-/** The version and the images that the tests ran with. */
+/** The defaults are the versions that the tests use. */
 const VERSION = "3.6.16";
 const REPOSITORY = "gcr.io/etcd-development/etcd";
 const TOOLBOX = "docker.io/library/busybox:1.37.0-musl";
 const KUBECTL = "registry.k8s.io/kubectl:v1.34.4";
 
-/** A default image, from the mirror where there is one. One that is set itself is taken as it is. */
+/** Prefixes a default image with `imageRegistry`. Not applied to images that the user sets. */
 export const mirrored = ({ imageRegistry }: Pick<EtcdClusterArgs, "imageRegistry">, image: string) =>
     imageRegistry === undefined ? image : `${imageRegistry}/${image}`;
 
-/** An image that is known only later comes with its version. */
+/** An unresolved `image` has no tag to read, so validation requires `version` with it. */
 const versionOf = ({ version, image }: EtcdClusterArgs): string =>
     (version ?? (typeof image === "string" ? versionOfImage(image) : undefined) ?? VERSION).replace(/^v/, "");
 
@@ -28,10 +28,10 @@ export const IMAGES = {
         kind: "text",
         check: (value) => typeof value === "string" && isSupportedVersion(value),
         allowed: SUPPORTED_VERSIONS,
-        defaultText: `what the tag of \`image\` says, else \`${VERSION}\``,
+        defaultText: `the version in the tag of \`image\`, otherwise \`${VERSION}\``,
         option: versionOf,
-        description: `etcd version: ${LEAST_VERSIONS}`,
-        change: `${RESTARTS}; more than one minor up is refused, and a minor down without \`allowDowngrade\``,
+        description: `etcd version: ${SUPPORTED_VERSIONS_SHORT}`,
+        change: `${RESTARTS}; skipping a minor version is refused, and so is a minor downgrade without \`allowDowngrade\``,
     },
     allowVulnerableVersion: {
         kind: "boolean",
@@ -39,7 +39,7 @@ export const IMAGES = {
         allowed: "true or false",
         default: false,
         description:
-            "Whether `version` may be one with [known vulnerabilities](SECURITY.md#etcd-versions-with-known-vulnerabilities). A cluster that runs such a version can be upgraded without it",
+            "Allow a `version` with [known vulnerabilities](SECURITY.md#etcd-versions-with-known-vulnerabilities). Not needed to upgrade from such a version",
         change: "has no effect by itself",
     },
     allowDowngrade: {
@@ -48,37 +48,37 @@ export const IMAGES = {
         allowed: "true or false",
         default: false,
         description:
-            "Whether `version` may be [one minor below](docs/operations.md#back-to-the-minor-before) what members run, 3.6 after 3.7 or 3.5 after 3.6. Take it out again afterwards",
+            "Allow a [downgrade by one minor version](docs/operations.md#downgrade-etcd): 3.7 to 3.6, or 3.6 to 3.5. Unset it afterwards",
         change: "has no effect by itself",
     },
     image: {
         kind: "text",
-        later: true,
+        acceptsOutput: true,
         check: isImage,
         allowed: `an image reference such as ${REPOSITORY}:v${VERSION}`,
         defaultText: `\`${REPOSITORY}:v<version>\``,
         option: (args) => args.image ?? mirrored(args, `${REPOSITORY}:v${versionOf(args)}`),
-        description: "Image with `etcd` and `etcdctl` on its path; needs no shell",
+        description: "Image with `etcd` and `etcdctl` on its PATH. It needs no shell",
         change: RESTARTS,
     },
     toolboxImage: {
         kind: "text",
-        later: true,
+        acceptsOutput: true,
         check: isImage,
         allowed: `an image reference such as ${TOOLBOX}`,
         defaultText: `\`${TOOLBOX}\``,
         option: (args) => args.toolboxImage ?? mirrored(args, TOOLBOX),
-        description: "Image with a static busybox at `/bin/busybox`: the shell and the tools of the scripts",
+        description: "Image with a static `/bin/busybox`, which runs the scripts",
         change: RESTARTS,
     },
     kubectlImage: {
         kind: "text",
-        later: true,
+        acceptsOutput: true,
         check: isImage,
         allowed: `an image reference such as ${KUBECTL}`,
         defaultText: `\`${KUBECTL}\``,
         option: (args) => args.kubectlImage ?? mirrored(args, KUBECTL),
-        description: "Image with kubectl at `/bin/kubectl`: the scripts' client of the API server",
+        description: "Image with `/bin/kubectl`, which the scripts use to call the API server",
         change: RESTARTS,
     },
     imagePullPolicy: {
@@ -92,10 +92,10 @@ export const IMAGES = {
     imageRegistry: {
         kind: "text",
         check: isRegistry,
-        allowed: "a registry, with a path if need be and without a tag, such as registry.example.org/mirror",
+        allowed: "a registry host with an optional path and no tag, such as registry.example.org/mirror",
         defaultText: "none",
         description:
-            "A [mirror](docs/clusters.md#a-private-registry-or-no-internet) that has the default images under their whole names, e.g. `<imageRegistry>/docker.io/library/busybox`. An image that is set itself is taken as it is",
+            "[Mirror](docs/production.md#private-registries) that holds the default images under their full names, such as `<imageRegistry>/docker.io/library/busybox`. It does not apply to images that you set",
         change: RESTARTS,
     },
 } satisfies Partial<Settings>;

@@ -1,6 +1,6 @@
 /**
- * Every argument of EtcdCluster, in the order in which args.ts has them. Validation, defaults, refusals, the reading of a stack's
- * configuration, Pulumi.yaml and the README's table all come from here: `npm run generate` writes the last two.
+ * One table of every argument of EtcdCluster, in the order of args/. Validation, defaults, change guards and stack configuration
+ * read it, and `npm run generate` writes Pulumi.yaml and docs/configuration.md from it.
  */
 import { BACKUP } from "./backup";
 import { CLIENTS } from "./clients";
@@ -14,7 +14,7 @@ import { PODS } from "./pods";
 import { RECOVERY } from "./recovery";
 import type { AnySetting, Key, Settings } from "./setting";
 import { STORAGE } from "./storage";
-import { TAKEOVER } from "./takeover";
+import { MIGRATION } from "./takeover";
 import { TLS } from "./tls";
 
 const TABLE = {
@@ -28,18 +28,32 @@ const TABLE = {
     ...CLIENTS,
     ...TLS,
     ...RECOVERY,
-    ...TAKEOVER,
+    ...MIGRATION,
     ...BACKUP,
     ...MONITORING,
 } satisfies Settings;
 
-/** The table with all that is particular to each setting, for types that follow from it. */
+/** The table's exact type, from which `EtcdOptions` is derived. */
 export type SettingsTable = typeof TABLE;
 
 export const SETTINGS: Settings = TABLE;
 
-/** For those to whom all are alike. */
+/** The table as a list, for code that treats all settings alike. */
 export const EACH_SETTING = Object.entries(TABLE) as [Key, AnySetting][];
 
-/** Every argument that there is. */
 export const KEYS = EACH_SETTING.map(([key]) => key);
+
+/** The same settings under their headings in docs/configuration.md. */
+export const TOPICS: Record<string, Partial<Settings>> = {
+    Members: MEMBERS,
+    "Version and images": IMAGES,
+    "etcd server": ETCD,
+    Pods: PODS,
+    Storage: STORAGE,
+    Networking: NETWORK,
+    "Credentials and clients": { ...CREDENTIALS, ...CLIENTS },
+    TLS,
+    "Disaster recovery": RECOVERY,
+    Migration: MIGRATION,
+    "Backups and monitoring": { ...BACKUP, ...MONITORING },
+};

@@ -1,12 +1,12 @@
-/** What `memberServices` may be, and what it comes to for each member. */
+/** Validation and defaults for the fields of `memberServices`. */
 import { ClientServiceType, type EtcdMemberServices } from "../../args";
 import { isAnnotations, isHost, isOneOf, isRecord } from "../validation/checks";
-import { brokenParts, type Parts } from "../validation/parts";
+import { fieldProblems, type Fields } from "../validation/parts";
 import type { Problem } from "../validation/problem";
 import { MOST_REPLICAS } from "./members";
 import { ANNOTATIONS } from "./setting";
 
-/** As the objects of Kubernetes are made of it. */
+/** `memberServices` with its defaults applied. */
 export interface MemberServices {
     type: ClientServiceType;
     host?: string;
@@ -18,17 +18,17 @@ export const memberServicesOption = ({ memberServices }: { memberServices?: Etcd
 
 const ORDINAL = "%d";
 
-/** A text that is for all members, as it is for one. */
+/** Replaces each `%d` with a member's ordinal. */
 export const ofOrdinal = (text: string, ordinal: number) => text.replaceAll(ORDINAL, String(ordinal));
 
-/** Where clients outside find the members; also those that are not yet born, so that a certificate stays the same when they are. */
+/** The external hosts of all possible members, not only the current ones, so that scaling does not change the certificate. */
 export function hostsOfMembers(services: MemberServices | undefined): string[] {
     const { host } = services ?? {};
     const ordinals = Array.from({ length: MOST_REPLICAS }, (_, ordinal) => ordinal);
     return host === undefined ? [] : [...new Set(ordinals.map((ordinal) => ofOrdinal(host, ordinal)))];
 }
 
-const PARTS: Parts = {
+const FIELDS: Fields = {
     type: {
         check: isOneOf(Object.values(ClientServiceType)),
         allowed: "ClusterIP, NodePort or LoadBalancer",
@@ -36,21 +36,22 @@ const PARTS: Parts = {
     },
     host: {
         check: (value) => typeof value === "string" && isHost(ofOrdinal(value, 0)),
-        allowed: "a host name or an IP address, in which %d is the ordinal of the member",
+        allowed: "a host name or IP address, in which %d stands for the member's ordinal",
     },
     annotations: { check: isAnnotations, allowed: ANNOTATIONS },
 };
 
-export const MEMBER_SERVICE_KEYS = Object.keys(PARTS).join(", ");
+export const MEMBER_SERVICES_SHAPE = "an object with type, and optionally host and annotations";
 
-/** All that is wrong with it, each under its own key. */
+/** Every problem in `memberServices`, by field. */
 export function memberServiceProblems(value: unknown): Problem[] {
     if (!isRecord(value)) {
-        return [{ key: "memberServices", value, allowed: MEMBER_SERVICE_KEYS }];
+        return [{ key: "memberServices", value, allowed: MEMBER_SERVICES_SHAPE }];
     }
     const { type, host } = value;
-    const isOneForAll = type !== ClientServiceType.NodePort && typeof host === "string" && !host.includes(ORDINAL);
-    const allowed = `with %d in it, as in etcd-%d.example.org: each member has an address of its own, but with type NodePort`;
-    const broken = brokenParts("memberServices", value, PARTS);
-    return broken.length === 0 && isOneForAll ? [{ key: "memberServices.host", value: host, allowed }] : broken;
+    const isSharedHost = type !== ClientServiceType.NodePort && typeof host === "string" && !host.includes(ORDINAL);
+    const fix =
+        "Each member has its own address unless the type is NodePort. Put %d in the host, as in etcd-%d.example.org.";
+    const problems = fieldProblems("memberServices", value, FIELDS);
+    return problems.length === 0 && isSharedHost ? [{ key: "memberServices.host", value: host, fix }] : problems;
 }

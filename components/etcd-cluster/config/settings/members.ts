@@ -1,20 +1,20 @@
-/** How many members there are, what they are called, and where they run. */
+/** Member count, name, resources and placement. */
 import { EtcdAffinity, type EtcdClusterArgs, type EtcdResources } from "../../args";
 import { completed } from "../resources";
 import { isDnsLabel, isInteger, isOneOf, isResources, isServiceName } from "../validation/checks";
-import { inMebi, memoryFor } from "../validation/database-quota";
+import { formatMi, memoryFor } from "../validation/database-quota";
 import { QUANTITIES, REFUSED, RESTARTS, type Settings } from "./setting";
 import { quotaOf } from "./storage";
 
-/** etcd advises seven members at most; nine leave room for an exchange. */
+/** etcd recommends at most seven members. Nine leaves room for replacing some. */
 export const MOST_REPLICAS = 9;
 
 const REPLICAS = 3;
 
-/** Of those that form a cluster together: a majority of three is soon there, and the others join it. */
+/** Three members reach a quorum quickly at bootstrap, and the rest join afterwards. */
 const INITIAL_CLUSTER_SIZE = 3;
 
-/** Longest name for which `<name>-<ordinal>`, `<name>-client` and the label of a revision still fit. */
+/** The longest name that leaves room for `<name>-<ordinal>`, `<name>-client` and the revision label. */
 const NAME_LIMIT = 52;
 
 /** The requests fit a laptop. The limit follows the quota, and is never below 1Gi. */
@@ -22,7 +22,7 @@ function defaultResources(args: EtcdClusterArgs): EtcdResources {
     const needed = memoryFor(quotaOf(args));
     return {
         requests: { cpu: "100m", memory: "256Mi" },
-        limits: { memory: needed > 2 ** 30 ? inMebi(needed) : "1Gi" },
+        limits: { memory: needed > 2 ** 30 ? formatMi(needed) : "1Gi" },
     };
 }
 
@@ -32,47 +32,48 @@ export const MEMBERS = {
         check: isInteger(1, MOST_REPLICAS),
         allowed: `an integer from 1 to ${MOST_REPLICAS}`,
         default: REPLICAS,
-        description: `Number of members, 1 to ${MOST_REPLICAS}; an even number is a warning, as it tolerates no more failures than the odd one below it`,
-        change: "joins or removes members one at a time, and restarts nobody",
+        description: `Number of members, 1 to ${MOST_REPLICAS}. An even number causes a warning, because it tolerates no more failures than the odd number below it`,
+        change: "adds or removes one member at a time, without restarts",
     },
     initialClusterSize: {
         kind: "integer",
         check: isInteger(1, MOST_REPLICAS),
         allowed: `an integer from 1 to ${MOST_REPLICAS}`,
         defaultText: `the smaller of ${INITIAL_CLUSTER_SIZE} and \`replicas\``,
-        // It stays in the settings after formation, and must not stand in the way of scaling down.
+        // The key stays in the configuration after bootstrap, so it must not block a scale-down.
         option: ({ initialClusterSize = INITIAL_CLUSTER_SIZE, replicas = REPLICAS }) =>
             Math.min(initialClusterSize, replicas),
-        description: "Members that form the cluster together on the very first start; the others join one by one",
-        change: "has no effect after formation",
+        description: "Number of members that bootstrap the cluster together. The rest join one at a time",
+        change: "has no effect after bootstrap",
     },
     name: {
         kind: "text",
         check: isServiceName(NAME_LIMIT),
-        allowed: `a DNS label of at most ${NAME_LIMIT} characters: a-z, 0-9 and -, beginning with a letter, not ending with -`,
+        allowed: `a DNS label of at most ${NAME_LIMIT} characters of a-z 0-9 -, starting with a letter and not ending with -`,
         default: "infra-etcd-cluster",
-        description: `Name of the StatefulSet and prefix of everything else, a DNS label of at most ${NAME_LIMIT} characters`,
+        description: `Name of the StatefulSet and prefix of all other objects; a DNS label of at most ${NAME_LIMIT} characters`,
         change: REFUSED,
-        wayOut: "it names the StatefulSet and its volumes. Make a second stack and move the data",
+        refusal:
+            "it is the name of the StatefulSet and its PVCs. Keep the name, or create a new stack and move the data",
     },
     namespace: {
         kind: "text",
-        later: true,
+        acceptsOutput: true,
         check: isDnsLabel,
-        allowed: "a DNS label of at most 63 characters: a-z, 0-9 and -, not at its ends",
+        allowed: "a DNS label of at most 63 characters of a-z 0-9 -, not starting or ending with -",
         default: "default",
-        description: "An existing namespace",
+        description: "Namespace of the cluster. It must exist",
         change: REFUSED,
-        wayOut: "volumes cannot move between namespaces. Make a second stack and move the data",
+        refusal: "PVCs cannot move between namespaces. Keep the namespace, or create a new stack and move the data",
     },
     resources: {
         kind: "object",
         check: isResources,
         allowed: QUANTITIES,
-        defaultText: "requests 100m CPU and 256Mi memory; memory limit 768Mi above the quota, at least 1Gi",
+        defaultText: "requests of 100m CPU and 256Mi memory; a memory limit of the quota plus 768Mi, at least 1Gi",
         option: (args) => completed(defaultResources(args), args.resources),
         description:
-            "Requests and limits of the etcd container ([sizing](docs/sizing.md)); for a busy cluster start at 4 CPU and 4Gi. What is not set keeps its default",
+            "Requests and limits of the etcd container ([sizing](docs/production.md#sizing)). For a busy cluster, start with 4 CPUs and 4Gi. Omitted values keep their defaults",
         change: RESTARTS,
     },
     affinity: {
@@ -80,7 +81,7 @@ export const MEMBERS = {
         check: isOneOf(Object.values(EtcdAffinity)),
         allowed: "soft, hard or none",
         default: EtcdAffinity.Soft,
-        description: "Spread over nodes: `soft` (prefer), `hard` (one node a member) or `none`",
+        description: "Spread members across nodes: `soft` (preferred), `hard` (one member per node) or `none`",
         change: RESTARTS,
     },
 } satisfies Partial<Settings>;

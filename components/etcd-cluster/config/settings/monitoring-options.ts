@@ -1,19 +1,19 @@
-/** What `monitoring` may be, and what it comes to with its defaults. */
+/** Validation and defaults for the fields of `monitoring`. */
 import type { EtcdMonitoring } from "../../args";
 import { isLabels, isOneOf, isRecord, isText, type Check } from "../validation/checks";
-import { brokenParts, type Parts } from "../validation/parts";
+import { fieldProblems, type Fields } from "../validation/parts";
 import type { Problem } from "../validation/problem";
 import { LABELS } from "./setting";
 
-/** As the objects of Kubernetes are made of it. */
+/** `monitoring` with its defaults applied. */
 export interface Monitoring {
     labels: Record<string, string>;
-    /** Stands before the path of a document in alerts; empty, or with a slash at its end. */
+    /** Prefix of the runbook links in alerts. Empty, or ends with a slash. */
     documents: string;
 }
 
 export function monitoringOption({ monitoring }: { monitoring?: EtcdMonitoring }): Monitoring | undefined {
-    // `pulumi config` may have a text.
+    // Values in a `pulumi config` object arrive as strings.
     if (monitoring === undefined || String(monitoring.enabled) !== "true") {
         return undefined;
     }
@@ -21,20 +21,20 @@ export function monitoringOption({ monitoring }: { monitoring?: EtcdMonitoring }
     return { labels, documents: documents.replace(/([^/])$/, "$1/") };
 }
 
-const isSwitch: Check = (value) => typeof value === "boolean" || isOneOf(["true", "false"])(value);
+const isBooleanLike: Check = (value) => typeof value === "boolean" || isOneOf(["true", "false"])(value);
 
-const PARTS: Parts = {
-    enabled: { check: isSwitch, allowed: "true or false", required: true },
+const FIELDS: Fields = {
+    enabled: { check: isBooleanLike, allowed: "true or false", required: true },
     labels: { check: isLabels, allowed: LABELS },
     documents: {
         check: isText(/^https?:\/\/[-\w.~:/?#[\]@!$&'()*+,;=%]+$/, 500),
-        allowed: "a URL such as https://git.example.org/etcd/blob/main, below which docs/ is",
+        allowed: "the URL of the directory that contains docs/, such as https://git.example.org/etcd/blob/main",
     },
 };
 
-/** All that is wrong with it, each under its own key. */
+/** Every problem in `monitoring`, by field. */
 export function monitoringProblems(value: unknown): Problem[] {
     return isRecord(value)
-        ? brokenParts("monitoring", value, PARTS)
-        : [{ key: "monitoring", value, allowed: Object.keys(PARTS).join(", ") }];
+        ? fieldProblems("monitoring", value, FIELDS)
+        : [{ key: "monitoring", value, allowed: "an object with enabled, and optionally labels and documents" }];
 }

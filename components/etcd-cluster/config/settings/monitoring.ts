@@ -1,16 +1,17 @@
-/** What Prometheus and Grafana are given. */
+/** Alerts and dashboard. */
 import { monitoringOption, monitoringProblems } from "./monitoring-options";
-import { byParts, type Settings } from "./setting";
+import { checkedByField, NO_RESTART, type Settings } from "./setting";
 
 export const MONITORING = {
     monitoring: {
         kind: "object",
-        ...byParts(monitoringProblems),
-        allowed: "enabled, labels, documents",
+        ...checkedByField(monitoringProblems),
+        allowed: "an object with enabled, and optionally labels and documents",
         defaultText: "none",
         option: monitoringOption,
         description:
-            "[Alerts and a dashboard](docs/monitoring.md) for the Prometheus operator and Grafana (`pulumi config set --path monitoring.enabled true`); needs `monitoringNamespace`",
-        change: "is made in place; no member is touched",
+            "[Alerts and a dashboard](docs/monitoring.md) for the Prometheus operator and Grafana. Requires `monitoringNamespace`",
+        example: { "monitoring.enabled": "true", monitoringNamespace: "monitoring" },
+        change: NO_RESTART,
     },
 } satisfies Partial<Settings>;

@@ -1,4 +1,4 @@
-/** From where and by which names clients reach the members. */
+/** Services and network policies. */
 import { ClientServiceType, Egress } from "../../args";
 import {
     isAnnotations,
@@ -11,8 +11,8 @@ import {
     isListOf,
     isOneOf,
 } from "../validation/checks";
-import { MEMBER_SERVICE_KEYS, memberServiceProblems, memberServicesOption } from "./member-service-options";
-import { ANNOTATIONS, byParts, IN_PLACE, RESTARTS, type Settings } from "./setting";
+import { MEMBER_SERVICES_SHAPE, memberServiceProblems, memberServicesOption } from "./member-service-options";
+import { ANNOTATIONS, checkedByField, IN_PLACE, RESTARTS, type Settings } from "./setting";
 
 export const NETWORK = {
     clientServiceType: {
@@ -28,7 +28,7 @@ export const NETWORK = {
         check: isInteger(30000, 32767),
         allowed: "an integer from 30000 to 32767",
         defaultText: "chosen by Kubernetes",
-        description: "Port on every node, 30000 to 32767; only with `NodePort` or `LoadBalancer`",
+        description: "Node port of the client Service, 30000 to 32767. Requires `NodePort` or `LoadBalancer`",
         change: IN_PLACE,
     },
     serviceAnnotations: {
@@ -38,55 +38,56 @@ export const NETWORK = {
         defaultText: "none",
         option: ({ serviceAnnotations = {} }) => serviceAnnotations,
         description:
-            "Annotations of the client Service, by which clouds take settings of a [balancer](docs/clusters.md#a-load-balancer-inside-your-network)",
+            "Annotations of the client Service, for example to request an [internal load balancer](docs/production.md#internal-load-balancers)",
         change: IN_PLACE,
     },
     loadBalancerSourceRanges: {
         kind: "texts",
         check: isListOf(isCidr, 64),
-        allowed: "a list of at most 64 ranges such as 10.0.0.0/8",
-        defaultText: "from everywhere",
+        allowed: "a list of at most 64 CIDR ranges such as 10.0.0.0/8",
+        defaultText: "any address",
         option: ({ loadBalancerSourceRanges = [] }) => loadBalancerSourceRanges,
-        description: "Addresses from which the balancer takes connections; only with `LoadBalancer`",
+        description: "CIDR ranges that may connect to the load balancers. Requires `LoadBalancer`",
         change: IN_PLACE,
     },
     loadBalancerClass: {
         kind: "text",
         check: isLabelName,
-        allowed: "the name of a class of balancers such as service.k8s.aws/nlb",
-        defaultText: "the Kubernetes cluster's",
-        description: "Who makes the balancer; only with `LoadBalancer`",
-        change: "needs a `pulumi up` without any balancer in between, as Kubernetes refuses it otherwise",
+        allowed: "a load balancer class such as service.k8s.aws/nlb",
+        defaultText: "the Kubernetes cluster's default",
+        description: "Load balancer implementation to use. Requires `LoadBalancer`",
+        change: "needs an intermediate `pulumi up` without a load balancer, because Kubernetes cannot change the class in place",
     },
     memberServices: {
         kind: "structure",
-        ...byParts(memberServiceProblems),
-        allowed: MEMBER_SERVICE_KEYS,
+        ...checkedByField(memberServiceProblems),
+        allowed: MEMBER_SERVICES_SHAPE,
         defaultText: "none",
         unset: {},
         option: memberServicesOption,
         description:
-            "[A Service for each member](docs/clients.md#clients-outside-the-kubernetes-cluster), for clients outside that balance by themselves (`pulumi config set --path memberServices.type LoadBalancer`)",
+            "[One Service per member](docs/clients.md#clients-outside-the-kubernetes-cluster), for external clients that do their own load balancing",
+        example: { "memberServices.type": "LoadBalancer", "memberServices.host": "etcd-%d.example.org" },
         change: IN_PLACE,
     },
     clientNamespaces: {
         kind: "texts",
-        later: true,
+        acceptsOutput: true,
         check: isListOf(isDnsLabel, 32),
-        allowed: "a list of at most 32 names of namespaces",
-        defaultText: "from everywhere",
+        allowed: "a list of at most 32 namespace names",
+        defaultText: "any namespace",
         option: ({ clientNamespaces = [] }) => clientNamespaces,
-        description:
-            "Namespaces from which clients may connect, by NetworkPolicy; only with `ClusterIP` (`pulumi config set --path 'clientNamespaces[0]' apps`)",
+        description: "Namespaces that the NetworkPolicy allows to reach the client port. Requires `ClusterIP`",
+        example: { "clientNamespaces[0]": "apps" },
         change: IN_PLACE,
     },
     monitoringNamespace: {
         kind: "text",
-        later: true,
+        acceptsOutput: true,
         check: isDnsLabel,
         allowed: "the name of a namespace",
         defaultText: "none",
-        description: "Namespace whose pods may read the metrics port, 2381, by NetworkPolicy",
+        description: "Namespace that the NetworkPolicy allows to reach the metrics port, 2381",
         change: IN_PLACE,
     },
     egress: {
@@ -95,36 +96,38 @@ export const NETWORK = {
         allowed: "open or restricted",
         default: Egress.Open,
         description:
-            "What pods may connect to, by NetworkPolicy: `open`, nothing is limited; `restricted`, [DNS, the members, and the API server](docs/clusters.md#a-namespace-that-denies-all-traffic) at the addresses that `apiServerCidrs` gives",
+            "`open` does not limit outgoing connections. `restricted` adds a NetworkPolicy that allows only [DNS, the members and the API server](docs/production.md#default-deny-namespaces)",
         change: IN_PLACE,
     },
     apiServerCidrs: {
         kind: "texts",
         check: isListOf(isCidr, 64),
-        allowed: "a list of at most 64 ranges such as 192.0.2.10/32",
-        defaultText: "ports 443 and 6443 everywhere",
+        allowed: "a list of at most 64 CIDR ranges such as 192.0.2.10/32",
+        defaultText: "ports 443 and 6443 on any address",
         option: ({ apiServerCidrs = [] }) => apiServerCidrs,
-        description: "Addresses of the Kubernetes API server, all TCP ports of them; only with `egress` `restricted`",
+        description:
+            "CIDR ranges of the Kubernetes API server; pods may reach all their TCP ports. Requires `egress: restricted`",
         change: IN_PLACE,
     },
     externalHost: {
         kind: "text",
-        later: true,
+        acceptsOutput: true,
         check: isHost,
         allowed: "a host name or an IP address",
         defaultText: "none",
         description:
-            "Host name or address under which clients outside reach a node or balancer, for the output `externalEndpoint` and for the certificate",
+            "Host name or IP address that external clients connect to. It goes into the certificate and the output `externalEndpoint`",
         change: IN_PLACE,
     },
     clusterDomain: {
         kind: "text",
-        later: true,
+        acceptsOutput: true,
         check: isDomain,
-        allowed: "a DNS domain in lower case such as cluster.local",
+        allowed: "a lower-case DNS domain such as cluster.local",
         default: "cluster.local",
         description: "DNS domain of the Kubernetes cluster",
-        change: `is refused with TLS; without it, it ${RESTARTS}, and URLs in the member list follow`,
-        wayOut: "the members' certificate is made out to names in this domain, and they would stop to verify each other. Make a second stack and move the data",
+        change: `is refused with TLS; without TLS, it ${RESTARTS} and updates the URLs in the member list`,
+        refusal:
+            "the member certificate is issued for names in this domain, so the members could not verify each other. Keep the domain, or create a new stack and move the data",
     },
 } satisfies Partial<Settings>;

@@ -1,31 +1,31 @@
-/** How the pods fit into a strict cluster: where they run, what they are marked with, and what is laid over them last. */
+/** Scheduling, metadata and overrides for all pods. */
 import { EtcdAffinity, EtcdPodSecurity } from "../../args";
 import { isAnnotations, isLabels, isListOf, isObjectName, isOneOf, isResources } from "../validation/checks";
 import { isPod, isTolerations } from "../validation/pod-form";
 import { ANNOTATIONS, LABELS, QUANTITIES, RESTARTS, type Settings } from "./setting";
 
-const GUIDE = "docs/clusters.md";
+const GUIDE = "docs/production.md";
 
 export const PODS = {
     imagePullSecrets: {
         kind: "texts",
         check: isListOf(isObjectName, 16),
-        allowed: "a list of at most 16 names of Secrets",
+        allowed: "a list of at most 16 Secret names",
         defaultText: "none",
         option: ({ imagePullSecrets = [] }) => imagePullSecrets,
-        description:
-            "Secrets of the namespace with the login to a [private registry](docs/clusters.md#a-private-registry-or-no-internet) (`pulumi config set --path 'imagePullSecrets[0]' registry`)",
+        description: "Pull Secrets for a [private registry](docs/production.md#private-registries)",
+        example: { "imagePullSecrets[0]": "registry" },
         change: RESTARTS,
     },
     tolerations: {
         kind: "structure",
         check: isTolerations,
         allowed:
-            "a list of at most 32 tolerations as Kubernetes has them: key, operator (Exists or Equal), value, effect, tolerationSeconds",
+            "a list of at most 32 Kubernetes tolerations, with key, operator (Exists or Equal), value, effect or tolerationSeconds",
         defaultText: "none",
         option: ({ tolerations = [] }) => tolerations,
         unset: [],
-        description: `Taints of nodes on which the pods may run all the same, [as in a pod](${GUIDE}#nodes-of-their-own)`,
+        description: `Tolerations of the pods, for example for [dedicated nodes](${GUIDE}#dedicated-nodes)`,
         change: RESTARTS,
     },
     nodeSelector: {
@@ -34,15 +34,15 @@ export const PODS = {
         allowed: LABELS,
         defaultText: "none",
         option: ({ nodeSelector = {} }) => nodeSelector,
-        description: `Labels of the [nodes](${GUIDE}#nodes-of-their-own) on which the pods may run`,
+        description: `Labels of the [nodes](${GUIDE}#dedicated-nodes) that the pods may run on`,
         change: RESTARTS,
     },
     priorityClassName: {
         kind: "text",
         check: isObjectName,
         allowed: "the name of a PriorityClass",
-        defaultText: "that of the Kubernetes cluster",
-        description: "PriorityClass of the pods: what the scheduler evicts for them, and they for others",
+        defaultText: "the Kubernetes cluster's default",
+        description: "PriorityClass of the pods",
         change: RESTARTS,
     },
     topologySpread: {
@@ -50,7 +50,7 @@ export const PODS = {
         check: isOneOf(Object.values(EtcdAffinity)),
         allowed: "soft, hard or none",
         default: EtcdAffinity.Soft,
-        description: `Spread over [zones](${GUIDE}#zones), beside that over nodes: \`soft\` (prefer), \`hard\` (a member waits rather than make it uneven) or \`none\``,
+        description: `Spread members across [zones](${GUIDE}#zones): \`soft\` (preferred), \`hard\` (a pod stays Pending rather than skew the spread) or \`none\``,
         change: RESTARTS,
     },
     podLabels: {
@@ -59,7 +59,7 @@ export const PODS = {
         allowed: LABELS,
         defaultText: "none",
         option: ({ podLabels = {} }) => podLabels,
-        description: "Labels of the pods, beside those of the program",
+        description: "Additional labels of the pods",
         change: RESTARTS,
     },
     podAnnotations: {
@@ -68,7 +68,7 @@ export const PODS = {
         allowed: ANNOTATIONS,
         defaultText: "none",
         option: ({ podAnnotations = {} }) => podAnnotations,
-        description: `Annotations of the pods; also to let a [service mesh](${GUIDE}#a-service-mesh) in, which is kept out by default`,
+        description: `Annotations of the pods. They can also enable [service mesh injection](${GUIDE}#service-meshes), which is off by default`,
         change: RESTARTS,
     },
     commonLabels: {
@@ -77,16 +77,16 @@ export const PODS = {
         allowed: LABELS,
         defaultText: "none",
         option: ({ commonLabels = {} }) => commonLabels,
-        description: `Labels of all objects and pods, as some clusters [demand](${GUIDE}#labels-that-are-demanded); volume claims keep what they have`,
+        description: `[Additional labels](${GUIDE}#labels-and-annotations) of all objects and pods. PVCs keep their labels`,
         change: RESTARTS,
     },
     helperResources: {
         kind: "object",
         check: isResources,
         allowed: QUANTITIES,
-        defaultText: "10m CPU and 16Mi to 64Mi memory, limit 128Mi to 256Mi memory",
+        defaultText: "requests of 10m CPU and 16Mi to 64Mi memory; memory limits of 128Mi to 256Mi",
         option: ({ helperResources = {} }) => helperResources,
-        description: `Requests and limits of everything [beside etcd](${GUIDE}#quotas-and-limits): init containers and Jobs. What is not set keeps its default`,
+        description: `[Requests and limits](${GUIDE}#resource-quotas) of init containers and Jobs. Omitted values keep their defaults`,
         change: RESTARTS,
     },
     podSecurity: {
@@ -94,17 +94,17 @@ export const PODS = {
         check: isOneOf(Object.values(EtcdPodSecurity)),
         allowed: "fixed or platform",
         default: EtcdPodSecurity.Fixed,
-        description: `User and group of the pods: \`fixed\` (65532) or \`platform\`, which leaves them to the cluster, as [OpenShift](${GUIDE}#openshift) wants it`,
+        description: `User and group of the pods: \`fixed\` (65532), or \`platform\` to let a platform such as [OpenShift](${GUIDE}#openshift) assign them`,
         change: RESTARTS,
     },
     pod: {
         kind: "structure",
         check: isPod,
-        allowed: "a part of a PodSpec, with plain lists and maps",
+        allowed: "a partial PodSpec whose lists and maps are not Outputs",
         defaultText: "none",
         option: ({ pod = {} }) => pod,
         unset: {},
-        description: `A [part of a PodSpec](${GUIDE}#anything-else-pod) that is laid over all pods, last of all: sidecars, volumes, host aliases, security contexts. What the scripts own is refused`,
+        description: `[Partial PodSpec](${GUIDE}#pod-overrides) merged last into all pods, for sidecars, volumes, host aliases or security contexts. Fields that the scripts depend on are refused`,
         change: RESTARTS,
     },
 } satisfies Partial<Settings>;

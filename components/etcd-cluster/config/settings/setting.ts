@@ -1,4 +1,4 @@
-/** What the program knows of one argument: everything but what the objects of Kubernetes make of it. */
+/** The type of an entry in the settings table, and texts that several entries share. */
 import type * as pulumi from "@pulumi/pulumi";
 
 import type { EtcdClusterArgs } from "../../args";
@@ -8,7 +8,9 @@ import type { Problem } from "../validation/problem";
 export type Key = keyof EtcdClusterArgs;
 type Value<K extends Key> = NonNullable<EtcdClusterArgs[K]>;
 
-/** How `pulumi config` holds a value. The type of the argument decides it, but for one that may be known only later: that is a text. */
+/**
+ * How `pulumi config` stores a value, derived from the argument's type. A string argument that accepts an Output counts as text.
+ */
 type KindOf<V> = [V] extends [boolean]
     ? "boolean"
     : [V] extends [number]
@@ -23,70 +25,73 @@ type KindOf<V> = [V] extends [boolean]
               ? "texts"
               : [pulumi.Output<string[]>] extends [V]
                 ? "texts"
-                : // A map of texts, or maps of them; what has numbers and switches in it is taken as it is.
+                : // See valueOf in stacks/config.ts for how each is converted.
                   "object" | "structure";
 
-/** Whether the argument may be an output of another resource, as its type says. */
-type LaterOf<V> = [pulumi.Output<string>] extends [V]
-    ? { later: true }
+/** Requires `acceptsOutput` exactly where the argument's type accepts an Output. */
+type AcceptsOutput<V> = [pulumi.Output<string>] extends [V]
+    ? { acceptsOutput: true }
     : [pulumi.Output<string[]>] extends [V]
-      ? { later: true }
-      : { later?: undefined };
+      ? { acceptsOutput: true }
+      : { acceptsOutput?: undefined };
 
-/** A value that stands for the argument when it is not set. Pulumi.yaml has the same. */
+/** A constant default, which Pulumi.yaml declares too. */
 interface Fixed<K extends Key> {
     default: Value<K>;
 }
 
-/** Otherwise the default follows from other arguments, or there is none. */
+/** A default that depends on other arguments, or no default. */
 interface Derived {
     default?: undefined;
-    /** In words, for the table in the README; markdown. */
+    /** Describes the default in Markdown. */
     defaultText: string;
-    /** What the objects are built from, instead of the argument as it is. */
+    /** Computes the value in `EtcdOptions`. Without it, the argument is passed through. */
     option?: (args: EtcdClusterArgs) => unknown;
-    /** What means "not set" in Pulumi.yaml: an integer where 0 does not, and of a structure whether it is a list or a map. */
+    /** The value that means "not set" in Pulumi.yaml. Needed for an integer where 0 is valid, and for a structure ([] or {}). */
     unset?: number | object;
 }
 
 interface Common<K extends Key> {
     kind: KindOf<Value<K>>;
-    /** Whether a value is fine by itself; one that is known only later (`later`) is checked when it is. */
+    /** Validates the value alone. An Output is validated when it resolves. */
     check: Check;
-    /** What passes it, for the error about one that does not. */
+    /** Describes the valid values in the error message. */
     allowed: string;
-    /** Of a value with parts: what is wrong with each, instead of an error about the whole. */
+    /** For an object: reports problems by field instead of one problem for the whole value. */
     problems?: (value: unknown) => Problem[];
-    /** One line of markdown for the README and Pulumi.yaml; links begin at the root of the repository. */
+    /** One line of Markdown for docs/configuration.md and Pulumi.yaml. Links are relative to the repository root. */
     description: string;
-    /** Goes on after "A change ". */
+    /** Paths and values for `pulumi config set --path`. Together they must be a valid configuration; a test checks that. */
+    example?: Record<string, string>;
+    /** Completes the sentence "A change ...". */
     change: string;
-    /** Why a change is refused under a running cluster, and what to do instead. Refused by changes/immutable.ts. */
-    wayOut?: string;
-    /** Shown nowhere, and not handed to those who build objects. */
+    /** Makes the setting immutable (see guards/immutable.ts), and says why and what to do instead. */
+    refusal?: string;
+    /** Hidden in messages and left out of `EtcdOptions`. */
     secret?: true;
 }
 
-export type Setting<K extends Key> = Common<K> & LaterOf<Value<K>> & (Fixed<K> | Derived);
+export type Setting<K extends Key> = Common<K> & AcceptsOutput<Value<K>> & (Fixed<K> | Derived);
 
-/** A setting for each argument: one that is missing is an error of the type check. */
+/** An argument without a setting is a type error. */
 export type Settings = { [K in Key]-?: Setting<K> };
 
 export type AnySetting = Settings[Key];
 
-/** Of a value whose parts are checked one by one: it is fine when nothing is wrong with any. */
-export const byParts = (problems: (value: unknown) => Problem[]) => ({
+/** `check` and `problems` for an object that is validated field by field. */
+export const checkedByField = (problems: (value: unknown) => Problem[]) => ({
     check: (value: unknown) => problems(value).length === 0,
     problems,
 });
 
-/** What is allowed, of forms that several arguments have. */
+/** Shared texts for `allowed`. */
 export const LABELS = "a map of label names to label values";
-export const ANNOTATIONS = "a map of annotation names to texts; etcd-cluster/ is the program's";
+export const ANNOTATIONS = "a map of annotation names to strings, without the reserved prefix etcd-cluster/";
 export const QUANTITIES =
-    "requests and limits, each a map of cpu, memory, ephemeral-storage to positive quantities; a memory limit of at least 128Mi";
+    "requests and limits, each a map of cpu, memory or ephemeral-storage to positive quantities, with a memory limit of at least 128Mi";
 
-/** What changes do most often. */
+/** Shared texts for `change`. */
 export const RESTARTS = "restarts one member at a time";
 export const REFUSED = "is refused";
-export const IN_PLACE = "is made in place";
+export const IN_PLACE = "is applied in place";
+export const NO_RESTART = `${IN_PLACE}, without restarts`;

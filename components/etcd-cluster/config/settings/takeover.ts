@@ -1,25 +1,25 @@
-/** Where the data of a new stack comes from that begins as a part of a running cluster. */
+/** Migration from a running cluster. */
 import { isBoolean, isListOf, isPlainUrl } from "../validation/checks";
 import { RESTARTS, type Settings } from "./setting";
 
-export const TAKEOVER = {
+export const MIGRATION = {
     adopt: {
         kind: "boolean",
         check: isBoolean,
         allowed: "true or false",
         default: false,
         description:
-            "One-shot: takes over a running StatefulSet of this name that was [made by hand](docs/coming-from-the-yaml.md), with its data. Auth stays as it is until this is taken out again",
-        change: `${RESTARTS}; taking it out turns auth on`,
+            "[Adopt a running StatefulSet](docs/migration.md#adopt-the-statefulset) of the same name, with its data. Auth stays unchanged until you unset this",
+        change: `${RESTARTS}; unsetting it enables auth`,
     },
     joinExisting: {
         kind: "texts",
         check: isListOf(isPlainUrl, 9),
-        allowed: "a list of at most 9 URLs of members, such as http://etcd-0.etcd-headless.old.svc.cluster.local:2379",
+        allowed: "a list of at most 9 member URLs such as http://etcd-0.etcd-headless.old.svc.cluster.local:2379",
         defaultText: "none",
         option: ({ joinExisting = [] }) => joinExisting,
         description:
-            "One-shot: client URLs of a running etcd that the members join, [instead of forming a cluster](docs/coming-from-bitnami.md#without-a-stop). Auth stays as it is until this is taken out again",
-        change: `${RESTARTS}, and opens the peer port to everybody as long as it is set`,
+            "Client URLs of a running etcd cluster to [join instead of bootstrapping](docs/migration.md#migrate-without-downtime). Auth stays unchanged until you unset this",
+        change: `${RESTARTS}; the peer port is open to everyone while it is set`,
     },
 } satisfies Partial<Settings>;

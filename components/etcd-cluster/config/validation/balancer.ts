@@ -1,16 +1,16 @@
-/** Whom a balancer lets in: for warnings of previews, and for the policy pack. Pure. */
+/** Detects public load balancers, for preview warnings and the policy pack. */
 
-/** Of a Service of type LoadBalancer. */
-export interface Balancer {
+/** The relevant fields of a Service of type LoadBalancer. */
+export interface LoadBalancer {
     ranges: readonly string[];
     class: string | undefined;
     annotations: Record<string, string>;
 }
 
-/** What clouds call a balancer that is not of the internet; in names or in values. */
+/** Clouds mark an internal load balancer with one of these words in an annotation's name or value. */
 const isInternal = ([name, value]: [string, string]) =>
     /internal|private/i.test(`${name} ${value}`) && !/^(false|internet-facing)$/i.test(value);
 
-/** Whether it is not for everybody: on most clouds one has a public address unless it is told otherwise. */
-export const isNarrow = ({ ranges, class: name, annotations }: Balancer): boolean =>
+/** Whether access is restricted. On most clouds a load balancer is public by default. */
+export const isRestricted = ({ ranges, class: name, annotations }: LoadBalancer): boolean =>
     ranges.some((range) => !range.endsWith("/0")) || name !== undefined || Object.entries(annotations).some(isInternal);

@@ -1,10 +1,10 @@
 /**
- * What a single value may be: the rules that Kubernetes, DNS and etcd have, checked here because some of them are checked
- * there only when the first pod or volume is made. No value that passes can mean anything to a shell.
+ * Checks of single values against the rules of Kubernetes, DNS and etcd. Some of those rules would otherwise be enforced only
+ * when the first pod or volume is created. No name that passes contains shell metacharacters.
  */
 import { isIP } from "net";
 
-import { LEAST_QUOTA } from "./database-quota";
+import { MIN_QUOTA } from "./database-quota";
 import { parseQuantity } from "./quantity";
 
 export type Check = (value: unknown) => boolean;
@@ -13,10 +13,10 @@ const DNS_NAME = /^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?
 const LABEL_TEXT = /^[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$/;
 const RESOURCE_NAMES = ["cpu", "memory", "ephemeral-storage"];
 
-/** etcd allocates its log in pieces of 64 MB, two at a time, and a database and a snapshot lie beside it. */
-const LEAST_STORAGE = 256 * 2 ** 20;
-/** etcd and the kubectl that the scripts run beside it; below this they are killed as soon as they start. */
-const LEAST_MEMORY = 128 * 2 ** 20;
+/** etcd keeps two 64 MB WAL files, plus the database and a snapshot. */
+const MIN_STORAGE = 256 * 2 ** 20;
+/** With less, etcd and the scripts' kubectl are OOM-killed at startup. */
+const MIN_MEMORY = 128 * 2 ** 20;
 
 export const isRecord = (value: unknown): value is Record<string, unknown> =>
     typeof value === "object" && value !== null && !Array.isArray(value);
@@ -27,9 +27,9 @@ export const isInteger =
         typeof value === "number" && Number.isInteger(value) && value >= low && value <= high;
 
 export const isText =
-    (pattern: RegExp, longest = Infinity): Check =>
+    (pattern: RegExp, maxLength = Infinity): Check =>
     (value) =>
-        typeof value === "string" && value.length <= longest && pattern.test(value);
+        typeof value === "string" && value.length <= maxLength && pattern.test(value);
 
 export const isOneOf =
     (allowed: readonly string[]): Check =>
@@ -38,116 +38,118 @@ export const isOneOf =
 
 export const isBoolean: Check = (value) => typeof value === "boolean";
 
-/** A name that is also that of a Service, which may not begin with a digit. */
-export const isServiceName = (longest: number) => isText(/^[a-z]([-a-z0-9]*[a-z0-9])?$/, longest);
+/** Unlike other DNS labels, a Service name cannot start with a digit. */
+export const isServiceName = (maxLength: number) => isText(/^[a-z]([-a-z0-9]*[a-z0-9])?$/, maxLength);
 
 export const isDnsLabel = isText(/^[a-z0-9]([-a-z0-9]*[a-z0-9])?$/, 63);
 
 export const isListOf =
-    (check: Check, longest: number): Check =>
+    (check: Check, maxLength: number): Check =>
     (value) =>
-        Array.isArray(value) && value.length <= longest && value.every(check);
+        Array.isArray(value) && value.length <= maxLength && value.every(check);
 
-/** Numbers of CAs: few, because members and clients read them all, and none twice. */
+/** Distinct CA generations. The list is short because members and clients load every CA in it. */
 export const isCaList: Check = (value) =>
     isListOf(isInteger(1, 999_999), 3)(value) &&
     (value as unknown[]).length > 0 &&
     new Set(value as unknown[]).size === (value as unknown[]).length;
 
-/** The name of an object of Kubernetes, such as a StorageClass. */
+/** The name of a Kubernetes object, such as a StorageClass. */
 export const isObjectName = isText(DNS_NAME, 253);
 
 export const isDomain: Check = (value) =>
     typeof value === "string" && isObjectName(value) && value.split(".").every(isDnsLabel);
 
-/** A host name, or an address; an IPv6 address with brackets or without. A last part of digits makes it an address. */
+/** A host name or IP address; brackets around IPv6 are optional. A name whose last label is numeric must be a valid address. */
 export const isHost: Check = (value) =>
     typeof value === "string" &&
     (isIP(value) !== 0 ||
         isIP(/^\[(.*)\]$/.exec(value)?.[1] ?? "") === 6 ||
         (isDomain(value.toLowerCase()) && !/(^|\.)\d+$/.test(value)));
 
-/** Of a member without TLS. */
+/** The URL of a member without TLS. */
 export const isPlainUrl: Check = (value) => {
     const [, host, port] = (typeof value === "string" && /^http:\/\/([^/]+):([1-9]\d{0,4})$/.exec(value)) || [];
     return isHost(host) && Number(port) < 65_536;
 };
 
-/** Of all printable ASCII characters, whatever they mean elsewhere: the password travels as a file. */
+/** Shell metacharacters are safe here because the password is passed in a file. */
 export const isPassword = isText(/^[\x20-\x7e]{8,72}$/);
 
 const IMAGE =
     /^([a-z0-9]([-a-zA-Z0-9._]*[a-z0-9])?(:\d+)?(\/[a-z0-9]+([._-]+[a-z0-9]+)*)*)(:\w[\w.-]{0,127})?(@sha256:[0-9a-f]{64})?$/;
 
-/** An image reference whose name, without tag and digest, is one that registries take. */
+/** An image reference. Registries limit the name, without tag and digest, to 255 characters. */
 export const isImage: Check = (value) => isText(IMAGE, 500)(value) && IMAGE.exec(String(value))![1]!.length <= 255;
 
-/** What stands before the name of an image: a registry and perhaps a path, without a tag. */
+/** A registry host with an optional path and no tag. */
 export const isRegistry: Check = (value) =>
     typeof value === "string" &&
     value.length <= 200 &&
     isImage(value) &&
     !/@|:[^:/]*[A-Za-z_.-][^/]*$|\/[^/]*:/.test(value);
 
-/** A range of addresses, of IPv4 or IPv6. */
+/** An IPv4 or IPv6 range. */
 export const isCidr: Check = (value) => {
     const [, address = "", bits] = (typeof value === "string" && /^([0-9a-fA-F.:]+)\/(\d{1,3})$/.exec(value)) || [];
-    const most = { 0: -1, 4: 32, 6: 128 }[isIP(address)]!;
-    return String(Number(bits)) === bits && Number(bits) <= most;
+    const max = { 0: -1, 4: 32, 6: 128 }[isIP(address)]!;
+    return String(Number(bits)) === bits && Number(bits) <= max;
 };
 
-/** Kubernetes takes whatever is larger for this. */
-const MOST = 2 ** 63;
+/** Kubernetes caps quantities at this value. */
+const MAX_QUANTITY = 2 ** 63;
 
 const atLeast =
-    (least: number): Check =>
+    (min: number): Check =>
     (value) => {
         const quantity = typeof value === "string" ? parseQuantity(value) : undefined;
-        return quantity !== undefined && quantity >= least && quantity < MOST;
+        return quantity !== undefined && quantity >= min && quantity < MAX_QUANTITY;
     };
 
-/** A billionth is the least that Kubernetes knows. */
+/** The smallest quantity in Kubernetes is 1n. */
 const isPositive = atLeast(1e-9);
 
-/** "8" is eight bytes: a forgotten unit is the mistake that this is for. */
-export const isStorageSize = atLeast(LEAST_STORAGE);
+/** The minimum catches a forgotten unit: "8" means eight bytes. */
+export const isStorageSize = atLeast(MIN_STORAGE);
 
-export const isQuota = atLeast(LEAST_QUOTA);
+export const isQuota = atLeast(MIN_QUOTA);
 
-/** In minutes. Clients that lost their watch must find their place again; and a leader never compacts that ends before it is time. */
-const LEAST_HISTORY = 5;
-const MOST_HISTORY = 168 * 60;
+/**
+ * In minutes. The minimum lets a disconnected watcher resume. The maximum exists because a leader compacts only after a full
+ * period.
+ */
+const MIN_RETENTION = 5;
+const MAX_RETENTION = 168 * 60;
 
-/** How long etcd keeps history, in a form that Go reads as well. */
+/** A retention period that Go can parse, or "off". */
 export const isCompaction: Check = (value) => {
     const [, count, unit] = (typeof value === "string" && /^([1-9]\d*)([mh])$/.exec(value)) || [];
     const minutes = Number(count) * (unit === "h" ? 60 : 1);
-    return value === "off" || (minutes >= LEAST_HISTORY && minutes <= MOST_HISTORY);
+    return value === "off" || (minutes >= MIN_RETENTION && minutes <= MAX_RETENTION);
 };
 
-/** Labels as a selector takes them. */
 export const isLabels: Check = (value) =>
     isRecord(value) &&
     Object.entries(value).every(([name, text]) => isLabelName(name) && (text === "" || isText(LABEL_TEXT)(text)));
 
-/** The name of a label, of an annotation, or of a class. */
+/** Also the format of annotation names and load balancer classes. */
 export function isLabelName(name: unknown): boolean {
     const parts = typeof name === "string" ? name.split("/") : [];
     const last = parts.pop();
     return isText(LABEL_TEXT)(last) && (parts.length === 0 || (parts.length === 1 && isObjectName(parts[0])));
 }
 
-/** Longest text of an annotation that is taken here; all of an object's may have 256 KiB together. */
-const MOST_ANNOTATION = 16_384;
+/** Limit for one value. Kubernetes allows 256 KiB for all annotations of an object. */
+const MAX_ANNOTATION_LENGTH = 16_384;
 
-/** Names as those of labels. Nobody interprets the texts but who asked for them, so only what no text has is refused; some have several lines. */
+/** The program does not interpret the values, so it refuses only control characters other than tabs and line breaks. */
 export const isAnnotations: Check = (value) =>
     isRecord(value) &&
     Object.entries(value).every(
         ([name, text]) =>
             isLabelName(name) &&
             !name.startsWith("etcd-cluster/") &&
-            isText(/^([^\p{Cc}\p{Cf}]|[\t\r\n])*$/u, MOST_ANNOTATION)(text),
+            isText(/^([^\p{Cc}\p{Cf}]|[\t\r\n])*$/u, MAX_ANNOTATION_LENGTH)(text),
     );
 
 /** Requests and limits of a container. */
@@ -155,7 +157,7 @@ export const isResources: Check = (value) =>
     isRecord(value) &&
     Object.keys(value).every((key) => key === "requests" || key === "limits") &&
     isResourceList(value.requests, () => isPositive) &&
-    isResourceList(value.limits, (name) => (name === "memory" ? atLeast(LEAST_MEMORY) : isPositive));
+    isResourceList(value.limits, (name) => (name === "memory" ? atLeast(MIN_MEMORY) : isPositive));
 
 const isResourceList = (list: unknown, checkOf: (name: string) => Check) =>
     list === undefined ||

@@ -1,4 +1,4 @@
-/** Arguments that are fine by themselves and not together. */
+/** Arguments that are valid alone but conflict with each other. */
 import type { EtcdClusterArgs } from "../../args";
 import { isLater } from "../../util/unresolved";
 import { memberHost, namesOf } from "../../names";
@@ -10,28 +10,29 @@ import type { Key } from "../settings/setting";
 import { podRefusals } from "./pod-refusals";
 import { HIDDEN, type Problem } from "./problem";
 import { parseQuantity } from "./quantity";
-import { badFlags, ownLabels, requestsAboveLimits, withoutBalancer } from "./shape-contradictions";
+import { flagProblems, reservedLabels, requestsAboveLimits, missingLoadBalancer } from "./shape-contradictions";
 import {
     isSafeVersion,
-    isServingV2,
+    supportsV2,
     isSupportedVersion,
     SUPPORTED_VERSIONS,
     versionOfImage,
 } from "./supported-versions";
 
-/** Longest DNS name, and so longest name of a member. */
-const LONGEST_HOST = 253;
+/** The limit for a DNS name, and therefore for a member's host name. */
+const MAX_HOST_LENGTH = 253;
 
-export type Found = Problem | undefined | false;
+export type Finding = Problem | undefined | false;
 
-/** `args` are for what matters only when somebody has set it, and for values as they were written. */
-type Find = (options: EtcdOptions, args: EtcdClusterArgs) => Found | Found[];
+/** `args` shows whether the user set an argument, and how it was written. */
+type ConflictCheck = (options: EtcdOptions, args: EtcdClusterArgs) => Finding | Finding[];
 
 /**
- * What is looked at only when each of these arguments is fine by itself, and known: `whenSet` where it is enough that it is set.
+ * A check runs only if each of its keys is valid and resolved. `whenSet` checks run on unresolved Outputs too, because they only
+ * need to know that a key is set.
  */
-const CONTRADICTIONS: [keys: Key[], find: Find, whenSet?: "whenSet"][] = [
-    [["replicas", "recoverFrom"], recoverFromNobody],
+const CONFLICTS: [keys: Key[], find: ConflictCheck, whenSet?: "whenSet"][] = [
+    [["replicas", "recoverFrom"], recoverFromOutOfRange],
     [
         ["recoverFrom", "recoverSnapshot"],
         ({ recoverFrom, recoverSnapshot }) =>
@@ -39,7 +40,7 @@ const CONTRADICTIONS: [keys: Key[], find: Find, whenSet?: "whenSet"][] = [
             recoverFrom === undefined && {
                 key: "recoverSnapshot",
                 value: recoverSnapshot,
-                allowed: "not set, or with recoverFrom, the ordinal that is to go on from it",
+                fix: "It requires recoverFrom. Set recoverFrom to the ordinal to restore on, or unset recoverSnapshot.",
             },
     ],
     [
@@ -49,10 +50,10 @@ const CONTRADICTIONS: [keys: Key[], find: Find, whenSet?: "whenSet"][] = [
             backup === undefined && {
                 key: "recoverSnapshot",
                 value: recoverSnapshot,
-                allowed: "the name of a file on the volume; or with backup, which says where the backups are",
+                fix: "Restoring a backup requires the backup setting. Set backup, or name a snapshot file on the volume.",
             },
     ],
-    [["adopt", "joinExisting", "tls", "egress"], takeoverOfNone],
+    [["adopt", "joinExisting", "tls", "egress"], migrationConflicts],
     [
         ["adopt", "version"],
         ({ adopt, version }) =>
@@ -60,18 +61,17 @@ const CONTRADICTIONS: [keys: Key[], find: Find, whenSet?: "whenSet"][] = [
             !/^3\.[45]\./.test(version) && {
                 key: "version",
                 value: version,
-                allowed:
-                    "with adopt one of 3.4, or of 3.5 for members that run 3.4: members made by hand are upgraded one minor at a time",
+                fix: "adopt upgrades the existing members by at most one minor version. Use 3.4, or 3.5 if the members already run 3.4.",
             },
     ],
     [
         ["enableV2", "version"],
         ({ enableV2, version }) =>
             enableV2 &&
-            !isServingV2(version) && {
+            !supportsV2(version) && {
                 key: "enableV2",
                 value: enableV2,
-                allowed: "false, or with version 3.4 or 3.5: etcd 3.6 and later have no API of version 2",
+                fix: "etcd 3.6 and later have no v2 API. Use version 3.4 or 3.5, or unset enableV2.",
             },
     ],
     [
@@ -81,8 +81,7 @@ const CONTRADICTIONS: [keys: Key[], find: Find, whenSet?: "whenSet"][] = [
             backup?.beforeChange === "require" && {
                 key: "backup.beforeChange",
                 value: backup.beforeChange,
-                allowed:
-                    "try or off, with allowDowngrade: the older etcd cannot prove a backup of the newer one. Make one before; see docs/backups.md, 'A backup now'",
+                fix: "With allowDowngrade, the older etcd cannot verify a backup of the newer one. Run a backup first, then set this to try or off. See docs/backups.md, 'Run a backup now'.",
             },
     ],
     [["storageSize", "quotaBackendBytes"], quotaAboveVolume],
@@ -93,12 +92,12 @@ const CONTRADICTIONS: [keys: Key[], find: Find, whenSet?: "whenSet"][] = [
             clientServiceType === "ClusterIP" && {
                 key: "nodePort",
                 value: nodePort,
-                allowed: "not set, or with clientServiceType NodePort or LoadBalancer",
+                fix: "It requires clientServiceType NodePort or LoadBalancer. Change the type, or unset nodePort.",
             },
     ],
     [
         ["clientNamespaces", "clientServiceType", "memberServices"],
-        // Their addresses are those of nodes or balancers, or belong to no namespace.
+        // External clients connect from node or load balancer addresses, which belong to no namespace.
         ({ clientNamespaces, clientServiceType, memberServices }) => {
             const outside = [clientServiceType, memberServices?.type].find((type) => type && type !== "ClusterIP");
             return (
@@ -106,7 +105,7 @@ const CONTRADICTIONS: [keys: Key[], find: Find, whenSet?: "whenSet"][] = [
                 outside !== undefined && {
                     key: "clientNamespaces",
                     value: clientNamespaces,
-                    allowed: `not set with a Service of type ${outside}, whose clients come from outside`,
+                    fix: `It would block the external clients of a ${outside} Service. Use ClusterIP, or unset clientNamespaces.`,
                 }
             );
         },
@@ -118,7 +117,7 @@ const CONTRADICTIONS: [keys: Key[], find: Find, whenSet?: "whenSet"][] = [
             egress !== "restricted" && {
                 key: "apiServerCidrs",
                 value: apiServerCidrs,
-                allowed: "not set, or with egress restricted",
+                fix: "It requires egress restricted. Set that, or unset apiServerCidrs.",
             },
     ],
     [
@@ -128,8 +127,7 @@ const CONTRADICTIONS: [keys: Key[], find: Find, whenSet?: "whenSet"][] = [
             monitoringNamespace === undefined && {
                 key: "monitoringNamespace",
                 value: undefined,
-                allowed:
-                    "the namespace of Prometheus, with monitoring: the NetworkPolicy lets nobody else read metrics",
+                fix: "With monitoring, set it to the namespace of Prometheus, or the NetworkPolicy blocks the metrics port.",
             },
         "whenSet",
     ],
@@ -141,8 +139,10 @@ const CONTRADICTIONS: [keys: Key[], find: Find, whenSet?: "whenSet"][] = [
             (tls === "secret") !== (tlsSecret !== undefined) && {
                 key: "tlsSecret",
                 value: tlsSecret,
-                allowed:
-                    tlsSecret === undefined ? "the name of a Secret, with tls secret" : "not set, or with tls secret",
+                fix:
+                    tlsSecret === undefined
+                        ? "With tls secret, set it to the name of the Secret that holds the certificate."
+                        : "It requires tls secret. Set that, or unset tlsSecret.",
             },
         "whenSet",
     ],
@@ -153,7 +153,7 @@ const CONTRADICTIONS: [keys: Key[], find: Find, whenSet?: "whenSet"][] = [
             tls !== "cert-manager" && {
                 key: "tlsIssuer",
                 value: tlsIssuer,
-                allowed: "not set, or with tls cert-manager",
+                fix: "It requires tls cert-manager. Set that, or unset tlsIssuer.",
             },
         "whenSet",
     ],
@@ -161,7 +161,11 @@ const CONTRADICTIONS: [keys: Key[], find: Find, whenSet?: "whenSet"][] = [
         ["tls", "tlsClientAuth"],
         ({ tls, tlsClientAuth }) =>
             tlsClientAuth &&
-            tls === "off" && { key: "tlsClientAuth", value: true, allowed: "not set, or with tls other than off" },
+            tls === "off" && {
+                key: "tlsClientAuth",
+                value: true,
+                fix: "It requires TLS. Enable tls, or unset tlsClientAuth.",
+            },
     ],
     [
         ["clients", "tls", "tlsClientAuth"],
@@ -171,7 +175,7 @@ const CONTRADICTIONS: [keys: Key[], find: Find, whenSet?: "whenSet"][] = [
                 .map(({ name }) => ({
                     key: `clients.${name}.login`,
                     value: "certificate",
-                    allowed: "password, or with tlsClientAuth true: members ask nobody for a certificate otherwise",
+                    fix: "Certificate login requires TLS and tlsClientAuth. Enable both, or use password.",
                 })),
     ],
     [
@@ -181,120 +185,145 @@ const CONTRADICTIONS: [keys: Key[], find: Find, whenSet?: "whenSet"][] = [
             tls !== "generated" && {
                 key: "tlsCaGenerations",
                 value: tlsCaGenerations,
-                allowed: "not set, or with tls generated",
+                fix: "It requires tls generated. Set that, or unset tlsCaGenerations.",
             },
     ],
-    [["version", "image"], imageOfAnotherVersion, "whenSet"],
+    [["version", "image"], imageVersionMismatch, "whenSet"],
     [["version", "image", "allowVulnerableVersion"], knownVulnerabilities, "whenSet"],
-    [["rootPassword", "previousRootPassword", "rootPasswordSecret"], passwordsBesideSecret, "whenSet"],
-    [["rootPassword", "previousRootPassword"], rotationToNowhere],
+    [["rootPassword", "previousRootPassword", "rootPasswordSecret"], passwordsWithSecret, "whenSet"],
+    [["rootPassword", "previousRootPassword"], invalidRotation],
     [["resources"], ({ resources }) => requestsAboveLimits("resources", resources)],
     [["helperResources"], (_, { helperResources = {} }) => requestsAboveLimits("helperResources", helperResources)],
-    [["etcdFlags", "version", "image", "tls"], badFlags],
+    [["etcdFlags", "version", "image", "tls"], flagProblems],
     [["pod"], podRefusals],
-    [["podLabels"], ({ podLabels }) => ownLabels("podLabels", podLabels)],
-    [["commonLabels"], ({ commonLabels }) => ownLabels("commonLabels", commonLabels)],
+    [["podLabels"], ({ podLabels }) => reservedLabels("podLabels", podLabels)],
+    [["commonLabels"], ({ commonLabels }) => reservedLabels("commonLabels", commonLabels)],
     [
         ["clientServiceType", "memberServices", "loadBalancerClass"],
-        (options) => withoutBalancer(options, "loadBalancerClass"),
+        (options) => missingLoadBalancer(options, "loadBalancerClass"),
     ],
     [
         ["clientServiceType", "memberServices", "loadBalancerSourceRanges"],
-        (options) => withoutBalancer(options, "loadBalancerSourceRanges"),
+        (options) => missingLoadBalancer(options, "loadBalancerSourceRanges"),
     ],
 ];
 
-/** `args` and `options` are without those that have a problem of their own, which are `bad`. */
-export function contradictions(args: EtcdClusterArgs, options: EtcdOptions, bad: Set<Key>): Problem[] {
-    const isOpen = (key: Key) => isLater(args[key]);
-    return CONTRADICTIONS.filter(([keys, , whenSet]) => !keys.some((key) => bad.has(key) || (!whenSet && isOpen(key))))
+/** `invalid` lists the keys that failed their own check. They are left out of `args`, and `options` has their defaults. */
+export function conflicts(args: EtcdClusterArgs, options: EtcdOptions, invalid: Set<Key>): Problem[] {
+    const isPending = (key: Key) => isLater(args[key]);
+    return CONFLICTS.filter(
+        ([keys, , whenSet]) => !keys.some((key) => invalid.has(key) || (!whenSet && isPending(key))),
+    )
         .flatMap(([, find]) => find(options, args))
         .filter((found) => found !== undefined && found !== false);
 }
 
-function recoverFromNobody({ recoverFrom = 0, replicas }: EtcdOptions): Found {
-    const allowed = `an ordinal from 0 to \`replicas\` - 1, which is ${replicas - 1}`;
+function recoverFromOutOfRange({ recoverFrom = 0, replicas }: EtcdOptions): Finding {
+    const allowed = `an ordinal from 0 to ${replicas - 1}, because replicas is ${replicas}`;
     return recoverFrom >= replicas && { key: "recoverFrom", value: recoverFrom, allowed };
 }
 
-/** Members speak with those of a cluster without TLS, and of two clusters only one can be the one to go on with. */
-function takeoverOfNone({ adopt, joinExisting, tls, egress }: EtcdOptions): Found[] {
+/** Migration works only without TLS, and from one source cluster. */
+function migrationConflicts({ adopt, joinExisting, tls, egress }: EtcdOptions): Finding[] {
     const joins = joinExisting.length > 0;
     return [
-        adopt && tls !== "off" && { key: "adopt", value: adopt, allowed: "false, or with tls off" },
-        joins && tls !== "off" && { key: "joinExisting", value: joinExisting, allowed: "not set, or with tls off" },
-        joins && adopt && { key: "joinExisting", value: joinExisting, allowed: "not set, or without adopt" },
-        joins && egress === "restricted" && { key: "egress", value: egress, allowed: "open, or without joinExisting" },
+        adopt && tls !== "off" && { key: "adopt", value: adopt, fix: "It requires tls off. Set that, or unset adopt." },
+        joins &&
+            tls !== "off" && {
+                key: "joinExisting",
+                value: joinExisting,
+                fix: "It requires tls off. Set that, or unset joinExisting.",
+            },
+        joins &&
+            adopt && {
+                key: "joinExisting",
+                value: joinExisting,
+                fix: "It cannot be combined with adopt. Unset one of them.",
+            },
+        joins &&
+            egress === "restricted" && {
+                key: "egress",
+                value: egress,
+                fix: "That would block the cluster in joinExisting. Set egress to open while joinExisting is set.",
+            },
     ];
 }
 
-/** Also where volumes were made larger by hand: one that is made anew, for a new member or a lost disk, has this size. */
-function quotaAboveVolume({ storageSize, quotaBackendBytes }: EtcdOptions, args: EtcdClusterArgs): Found {
-    const allowed = `less than storageSize, the size of every volume that is made, which is ${storageSize}`;
+/** Applies even if existing volumes were expanded by hand, because a new or replacement volume gets `storageSize`. */
+function quotaAboveVolume({ storageSize, quotaBackendBytes }: EtcdOptions, args: EtcdClusterArgs): Finding {
+    const fix = `It must be less than storageSize (${storageSize}), the size of every new volume. Lower it, or raise storageSize.`;
     const isAbove = args.quotaBackendBytes !== undefined && quotaBackendBytes >= parseQuantity(storageSize)!;
-    return isAbove && { key: "quotaBackendBytes", value: args.quotaBackendBytes, allowed };
+    return isAbove && { key: "quotaBackendBytes", value: args.quotaBackendBytes, fix };
 }
 
-/** Kubernetes makes the names of Jobs of that of the CronJob. */
-const LONGEST_CRON_JOB = 52;
+/** Kubernetes appends a suffix to a CronJob's name to name its Jobs. */
+const MAX_CRON_JOB_NAME = 52;
 
-function cronJobTooLong({ name, backup, defragmentation }: EtcdOptions): Found {
+function cronJobTooLong({ name, backup, defragmentation }: EtcdOptions): Finding {
     const names = namesOf("");
-    const longest = LONGEST_CRON_JOB - Math.max(names.backup.length, names.defragmentation.length);
-    const allowed = `at most ${longest} characters, so that Jobs can be named after it; or no backup, and defragmentation off`;
+    const maxLength = MAX_CRON_JOB_NAME - Math.max(names.backup.length, names.defragmentation.length);
+    const fix = `With backup or defragmentation, the CronJob names limit it to ${maxLength} characters. Shorten it, or disable both.`;
     const hasJobs = backup !== undefined || defragmentation !== "off";
-    return hasJobs && name.length > longest && { key: "name", value: name, allowed };
+    return hasJobs && name.length > maxLength && { key: "name", value: name, fix };
 }
 
-function hostTooLong({ name, namespace, clusterDomain }: EtcdOptions): Found {
+function hostTooLong({ name, namespace, clusterDomain }: EtcdOptions): Finding {
     const { length } = memberHost(name, MOST_REPLICAS - 1, namespace as string, clusterDomain as string);
-    const allowed = `as long as <name>-0.<name>.<namespace>.svc.<clusterDomain> has at most ${LONGEST_HOST} characters; it has ${length}`;
-    return length > LONGEST_HOST && { key: "clusterDomain", value: clusterDomain, allowed };
+    const fix = `The host name <name>-0.<name>.<namespace>.svc.<clusterDomain> has ${length} characters, and the limit is ${MAX_HOST_LENGTH}. Shorten name or namespace.`;
+    return length > MAX_HOST_LENGTH && { key: "clusterDomain", value: clusterDomain, fix };
 }
 
-/** etcdctl reads a new password up to its first space, and the pods have nothing else to set it with once auth is on. */
-function rotationToNowhere(_: EtcdOptions, { rootPassword, previousRootPassword }: EtcdClusterArgs): Found {
+/** Once auth is on, the pods can set a password only with etcdctl, which cuts it off at the first space. */
+function invalidRotation(_: EtcdOptions, { rootPassword, previousRootPassword }: EtcdClusterArgs): Finding {
     if (previousRootPassword === undefined || typeof rootPassword !== "string") {
         return undefined;
     }
     if (rootPassword.includes(" ")) {
-        const allowed = `${SETTINGS.rootPassword.allowed}, without a space when it is rotated to`;
+        const allowed = `${SETTINGS.rootPassword.allowed}, without spaces during a rotation`;
         return { key: "rootPassword", value: HIDDEN, allowed };
     }
-    const allowed = "not set, or the password before rootPassword";
-    return rootPassword === previousRootPassword && { key: "previousRootPassword", value: HIDDEN, allowed };
+    const fix = "It equals rootPassword. Set rootPassword to the new password, or unset previousRootPassword.";
+    return rootPassword === previousRootPassword && { key: "previousRootPassword", value: HIDDEN, fix };
 }
 
-/** The Secret has both, and the program reads neither. */
-function passwordsBesideSecret(_: EtcdOptions, args: EtcdClusterArgs): Found[] {
+/** With `rootPasswordSecret`, both passwords come from that Secret. */
+function passwordsWithSecret(_: EtcdOptions, args: EtcdClusterArgs): Finding[] {
     const both = ["rootPassword", "previousRootPassword"] as const;
     return both.map((key) => {
-        const isBeside = args.rootPasswordSecret !== undefined && args[key] !== undefined;
-        return isBeside && { key, value: HIDDEN, allowed: "not set, or without rootPasswordSecret" };
+        const hasBoth = args.rootPasswordSecret !== undefined && args[key] !== undefined;
+        return (
+            hasBoth && { key, value: HIDDEN, fix: "It cannot be combined with rootPasswordSecret. Unset one of them." }
+        );
     });
 }
 
-/** An image must name a supported version, by its tag or by `version`, and the two must not disagree. */
-function imageOfAnotherVersion(_: EtcdOptions, { image, version }: EtcdClusterArgs): Found {
+/** Either the image's tag or `version` must give a supported version. If both give one, they must agree. */
+function imageVersionMismatch(_: EtcdOptions, { image, version }: EtcdClusterArgs): Finding {
     if (!image) {
         return undefined;
     }
     if (typeof image !== "string") {
-        return !version && { key: "version", value: version, allowed: `set beside an image that is known only later` };
+        return (
+            !version && {
+                key: "version",
+                value: version,
+                fix: "Set it to the etcd version in image, because the tag of an Output cannot be read in advance.",
+            }
+        );
     }
     const tagged = versionOfImage(image);
     if (tagged && version && tagged !== version.replace(/^v/, "")) {
-        return { key: "image", value: image, allowed: `an image of \`version\`, which is ${version}` };
+        return { key: "image", value: image, fix: `Its tag does not match version (${version}). Change one of them.` };
     }
-    const allowed = `a tag that names, or \`version\` set to, ${SUPPORTED_VERSIONS}`;
-    return !version && (!tagged || !isSupportedVersion(tagged)) && { key: "image", value: image, allowed };
+    const fix = `Its tag names no supported etcd version. Change the tag, or set version. Supported: ${SUPPORTED_VERSIONS}.`;
+    return !version && (!tagged || !isSupportedVersion(tagged)) && { key: "image", value: image, fix };
 }
 
 /**
- * Only the version that is asked for counts, so that a cluster can leave a vulnerable one. What is no supported version at all has a
- * problem of its own already.
+ * Checks only the desired version, so that a cluster can upgrade from a vulnerable one. Unsupported versions are reported
+ * elsewhere.
  */
-function knownVulnerabilities({ version, allowVulnerableVersion }: EtcdOptions, args: EtcdClusterArgs): Found {
+function knownVulnerabilities({ version, allowVulnerableVersion }: EtcdOptions, args: EtcdClusterArgs): Finding {
     if (allowVulnerableVersion || !isSupportedVersion(version) || isSafeVersion(version)) {
         return undefined;
     }
@@ -302,6 +331,6 @@ function knownVulnerabilities({ version, allowVulnerableVersion }: EtcdOptions, 
     return {
         key,
         value: args[key],
-        allowed: `${SUPPORTED_VERSIONS}; see SECURITY.md, 'etcd versions with known vulnerabilities'`,
+        fix: `That version has known vulnerabilities. Use ${SUPPORTED_VERSIONS}. See SECURITY.md, 'etcd versions with known vulnerabilities'.`,
     };
 }

@@ -1,6 +1,6 @@
-/** What Kubernetes takes as the schedule of a CronJob, checked here so that a preview says so. */
+/** Parses CronJob schedules, so that a bad one fails at preview. */
 
-/** Of each field: least, most, and the words that stand for numbers from the least on. */
+/** For each field: minimum, maximum, and the names that stand for numbers, starting at the minimum. */
 const FIELDS: [number, number, string[]][] = [
     [0, 59, []],
     [0, 23, []],
@@ -9,41 +9,40 @@ const FIELDS: [number, number, string[]][] = [
     [0, 6, "SUN MON TUE WED THU FRI SAT".split(" ")],
 ];
 
-const WORDS = /^@(hourly|daily|midnight|weekly|monthly)$/;
+const MACRO = /^@(hourly|daily|midnight|weekly|monthly)$/;
 
-/** What passes `isCronSchedule`. */
+/** Describes what `isCronSchedule` accepts. */
 export const CRON_SCHEDULE =
-    "five fields as cron has them (minute, hour, day of the month, month, day of the week), such as 0 * * * * for every hour, or @hourly, @daily, @weekly, @monthly";
+    "a cron schedule of five fields (minute, hour, day of month, month, day of week) such as 0 * * * *, or @hourly, @daily, @weekly or @monthly";
 
 export function isCronSchedule(value: unknown): boolean {
     if (typeof value !== "string" || value.length > 200) {
         return false;
     }
     const fields = value.split(" ");
-    return WORDS.test(value) || (fields.length === 5 && fields.every((field, index) => isField(field, FIELDS[index]!)));
+    return MACRO.test(value) || (fields.length === 5 && fields.every((field, index) => isField(field, FIELDS[index]!)));
 }
 
 const isField = (field: string, range: (typeof FIELDS)[number]) =>
     field.split(",").every((part) => isPart(part, range));
 
-/** "*", "5", "1-5", and any of the first and the last with a step, "*" + "/10". */
-function isPart(part: string, [least, most, words]: (typeof FIELDS)[number]): boolean {
+/** A wildcard, a number or a range such as 1-5. A wildcard or a range may have a step. */
+function isPart(part: string, [min, max, names]: (typeof FIELDS)[number]): boolean {
     const [, span = "", step] = /^([^/]+)(?:\/([1-9]\d?))?$/.exec(part) ?? [];
     if (span === "*") {
         return true;
     }
-    const ends = span.split("-").map((end) => numberOf(end, least, words));
+    const ends = span.split("-").map((end) => numberOf(end, min, names));
     const [low = NaN, high = low] = ends;
-    return ends.length <= 2 && low >= least && high <= most && low <= high && (step === undefined || ends.length === 2);
+    return ends.length <= 2 && low >= min && high <= max && low <= high && (step === undefined || ends.length === 2);
 }
 
-function numberOf(text: string, least: number, words: string[]): number {
-    const index = words.indexOf(text.toUpperCase());
-    return index >= 0 ? index + least : /^\d{1,2}$/.test(text) ? Number(text) : NaN;
+function numberOf(text: string, min: number, names: string[]): number {
+    const index = names.indexOf(text.toUpperCase());
+    return index >= 0 ? index + min : /^\d{1,2}$/.test(text) ? Number(text) : NaN;
 }
 
-/** What the words stand for. */
-const MEANINGS: Record<string, string> = {
+const MACROS: Record<string, string> = {
     "@hourly": "0 * * * *",
     "@daily": "0 0 * * *",
     "@midnight": "0 0 * * *",
@@ -51,16 +50,16 @@ const MEANINGS: Record<string, string> = {
     "@monthly": "0 0 1 * *",
 };
 
-/** A 29th of February, and the one after it, also where a year of a whole century has none. */
+/** Long enough to include two leap days, even across a century year that has none. */
 const DAYS = 366 * 9;
 const DAY = 24 * 60;
 
-/** Longest time between two runs of a schedule that `isCronSchedule` takes, in seconds; summer time is left out. */
+/** The longest interval between two runs of a valid schedule, in seconds. Ignores daylight saving time. */
 export function longestPause(schedule: string): number {
-    const fields = (MEANINGS[schedule] ?? schedule).split(" ");
+    const fields = (MACROS[schedule] ?? schedule).split(" ");
     const [minutes, hours, days, months, weekdays] = fields.map((field, index) => numbersOf(field, FIELDS[index]!));
     const inDay = hours!.flatMap((hour) => minutes!.map((minute) => hour * 60 + minute));
-    // Of the two kinds of days one is enough, unless one of them is any.
+    // Cron matches the day of month or the day of week, unless one of them is a wildcard.
     const any = fields[2]!.startsWith("*") || fields[4]!.startsWith("*");
     let longest = 0;
     let last: number | undefined;
@@ -78,12 +77,12 @@ export function longestPause(schedule: string): number {
     return longest * 60;
 }
 
-/** The numbers that a field stands for, in order. */
-function numbersOf(field: string, [least, most, words]: (typeof FIELDS)[number]): number[] {
+/** The numbers that a field matches, in ascending order. */
+function numbersOf(field: string, [min, max, names]: (typeof FIELDS)[number]): number[] {
     const chosen = field.split(",").flatMap((part) => {
         const [span = "", step = "1"] = part.split("/");
-        const [low = least, high = low] =
-            span === "*" ? [least, most] : span.split("-").map((end) => numberOf(end, least, words));
+        const [low = min, high = low] =
+            span === "*" ? [min, max] : span.split("-").map((end) => numberOf(end, min, names));
         return Array.from({ length: high - low + 1 }, (_, index) => low + index).filter(
             (each) => (each - low) % Number(step) === 0,
         );

@@ -1,33 +1,33 @@
-/** How large etcd's database may become (`--quota-backend-bytes`) on a volume of a given size. In bytes. */
+/** Relates the database quota (`--quota-backend-bytes`) to volume size and memory. All sizes are in bytes. */
 
 const MEBI = 2 ** 20;
 const GIBI = 2 ** 30;
 
-/** etcd's own default, and the most that it advises: above that it warns in its log. */
-const USUAL_QUOTA = 2 * GIBI;
-export const MOST_ADVISED_QUOTA = 8 * GIBI;
-/** "8" is eight bytes: a forgotten unit is the mistake that this is for. */
-export const LEAST_QUOTA = 16 * MEBI;
+/** etcd's default quota, and the size above which etcd logs a warning. */
+const ETCD_DEFAULT_QUOTA = 2 * GIBI;
+export const MAX_RECOMMENDED_QUOTA = 8 * GIBI;
+/** The minimum catches a forgotten unit: "8" means eight bytes. */
+export const MIN_QUOTA = 16 * MEBI;
 
-/** What lies beside the database: the WAL files, which sizing.ts keeps within this, and the file system's own overhead. */
-const BESIDE = 512 * MEBI;
+/** Space for file system overhead and the WAL files, which sizing.ts keeps within it. */
+const OVERHEAD = 512 * MEBI;
 
 /**
- * The volume that a quota needs. The database counts twice: defragmentation writes it anew beside the old one, and so does a member
- * that fell so far behind that it is sent a whole one.
+ * The volume size that a quota needs. The database counts twice, because defragmentation and a snapshot from the leader each
+ * write a second copy next to the first.
  */
-export const roomFor = (quota: number) => 2 * quota + BESIDE;
+export const volumeSizeFor = (quota: number) => 2 * quota + OVERHEAD;
 
 /**
- * The largest quota for which a volume has room, at most etcd's own 2 GiB. A volume below 1Gi has hardly any beside the log; it gets
- * a quarter, which is a word of etcd's before the volume is full, and no promise.
+ * The largest quota that fits the volume, up to etcd's default. A volume below 1Gi has little space besides the WAL, so it gets a
+ * quarter of its size. That may stop writes before the volume fills, but there is no guarantee.
  */
 export function defaultQuota(storage: number): number {
-    return Math.floor(Math.min(USUAL_QUOTA, Math.max((storage - BESIDE) / 2, storage / 4)));
+    return Math.floor(Math.min(ETCD_DEFAULT_QUOTA, Math.max((storage - OVERHEAD) / 2, storage / 4)));
 }
 
 /** The memory limit that holds a full database: etcd maps all of it, and needs the rest for the raft log and the key index. */
 export const memoryFor = (quota: number): number => Math.ceil(quota / MEBI + 768) * MEBI;
 
-/** For people; rounded down, so that what it says is not too much, or up, so that it is not too little. */
-export const inMebi = (bytes: number, round = Math.floor) => `${round(bytes / MEBI)}Mi`;
+/** Formats a size for messages. Round down for a maximum and up for a minimum. */
+export const formatMi = (bytes: number, round = Math.floor) => `${round(bytes / MEBI)}Mi`;

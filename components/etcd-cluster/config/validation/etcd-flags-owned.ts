@@ -1,31 +1,31 @@
-/** Flags of etcd that the program or its scripts own, with the reason or the key that sets them. */
+/** The etcd flags that the program manages, each with the reason or the setting to use instead. */
 
-const SCRIPTS = "the scripts decide it at each start";
-const TLS = "tls and the keys beside it set it";
-const LOG = "the log is that of the container, where kubectl and the tests read it; a file would fill the volume";
-const V2 = "clients speak the API of version 3";
+const SCRIPTS = "the scripts set it at every start";
+const TLS = "tls and its related settings control it";
+const LOG = "etcd logs to the container's output, where kubectl reads it, and a log file would fill the volume";
+const V2 = "clients use the v3 API";
 
-/** By beginnings of names; a longer one counts before a shorter one. */
-export const OWNED: [beginning: string, why: string][] = [
+/** Matched by prefix; the first match wins. */
+export const RESERVED_FLAGS: [prefix: string, reason: string][] = [
     ["name", SCRIPTS],
     ["data-dir", SCRIPTS],
-    ["wal-dir", "the scripts look for the log in the data directory"],
+    ["wal-dir", "the scripts expect the WAL in the data directory"],
     ["listen-", SCRIPTS],
     ["advertise-client-urls", SCRIPTS],
     ["initial-", SCRIPTS],
-    ["discovery", "members find each other by their Service"],
-    ["force-new-cluster", "recoverFrom is the way to that"],
+    ["discovery", "members find each other through their Service"],
+    ["force-new-cluster", "use recoverFrom to recover from a lost quorum"],
     ["config-file", "etcd would ignore all other flags"],
-    ["strict-reconfig-check", "it keeps a quorum while members change"],
-    ["pre-vote", "the scripts set it, so that a member that comes back disturbs nobody"],
-    ["max-learners", "that there is one learner at a time is what keeps joins apart"],
+    ["strict-reconfig-check", "it protects the quorum during membership changes"],
+    ["pre-vote", "the scripts enable it so that a returning member does not cause an election"],
+    ["max-learners", "the limit of one learner makes members join one at a time"],
     ["unsafe-no-fsync", "acknowledged writes would be lost"],
-    ["socket-reuse-port", "an etcd that does not end and the next one would share the port"],
+    ["socket-reuse-port", "a hung etcd process and its replacement would share the port"],
     ["memory-mlock", "the container may not lock memory"],
     ["experimental-memory-mlock", "the container may not lock memory"],
     ["quota-backend-bytes", "quotaBackendBytes sets it"],
     ["auto-compaction-", "autoCompaction sets it"],
-    ["auth-token", "login tokens are signed with the key of jwtKeyGeneration, for ten minutes"],
+    ["auth-token", "login tokens last ten minutes and are signed with the key that jwtKeyGeneration selects"],
     ["cert-file", TLS],
     ["key-file", TLS],
     ["trusted-ca-file", TLS],
@@ -44,5 +44,5 @@ export const OWNED: [beginning: string, why: string][] = [
     ["enable-v2", "enableV2 sets it"],
     ["v2-deprecation", V2],
     ["experimental-enable-v2v3", V2],
-    ["next-cluster-version-compatible", "an upgrade is taken back by version"],
+    ["next-cluster-version-compatible", "use the version setting to revert an upgrade"],
 ];

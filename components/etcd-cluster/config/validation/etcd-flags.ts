@@ -1,49 +1,52 @@
 /**
- * Which flags of etcd may be set: all that 3.4 to 3.7 have (`etcd --help` of each), but for those that the program or its scripts own. Each is
- * in one of the two tables; a test asks etcd itself whether one is missing.
+ * Validates `etcdFlags`. Every flag of etcd 3.4 to 3.7 is either allowed or reserved; an integration test compares both tables
+ * with `etcd --help`.
  */
 import { isRecord, isText, type Check } from "./checks";
-import { FREE, GATED, type Flag } from "./etcd-flags-free";
-import { OWNED } from "./etcd-flags-owned";
+import { ALLOWED_FLAGS, GATED, type Flag } from "./etcd-flags-free";
+import { RESERVED_FLAGS } from "./etcd-flags-owned";
 
-/** Of the form of a map; which flags there are is said one by one. */
+/** Checks only the shape of the map. `flagProblem` checks each flag. */
 export const isFlags: Check = (value) =>
     isRecord(value) &&
     Object.entries(value).every(
         ([name, setting]) => isText(/^[a-z][a-z0-9-]{0,63}$/)(name) && typeof setting === "string",
     );
 
-/** What is allowed instead, if this flag may not have this value in this version. */
+/** What is wrong with this flag in this etcd version and how to fix it, or undefined if it is valid. */
 export function flagProblem(name: string, value: string, version: string): string | undefined {
-    const flag = FREE.get(name);
+    const flag = ALLOWED_FLAGS.get(name);
     if (flag === undefined) {
-        const owned = OWNED.find(([beginning]) => name.startsWith(beginning));
-        return owned ? `not set: ${owned[1]}` : "a flag of etcd, as its documentation names it";
+        const reserved = RESERVED_FLAGS.find(([prefix]) => name.startsWith(prefix));
+        return reserved ? `Remove it: ${reserved[1]}.` : "etcd has no such flag. Check the name against etcd --help.";
     }
     const line = version.split(".").slice(0, 2).join(".");
     if (!flag.lines.includes(line)) {
-        return elsewhere(name, flag, line);
+        return otherVersionFix(name, flag, line);
     }
-    return flag.check(value, line) ? undefined : flag.allowed;
+    return flag.check(value, line) ? undefined : `Set it to ${flag.allowed}.`;
 }
 
-/** A flag of other versions. */
-function elsewhere(name: string, { lines }: Flag, line: string): string {
+/** The fix for a flag that exists only in other etcd versions. */
+function otherVersionFix(name: string, { lines }: Flag, line: string): string {
     const other = name.startsWith("experimental-") ? name.replace("experimental-", "") : `experimental-${name}`;
-    if (FREE.get(other)?.lines.includes(line)) {
-        return `${other}: so etcd ${line} calls it`;
+    if (ALLOWED_FLAGS.get(other)?.lines.includes(line)) {
+        return `In etcd ${line} this flag is called ${other}. Use that name.`;
     }
-    const instead = GATED.includes(name) && line === "3.7" ? "; it is one of feature-gates now" : "";
-    return `not set with etcd ${line}: only ${lines.join(", ")} have it${instead}`;
+    const fix = GATED.includes(name) && line === "3.7" ? "Use feature-gates instead." : "Remove it.";
+    return `etcd ${line} does not have this flag (it exists in ${lines.join(", ")}). ${fix}`;
 }
 
-/** For people and for a test: every flag that may be set, and the lines that have it. */
-export const FREE_FLAGS: [name: string, lines: string[]][] = [...FREE].map(([name, { lines }]) => [name, lines]);
+/** Every allowed flag, with the minor versions that have it. */
+export const FREE_FLAGS: [name: string, lines: string[]][] = [...ALLOWED_FLAGS].map(([name, { lines }]) => [
+    name,
+    lines,
+]);
 
-type Switch = [flag: string, gate?: string];
+type Toggle = [flag: string, gate?: string];
 
-/** The first of each pair needs the second: flags, or feature gates. */
-const LEASES: [Switch, Switch][] = [
+/** The first flag or feature gate of each pair requires the second. */
+const LEASES: [Toggle, Toggle][] = [
     [
         ["feature-gates", "LeaseCheckpointPersist"],
         ["feature-gates", "LeaseCheckpoint"],
@@ -51,39 +54,42 @@ const LEASES: [Switch, Switch][] = [
     [["experimental-enable-lease-checkpoint-persist"], ["experimental-enable-lease-checkpoint"]],
 ];
 
-const isOn = (flags: Record<string, string>, [flag, gate]: Switch) =>
+const isOn = (flags: Record<string, string>, [flag, gate]: Toggle) =>
     gate === undefined ? flags[flag] === "true" : (flags[flag] ?? "").split(",").includes(`${gate}=true`);
 
-/** Flags that are fine by themselves and not together: each as the flag, and what is allowed. */
-export function flagConflicts(flags: Record<string, string>, tls: boolean): [name: string, allowed: string][] {
+/** Flags that are valid alone but conflict with each other, each with its fix. */
+export function flagConflicts(flags: Record<string, string>, tls: boolean): [name: string, fix: string][] {
     const number = (name: string, otherwise: number) => Number(flags[name] ?? otherwise);
     const [heartbeat, election] = [number("heartbeat-interval", 100), number("election-timeout", 1000)];
     const given = Object.keys(flags);
     const found: [string, string][] = [];
     if (election < 5 * heartbeat) {
         const name = flags["election-timeout"] === undefined ? "heartbeat-interval" : "election-timeout";
-        found.push([name, `election-timeout (${election}) at least five times heartbeat-interval (${heartbeat})`]);
+        found.push([
+            name,
+            `Make election-timeout (${election}) at least five times heartbeat-interval (${heartbeat}).`,
+        ]);
     }
-    const [least = "TLS1.2", most] = [flags["tls-min-version"], flags["tls-max-version"]];
-    if (most !== undefined && least > most) {
-        found.push(["tls-max-version", `at least tls-min-version, which is ${least}`]);
+    const [min = "TLS1.2", max] = [flags["tls-min-version"], flags["tls-max-version"]];
+    if (max !== undefined && min > max) {
+        found.push(["tls-max-version", `Raise it to at least tls-min-version (${min}).`]);
     }
-    if (flags["cipher-suites"] !== undefined && least === "TLS1.3") {
-        found.push(["cipher-suites", "not set, or without tls-min-version TLS1.3, which has suites of its own"]);
+    if (flags["cipher-suites"] !== undefined && min === "TLS1.3") {
+        found.push(["cipher-suites", "TLS 1.3 has fixed cipher suites. Remove this flag, or lower tls-min-version."]);
     }
     for (const name of given.filter((each) => given.includes(`experimental-${each}`))) {
-        found.push([`experimental-${name}`, `not set, or without ${name}, which is the same`]);
+        found.push([`experimental-${name}`, `It is another name for ${name}. Remove one of them.`]);
     }
     for (const name of given.filter((each) => GATED.includes(each) && flags["feature-gates"] !== undefined)) {
-        found.push([name, "not set, or without feature-gates, among which it belongs"]);
+        found.push([name, "It cannot be combined with feature-gates. Replace it with its feature gate."]);
     }
     for (const [persist, checkpoint] of LEASES) {
         if (isOn(flags, persist) && !isOn(flags, checkpoint)) {
-            found.push([persist[0], `with ${checkpoint.join(" ")} true as well, or without ${persist.join(" ")}`]);
+            found.push([persist[0], `Set ${checkpoint.join(" ")} to true as well, or remove ${persist.join(" ")}.`]);
         }
     }
     for (const name of given.filter((each) => !tls && /^(tls-|cipher-suites$)/.test(each))) {
-        found.push([name, "not set, or with tls other than off"]);
+        found.push([name, "It requires TLS. Enable tls, or remove this flag."]);
     }
     return found;
 }

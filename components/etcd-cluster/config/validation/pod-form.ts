@@ -1,4 +1,4 @@
-/** What `pod` and `tolerations` look like. What is in them that Kubernetes has names for is left to Kubernetes. */
+/** Checks the shape of `pod` and `tolerations`. The API server validates the contents of PodSpec fields. */
 import { isDnsLabel, isInteger, isLabelName, isOneOf, isRecord, isText, type Check } from "./checks";
 import { given } from "../../util/omit-undefined";
 import { isLater } from "../../util/unresolved";
@@ -9,13 +9,13 @@ const FIELDS =
         " ",
     );
 
-/** Lists of things with names of their own, by which they are merged. */
+/** Lists that are merged by item name. */
 const NAMED = ["containers", "initContainers", "volumes"];
-/** Maps that are merged, which those that are known only later cannot be. */
+/** Maps that are merged, so they cannot be unresolved Outputs. */
 const MERGED = ["securityContext", "affinity", "nodeSelector"];
 
-/** No pod has values deeper than that, and no circle is. */
-const DEEPEST = 20;
+/** No PodSpec is nested this deeply. The limit also stops circular references. */
+const MAX_DEPTH = 20;
 
 export const isPod: Check = (value) =>
     isRecord(value) &&
@@ -28,19 +28,19 @@ export const isPod: Check = (value) =>
             (!NAMED.includes(field) || isNamedList(part)),
     );
 
-/** Each with a name, and no name twice. */
+/** Every item has a unique name. */
 function isNamedList(list: unknown): boolean {
     const names = Array.isArray(list) ? list.map((each) => (isRecord(each) ? each.name : undefined)) : [undefined];
     return names.every(isDnsLabel) && new Set(names).size === names.length;
 }
 
-/** Texts, numbers, switches, lists and maps, and values that are known only later. What is undefined in a map is not set. */
+/** Accepts JSON-like values and unresolved Outputs. Undefined map entries count as not set. */
 function isPlain(value: unknown, depth = 0): boolean {
     if (["string", "number", "boolean"].includes(typeof value) || isLater(value)) {
         return true;
     }
     const parts = Array.isArray(value) ? value : isRecord(value) ? Object.values(given(value)) : [undefined];
-    return depth < DEEPEST && parts.every((part) => isPlain(part, depth + 1));
+    return depth < MAX_DEPTH && parts.every((part) => isPlain(part, depth + 1));
 }
 
 const TOLERATION: Record<string, Check> = {
@@ -51,12 +51,12 @@ const TOLERATION: Record<string, Check> = {
     tolerationSeconds: isInteger(-(2 ** 31), 2 ** 31 - 1),
 };
 
-const MOST_TOLERATIONS = 32;
+const MAX_TOLERATIONS = 32;
 
-/** As the API server takes them: without a key all taints, and a value only to be equal to. */
+/** The API server's rules: no key requires Exists, a value requires Equal, and tolerationSeconds requires NoExecute. */
 export const isTolerations: Check = (value) =>
     Array.isArray(value) &&
-    value.length <= MOST_TOLERATIONS &&
+    value.length <= MAX_TOLERATIONS &&
     value.every(
         (each) =>
             isRecord(each) &&

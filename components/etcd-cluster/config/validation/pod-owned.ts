@@ -1,47 +1,48 @@
-/** Which fields of our pods and containers are the scripts', with the reasons. */
+/** The pod and container fields that `pod` must not override, each with the reason. */
 
-const NAMES = "members are known by the names that the StatefulSet gives them";
-const ACCOUNTS = "the scripts' rights belong to their own accounts";
-const PROCESSES = "member/start.sh is process 1 of its container, and looks after the processes there";
+const NAMES = "members are identified by the host names that the StatefulSet assigns";
+const ACCOUNTS = "the scripts need the permissions of their own ServiceAccounts";
+const PROCESSES = "the member script must be PID 1, because it supervises the container's processes";
 
-/** Fields of the pod that are ours. */
-export const POD: Record<string, string> = {
-    restartPolicy: "members are restarted for ever, and the pod of a Job runs once",
+export const RESERVED_POD_FIELDS: Record<string, string> = {
+    restartPolicy: "members must always restart, and a Job's pod must run only once",
     serviceAccountName: ACCOUNTS,
     serviceAccount: ACCOUNTS,
-    automountServiceAccountToken: "the scripts ask the API server",
+    automountServiceAccountToken: "the scripts call the API server",
     hostname: NAMES,
     hostnameOverride: NAMES,
     subdomain: NAMES,
     setHostnameAsFQDN: NAMES,
-    hostNetwork: "members need ports 2379 to 2381 of an address of their own",
+    hostNetwork: "each member needs ports 2379 to 2381 on its own address",
     hostPID: PROCESSES,
     shareProcessNamespace: PROCESSES,
-    nodeName: "all pods would go to one node, past the scheduler; nodeSelector chooses nodes",
-    dnsPolicy: "members find each other by the DNS of the Kubernetes cluster; dnsConfig adds to it",
-    enableServiceLinks: "variables made of Services may begin with ETCD_, and etcd would read them",
-    activeDeadlineSeconds: "members run for ever, and a Job has a deadline of its own",
-    ephemeralContainers: "Kubernetes takes them in running pods alone",
+    nodeName: "all pods would bypass the scheduler and run on one node, so use nodeSelector instead",
+    dnsPolicy: "members find each other through cluster DNS, which you can extend with dnsConfig",
+    enableServiceLinks: "Service variables can start with ETCD_, and etcd would read them as flags",
+    activeDeadlineSeconds: "members run indefinitely, and Jobs have their own deadline",
+    ephemeralContainers: "Kubernetes accepts ephemeral containers only on running pods",
 };
 
 const RESOURCES = "resources and helperResources set it";
-const PROBE = "the scripts know when a member is well, and the rollout waits for it";
+const PROBE = "the rollout relies on the scripts' probes";
 
-/** Fields of our containers that are ours. What is in neither list is refused as well. */
-export const CONTAINER: Record<string, string> = {
+/** Fields of the program's containers. A field that is neither here nor in the list below is refused too. */
+export const RESERVED_CONTAINER_FIELDS: Record<string, string> = {
     image: "image, toolboxImage and kubectlImage set it",
     imagePullPolicy: "imagePullPolicy sets it",
     resources: RESOURCES,
-    command: "it runs the scripts",
-    args: "it runs the scripts",
-    lifecycle: "a member leaves in order by its preStop",
+    command: "the container must run the scripts",
+    args: "the container must run the scripts",
+    lifecycle: "a member needs its preStop hook to leave the cluster safely",
     livenessProbe: PROBE,
     readinessProbe: PROBE,
     startupProbe: PROBE,
-    ports: "Services and policies refer to its ports",
-    envFrom: "scripts and etcd are configured by environment, and any name might be one of theirs",
+    ports: "Services and NetworkPolicies refer to the container's ports",
+    envFrom: "it could override the environment variables that configure etcd and the scripts",
 };
-export const FREE = ["name", "securityContext", "env", "volumeMounts", "resizePolicy"];
+export const ALLOWED_CONTAINER_FIELDS = ["name", "securityContext", "env", "volumeMounts", "resizePolicy"];
 
-/** For the Go runtime, tracing and clocks. Any other name might be one that a script, etcdctl, kubectl or etcd reads. */
-export const FREE_VARIABLE = /^(GO[A-Z]+|OTEL_[A-Z_]+|TZ)$/;
+/**
+ * Variables for the Go runtime, tracing and the time zone. Any other name might be read by a script, etcd, etcdctl or kubectl.
+ */
+export const ALLOWED_VARIABLE = /^(GO[A-Z]+|OTEL_[A-Z_]+|TZ)$/;

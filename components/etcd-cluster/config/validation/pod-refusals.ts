@@ -1,4 +1,4 @@
-/** What `pod` may not lay over our pods, each with the reason: the scripts rely on it, or another argument sets it. */
+/** Refuses pod overrides that would break the scripts or that belong in another setting. */
 import {
     GRACE_SECONDS,
     OUR_CONTAINERS,
@@ -10,21 +10,28 @@ import {
 } from "../reserved-names";
 import type { EtcdOptions } from "../options";
 import { isInteger, isRecord } from "./checks";
-import { CONTAINER, FREE, FREE_VARIABLE, POD } from "./pod-owned";
+import {
+    RESERVED_CONTAINER_FIELDS,
+    ALLOWED_CONTAINER_FIELDS,
+    ALLOWED_VARIABLE,
+    RESERVED_POD_FIELDS,
+} from "./pod-owned";
 import { isLater } from "../../util/unresolved";
 import { HIDDEN, type Problem } from "./problem";
 
 type Plain = Record<string, unknown>;
 
-/** All problems of `pod`, which is of the right form. */
+/** Every refused override. `pod` must already have a valid shape. */
 export function podRefusals({ pod }: EtcdOptions): Problem[] {
     const parts = pod as Plain;
     return [
-        ...Object.entries(POD).flatMap(([field, why]) => refused(`pod.${field}`, parts[field], why)),
-        ...grace(parts.terminationGracePeriodSeconds),
+        ...Object.entries(RESERVED_POD_FIELDS).flatMap(([field, reason]) =>
+            refused(`pod.${field}`, parts[field], reason),
+        ),
+        ...gracePeriod(parts.terminationGracePeriodSeconds),
         ...listOf(parts.volumes).flatMap(({ name }) =>
             OUR_VOLUMES.includes(name)
-                ? refused(`pod.volumes.${name}`, name, `a volume of the program's; take another name`)
+                ? refused(`pod.volumes.${name}`, name, "the program has a volume of this name, so choose another")
                 : [],
         ),
         ...listOf(parts.containers).flatMap((each) =>
@@ -38,37 +45,45 @@ export function podRefusals({ pod }: EtcdOptions): Problem[] {
 
 const listOf = (list: unknown) => (list ?? []) as (Plain & { name: string })[];
 
-function refused(key: string, value: unknown, why: string): Problem[] {
-    return value === undefined ? [] : [{ key, value, allowed: `not set: ${why}` }];
+function refused(key: string, value: unknown, reason: string): Problem[] {
+    return value === undefined ? [] : [{ key, value, fix: `Remove it: ${reason}.` }];
 }
 
-function grace(value: unknown): Problem[] {
-    const isFine = value === undefined || isInteger(GRACE_SECONDS, 86_400)(value);
-    const allowed = `an integer from ${GRACE_SECONDS}, which a member that leaves takes at most, to 86400`;
-    return isFine ? [] : [{ key: "pod.terminationGracePeriodSeconds", value, allowed }];
+function gracePeriod(value: unknown): Problem[] {
+    const isValid = value === undefined || isInteger(GRACE_SECONDS, 86_400)(value);
+    const allowed = `an integer from ${GRACE_SECONDS} to 86400, because a member can take ${GRACE_SECONDS} s to leave the cluster`;
+    return isValid ? [] : [{ key: "pod.terminationGracePeriodSeconds", value, allowed }];
 }
 
-function container(list: string, each: Plain & { name: string }, here: string[], elsewhere: string[]): Problem[] {
+function container(list: string, each: Plain & { name: string }, sameKind: string[], otherKind: string[]): Problem[] {
     const key = `pod.${list}.${each.name}`;
-    if (elsewhere.includes(each.name)) {
-        return refused(key, each.name, "a container of the program's has this name in the other list");
+    if (otherKind.includes(each.name)) {
+        return refused(
+            key,
+            each.name,
+            "the program uses this name for a container of the other kind (init or regular)",
+        );
     }
-    return here.includes(each.name) ? ours(key, each) : theirs(key, each);
+    return sameKind.includes(each.name) ? builtInContainer(key, each) : userContainer(key, each);
 }
 
-/** A container of ours. */
-function ours(key: string, each: Plain): Problem[] {
-    const fields = Object.keys(each).filter((field) => !FREE.includes(field));
+/** An override of one of the program's containers. */
+function builtInContainer(key: string, each: Plain): Problem[] {
+    const fields = Object.keys(each).filter((field) => !ALLOWED_CONTAINER_FIELDS.includes(field));
     return [
-        ...later(key, each, ["securityContext", "env", "volumeMounts"]),
+        ...unresolvedFields(key, each, ["securityContext", "env", "volumeMounts"]),
         ...fields.flatMap((field) =>
-            refused(`${key}.${field}`, each[field], CONTAINER[field] ?? "the scripts rely on what it is"),
+            refused(
+                `${key}.${field}`,
+                each[field],
+                RESERVED_CONTAINER_FIELDS[field] ?? "the scripts depend on this field",
+            ),
         ),
         ...variables(each.env).flatMap((name) =>
             refused(
                 `${key}.env.${name}`,
-                FREE_VARIABLE.test(name) ? undefined : HIDDEN,
-                "scripts and etcd are configured by environment, etcd by etcdFlags; only GO..., OTEL_... and TZ are free",
+                ALLOWED_VARIABLE.test(name) ? undefined : HIDDEN,
+                "only GO..., OTEL_... and TZ may be set, because other variables configure the scripts and etcd. Use etcdFlags for etcd",
             ),
         ),
         ...mountsOf(each).flatMap(({ name, mountPath }) =>
@@ -76,18 +91,18 @@ function ours(key: string, each: Plain): Problem[] {
                 ? refused(
                       `${key}.volumeMounts`,
                       `${name} at ${mountPath}`,
-                      "another volume at another path: this one is the program's",
+                      "the program uses this volume or path, so mount another volume at another path",
                   )
                 : [],
         ),
     ];
 }
 
-/** A container of the user's, in our pod. */
-function theirs(key: string, each: Plain): Problem[] {
+/** A container that the user adds. */
+function userContainer(key: string, each: Plain): Problem[] {
     const ports = Array.isArray(each.ports) ? each.ports.filter(isRecord) : [];
     return [
-        ...later(key, each, ["ports", "volumeMounts"]),
+        ...unresolvedFields(key, each, ["ports", "volumeMounts"]),
         ...ports.flatMap(({ containerPort }) =>
             OUR_PORTS.includes(containerPort as number)
                 ? refused(`${key}.ports`, containerPort, "members listen on 2379 to 2381")
@@ -95,18 +110,14 @@ function theirs(key: string, each: Plain): Problem[] {
         ),
         ...mountsOf(each).flatMap(({ name }) =>
             PRIVATE_VOLUMES.includes(name)
-                ? refused(
-                      `${key}.volumeMounts`,
-                      name,
-                      "the scripts alone use this volume, and rely on what they wrote there",
-                  )
+                ? refused(`${key}.volumeMounts`, name, "this volume is private to etcd and the scripts")
                 : [],
         ),
     ];
 }
 
-/** What is to be merged, or looked at, must be there now: whole, and with its names. */
-function later(key: string, each: Plain, fields: string[]): Problem[] {
+/** Fields that are merged or validated must be resolved, including the names, paths and ports in them. */
+function unresolvedFields(key: string, each: Plain, fields: string[]): Problem[] {
     const isUnknown = (value: unknown) =>
         value !== undefined &&
         (isLater(value) ||
@@ -114,7 +125,11 @@ function later(key: string, each: Plain, fields: string[]): Problem[] {
                 value.some((one: Plain) => [one, one.name, one.mountPath, one.containerPort].some(isLater))));
     return fields
         .filter((field) => isUnknown(each[field]))
-        .map((field) => ({ key: `${key}.${field}`, value: HIDDEN, allowed: "plain lists, maps, names and paths" }));
+        .map((field) => ({
+            key: `${key}.${field}`,
+            value: HIDDEN,
+            fix: "It is or contains an Output. Use plain values for lists, maps, names, paths and ports.",
+        }));
 }
 
 const variables = (env: unknown) =>
@@ -126,7 +141,7 @@ const mountsOf = ({ volumeMounts }: Plain) =>
         mountPath: String(mountPath),
     }));
 
-/** Whether one of two paths is the other or lies in it. */
+/** Whether the paths are equal or one contains the other. */
 function overlaps(one: string, other: string): boolean {
     const [a, b] = [one, other].map((path) => `${path.replace(/\/+/g, "/").replace(/\/$/, "")}/`) as [string, string];
     return a.startsWith(b) || b.startsWith(a);

@@ -1,50 +1,51 @@
-/** A refused argument, and the one error that tells of all of them. */
+/** An invalid argument, and the error that lists all of them. */
 import * as pulumi from "@pulumi/pulumi";
 
 import { isLater } from "../../util/unresolved";
 
-export interface Problem {
-    key: string;
-    value: unknown;
-    allowed: string;
-}
+/** `allowed` describes the valid values. Where that is not enough, `fix` says in full sentences what is wrong and what to do. */
+export type Problem = { key: string; value: unknown } & (
+    { allowed: string; fix?: undefined } | { fix: string; allowed?: undefined }
+);
 
-/** In place of what may be a secret. */
+/** Replaces a value that may be a secret. */
 export const HIDDEN = "(not shown)";
 
-/** Errors: pulumi.RunError, shown by the engine without a stack trace. */
+/** Builds a RunError, which the engine prints without a stack trace. */
 export function errorOf(problems: Problem[]): pulumi.RunError {
     const lines = problems.map(
-        ({ key, value, allowed }) => `  ${shownKey(key)} is ${shown(value)}; allowed: ${allowed}`,
+        ({ key, value, allowed, fix }) =>
+            `  ${formatKey(key)} is ${formatValue(value)}${fix ? `. ${fix}` : `; allowed: ${allowed}`}`,
     );
     return new pulumi.RunError(
-        [
-            `the configuration of the etcd cluster has ${countOf(problems.length)}:`,
-            ...lines,
-            "Nothing was changed.",
-        ].join("\n"),
+        [`the etcd cluster's configuration has ${countOf(problems.length)}:`, ...lines, "Nothing was changed."].join(
+            "\n",
+        ),
     );
 }
 
-/** Longest part of a value that an error repeats. */
-const SHOWN_LENGTH = 120;
+/** Longer values are truncated in the error. */
+const MAX_VALUE_LENGTH = 120;
 
-/** One line, whatever the value is: no line ends, nothing that steers a terminal or turns the direction of writing. */
-function shown(value: unknown): string {
+/** Formats any value on one line, with control and bidirectional characters escaped. */
+function formatValue(value: unknown): string {
+    if (value === undefined) {
+        return "not set";
+    }
     if (isLater(value)) {
-        return "a value that is known only later";
+        return "an unresolved Output";
     }
     const text = printable(textOf(value));
-    return text.length > SHOWN_LENGTH ? `${text.slice(0, SHOWN_LENGTH)}... (${text.length} characters)` : text;
+    return text.length > MAX_VALUE_LENGTH ? `${text.slice(0, MAX_VALUE_LENGTH)}... (${text.length} characters)` : text;
 }
 
-const shownKey = (key: string) => (/^[\w.-]{1,100}$/.test(key) ? key : shown(key));
+const formatKey = (key: string) => (/^[\w.-]{1,100}$/.test(key) ? key : formatValue(key));
 
 function textOf(value: unknown): string {
     try {
         return JSON.stringify(value) ?? typeof value;
     } catch {
-        // A circle, or a number of a kind that JSON does not have.
+        // A circular reference or a BigInt.
         return typeof value;
     }
 }

@@ -1,13 +1,13 @@
-/** Contradictions among the settings that fit pods and Services to a cluster. */
+/** Conflicts among the settings for resources, etcd flags, labels and load balancers. */
 import type { EtcdResources } from "../../args";
 import type { EtcdOptions } from "../options";
 import type { Key } from "../settings/setting";
-import type { Found } from "./contradictions";
+import type { Finding } from "./contradictions";
 import { flagConflicts, flagProblem } from "./etcd-flags";
 import { parseQuantity } from "./quantity";
 
-/** A request above its limit is refused by Kubernetes only when the first pod is made. */
-export function requestsAboveLimits(key: Key, { requests = {}, limits = {} }: EtcdResources): Found[] {
+/** Kubernetes would refuse a request above its limit only when it creates the first pod. */
+export function requestsAboveLimits(key: Key, { requests = {}, limits = {} }: EtcdResources): Finding[] {
     return Object.entries(requests).map(([name, request]) => {
         const limit = limits[name];
         const isAbove = limit !== undefined && parseQuantity(request)! > parseQuantity(limit)!;
@@ -15,35 +15,38 @@ export function requestsAboveLimits(key: Key, { requests = {}, limits = {} }: Et
     });
 }
 
-/** Flags that are the program's, that this version does not have, of wrong values, and then those that contradict each other. */
-export function badFlags({ etcdFlags, version, tls }: EtcdOptions): Found[] {
-    const problem = (name: string, allowed: string) => ({ key: `etcdFlags.${name}`, value: etcdFlags[name], allowed });
-    const bad = Object.entries(etcdFlags).flatMap(([name, value]) => {
-        const allowed = flagProblem(name, value, version);
-        return allowed === undefined ? [] : [problem(name, allowed)];
+/** Reserved, unknown and invalid flags. Conflicts between flags are reported only if there are none of those. */
+export function flagProblems({ etcdFlags, version, tls }: EtcdOptions): Finding[] {
+    const problem = (name: string, fix: string) => ({ key: `etcdFlags.${name}`, value: etcdFlags[name], fix });
+    const invalid = Object.entries(etcdFlags).flatMap(([name, value]) => {
+        const fix = flagProblem(name, value, version);
+        return fix === undefined ? [] : [problem(name, fix)];
     });
-    return bad.length > 0
-        ? bad
-        : flagConflicts(etcdFlags, tls !== "off").map(([name, allowed]) => problem(name, allowed));
+    return invalid.length > 0
+        ? invalid
+        : flagConflicts(etcdFlags, tls !== "off").map(([name, fix]) => problem(name, fix));
 }
 
-/** Selectors look at these. */
-export function ownLabels(key: Key, labels: Record<string, string>): Found[] {
-    const allowed = "not set: the program's selectors look at app and k8s-app, and Kubernetes' at its own";
+/** Labels that selectors depend on. */
+export function reservedLabels(key: Key, labels: Record<string, string>): Finding[] {
+    const fix = "Remove it: the program or Kubernetes uses this label in selectors.";
     return Object.entries(labels)
         .filter(([name]) =>
             /^(app|k8s-app|pod-template-hash|controller-revision-hash|controller-uid|job-name)$|^(apps|batch|statefulset)\.kubernetes\.io\//.test(
                 name,
             ),
         )
-        .map(([name, value]) => ({ key: `${key}.${name}`, value, allowed }));
+        .map(([name, value]) => ({ key: `${key}.${name}`, value, fix }));
 }
 
-const hasBalancer = ({ clientServiceType, memberServices }: EtcdOptions) =>
+const hasLoadBalancer = ({ clientServiceType, memberServices }: EtcdOptions) =>
     clientServiceType === "LoadBalancer" || memberServices?.type === "LoadBalancer";
 
-export function withoutBalancer(options: EtcdOptions, key: "loadBalancerClass" | "loadBalancerSourceRanges"): Found {
+export function missingLoadBalancer(
+    options: EtcdOptions,
+    key: "loadBalancerClass" | "loadBalancerSourceRanges",
+): Finding {
     const isSet = options[key] !== undefined && options[key].length > 0;
-    const allowed = "not set, or with clientServiceType or memberServices.type LoadBalancer";
-    return isSet && !hasBalancer(options) && { key, value: options[key], allowed };
+    const fix = `It requires clientServiceType or memberServices.type LoadBalancer. Change the type, or unset ${key}.`;
+    return isSet && !hasLoadBalancer(options) && { key, value: options[key], fix };
 }

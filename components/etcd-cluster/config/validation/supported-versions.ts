@@ -1,57 +1,57 @@
 /**
- * Which etcd versions this project runs, and why not others. Learners came with 3.4; the least patch of each line is the
- * one that fixed what the scripts rely on (auth bypass in MemberList, zombie members, learner promotion).
+ * The supported etcd versions. The scripts need learners, which came with 3.4. The minimum patch of each line fixed bugs that
+ * affect them: an auth bypass in MemberList, zombie members and learner promotion.
  *
- * Not all of these are safe to run. CVE-2026-73499 (a user who may read one key can watch every later one) and CVE-2026-73500
- * (connections that never finish the TLS handshake use up memory) are fixed in the patches of LEAST_SAFE_PATCH. The 3.4 line ended
- * with 3.4.45, without a fix. Etcd's changelogs were last read for the two tables below on 2026-11-27.
+ * Not all supported versions are safe. CVE-2026-73499 lets a user who can read one key watch every later key, and CVE-2026-73500
+ * lets unfinished TLS handshakes exhaust memory. MIN_SAFE_PATCH lists the fixes; the 3.4 line ended at 3.4.45 without one. Both
+ * tables reflect etcd's changelogs as of 2026-11-27.
  */
 
-/** Least patch that the scripts can run, of each minor line. */
-const LEAST_PATCH: Record<string, number> = { "3.4": 42, "3.5": 32, "3.6": 12, "3.7": 1 };
+/** The lowest patch of each minor version that the scripts can run. */
+const MIN_PATCH: Record<string, number> = { "3.4": 42, "3.5": 32, "3.6": 12, "3.7": 1 };
 
-/** Least patch without a published vulnerability that matters here. A line that is missing has none. */
-const LEAST_SAFE_PATCH: Record<string, number> = { "3.5": 33, "3.6": 14, "3.7": 1 };
+/** The lowest patch without a relevant published vulnerability. A minor version that is not listed has no such patch. */
+const MIN_SAFE_PATCH: Record<string, number> = { "3.5": 33, "3.6": 14, "3.7": 1 };
 
-/** What `allowVulnerableVersion` adds. */
-const VULNERABLE = Object.entries(LEAST_PATCH)
-    .filter(([line, patch]) => patch !== LEAST_SAFE_PATCH[line])
+/** The versions that `allowVulnerableVersion` adds. */
+const VULNERABLE = Object.entries(MIN_PATCH)
+    .filter(([line, patch]) => patch !== MIN_SAFE_PATCH[line])
     .map(([line, patch]) => `${line}.${patch}+`)
     .join(", ");
 
-/** What validation tells the user is allowed. */
+/** The supported versions, for error messages. */
 export const SUPPORTED_VERSIONS = [
-    ...Object.entries(LEAST_SAFE_PATCH).map(([line, patch]) => `${line}.${patch} or later in the ${line} line`),
+    ...Object.entries(MIN_SAFE_PATCH).map(([line, patch]) => `${line}.${patch} or later in the ${line} line`),
     `with allowVulnerableVersion also ${VULNERABLE}`,
 ].join(", ");
 
-/** The same for those who only want to know. */
-export const LEAST_VERSIONS = `${Object.entries(LEAST_SAFE_PATCH)
+/** A shorter form, for the documentation. */
+export const SUPPORTED_VERSIONS_SHORT = `${Object.entries(MIN_SAFE_PATCH)
     .map(([line, patch]) => `${line}.${patch}+`)
     .join(", ")
     .replace(/, (?=[^,]*$)/, " or ")}; with \`allowVulnerableVersion\` also ${VULNERABLE}`;
 
-/** Splits "3.6.16" or "v3.6.16"; undefined for anything that is no full version. */
+/** Parses "3.6.16" or "v3.6.16". Undefined for anything but a full version. */
 function parse(version: string): { line: string; patch: number } | undefined {
     const match = /^v?(\d+)\.(\d+)\.(\d+)$/.exec(version);
     return match ? { line: `${match[1]}.${match[2]}`, patch: Number(match[3]) } : undefined;
 }
 
-/** Whether the table has a patch for the line of this version, and it is not newer. */
-function isFrom(table: Record<string, number>, version: string): boolean {
+/** Whether the version is at or above the table's patch for its minor version. */
+function meetsMinimum(table: Record<string, number>, version: string): boolean {
     const parsed = parse(version);
-    const least = parsed && table[parsed.line];
-    return parsed !== undefined && least !== undefined && parsed.patch >= least;
+    const min = parsed && table[parsed.line];
+    return parsed !== undefined && min !== undefined && parsed.patch >= min;
 }
 
 /** Whether the scripts can run this version. */
-export const isSupportedVersion = (version: string): boolean => isFrom(LEAST_PATCH, version);
+export const isSupportedVersion = (version: string): boolean => meetsMinimum(MIN_PATCH, version);
 
 /** Whether the advisories named above are fixed in this version. */
-export const isSafeVersion = (version: string): boolean => isFrom(LEAST_SAFE_PATCH, version);
+export const isSafeVersion = (version: string): boolean => meetsMinimum(MIN_SAFE_PATCH, version);
 
-/** Whether this version can still serve the API of version 2. */
-export const isServingV2 = (version: string): boolean => ["3.4", "3.5"].includes(parse(version)?.line ?? "");
+/** Whether this version can serve the v2 API. */
+export const supportsV2 = (version: string): boolean => ["3.4", "3.5"].includes(parse(version)?.line ?? "");
 
 /** The version that an image's tag names ("…:v3.6.16-amd64" is 3.6.16), or undefined. */
 export function versionOfImage(image: string): string | undefined {

@@ -1,21 +1,21 @@
 /**
- * Refuses bad arguments before anything is registered: one error that lists every problem with key, value and what is
- * allowed, so that nobody fixes a stack one `pulumi preview` at a time.
+ * Validates the arguments before any resource is registered. One error lists every problem with its key, value and fix, so that
+ * users do not find them one preview at a time.
  */
 import type { EtcdClusterArgs } from "../../args";
 import { isLater, settled } from "../../util/unresolved";
 import { resolve, type EtcdOptions } from "../options";
 import { EACH_SETTING, KEYS } from "../settings";
 import { isRecord } from "./checks";
-import { contradictions } from "./contradictions";
+import { conflicts } from "./contradictions";
 import { errorOf, HIDDEN, type Problem } from "./problem";
 
-/** All problems of the arguments, in the order of their documentation; empty when there is none. */
+/** Unknown arguments first, then invalid values, then conflicts. Empty if the arguments are valid. */
 export function problemsOf(args: EtcdClusterArgs): Problem[] {
     return examine(args).problems;
 }
 
-/** The arguments with every default filled in, or one error with all problems. Errors: pulumi.RunError. */
+/** The arguments with all defaults applied. Throws one pulumi.RunError that lists every problem. */
 export function validated(args: EtcdClusterArgs): EtcdOptions {
     const { problems, options } = examine(args);
     if (options === undefined || problems.length > 0) {
@@ -25,13 +25,13 @@ export function validated(args: EtcdClusterArgs): EtcdOptions {
 }
 
 /**
- * What is wrong with arguments that were not at hand, of all that is known at preview, of everything in `pulumi up`: all problems in one
- * text as above, or undefined.
+ * Waits for Output arguments and validates again. Returns the error text, or undefined. A preview checks the values that it
+ * knows; `pulumi up` checks all of them.
  */
-export async function problemsLater(args: EtcdClusterArgs): Promise<string | undefined> {
-    const open = KEYS.filter((key) => isLater(args[key]));
-    const values = await Promise.all(open.map(async (key) => ({ key, ...(await settled(args[key])) })));
-    // An output of nothing would pass for an argument that is not set.
+export async function problemsOfOutputs(args: EtcdClusterArgs): Promise<string | undefined> {
+    const outputKeys = KEYS.filter((key) => isLater(args[key]));
+    const values = await Promise.all(outputKeys.map(async (key) => ({ key, ...(await settled(args[key])) })));
+    // An Output that resolves to undefined must not pass as an omitted argument.
     const known = Object.fromEntries(values.map(({ key, value }) => [key, value ?? null]));
     const hidden = new Set<string>(values.filter(({ secret }) => secret).map(({ key }) => key));
     const problems = problemsOf({ ...args, ...known });
@@ -40,7 +40,7 @@ export async function problemsLater(args: EtcdClusterArgs): Promise<string | und
         : errorOf(problems.map((each) => (hidden.has(each.key) ? { ...each, value: HIDDEN } : each))).message;
 }
 
-/** `options`: of the arguments that are fine by themselves, which are all where there is no problem. */
+/** `options` is built from the individually valid arguments, with defaults for the rest. */
 function examine(given: EtcdClusterArgs): { problems: Problem[]; options?: EtcdOptions } {
     const args: unknown = given;
     if (!isRecord(args)) {
@@ -48,26 +48,27 @@ function examine(given: EtcdClusterArgs): { problems: Problem[]; options?: EtcdO
     }
     const known = new Set<string>(KEYS);
     const unknown = Object.keys(args).filter((key) => !known.has(key));
-    // An argument that is not set takes its default and is fine.
-    const bad = EACH_SETTING.filter(
-        ([key, { check, later }]) => args[key] !== undefined && !(later && isLater(args[key])) && !check(args[key]),
+    // An omitted argument takes its default, which is valid.
+    const invalid = EACH_SETTING.filter(
+        ([key, { check, acceptsOutput }]) =>
+            args[key] !== undefined && !(acceptsOutput && isLater(args[key])) && !check(args[key]),
     );
-    const badKeys = new Set(bad.map(([key]) => key));
-    const fine: EtcdClusterArgs = Object.fromEntries(
-        KEYS.filter((key) => !badKeys.has(key)).map((key) => [key, args[key]]),
+    const invalidKeys = new Set(invalid.map(([key]) => key));
+    const valid: EtcdClusterArgs = Object.fromEntries(
+        KEYS.filter((key) => !invalidKeys.has(key)).map((key) => [key, args[key]]),
     );
-    const options = resolve(fine);
+    const options = resolve(valid);
     const problems = [
         ...unknown.map((key) => ({
             key,
-            // Its name may be that of the password, misspelt.
+            // The key may be a misspelled rootPassword.
             value: typeof args[key] === "number" ? args[key] : HIDDEN,
-            allowed: "no such argument",
+            fix: "There is no such setting. Check the spelling in docs/configuration.md, or remove it.",
         })),
-        ...bad.flatMap(([key, { secret, allowed, problems }]) =>
+        ...invalid.flatMap(([key, { secret, allowed, problems }]) =>
             problems ? problems(args[key]) : [{ key, value: secret ? HIDDEN : args[key], allowed }],
         ),
-        ...contradictions(fine, options, badKeys),
+        ...conflicts(valid, options, invalidKeys),
     ];
     return { problems, options };
 }

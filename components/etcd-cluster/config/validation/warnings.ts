@@ -1,17 +1,17 @@
 /**
- * What is allowed and probably not meant. The defaults are quiet. An even `initialClusterSize` is no reason for a word: the
- * members that are still missing join at once, and what counts afterwards is `replicas`.
+ * Warnings about settings that are valid but probably unintended. The defaults cause none. Neither does an even
+ * `initialClusterSize`, because the remaining members join at once and only `replicas` matters afterwards.
  */
 import type { EtcdClusterArgs } from "../../args";
 import type { EtcdOptions } from "../options";
 import { sizingWarnings } from "../sizing";
 import { isIssuedTo } from "../issuer-reference";
-import { isNarrow } from "./balancer";
-import { defaultQuota, inMebi, MOST_ADVISED_QUOTA, roomFor } from "./database-quota";
+import { isRestricted } from "./balancer";
+import { defaultQuota, formatMi, MAX_RECOMMENDED_QUOTA, volumeSizeFor } from "./database-quota";
 import { parseQuantity } from "./quantity";
 import { isSafeVersion } from "./supported-versions";
 
-/** One sentence for each. `args` are for sizes as they were written. */
+/** `args` lets the warnings quote sizes as the user wrote them. */
 export function warningsOf(options: EtcdOptions, args: EtcdClusterArgs): string[] {
     return [
         ...replicaWarnings(options),
@@ -21,9 +21,9 @@ export function warningsOf(options: EtcdOptions, args: EtcdClusterArgs): string[
         ...sizingWarnings(options),
         ...certificateWarnings(options),
         ...clientWarnings(options),
-        ...balancerWarnings(options),
+        ...loadBalancerWarnings(options),
         ...podWarnings(options),
-        ...takeoverWarnings(options),
+        ...migrationWarnings(options),
         ...v2Warnings(options),
     ];
 }
@@ -34,7 +34,7 @@ function replicaWarnings({ replicas }: EtcdOptions): string[] {
     }
     const failures = replicas / 2 - 1;
     return [
-        `replicas is ${replicas}: an even number of members survives the loss of ${failures}, as ${replicas - 1} would, and has one more that can fail. Nothing is unsafe; ${replicas - 1} or ${replicas + 1} is better.`,
+        `replicas is ${replicas}: the cluster tolerates the loss of ${failures}, the same as with ${replicas - 1}, and has one more member that can fail. This is safe, but an odd number (${replicas - 1} or ${replicas + 1}) is better.`,
     ];
 }
 
@@ -43,48 +43,48 @@ function versionWarnings({ version }: EtcdOptions): string[] {
         return [];
     }
     return [
-        `version is ${version}, which has known vulnerabilities: with a login for one key all later keys can be watched (CVE-2026-73499), and connections to a TLS port can use up memory (CVE-2026-73500). Upgrade, one minor at a time, and take allowVulnerableVersion out.`,
+        `version is ${version}, which has known vulnerabilities: a user who can read one key can watch all later keys (CVE-2026-73499), and connections to a TLS port can exhaust memory (CVE-2026-73500). Upgrade one minor version at a time, then unset allowVulnerableVersion.`,
     ];
 }
 
-/** How many nodes there are only the Kubernetes cluster knows, and to list them is a right that the program does without. */
+/** The program has no permission to list nodes, so it cannot check that there are enough. */
 function affinityWarnings({ affinity, replicas }: EtcdOptions): string[] {
     if (affinity !== "hard" || replicas === 1) {
         return [];
     }
     return [
-        `affinity is hard: ${replicas} members need ${replicas} nodes that take them. With fewer the rest stays Pending, pulumi up does not end well, and a member whose node is lost does not come back elsewhere; those that run go on.`,
+        `affinity is hard: ${replicas} members need ${replicas} nodes that they can be scheduled on. With fewer, some pods stay Pending and pulumi up fails. A member whose node is lost also needs a spare node to return. Running members are not affected.`,
     ];
 }
 
-/** What a full volume does is worse than what a full database does: it ends the member, and deleting data does not help. */
+/** A full volume is worse than a full database: the member crashes, and deleting keys does not help. */
 function storageWarnings({ storageSize, quotaBackendBytes }: EtcdOptions, args: EtcdClusterArgs): string[] {
     const storage = parseQuantity(storageSize)!;
     const warnings = [];
-    if (roomFor(quotaBackendBytes) > storage) {
-        const full = "so the volume may be full before etcd stops writes, which ends the member instead";
-        const most = defaultQuota(storage);
+    if (volumeSizeFor(quotaBackendBytes) > storage) {
+        const full = "so the volume may fill up before the quota stops writes, and the member would crash";
+        const max = defaultQuota(storage);
         warnings.push(
-            quotaBackendBytes > most
-                ? `quotaBackendBytes is ${args.quotaBackendBytes}: with the log and a second copy of the database it needs a volume of ${inMebi(roomFor(quotaBackendBytes), Math.ceil)}, and storageSize is ${storageSize}, ${full}. At most ${inMebi(most)} is advised for it.`
-                : `storageSize is ${storageSize}: beside the database, etcd's log and the file system take up to 512Mi, ${full}. Take 1Gi or more, and 5Gi where data will grow.`,
+            quotaBackendBytes > max
+                ? `quotaBackendBytes is ${args.quotaBackendBytes}: with the WAL and a second copy of the database, it needs a volume of ${formatMi(volumeSizeFor(quotaBackendBytes), Math.ceil)}. storageSize is ${storageSize}, ${full}. Raise storageSize, or lower the quota to ${formatMi(max)}.`
+                : `storageSize is ${storageSize}: the WAL and the file system use up to 512Mi in addition to the database, ${full}. Use at least 1Gi, or 5Gi if the data will grow.`,
         );
     }
-    if (quotaBackendBytes > MOST_ADVISED_QUOTA) {
+    if (quotaBackendBytes > MAX_RECOMMENDED_QUOTA) {
         warnings.push(
-            `quotaBackendBytes is ${args.quotaBackendBytes}: etcd advises 8Gi at most. A member with a larger database takes long to start and to join, and needs as much memory.`,
+            `quotaBackendBytes is ${args.quotaBackendBytes}: etcd recommends at most 8Gi. A larger database slows down restarts and joins, and must fit in memory.`,
         );
     }
     return warnings;
 }
 
-/** Clients from outside connect to a name or an address that only these can bring into the certificate. */
+/** Only `externalHost` and `memberServices.host` add an external name or address to the certificate. */
 function certificateWarnings({ tls, clientServiceType, memberServices, externalHost }: EtcdOptions): string[] {
     if (tls !== "generated" && tls !== "cert-manager") {
         return [];
     }
     const { type, host } = memberServices ?? {};
-    const nameless: [isSo: boolean, what: string, setting: string][] = [
+    const missingHosts: [applies: boolean, what: string, setting: string][] = [
         [
             clientServiceType !== "ClusterIP" && externalHost === undefined,
             `clientServiceType is ${clientServiceType}`,
@@ -96,30 +96,30 @@ function certificateWarnings({ tls, clientServiceType, memberServices, externalH
             "memberServices.host",
         ],
     ];
-    return nameless
-        .filter(([isSo]) => isSo)
+    return missingHosts
+        .filter(([applies]) => applies)
         .map(
             ([, what, setting]) =>
-                `${what} without ${setting}: the certificate is made out to names inside the Kubernetes cluster alone, so clients outside cannot verify it. Set ${setting} to the name or address that they connect to.`,
+                `${what} without ${setting}: the certificate covers only names inside the Kubernetes cluster, so external clients cannot verify it. Set ${setting} to the name or address that they connect to.`,
         );
 }
 
-/** Members that ask for certificates let in nobody without one. */
+/** With `tlsClientAuth`, a client without a certificate cannot connect. */
 function clientWarnings(options: EtcdOptions): string[] {
-    const isWanted = options.tls === "cert-manager" && options.tlsClientAuth;
+    const needsCertificates = options.tls === "cert-manager" && options.tlsClientAuth;
     return options.clients
-        .filter((client) => isWanted && !isIssuedTo(options, client))
+        .filter((client) => needsCertificates && !isIssuedTo(options, client))
         .map(
             ({ name, namespace: where }) =>
-                `clients.${name} gets no certificate, without which members let nobody in: an Issuer signs in its own namespace alone, and that is not ${where}. Set tlsIssuer to a ClusterIssuer, or give it one by the same CA.`,
+                `clients.${name} gets no certificate, so it cannot connect: an Issuer signs only in its own namespace, and the client is in ${where}. Set tlsIssuer to a ClusterIssuer, or issue the client a certificate from the same CA yourself.`,
         );
 }
 
-/** Each balancer is told by its own annotations where it is to be. */
-function balancerWarnings(options: EtcdOptions): string[] {
+/** The client Service and the member Services have separate annotations, so each is checked. */
+function loadBalancerWarnings(options: EtcdOptions): string[] {
     const { clientServiceType, memberServices, serviceAnnotations } = options;
     const text = (key: string) =>
-        `${key} is LoadBalancer, without loadBalancerSourceRanges and without a class or an annotation that keeps it inside: on most clouds etcd has a public address then, with nothing but a password before it. Set loadBalancerSourceRanges, or what makes a balancer internal there (docs/clusters.md).`;
+        `${key} is LoadBalancer, without loadBalancerSourceRanges, a class or an internal annotation: on most clouds, etcd gets a public address. Set loadBalancerSourceRanges, or make the load balancer internal. See docs/production.md, 'Internal load balancers'.`;
     const balancers: [key: string, type: string | undefined, annotations: Record<string, string>][] = [
         ["clientServiceType", clientServiceType, serviceAnnotations],
         ["memberServices.type", memberServices?.type, memberServices?.annotations ?? {}],
@@ -127,39 +127,37 @@ function balancerWarnings(options: EtcdOptions): string[] {
     return balancers
         .filter(([, type, annotations]) => {
             const { loadBalancerSourceRanges: ranges, loadBalancerClass } = options;
-            return type === "LoadBalancer" && !isNarrow({ ranges, class: loadBalancerClass, annotations });
+            return type === "LoadBalancer" && !isRestricted({ ranges, class: loadBalancerClass, annotations });
         })
         .map(([key]) => text(key));
 }
 
-/** Nothing is wrong with it where the platform sets them, and elsewhere no pod starts. */
+/** The program cannot tell whether the platform assigns a user. */
 function podWarnings({ podSecurity, pod }: EtcdOptions): string[] {
     return podSecurity === "platform" && pod.securityContext === undefined
         ? [
-              "podSecurity is platform: the Kubernetes cluster must give pods a user and a group of their volumes, as OpenShift does. Where it does not, no pod starts (CreateContainerConfigError).",
+              "podSecurity is platform: the Kubernetes cluster must assign a user and an fsGroup to the pods, as OpenShift does. Otherwise no pod starts (CreateContainerConfigError); in that case set podSecurity to fixed.",
           ]
         : [];
 }
 
-/** Whoever reaches a cluster without auth may do everything, and so may whoever speaks to members as one of them. */
-function takeoverWarnings({ adopt, joinExisting, backup }: EtcdOptions): string[] {
+/** Without auth, anyone who reaches the client port has full access. The same holds for an open peer port. */
+function migrationWarnings({ adopt, joinExisting, backup }: EtcdOptions): string[] {
     const text = (key: string) =>
-        `${key} is set: where the cluster that is taken over has no auth, everybody who reaches this one may read and write${backup ? ", and backups fail" : ""}. Give clients the password, then take ${key} out: that turns auth on.`;
+        `${key} is set: if the existing cluster has no auth, anyone who can reach this one can read and write${backup ? ", and backups fail" : ""}. Give your clients the password, then unset ${key} to enable auth.`;
     return [
         ...(adopt ? [text("adopt")] : []),
         ...(joinExisting.length > 0
             ? [
-                  `${text("joinExisting")} Until then members also take connections from everybody at their peer port, which knows no password.`,
+                  `${text("joinExisting")} Until then the peer port, which has no authentication, is also open to everyone.`,
               ]
             : []),
     ];
 }
 
-/** etcd's snapshots have the data of version 3 alone. */
+/** etcd snapshots contain only v3 data. */
 function v2Warnings({ enableV2, backup }: EtcdOptions): string[] {
     return enableV2 && backup
-        ? [
-              "enableV2 is set with backup: backups hold no data of the API of version 2. Whoever needs it copies it himself.",
-          ]
+        ? ["enableV2 is set with backup: backups do not include v2 data. If you need that data, export it separately."]
         : [];
 }

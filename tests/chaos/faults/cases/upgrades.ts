@@ -83,7 +83,7 @@ export const UPGRADES: Case[] = [
             const [, ...older] = BACK;
             await world.stack.configure({ version: older[0]! });
             const refused = await world.stack.up();
-            assert.match(refused.text, /that is a minor back.*set allowDowngrade to true/s);
+            assert.match(refused.text, /this is a downgrade.*set allowDowngrade to true/s);
             await world.stack.configure({ allowDowngrade: "true" });
             const steps: string[] = [];
             for (const version of older) {

@@ -1,17 +1,17 @@
-/** For each argument: values that are fine, of a wrong type, out of range, and where a hostile text would go. */
+/** Test values for one argument: valid, wrongly typed, and out of range. */
 export interface Cases {
     good: unknown[];
-    /** Fine only beside certain values of other arguments. */
+    /** Valid only together with certain other arguments. */
     together?: unknown[];
     type: unknown[];
     range: unknown[];
-    /** Values that carry the text; the text itself when left out. */
+    /** Embeds a hostile string in values of this argument. By default the string itself is the value. */
     carry?: (text: string) => unknown[];
-    /** Hostile texts that are fine here, because nothing interprets them. */
+    /** Hostile strings that are valid here because nothing interprets them. */
     harmless?: string[];
 }
 
-/** Hostile texts that can be typed; the others are with HOSTILE, below. */
+/** The printable subset of HOSTILE. */
 export const PRINTABLE = [
     "$(id)",
     "`id`",
@@ -27,7 +27,7 @@ export const PRINTABLE = [
     "{{a}}",
 ];
 
-/** What a shell, YAML, a URL, a terminal or Kubernetes' own expansion of variables would take for more than text. */
+/** Strings with a special meaning to a shell, YAML, a URL, a terminal or Kubernetes' variable expansion. */
 export const HOSTILE = [
     ...PRINTABLE,
     "a\nb",

@@ -1,5 +1,4 @@
-// For each argument of EtcdCluster: values that are fine, values that are not, and what it comes to when it is not set. An argument
-// without an entry is an error of the type check, and of the tests that read this.
+// Valid values, invalid values and the default for each argument of EtcdCluster. An argument without an entry is a type error.
 import type { EtcdClusterArgs } from "../../../../components";
 import type { EtcdOptions } from "../../../../components/etcd-cluster/config/options";
 import { ACCESS } from "./access";

@@ -1,7 +1,7 @@
 // Valid and invalid values for pod scheduling, metadata and overrides.
 import type { Cases } from "./cases";
 
-/** A container of the user's own that namespaces of level "restricted" take. */
+/** Lets a user's container pass the "restricted" Pod Security level. */
 const CONFINED = { allowPrivilegeEscalation: false, capabilities: { drop: ["ALL"] } };
 
 export const PODS = {
