@@ -4,7 +4,7 @@ import * as path from "path";
 
 import { CHECKOUT } from "../../support/paths";
 import { configurationPage } from "./configuration-page";
-import { pulumiYaml } from "./documents";
+import { pulumiYaml } from "./pulumi-yaml";
 import { schema } from "./schema";
 
 const FILES: Record<string, (text: string) => string | Promise<string>> = {

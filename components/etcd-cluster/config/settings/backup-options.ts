@@ -3,7 +3,7 @@ import { given } from "../../util/omit-undefined";
 import { EtcdBackupBeforeChange, type EtcdBackup, type EtcdBackupKeep, type EtcdClusterArgs } from "../../args";
 import { isImage, isObjectName, isOneOf, isRecord, isText, type Check } from "../validation/checks";
 import { CRON_SCHEDULE, isCronSchedule } from "../validation/cron";
-import { fieldProblems, type Fields } from "../validation/parts";
+import { fieldProblems, type Fields } from "../validation/fields";
 import type { Problem } from "../validation/problem";
 import { AZURE, S3, s3Conflicts } from "./backup-stores";
 import { mirrored } from "./images";

@@ -1,7 +1,7 @@
 /** Validation for the fields of `backup.s3` and `backup.azure`. */
 import { EtcdS3Addressing, EtcdS3Encryption } from "../../args";
 import { isObjectName, isOneOf, isText } from "../validation/checks";
-import type { Fields } from "../validation/parts";
+import type { Fields } from "../validation/fields";
 import type { Problem } from "../validation/problem";
 
 function oneOf(choices: Record<string, string>): Fields[string] {

@@ -1,7 +1,7 @@
 /** Validation and defaults for the fields of `clients`. */
 import { EtcdClientLogin, EtcdRights, type EtcdClient } from "../../args";
 import { isDnsLabel, isInteger, isListOf, isOneOf, isRecord, isText } from "../validation/checks";
-import { fieldProblems, type Fields } from "../validation/parts";
+import { fieldProblems, type Fields } from "../validation/fields";
 import type { Problem } from "../validation/problem";
 
 /**

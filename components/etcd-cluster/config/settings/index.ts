@@ -14,7 +14,7 @@ import { PODS } from "./pods";
 import { RECOVERY } from "./recovery";
 import type { AnySetting, Key, Settings } from "./setting";
 import { STORAGE } from "./storage";
-import { MIGRATION } from "./takeover";
+import { MIGRATION } from "./migration";
 import { TLS } from "./tls";
 
 const TABLE = {

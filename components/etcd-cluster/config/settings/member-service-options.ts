@@ -1,7 +1,7 @@
 /** Validation and defaults for the fields of `memberServices`. */
 import { ClientServiceType, type EtcdMemberServices } from "../../args";
 import { isAnnotations, isHost, isOneOf, isRecord } from "../validation/checks";
-import { fieldProblems, type Fields } from "../validation/parts";
+import { fieldProblems, type Fields } from "../validation/fields";
 import type { Problem } from "../validation/problem";
 import { MOST_REPLICAS } from "./members";
 import { ANNOTATIONS } from "./setting";

@@ -1,7 +1,7 @@
 /** Validation and defaults for the fields of `monitoring`. */
 import type { EtcdMonitoring } from "../../args";
 import { isLabels, isOneOf, isRecord, isText, type Check } from "../validation/checks";
-import { fieldProblems, type Fields } from "../validation/parts";
+import { fieldProblems, type Fields } from "../validation/fields";
 import type { Problem } from "../validation/problem";
 import { LABELS } from "./setting";
 

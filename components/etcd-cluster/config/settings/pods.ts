@@ -1,7 +1,7 @@
 /** Scheduling, metadata and overrides for all pods. */
 import { EtcdAffinity, EtcdPodSecurity } from "../../args";
 import { isAnnotations, isLabels, isListOf, isObjectName, isOneOf, isResources } from "../validation/checks";
-import { isPod, isTolerations } from "../validation/pod-form";
+import { isPod, isTolerations } from "../validation/pod-shape";
 import { ANNOTATIONS, LABELS, QUANTITIES, RESTARTS, type Settings } from "./setting";
 
 const GUIDE = "docs/production.md";

@@ -3,8 +3,8 @@
  * with `etcd --help`.
  */
 import { isRecord, isText, type Check } from "./checks";
-import { ALLOWED_FLAGS, GATED, type Flag } from "./etcd-flags-free";
-import { RESERVED_FLAGS } from "./etcd-flags-owned";
+import { ALLOWED_FLAGS, GATED, type Flag } from "./etcd-flags-allowed";
+import { RESERVED_FLAGS } from "./etcd-flags-reserved";
 
 /** Checks only the shape of the map. `flagProblem` checks each flag. */
 export const isFlags: Check = (value) =>

@@ -15,7 +15,7 @@ import {
     ALLOWED_CONTAINER_FIELDS,
     ALLOWED_VARIABLE,
     RESERVED_POD_FIELDS,
-} from "./pod-owned";
+} from "./pod-reserved";
 import { isLater } from "../../util/unresolved";
 import { HIDDEN, type Problem } from "./problem";
 

@@ -7,7 +7,7 @@ import { isLater, settled } from "../../util/unresolved";
 import { resolve, type EtcdOptions } from "../options";
 import { EACH_SETTING, KEYS } from "../settings";
 import { isRecord } from "./checks";
-import { conflicts } from "./contradictions";
+import { conflicts } from "./conflicts";
 import { errorOf, HIDDEN, type Problem } from "./problem";
 
 /** Unknown arguments first, then invalid values, then conflicts. Empty if the arguments are valid. */

@@ -6,7 +6,7 @@ import type { EtcdClusterArgs } from "../../args";
 import type { EtcdOptions } from "../options";
 import { sizingWarnings } from "../sizing";
 import { isIssuedTo } from "../issuer-reference";
-import { isRestricted } from "./balancer";
+import { isRestricted } from "./load-balancer";
 import { defaultQuota, formatMi, MAX_RECOMMENDED_QUOTA, volumeSizeFor } from "./database-quota";
 import { parseQuantity } from "./quantity";
 import { isSafeVersion } from "./supported-versions";

@@ -10,7 +10,7 @@ import type { Key } from "../settings/setting";
 import { podRefusals } from "./pod-refusals";
 import { HIDDEN, type Problem } from "./problem";
 import { parseQuantity } from "./quantity";
-import { flagProblems, reservedLabels, requestsAboveLimits, missingLoadBalancer } from "./shape-contradictions";
+import { flagProblems, reservedLabels, requestsAboveLimits, missingLoadBalancer } from "./workload-conflicts";
 import {
     isSafeVersion,
     supportsV2,

@@ -2,7 +2,7 @@
 import type { EtcdResources } from "../../args";
 import type { EtcdOptions } from "../options";
 import type { Key } from "../settings/setting";
-import type { Finding } from "./contradictions";
+import type { Finding } from "./conflicts";
 import { flagConflicts, flagProblem } from "./etcd-flags";
 import { parseQuantity } from "./quantity";
 
