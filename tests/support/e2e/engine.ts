@@ -91,13 +91,14 @@ function recorder(): Recorded {
 export class TestStack {
     private readonly directory = mkdtempSync(path.join(tmpdir(), "plugin-test-"));
     private stack!: automation.Stack;
+    private hasOutputs = false;
 
     private constructor(public program: Program) {}
 
     static async create(program: Program, options: StackOptions = {}): Promise<TestStack> {
         const made = new TestStack(program);
         made.stack = await automation.LocalWorkspace.createOrSelectStack(
-            { stackName: "test", projectName: PROJECT, program: async () => (await made.program()) ?? {} },
+            { stackName: "test", projectName: PROJECT, program: () => made.runProgram() },
             {
                 workDir: made.directory,
                 envVars: { ...made.environment(), ...options.env },
@@ -109,10 +110,24 @@ export class TestStack {
                 },
             },
         );
+        made.skipUnusedCalls();
         for (const [key, value] of Object.entries(options.config ?? {})) {
             await made.stack.setConfig(key, { value });
         }
         return made;
+    }
+
+    private async runProgram(): Promise<Record<string, unknown>> {
+        const outputs = (await this.program()) ?? {};
+        this.hasOutputs = Object.keys(outputs).length > 0;
+        return outputs;
+    }
+
+    /** After an operation the Automation API starts the CLI up to three more times, at a second of CPU each. */
+    private skipUnusedCalls(): void {
+        const readOutputs = this.stack.outputs.bind(this.stack);
+        this.stack.outputs = async () => (this.hasOutputs ? readOutputs() : {});
+        this.stack.info = async () => undefined;
     }
 
     private environment(): Record<string, string> {
