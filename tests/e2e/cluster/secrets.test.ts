@@ -3,7 +3,7 @@ import assert from "assert";
 
 import { EtcdView } from "../../support/e2e/etcd";
 import { EtcdStack } from "../../support/e2e/stack";
-import { EVERY_SHAPE, PLATFORM_UID } from "../../support/unit/every-shape";
+import { EVERY_SHAPE, PLATFORM_UID } from "../../support/unit/all-pod-settings";
 import { call, login, put } from "../../support/shell/client";
 import { firstUp } from "../../support/e2e/first-up";
 import { LeakWatch } from "../../support/shell/leaks";

@@ -1,6 +1,6 @@
 // A namespace with a strict platform's rules: a quota that requires requests and limits on every container, a label on
 // every object, and UIDs within a range. The API server's own admission enforces them, as on a real cluster.
-import { PLATFORM_UID } from "../unit/every-shape";
+import { PLATFORM_UID } from "../unit/all-pod-settings";
 import { kubectl, kubectlWith } from "./kubectl";
 import { waitFor } from "../shell/wait";
 

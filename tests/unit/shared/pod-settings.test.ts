@@ -14,7 +14,7 @@ import {
     OUR_VOLUMES,
 } from "../../../components/etcd-cluster/config/reserved-names";
 import { problemsOf } from "../../../components/etcd-cluster/config/validation/validate";
-import { EVERY_SHAPE, PLATFORM_UID } from "../../support/unit/every-shape";
+import { EVERY_SHAPE, PLATFORM_UID } from "../../support/unit/all-pod-settings";
 import { mockEngine, settled, type Registered } from "../../support/unit/mocks";
 
 /* eslint-disable @typescript-eslint/no-explicit-any -- plain objects, read at any depth */

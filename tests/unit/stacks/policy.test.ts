@@ -18,7 +18,7 @@ import { validated } from "../../../components/etcd-cluster/config/validation/va
 import { warningsOf } from "../../../components/etcd-cluster/config/validation/warnings";
 import { clusterArgs } from "../../../stacks/config";
 import { policies } from "../../../stacks/policy/policies";
-import { EVERY_SHAPE } from "../../support/unit/every-shape";
+import { EVERY_SHAPE } from "../../support/unit/all-pod-settings";
 import { mockEngine, settled } from "../../support/unit/mocks";
 
 interface Resource {
