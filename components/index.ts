@@ -1,4 +1,4 @@
-/** The public surface of the library. */
+/** The library's public API. */
 import type { ComponentResourceOptions } from "@pulumi/pulumi";
 
 import type { EtcdClusterArgs } from "./etcd-cluster/args";
@@ -6,7 +6,7 @@ import { EtcdCluster as Component } from "./etcd-cluster";
 
 export * from "./etcd-cluster/args";
 
-/** The component, with `pod` as typed as all else. */
+/** The component, with a fully typed `pod` argument. */
 export const EtcdCluster: new (name: string, args?: EtcdClusterArgs, opts?: ComponentResourceOptions) => EtcdCluster =
     Component;
 export type EtcdCluster = Component;

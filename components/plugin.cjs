@@ -1,5 +1,6 @@
-// What is loaded of this folder. For a program in another language Pulumi starts it as a plugin, and Node.js reads TypeScript through its compiler
-// then: that would check all types at each start, for ten seconds of CPU, where swc only translates.
+// The package's entry point. For a program in another language, Pulumi runs this package as a component provider and
+// loads TypeScript through the compiler, which spends ten seconds of CPU on type checking at every start. swc only
+// transpiles.
 const { readFileSync } = require("fs");
 
 const OPTIONS = { jsc: { target: "es2022", parser: { syntax: "typescript" } }, module: { type: "commonjs" } };

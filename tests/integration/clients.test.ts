@@ -5,7 +5,7 @@ import assert from "assert";
 import * as pulumi from "@pulumi/pulumi";
 
 import type { EtcdClient } from "../../components";
-import { clientsSecret } from "../../components/etcd-cluster/clients/secrets";
+import { userListSecret } from "../../components/etcd-cluster/clients/secrets";
 import { resolve } from "../../components/etcd-cluster/config/options";
 import { valueOf } from "../support/unit/mocks";
 import { base64, call, login, put, readPrefix } from "../support/shell/client";
@@ -27,7 +27,7 @@ async function listOf(clients: Record<string, EtcdClient>): Promise<string> {
             },
         ],
     }));
-    const { data } = clientsSecret(options, logins) as { data: Record<string, pulumi.Output<string>> };
+    const { data } = userListSecret(options, logins) as { data: Record<string, pulumi.Output<string>> };
     return Buffer.from(await valueOf(data.list!), "base64").toString();
 }
 

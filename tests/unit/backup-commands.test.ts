@@ -1,4 +1,4 @@
-// What `npm run backup` and `npm run status` say of backups.
+// What `npm run backup` and `npm run status` print about backups.
 import assert from "assert";
 
 import { progressOf, type PodOfBackup } from "../../tools/cli/backup";
@@ -17,7 +17,7 @@ const pod = (created: number, ...all: PodOfBackup["status"]["initContainerStatus
 });
 
 describe("npm run backup", () => {
-    it("tells each step as it begins and ends, and not those that bring tools", () => {
+    it("reports when each step starts and ends, except those that install tools", () => {
         const lines = progressOf([
             pod(
                 0,
@@ -35,7 +35,7 @@ describe("npm run backup", () => {
         ]);
     });
 
-    it("tells the name of what was proven, and why a step failed or does not begin, try by try", () => {
+    it("reports the verified backup, and why a step fails or waits in each attempt", () => {
         const second = pod(
             9,
             waiting("save", "ImagePullBackOff", "no such image"),
@@ -54,22 +54,23 @@ describe("npm run backup", () => {
 
 describe("npm run status", () => {
     const now = 1_000_000;
-    const proven = {
+    const verified = {
         proven: "b.db",
         "proven-time": String(now - 7300),
         "proven-size": "1500000",
         "proven-revision": "7",
     };
-    const said = (results?: Record<string, string>) => describeResults(results, now * 1000).split("\n");
+    const linesOf = (results?: Record<string, string>) => describeResults(results, now * 1000).split("\n");
 
-    it("tells the newest proven backup and its age, or that there is none", () => {
-        assert.deepEqual(said(proven), ["newest verified backup: b.db, revision 7, 1.5 MB, taken 2 h ago"]);
-        assert.match(said({})[0]!, /none yet; npm run backup/);
-        assert.match(said()[0]!, /not enabled/);
+    it("shows the newest verified backup and its age, or that there is none", () => {
+        assert.deepEqual(linesOf(verified), ["newest verified backup: b.db, revision 7, 1.5 MB, taken 2 h ago"]);
+        assert.match(linesOf({})[0]!, /none yet; npm run backup/);
+        assert.match(linesOf()[0]!, /not enabled/);
     });
 
-    it("tells a failure since then, and no older one", () => {
-        const failed = (ago: number) => said({ ...proven, failed: "upload: full", "failed-time": String(now - ago) });
+    it("shows a failure only if it is newer than that backup", () => {
+        const failed = (ago: number) =>
+            linesOf({ ...verified, failed: "upload: full", "failed-time": String(now - ago) });
         assert.deepEqual(failed(90).slice(1), ["the last backup failed 90 s ago: upload: full"]);
         assert.equal(failed(8000).length, 1);
     });

@@ -1,4 +1,4 @@
-// components/ as a package of its own: it needs what it imports, in the versions that the tests here run with.
+// components/ is published as a package, so it must declare its dependencies in the versions that the tests use.
 import assert from "assert";
 import * as fs from "fs";
 import { isBuiltin } from "module";
@@ -11,13 +11,13 @@ interface Manifest {
     dependencies: Record<string, string>;
     devDependencies?: Record<string, string>;
 }
-const manifest = (folder: string) =>
-    JSON.parse(fs.readFileSync(path.join(ROOT, folder, "package.json"), "utf8")) as Manifest;
+const manifest = (directory: string) =>
+    JSON.parse(fs.readFileSync(path.join(ROOT, directory, "package.json"), "utf8")) as Manifest;
 
-describe("the package of the component", () => {
+describe("the component's package", () => {
     const [own, root] = [manifest("components"), manifest(".")];
 
-    it("has the versions of this project", () => {
+    it("uses the same versions as the project", () => {
         const all = { ...root.devDependencies, ...root.dependencies };
         assert.equal(own.version, root.version);
         for (const [name, version] of Object.entries(own.dependencies)) {
@@ -27,7 +27,7 @@ describe("the package of the component", () => {
         assert.equal(path.basename(example!), `etcd-cluster-${own.version}.tgz`);
     });
 
-    it("names whatever its files import, but types", () => {
+    it("declares every package that it imports at run time", () => {
         const files = fs.readdirSync(path.join(ROOT, "components"), { recursive: true, encoding: "utf8" });
         const imported = files
             .filter((name) => name.endsWith(".ts") && !name.startsWith("node_modules"))

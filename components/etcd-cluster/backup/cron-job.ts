@@ -1,7 +1,7 @@
 /**
- * The CronJob that makes backups. Its pod has four steps, one container after the other, which scripts/backup/lib/step.sh tells. No
- * member knows of it: it has a template and scripts of its own, so that no change of it restarts anybody, and the keys of the store are
- * mounted where they are needed, in the two containers that speak to it.
+ * The backup CronJob. Its pod runs four steps in sequence, one container each (scripts/backup/lib/step.sh). It has its
+ * own pod template and scripts, so changing it restarts no member. Only the two containers that use the store mount its
+ * credentials.
  */
 import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
@@ -15,16 +15,16 @@ import { jobPod, scriptContainer } from "../shared/job-pod";
 import { labelled, metadata } from "../shared/metadata";
 import { jobEnvironment, POD_UID, scriptEnvironment } from "../shared/pod";
 import type { Scripts } from "../shared/scripts";
-import { podVolumes, rolloutMounts, scriptMounts } from "../shared/volumes";
+import { podVolumes, rootLoginMounts, scriptMounts } from "../shared/volumes";
 
 type Container = k8s.types.input.core.v1.Container;
 type Variables = k8s.types.input.core.v1.EnvVar[];
 
-/** A backup whose time has passed by more is left out: the next one is as good. */
-const LATE_SECONDS = 600;
-/** Longest backup, with all its tries. */
+/** A backup that is later than this is skipped. The next one replaces it. */
+const STARTING_DEADLINE_SECONDS = 600;
+/** The time limit of a backup, including its retries. */
 const DEADLINE_SECONDS = 3600;
-/** Another pod with another name in the store each. */
+/** Each retry is a new pod and uses a new name in the store. */
 const RETRIES = 2;
 
 export function backupCronJob(
@@ -39,9 +39,10 @@ export function backupCronJob(
         spec: {
             schedule: backup.schedule,
             timeZone: backup.timeZone,
-            // A Job does not end while its pod is on a node that died, and would keep back all others. Each has names of its own.
+            // A Job whose node has died never finishes. With Forbid it would block all later backups. Concurrent
+            // backups use different names.
             concurrencyPolicy: "Allow",
-            startingDeadlineSeconds: LATE_SECONDS,
+            startingDeadlineSeconds: STARTING_DEADLINE_SECONDS,
             successfulJobsHistoryLimit: 3,
             failedJobsHistoryLimit: 3,
             jobTemplate: {
@@ -56,7 +57,7 @@ export function backupCronJob(
     };
 }
 
-/** `reason` says in the manifest why it was made. */
+/** `reason` is recorded in the backup's manifest. */
 export function backupPod(
     options: EtcdOptions,
     backup: Backup,
@@ -64,53 +65,56 @@ export function backupPod(
     initialClusterToken: pulumi.Input<string>,
     reason?: string,
 ): k8s.types.input.core.v1.PodTemplateSpec {
-    const told = [
+    const commonEnv = [
         POD_UID,
         ...jobEnvironment(),
         { name: "RESULTS_NAME", value: namesOf(options.name).backup },
         ...(reason === undefined ? [] : [{ name: "REASON", value: reason }]),
     ];
-    const shared = [...rolloutMounts(options), WORK];
+    const etcdStepMounts = [...rootLoginMounts(options), WORK];
     const access = storeAccess(backup);
-    const store = [...scriptMounts, WORK, access.mount];
+    const storeStepMounts = [...scriptMounts, WORK, access.mount];
     const step = (
         name: string,
         image: pulumi.Input<string>,
-        mountsOf: typeof shared,
+        mounts: typeof etcdStepMounts,
         env: Variables,
-        more: Partial<Container>,
+        overrides: Partial<Container>,
     ) =>
         scriptContainer(options, `backup/${name}.sh`, {
             name,
             image,
-            env: [...scriptEnvironment(options, initialClusterToken), ...told, ...env],
-            volumeMounts: mountsOf,
-            ...more,
+            env: [...scriptEnvironment(options, initialClusterToken), ...commonEnv, ...env],
+            volumeMounts: mounts,
+            ...overrides,
         });
-    // A quota may want a ratio between the two.
-    const ofEtcd = {
+    // The requests are adjustable because a LimitRange may cap the ratio of limit to request.
+    const etcdStep = {
         resources: completed(
             { requests: REQUESTS, limits: options.resources.limits },
             { requests: options.helperResources?.requests },
         ),
     };
-    const ofStore = {
+    const storeStep = {
         resources: completed({ requests: REQUESTS, limits: { memory: "1Gi" } }, options.helperResources),
     };
     return jobPod(options, "backup", backupLabelsOf(options.name), {
         serviceAccountName: namesOf(options.name).backup,
         initContainers: [
-            step("save", options.image, shared, [], ofEtcd),
-            step("copy", backup.image, store, access.env, ofStore),
-            step("verify", options.image, shared, [], ofEtcd),
+            step("save", options.image, etcdStepMounts, [], etcdStep),
+            step("copy", backup.image, storeStepMounts, access.env, storeStep),
+            step("verify", options.image, etcdStepMounts, [], etcdStep),
         ],
-        containers: [step("publish", backup.image, store, [...access.env, ...retention(backup)], ofStore)],
-        volumes: [...podVolumes(options, scripts, shared), ...access.volumes],
+        containers: [step("publish", backup.image, storeStepMounts, [...access.env, ...retention(backup)], storeStep)],
+        volumes: [...podVolumes(options, scripts, etcdStepMounts), ...access.volumes],
     });
 }
 
 const REQUESTS = { cpu: "50m", memory: "128Mi" };
 
 function retention({ keep }: Backup): Variables {
-    return Object.entries(keep).map(([span, count]) => ({ name: `KEEP_${span.toUpperCase()}`, value: String(count) }));
+    return Object.entries(keep).map(([period, count]) => ({
+        name: `KEEP_${period.toUpperCase()}`,
+        value: String(count),
+    }));
 }

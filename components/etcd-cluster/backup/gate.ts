@@ -1,8 +1,10 @@
 /**
- * A backup before a change: two Jobs that are made before Pulumi touches the StatefulSet. One makes the backup, and is suspended until it is
- * wanted. The other one, the gate, is what Pulumi waits for: scripts/backup/gate.sh asks the StatefulSet what the change would do to it, and
- * resumes the first if members are to leave or to run another image. So nobody needs the right to create Jobs, which would be one to every
- * Secret of the namespace; and a change that needs no backup does not even pull the images that one takes.
+ * The backup before a change uses two Jobs, which Pulumi creates before it updates the StatefulSet. The before-change
+ * Job takes the backup and starts suspended. Pulumi waits for the gate Job (scripts/backup/gate.sh), which compares the
+ * change with the StatefulSet and resumes the backup if members will leave or get another image.
+ *
+ * With this design no pod needs permission to create Jobs, which would expose every Secret in the namespace. A change
+ * that needs no backup does not pull the backup images either.
  */
 import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
@@ -19,13 +21,12 @@ import { jobEnvironment, scriptEnvironment, SMALL } from "../shared/pod";
 import type { Scripts } from "../shared/scripts";
 import { podVolumes, scriptMounts } from "../shared/volumes";
 
-/** Of the gate, which has shorter limits of its own. */
+/** A backstop for the gate, whose own timeouts are shorter. */
 const DEADLINE_SECONDS = 4200;
 
-/** The gate decides when it has failed, and suspends it: a Job that has failed for good could not be resumed by the next `pulumi up`. */
+/** The gate decides when the backup has failed, and suspends it. The next `pulumi up` could not resume a failed Job. */
 const RETRIES = 1000;
 
-/** The backup of before a change. */
 export function beforeChangeJob(
     options: EtcdOptions,
     backup: Backup,
@@ -33,16 +34,17 @@ export function beforeChangeJob(
     initialClusterToken: pulumi.Input<string>,
 ): k8s.batch.v1.JobArgs {
     const { replicas } = options;
-    // Another change is another Job: what this says is part of what its pods run.
+    // The reason is part of the pod template, so each change gets a new Job. It is stored in backup manifests.
     const reason = `before a change to ${replicas} of ${options.version}`;
     return {
         metadata: {
             ...metadata(options, namesOf(options.name).beforeChange),
             labels: labelled(options, backupLabelsOf(options.name), "backup"),
             annotations: {
-                // It may never run. Not skipAwait: that would not wait for its end either, and the next one has the same name.
+                // The Job may never run. skipAwait would also skip the wait for its deletion, and its replacement has
+                // the same name.
                 "pulumi.com/waitFor": "jsonpath={.metadata.uid}",
-                // The gate has written `suspend` as well.
+                // The gate also writes `suspend`.
                 "pulumi.com/patchForce": "true",
             },
         },
@@ -54,7 +56,7 @@ export function beforeChangeJob(
     };
 }
 
-/** What Pulumi waits for. */
+/** The Job that Pulumi waits for. */
 export function backupGate(
     options: EtcdOptions,
     backup: Backup,
@@ -86,7 +88,7 @@ export function backupGate(
                             { name: "WANTED_REPLICAS", value: String(options.replicas) },
                             { name: "WANTED_IMAGE", value: options.image },
                         ],
-                        // kubectl takes some 50 MB.
+                        // kubectl needs about 50 MB.
                         resources: completed(SMALL, options.helperResources),
                         volumeMounts: scriptMounts,
                     }),

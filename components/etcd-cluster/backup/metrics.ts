@@ -1,6 +1,6 @@
 /**
- * What serves the last results of backups to Prometheus: a pod of its own, for no member is to restart for a backup, and the pods that make
- * them are gone. It has no right and no token; the results come to it as a volume.
+ * Exports the latest backup results to Prometheus. It needs its own pod, because backup pods are short-lived and
+ * enabling backups must not restart a member. The pod has no API token; it mounts the results as a volume.
  */
 import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
@@ -11,9 +11,10 @@ import { completed } from "../config/resources";
 import type { Backup } from "../config/settings/backup-options";
 import { longestPause } from "../config/validation/cron";
 import { labelled, metadata } from "../shared/metadata";
-import { CONFINED, initContainers, podSecurity, run, scriptEnvironment, SMALL } from "../shared/pod";
+import { namespacePeers, ingressRule } from "../shared/network-policy";
+import { RESTRICTED, initContainers, podSecurity, scriptCommand, scriptEnvironment, SMALL } from "../shared/pod";
 import type { Scripts } from "../shared/scripts";
-import { shaped } from "../shared/pod-settings";
+import { withPodSettings } from "../shared/pod-settings";
 import { podVolumes, scriptMounts } from "../shared/volumes";
 
 const RESULTS: k8s.types.input.core.v1.VolumeMount = { name: "results", mountPath: "/results", readOnly: true };
@@ -31,19 +32,19 @@ export function backupMetrics(
         metadata: {
             ...metadata(options, names.backupMetrics),
             labels: labelled(options, labels, "backup-metrics"),
-            // Nothing depends on it, and no change of a cluster is to wait for a pod that only shows numbers.
+            // Nothing depends on this pod, so `pulumi up` does not wait for it.
             annotations: { "pulumi.com/waitFor": "jsonpath={.metadata.uid}" },
         },
         spec: {
             replicas: 1,
             selector: { matchLabels: labels },
-            template: shaped(options, "job", "backup-metrics", {
+            template: withPodSettings(options, "job", "backup-metrics", {
                 metadata: { labels },
                 spec: {
                     serviceAccountName: names.backup,
                     automountServiceAccountToken: false,
                     enableServiceLinks: false,
-                    // busybox's web server does not hear TERM as process 1, and has nothing to finish.
+                    // As PID 1, busybox httpd ignores SIGTERM. It has no work to finish.
                     terminationGracePeriodSeconds: 1,
                     securityContext: podSecurity(options),
                     initContainers: [toolbox!],
@@ -52,7 +53,7 @@ export function backupMetrics(
                             name: "serve",
                             image: options.toolboxImage,
                             imagePullPolicy: options.imagePullPolicy,
-                            command: run("backup/serve.sh"),
+                            command: scriptCommand("backup/serve.sh"),
                             env: [
                                 ...scriptEnvironment(options, initialClusterToken),
                                 { name: "SCHEDULE_SECONDS", value: String(longestPause(backup.schedule)) },
@@ -60,7 +61,7 @@ export function backupMetrics(
                             ports: [{ name: "metrics", containerPort: METRICS_PORT }],
                             readinessProbe: { tcpSocket: { port: METRICS_PORT } },
                             resources: completed(SMALL, options.helperResources),
-                            securityContext: CONFINED,
+                            securityContext: RESTRICTED,
                             volumeMounts: [...scriptMounts, RESULTS],
                         },
                     ],
@@ -70,6 +71,21 @@ export function backupMetrics(
                     ],
                 },
             }),
+        },
+    };
+}
+
+/** Admits only the monitoring namespace to the metrics pod. */
+export function backupMetricsPolicy(
+    options: EtcdOptions,
+    monitoringNamespace: pulumi.Input<string>,
+): k8s.networking.v1.NetworkPolicyArgs {
+    return {
+        metadata: metadata(options, namesOf(options.name).backupMetrics),
+        spec: {
+            podSelector: { matchLabels: backupMetricsLabelsOf(options.name) },
+            policyTypes: ["Ingress"],
+            ingress: [ingressRule(namespacePeers([monitoringNamespace]), METRICS_PORT)],
         },
     };
 }

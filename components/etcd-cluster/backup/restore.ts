@@ -1,7 +1,7 @@
 /**
- * The Job that brings a backup back, while `recoverSnapshot` asks for one: it reads the backup from the store, and puts it onto the volume of
- * the member that is to go on from it, which takes it up like any snapshot that a person puts there. Two containers, because nobody shall
- * have both the keys of the store and the right to run something in a member: `fetch` has the ones, `place` the other.
+ * The restore Job, which exists while `recoverSnapshot` names a backup. It downloads the backup and copies it to the
+ * target member's volume, where the member treats it like any snapshot file. The work is split so that no container has
+ * both the store's credentials (`fetch`) and permission to exec into a member (`place`).
  */
 import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
@@ -18,20 +18,20 @@ import { jobEnvironment, POD_UID, scriptEnvironment, SMALL } from "../shared/pod
 import type { Scripts } from "../shared/scripts";
 import { podVolumes, scriptMounts } from "../shared/volumes";
 
-/** A net below the patience of its scripts: 20 minutes for the store, as long for the way to the member, and ten for it to be there. */
+/** A backstop for the scripts' timeouts: 20 minutes to download, 20 to copy, and 10 for the member's pod to start. */
 const DEADLINE_SECONDS = 3600;
 
 const RESOURCES = { requests: { cpu: "50m", memory: "128Mi" }, limits: { memory: "1Gi" } };
 
-const ACCOUNT = { name: "account", mountPath: "/var/run/secrets/kubernetes.io/serviceaccount", readOnly: true };
+const TOKEN_MOUNT = { name: "account", mountPath: "/var/run/secrets/kubernetes.io/serviceaccount", readOnly: true };
 
-/** `wanted`: which backup, as backupWanted has it. `request`: what the members are asked for, "ORDINAL NONCE FILE". */
-export function restore(
+/** `backupName` selects the backup. `request` is the recovery request, "ORDINAL NONCE FILE". */
+export function restoreJob(
     options: EtcdOptions,
     backup: Backup,
     scripts: Scripts,
     initialClusterToken: pulumi.Input<string>,
-    { wanted, request }: { wanted: string; request: pulumi.Input<string> },
+    { backupName, request }: { backupName: string; request: pulumi.Input<string> },
 ): k8s.batch.v1.JobArgs {
     const { restore: name } = namesOf(options.name);
     const store = storeAccess(backup);
@@ -46,16 +46,16 @@ export function restore(
         spec: {
             ...ONE_TRY,
             activeDeadlineSeconds: DEADLINE_SECONDS,
-            // Whoever lets backups through to the store lets this through as well.
+            // The pod has the backup labels, so a policy that lets backups reach the store covers restores too.
             template: jobPod(options, "restore", backupLabelsOf(options.name), {
                 serviceAccountName: name,
-                // Only `place` gets one.
+                // Only `place` gets a token.
                 automountServiceAccountToken: false,
                 containers: [
                     scriptContainer(options, "backup/fetch.sh", {
                         name: "fetch",
                         image: backup.image,
-                        env: [...env, ...store.env, { name: "WANTED", value: wanted }],
+                        env: [...env, ...store.env, { name: "WANTED", value: backupName }],
                         resources: completed(RESOURCES, options.helperResources),
                         volumeMounts: [...mounts, store.mount],
                     }),
@@ -64,20 +64,20 @@ export function restore(
                         image: options.toolboxImage,
                         env: [...env, ...jobEnvironment(), { name: "RECOVERY", value: request }],
                         resources: completed({ ...SMALL, limits: { memory: "256Mi" } }, options.helperResources),
-                        volumeMounts: [...mounts, ACCOUNT],
+                        volumeMounts: [...mounts, TOKEN_MOUNT],
                     }),
                 ],
-                volumes: [...podVolumes(options, scripts, mounts), ...store.volumes, accountVolume()],
+                volumes: [...podVolumes(options, scripts, mounts), ...store.volumes, tokenVolume()],
             }),
         },
     };
 }
 
-/** What Kubernetes itself would mount into every container of the pod. */
-function accountVolume(): k8s.types.input.core.v1.Volume {
+/** The ServiceAccount volume that Kubernetes would otherwise mount into every container. */
+function tokenVolume(): k8s.types.input.core.v1.Volume {
     const namespace = { path: "namespace", fieldRef: { apiVersion: "v1", fieldPath: "metadata.namespace" } };
     return {
-        name: ACCOUNT.name,
+        name: TOKEN_MOUNT.name,
         projected: {
             sources: [
                 { serviceAccountToken: { path: "token", expirationSeconds: 3607 } },

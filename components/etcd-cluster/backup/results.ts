@@ -1,6 +1,6 @@
 /**
- * The ConfigMap in which the pods of backups note what came of them; scripts/backup/lib/results.sh tells what is in it. Like the marker it is
- * made empty by Pulumi, which never touches it again.
+ * The ConfigMap in which backup pods record their results (scripts/backup/lib/results.sh). Like the cluster-state
+ * ConfigMap, Pulumi creates it empty and never updates it.
  */
 import type * as k8s from "@pulumi/kubernetes";
 

@@ -1,21 +1,22 @@
-/** Registers what applications log in with: a user of etcd for each, made by the rollout, and then a Secret. */
+/** Registers the applications' credentials. The rollout creates their etcd users, and then each gets a Secret. */
 import * as k8s from "@pulumi/kubernetes";
-import * as pulumi from "@pulumi/pulumi";
+import type * as pulumi from "@pulumi/pulumi";
 import * as random from "@pulumi/random";
 
-import { clientCertificate } from "../tls/cert-manager";
-import { clientsListName, clientSecret, clientsSecret, type Login } from "./secrets";
-import type { EtcdOptions } from "../config/options";
-import type { Client } from "../config/settings/client-options";
-import { signedBy, type Certificates } from "../tls/generated-certificates";
 import { isIssuedTo } from "../config/issuer-reference";
+import type { Client } from "../config/settings/client-options";
+import type { Endpoints } from "../members/endpoints";
+import type { Context } from "../shared/context";
+import { clientCertificate } from "../tls/cert-manager";
+import { registerSignedCertificate, type Certificates } from "../tls/generated-certificates";
+import { clientSecret, userListName, userListSecret, type Login } from "./secrets";
 
 const USES = ["digital_signature", "client_auth"];
 
-/** One generation of a client. A name is used once: what somebody kept of a user who is gone opens nothing when one like it comes. */
-function login(name: string, client: Client, generation: number, parent: pulumi.Resource): Login {
+/** One generation of a client. User names get a random suffix, so a deleted user's credentials never work again. */
+function registerLogin(name: string, client: Client, generation: number, parent: pulumi.Resource): Login {
     const resource = `${name}-client-${client.name}-${generation}`;
-    // Who logs in another way is another user: etcd gives a password only to one that is new.
+    // A new login method needs a new user, because etcd cannot add a password to a passwordless user.
     const keepers = { login: client.login };
     const suffix = new random.RandomString(resource, { length: 8, special: false, upper: false, keepers }, { parent })
         .result;
@@ -27,47 +28,50 @@ function login(name: string, client: Client, generation: number, parent: pulumi.
 }
 
 export interface Clients {
-    /** What the rollout reads; empty where there are none. */
-    list: pulumi.Resource[];
-    /** Makes the Secrets for applications, when that Job has made the users. */
-    after: (rollout: pulumi.Resource) => void;
+    /** The Secret that lists the users for the rollout to create. Empty without `clients`. */
+    userList: pulumi.Resource[];
+    /** Registers the applications' Secrets, which are created after `rollout` has created the users. */
+    registerSecrets: (rollout: pulumi.Resource) => void;
 }
 
-/** `endpoints`: what clients connect to. `certificates`: those of the members, where the program makes them. */
-export function clients(
-    name: string,
-    options: EtcdOptions,
-    endpoints: { endpoint: pulumi.Output<string>; endpoints: pulumi.Output<string[]> },
+/** `certificates` is set with `tls: generated`. */
+export function registerClients(
+    { name, options, parent }: Context,
+    { endpoint, endpoints }: Endpoints,
     certificates: Certificates | undefined,
-    parent: pulumi.Resource,
 ): Clients {
     if (options.clients.length === 0) {
-        return { list: [], after: () => {} };
+        return { userList: [], registerSecrets: () => {} };
     }
-    const each = options.clients.map((client) => ({
+    const clients = options.clients.map((client) => ({
         client,
-        logins: client.generations.map((generation) => login(name, client, generation, parent)),
+        logins: client.generations.map((generation) => registerLogin(name, client, generation, parent)),
     }));
-    const list = new k8s.core.v1.Secret(clientsListName(options.clients, name), clientsSecret(options, each), {
+    const userList = new k8s.core.v1.Secret(userListName(options.clients, name), userListSecret(options, clients), {
         parent,
     });
-    const after = (rollout: pulumi.Resource) => {
-        for (const { client, logins } of each) {
-            const [current] = logins;
+    const registerSecrets = (rollout: pulumi.Resource) => {
+        const opts = { parent, dependsOn: [rollout] };
+        for (const { client, logins } of clients) {
+            const login = logins[0]!;
             const resource = `${name}-client-${client.name}`;
-            const subject = { commonName: current!.user };
-            const made =
+            const subject = { commonName: login.user };
+            const signed =
                 certificates &&
-                signedBy(certificates.by, `${resource}-${client.generations[0]}`, { subject }, USES, { parent });
-            const { endpoint, endpoints: urls } = endpoints;
-            const given = { ...current!, endpoint, endpoints: urls, ca: certificates?.ca, ...made };
-            const secret = clientSecret(options, client, given);
-            new k8s.core.v1.Secret(resource, secret, { parent, dependsOn: [rollout] });
+                registerSignedCertificate(
+                    certificates.signer,
+                    `${resource}-${client.generations[0]}`,
+                    { subject },
+                    USES,
+                    { parent },
+                );
+            const content = { ...login, endpoint, endpoints, ca: certificates?.ca, ...signed };
+            new k8s.core.v1.Secret(resource, clientSecret(options, client, content), opts);
             if (isIssuedTo(options, client)) {
-                const request = clientCertificate(options, client, current!.user);
-                new k8s.apiextensions.CustomResource(`${resource}-tls`, request, { parent, dependsOn: [rollout] });
+                const certificate = clientCertificate(options, client, login.user);
+                new k8s.apiextensions.CustomResource(`${resource}-tls`, certificate, opts);
             }
         }
     };
-    return { list: [list], after };
+    return { userList: [userList], registerSecrets };
 }

@@ -1,35 +1,44 @@
-/** Secrets of applications, one each, and the list by which the rollout makes their users in etcd. */
+/** Each application's Secret, and the list from which the rollout creates their etcd users. */
 import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { createHash } from "crypto";
 
-import { clientSecretName, clientsSecretName } from "../names";
+import { clientSecretName, userListSecretName } from "../names";
 import type { EtcdOptions } from "../config/options";
 import type { Client } from "../config/settings/client-options";
 import { secret } from "../shared/secret";
 
-/** Key in the Secret, and name of the file in the rollout's pod. */
+/** The key in the Secret, and the file name in the rollout's pod. */
 const LIST = "list";
 
 export interface Login {
     user: pulumi.Output<string>;
-    /** None for one that logs in by certificate. */
+    /** Undefined for a user that logs in with a certificate. */
     password?: pulumi.Output<string>;
 }
 
 /**
- * Named by what it declares, so that a pod never gets the list before: a kubelet cannot have an old copy of what it has never seen. Users and
- * passwords follow from the generations, which are a part of that. The resource is called the same, after the component: a list that comes back when
- * a change is taken back is the one that is still there.
+ * The list is named after a hash of `clients`, so a kubelet can never give the rollout a cached, outdated copy. The
+ * hash covers the generations, which determine the users and passwords. The Pulumi resource uses the same hash, so
+ * reverting a failed change reuses the Secret that still exists.
  */
-export const clientsListName = (clients: EtcdOptions["clients"], name: string) =>
-    clientsSecretName(name, createHash("sha256").update(JSON.stringify(clients)).digest("hex").slice(0, LENGTH));
+export const userListName = (clients: EtcdOptions["clients"], name: string) =>
+    userListSecretName(name, createHash("sha256").update(JSON.stringify(clients)).digest("hex").slice(0, HASH_LENGTH));
 
-/** One more than in programs that called the resource otherwise: the engine makes the new list before it deletes the old one. */
-const LENGTH = 11;
+/**
+ * Older stacks have a 10-character hash under another resource name. The object names must differ, because the engine
+ * creates the new Secret before it deletes the old one.
+ */
+const HASH_LENGTH = 11;
 
-/** A line each, as scripts/rollout/clients.sh reads them: `user NAME PASSWORD|-`, `admin NAME`, `grant NAME RIGHTS KEY END|-`; keys in base64. */
-export function clientsSecret(
+/**
+ * scripts/rollout/clients.sh reads these line formats. KEY and END are base64-encoded.
+ *
+ *     user NAME PASSWORD|-
+ *     admin NAME
+ *     grant NAME RIGHTS KEY END|-
+ */
+export function userListSecret(
     options: EtcdOptions,
     clients: { client: Client; logins: Login[] }[],
 ): k8s.core.v1.SecretArgs {
@@ -37,8 +46,8 @@ export function clientsSecret(
         logins.map(({ user, password }) =>
             pulumi
                 .all([user, password])
-                .apply(([name, word]) => [
-                    `user ${name} ${word ?? "-"}`,
+                .apply(([name, plaintext]) => [
+                    `user ${name} ${plaintext ?? "-"}`,
                     ...(admin ? [`admin ${name}`] : []),
                     ...grants.map(
                         ({ rights, key, end }) => `grant ${name} ${rights} ${base64(key)} ${base64(end) ?? "-"}`,
@@ -47,16 +56,16 @@ export function clientsSecret(
         ),
     );
     const text = pulumi.all(lines).apply((all) => `${all.flat().join("\n")}\n`);
-    return secret(options, clientsListName(options.clients, options.name), { [LIST]: text });
+    return secret(options, userListName(options.clients, options.name), { [LIST]: text });
 }
 
 const base64 = (text?: string) => (text === undefined ? undefined : Buffer.from(text).toString("base64"));
 
-/** What the application mounts. With the names that Kubernetes and cert-manager use for certificates. */
+/** The Secret that an application mounts. Its certificate keys follow the Kubernetes and cert-manager convention. */
 export function clientSecret(
     options: EtcdOptions,
     client: Client,
-    given: Login & {
+    content: Login & {
         endpoint: pulumi.Output<string>;
         endpoints: pulumi.Output<string[]>;
         ca?: pulumi.Output<string>;
@@ -65,17 +74,20 @@ export function clientSecret(
     },
 ): k8s.core.v1.SecretArgs {
     const values = {
-        username: given.user,
-        password: given.password,
-        endpoint: given.endpoint,
-        endpoints: given.endpoints.apply((urls) => urls.join()),
-        "ca.crt": given.ca,
-        "tls.crt": given.certificate,
-        "tls.key": given.key,
+        username: content.user,
+        password: content.password,
+        endpoint: content.endpoint,
+        endpoints: content.endpoints.apply((urls) => urls.join()),
+        "ca.crt": content.ca,
+        "tls.crt": content.certificate,
+        "tls.key": content.key,
     };
-    const set = Object.entries(values).filter(([, value]) => value !== undefined) as [string, pulumi.Output<string>][];
+    const entries = Object.entries(values).filter(([, value]) => value !== undefined) as [
+        string,
+        pulumi.Output<string>,
+    ][];
     const name = clientSecretName(options.name, client.name);
-    const type = given.certificate ? "kubernetes.io/tls" : "Opaque";
+    const type = content.certificate ? "kubernetes.io/tls" : "Opaque";
     const { namespace = options.namespace } = client;
-    return secret({ ...options, namespace }, name, Object.fromEntries(set), type);
+    return secret({ ...options, namespace }, name, Object.fromEntries(entries), type);
 }

@@ -10,13 +10,13 @@
 import type * as pulumi from "@pulumi/pulumi";
 
 /** The component's inputs as the previous `pulumi up` recorded them. */
-type RecordedInputs = Record<string, unknown>;
+export type RecordedInputs = Record<string, unknown>;
 
-export const MARKER_LAYOUT = "without data of Pulumi";
+export const CLUSTER_STATE_LAYOUT = "without data of Pulumi";
 export const SIZE_LAYOUT = "of the claim template is remembered";
 
 /** Never change these keys or values: every existing stack would be taken for format 1. */
-export const FORMAT_2_INPUTS = { marker: MARKER_LAYOUT, claims: SIZE_LAYOUT, knownDowngrade: true };
+export const FORMAT_2_INPUTS = { marker: CLUSTER_STATE_LAYOUT, claims: SIZE_LAYOUT, knownDowngrade: true };
 
 /**
  * Options for the cluster-state ConfigMap during the first `pulumi up` of a format 1 stack; empty for any other stack.
@@ -26,8 +26,16 @@ export const FORMAT_2_INPUTS = { marker: MARKER_LAYOUT, claims: SIZE_LAYOUT, kno
  * warns about it once. If this `pulumi up` is interrupted before it reaches the ConfigMap, the next one fails until the stack is refreshed.
  */
 export function format1ClusterStateOptions(previous: RecordedInputs | undefined): pulumi.CustomResourceOptions {
-    return previous !== undefined && previous.marker !== MARKER_LAYOUT ? { ignoreChanges: ["", "metadata"] } : {};
+    return previous !== undefined && previous.marker !== CLUSTER_STATE_LAYOUT
+        ? { ignoreChanges: ["", "metadata"] }
+        : {};
 }
+
+/**
+ * The size of an existing PVC template. A format 1 stack has no Stash that remembers the size, so the Stash starts from
+ * the previous `storageSize`. A Stash that already exists keeps its first value. Undefined for a new stack.
+ */
+export const format1PvcTemplateSize = (previous: RecordedInputs | undefined): unknown => previous?.storageSize;
 
 /** Why a format 1 stack cannot resize its volumes yet; undefined for format 2. `layout` is the recorded `claims` input. */
 export function format1ResizeRefusal(layout: unknown, from: unknown, to: unknown): string | undefined {

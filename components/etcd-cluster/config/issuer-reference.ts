@@ -1,5 +1,5 @@
 /** Parses `tlsIssuer`, which is `NAME`, `KIND/NAME` or `KIND.GROUP/NAME`. */
-import { isLater } from "../util/unresolved";
+import { isUnresolved } from "../util/unresolved";
 import type { EtcdOptions } from "./options";
 import type { Client } from "./settings/client-options";
 import { isDomain, isObjectName } from "./validation/checks";
@@ -25,9 +25,9 @@ export function parseIssuer(text: string): IssuerRef | undefined {
 
 /** Whether the issuer can sign in every namespace. An unresolved Output is assumed to. */
 const isClusterScoped = (issuer: unknown) =>
-    isLater(issuer) || (typeof issuer === "string" && parseIssuer(issuer)?.kind.includes("Cluster") === true);
+    isUnresolved(issuer) || (typeof issuer === "string" && parseIssuer(issuer)?.kind.includes("Cluster") === true);
 
 /** Whether cert-manager can issue this client's certificate, as far as is known. An Issuer signs only in its own namespace. */
 export const isIssuedTo = ({ tls, tlsIssuer, namespace }: EtcdOptions, client: Client) =>
     tls === "cert-manager" &&
-    (isLater(namespace) || (client.namespace ?? namespace) === namespace || isClusterScoped(tlsIssuer));
+    (isUnresolved(namespace) || (client.namespace ?? namespace) === namespace || isClusterScoped(tlsIssuer));

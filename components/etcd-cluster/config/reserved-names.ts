@@ -1,5 +1,5 @@
 /** Names, paths and ports that pod overrides must not take. A test compares these lists with the rendered pods. */
-import { CLAIM, CLIENT_PORT, CONTAINER, METRICS_PORT, PEER_PORT } from "../names";
+import { PVC_TEMPLATE, CLIENT_PORT, CONTAINER, METRICS_PORT, PEER_PORT } from "../names";
 
 /** The containers that run the scripts, in member pods and Jobs. */
 export const OUR_CONTAINERS = [
@@ -16,14 +16,14 @@ export const OUR_CONTAINERS = [
 export const OUR_INIT_CONTAINERS = ["toolbox", "kubectl", "ownership", "save", "copy", "verify"];
 
 export const OUR_VOLUMES = [
-    ...[CLAIM, "toolbox", "state", "scripts", "root-password", "jwt-key", "tls"],
+    ...[PVC_TEMPLATE, "toolbox", "state", "scripts", "root-password", "jwt-key", "tls"],
     // The rollout's list of users to create.
     "clients",
     // Backup pods.
     ...["work", "store", "backup", "results", "account"],
 ];
 /** Volumes that the user's containers must not mount: the data, the scripts' tools and state, and the token key. */
-export const PRIVATE_VOLUMES = [CLAIM, "toolbox", "state", "jwt-key"];
+export const PRIVATE_VOLUMES = [PVC_TEMPLATE, "toolbox", "state", "jwt-key"];
 
 /** The mount paths of those volumes, and the directory of etcd's binaries. */
 export const OUR_PATHS = [

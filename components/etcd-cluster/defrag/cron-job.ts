@@ -1,6 +1,6 @@
 /**
- * The CronJob that gives back to the volumes what the members' databases do not use any more; scripts/defrag/defragment.sh tells in which order, and
- * when not. Like that of backups it has a template and scripts of its own, so that no change of it restarts a member.
+ * The CronJob that returns the databases' unused space to the volumes. scripts/defrag/defragment.sh decides the order
+ * and when to skip a member. The CronJob has its own pod template and scripts, so changing it restarts no member.
  */
 import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
@@ -13,35 +13,35 @@ import { jobPod, scriptContainer } from "../shared/job-pod";
 import { labelled, metadata } from "../shared/metadata";
 import { jobEnvironment, scriptEnvironment } from "../shared/pod";
 import type { Scripts } from "../shared/scripts";
-import { podVolumes, rolloutMounts } from "../shared/volumes";
+import { podVolumes, rootLoginMounts } from "../shared/volumes";
 
-/** A run whose time has passed by more is left out: the next one does the same. */
-const LATE_SECONDS = 600;
-/** Above what nine members take at their slowest, each with its pause. */
+/** A run that is later than this is skipped. The next run does the same work. */
+const STARTING_DEADLINE_SECONDS = 600;
+/** Longer than nine members take at worst, including the pauses between them. */
 const DEADLINE_SECONDS = 3 * 3600;
 const RESOURCES = { requests: { cpu: "10m", memory: "64Mi" }, limits: { memory: "256Mi" } };
 
-export function defragmentation(
+export function defragmentationCronJob(
     options: EtcdOptions,
     scripts: Scripts,
     initialClusterToken: pulumi.Input<string>,
 ): k8s.batch.v1.CronJobArgs {
     const { defragmentation: name } = namesOf(options.name);
     const labels = defragmentationLabelsOf(options.name);
-    const labelsOfJobs = labelled(options, labels, "defragmentation");
+    const jobLabels = labelled(options, labels, "defragmentation");
     return {
-        metadata: { ...metadata(options, name), labels: labelsOfJobs },
+        metadata: { ...metadata(options, name), labels: jobLabels },
         spec: {
             schedule: options.defragmentation,
-            // A Job does not end while its pod is on a node that died, and would keep back all others.
+            // A Job whose node has died never finishes. With Forbid it would block all later runs.
             concurrencyPolicy: "Replace",
-            startingDeadlineSeconds: LATE_SECONDS,
+            startingDeadlineSeconds: STARTING_DEADLINE_SECONDS,
             successfulJobsHistoryLimit: 1,
             failedJobsHistoryLimit: 1,
             jobTemplate: {
-                metadata: { labels: labelsOfJobs },
+                metadata: { labels: jobLabels },
                 spec: {
-                    // The next run is another try.
+                    // The next scheduled run is the retry.
                     backoffLimit: 0,
                     activeDeadlineSeconds: DEADLINE_SECONDS,
                     template: jobPod(options, "defragmentation", labels, {
@@ -57,10 +57,10 @@ export function defragmentation(
                                     ...(options.autoCompaction === "off" ? [{ name: "COMPACTION", value: "off" }] : []),
                                 ],
                                 resources: completed(RESOURCES, options.helperResources),
-                                volumeMounts: rolloutMounts(options),
+                                volumeMounts: rootLoginMounts(options),
                             }),
                         ],
-                        volumes: podVolumes(options, scripts, rolloutMounts(options)),
+                        volumes: podVolumes(options, scripts, rootLoginMounts(options)),
                     }),
                 },
             },

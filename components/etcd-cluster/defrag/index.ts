@@ -1,26 +1,25 @@
-/** Registers what looks after the databases of the members; what it does is in scripts/defrag/defragment.sh. */
+/** Registers scheduled defragmentation. */
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 
-import { account } from "../shared/service-account";
-import { defragmentationAccess } from "../shared/rbac";
-import { defragmentation } from "./cron-job";
+import type { Context } from "../shared/context";
+import { registerAccess } from "../shared/rbac";
 import { registerScripts, scriptsFor } from "../shared/scripts";
-import type { EtcdOptions } from "../config/options";
+import { defragmentationCronJob } from "./cron-job";
+import { defragmentationAccess } from "./rbac";
 
-/** `children`: the options of its objects, with what its pods mount in `dependsOn`. */
-export function upkeep(
-    name: string,
-    options: EtcdOptions,
+/** `prerequisites` include the Secrets that the pods mount. */
+export function registerDefragmentation(
+    context: Context,
     initialClusterToken: pulumi.Output<string>,
-    children: pulumi.CustomResourceOptions,
+    prerequisites: pulumi.Input<pulumi.Resource>[],
 ): void {
+    const { name, options, parent } = context;
     if (options.defragmentation === "off") {
         return;
     }
-    const scripts = registerScripts(name, options, "defrag", children.parent);
-    const access = account(`${name}-defrag`, defragmentationAccess(options), { parent: children.parent });
-    const dependsOn = [children.dependsOn ?? [], scripts, access].flat() as pulumi.Resource[];
-    const job = defragmentation(options, scriptsFor("defrag"), initialClusterToken);
-    new k8s.batch.v1.CronJob(`${name}-defrag`, job, { ...children, dependsOn });
+    const scripts = registerScripts(context, "defrag");
+    const access = registerAccess(`${name}-defrag`, defragmentationAccess(options), parent);
+    const cronJob = defragmentationCronJob(options, scriptsFor("defrag"), initialClusterToken);
+    new k8s.batch.v1.CronJob(`${name}-defrag`, cronJob, { parent, dependsOn: [...prerequisites, scripts, ...access] });
 }

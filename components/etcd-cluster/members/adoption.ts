@@ -1,15 +1,16 @@
 /**
- * What a member made by hand leaves to ours: data that belongs to user root, as its containers ran as that. Volumes that Kubernetes gives to a group are
- * readable anyway; others, such as folders of a node, are not. Nothing else here runs as root, and this only while `adopt` is set.
+ * An adopted StatefulSet leaves data that is owned by root. Kubernetes applies fsGroup to most volume types, but not to
+ * some, such as host directories, so an init container changes the owner. It is the only container that runs as root,
+ * and it exists only while `adopt` is set.
  */
 import type * as k8s from "@pulumi/kubernetes";
 
 import type { EtcdOptions } from "../config/options";
 import { completed } from "../config/resources";
-import { CONFINED, SMALL, USER } from "../shared/pod";
+import { RESTRICTED, SMALL, USER } from "../shared/pod";
 import { DATA } from "../shared/volumes";
 
-export function ownership(options: EtcdOptions): k8s.types.input.core.v1.Container[] {
+export function ownershipContainers(options: EtcdOptions): k8s.types.input.core.v1.Container[] {
     if (!options.adopt || options.podSecurity !== "fixed") {
         return [];
     }
@@ -20,7 +21,7 @@ export function ownership(options: EtcdOptions): k8s.types.input.core.v1.Contain
             imagePullPolicy: options.imagePullPolicy,
             command: ["/bin/busybox", "chown", "-R", `${USER}:${USER}`, DATA.mountPath],
             securityContext: {
-                ...CONFINED,
+                ...RESTRICTED,
                 runAsUser: 0,
                 runAsNonRoot: false,
                 capabilities: { drop: ["ALL"], add: ["CHOWN", "DAC_OVERRIDE"] },

@@ -3,14 +3,24 @@
  * empty and never updates it. Pulumi's own messages to the pods go into a separate ConfigMap (request.ts), because the Kubernetes provider
  * takes ownership of other writers' keys during an update, and deletes them or replaces the object during the next one.
  */
-import type * as k8s from "@pulumi/kubernetes";
+import * as k8s from "@pulumi/kubernetes";
 
+import { format1ClusterStateOptions, type RecordedInputs } from "../compat/format-1";
 import type { EtcdOptions } from "../config/options";
 import { namesOf } from "../names";
-import { metadata } from "../shared/metadata";
+import type { Context } from "../shared/context";
+import { metadata, WRITTEN_BY_PODS } from "../shared/metadata";
 
-export function marker(options: EtcdOptions): k8s.core.v1.ConfigMapArgs {
-    return { metadata: metadata(options, namesOf(options.name).marker) };
+export function clusterStateConfigMap(options: EtcdOptions): k8s.core.v1.ConfigMapArgs {
+    return { metadata: metadata(options, namesOf(options.name).clusterState) };
 }
 
-export const WRITTEN_BY_PODS = { ignoreChanges: ["data", "metadata"], deleteBeforeReplace: false };
+export function registerClusterState(
+    { name, options, parent }: Context,
+    previousInputs: Promise<RecordedInputs | undefined>,
+): Promise<k8s.core.v1.ConfigMap> {
+    return previousInputs.then((previous) => {
+        const opts = { parent, ...WRITTEN_BY_PODS, ...format1ClusterStateOptions(previous) };
+        return new k8s.core.v1.ConfigMap(`${name}-formation`, clusterStateConfigMap(options), opts);
+    });
+}

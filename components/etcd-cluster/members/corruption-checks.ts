@@ -1,45 +1,54 @@
 /**
- * Has members compare their data, as etcd itself can: each time history is compacted, and before a member serves again after a restart. The
- * second one waits seven seconds for each member that does not answer, so the scripts order it only while a quorum serves without this member.
+ * Enables etcd's corruption checks: one after each compaction, and one before a restarted member serves. The startup
+ * check waits seven seconds for each unreachable member, so the scripts enable it only while a quorum serves without
+ * this member.
  */
 import type * as k8s from "@pulumi/kubernetes";
 
 import type { EtcdOptions } from "../config/options";
 import { flagVariables, variableOf } from "./etcd-flags";
 
-/** What a variable for the scripts is called: its value is that of etcd's variable, without the `true` or `false` at its end. */
-const AT_START = "COMPARE_AT_START";
+/** Holds the assignment that controls the startup check. The scripts append `true` or `false` and export it. */
+const STARTUP_CHECK_VARIABLE = "COMPARE_AT_START";
 
-/** The gates of 3.6 and later, by the flags that did the same before. */
-const REGULAR = { flag: "experimental-compact-hash-check-enabled", gate: "CompactHashCheck" };
+/** The feature gates of etcd 3.6 and later, with the flags that they replace. */
+const PERIODIC = { flag: "experimental-compact-hash-check-enabled", gate: "CompactHashCheck" };
 const INITIAL = { flag: "experimental-initial-corrupt-check", gate: "InitialCorruptCheck" };
 
-/** Flags of etcd for a member: the user's, and the comparisons where those leave them open. */
+/** The user's etcd flags, plus the corruption checks that those flags do not configure. */
 export function etcdVariables({
     version,
     etcdFlags,
 }: Pick<EtcdOptions, "version" | "etcdFlags">): k8s.types.input.core.v1.EnvVar[] {
-    return /^v?3\.[45]\./.test(version) ? byFlags(version, etcdFlags) : byGates(etcdFlags);
+    return /^v?3\.[45]\./.test(version) ? usingFlags(version, etcdFlags) : usingFeatureGates(etcdFlags);
 }
 
-function byFlags(version: string, given: Record<string, string>): k8s.types.input.core.v1.EnvVar[] {
-    // 3.4 can only read the whole database for it.
-    const regular = /^v?3\.4\./.test(version)
+function usingFlags(version: string, userFlags: Record<string, string>): k8s.types.input.core.v1.EnvVar[] {
+    // etcd 3.4 has only a check that reads the whole database.
+    const periodic = /^v?3\.4\./.test(version)
         ? { "experimental-corrupt-check-time": "12h" }
-        : { [REGULAR.flag]: "true" };
+        : { [PERIODIC.flag]: "true" };
     return [
-        ...(given[INITIAL.flag] === undefined ? [{ name: AT_START, value: `${variableOf(INITIAL.flag)}=` }] : []),
-        ...flagVariables({ ...regular, ...given }),
+        ...(userFlags[INITIAL.flag] === undefined
+            ? [{ name: STARTUP_CHECK_VARIABLE, value: `${variableOf(INITIAL.flag)}=` }]
+            : []),
+        ...flagVariables({ ...periodic, ...userFlags }),
     ];
 }
 
-function byGates({ "feature-gates": gates, ...others }: Record<string, string>): k8s.types.input.core.v1.EnvVar[] {
-    const isOpen = ({ flag, gate }: typeof REGULAR) => others[flag] === undefined && !gates?.includes(`${gate}=`);
-    const list = [...(gates ? [gates] : []), ...(isOpen(REGULAR) ? [`${REGULAR.gate}=true`] : [])];
+function usingFeatureGates({
+    "feature-gates": gates,
+    ...others
+}: Record<string, string>): k8s.types.input.core.v1.EnvVar[] {
+    const isUnset = ({ flag, gate }: typeof PERIODIC) => others[flag] === undefined && !gates?.includes(`${gate}=`);
+    const list = [...(gates ? [gates] : []), ...(isUnset(PERIODIC) ? [`${PERIODIC.gate}=true`] : [])];
     const variable = variableOf("feature-gates");
-    if (isOpen(INITIAL)) {
-        const order = { name: AT_START, value: `${variable}=${[...list, `${INITIAL.gate}=`].join()}` };
-        return [order, ...flagVariables(others)];
+    if (isUnset(INITIAL)) {
+        const startupCheck = {
+            name: STARTUP_CHECK_VARIABLE,
+            value: `${variable}=${[...list, `${INITIAL.gate}=`].join()}`,
+        };
+        return [startupCheck, ...flagVariables(others)];
     }
     return [...(list.length > 0 ? [{ name: variable, value: list.join() }] : []), ...flagVariables(others)];
 }

@@ -1,7 +1,7 @@
 /**
- * Evictions leave a quorum. 51 %, rounded up, is a majority of any number of members, and it is Kubernetes that knows the number:
- * one that followed `replicas` from here would be ahead of or behind the StatefulSet while it scales. A single member is no
- * quorum to protect, and a node must be drainable.
+ * Keeps a quorum during evictions. 51%, rounded up, is a majority of any supported cluster size, and Kubernetes
+ * computes it from the current size. A fixed number would be out of step while the StatefulSet scales. A single member
+ * has no quorum to protect, and must not block a node drain.
  */
 import type * as k8s from "@pulumi/kubernetes";
 

@@ -1,21 +1,44 @@
-/** Where clients outside the Kubernetes cluster connect. */
+/** Registers the Services that clients connect to, and computes their URLs. */
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 
 import type { ClientServiceType } from "../args";
-import { memberService } from "./services";
-import { CLIENT_PORT, schemeOf } from "../names";
 import type { EtcdOptions } from "../config/options";
 import { ofOrdinal } from "../config/settings/member-service-options";
+import { CLIENT_PORT, clusterUrl, memberUrl, schemeOf } from "../names";
+import type { Context } from "../shared/context";
+import { clientService, memberService } from "./services";
 
-/** An IPv6 address needs brackets in a URL. */
-const inUrl = (host: string) => (host.includes(":") && !host.startsWith("[") ? `[${host}]` : host);
+/** The component's outputs of the same names. */
+export interface Endpoints {
+    endpoint: pulumi.Output<string>;
+    endpoints: pulumi.Output<string[]>;
+    externalEndpoint: pulumi.Output<string | undefined>;
+    externalEndpoints: pulumi.Output<string[]>;
+}
 
-export const externalEndpoint = (options: EtcdOptions, client: k8s.core.v1.Service) =>
-    urlOf(options, options.clientServiceType, client, options.externalHost);
+/** The Services wait for the pods' prerequisites, so that no load balancer is paid for if the pods cannot start. */
+export function registerEndpoints(
+    { name, options, parent }: Context,
+    prerequisites: pulumi.Input<pulumi.Resource>[],
+): Endpoints {
+    const opts = { parent, dependsOn: prerequisites };
+    const client = new k8s.core.v1.Service(`${name}-client`, clientService(options), opts);
+    const scheme = schemeOf(options.tls);
+    const ordinals = Array.from({ length: options.replicas }, (_, ordinal) => ordinal);
+    const domain = pulumi.all([options.namespace, options.clusterDomain]);
+    return {
+        endpoint: domain.apply((parts) => clusterUrl(scheme, options.name, ...parts)),
+        endpoints: domain.apply((parts) =>
+            ordinals.map((ordinal) => memberUrl(scheme, options.name, ordinal, ...parts)),
+        ),
+        externalEndpoint: urlOf(options, options.clientServiceType, client, options.externalHost),
+        externalEndpoints: registerMemberServices(name, options, opts),
+    };
+}
 
-/** Makes a Service for each member, if that is asked for; their URLs by ordinal. None where a gateway is before them, which has one of its own. */
-export function memberEndpoints(
+/** Returns the URLs by ordinal. ClusterIP Services have none: the gateway in front of them has its own address. */
+function registerMemberServices(
     name: string,
     options: EtcdOptions,
     opts: pulumi.CustomResourceOptions,
@@ -25,15 +48,18 @@ export function memberEndpoints(
         return pulumi.output([]);
     }
     const { type, host } = memberServices;
-    // Behind it is the balancer of the client Service, if there is one; a node has the ports of all Services.
-    const other = type === "NodePort" ? options.externalHost : undefined;
+    // A node serves the ports of every Service, but a load balancer at `externalHost` serves only the client Service.
+    const defaultHost = type === "NodePort" ? options.externalHost : undefined;
     const urls = Array.from({ length: replicas }, (_, ordinal) => {
-        const object = memberService(options, memberServices, ordinal);
-        const service = new k8s.core.v1.Service(`${name}-member-${ordinal}`, object, opts);
-        return urlOf(options, type, service, host === undefined ? other : ofOrdinal(host, ordinal));
+        const manifest = memberService(options, memberServices, ordinal);
+        const service = new k8s.core.v1.Service(`${name}-member-${ordinal}`, manifest, opts);
+        return urlOf(options, type, service, host === undefined ? defaultHost : ofOrdinal(host, ordinal));
     });
     return pulumi.all(urls).apply((all) => all.filter((url) => url !== undefined));
 }
+
+/** An IPv6 address needs brackets in a URL. */
+const urlHost = (host: string) => (host.includes(":") && !host.startsWith("[") ? `[${host}]` : host);
 
 function urlOf(
     { tls }: EtcdOptions,
@@ -48,13 +74,13 @@ function urlOf(
         case "NodePort":
             return pulumi.all([service.spec.ports, externalHost]).apply(([ports, host]) => {
                 const port = ports?.[0]?.nodePort;
-                return port && host ? `${scheme}://${inUrl(host)}:${port}` : port?.toString();
+                return port && host ? `${scheme}://${urlHost(host)}:${port}` : port?.toString();
             });
         case "LoadBalancer":
-            return pulumi.all([service.status, externalHost]).apply(([status, given]) => {
+            return pulumi.all([service.status, externalHost]).apply(([status, configuredHost]) => {
                 const ingress = status?.loadBalancer?.ingress?.[0];
-                const host = given ?? ingress?.hostname ?? ingress?.ip;
-                return host && `${scheme}://${inUrl(host)}:${CLIENT_PORT}`;
+                const host = configuredHost ?? ingress?.hostname ?? ingress?.ip;
+                return host && `${scheme}://${urlHost(host)}:${CLIENT_PORT}`;
             });
     }
 }

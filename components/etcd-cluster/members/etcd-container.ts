@@ -1,4 +1,4 @@
-/** The container of a member: etcd's own image as it is, started and judged by the scripts. */
+/** A member's container: the unmodified etcd image, started and probed by the scripts. */
 import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 
@@ -6,12 +6,13 @@ import { CLIENT_PORT, CONTAINER, METRICS_PORT, PEER_PORT } from "../names";
 import type { EtcdOptions } from "../config/options";
 import { goMemoryLimit, sizedFlags } from "../config/sizing";
 import { etcdVariables } from "./corruption-checks";
-import { CONFINED, run, scriptEnvironment } from "../shared/pod";
+import { RESTRICTED, scriptCommand, scriptEnvironment } from "../shared/pod";
 import { etcdMounts } from "../shared/volumes";
 
 /**
- * Readiness comes from the scripts' proof of login and etcd's /readyz. Liveness never needs a quorum, and passes while the
- * script waits by design. The startup probe only has the pod Ready as soon as it can be: it never fails for good.
+ * A member is ready when the scripts have verified a login and etcd's /readyz passes. Liveness never needs a quorum,
+ * and passes while the entrypoint waits by design. The startup probe only makes the pod Ready sooner; it never restarts
+ * the container.
  */
 export function etcdContainer(
     options: EtcdOptions,
@@ -21,15 +22,15 @@ export function etcdContainer(
         name: CONTAINER,
         image: options.image,
         imagePullPolicy: options.imagePullPolicy,
-        command: run("member/start.sh"),
+        command: scriptCommand("member/start.sh"),
         env: [
             ...scriptEnvironment(options, initialClusterToken),
-            // For the message after an OOM kill.
+            // Shown in the message after an OOM kill.
             {
                 name: "MEMORY_LIMIT_MIB",
                 valueFrom: { resourceFieldRef: { resource: "limits.memory", divisor: "1Mi" } },
             },
-            // For etcd itself, which takes every flag that it is not given from a variable of that name.
+            // etcd reads each ETCD_ variable as the flag of the same name.
             { name: "ETCD_QUOTA_BACKEND_BYTES", value: String(options.quotaBackendBytes) },
             ...compaction(options),
             ...(options.enableV2 ? [{ name: "ETCD_ENABLE_V2", value: "true" }] : []),
@@ -42,35 +43,35 @@ export function etcdContainer(
             { name: "metrics", containerPort: METRICS_PORT },
         ],
         resources: { ...options.resources },
-        securityContext: CONFINED,
+        securityContext: RESTRICTED,
         volumeMounts: etcdMounts(options),
-        lifecycle: { preStop: { exec: { command: run("member/pre-stop.sh") } } },
+        lifecycle: { preStop: { exec: { command: scriptCommand("member/pre-stop.sh") } } },
         startupProbe: {
-            exec: { command: run("member/probes/started.sh") },
+            exec: { command: scriptCommand("member/probes/started.sh") },
             periodSeconds: 1,
             timeoutSeconds: 10,
-            // As good as never.
+            // Effectively unlimited.
             failureThreshold: 1_000_000,
         },
         readinessProbe: {
-            exec: { command: run("member/probes/ready.sh") },
-            // To start a program in a container takes more CPU than all that it asks.
+            exec: { command: scriptCommand("member/probes/ready.sh") },
+            // Starting an exec probe costs more CPU than the check itself, so it runs infrequently.
             periodSeconds: 10,
             timeoutSeconds: 8,
             failureThreshold: 2,
         },
         livenessProbe: {
-            exec: { command: run("member/probes/live.sh") },
+            exec: { command: scriptCommand("member/probes/live.sh") },
             periodSeconds: 20,
             timeoutSeconds: 8,
             failureThreshold: 4,
-            // What hangs does not hear TERM, and is not to hang for the whole grace period of one that leaves.
+            // A hung etcd ignores SIGTERM. It should not get the long grace period that a departing member needs.
             terminationGracePeriodSeconds: 60,
         },
     };
 }
 
-/** Without these etcd keeps every revision for ever. */
+/** Without these variables, etcd keeps every revision forever. */
 function compaction({ autoCompaction }: EtcdOptions): k8s.types.input.core.v1.EnvVar[] {
     return autoCompaction === "off"
         ? []

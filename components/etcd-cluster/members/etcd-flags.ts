@@ -1,7 +1,7 @@
-/** How flags of etcd reach it: it takes every flag that it is not given from a variable of that name, and so the scripts need not know them. */
+/** etcd flags are passed as environment variables, so the scripts do not need to know about them. */
 import type * as k8s from "@pulumi/kubernetes";
 
-/** The variable from which etcd takes that flag. */
+/** The environment variable from which etcd reads a flag. */
 export const variableOf = (flag: string) => `ETCD_${flag.toUpperCase().replaceAll("-", "_")}`;
 
 export function flagVariables(flags: Record<string, string>): k8s.types.input.core.v1.EnvVar[] {

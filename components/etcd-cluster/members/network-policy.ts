@@ -1,16 +1,13 @@
 /**
- * Who may connect to a member, where the cluster's network enforces policies. Members among themselves, and the Job that restarts
- * them and those that make backups, which ask members over the client and the metrics port. Clients from everywhere, or from chosen
- * namespaces. Probes run inside the pod and are not concerned. What members and Jobs connect to is limited by a policy of its own, if
- * at all: DNS and the API server differ from cluster to cluster.
+ * The NetworkPolicies, which take effect only if the cluster's network plugin enforces them. Members accept connections
+ * from each other, from the Jobs, and from clients in all or selected namespaces. Probes run inside the pod and are not
+ * affected. Egress has a separate, optional policy, because DNS and the API server differ between clusters.
  */
 import type * as k8s from "@pulumi/kubernetes";
-import type * as pulumi from "@pulumi/pulumi";
 
 import { derive } from "../util/unresolved";
 import {
     backupLabelsOf,
-    backupMetricsLabelsOf,
     CLIENT_PORT,
     defragmentationLabelsOf,
     labelsOf,
@@ -22,22 +19,11 @@ import {
 } from "../names";
 import type { EtcdOptions } from "../config/options";
 import { metadata } from "../shared/metadata";
+import { namespacePeers, portsOf, ingressRule } from "../shared/network-policy";
 
-type Peer = k8s.types.input.networking.v1.NetworkPolicyPeer;
-
-/** Kubernetes puts this label on every namespace, and nobody can set it to another name. */
-const namespaces = (names: pulumi.Input<string>[]): Peer[] =>
-    names.map((name) => ({ namespaceSelector: { matchLabels: { "kubernetes.io/metadata.name": name } } }));
-
-const portsOf = (protocol: "TCP" | "UDP", numbers: number[]) => numbers.map((port) => ({ protocol, port }));
-
-function rule(from: Peer[], ...ports: number[]): k8s.types.input.networking.v1.NetworkPolicyIngressRule {
-    return { ...(from.length > 0 && { from }), ports: portsOf("TCP", ports) };
-}
-
-/** A policy may see the port of the DNS server's pod instead of the Service's: OpenShift's listens on 5353. */
+/** A policy may see the DNS pod's port instead of the Service's. OpenShift's DNS pods listen on 5353. */
 const DNS_PORTS = [53, 5353];
-/** Likewise of the API server, which is mostly no pod: port 443 is the Service's and that of many clouds, 6443 the server's own. */
+/** The API server is usually not a pod. Its Service and many clouds use port 443; the server itself uses 6443. */
 const API_SERVER_PORTS = [443, 6443];
 
 export function networkPolicy(options: EtcdOptions): k8s.networking.v1.NetworkPolicyArgs {
@@ -52,36 +38,21 @@ export function networkPolicy(options: EtcdOptions): k8s.networking.v1.NetworkPo
             podSelector: { matchLabels: labelsOf(name) },
             policyTypes: ["Ingress"],
             ingress: [
-                rule(members, CLIENT_PORT, PEER_PORT, METRICS_PORT),
-                rule(rollout, CLIENT_PORT, METRICS_PORT),
-                // Members of another cluster, wherever they are.
-                ...(options.joinExisting.length > 0 ? [rule([], PEER_PORT)] : []),
-                ...(backup ? [rule(backups, CLIENT_PORT, METRICS_PORT)] : []),
-                ...(options.defragmentation === "off" ? [] : [rule(defragmentation, CLIENT_PORT, METRICS_PORT)]),
-                // A rule that names nobody admits everybody.
-                derive({ names: clientNamespaces }, ({ names }) => rule(namespaces(names), CLIENT_PORT)),
-                ...(monitoringNamespace ? [rule(namespaces([monitoringNamespace]), METRICS_PORT)] : []),
+                ingressRule(members, CLIENT_PORT, PEER_PORT, METRICS_PORT),
+                ingressRule(rollout, CLIENT_PORT, METRICS_PORT),
+                // The members of the cluster that is being joined can run anywhere.
+                ...(options.joinExisting.length > 0 ? [ingressRule([], PEER_PORT)] : []),
+                ...(backup ? [ingressRule(backups, CLIENT_PORT, METRICS_PORT)] : []),
+                ...(options.defragmentation === "off" ? [] : [ingressRule(defragmentation, CLIENT_PORT, METRICS_PORT)]),
+                // An empty list admits clients from everywhere.
+                derive({ names: clientNamespaces }, ({ names }) => ingressRule(namespacePeers(names), CLIENT_PORT)),
+                ...(monitoringNamespace ? [ingressRule(namespacePeers([monitoringNamespace]), METRICS_PORT)] : []),
             ],
         },
     };
 }
 
-/** Who may read the metrics of backups, which are in a pod of their own. */
-export function backupMetricsPolicy(
-    options: EtcdOptions,
-    monitoringNamespace: pulumi.Input<string>,
-): k8s.networking.v1.NetworkPolicyArgs {
-    return {
-        metadata: metadata(options, namesOf(options.name).backupMetrics),
-        spec: {
-            podSelector: { matchLabels: backupMetricsLabelsOf(options.name) },
-            policyTypes: ["Ingress"],
-            ingress: [rule(namespaces([monitoringNamespace]), METRICS_PORT)],
-        },
-    };
-}
-
-/** What members and Jobs may connect to with `egress: restricted`. Where DNS runs differs as well, so it is the ports that are allowed. */
+/** The policy for `egress: restricted`. DNS is allowed by port, because its location differs between clusters. */
 export function egressPolicy(options: EtcdOptions): k8s.networking.v1.NetworkPolicyArgs {
     const { name, apiServerCidrs } = options;
     return {

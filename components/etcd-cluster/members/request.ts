@@ -1,32 +1,53 @@
 /**
- * What Pulumi has to say to the pods: a ConfigMap that they only read. The size at formation, which they note in the marker when they
- * first look, the minor of etcd, a request to recover, and a word to take volumes as they are. It is there also when nothing is asked for, since it has the size. To pods one that is missing,
- * or that they may not read, asks for nothing. Annotations are changed in place; a ConfigMap whose data changes is replaced.
+ * The request ConfigMap, which Pulumi writes and the pods only read. It holds the bootstrap size, the etcd minor
+ * version, and any request to recover or to accept rolled-back volumes. The pods treat a missing or forbidden ConfigMap
+ * as no request. The values are annotations, because the provider replaces a ConfigMap whose data changes.
  */
 import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
+import * as random from "@pulumi/random";
 
-import { namesOf } from "../names";
 import type { EtcdOptions } from "../config/options";
+import { backupWanted } from "../config/settings/recovery";
+import { namesOf } from "../names";
+import type { Context } from "../shared/context";
 import { metadata } from "../shared/metadata";
 
-/** All kept in step with scripts/lib/kube.sh. */
+/** The scripts in scripts/lib/ read these annotations by name. */
 export const RECOVER_FROM = "etcd-cluster/recover-from";
 export const ACCEPT_VOLUMES = "etcd-cluster/accept-volumes";
-const SIZE_AT_FORMATION = "etcd-cluster/size-at-formation";
+const BOOTSTRAP_SIZE = "etcd-cluster/size-at-formation";
 export const ETCD_MINOR = "etcd-cluster/etcd-minor";
 
-export function recoveryRequest(options: EtcdOptions, request?: pulumi.Output<string>): k8s.core.v1.ConfigMapArgs {
+export function requestConfigMap(options: EtcdOptions, request?: pulumi.Output<string>): k8s.core.v1.ConfigMapArgs {
     return {
         metadata: {
             ...metadata(options, namesOf(options.name).recoveryRequest),
             annotations: {
-                [SIZE_AT_FORMATION]: String(options.initialClusterSize),
-                // Members that run a newer one bring their data back into its form.
+                [BOOTSTRAP_SIZE]: String(options.initialClusterSize),
+                // Members that run a newer minor version downgrade their data to this one.
                 [ETCD_MINOR]: options.version.split(".").slice(0, 2).join("."),
                 ...(request && { [RECOVER_FROM]: request }),
                 ...(options.acceptVolumes !== undefined && { [ACCEPT_VOLUMES]: options.acceptVolumes }),
             },
         },
     };
+}
+
+/**
+ * The recovery request, "ORDINAL NONCE" or "ORDINAL NONCE FILE", while `recoverFrom` is set. The nonce lasts as long as
+ * the setting: repeating `pulumi up` requests nothing new, but unsetting it and setting it again does. For a backup,
+ * FILE is the unique name under which the restore Job (backup/restore.ts) copies the snapshot to the volume.
+ */
+export function registerRecoveryRequest({ name, options, parent }: Context): pulumi.Output<string> | undefined {
+    const { recoverFrom, recoverSnapshot } = options;
+    if (recoverFrom === undefined) {
+        return undefined;
+    }
+    const keepers = { recoverFrom: String(recoverFrom), ...(recoverSnapshot && { recoverSnapshot }) };
+    const { result } = new random.RandomString(`${name}-recovery`, { length: 8, special: false, keepers }, { parent });
+    return result.apply((nonce) => {
+        const file = backupWanted(recoverSnapshot) === undefined ? recoverSnapshot : `backup-${nonce}.db`;
+        return [recoverFrom, nonce, file].filter((part) => part !== undefined).join(" ");
+    });
 }

@@ -1,4 +1,4 @@
-/** The Services: one gives each member its name, another is where clients connect; for those outside there may be one for each member. */
+/** The Services: a headless one for member DNS names, one for clients, and optionally one per member. */
 import type * as k8s from "@pulumi/kubernetes";
 
 import type { ClientServiceType } from "../args";
@@ -7,7 +7,7 @@ import type { EtcdOptions } from "../config/options";
 import { ofOrdinal, type MemberServices } from "../config/settings/member-service-options";
 import { metadata } from "../shared/metadata";
 
-/** Headless; members must find each other before any of them is Ready, so unready addresses are published. */
+/** Publishes unready addresses, because members must find each other before any of them is Ready. */
 export function headlessService(options: EtcdOptions): k8s.core.v1.ServiceArgs {
     return {
         metadata: metadata(options, namesOf(options.name).headlessService),
@@ -24,10 +24,10 @@ export function headlessService(options: EtcdOptions): k8s.core.v1.ServiceArgs {
 }
 
 /**
- * What the plugin waits for. By default that is pods behind the Service, for ten minutes, and so `pulumi up` would go on for as long after
- * the rollout, which waits for the same pods, has said why there are none.
+ * By default the provider waits up to ten minutes for pods behind a Service. That would keep `pulumi up` running long
+ * after the rollout has reported why there are none, so it waits only for a load balancer's address.
  */
-const awaited = (type: ClientServiceType): Record<string, string> =>
+const awaitAnnotations = (type: ClientServiceType): Record<string, string> =>
     type === "LoadBalancer"
         ? { "pulumi.com/waitFor": "jsonpath={.status.loadBalancer.ingress}" }
         : { "pulumi.com/skipAwait": "true" };
@@ -39,46 +39,45 @@ const clientPort = (nodePort?: number) => ({
     ...(nodePort !== undefined && { nodePort }),
 });
 
-/** Balanced over Ready members: those that are voters, in sync, and proved that auth is on. */
+/** Balances over the Ready members: voters that are in sync and have verified that auth is enabled. */
 export function clientService(options: EtcdOptions): k8s.core.v1.ServiceArgs {
     const type = options.clientServiceType;
     return {
         metadata: {
             ...metadata(options, namesOf(options.name).clientService),
-            annotations: { ...awaited(type), ...options.serviceAnnotations },
+            annotations: { ...awaitAnnotations(type), ...options.serviceAnnotations },
         },
         spec: {
             type,
-            ...balancer(options, type),
+            ...loadBalancerSettings(options, type),
             selector: labelsOf(options.name),
             ports: [clientPort(options.nodePort)],
         },
     };
 }
 
-/** One member, while it is Ready: a client that balances by itself takes another one otherwise. */
+/** Exposes one member while it is Ready. Otherwise a client-side balancer picks another member. */
 export function memberService(
     options: EtcdOptions,
     { type, annotations }: MemberServices,
     ordinal: number,
 ): k8s.core.v1.ServiceArgs {
-    const own = Object.entries(annotations).map(([name, text]) => [name, ofOrdinal(text, ordinal)]);
+    const perMember = Object.entries(annotations).map(([name, text]) => [name, ofOrdinal(text, ordinal)]);
     return {
         metadata: {
             ...metadata(options, memberServiceName(options.name, ordinal)),
-            annotations: { ...awaited(type), ...Object.fromEntries(own) },
+            annotations: { ...awaitAnnotations(type), ...Object.fromEntries(perMember) },
         },
         spec: {
             type,
-            ...balancer(options, type),
+            ...loadBalancerSettings(options, type),
             selector: { ...labelsOf(options.name), "statefulset.kubernetes.io/pod-name": `${options.name}-${ordinal}` },
             ports: [clientPort()],
         },
     };
 }
 
-/** Who makes the balancer, and whom it lets in. */
-function balancer({ loadBalancerClass, loadBalancerSourceRanges }: EtcdOptions, type: ClientServiceType) {
+function loadBalancerSettings({ loadBalancerClass, loadBalancerSourceRanges }: EtcdOptions, type: ClientServiceType) {
     return {
         ...(type === "LoadBalancer" && loadBalancerClass !== undefined && { loadBalancerClass }),
         ...(type === "LoadBalancer" && loadBalancerSourceRanges.length > 0 && { loadBalancerSourceRanges }),

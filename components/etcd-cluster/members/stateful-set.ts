@@ -1,4 +1,6 @@
-/** The StatefulSet. Its pod template holds neither the replica count nor the member list: scaling restarts nobody. */
+/**
+ * The StatefulSet. Its pod template holds neither the replica count nor the member list, so scaling restarts no pod.
+ */
 import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { createHash } from "crypto";
@@ -6,16 +8,16 @@ import { createHash } from "crypto";
 import { labelsOf, namesOf } from "../names";
 import type { EtcdOptions } from "../config/options";
 import type { VolumeSize } from "./volume-size";
-import { ownership } from "./adoption";
+import { ownershipContainers } from "./adoption";
 import { etcdContainer } from "./etcd-container";
 import { metadata } from "../shared/metadata";
 import { GRACE_SECONDS } from "../config/reserved-names";
 import { initContainers, podSecurity } from "../shared/pod";
 import type { Scripts } from "../shared/scripts";
-import { shaped } from "../shared/pod-settings";
-import { etcdMounts, podVolumes, volumeClaim } from "../shared/volumes";
+import { withPodSettings } from "../shared/pod-settings";
+import { etcdMounts, podVolumes, pvcTemplate } from "../shared/volumes";
 
-/** By it the scripts know how large volumes are to be that have grown. Kept in step with scripts/lib/kube.sh. */
+/** The desired volume size after a resize. The scripts in scripts/lib/ read this annotation by name. */
 const STORAGE_SIZE = "etcd-cluster/storage-size";
 
 export function statefulSet(
@@ -28,12 +30,12 @@ export function statefulSet(
         metadata: {
             ...metadata(options, names.statefulSet),
             annotations: {
-                // `kubectl scale` owns spec.replicas from then on; without this the next `up --refresh` is a conflict.
+                // `kubectl scale` takes ownership of spec.replicas. Without this, the next `up --refresh` conflicts.
                 "pulumi.com/patchForce": "true",
-                // The rollout waits for the pods. Here it would be too early: what it brings may be their cure.
+                // Do not wait for the pods here: they may need the rollout in order to become Ready.
                 "pulumi.com/waitFor": "jsonpath={.status.observedGeneration}",
-                // No part of the pods' template: nobody restarts for it.
-                ...(size && { [STORAGE_SIZE]: size.grown as pulumi.Output<string> }),
+                // Kept outside the pod template, so that a resize restarts no member.
+                ...(size && { [STORAGE_SIZE]: size.resizedTo as pulumi.Output<string> }),
             },
         },
         spec: {
@@ -42,11 +44,11 @@ export function statefulSet(
             selector: { matchLabels: labelsOf(options.name) },
             // A quorum must be able to start before any member is Ready.
             podManagementPolicy: "Parallel",
-            // The Job of rollout.ts replaces pods, not the controller.
+            // The rollout Job replaces the pods, not the controller.
             updateStrategy: { type: "OnDelete" },
             persistentVolumeClaimRetentionPolicy: { whenDeleted: "Retain", whenScaled: "Retain" },
             template,
-            volumeClaimTemplates: [volumeClaim(options, size?.first)],
+            volumeClaimTemplates: [pvcTemplate(options, size?.template)],
         },
     };
 }
@@ -58,10 +60,10 @@ export function podTemplate(
     ca?: pulumi.Output<string>,
 ): k8s.types.input.core.v1.PodTemplateSpec {
     const affinity = affinityOf(options);
-    // A certificate is read anew at every handshake, the CA at the start only.
-    const trusts = ca && { "etcd-cluster/ca": ca.apply((pem) => createHash("sha256").update(pem).digest("hex")) };
-    return shaped(options, "member", "etcd", {
-        metadata: { labels: labelsOf(options.name), annotations: trusts },
+    // etcd rereads its certificate at every handshake, but reads the CAs only at startup, so new CAs need a restart.
+    const caAnnotation = ca && { "etcd-cluster/ca": ca.apply((pem) => createHash("sha256").update(pem).digest("hex")) };
+    return withPodSettings(options, "member", "etcd", {
+        metadata: { labels: labelsOf(options.name), annotations: caAnnotation },
         spec: {
             serviceAccountName: namesOf(options.name).serviceAccount,
             automountServiceAccountToken: true,
@@ -69,14 +71,14 @@ export function podTemplate(
             terminationGracePeriodSeconds: GRACE_SECONDS,
             securityContext: podSecurity(options),
             ...(affinity && { affinity }),
-            initContainers: [...initContainers(options), ...ownership(options)],
+            initContainers: [...initContainers(options), ...ownershipContainers(options)],
             containers: [etcdContainer(options, initialClusterToken)],
             volumes: podVolumes(options, scripts, etcdMounts(options)),
         },
     });
 }
 
-/** Spread over nodes, as far as the user wants it. */
+/** Spreads the members over nodes, as strictly as `affinity` asks. */
 function affinityOf(options: EtcdOptions): k8s.types.input.core.v1.Affinity | undefined {
     const term = { labelSelector: { matchLabels: labelsOf(options.name) }, topologyKey: "kubernetes.io/hostname" };
     switch (options.affinity) {

@@ -1,30 +1,28 @@
 /**
- * How large the members' volumes are to be. Kubernetes never changes the claim template of a StatefulSet, and the engine would delete the
- * StatefulSet with all pods to make another one. So the template keeps the size that it was made with, which the stack's state remembers, and what
- * is wanted beyond that is an annotation: by it scripts/lib/pvc.sh enlarges the claims.
+ * The size of the members' volumes. A StatefulSet's PVC template is immutable, and replacing the StatefulSet would
+ * delete all pods at once. The template therefore keeps its original size, which a Stash remembers. A larger size goes
+ * into an annotation, and scripts/lib/pvc.sh resizes the PVCs to match it.
  */
 import * as pulumi from "@pulumi/pulumi";
 
-import type { EtcdOptions } from "../config/options";
+import { format1PvcTemplateSize, type RecordedInputs } from "../compat/format-1";
+import type { Context } from "../shared/context";
 
 export interface VolumeSize {
-    /** Of the claim template, for good. */
-    first: pulumi.Output<string>;
-    /** What is wanted instead; undefined where that is the same. */
-    grown: pulumi.Output<string | undefined>;
+    /** The size in the PVC template. It never changes. */
+    template: pulumi.Output<string>;
+    /** The desired size, or undefined if it equals the template's. */
+    resizedTo: pulumi.Output<string | undefined>;
 }
 
-/** `before`: what the stack noted last; undefined for a new one. */
-export function volumeSize(
-    name: string,
-    { storageSize }: EtcdOptions,
-    before: Promise<Record<string, unknown> | undefined>,
-    parent: pulumi.Resource,
+export function registerVolumeSize(
+    { name, options: { storageSize }, parent }: Context,
+    previousInputs: Promise<RecordedInputs | undefined>,
 ): VolumeSize {
-    const remembered = before.then(
-        (noted) =>
-            new pulumi.Stash(`${name}-storage-size`, { input: noted?.storageSize ?? storageSize }, { parent }).output,
-    );
-    const first = pulumi.output(remembered) as pulumi.Output<string>;
-    return { first, grown: first.apply((size) => (size === storageSize ? undefined : storageSize)) };
+    const remembered = previousInputs.then((previous) => {
+        const input = format1PvcTemplateSize(previous) ?? storageSize;
+        return new pulumi.Stash(`${name}-storage-size`, { input }, { parent }).output;
+    });
+    const template = pulumi.output(remembered) as pulumi.Output<string>;
+    return { template, resizedTo: template.apply((size) => (size === storageSize ? undefined : storageSize)) };
 }

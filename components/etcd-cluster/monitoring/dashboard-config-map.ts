@@ -1,27 +1,30 @@
-/** The ConfigMap that Grafana's sidecar looks for, with the dashboard. */
+/** The ConfigMap from which Grafana's sidecar loads the dashboard. */
 import type * as k8s from "@pulumi/kubernetes";
 
 import { derive } from "../util/unresolved";
 import { namesOf } from "../names";
 import type { EtcdOptions } from "../config/options";
 import { metadata } from "../shared/metadata";
-import { membersOf } from "./prometheus";
+import { memberMatchers } from "./prometheus";
 
-/** The library that types dashboards takes longer to read than all else, so it is read only where there is one. */
+/** The Grafana SDK is slow to load, so it is loaded only when a dashboard is needed. */
 // eslint-disable-next-line @typescript-eslint/no-require-imports
 const builder = () => require("./dashboard") as typeof import("./dashboard");
 
-/** What the sidecar of Grafana's charts looks for by default. */
-const SIDECAR = { grafana_dashboard: "1" };
+/** The label that the sidecar in Grafana's Helm charts watches by default. */
+const SIDECAR_LABEL = { grafana_dashboard: "1" };
 
 export function dashboardConfigMap(options: EtcdOptions): k8s.core.v1.ConfigMapArgs {
-    const { name, namespace } = options;
+    const { name } = options;
     const { labels, ...rest } = metadata(options, namesOf(name).dashboard);
     return {
-        metadata: { ...rest, labels: { ...labels, ...SIDECAR } },
-        data: derive({ where: namespace }, ({ where }) => ({
-            // The sidecar puts those of all namespaces into one folder, and neither of the two has an underscore.
-            [`etcd-${where}_${name}.json`]: JSON.stringify(builder().dashboard(name, where, membersOf(name, where))),
+        metadata: { ...rest, labels: { ...labels, ...SIDECAR_LABEL } },
+        data: derive({ namespace: options.namespace }, ({ namespace }) => ({
+            // The sidecar puts the files of all namespaces into one directory. Neither name can contain "_", so this
+            // file name is unique.
+            [`etcd-${namespace}_${name}.json`]: JSON.stringify(
+                builder().dashboard(name, namespace, memberMatchers(name, namespace)),
+            ),
         })),
     };
 }

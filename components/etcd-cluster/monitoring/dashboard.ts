@@ -1,13 +1,11 @@
-/**
- * The dashboard for Grafana, one for each cluster. Loaded only where it is wanted: the library that types it takes a while to read.
- */
+/** A cluster's Grafana dashboard. dashboard-config-map.ts loads this module lazily. */
 import { DashboardBuilder, DatasourceVariableBuilder } from "@grafana/grafana-foundation-sdk/dashboard";
 import type { Dashboard } from "@grafana/grafana-foundation-sdk/dashboard";
 import { DataqueryBuilder } from "@grafana/grafana-foundation-sdk/prometheus";
 import { PanelBuilder } from "@grafana/grafana-foundation-sdk/timeseries";
 import { createHash } from "crypto";
 
-/** One curve, or one for each member: `legend` names its label. */
+/** One series, or one per member if `legend` refers to a label. */
 export interface Query {
     expr: string;
     legend: string;
@@ -15,22 +13,21 @@ export interface Query {
 
 export interface Panel {
     title: string;
-    /** As Grafana calls it. */
+    /** A Grafana unit ID. */
     unit: string;
-    /** What is seen in it that matters. */
+    /** How to read the panel. */
     description: string;
     queries: Query[];
 }
 
 const POD = "{{pod}}";
 
-/** All of them, by what is looked at first. `members` chooses what Prometheus reads from the members. */
+/** The panels, most important first. `members` holds the label matchers for the members' metrics. */
 export function panels(members: string): Panel[] {
-    const of = (metric: string) => `${metric}{${members}}`;
-    const rate = (metric: string) => `rate(${of(metric)}[$__rate_interval])`;
-    const slowest = (histogram: string) =>
-        `histogram_quantile(0.99, sum by (pod, le) (${rate(`${histogram}_bucket`)}))`;
-    const one = (title: string, unit: string, description: string, expr: string, legend = POD): Panel => ({
+    const series = (metric: string) => `${metric}{${members}}`;
+    const rate = (metric: string) => `rate(${series(metric)}[$__rate_interval])`;
+    const p99 = (histogram: string) => `histogram_quantile(0.99, sum by (pod, le) (${rate(`${histogram}_bucket`)}))`;
+    const singleQuery = (title: string, unit: string, description: string, expr: string, legend = POD): Panel => ({
         title,
         unit,
         description,
@@ -40,75 +37,80 @@ export function panels(members: string): Panel[] {
         {
             title: "Members",
             unit: "none",
-            description: "Those that answer, and those that follow a leader. Fewer than a majority serve nobody.",
+            description:
+                "Members that are up, and members that have a leader. The cluster serves only with a majority.",
             queries: [
-                { expr: `sum(${of("up")})`, legend: "answer" },
-                { expr: `sum(${of("etcd_server_has_leader")}) or vector(0)`, legend: "have a leader" },
+                { expr: `sum(${series("up")})`, legend: "up" },
+                { expr: `sum(${series("etcd_server_has_leader")}) or vector(0)`, legend: "have a leader" },
             ],
         },
-        one("Leader", "none", "1 for the member that leads.", of("etcd_server_is_leader")),
+        singleQuery("Leader", "none", "1 for the current leader.", series("etcd_server_is_leader")),
         {
             title: "Database",
             unit: "bytes",
             description:
-                "At the quota etcd refuses writes. What is not in use is used again, or given back by defragmenting.",
+                "etcd rejects writes at the quota. Space that is not in use is reused, or released by defragmentation.",
             queries: [
-                { expr: of("etcd_mvcc_db_total_size_in_bytes"), legend: POD },
-                { expr: `max(${of("etcd_mvcc_db_total_size_in_use_in_bytes")})`, legend: "in use" },
-                { expr: `min(${of("etcd_server_quota_backend_bytes")})`, legend: "quota" },
+                { expr: series("etcd_mvcc_db_total_size_in_bytes"), legend: POD },
+                { expr: `max(${series("etcd_mvcc_db_total_size_in_use_in_bytes")})`, legend: "in use" },
+                { expr: `min(${series("etcd_server_quota_backend_bytes")})`, legend: "quota" },
             ],
         },
-        one("Keys", "short", "As of the newest revision.", of("etcd_debugging_mvcc_keys_total")),
-        one(
-            "Calls",
+        singleQuery(
+            "Keys",
+            "short",
+            "Number of keys at the latest revision.",
+            series("etcd_debugging_mvcc_keys_total"),
+        ),
+        singleQuery(
+            "Requests",
             "reqps",
-            "By what clients ask for; a watch counts when it begins.",
+            "gRPC requests by method. A watch is counted once, when it starts.",
             `sum by (grpc_method) (${rate("grpc_server_started_total")}) > 0`,
             "{{grpc_method}}",
         ),
-        one(
-            "Writes to the log: slowest of a hundred",
+        singleQuery(
+            "WAL fsync latency (p99)",
             "s",
-            "More than 0.5 s endangers the leader.",
-            slowest("etcd_disk_wal_fsync_duration_seconds"),
+            "Latency above 0.5 s can cause leader elections.",
+            p99("etcd_disk_wal_fsync_duration_seconds"),
         ),
-        one(
-            "Commits to the database: slowest of a hundred",
+        singleQuery(
+            "Backend commit latency (p99)",
             "s",
-            "More than 0.25 s makes clients wait.",
-            slowest("etcd_disk_backend_commit_duration_seconds"),
+            "Latency above 0.25 s slows down clients.",
+            p99("etcd_disk_backend_commit_duration_seconds"),
         ),
-        one(
-            "Round trips between members: slowest of a hundred",
+        singleQuery(
+            "Peer round-trip time (p99)",
             "s",
-            "Each write takes one of them.",
-            slowest("etcd_network_peer_round_trip_time_seconds"),
+            "Every write needs one round trip.",
+            p99("etcd_network_peer_round_trip_time_seconds"),
         ),
-        one(
-            "Proposals that wait",
+        singleQuery(
+            "Pending proposals",
             "short",
-            "Many that stay: the disks or the network are slow.",
-            of("etcd_server_proposals_pending"),
+            "A lasting backlog means that the disks or the network are slow.",
+            series("etcd_server_proposals_pending"),
         ),
-        one("Watchers", "short", "Clients that wait for changes.", of("etcd_debugging_mvcc_watcher_total")),
-        one(
+        singleQuery("Watchers", "short", "Number of active watchers.", series("etcd_debugging_mvcc_watcher_total")),
+        singleQuery(
             "Memory",
             "bytes",
-            "Of the process; etcd wants about what the database has.",
-            of("process_resident_memory_bytes"),
+            "Resident memory of etcd. Expect about the size of the database.",
+            series("process_resident_memory_bytes"),
         ),
-        one("Processor", "short", "Cores in use.", rate("process_cpu_seconds_total")),
+        singleQuery("CPU", "short", "Cores in use.", rate("process_cpu_seconds_total")),
     ];
 }
 
-/** Of 24 columns; two panels a row. */
+/** Two panels per row of Grafana's 24 columns. */
 const WIDTH = 12;
 const HEIGHT = 7;
 
-/** The dashboard of the cluster called `name`. */
 export function dashboard(name: string, namespace: string, members: string): Dashboard {
     const datasource = { type: "prometheus", uid: "${datasource}" };
-    // Grafana takes no second dashboard of one ID.
+    // Grafana rejects a second dashboard with the same UID.
     const uid = `etcd-${createHash("sha256").update(`${namespace}/${name}`).digest("hex").slice(0, 16)}`;
     const builder = new DashboardBuilder(`etcd ${namespace}/${name}`)
         .uid(uid)

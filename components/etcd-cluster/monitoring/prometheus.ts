@@ -1,6 +1,5 @@
 /**
- * What the Prometheus operator is given: whom to read, and the alerts. Its kinds are none of the Kubernetes SDK's, so their types are those
- * of their definitions.
+ * The PodMonitors and the PrometheusRule. The Kubernetes SDK lacks these kinds, so their types come from their CRDs.
  */
 import type { IPodMonitor } from "@kubernetes-models/prometheus-operator/monitoring.coreos.com/v1/PodMonitor";
 import type { IPrometheusRule } from "@kubernetes-models/prometheus-operator/monitoring.coreos.com/v1/PrometheusRule";
@@ -12,75 +11,75 @@ import type { EtcdOptions } from "../config/options";
 import { alerts, type Alert } from "./alerts";
 import { metadata } from "../shared/metadata";
 
-/** An object of the operator's, whose content may be known only later. */
-interface Monitored<T extends { apiVersion: string; kind: string; spec: unknown }> {
+/** A Prometheus operator object whose spec may be unresolved. */
+interface OperatorObject<T extends { apiVersion: string; kind: string; spec: unknown }> {
     apiVersion: T["apiVersion"];
     kind: T["kind"];
     metadata: object;
     spec: pulumi.Input<T["spec"]>;
 }
 
-/** The name of the port with metrics, in pods of ours that have one. */
+/** The name of the metrics port in member and backup-metrics pods. */
 const PORT = "metrics";
 
-const chosen = (options: EtcdOptions, name: string) => {
+const monitoringMetadata = (options: EtcdOptions, name: string) => {
     const { labels, ...rest } = metadata(options, name);
     return { ...rest, labels: { ...options.monitoring?.labels, ...labels } };
 };
 
-/** Reads all members, also those that are not Ready: a Service would leave out the very ones that matter. */
-export function podMonitor(options: EtcdOptions): Monitored<IPodMonitor> {
+/** Scrapes every member. A Service would omit the unready ones, which matter most. */
+export function podMonitor(options: EtcdOptions): OperatorObject<IPodMonitor> {
     return {
         apiVersion: "monitoring.coreos.com/v1",
         kind: "PodMonitor",
-        metadata: chosen(options, options.name),
+        metadata: monitoringMetadata(options, options.name),
         spec: {
             selector: { matchLabels: labelsOf(options.name) },
-            // So the label `job` is the name of the cluster.
+            // Sets the `job` label to the cluster's name.
             jobLabel: "k8s-app",
             podMetricsEndpoints: [{ port: PORT }],
         },
     };
 }
 
-/** Reads what came of backups. */
-export function backupPodMonitor(options: EtcdOptions): Monitored<IPodMonitor> {
+/** Scrapes the backup results. */
+export function backupPodMonitor(options: EtcdOptions): OperatorObject<IPodMonitor> {
     return {
         apiVersion: "monitoring.coreos.com/v1",
         kind: "PodMonitor",
-        metadata: chosen(options, namesOf(options.name).backup),
+        metadata: monitoringMetadata(options, namesOf(options.name).backup),
         spec: {
             selector: { matchLabels: backupMetricsLabelsOf(options.name) },
-            // Not that of the members, whom alerts count.
+            // The `job` label must differ from the members', because the alerts count members by it.
             jobLabel: "app",
             podMetricsEndpoints: [{ port: PORT, honorLabels: true }],
         },
     };
 }
 
-/** By what the members' metrics are told from all others. */
-export const membersOf = (name: string, namespace: string) => `namespace="${namespace}", job="${name}"`;
+/** The PromQL label matchers that select the members' metrics. */
+export const memberMatchers = (name: string, namespace: string) => `namespace="${namespace}", job="${name}"`;
 
-/** `certificateEnds` is when the members' certificate does, where this program makes it, in the form of RFC 3339. */
+/** `certificateExpiry` is set with `tls: generated`, in RFC 3339 format. */
 export function prometheusRule(
     options: EtcdOptions,
-    certificateEnds?: pulumi.Input<string>,
-): Monitored<IPrometheusRule> {
-    const { name, namespace, monitoring } = options;
+    certificateExpiry?: pulumi.Input<string>,
+): OperatorObject<IPrometheusRule> {
+    const { name, monitoring } = options;
     return {
         apiVersion: "monitoring.coreos.com/v1",
         kind: "PrometheusRule",
-        metadata: chosen(options, name),
-        spec: derive({ where: namespace, ends: certificateEnds }, ({ where, ends }) => {
-            const seconds = ends === undefined ? undefined : Math.floor(Date.parse(ends) / 1000);
-            const all = alerts(options, membersOf(name, where), where, seconds);
-            const rules = all.map((alert) => ruleOf(alert, monitoring!.documents, { namespace: where, job: name }));
-            return { groups: [{ name: `${where}/${name}`, rules }] };
+        metadata: monitoringMetadata(options, name),
+        spec: derive({ namespace: options.namespace, expiry: certificateExpiry }, ({ namespace, expiry }) => {
+            const seconds = expiry === undefined ? undefined : Math.floor(Date.parse(expiry) / 1000);
+            const all = alerts(options, memberMatchers(name, namespace), namespace, seconds);
+            const rules = all.map((alert) => ruleOf(alert, monitoring!.documents, { namespace, job: name }));
+            return { groups: [{ name: `${namespace}/${name}`, rules }] };
         }),
     };
 }
 
-/** `labels` are those by which people are found: an expression may have lost them. */
+/** `labels` are for alert routing. They are set explicitly, because an aggregation can drop them. */
 const ruleOf = (alert: Alert, documents: string, labels: Record<string, string>) => ({
     alert: alert.name,
     expr: alert.expr,

@@ -1,13 +1,14 @@
 /**
- * The Job that brings the members to a new revision, one at a time, and waits until the wanted members are all there. A
- * StatefulSet's own rolling update looks at the pod that it has just replaced and at no other; with OnDelete it replaces nothing,
- * and scripts/rollout/rollout.sh decides. A Job goes on when `pulumi up` is killed, and its failure is that of `pulumi up`.
+ * The Job that moves the members to a new revision, one at a time, and waits until all desired members are Ready. A
+ * StatefulSet's own rolling update checks only the pod that it has just replaced, so the StatefulSet uses OnDelete and
+ * scripts/rollout/rollout.sh decides. The Job continues if `pulumi up` is killed. If the Job fails, `pulumi up` fails.
  */
 import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { createHash } from "crypto";
 
-import { madeFor } from "./running-version";
+import { userListName } from "../clients/secrets";
+import { targetAnnotation } from "./running-version";
 import { namesOf, rolloutLabelsOf } from "../names";
 import type { EtcdOptions } from "../config/options";
 import { completed } from "../config/resources";
@@ -19,21 +20,27 @@ import { jobPod, scriptContainer } from "../shared/job-pod";
 import { labelled, metadata } from "../shared/metadata";
 import { jobEnvironment, POD_UID, scriptEnvironment, SMALL } from "../shared/pod";
 import type { Scripts } from "../shared/scripts";
-import { jobMounts, podVolumes, scriptMounts } from "../shared/volumes";
+import { podVolumes, rootLoginMounts, scriptMounts, SECRET_MODE } from "../shared/volumes";
 
 const RESOURCES = { requests: { cpu: "10m", memory: "64Mi" }, limits: { memory: "256Mi" } };
 
-/** A net below the patience of rollout/rollout.sh, ten minutes in which nothing gets better: nine members that each take all of it, and more. */
+/**
+ * A backstop for rollout.sh, which gives up after ten minutes without progress. It allows more than that for each of
+ * nine members.
+ */
 const DEADLINE_SECONDS = 4 * 3600;
 
-/**
- * What a new Job is made for: the StatefulSet has another spec than before, whoever changed it and whoever took that back, there is a
- * request to recover or to take volumes as they are, another size of the volumes, other clients, or a new password.
- */
-export interface Occasion {
-    /** Of the object itself: Kubernetes counts every change of its spec. */
+/** A change to any of these values replaces the Job, and so runs a new rollout. */
+export interface Trigger {
+    /**
+     * The StatefulSet's generation. Kubernetes increments it for every change to the spec, including new member
+     * scripts, a change made with kubectl, and a revert.
+     */
     generation: pulumi.Input<number>;
-    /** Version of the ConfigMap with the request. It changes when a request is unset, also one whose restore failed before any rollout ran. */
+    /**
+     * The resource version of the request ConfigMap. It changes when a request is unset, even if its restore failed
+     * before a rollout ran.
+     */
     request?: pulumi.Input<string>;
     recovery?: pulumi.Output<string>;
     acceptVolumes?: string;
@@ -42,24 +49,25 @@ export interface Occasion {
     rotation?: pulumi.Output<string>;
 }
 
-export function rollout(
+export function rolloutJob(
     options: EtcdOptions,
     scripts: Scripts,
     initialClusterToken: pulumi.Input<string>,
-    occasion: Occasion,
+    trigger: Trigger,
 ): k8s.batch.v1.JobArgs {
     const names = namesOf(options.name);
+    const userList = userListVolume(options);
     const env = [
         ...scriptEnvironment(options, initialClusterToken),
         ...jobEnvironment(),
         { name: "MOST_REPLICAS", value: String(MOST_REPLICAS) },
-        ...certificates(options),
+        ...certificateVariables(options),
     ];
     return {
         metadata: {
             ...metadata(options, names.rollout),
             labels: labelled(options, rolloutLabelsOf(options.name), "rollout"),
-            annotations: { ...AWAITED, ...madeFor(options) },
+            annotations: { ...AWAITED, ...targetAnnotation(options) },
         },
         spec: {
             ...ONE_TRY,
@@ -70,33 +78,50 @@ export function rollout(
                     scriptContainer(options, "rollout/rollout.sh", {
                         name: "rollout",
                         image: options.image,
-                        env: [...env, { name: "OCCASION", value: pulumi.output(occasion).apply(hash) }],
+                        env: [...env, { name: "OCCASION", value: pulumi.output(trigger).apply(hash) }],
                         resources: completed(RESOURCES, options.helperResources),
-                        volumeMounts: jobMounts(options),
+                        volumeMounts: [...rootLoginMounts(options), ...userList.mounts],
                     }),
-                    // In the image that the toolbox comes from: when that of etcd cannot be pulled, nobody else would end the Job.
+                    // Runs in the toolbox image, so that it can fail the Job when the etcd image cannot be pulled.
                     scriptContainer(options, "rollout/watch.sh", {
                         name: "watch",
                         image: options.toolboxImage,
                         env: [...env, POD_UID],
                         resources: completed(SMALL, options.helperResources),
                         volumeMounts: scriptMounts,
-                        // The verdict is that of the other one.
+                        // Only the rollout container reports the result.
                         terminationMessagePolicy: undefined,
                     }),
                 ],
-                volumes: podVolumes(options, scripts, jobMounts(options), options.tls === "cert-manager"),
+                volumes: [
+                    ...podVolumes(options, scripts, rootLoginMounts(options), options.tls === "cert-manager"),
+                    ...userList.volumes,
+                ],
             }),
         },
     };
 }
 
-/** The Certificates that cert-manager issues, the members' one last: the rollout waits for them, for it can read why there is none. */
-function certificates(options: EtcdOptions): k8s.types.input.core.v1.EnvVar[] {
+/**
+ * The cert-manager Certificates that the rollout waits for, with the members' last. Unlike the provider, the rollout
+ * can report why one was not issued.
+ */
+function certificateVariables(options: EtcdOptions): k8s.types.input.core.v1.EnvVar[] {
     if (options.tls !== "cert-manager") {
         return [];
     }
     return [{ name: "CERTIFICATES", value: certificateObjects(options).join(" ") }];
 }
 
-const hash = (occasion: unknown) => createHash("sha256").update(JSON.stringify(occasion)).digest("hex").slice(0, 16);
+/** The list of application users that the rollout creates. Empty without `clients`. */
+function userListVolume({ name, clients }: EtcdOptions) {
+    if (clients.length === 0) {
+        return { mounts: [], volumes: [] };
+    }
+    return {
+        mounts: [{ name: "clients", mountPath: "/secrets/clients", readOnly: true }],
+        volumes: [{ name: "clients", secret: { secretName: userListName(clients, name), defaultMode: SECRET_MODE } }],
+    };
+}
+
+const hash = (trigger: unknown) => createHash("sha256").update(JSON.stringify(trigger)).digest("hex").slice(0, 16);

@@ -1,23 +1,23 @@
 /**
- * What Jobs have in common that `pulumi up` waits for: their failure is that of `pulumi up`, and what they say while they work is shown there
- * (scripts/job/event.sh).
+ * Settings of the Jobs that `pulumi up` waits for. If such a Job fails, `pulumi up` fails. Its progress is shown
+ * through events (scripts/job/event.sh).
  */
 import type * as k8s from "@pulumi/kubernetes";
 
-/** Longest wait of `pulumi up`; the scripts themselves give up sooner, when nothing gets better. */
+/** How long `pulumi up` waits at most. The scripts give up sooner if they see no progress. */
 const TIMEOUT_SECONDS = 1800;
 
 export const AWAITED = {
-    // One that failed is run again by the next `pulumi up`.
+    // The next `pulumi up` reruns a failed Job.
     "pulumi.com/replaceUnready": "true",
     "pulumi.com/timeoutSeconds": String(TIMEOUT_SECONDS),
 };
 
 export const ONE_TRY: Pick<k8s.types.input.batch.v1.JobSpec, "backoffLimit" | "podFailurePolicy"> = {
-    // It has its own patience; when it gives up, another try would find the same. This is also the one kind of failure of
-    // which Pulumi hears at once.
+    // The scripts retry by themselves, so a second pod would fail in the same way. Exceeding the backoff limit is also
+    // the only failure that Pulumi notices immediately.
     backoffLimit: 0,
-    // Moved to another node: no failure.
+    // An evicted pod does not count as a failure.
     podFailurePolicy: {
         rules: [{ action: "Ignore", onPodConditions: [{ type: "DisruptionTarget", status: "True" }] }],
     },

@@ -1,20 +1,23 @@
-/** What the pods of all Jobs have in common: they run a script once, as an account that may do no more than that script needs. */
+/** The pod template that all Jobs share. A Job runs a script once, with only the permissions that the script needs. */
 import type * as k8s from "@pulumi/kubernetes";
 
 import type { EtcdOptions } from "../config/options";
-import { CONFINED, initContainers, podSecurity, run } from "./pod";
-import { shaped, type OurTemplate } from "./pod-settings";
+import { RESTRICTED, initContainers, podSecurity, scriptCommand } from "./pod";
+import { withPodSettings, type BaseTemplate } from "./pod-settings";
 
 type Container = k8s.types.input.core.v1.Container;
 
-/** `component` as for {@link shaped}. `spec`: whose account it is, and what runs; its init containers come after those that bring the tools. */
+/**
+ * `component` is the value of the component label. The init containers in `spec` run after those that install the
+ * tools.
+ */
 export function jobPod(
     options: EtcdOptions,
     component: string,
     labels: Record<string, string>,
-    spec: OurTemplate["spec"] & { serviceAccountName: string; initContainers?: Container[] },
+    spec: BaseTemplate["spec"] & { serviceAccountName: string; initContainers?: Container[] },
 ): k8s.types.input.core.v1.PodTemplateSpec {
-    return shaped(options, "job", component, {
+    return withPodSettings(options, "job", component, {
         metadata: { labels },
         spec: {
             restartPolicy: "Never",
@@ -27,12 +30,12 @@ export function jobPod(
     });
 }
 
-/** A container that runs that script of ours. What it says last is shown by `kubectl describe`. */
+/** A container that runs one script. If it fails, `kubectl describe` shows the end of its log. */
 export function scriptContainer(options: EtcdOptions, script: string, container: Container): Container {
     return {
         imagePullPolicy: options.imagePullPolicy,
-        command: run(script),
-        securityContext: CONFINED,
+        command: scriptCommand(script),
+        securityContext: RESTRICTED,
         terminationMessagePolicy: "FallbackToLogsOnError",
         ...container,
     };

@@ -1,12 +1,12 @@
-/** Lays a part of a pod over a pod, in the way of `kubectl patch`: maps key by key, lists of things with a name by that name. Pure. */
+/** Merges pod overrides into a pod spec like `kubectl patch`: maps by key, and lists of named items by name. */
 import { isRecord } from "../config/validation/checks";
-import { given } from "../util/omit-undefined";
-import { isLater } from "../util/unresolved";
+import { omitUndefined } from "../util/omit-undefined";
+import { isUnresolved } from "../util/unresolved";
 
 type Plain = Record<string, unknown>;
 
-/** By what the elements of a list are told apart. Any other list is replaced as a whole. */
-const KEYS: Record<string, string> = {
+/** The merge key of each list. Any other list is replaced as a whole. */
+const MERGE_KEYS: Record<string, string> = {
     containers: "name",
     initContainers: "name",
     volumes: "name",
@@ -17,31 +17,31 @@ const KEYS: Record<string, string> = {
     topologySpreadConstraints: "topologyKey",
 };
 
-export function merged(base: Plain, over: Plain): Plain {
-    const entries = Object.entries(given(over)).map(([field, value]) => [
+export function merged(base: Plain, override: Plain): Plain {
+    const entries = Object.entries(omitUndefined(override)).map(([field, value]) => [
         field,
         mergedValue(field, base[field], value),
     ]);
     return { ...base, ...Object.fromEntries(entries) };
 }
 
-function mergedValue(field: string, base: unknown, over: unknown): unknown {
-    const key = KEYS[field];
-    if (key !== undefined && Array.isArray(base) && Array.isArray(over)) {
-        return mergedList(key, base as Plain[], over as Plain[]);
+function mergedValue(field: string, base: unknown, override: unknown): unknown {
+    const key = MERGE_KEYS[field];
+    if (key !== undefined && Array.isArray(base) && Array.isArray(override)) {
+        return mergedList(key, base as Plain[], override as Plain[]);
     }
-    return isMap(base) && isMap(over) ? merged(base, over) : over;
+    return isMap(base) && isMap(override) ? merged(base, override) : override;
 }
 
-/** What has its like in `base` stays in its place, all else comes behind, in order. */
-function mergedList(key: string, base: Plain[], over: Plain[]): Plain[] {
-    const like = (list: Plain[], one: Plain) => list.find((each) => each[key] === one[key]);
+/** Items that match one in `base` are merged in place. The others are appended in order. */
+function mergedList(key: string, base: Plain[], override: Plain[]): Plain[] {
+    const findMatch = (list: Plain[], item: Plain) => list.find((each) => each[key] === item[key]);
     const kept = base.map((each) => {
-        const other = like(over, each);
-        return other ? merged(each, other) : each;
+        const match = findMatch(override, each);
+        return match ? merged(each, match) : each;
     });
-    return [...kept, ...over.filter((each) => !like(base, each))];
+    return [...kept, ...override.filter((each) => !findMatch(base, each))];
 }
 
-/** An output is a value like a text: what is in it is known only later. */
-const isMap = (value: unknown): value is Plain => isRecord(value) && !isLater(value);
+/** An Output cannot be inspected, so it is treated as a scalar. */
+const isMap = (value: unknown): value is Plain => isRecord(value) && !isUnresolved(value);

@@ -1,4 +1,4 @@
-/** Metadata that all objects of one cluster share. */
+/** The metadata that all objects of a cluster share. */
 import type * as pulumi from "@pulumi/pulumi";
 
 import type { EtcdOptions } from "../config/options";
@@ -10,12 +10,12 @@ export interface Metadata {
     labels: Record<string, string>;
 }
 
-/** Name, namespace and labels; the frozen ones are among them. */
+/** The object's name, namespace and labels, including the immutable selector labels. */
 export function metadata(options: EtcdOptions, name: string): Metadata {
     return { name, namespace: options.namespace, labels: labelled(options, labelsOf(options.name), "etcd") };
 }
 
-/** These labels beside those that Kubernetes recommends and those that the user wants everywhere. No selector of ours looks at either. */
+/** Adds the recommended Kubernetes labels and `commonLabels` to `labels`. No selector uses the added labels. */
 export function labelled(
     { name, commonLabels }: EtcdOptions,
     labels: Record<string, string>,
@@ -30,3 +30,6 @@ export function labelled(
         ...labels,
     };
 }
+
+/** Resource options for a ConfigMap that Pulumi creates empty and only pods write to. */
+export const WRITTEN_BY_PODS = { ignoreChanges: ["data", "metadata"], deleteBeforeReplace: false };

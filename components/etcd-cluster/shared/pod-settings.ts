@@ -1,6 +1,7 @@
 /**
- * How the user's settings shape a pod. Every pod template of ours passes through here, members' and Jobs' alike, so that what is
- * set holds for all of them; the last word is that of `pod`. Labels that selectors look at, and what the scripts own, stay ours.
+ * Applies the user's pod settings. Every pod template passes through here, so a setting applies to members and Jobs
+ * alike. The `pod` overrides are applied last. Selector labels and the fields that the scripts rely on cannot be
+ * overridden.
  */
 import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
@@ -14,8 +15,8 @@ import { OUR_CONTAINERS, OUR_INIT_CONTAINERS } from "../config/reserved-names";
 type Template = k8s.types.input.core.v1.PodTemplateSpec;
 type Spec = k8s.types.input.core.v1.PodSpec;
 
-/** A pod template as this program makes it: all of it plain but values. */
-export interface OurTemplate {
+/** A pod template before the user's settings are applied. Only its leaf values can be Outputs. */
+export interface BaseTemplate {
     metadata: { labels: Record<string, string>; annotations?: Record<string, pulumi.Input<string>> };
     spec: Omit<Spec, "containers" | "volumes"> & {
         containers: k8s.types.input.core.v1.Container[];
@@ -25,13 +26,21 @@ export interface OurTemplate {
 
 type Named = { name: string };
 
-/** Members run for ever; a Job ends with its last container. */
+/** A member runs indefinitely. A Job finishes when its last container exits. */
 export type PodKind = "member" | "job";
 
-/** `component` is what the pod is, for the label of that name. */
-export function shaped(options: EtcdOptions, kind: PodKind, component: string, template: OurTemplate): Template {
+/** `component` is the value of the `app.kubernetes.io/component` label. */
+export function withPodSettings(
+    options: EtcdOptions,
+    kind: PodKind,
+    component: string,
+    template: BaseTemplate,
+): Template {
     const { labels, annotations } = template.metadata;
-    const spec = merged(placed(options, kind, template.spec) as never, overlay(options, kind, template.spec));
+    const spec = merged(
+        withScheduling(options, kind, template.spec) as never,
+        overridesFor(options, kind, template.spec),
+    );
     return {
         metadata: {
             labels: {
@@ -41,7 +50,7 @@ export function shaped(options: EtcdOptions, kind: PodKind, component: string, t
                 ...labels,
             },
             annotations: {
-                ...evictable(template.spec),
+                ...autoscalerAnnotations(template.spec),
                 ...meshAnnotations(options),
                 ...options.podAnnotations,
                 ...annotations,
@@ -51,8 +60,8 @@ export function shaped(options: EtcdOptions, kind: PodKind, component: string, t
     };
 }
 
-/** Where the pod may run, and with which rights there. */
-function placed(options: EtcdOptions, kind: PodKind, spec: Spec): Spec {
+/** Adds the scheduling settings and image pull secrets. */
+function withScheduling(options: EtcdOptions, kind: PodKind, spec: Spec): Spec {
     const { imagePullSecrets, tolerations, nodeSelector, priorityClassName } = options;
     return {
         ...spec,
@@ -60,12 +69,15 @@ function placed(options: EtcdOptions, kind: PodKind, spec: Spec): Spec {
         ...(tolerations.length > 0 && { tolerations }),
         ...(Object.keys(nodeSelector).length > 0 && { nodeSelector }),
         ...(priorityClassName !== undefined && { priorityClassName }),
-        ...(kind === "member" && options.topologySpread !== "none" && zones(options)),
+        ...(kind === "member" && options.topologySpread !== "none" && zoneSpread(options)),
     };
 }
 
-/** One constraint beside the affinity to nodes. Where nodes have no zone, a preference is none, and a demand leaves pods waiting. */
-function zones({ name, topologySpread }: EtcdOptions): Pick<Spec, "topologySpreadConstraints"> {
+/**
+ * Spreads the members over zones. If the nodes have no zone label, "soft" has no effect and "hard" leaves the pods
+ * Pending.
+ */
+function zoneSpread({ name, topologySpread }: EtcdOptions): Pick<Spec, "topologySpreadConstraints"> {
     const whenUnsatisfiable = topologySpread === "hard" ? "DoNotSchedule" : "ScheduleAnyway";
     const labelSelector = { matchLabels: labelsOf(name) };
     const topologyKey = "topology.kubernetes.io/zone";
@@ -73,45 +85,47 @@ function zones({ name, topologySpread }: EtcdOptions): Pick<Spec, "topologySprea
 }
 
 /**
- * What of `pod` is for this one: a sidecar would keep a Job from ending, time to stop is what members need, and what is said of a
- * container of ours is for the pods that have it.
+ * The part of `pod` that applies to this pod. Only members get sidecars, which would keep a Job from finishing, and
+ * only members need a longer grace period. An override of a built-in container applies to the pods that have it.
  */
-function overlay({ pod }: EtcdOptions, kind: PodKind, spec: OurTemplate["spec"]): Record<string, unknown> {
+function overridesFor({ pod }: EtcdOptions, kind: PodKind, spec: BaseTemplate["spec"]): Record<string, unknown> {
     const { terminationGracePeriodSeconds, containers, initContainers, ...rest } = pod;
-    const here = (list: unknown, there: unknown, ours: string[], takesMore: boolean) =>
+    const applicable = (list: unknown, existing: unknown, builtIn: string[], allowsExtra: boolean) =>
         (list as Named[]).filter(
-            ({ name }) => (there as Named[]).some((each) => each.name === name) || (takesMore && !ours.includes(name)),
+            ({ name }) =>
+                (existing as Named[]).some((each) => each.name === name) || (allowsExtra && !builtIn.includes(name)),
         );
     return {
         ...rest,
         ...(containers !== undefined && {
-            containers: here(containers, spec.containers, OUR_CONTAINERS, kind === "member"),
+            containers: applicable(containers, spec.containers, OUR_CONTAINERS, kind === "member"),
         }),
         ...(initContainers !== undefined && {
-            initContainers: here(initContainers, spec.initContainers, OUR_INIT_CONTAINERS, true),
+            initContainers: applicable(initContainers, spec.initContainers, OUR_INIT_CONTAINERS, true),
         }),
         ...(kind === "member" && terminationGracePeriodSeconds !== undefined && { terminationGracePeriodSeconds }),
     };
 }
 
-/** Tells the cluster autoscaler that nothing is lost with these, or it would never give up a node with such a pod. */
-function evictable({ volumes }: OurTemplate["spec"]): Record<string, string> {
+/** Marks the emptyDir volumes as disposable. Otherwise the cluster autoscaler would never remove the node. */
+function autoscalerAnnotations({ volumes }: BaseTemplate["spec"]): Record<string, string> {
     const names = volumes.filter(({ emptyDir }) => emptyDir !== undefined).map(({ name }) => name as string);
     return { "cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes": names.join() };
 }
 
 /**
- * Service meshes keep out: members have TLS of their own among them, must reach each other before they are Ready, and a Job ends with its
- * last container. Whoever says a word about a mesh, by label or annotation, has the whole word.
+ * The pods opt out of service meshes: members have their own peer TLS and must reach each other before they are Ready,
+ * and a sidecar would keep a Job from finishing. Setting any of a mesh's labels or annotations turns off the opt-out
+ * for that mesh.
  */
 const ISTIO = ["sidecar.istio.io/inject", "istio.io/rev", "istio.io/dataplane-mode"];
 const LINKERD = ["linkerd.io/inject"];
 
-const isTold = ({ podLabels, podAnnotations, commonLabels }: EtcdOptions, keys: string[]) =>
+const userSetsAny = ({ podLabels, podAnnotations, commonLabels }: EtcdOptions, keys: string[]) =>
     keys.some((key) => [podLabels, podAnnotations, commonLabels].some((map) => map[key] !== undefined));
 
 const meshLabels = (options: EtcdOptions): Record<string, string> =>
-    isTold(options, ISTIO) ? {} : { "sidecar.istio.io/inject": "false", "istio.io/dataplane-mode": "none" };
+    userSetsAny(options, ISTIO) ? {} : { "sidecar.istio.io/inject": "false", "istio.io/dataplane-mode": "none" };
 
 const meshAnnotations = (options: EtcdOptions): Record<string, string> =>
-    isTold(options, LINKERD) ? {} : { "linkerd.io/inject": "disabled" };
+    userSetsAny(options, LINKERD) ? {} : { "linkerd.io/inject": "disabled" };

@@ -1,45 +1,45 @@
-/** What every pod of ours is: it has a shell, and it is confined. */
+/** What all pods share: the toolbox with a shell, the security context, and the environment of the scripts. */
 import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 
 import { namesOf } from "../names";
 import type { EtcdOptions } from "../config/options";
 import { completed } from "../config/resources";
-import { TLS_FOLDER } from "./volumes";
+import { TLS_DIR } from "./volumes";
 
 type Container = k8s.types.input.core.v1.Container;
 
-/** A user that owns nothing else; the volume's group follows it. */
+/** A UID that owns nothing else. It is also the group of the volumes. */
 export const USER = 65532;
 
-/** A platform that gives out users refuses pods that name one outside of its range. */
-export function podSecurity({ podSecurity: by }: EtcdOptions): k8s.types.input.core.v1.PodSecurityContext {
+/** A platform that assigns UIDs, such as OpenShift, rejects a pod that asks for one outside its range. */
+export function podSecurity({ podSecurity: mode }: EtcdOptions): k8s.types.input.core.v1.PodSecurityContext {
     return {
         runAsNonRoot: true,
-        ...(by === "fixed" && { runAsUser: USER, runAsGroup: USER, fsGroup: USER }),
+        ...(mode === "fixed" && { runAsUser: USER, runAsGroup: USER, fsGroup: USER }),
         fsGroupChangePolicy: "OnRootMismatch",
         seccompProfile: { type: "RuntimeDefault" },
     };
 }
 
-export const CONFINED: k8s.types.input.core.v1.SecurityContext = {
+export const RESTRICTED: k8s.types.input.core.v1.SecurityContext = {
     allowPrivilegeEscalation: false,
     capabilities: { drop: ["ALL"] },
     readOnlyRootFilesystem: true,
 };
 
 const TOOLBOX = { name: "toolbox", mountPath: "/toolbox" };
-/** For a container that does next to nothing. */
+/** Resources for a container that does little work. */
 export const SMALL = { requests: { cpu: "10m", memory: "16Mi" }, limits: { memory: "128Mi" } };
 
-/** A script of ours, run by the shell of the toolbox. */
-export const run = (script: string) => ["/toolbox/sh", `/scripts/${script}`];
+/** The command that runs a script with the toolbox's shell. */
+export const scriptCommand = (script: string) => ["/toolbox/sh", `/scripts/${script}`];
 
-/** The official etcd images have no shell: one container brings a static busybox, the other kubectl. */
+/** The official etcd images have no shell, so init containers copy a static busybox and kubectl into /toolbox. */
 export function initContainers(options: EtcdOptions): Container[] {
     const shared = {
         imagePullPolicy: options.imagePullPolicy,
-        securityContext: CONFINED,
+        securityContext: RESTRICTED,
         volumeMounts: [TOOLBOX],
         resources: completed(SMALL, options.helperResources),
     };
@@ -60,16 +60,19 @@ export function initContainers(options: EtcdOptions): Container[] {
     ];
 }
 
-/** A variable with a field of the pod that the container is in. */
+/** An environment variable from the downward API. */
 const fromField = (name: string, fieldPath: string): k8s.types.input.core.v1.EnvVar => ({
     name,
     valueFrom: { fieldRef: { apiVersion: "v1", fieldPath } },
 });
 
-/** Tells the pod from any other, also of its name. */
+/** Distinguishes a pod from earlier pods of the same name. */
 export const POD_UID = fromField("POD_UID", "metadata.uid");
 
-/** What scripts/lib/env.sh asks for. Nothing depends on the number of members, and nothing starts with ETCD_: etcd would read it, or log it. */
+/**
+ * The variables that scripts/lib/env.sh requires. None depends on the number of members. None starts with ETCD_,
+ * because etcd would read or log it.
+ */
 export function scriptEnvironment(
     options: EtcdOptions,
     initialClusterToken: pulumi.Input<string>,
@@ -81,19 +84,22 @@ export function scriptEnvironment(
         { name: "SET_NAME", value: names.statefulSet },
         { name: "SERVICE_NAME", value: names.headlessService },
         { name: "CLUSTER_DOMAIN", value: options.clusterDomain },
-        { name: "MARKER_NAME", value: names.marker },
+        { name: "MARKER_NAME", value: names.clusterState },
         { name: "REQUEST_NAME", value: names.recoveryRequest },
         { name: "INITIAL_CLUSTER_TOKEN", value: initialClusterToken },
         { name: "PATH", value: "/toolbox:/usr/local/bin:/usr/local/sbin:/usr/bin:/usr/sbin:/bin:/sbin" },
         { name: "HOME", value: "/state" },
-        ...(options.tls === "off" ? [] : [{ name: "TLS_DIR", value: TLS_FOLDER }]),
+        ...(options.tls === "off" ? [] : [{ name: "TLS_DIR", value: TLS_DIR }]),
         ...(options.tlsClientAuth ? [{ name: "TLS_CLIENT_AUTH", value: "yes" }] : []),
         ...(options.adopt ? [{ name: "ADOPT", value: "yes" }] : []),
         ...(options.joinExisting.length > 0 ? [{ name: "JOIN_EXISTING", value: options.joinExisting.join(" ") }] : []),
     ];
 }
 
-/** What scripts/job/event.sh asks for: of which Job the pod is. The labels are older than those with a prefix, and stay beside them. */
+/**
+ * The variables that scripts/job/event.sh requires to identify the pod's Job. Kubernetes sets these legacy labels
+ * alongside the `batch.kubernetes.io/` ones.
+ */
 export function jobEnvironment(): k8s.types.input.core.v1.EnvVar[] {
     return [
         fromField("JOB_NAME", "metadata.labels['job-name']"),

@@ -1,30 +1,30 @@
-/** What `protect` and `retainOnDelete` of the component mean for its children, which inherit both where they say nothing themselves. */
+/** Limits which children inherit the component's `protect` and `retainOnDelete` options. */
 import type * as pulumi from "@pulumi/pulumi";
 
-const SET = "kubernetes:apps/v1:StatefulSet";
+const STATEFUL_SET = "kubernetes:apps/v1:StatefulSet";
 const JOB = "kubernetes:batch/v1:Job";
 
-/** Resources that nothing but the end of the cluster takes away: who it is, and what opens it. */
-const FOR_GOOD = /-(formation|cluster-token|root-password|storage-size)$/;
+/** The resources that last as long as the cluster: its identity, its root password and the size of its PVC template. */
+const PERMANENT = /-(formation|cluster-token|root-password|storage-size)$/;
 
 /**
- * Protects what is there for good, and nothing that a change replaces by design, such as Jobs, scripts and certificates. A Job is never retained, because
- * the next one has its name. What the child itself says stands.
+ * Protects only the permanent resources, because ordinary changes replace Jobs, scripts and certificates. A Job is
+ * never retained, because its replacement has the same name. A child's own options take precedence.
  */
 export function protection({ type, name, props, opts }: pulumi.ResourceTransformationArgs) {
-    const isForGood = type === SET || FOR_GOOD.test(name);
+    const isPermanent = type === STATEFUL_SET || PERMANENT.test(name);
     return {
         props,
         opts: {
-            ...(!isForGood && { protect: false }),
+            ...(!isPermanent && { protect: false }),
             ...(type === JOB && { retainOnDelete: false }),
             ...opts,
         },
     };
 }
 
-/** The options of the component, with that for its children. */
+/** Adds the transformation above to the component's options. */
 export function withProtection(type: string, opts: pulumi.ComponentResourceOptions): pulumi.ComponentResourceOptions {
-    const ofChildren: pulumi.ResourceTransformation = (args) => (args.type === type ? undefined : protection(args));
-    return { ...opts, transformations: [...(opts.transformations ?? []), ofChildren] };
+    const forChildren: pulumi.ResourceTransformation = (args) => (args.type === type ? undefined : protection(args));
+    return { ...opts, transformations: [...(opts.transformations ?? []), forChildren] };
 }

@@ -1,7 +1,7 @@
 /**
- * The shell scripts as they are shipped: byte for byte, never templated, in a ConfigMap that is immutable and named by its content.
- * So they belong to a revision of the pod template like its image does: other scripts are another ConfigMap, and a pod that is
- * made anew half way through a rollout mounts the one of its own revision. The one before goes when the rollout has ended well.
+ * The scripts ConfigMaps, one per workload. Scripts ship byte for byte and are never templated. Each ConfigMap is
+ * immutable and named after its content, so it belongs to one revision of a pod template, like the image. A pod that is
+ * recreated during a rollout mounts the scripts of its own revision.
  */
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
@@ -11,11 +11,12 @@ import * as path from "path";
 
 import { scriptsName } from "../names";
 import type { EtcdOptions } from "../config/options";
+import type { Context } from "./context";
 import { metadata } from "./metadata";
 
-const FOLDER = path.join(__dirname, "../scripts");
+const SCRIPTS_DIR = path.join(__dirname, "../scripts");
 
-/** Content by path, sorted so that nothing depends on the order of a folder. */
+/** File content by path, sorted so that the hash does not depend on directory order. */
 export type Scripts = Record<string, string>;
 
 export type Workload = "member" | "rollout" | "backup" | "defrag";
@@ -31,17 +32,16 @@ const DIRECTORIES: Record<Workload, string[]> = {
 /** The scripts of one workload. A change to another workload's scripts leaves them, and so its pods, unchanged. */
 export function scriptsFor(workload: Workload): Scripts {
     const files = fs
-        .readdirSync(FOLDER, { recursive: true, encoding: "utf8" })
+        .readdirSync(SCRIPTS_DIR, { recursive: true, encoding: "utf8" })
         .filter((file) => file.endsWith(".sh") && DIRECTORIES[workload].includes(path.dirname(file).split("/")[0]!))
         .sort();
-    return Object.fromEntries(files.map((file) => [file, fs.readFileSync(path.join(FOLDER, file), "utf8")]));
+    return Object.fromEntries(files.map((file) => [file, fs.readFileSync(path.join(SCRIPTS_DIR, file), "utf8")]));
 }
 
-/** Tells these scripts from any others. */
 export const hashOf = (scripts: Scripts) =>
     createHash("sha256").update(JSON.stringify(scripts)).digest("hex").slice(0, 10);
 
-/** A key of a ConfigMap has no slash. */
+/** A ConfigMap key cannot contain a slash. */
 const keyOf = (file: string) => file.replaceAll("/", ".");
 
 export function scriptsConfigMap(options: EtcdOptions, scripts: Scripts): k8s.core.v1.ConfigMapArgs {
@@ -53,12 +53,7 @@ export function scriptsConfigMap(options: EtcdOptions, scripts: Scripts): k8s.co
 }
 
 /** The resource name includes the hash, so the engine deletes the previous ConfigMap last, after the rollout has succeeded. */
-export function registerScripts(
-    name: string,
-    options: EtcdOptions,
-    workload: Workload,
-    parent: pulumi.Resource | undefined,
-): pulumi.Resource {
+export function registerScripts({ name, options, parent }: Context, workload: Workload): pulumi.Resource {
     const scripts = scriptsFor(workload);
     return new k8s.core.v1.ConfigMap(scriptsName(name, hashOf(scripts)), scriptsConfigMap(options, scripts), {
         parent,

@@ -1,6 +1,7 @@
 /**
- * What cert-manager is asked for with `tls: cert-manager`: the members' certificate, those of applications and, where no issuer is named, a CA
- * of the cluster's own. Their Secrets are cert-manager's; what it puts into the members' one (ca.crt, tls.crt, tls.key) is what pods mount.
+ * The manifests for `tls: cert-manager`: the members' certificate, the applications' certificates and, if `tlsIssuer`
+ * is unset, a private CA. cert-manager owns their Secrets. The pods mount ca.crt, tls.crt and tls.key from the members'
+ * Secret.
  */
 import type * as pulumi from "@pulumi/pulumi";
 
@@ -12,7 +13,7 @@ import { CERT_MANAGER_GROUP, parseIssuer, type IssuerRef } from "../config/issue
 import { certificateNames } from "./subject-alternative-names";
 import { metadata } from "../shared/metadata";
 
-/** An object of cert-manager's, of which the Kubernetes SDK knows no more than that. */
+/** The Kubernetes SDK has no types for these custom resources. */
 export interface CertManagerObject {
     apiVersion: string;
     kind: "Issuer" | "Certificate";
@@ -20,20 +21,21 @@ export interface CertManagerObject {
     spec: object;
 }
 
-/** As long as those of `tls: generated`, in the form in which the API server's clients write a duration. */
+/** Lifetimes are in hours, written in the canonical form of a Go duration. */
 const YEAR = 365 * 24;
 const hours = (count: number) => `${count}h0m0s`;
-const CA_TERM = { duration: hours(10 * YEAR), renewBefore: hours(2 * YEAR) };
-const TERM = { duration: hours(YEAR), renewBefore: hours(Math.floor(YEAR / 3)) };
+const CA_LIFETIME = { duration: hours(10 * YEAR), renewBefore: hours(2 * YEAR) };
+const LIFETIME = { duration: hours(YEAR), renewBefore: hours(Math.floor(YEAR / 3)) };
 
-/** etcd reads every encoding that cert-manager knows; this is the one that was tried. */
+/** etcd reads every key encoding that cert-manager offers. The tests use this one. */
 const KEY = { algorithm: "ECDSA", size: 256, encoding: "PKCS8" };
 
 function object(options: EtcdOptions, kind: CertManagerObject["kind"], name: string, spec: object): CertManagerObject {
     return {
         apiVersion: `${CERT_MANAGER_GROUP}/v1`,
         kind,
-        // The plugin waits for none of them, for it could not say why there is no certificate: the rollout does, see scripts/rollout/certificate.sh.
+        // The rollout waits for the certificates (scripts/rollout/certificate.sh), because the provider cannot report
+        // why one was not issued.
         metadata: metadata(options, name),
         spec,
     };
@@ -41,7 +43,7 @@ function object(options: EtcdOptions, kind: CertManagerObject["kind"], name: str
 
 const issuerOf = (name: string): IssuerRef => ({ name, kind: "Issuer", group: CERT_MANAGER_GROUP });
 
-/** Signs what is its own key; the CA begins with it. */
+/** Issues the self-signed CA certificate. */
 export function selfSignedIssuer(options: EtcdOptions): CertManagerObject {
     return object(options, "Issuer", namesOf(options.name).selfSigned, { selfSigned: {} });
 }
@@ -53,9 +55,9 @@ export function caCertificate(options: EtcdOptions): CertManagerObject {
         commonName: `${options.name} CA`,
         secretName: ca,
         secretTemplate: { labels: metadata(options, ca).labels },
-        ...CA_TERM,
+        ...CA_LIFETIME,
         usages: ["cert sign", "crl sign", "digital signature"],
-        // The same key for ever: certificates by the old and the new form of the CA are good with either.
+        // The key never changes, so certificates stay valid when the CA certificate is renewed.
         privateKey: { ...KEY, rotationPolicy: "Never" },
         issuerRef: issuerOf(selfSigned),
     });
@@ -66,7 +68,7 @@ export function caIssuer(options: EtcdOptions): CertManagerObject {
     return object(options, "Issuer", ca, { ca: { secretName: ca } });
 }
 
-/** Whom a certificate is made out to, and for what. */
+/** A certificate's subject and usages. */
 interface Request {
     commonName: unknown;
     dnsNames?: unknown;
@@ -74,14 +76,14 @@ interface Request {
     usages: string[];
 }
 
-/** By the named issuer, or by the CA of the cluster's own; in a Secret of the same name. */
+/** A Certificate from `tlsIssuer` or the private CA, stored in a Secret of the same name. */
 function certificate(options: EtcdOptions, secretName: string, request: Request): CertManagerObject {
     return object(options, "Certificate", secretName, {
         ...request,
         secretName,
         secretTemplate: { labels: metadata(options, secretName).labels },
-        ...TERM,
-        // etcd reads certificate and key at every handshake.
+        ...LIFETIME,
+        // etcd rereads the certificate and key at every handshake.
         privateKey: { ...KEY, rotationPolicy: "Always" },
         issuerRef:
             options.tlsIssuer === undefined
@@ -93,7 +95,7 @@ function certificate(options: EtcdOptions, secretName: string, request: Request)
 export function memberCertificate(options: EtcdOptions): CertManagerObject {
     const { dns, addresses } = certificateNames(options);
     return certificate(options, tlsName(options.name, options.tlsCaGenerations), {
-        // With client certificates this is the name of a user, who does not exist.
+        // etcd treats the common name as a user name. No user has this one.
         commonName: options.name,
         dnsNames: dns,
         ipAddresses: addresses,
@@ -101,20 +103,20 @@ export function memberCertificate(options: EtcdOptions): CertManagerObject {
     });
 }
 
-/** Nothing but its own condition says whether the issuer takes it; some refuse a certificate without a DNS name. */
+/** Only the Ready condition shows whether the issuer accepted the request. Some issuers require a DNS name. */
 const AWAITED = { "pulumi.com/waitFor": "condition=Ready", "pulumi.com/timeoutSeconds": "120" };
 
-/** For an application, in its own namespace. `user` is its name in etcd. */
+/** A certificate in the application's namespace. `user` is the application's etcd user. */
 export function clientCertificate(options: EtcdOptions, client: Client, user: pulumi.Input<string>): CertManagerObject {
     const namespace = client.namespace ?? options.namespace;
     const request = { commonName: user, usages: ["digital signature", "client auth"] };
-    const made = certificate({ ...options, namespace }, clientCertificateName(options.name, client.name), request);
-    // No rollout waits for it.
-    return { ...made, metadata: { ...made.metadata, annotations: AWAITED } };
+    const manifest = certificate({ ...options, namespace }, clientCertificateName(options.name, client.name), request);
+    // The provider waits for this certificate, because the rollout has already finished.
+    return { ...manifest, metadata: { ...manifest.metadata, annotations: AWAITED } };
 }
 
-/** Names of the Certificates, each after the one that it needs. */
+/** The names of the Certificates, in dependency order. */
 export function certificateObjects(options: EtcdOptions): string[] {
-    const own = tlsName(options.name, options.tlsCaGenerations);
-    return options.tlsIssuer === undefined ? [namesOf(options.name).ca, own] : [own];
+    const members = tlsName(options.name, options.tlsCaGenerations);
+    return options.tlsIssuer === undefined ? [namesOf(options.name).ca, members] : [members];
 }

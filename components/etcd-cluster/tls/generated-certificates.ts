@@ -1,87 +1,102 @@
 /**
- * CAs of the cluster's own, and the members' certificate by the first of them, for `tls: generated`. All are made anew by the
- * `pulumi up` that finds them close to their end; the keys stay. So certificates by the old and the new form of a CA are good with
- * either. Another key is another CA (`tlsCaGenerations`, changes/ca-exchange.ts).
+ * The private CAs and the members' certificate for `tls: generated`. The first CA in `tlsCaGenerations` signs. `pulumi
+ * up` renews a certificate that is close to expiry and keeps its key, so certificates stay valid when a CA certificate
+ * is renewed. A new key means a new CA generation (config/guards/ca-rotation.ts).
  */
 import * as pulumi from "@pulumi/pulumi";
 import * as tls from "@pulumi/tls";
 
 import { caName } from "../names";
 import type { EtcdOptions } from "../config/options";
+import type { Context } from "../shared/context";
 import { certificateNames } from "./subject-alternative-names";
 
 export interface Certificates {
-    /** PEM, as is the rest; all that are trusted, in the order of the list. */
+    /** The PEM bundle of all trusted CAs, in the order of `tlsCaGenerations`. */
     ca: pulumi.Output<string>;
     certificate: pulumi.Output<string>;
     key: pulumi.Output<string>;
-    /** When the certificate ends, in the form of RFC 3339. */
-    ends: pulumi.Output<string>;
-    /** The one that signs. */
-    by: Authority;
+    /** When the certificate expires, in RFC 3339 format. */
+    expiry: pulumi.Output<string>;
+    /** The CA that signs new certificates. */
+    signer: Authority;
 }
 
 const YEAR = 365 * 24;
 const CA_HOURS = { validityPeriodHours: 10 * YEAR, earlyRenewalHours: 2 * YEAR };
-/** The longest that all clients take: Apple's refuse a server's certificate of more than 825 days. The first `pulumi up` after a year renews it. */
+/**
+ * The longest lifetime that all clients accept: Apple's reject a server certificate that is valid for more than 825
+ * days. The first `pulumi up` after one year renews it.
+ */
 const DAYS = 825;
 const HOURS = { validityPeriodHours: DAYS * 24, earlyRenewalHours: DAYS * 24 - YEAR };
 
-/** Go's names, which the provider checks, have underscores. */
+/** The provider expects usage names with underscores. */
 const CA_USES = ["cert_signing", "crl_signing", "digital_signature"];
-/** A member is a server to some and a client to others, and shows the same certificate. */
+/** A member uses the same certificate as a server and as a client. */
 const USES = ["digital_signature", "server_auth", "client_auth"];
 
-/** A CA with what it signs by. */
+/** A CA's certificate and private key. */
 export interface Authority {
     privateKeyPem: pulumi.Output<string>;
     certPem: pulumi.Output<string>;
 }
 
-const keyOf = (name: string, children: pulumi.CustomResourceOptions) =>
-    new tls.PrivateKey(name, { algorithm: "ECDSA", ecdsaCurve: "P256" }, children).privateKeyPem;
+const registerKey = (name: string, opts: pulumi.CustomResourceOptions) =>
+    new tls.PrivateKey(name, { algorithm: "ECDSA", ecdsaCurve: "P256" }, opts).privateKeyPem;
 
-function ca(name: string, options: EtcdOptions, generation: number, children: pulumi.CustomResourceOptions): Authority {
-    const privateKeyPem = keyOf(caName(name, generation), children);
+function registerCa(
+    name: string,
+    options: EtcdOptions,
+    generation: number,
+    opts: pulumi.CustomResourceOptions,
+): Authority {
+    const privateKeyPem = registerKey(caName(name, generation), opts);
     const { certPem } = new tls.SelfSignedCert(
         caName(name, generation),
         {
             privateKeyPem,
-            // Whoever verifies looks for a CA by this name first.
+            // Verifiers look up a CA by its subject, so each generation needs a different one.
             subject: { commonName: generation === 1 ? `${options.name} CA` : `${options.name} CA ${generation}` },
             isCaCertificate: true,
             allowedUses: CA_USES,
             ...CA_HOURS,
         },
-        children,
+        opts,
     );
     return { privateKeyPem, certPem };
 }
 
-/** A key and a certificate for it by that CA, both called `resource`. `pulumi up` renews it. */
-export function signedBy(
+/** Registers a key and a certificate signed by the CA, both named `resource`. `pulumi up` renews the certificate. */
+export function registerSignedCertificate(
     { certPem: caCertPem, privateKeyPem: caPrivateKeyPem }: Authority,
     resource: string,
     request: Omit<tls.CertRequestArgs, "privateKeyPem">,
     allowedUses: string[],
-    children: pulumi.CustomResourceOptions,
-): Pick<Certificates, "certificate" | "key" | "ends"> {
-    const key = keyOf(resource, children);
-    const { certRequestPem } = new tls.CertRequest(resource, { privateKeyPem: key, ...request }, children);
-    const { certPem: certificate, validityEndTime: ends } = new tls.LocallySignedCert(
+    opts: pulumi.CustomResourceOptions,
+): Pick<Certificates, "certificate" | "key" | "expiry"> {
+    const key = registerKey(resource, opts);
+    const { certRequestPem } = new tls.CertRequest(resource, { privateKeyPem: key, ...request }, opts);
+    const { certPem: certificate, validityEndTime: expiry } = new tls.LocallySignedCert(
         resource,
         { certRequestPem, caCertPem, caPrivateKeyPem, allowedUses, ...HOURS },
-        children,
+        opts,
     );
-    return { certificate, key, ends };
+    return { certificate, key, expiry };
 }
 
-export function generatedCertificates(name: string, options: EtcdOptions, parent: pulumi.Resource): Certificates {
-    const children = { parent };
-    const [signs, ...others] = options.tlsCaGenerations.map((generation) => ca(name, options, generation, children));
+/** Returns undefined unless `tls` is "generated". */
+export function registerGeneratedCertificates({ name, options, parent }: Context): Certificates | undefined {
+    if (options.tls !== "generated") {
+        return undefined;
+    }
+    const opts = { parent };
+    const [signer, ...others] = options.tlsCaGenerations.map((generation) =>
+        registerCa(name, options, generation, opts),
+    );
     const names = certificateNames(options);
-    // With client certificates the subject is the name of a user, who does not exist.
+    // etcd treats the common name as a user name. No user has this one.
     const request = { subject: { commonName: options.name }, dnsNames: names.dns, ipAddresses: names.addresses };
-    const bundle = pulumi.all([signs!, ...others].map(({ certPem }) => certPem)).apply((pems) => pems.join(""));
-    return { ca: bundle, by: signs!, ...signedBy(signs!, `${name}-tls`, request, USES, children) };
+    const bundle = pulumi.all([signer!, ...others].map(({ certPem }) => certPem)).apply((pems) => pems.join(""));
+    return { ca: bundle, signer: signer!, ...registerSignedCertificate(signer!, `${name}-tls`, request, USES, opts) };
 }

@@ -1,6 +1,6 @@
 /**
- * For whom the members' one certificate is made out. Nothing here depends on the number of members: an ordinal that is not
- * yet born finds its name there already, so scaling makes no new certificate.
+ * The names in the certificate that all members share. They cover every possible ordinal, so scaling needs no new
+ * certificate.
  */
 import type * as pulumi from "@pulumi/pulumi";
 import { isIP } from "net";
@@ -15,7 +15,7 @@ export interface CertificateNames {
     addresses: pulumi.Input<string[]>;
 }
 
-/** What those names are made of. */
+/** The resolved arguments that the names are built from. */
 type Parts = {
     namespace: string;
     clusterDomain: string;
@@ -23,43 +23,43 @@ type Parts = {
 };
 
 /**
- * What etcd itself asks for, beside what clients connect to: the name of a member for those who dial it (the wildcard), and the
- * bare name of the members' Service, by which a member that dials is told from a client (scripts/member/start.sh), and whose addresses,
- * those of all pods, must have the one that it dials from.
+ * Besides the names that clients use, etcd needs two more. The wildcard covers each member's own name. The headless
+ * Service's name distinguishes a peer from a client (scripts/member/start.sh), and resolves to all pod addresses, which
+ * etcd compares with a peer's source address.
  */
 export function certificateNames(options: EtcdOptions): CertificateNames {
     const { name, namespace, clusterDomain, externalHost } = options;
-    const ofMembers = hostsOfMembers(options.memberServices);
-    /** Where clients outside connect, without the brackets that an IPv6 address may be written in. */
-    const outside = (host: string | undefined) => {
-        const hosts = [...(host === undefined ? [] : [host]), ...ofMembers];
+    const memberHosts = hostsOfMembers(options.memberServices);
+    /** The hosts that external clients use, without the brackets around an IPv6 address. */
+    const externalHosts = (host: string | undefined) => {
+        const hosts = [...(host === undefined ? [] : [host]), ...memberHosts];
         return [...new Set(hosts.map((each) => each.replace(/^\[|\]$/g, "")))];
     };
     return {
-        dns: derive({ namespace, clusterDomain, externalHost }, (known: Parts) => [
-            ...dnsNames(name, known),
-            ...outside(known.externalHost).filter((host) => !isIP(host)),
+        dns: derive({ namespace, clusterDomain, externalHost }, (resolved: Parts) => [
+            ...dnsNames(name, resolved),
+            ...externalHosts(resolved.externalHost).filter((host) => !isIP(host)),
         ]),
         addresses: derive({ host: externalHost }, ({ host }: { host: string | undefined }) => [
             "127.0.0.1",
             "::1",
-            ...outside(host).filter((each) => isIP(each)),
+            ...externalHosts(host).filter((each) => isIP(each)),
         ]),
     };
 }
 
 function dnsNames(name: string, { namespace, clusterDomain }: Parts): string[] {
     const { headlessService, clientService } = namesOf(name);
-    const inside = `${namespace}.svc`;
-    const full = `${inside}.${clusterDomain}`;
+    const short = `${namespace}.svc`;
+    const full = `${short}.${clusterDomain}`;
     return [
-        `${headlessService}.${inside}`,
+        `${headlessService}.${short}`,
         `${headlessService}.${full}`,
-        `*.${headlessService}.${inside}`,
+        `*.${headlessService}.${short}`,
         `*.${headlessService}.${full}`,
         clientService,
         `${clientService}.${namespace}`,
-        `${clientService}.${inside}`,
+        `${clientService}.${short}`,
         `${clientService}.${full}`,
         "localhost",
     ];

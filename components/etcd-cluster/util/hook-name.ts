@@ -1,11 +1,11 @@
 /**
- * Names of hooks. The engine has one list of them for the whole program, where two clusters may have the same name under parents of different
- * types. So the second one gets a number.
+ * Hook names are global to a program, but two clusters can share a name if their parents have different types. Repeated
+ * names therefore get a numeric suffix.
  */
-const taken = new Map<string, number>();
+const counts = new Map<string, number>();
 
 export function hookName(name: string): string {
-    const count = (taken.get(name) ?? 0) + 1;
-    taken.set(name, count);
+    const count = (counts.get(name) ?? 0) + 1;
+    counts.set(name, count);
     return count === 1 ? name : `${name}-${count}`;
 }

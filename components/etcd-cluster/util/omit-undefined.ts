@@ -1,3 +1,3 @@
-/** Without what is undefined, which says as little as what is not there. */
-export const given = <T extends object>(values: T) =>
+/** Returns a copy without the undefined properties, so that they count as unset. */
+export const omitUndefined = <T extends object>(values: T) =>
     Object.fromEntries(Object.entries(values).filter(([, value]) => value !== undefined)) as T;

@@ -1,26 +1,26 @@
-/** Values that may be known only while the engine runs: outputs of other resources, and promises. */
+/** Helpers for unresolved values: Outputs and Promises, whose content is known only while the engine runs. */
 import * as pulumi from "@pulumi/pulumi";
 
-/** Whether the value, or one of a list's, is not at hand yet. */
-export const isLater = (value: unknown): boolean =>
-    pulumi.Output.isInstance(value) || value instanceof Promise || (Array.isArray(value) && value.some(isLater));
+/** Whether the value is unresolved, or is an array with an unresolved element. */
+export const isUnresolved = (value: unknown): boolean =>
+    pulumi.Output.isInstance(value) || value instanceof Promise || (Array.isArray(value) && value.some(isUnresolved));
 
-/** Whether any of these values is. */
-export const hasLater = (values: object): boolean => Object.values(values).some(isLater);
+/** Whether any property of the object is unresolved. */
+export const hasUnresolved = (values: object): boolean => Object.values(values).some(isUnresolved);
 
 /**
- * What `make` makes of the values: at once, where all of them are at hand. An output where one is not; a plain text stays one, so that
- * no object is replaced because another one was.
+ * Applies `compute` to the inputs. The result is an Output only if an input is unresolved. Plain values stay plain, so
+ * that replacing one resource does not replace another.
  */
 export function derive<T extends Record<string, unknown>, U>(
     inputs: { [K in keyof T]: pulumi.Input<T[K]> },
-    make: (values: T) => U,
+    compute: (values: T) => U,
 ): pulumi.Input<U> {
-    return hasLater(inputs) ? pulumi.output(inputs).apply((values) => make(values as T)) : make(inputs as T);
+    return hasUnresolved(inputs) ? pulumi.output(inputs).apply((values) => compute(values as T)) : compute(inputs as T);
 }
 
-/** What an output comes to, or the output itself while nobody knows; a preview may end without knowing. */
-export async function settled(value: unknown): Promise<{ value: unknown; secret: boolean }> {
+/** Waits for a value. Returns the Output itself if its value is unknown, as it can be during a preview. */
+export async function awaitValue(value: unknown): Promise<{ value: unknown; secret: boolean }> {
     const output: pulumi.Output<unknown> = pulumi.output(value);
     const { isKnown, isSecret } = output as unknown as Record<"isKnown" | "isSecret", Promise<boolean>>;
     const known = await isKnown;

@@ -3,7 +3,7 @@ import assert from "assert";
 
 import { EtcdView } from "../../support/e2e/etcd";
 import { EtcdStack } from "../../support/e2e/stack";
-import { EVERY_SHAPE, PLATFORM_UID } from "../../support/unit/all-pod-settings";
+import { ALL_POD_SETTINGS, PLATFORM_UID } from "../../support/unit/all-pod-settings";
 import { call, login, put } from "../../support/shell/client";
 import { firstUp } from "../../support/e2e/first-up";
 import { LeakWatch } from "../../support/shell/leaks";
@@ -78,7 +78,7 @@ describe("the root password", () => {
 /** A stack that uses every pod-shaping setting, in a namespace that admits nothing less. */
 const inStrictStack = (work: (stack: EtcdStack) => Promise<void>) =>
     EtcdStack.with({ replicas: 1 }, async (stack) => {
-        await stack.configureAll(EVERY_SHAPE);
+        await stack.configureAll(ALL_POD_SETTINGS);
         await inStrictNamespace(stack.namespace, () => work(stack));
     });
 
@@ -86,9 +86,9 @@ const inStrictStack = (work: (stack: EtcdStack) => Promise<void>) =>
 async function isShaped(stack: EtcdStack): Promise<void> {
     const pod = `${stack.name}-0`;
     const { metadata, spec } = JSON.parse(await stack.kubectl("get", "pod", pod, "-o", "json")) as Shaped;
-    const wanted = { ...EVERY_SHAPE.podLabels, ...EVERY_SHAPE.commonLabels, app: "etcd" };
+    const wanted = { ...ALL_POD_SETTINGS.podLabels, ...ALL_POD_SETTINGS.commonLabels, app: "etcd" };
     assert.deepEqual({ ...metadata.labels, ...wanted }, metadata.labels);
-    assert.equal(spec.priorityClassName, EVERY_SHAPE.priorityClassName);
+    assert.equal(spec.priorityClassName, ALL_POD_SETTINGS.priorityClassName);
     assert.ok(spec.tolerations.some(({ key }) => key === "dedicated"));
     const user = await stack.kubectl("exec", pod, "-c", "etcd", "--", "/toolbox/id", "-u");
     assert.equal(user, String(PLATFORM_UID));

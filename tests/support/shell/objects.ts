@@ -1,14 +1,12 @@
 // The Kubernetes objects that one cluster's scripts use. RBAC and the ConfigMaps come from the program's own manifests.
-import {
-    backupAccess,
-    defragmentationAccess,
-    memberAccess,
-    rolloutAccess,
-} from "../../../components/etcd-cluster/shared/rbac";
+import { backupAccess } from "../../../components/etcd-cluster/backup/rbac";
+import { defragmentationAccess } from "../../../components/etcd-cluster/defrag/rbac";
+import { memberAccess } from "../../../components/etcd-cluster/members/rbac";
+import { rolloutAccess } from "../../../components/etcd-cluster/rollout/rbac";
 import { backupResults } from "../../../components/etcd-cluster/backup/results";
 import { disruptionBudget } from "../../../components/etcd-cluster/members/disruption-budget";
-import { marker } from "../../../components/etcd-cluster/members/cluster-state";
-import { recoveryRequest } from "../../../components/etcd-cluster/members/request";
+import { clusterStateConfigMap } from "../../../components/etcd-cluster/members/cluster-state";
+import { requestConfigMap } from "../../../components/etcd-cluster/members/request";
 import { namesOf } from "../../../components/etcd-cluster/names";
 import { resolve } from "../../../components/etcd-cluster/config/options";
 
@@ -18,7 +16,7 @@ export interface Names {
 }
 
 export function clusterStateName(names: Names): string {
-    return namesOf(names.set).marker;
+    return namesOf(names.set).clusterState;
 }
 
 /** Everything for `kubectl apply`. */
@@ -39,8 +37,8 @@ export function clusterObjects(names: Names, replicas: number, initialClusterSiz
     const items = [
         { apiVersion: "v1", kind: "Namespace", metadata: { name: names.namespace } },
         statefulSet(names, replicas),
-        { apiVersion: "v1", kind: "ConfigMap", ...marker(options) },
-        { apiVersion: "v1", kind: "ConfigMap", ...recoveryRequest(options) },
+        { apiVersion: "v1", kind: "ConfigMap", ...clusterStateConfigMap(options) },
+        { apiVersion: "v1", kind: "ConfigMap", ...requestConfigMap(options) },
         { apiVersion: "v1", kind: "ConfigMap", ...backupResults(options) },
         { apiVersion: "policy/v1", kind: "PodDisruptionBudget", ...disruptionBudget(options) },
         ...rights,

@@ -1,11 +1,11 @@
-// Every setting by which pods and objects are fitted to a cluster, all at once. One list for the tests with mocks and those on a real
-// cluster, so that a setting that is missing in one is missing in both, which a test finds.
+// Every setting that adapts the pods and objects to a platform. The unit and end-to-end tests share this list, and a
+// unit test checks that it is complete.
 import type { EtcdClusterArgs } from "../../../components";
 
-/** Of OpenShift's kind: what a platform gives out to the pods of one namespace. */
+/** A UID from the kind of range that OpenShift assigns to a namespace. */
 export const PLATFORM_UID = 1_000_660_000;
 
-export const EVERY_SHAPE = {
+export const ALL_POD_SETTINGS = {
     etcdFlags: { "heartbeat-interval": "200", "election-timeout": "2000", "log-level": "warn" },
     imagePullSecrets: ["mirror-login"],
     tolerations: [{ key: "dedicated", operator: "Equal", value: "etcd", effect: "NoSchedule" }],
@@ -19,7 +19,7 @@ export const EVERY_SHAPE = {
     resources: { limits: { cpu: "2" } },
     podSecurity: "platform",
     pod: {
-        // What the platform puts in.
+        // What the platform would inject.
         securityContext: { runAsUser: PLATFORM_UID, fsGroup: PLATFORM_UID, supplementalGroups: [4000] },
         terminationGracePeriodSeconds: 200,
         hostAliases: [{ ip: "192.0.2.1", hostnames: ["license.example.org"] }],

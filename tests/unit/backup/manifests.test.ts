@@ -1,15 +1,14 @@
-// The CronJob that makes backups: what it may see, and that no member sees anything of it.
+// The manifests of backups and restores: what each container can access, and that the members are unaffected.
 import assert from "assert";
 
 import type { EtcdClusterArgs } from "../../../components";
-import { backupAccess } from "../../../components/etcd-cluster/shared/rbac";
 import type { EtcdBackup, EtcdBackupS3 } from "../../../components/etcd-cluster/args";
 import { backupCronJob } from "../../../components/etcd-cluster/backup/cron-job";
 import { storeEnvironment } from "../../../components/etcd-cluster/backup/store";
 import { backupGate, beforeChangeJob } from "../../../components/etcd-cluster/backup/gate";
-import { restoreAccess } from "../../../components/etcd-cluster/shared/rbac";
+import { backupAccess, restoreAccess } from "../../../components/etcd-cluster/backup/rbac";
 import { networkPolicy } from "../../../components/etcd-cluster/members/network-policy";
-import { restore } from "../../../components/etcd-cluster/backup/restore";
+import { restoreJob } from "../../../components/etcd-cluster/backup/restore";
 import { hashOf, scriptsFor } from "../../../components/etcd-cluster/shared/scripts";
 import { podTemplate } from "../../../components/etcd-cluster/members/stateful-set";
 import { resolve } from "../../../components/etcd-cluster/config/options";
@@ -18,10 +17,10 @@ import { problemsOf, validated } from "../../../components/etcd-cluster/config/v
 
 /* eslint-disable @typescript-eslint/no-explicit-any -- plain objects, read at any depth */
 const S3 = { bucket: "bucket", secret: "store-keys", region: "eu-central-1", prefix: "a/b" };
-const INTO_S3: EtcdClusterArgs = { backup: { schedule: "0 * * * *", s3: S3 } };
-const ONTO_VOLUME: EtcdClusterArgs = { backup: { schedule: "0 * * * *", volume: "claim" } };
+const TO_S3: EtcdClusterArgs = { backup: { schedule: "0 * * * *", s3: S3 } };
+const TO_VOLUME: EtcdClusterArgs = { backup: { schedule: "0 * * * *", volume: "claim" } };
 
-/** The CronJob of these arguments, as plain objects. */
+/** The CronJob for these arguments, as a plain object. */
 const cronJob = (args: EtcdClusterArgs) => {
     const options = resolve(args);
     return backupCronJob(options, options.backup!, scriptsFor("backup"), "token") as any;
@@ -30,16 +29,16 @@ const podOf = (args: EtcdClusterArgs) => cronJob(args).spec.jobTemplate.spec.tem
 const steps = (args: EtcdClusterArgs) => [...podOf(args).initContainers, ...podOf(args).containers] as any[];
 const mountsOf = (container: any) => container.volumeMounts.map(({ name }: any) => name) as string[];
 
-describe("the Job that brings a backup back", () => {
-    const args: EtcdClusterArgs = { ...INTO_S3, recoverFrom: 2, recoverSnapshot: "backup:latest" };
+describe("the restore Job", () => {
+    const args: EtcdClusterArgs = { ...TO_S3, recoverFrom: 2, recoverSnapshot: "backup:latest" };
     const options = resolve(args);
-    const job = restore(options, options.backup!, scriptsFor("backup"), "token", {
-        wanted: "latest",
-        request: "2 word file",
+    const job = restoreJob(options, options.backup!, scriptsFor("backup"), "token", {
+        backupName: "latest",
+        request: "2 nonce file",
     }) as any;
     const { spec } = job.spec.template;
 
-    it("has the keys of the store in one container, and the right to reach a member in the other; neither has etcd's password", () => {
+    it("gives one container the store's credentials, the other the API token, and neither the root password", () => {
         const [fetch, place] = spec.containers;
         assert.deepEqual([fetch.name, place.name], ["fetch", "place"]);
         assert.equal(spec.automountServiceAccountToken, false);
@@ -48,14 +47,14 @@ describe("the Job that brings a backup back", () => {
         assert.ok(!JSON.stringify(spec.volumes).includes("root-password"));
     });
 
-    it("may run programs in the one member that is named, delete its pod and enlarge its volume, and nothing else", () => {
+    it("may exec into, delete and resize only the target member", () => {
         const { rules } = restoreAccess(options, 2).role as any;
-        const own = rules.filter(
+        const privileged = rules.filter(
             ({ resources, verbs }: any) =>
                 resources.includes("pods/exec") || verbs.includes("delete") || verbs.includes("patch"),
         );
         assert.deepEqual(
-            own.map(({ resources, resourceNames }: any) => [...resources, ...resourceNames]),
+            privileged.map(({ resources, resourceNames }: any) => [...resources, ...resourceNames]),
             [
                 ["pods/exec", "infra-etcd-cluster-2"],
                 ["pods", "infra-etcd-cluster-2"],
@@ -78,18 +77,18 @@ describe("the Job that brings a backup back", () => {
     });
 });
 
-describe("the backups", () => {
-    it("keep no other back, end by themselves, and are left out when they are late", () => {
-        const { schedule, timeZone, concurrencyPolicy, startingDeadlineSeconds, jobTemplate } = cronJob(INTO_S3).spec;
+describe("scheduled backups", () => {
+    it("never block each other, have a deadline, and are skipped if late", () => {
+        const { schedule, timeZone, concurrencyPolicy, startingDeadlineSeconds, jobTemplate } = cronJob(TO_S3).spec;
         assert.deepEqual([schedule, timeZone, concurrencyPolicy], ["0 * * * *", "Etc/UTC", "Allow"]);
         assert.equal(startingDeadlineSeconds, 600);
         const { backoffLimit, activeDeadlineSeconds, template } = jobTemplate.spec;
         assert.deepEqual([backoffLimit, activeDeadlineSeconds, template.spec.restartPolicy], [2, 3600, "Never"]);
     });
 
-    it("run their steps in this order, and confined", () => {
+    it("run their steps in order, without privileges", () => {
         assert.deepEqual(
-            steps(INTO_S3).map(({ name, image }) => [name, image.replace(/:.*/, "")]),
+            steps(TO_S3).map(({ name, image }) => [name, image.replace(/:.*/, "")]),
             [
                 ["toolbox", "docker.io/library/busybox"],
                 ["kubectl", "registry.k8s.io/kubectl"],
@@ -99,52 +98,52 @@ describe("the backups", () => {
                 ["publish", "docker.io/rclone/rclone"],
             ],
         );
-        const { serviceAccountName, securityContext } = podOf(INTO_S3);
+        const { serviceAccountName, securityContext } = podOf(TO_S3);
         assert.equal(serviceAccountName, "infra-etcd-cluster-backup");
         assert.equal(securityContext.runAsNonRoot, true);
-        steps(INTO_S3).forEach((container) => {
+        steps(TO_S3).forEach((container) => {
             assert.equal(container.securityContext.readOnlyRootFilesystem, true, container.name);
             assert.deepEqual(container.securityContext.capabilities, { drop: ["ALL"] });
         });
     });
 
-    it("have their defaults also where undefined is given", () => {
+    it("use the defaults for settings that are undefined", () => {
         const unset = { image: undefined, beforeChange: undefined, timeZone: undefined };
-        const backup = INTO_S3.backup!;
+        const backup = TO_S3.backup!;
         assert.deepEqual(resolve({ backup: { ...backup, ...unset } }).backup, resolve({ backup }).backup);
     });
 
-    it("take all their images from the mirror, where there is one", () => {
-        const images = steps({ ...INTO_S3, imageRegistry: "mirror.example.org" }).map(({ image }) => image);
+    it("pull every image from imageRegistry if it is set", () => {
+        const images = steps({ ...TO_S3, imageRegistry: "mirror.example.org" }).map(({ image }) => image);
         assert.equal(images.length, 6);
         images.forEach((image) => assert.match(image, /^mirror[.]example[.]org[/][a-z0-9.]+[/]/));
     });
 
-    it("show the keys of the store to those who speak to it, and the password of etcd to the others", () => {
-        for (const args of [INTO_S3, ONTO_VOLUME]) {
-            const store = args === INTO_S3 ? "store" : "backup";
+    it("mount either the store's credentials or the root password in a step, never both", () => {
+        for (const args of [TO_S3, TO_VOLUME]) {
+            const store = args === TO_S3 ? "store" : "backup";
             const seen: Record<string, string[]> = Object.fromEntries(
                 steps(args).map((container) => [container.name, mountsOf(container)]),
             );
             for (const [name, mounts] of Object.entries(seen)) {
-                const speaks = name === "copy" || name === "publish";
-                const saves = name === "save" || name === "verify";
-                assert.deepEqual([name, mounts.includes(store)], [name, speaks]);
-                assert.deepEqual([name, mounts.includes("root-password")], [name, saves]);
-                assert.deepEqual([name, mounts.includes("tls")], [name, saves]);
+                const usesStore = name === "copy" || name === "publish";
+                const usesEtcd = name === "save" || name === "verify";
+                assert.deepEqual([name, mounts.includes(store)], [name, usesStore]);
+                assert.deepEqual([name, mounts.includes("root-password")], [name, usesEtcd]);
+                assert.deepEqual([name, mounts.includes("tls")], [name, usesEtcd]);
             }
-            const there = podOf(args).volumes.map(({ name }: any) => name);
+            const volumes = podOf(args).volumes.map(({ name }: any) => name);
             Object.values(seen)
                 .flat()
-                .forEach((name) => assert.ok(there.includes(name), name));
+                .forEach((name) => assert.ok(volumes.includes(name), name));
         }
-        const [secret] = podOf(INTO_S3).volumes.filter(({ name }: any) => name === "store");
+        const [secret] = podOf(TO_S3).volumes.filter(({ name }: any) => name === "store");
         assert.equal(secret.secret.secretName, "store-keys");
-        const [claim] = podOf(ONTO_VOLUME).volumes.filter(({ name }: any) => name === "backup");
+        const [claim] = podOf(TO_VOLUME).volumes.filter(({ name }: any) => name === "backup");
         assert.equal(claim.persistentVolumeClaim.claimName, "claim");
     });
 
-    it("find their store by the environment, in which there is no key", () => {
+    it("configure the store through environment variables that hold no credentials", () => {
         const of = (store: Partial<EtcdBackup>) =>
             Object.fromEntries((storeEnvironment(store) as any[]).map(({ name, value }) => [name, value]));
         const env = (s3: EtcdBackupS3) => of({ s3 });
@@ -168,50 +167,50 @@ describe("the backups", () => {
         });
     });
 
-    it("keep what was set, also as pulumi config has it, and the rest by default", () => {
-        const { backup } = INTO_S3;
+    it("merge the retention settings with the defaults, and accept numbers as strings", () => {
+        const { backup } = TO_S3;
         const keepOf = (keep: any) => resolve({ backup: { ...backup!, keep } }).backup!.keep;
         assert.deepEqual(keepOf(undefined), { last: 6, hourly: 24, daily: 7, weekly: 4 });
         assert.deepEqual(keepOf({ last: "2", weekly: 0 }), { last: 2, hourly: 24, daily: 7, weekly: 0 });
-        const publish = steps(INTO_S3)
+        const publish = steps(TO_S3)
             .at(-1)!
             .env.filter(({ name }: any) => name.startsWith("KEEP_"));
         assert.equal(publish.length, 4);
     });
 
-    it("change nothing of a member, not by being there and not by their scripts", () => {
+    it("do not affect the members' pod template", () => {
         const template = (args: EtcdClusterArgs) =>
             JSON.stringify(podTemplate(resolve(args), scriptsFor("member"), "token"));
-        assert.equal(template(INTO_S3), template({}));
+        assert.equal(template(TO_S3), template({}));
         assert.ok(Object.keys(scriptsFor("member")).every((file) => !file.includes("backup")));
         assert.ok(Object.keys(scriptsFor("backup")).includes("backup/save.sh"));
         assert.notEqual(hashOf(scriptsFor("member")), hashOf(scriptsFor("backup")));
     });
 
-    it("are let in to members where there are any, and are no target of a Service", () => {
+    it("are admitted by the NetworkPolicy and selected by no Service", () => {
         const rules = (args: EtcdClusterArgs) => (networkPolicy(resolve(args)) as any).spec.ingress;
-        assert.equal(rules(INTO_S3).length, rules({}).length + 1);
-        const { labels } = cronJob(INTO_S3).spec.jobTemplate.spec.template.metadata;
-        const wanted = { "k8s-app": "infra-etcd-cluster", app: "etcd-backup" };
-        assert.deepEqual({ ...labels, ...wanted }, labels);
-        assert.deepEqual(rules(INTO_S3)[2], {
-            from: [{ podSelector: { matchLabels: wanted } }],
+        assert.equal(rules(TO_S3).length, rules({}).length + 1);
+        const { labels } = cronJob(TO_S3).spec.jobTemplate.spec.template.metadata;
+        const expected = { "k8s-app": "infra-etcd-cluster", app: "etcd-backup" };
+        assert.deepEqual({ ...labels, ...expected }, labels);
+        assert.deepEqual(rules(TO_S3)[2], {
+            from: [{ podSelector: { matchLabels: expected } }],
             ports: [2379, 2381].map((port) => ({ protocol: "TCP", port })),
         });
         assert.notEqual(labels.app, "etcd");
     });
 
-    it("are refused with all that is wrong, and no key of a store is shown", () => {
+    it("report every invalid setting without showing credentials", () => {
         const s3 = { bucket: "B", secretAccessKey: "topsecret" } as any;
         const backup = { schedule: "hourly", s3, keep: { last: 0 } };
         assert.throws(
             () => validated({ backup }),
             (error: Error) => {
                 const keys = [...error.message.matchAll(/^ {2}(\S+) is /gm)].map(([, key]) => key);
-                const wanted = ["schedule", "s3.secretAccessKey", "s3.bucket", "s3.secret", "keep.last", "s3.region"];
+                const expected = ["schedule", "s3.secretAccessKey", "s3.bucket", "s3.secret", "keep.last", "s3.region"];
                 assert.deepEqual(
                     keys,
-                    wanted.map((key) => `backup.${key}`),
+                    expected.map((key) => `backup.${key}`),
                 );
                 assert.doesNotMatch(error.message, /topsecret/);
                 return true;
@@ -219,8 +218,8 @@ describe("the backups", () => {
         );
     });
 
-    it("need a name that leaves room for those of Jobs", () => {
-        const problems = (length: number) => problemsOf({ ...ONTO_VOLUME, name: "x".repeat(length) });
+    it("need a cluster name short enough for the Job names", () => {
+        const problems = (length: number) => problemsOf({ ...TO_VOLUME, name: "x".repeat(length) });
         assert.deepEqual(problems(45), []);
         assert.deepEqual(
             problems(46).map(({ key }) => key),
@@ -229,14 +228,14 @@ describe("the backups", () => {
         assert.deepEqual(problemsOf({ name: "x".repeat(52) }), []);
     });
 
-    it("may pause as long as their schedule says", () => {
+    it("have a longest interval that follows from their schedule", () => {
         const hours = (schedule: string) => longestPause(schedule) / 3600;
         assert.equal(longestPause("*/15 * * * *"), 900);
         assert.equal(longestPause("5,10 * * * *"), 55 * 60);
         assert.deepEqual(["@hourly", "@daily", "@weekly", "0 3 * * *"].map(hours), [1, 24, 168, 24]);
         assert.equal(hours("@monthly"), 31 * 24);
         assert.equal(hours("0 9-17 * * MON-FRI"), 64, "from Friday evening to Monday");
-        assert.equal(hours("0 0 1,15 * 1"), 7 * 24, "on either kind of day");
+        assert.equal(hours("0 0 1,15 * 1"), 7 * 24, "day of month and day of week both match");
         assert.equal(hours("0 0 1 1 *"), 366 * 24);
         assert.equal(hours("0 0 29 2 *"), (4 * 365 + 1) * 24);
     });
@@ -244,25 +243,25 @@ describe("the backups", () => {
 
 describe("the backup before a change", () => {
     const jobs = (args: EtcdClusterArgs) => {
-        const options = resolve({ ...INTO_S3, ...args });
+        const options = resolve({ ...TO_S3, ...args });
         const parts = [options, options.backup!, scriptsFor("backup"), "token"] as const;
         return { backup: beforeChangeJob(...parts) as any, gate: backupGate(...parts) as any };
     };
 
-    it("is a Job that waits, and another one for each change that may want it", () => {
+    it("is a suspended Job that is replaced for each change that may need it", () => {
         const { backup, gate } = jobs({});
         assert.equal(backup.spec.suspend, true);
         assert.equal(backup.metadata.annotations["pulumi.com/waitFor"], "jsonpath={.metadata.uid}");
-        // Whatever is replaced runs anew.
+        // A Job with a new spec is replaced, and so runs again.
         const specs = [{}, { replicas: 5 }, { version: "3.5.33" }].map((args) =>
             JSON.stringify(jobs(args).backup.spec),
         );
         assert.equal(new Set(specs).size, 3);
         const same = JSON.stringify(jobs({ resources: { requests: { cpu: "1" } } }).gate.spec);
-        assert.equal(same, JSON.stringify(gate.spec), "a setting that touches neither");
+        assert.equal(same, JSON.stringify(gate.spec), "an unrelated setting changed the gate");
     });
 
-    it("is decided by a pod that knows no secret, and may resume that one Job", () => {
+    it("is started by a gate that mounts no Secret and may patch only that Job", () => {
         const { gate } = jobs({});
         const { containers, volumes, serviceAccountName } = gate.spec.template.spec;
         assert.ok(volumes.every(({ secret }: any) => secret === undefined));
@@ -270,14 +269,14 @@ describe("the backup before a change", () => {
             containers.map(({ name }: any) => name),
             ["gate"],
         );
-        const { rules } = backupAccess(resolve(INTO_S3)).role as any;
+        const { rules } = backupAccess(resolve(TO_S3)).role as any;
         assert.equal(serviceAccountName, "infra-etcd-cluster-backup");
         const named = rules.filter(({ resources }: any) => resources[0] !== "events");
         named.forEach(({ resourceNames }: any) => assert.equal(resourceNames.length, 1));
         const verbs = (kind: string) => rules.find(({ resources }: any) => resources[0] === kind)?.verbs;
         assert.deepEqual(verbs("jobs"), ["get", "patch"]);
         assert.deepEqual(verbs("statefulsets"), ["get"]);
-        const off = resolve({ backup: { ...INTO_S3.backup!, beforeChange: "off" } });
+        const off = resolve({ backup: { ...TO_S3.backup!, beforeChange: "off" } });
         assert.equal((backupAccess(off).role as any).rules.length, rules.length - 1);
     });
 });

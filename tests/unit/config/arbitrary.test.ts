@@ -6,12 +6,13 @@ import * as pulumi from "@pulumi/pulumi";
 import * as fc from "fast-check";
 
 import type { EtcdClusterArgs } from "../../../components";
-import { memberAccess, rolloutAccess } from "../../../components/etcd-cluster/shared/rbac";
+import { memberAccess } from "../../../components/etcd-cluster/members/rbac";
+import { rolloutAccess } from "../../../components/etcd-cluster/rollout/rbac";
 import { caCertificate, caIssuer, memberCertificate } from "../../../components/etcd-cluster/tls/cert-manager";
 import { disruptionBudget } from "../../../components/etcd-cluster/members/disruption-budget";
-import { marker } from "../../../components/etcd-cluster/members/cluster-state";
+import { clusterStateConfigMap } from "../../../components/etcd-cluster/members/cluster-state";
 import { egressPolicy, networkPolicy } from "../../../components/etcd-cluster/members/network-policy";
-import { rollout } from "../../../components/etcd-cluster/rollout/job";
+import { rolloutJob } from "../../../components/etcd-cluster/rollout/job";
 import { scriptsFor } from "../../../components/etcd-cluster/shared/scripts";
 import { clientService, headlessService } from "../../../components/etcd-cluster/members/services";
 import { podTemplate, statefulSet } from "../../../components/etcd-cluster/members/stateful-set";
@@ -43,7 +44,7 @@ function refusalOf(args: EtcdClusterArgs): number | undefined {
 function build(args: EtcdClusterArgs): unknown[] {
     const options = resolve(args);
     const template = podTemplate(options, scripts, "token");
-    const pure = [statefulSet(options, template), marker(options), disruptionBudget(options)];
+    const pure = [statefulSet(options, template), clusterStateConfigMap(options), disruptionBudget(options)];
     const more = [
         headlessService(options),
         networkPolicy(options),
@@ -57,7 +58,7 @@ function build(args: EtcdClusterArgs): unknown[] {
         ...issued.map((manifest) => manifest(options)),
         ...pure,
         ...more,
-        rollout(options, scripts, "token", { generation: 1 }),
+        rolloutJob(options, scripts, "token", { generation: 1 }),
         warningsOf(options, args),
     ];
 }

@@ -78,7 +78,7 @@ describe("names", () => {
             statefulSet: "etcd",
             headlessService: "etcd",
             clientService: "etcd-client",
-            marker: "etcd-formation",
+            clusterState: "etcd-formation",
             recoveryRequest: "etcd-recovery",
             serviceAccount: "etcd",
             role: "etcd",

@@ -1,5 +1,5 @@
-// Each alert fires when it should, and none does while all is well: judged by Prometheus' own promtool. What etcd's metrics are called is
-// seen on a real cluster (tests/e2e/drills/monitoring.test.ts).
+// Uses promtool to check that each alert fires when it should, and that none fires on a healthy cluster.
+// tests/e2e/drills/monitoring.test.ts checks the metric names against a real cluster.
 import assert from "assert";
 import { spawnSync } from "child_process";
 import * as fs from "fs";
@@ -19,11 +19,11 @@ const ARGS: EtcdClusterArgs = {
     backup: { schedule: "0 * * * *", volume: "backups" },
 };
 
-/** Minutes that each case lasts; there is one sample a minute. */
+/** The length of each case. There is one sample per minute. */
 const MINUTES = 240;
 const DAY = 24 * 60 * 60;
 
-/** What Prometheus read, by series: its values in promtool's short form. */
+/** The samples of each series, in promtool's expanding notation. */
 type Series = Record<string, string>;
 
 interface Rule {
@@ -35,8 +35,8 @@ interface Rules {
     groups: { rules: Rule[] }[];
 }
 
-const rulesOf = (args: EtcdClusterArgs, endsInDays = 60) =>
-    prometheusRule(resolve({ ...ARGS, ...args }), new Date(endsInDays * DAY * 1000).toISOString()).spec as Rules;
+const rulesOf = (args: EtcdClusterArgs, expiresInDays = 60) =>
+    prometheusRule(resolve({ ...ARGS, ...args }), new Date(expiresInDays * DAY * 1000).toISOString()).spec as Rules;
 
 const steady = (value: number, minutes = MINUTES) => `${value}x${minutes}`;
 const growing = (by: number, minutes = MINUTES) => `0+${by}x${minutes}`;
@@ -47,8 +47,8 @@ const of = (ordinal: number, metric: string, more = "") => `${metric}{${member(o
 
 const BUCKETS = [0.128, 0.256, 0.512];
 
-/** A histogram in which everything took just below so many seconds. */
-function took(ordinal: number, histogram: string, seconds: number, more = ""): Series {
+/** A histogram in which every observation is just below `seconds`. */
+function latency(ordinal: number, histogram: string, seconds: number, more = ""): Series {
     const buckets = [...BUCKETS.map((le) => [String(le), le >= seconds]), ["+Inf", true]] as [string, boolean][];
     return Object.fromEntries(
         buckets.map(([le, isIn]) => [
@@ -80,7 +80,7 @@ const REPLICAS = 'kube_statefulset_replicas{namespace="data", statefulset="db"}'
 const READY = 'kube_statefulset_status_replicas_ready{namespace="data", statefulset="db"}';
 const JOB = 'kube_job_failed{namespace="data", job_name="db-rollout", condition="true"}';
 
-const ofMember = (ordinal: number): Series => ({
+const healthyMember = (ordinal: number): Series => ({
     [of(ordinal, "up")]: steady(1),
     [identity(ordinal, `id-${ordinal}`)]: steady(1),
     [of(ordinal, "etcd_server_has_leader")]: steady(1),
@@ -96,15 +96,15 @@ const ofMember = (ordinal: number): Series => ({
     [volume("available", `db-${ordinal}`)]: steady(25),
     [version(ordinal, "3.6.16")]: steady(1),
     [handled(ordinal, "KV", "ResourceExhausted")]: steady(0),
-    // An ended watch counts as a failed call, and is none.
+    // A closed watch counts as a failed request, but is not a failure.
     [handled(ordinal, "Watch", "Unavailable")]: growing(60),
-    ...took(ordinal, FSYNC, 0.25),
-    ...took(ordinal, COMMIT, 0.12),
-    ...took(ordinal, ROUND_TRIP, 0.12, ', To="id-0"'),
+    ...latency(ordinal, FSYNC, 0.25),
+    ...latency(ordinal, COMMIT, 0.12),
+    ...latency(ordinal, ROUND_TRIP, 0.12, ', To="id-0"'),
     [peer(ordinal, (ordinal + 1) % 3)]: steady(0),
 });
 
-/** One backup an hour, and a try now and then that fails. */
+/** One backup per hour, with an occasional failed attempt. */
 const BACKUPS: Series = {
     [backup("etcd_backup_schedule_seconds")]: steady(3600),
     [backup("process_start_time_seconds")]: steady(1),
@@ -112,25 +112,25 @@ const BACKUPS: Series = {
     [backup("etcd_backup_last_failure_timestamp_seconds")]: "0x119 7000x120",
 };
 
-const WELL: Series = { ...ofMember(0), ...ofMember(1), ...ofMember(2), ...BACKUPS, [JOB]: steady(0) };
+const HEALTHY: Series = { ...healthyMember(0), ...healthyMember(1), ...healthyMember(2), ...BACKUPS, [JOB]: steady(0) };
 
-/** Without what the series' names contain. */
+/** The healthy series, except those whose names contain `text`. */
 const without = (text: string): Series =>
-    Object.fromEntries(Object.entries(WELL).filter(([name]) => !name.includes(text)));
+    Object.fromEntries(Object.entries(HEALTHY).filter(([name]) => !name.includes(text)));
 
 interface Case {
     what: string;
     series: Series;
-    /** Alerts that fire in the end, with their severity; no others do. */
+    /** The only alerts that fire, each with its severity. */
     fire?: string[];
     args?: EtcdClusterArgs;
-    endsInDays?: number;
-    /** Whether the alerts are looked at each minute; else every five, which is much cheaper. */
-    closely?: true;
+    expiresInDays?: number;
+    /** Evaluates the rules every minute instead of every five, which is much slower. */
+    everyMinute?: true;
 }
 
-/** After an hour in which all was well. */
-const from = (well: number, then: number) => `${steady(well, 60)} ${steady(then, MINUTES - 61)}`;
+/** A value that changes after one healthy hour. */
+const from = (healthy: number, then: number) => `${steady(healthy, 60)} ${steady(then, MINUTES - 61)}`;
 
 const CERT_MANAGER: EtcdClusterArgs = { tls: "cert-manager" };
 const issued = (days: number, label = "namespace", time = "expiration") => ({
@@ -138,30 +138,30 @@ const issued = (days: number, label = "namespace", time = "expiration") => ({
 });
 
 const CASES: Case[] = [
-    { what: "all is well", series: WELL },
+    { what: "the cluster is healthy", series: HEALTHY },
     {
         what: "the heap of a member stays above GOMEMLIMIT",
-        series: { ...WELL, [of(1, "go_memstats_heap_released_bytes")]: from(0.25 * 2 ** 30, 0.125 * 2 ** 30) },
+        series: { ...HEALTHY, [of(1, "go_memstats_heap_released_bytes")]: from(0.25 * 2 ** 30, 0.125 * 2 ** 30) },
         fire: ["EtcdMemoryHigh warning"],
     },
     {
         what: "a volume is nearly full",
-        series: { ...WELL, [volume("available", "db-2")]: from(25, 5) },
+        series: { ...HEALTHY, [volume("available", "db-2")]: from(25, 5) },
         fire: ["EtcdVolumeFillingUp critical", "EtcdVolumeFillingUp warning"],
     },
     {
         what: "the volume of another cluster is full",
         series: {
-            ...WELL,
+            ...HEALTHY,
             [volume("capacity", "db-other-0")]: steady(100),
             [volume("available", "db-other-0")]: steady(0),
         },
     },
     {
         what: "members were restarted one after the other, and the leader changed three times",
-        closely: true,
+        everyMinute: true,
         series: {
-            ...WELL,
+            ...HEALTHY,
             [of(0, "up")]: `${steady(1, 200)} 0x3 ${steady(1, 36)}`,
             [of(1, "up")]: `${steady(1, 206)} 0x3 ${steady(1, 30)}`,
             [of(2, "up")]: `${steady(1, 212)} 0x3 ${steady(1, 24)}`,
@@ -174,7 +174,7 @@ const CASES: Case[] = [
         what: "there is one member, and nobody writes",
         series: {
             ...Object.fromEntries(
-                Object.entries(ofMember(0)).map(([name, values]) => [
+                Object.entries(healthyMember(0)).map(([name, values]) => [
                     name,
                     name.includes("_bucket") ? steady(9) : values,
                 ]),
@@ -182,17 +182,21 @@ const CASES: Case[] = [
             ...BACKUPS,
         },
     },
-    { what: "a pod does not answer", series: { ...WELL, [of(2, "up")]: from(1, 0) }, fire: ["EtcdMemberDown warning"] },
+    {
+        what: "a pod does not answer",
+        series: { ...HEALTHY, [of(2, "up")]: from(1, 0) },
+        fire: ["EtcdMemberDown warning"],
+    },
     {
         what: "a pod has no address",
         series: { ...without('pod="db-1"'), [peer(0, 1)]: growing(600) },
         fire: ["EtcdMemberDown warning"],
     },
     {
-        what: "a pod crashes again and again, and answers now and then",
-        closely: true,
+        what: "a pod is crash-looping and answers now and then",
+        everyMinute: true,
         series: {
-            ...WELL,
+            ...HEALTHY,
             [of(2, "up")]: Array<string>(MINUTES / 4)
                 .fill("0 0 0 1")
                 .join(" "),
@@ -201,44 +205,44 @@ const CASES: Case[] = [
         fire: ["EtcdMemberDown warning"],
     },
     {
-        what: "a member is cut off from the others, and finds all of them away",
+        what: "a partitioned member cannot reach its peers",
         series: {
-            ...WELL,
+            ...HEALTHY,
             [of(1, "etcd_server_has_leader")]: from(1, 0),
             [peer(1, 2)]: `${steady(0, 61)} ${growing(600, 170)}`,
         },
     },
     {
         what: "a new member has been joining for hours",
-        series: { ...WELL, [of(2, "etcd_server_is_learner")]: from(0, 1) },
+        series: { ...HEALTHY, [of(2, "etcd_server_is_learner")]: from(0, 1) },
         fire: ["EtcdLearnerWaits warning"],
     },
     {
-        what: "the quorum is gone while a new member joins, which still names the leader that it had",
+        what: "the quorum is lost while a learner still reports its old leader",
         series: {
-            ...WELL,
+            ...HEALTHY,
             ...Object.fromEntries([0, 1].map((ordinal) => [of(ordinal, "etcd_server_has_leader"), from(1, 0)])),
             [of(2, "etcd_server_is_learner")]: from(0, 1),
         },
         fire: ["EtcdLearnerWaits warning", "EtcdNoLeader critical"],
     },
     {
-        what: "no pod is Ready, though a leader was told",
-        series: { ...WELL, [REPLICAS]: steady(3), [READY]: from(3, 0) },
+        what: "no pod is Ready although the members report a leader",
+        series: { ...HEALTHY, [REPLICAS]: steady(3), [READY]: from(3, 0) },
         fire: ["EtcdNoLeader critical"],
     },
-    { what: "it was scaled to 0 on purpose", series: { ...WELL, [REPLICAS]: from(3, 0), [READY]: from(3, 0) } },
+    { what: "the cluster was scaled to 0", series: { ...HEALTHY, [REPLICAS]: from(3, 0), [READY]: from(3, 0) } },
     {
         what: "members answer and have no leader",
         series: {
-            ...WELL,
+            ...HEALTHY,
             ...Object.fromEntries([0, 1, 2].map((ordinal) => [of(ordinal, "etcd_server_has_leader"), from(1, 0)])),
         },
         fire: ["EtcdNoLeader critical"],
     },
     {
-        what: "one is cut off from the leader that the others have",
-        series: { ...WELL, [of(1, "etcd_server_has_leader")]: from(1, 0) },
+        what: "one member is cut off from the leader",
+        series: { ...HEALTHY, [of(1, "etcd_server_has_leader")]: from(1, 0) },
     },
     {
         what: "no member answers",
@@ -248,74 +252,82 @@ const CASES: Case[] = [
         },
         fire: ["EtcdMemberDown warning", "EtcdNoLeader critical"],
     },
-    { what: "nobody is read", series: BACKUPS, fire: ["EtcdNotWatched warning"] },
+    { what: "no member is scraped", series: BACKUPS, fire: ["EtcdNotWatched warning"] },
     {
         what: "the leader changes every other minute",
-        series: { ...WELL, [of(0, "etcd_server_leader_changes_seen_total")]: growing(0.5) },
+        series: { ...HEALTHY, [of(0, "etcd_server_leader_changes_seen_total")]: growing(0.5) },
         fire: ["EtcdLeaderChanges warning"],
     },
     {
         what: "a pod came back as another member",
-        series: { ...WELL, [identity(2, "id-2")]: `${steady(1, 100)} _x139`, [identity(2, "id-9", 9)]: "_x100 1x139" },
+        series: {
+            ...HEALTHY,
+            [identity(2, "id-2")]: `${steady(1, 100)} _x139`,
+            [identity(2, "id-9", 9)]: "_x100 1x139",
+        },
         fire: ["EtcdMemberReplaced warning"],
     },
     {
         what: "a pod came back as the same member, at another address",
-        series: { ...WELL, [identity(2, "id-2")]: `${steady(1, 100)} _x139`, [identity(2, "id-2", 9)]: "_x100 1x139" },
+        series: {
+            ...HEALTHY,
+            [identity(2, "id-2")]: `${steady(1, 100)} _x139`,
+            [identity(2, "id-2", 9)]: "_x100 1x139",
+        },
     },
     {
-        what: "a member left, and its ordinal came back, by somebody's wish",
+        what: "the user scaled down and up again",
         series: {
-            ...WELL,
+            ...HEALTHY,
             [REPLICAS]: `${steady(3, 100)} 2x9 3x130`,
             [identity(2, "id-2")]: `${steady(1, 100)} _x139`,
             [identity(2, "id-9", 9)]: "_x110 1x129",
         },
     },
     {
-        what: "the log is slow on one disk",
-        series: { ...WELL, ...took(1, FSYNC, 1) },
+        what: "WAL fsync is slow on one member",
+        series: { ...HEALTHY, ...latency(1, FSYNC, 1) },
         fire: ["EtcdSlowFsync warning"],
     },
     {
-        what: "the database is slow on one disk",
-        series: { ...WELL, ...took(1, COMMIT, 0.5) },
+        what: "backend commits are slow on one member",
+        series: { ...HEALTHY, ...latency(1, COMMIT, 0.5) },
         fire: ["EtcdSlowCommit warning"],
     },
     {
         what: "the network is slow",
-        series: { ...WELL, ...took(1, ROUND_TRIP, 0.25, ', To="id-0"') },
+        series: { ...HEALTHY, ...latency(1, ROUND_TRIP, 0.25, ', To="id-0"') },
         fire: ["EtcdSlowPeers warning"],
     },
     {
         what: "the database has filled up to 80 %",
-        series: { ...WELL, [of(2, "etcd_mvcc_db_total_size_in_bytes")]: from(100, 0.8 * QUOTA) },
+        series: { ...HEALTHY, [of(2, "etcd_mvcc_db_total_size_in_bytes")]: from(100, 0.8 * QUOTA) },
         fire: ["EtcdQuotaLow warning"],
     },
     {
         what: "the database has filled up to 95 %",
-        series: { ...WELL, [of(2, "etcd_mvcc_db_total_size_in_bytes")]: from(100, 0.95 * QUOTA) },
+        series: { ...HEALTHY, [of(2, "etcd_mvcc_db_total_size_in_bytes")]: from(100, 0.95 * QUOTA) },
         fire: ["EtcdQuotaLow critical", "EtcdQuotaLow warning"],
     },
     {
         what: "writes are refused",
-        series: { ...WELL, [handled(2, "KV", "ResourceExhausted")]: growing(1) },
+        series: { ...HEALTHY, [handled(2, "KV", "ResourceExhausted")]: growing(1) },
         fire: ["EtcdNoSpace critical"],
     },
     {
-        what: "data differs",
-        series: { ...WELL, [corrupt(0)]: from(1, 0) },
+        what: "a member's data differs",
+        series: { ...HEALTHY, [corrupt(0)]: from(1, 0) },
         fire: ["EtcdCorrupt critical"],
     },
     {
         what: "a member is being defragmented for hours",
-        series: { ...WELL, [of(1, "etcd_disk_defrag_inflight")]: from(0, 1) },
+        series: { ...HEALTHY, [of(1, "etcd_disk_defrag_inflight")]: from(0, 1) },
         fire: ["EtcdDefragmentationStuck warning"],
     },
     {
         what: "a database is mostly empty for hours",
         series: {
-            ...WELL,
+            ...HEALTHY,
             [of(1, "etcd_mvcc_db_total_size_in_bytes")]: steady(200 * 2 ** 20),
             [of(1, "etcd_server_quota_backend_bytes")]: steady(2 ** 30),
             [of(1, "etcd_mvcc_db_total_size_in_use_in_bytes")]: steady(50 * 2 ** 20),
@@ -324,61 +336,71 @@ const CASES: Case[] = [
         fire: ["EtcdDefragmentationOverdue warning"],
     },
     {
-        what: "a database near its quota could be smaller, for hours",
+        what: "a database near its quota stays fragmented for hours",
         series: {
-            ...WELL,
+            ...HEALTHY,
             [of(1, "etcd_mvcc_db_total_size_in_bytes")]: steady(0.85 * QUOTA),
             [of(1, "etcd_mvcc_db_total_size_in_use_in_bytes")]: steady(0.6 * QUOTA),
         },
         args: { defragmentation: "47 * * * *" },
         fire: ["EtcdDefragmentationOverdue warning", "EtcdQuotaLow warning"],
     },
-    { what: "a rollout gave up", series: { ...WELL, [JOB]: from(0, 1) }, fire: ["EtcdRolloutHeld warning"] },
+    { what: "a rollout gave up", series: { ...HEALTHY, [JOB]: from(0, 1) }, fire: ["EtcdRolloutHeld warning"] },
     {
-        what: "an upgrade went half way, and there is no kube-state-metrics",
+        what: "an upgrade is incomplete and kube-state-metrics is missing",
         series: { ...without("kube_job_failed"), [version(0, "3.6.16")]: "_", [version(0, "3.7.3")]: steady(1) },
         fire: ["EtcdRolloutHeld warning"],
     },
-    { what: "the certificate ends in 29 days", series: WELL, endsInDays: 29, fire: ["EtcdCertificateEnds warning"] },
     {
-        what: "the certificate ends in 6 days",
-        series: WELL,
-        endsInDays: 6,
+        what: "the certificate expires in 29 days",
+        series: HEALTHY,
+        expiresInDays: 29,
+        fire: ["EtcdCertificateEnds warning"],
+    },
+    {
+        what: "the certificate expires in 6 days",
+        series: HEALTHY,
+        expiresInDays: 6,
         fire: ["EtcdCertificateEnds critical", "EtcdCertificateEnds warning"],
     },
-    { what: "cert-manager renews in time", series: { ...WELL, ...issued(60) }, args: CERT_MANAGER, endsInDays: 1 },
     {
-        what: "an issuer gives a month, and cert-manager renews in time",
-        series: { ...WELL, ...issued(12), ...issued(2, "namespace", "renewal") },
+        what: "cert-manager renews in time",
+        series: { ...HEALTHY, ...issued(60) },
+        args: CERT_MANAGER,
+        expiresInDays: 1,
+    },
+    {
+        what: "a certificate lasts a month and cert-manager renews it in time",
+        series: { ...HEALTHY, ...issued(12), ...issued(2, "namespace", "renewal") },
         args: CERT_MANAGER,
     },
     {
-        what: "the time to renew is over for hours",
-        series: { ...WELL, ...issued(12), ...issued(0.01, "namespace", "renewal") },
+        what: "the renewal is hours overdue",
+        series: { ...HEALTHY, ...issued(12), ...issued(0.01, "namespace", "renewal") },
         args: CERT_MANAGER,
         fire: ["EtcdCertificateEnds warning"],
     },
     {
         what: "cert-manager does not renew",
-        series: { ...WELL, ...issued(29) },
+        series: { ...HEALTHY, ...issued(29) },
         args: CERT_MANAGER,
         fire: ["EtcdCertificateEnds warning"],
     },
     {
         what: "cert-manager does not renew, and Prometheus has renamed its labels",
-        series: { ...WELL, ...issued(1, "exported_namespace") },
+        series: { ...HEALTHY, ...issued(1, "exported_namespace") },
         args: CERT_MANAGER,
         fire: ["EtcdCertificateEnds critical", "EtcdCertificateEnds warning"],
     },
     {
-        what: "no backup has been made for hours",
-        series: { ...WELL, [backup("etcd_backup_last_success_timestamp_seconds")]: steady(60) },
+        what: "no backup has succeeded for hours",
+        series: { ...HEALTHY, [backup("etcd_backup_last_success_timestamp_seconds")]: steady(60) },
         fire: ["EtcdBackupStale warning", "EtcdBackupFailed warning"],
     },
     {
-        what: "the first backup is yet to come",
+        what: "the first backup is not due yet",
         series: {
-            ...WELL,
+            ...HEALTHY,
             [backup("etcd_backup_last_success_timestamp_seconds")]: steady(0),
             [backup("etcd_backup_last_failure_timestamp_seconds")]: steady(0),
             [backup("process_start_time_seconds")]: steady(2 * 3600),
@@ -386,44 +408,45 @@ const CASES: Case[] = [
     },
     {
         what: "the last backups failed",
-        series: { ...WELL, [backup("etcd_backup_last_failure_timestamp_seconds")]: from(0, 11_000) },
+        series: { ...HEALTHY, [backup("etcd_backup_last_failure_timestamp_seconds")]: from(0, 11_000) },
         fire: ["EtcdBackupFailed warning"],
     },
-    { what: "nothing tells of backups", series: without("etcd_backup"), fire: ["EtcdBackupNotWatched warning"] },
-    { what: "there are no backups, and none are wanted", series: without("etcd_backup"), args: { backup: undefined } },
+    { what: "the backup metrics are missing", series: without("etcd_backup"), fire: ["EtcdBackupNotWatched warning"] },
+    { what: "backups are disabled", series: without("etcd_backup"), args: { backup: undefined } },
 ];
 
 describe("alerts", () => {
     let promtool: string;
-    let folder: string;
+    let directory: string;
 
     before(async function () {
-        // It may have to be installed.
+        // promtool may need to be installed first.
         this.timeout(600_000);
         ({ promtool } = (await systemTools(["promtool"])) as { promtool: string });
     });
-    beforeEach(() => (folder = fs.mkdtempSync(path.join(os.tmpdir(), "etcd-alerts-"))));
-    afterEach(() => fs.rmSync(folder, { recursive: true, force: true }));
+    beforeEach(() => (directory = fs.mkdtempSync(path.join(os.tmpdir(), "etcd-alerts-"))));
+    afterEach(() => fs.rmSync(directory, { recursive: true, force: true }));
 
-    const write = (name: string, content: object) => fs.writeFileSync(path.join(folder, name), JSON.stringify(content));
+    const write = (name: string, content: object) =>
+        fs.writeFileSync(path.join(directory, name), JSON.stringify(content));
     const run = (...args: string[]) => {
-        const { status, stdout, stderr } = spawnSync(promtool, args, { cwd: folder, encoding: "utf8" });
+        const { status, stdout, stderr } = spawnSync(promtool, args, { cwd: directory, encoding: "utf8" });
         assert.equal(status, 0, `${stdout}\n${stderr}`);
     };
 
-    for (const { what, series, fire = [], args = {}, endsInDays, closely } of CASES) {
-        it(`${fire.length === 0 ? "are silent" : `say ${fire.join(", ")}`} when ${what}`, () => {
-            write("rules.yaml", rulesOf(args, endsInDays));
+    for (const { what, series, fire = [], args = {}, expiresInDays, everyMinute } of CASES) {
+        it(`${fire.length === 0 ? "are silent" : `fire ${fire.join(", ")}`} when ${what}`, () => {
+            write("rules.yaml", rulesOf(args, expiresInDays));
             write("test.yaml", {
                 rule_files: ["rules.yaml"],
-                evaluation_interval: closely ? "1m" : "5m",
+                evaluation_interval: everyMinute ? "1m" : "5m",
                 tests: [
                     {
                         interval: "1m",
                         input_series: Object.entries(series).map(([name, values]) => ({ series: name, values })),
                         promql_expr_test: [
                             {
-                                // Also those that are over.
+                                // Includes alerts that have resolved since.
                                 expr: `max by (alertname, severity) (max_over_time(ALERTS{alertstate="firing", namespace="data", job="db"}[${MINUTES}m]))`,
                                 eval_time: `${MINUTES - 1}m`,
                                 exp_samples: fire.map((text) => {
@@ -439,7 +462,7 @@ describe("alerts", () => {
         });
     }
 
-    it("are all among these cases, and Prometheus takes their texts", () => {
+    it("are all covered by these cases, and pass promtool check", () => {
         const seen = new Set(CASES.flatMap(({ fire = [] }) => fire));
         for (const args of [{ defragmentation: "@hourly" }, CERT_MANAGER, { tls: "off" as const, backup: undefined }]) {
             write("rules.yaml", rulesOf(args));

@@ -1,4 +1,4 @@
-// How settings shape pods and objects: every pod template of the program gets them, and nothing that is frozen changes by them.
+// The pod settings reach every pod template and change no immutable field.
 import assert from "assert";
 import * as fs from "fs";
 import * as path from "path";
@@ -14,11 +14,11 @@ import {
     OUR_VOLUMES,
 } from "../../../components/etcd-cluster/config/reserved-names";
 import { problemsOf } from "../../../components/etcd-cluster/config/validation/validate";
-import { EVERY_SHAPE, PLATFORM_UID } from "../../support/unit/all-pod-settings";
+import { ALL_POD_SETTINGS, PLATFORM_UID } from "../../support/unit/all-pod-settings";
 import { mockEngine, settled, type Registered } from "../../support/unit/mocks";
 
 /* eslint-disable @typescript-eslint/no-explicit-any -- plain objects, read at any depth */
-async function made(args: EtcdClusterArgs = {}): Promise<(Registered & { inputs: any })[]> {
+async function register(args: EtcdClusterArgs = {}): Promise<(Registered & { inputs: any })[]> {
     const registered = mockEngine();
     new EtcdCluster("etcd", { rootPassword: "given password", initialClusterToken: "given", ...args });
     await settled();
@@ -31,7 +31,7 @@ const IN_BUCKET: EtcdClusterArgs["backup"] = {
     s3: { bucket: "backups", secret: "keys", region: "eu-central-1" },
 };
 
-/** What it takes for every kind of pod to be there. */
+/** Enables every kind of pod. */
 const EVERY_POD: EtcdClusterArgs = {
     clients: { boss: { admin: true } },
     backup: BACKUP,
@@ -39,37 +39,40 @@ const EVERY_POD: EtcdClusterArgs = {
     recoverSnapshot: "backup:latest",
     defragmentation: "@hourly",
 };
-/** A member of somebody else's has more to do at first. */
+/** An adopted member has an extra init container. */
 const ADOPTED: EtcdClusterArgs = { adopt: true, tls: "off", version: "3.5.33" };
 
-/** Every pod template that is registered, whatever it is a part of. */
+/** Every registered pod template, from any kind of workload. */
 async function templates(args: EtcdClusterArgs = {}): Promise<{ members: any; jobs: any[]; all: any[] }> {
     const templateOf = ({ spec }: any) => spec?.template ?? spec?.jobTemplate?.spec.template;
-    const objects = (await made(args)).filter(({ inputs }) => templateOf(inputs)?.spec?.containers);
+    const objects = (await register(args)).filter(({ inputs }) => templateOf(inputs)?.spec?.containers);
     const of = (type: string) =>
         objects.filter((each) => each.type.endsWith(type)).map((each) => templateOf(each.inputs));
     const [members] = of(":StatefulSet");
     const jobs = [...of(":Job"), ...of(":CronJob"), ...of(":Deployment")];
-    assert.equal(jobs.length + 1, objects.length, "a pod template of another kind");
+    assert.equal(jobs.length + 1, objects.length, "a workload of an unexpected kind");
     return { members, jobs, all: [members, ...jobs] };
 }
 
 const containersOf = (spec: any) => [...spec.initContainers, ...spec.containers];
 const names = (list: any[]) => list.map(({ name }) => name);
 
-/** As they were before pods could be shaped, in the order in which the engine hands them on. Kubernetes refuses every change of them. */
-const CLAIMS =
+/**
+ * Existing stacks have these values, and Kubernetes rejects any change. The keys are in the order that the engine
+ * sends.
+ */
+const PVC_TEMPLATES =
     '[{"apiVersion":"v1","kind":"PersistentVolumeClaim","metadata":{"labels":{"app":"etcd","k8s-app":"infra-etcd-cluster"},"name":"datadir"},"spec":{"accessModes":["ReadWriteOnce"],"resources":{"requests":{"storage":"1Gi"}}}}]';
 const LABELS = '{"app":"etcd","k8s-app":"infra-etcd-cluster"}';
 const SELECTOR = `{"matchLabels":${LABELS}}`;
 
-describe("the shape of the pods", () => {
-    it("leaves claim templates and selectors byte for byte as they were", async () => {
-        for (const args of [{}, EVERY_SHAPE]) {
-            const objects = await made(args);
+describe("the pod settings", () => {
+    it("leave the PVC template and the selectors unchanged, byte for byte", async () => {
+        for (const args of [{}, ALL_POD_SETTINGS]) {
+            const objects = await register(args);
             const of = (type: string) => objects.filter((each) => each.type.endsWith(`:${type}`));
             const [set] = of("StatefulSet");
-            assert.equal(JSON.stringify(set!.inputs.spec.volumeClaimTemplates), CLAIMS);
+            assert.equal(JSON.stringify(set!.inputs.spec.volumeClaimTemplates), PVC_TEMPLATES);
             assert.equal(JSON.stringify(set!.inputs.spec.selector), SELECTOR);
             const [budget] = of("PodDisruptionBudget");
             assert.equal(JSON.stringify(budget!.inputs.spec.selector), SELECTOR);
@@ -79,30 +82,30 @@ describe("the shape of the pods", () => {
         }
     });
 
-    it("is fine with every setting at once, and the list of them has all", () => {
-        assert.deepEqual(problemsOf(EVERY_SHAPE), []);
+    it("are valid all at once, and the test fixture has all of them", () => {
+        assert.deepEqual(problemsOf(ALL_POD_SETTINGS), []);
         const settings = fs.readFileSync(
             path.join(__dirname, "../../../components/etcd-cluster/config/settings/pods.ts"),
             "utf8",
         );
         const keys = [...settings.matchAll(/^ {4}(\w+): \{$/gm)].map(([, key]) => key!);
         assert.ok(keys.length >= 11);
-        keys.forEach((key) => assert.ok(key in EVERY_SHAPE, key));
+        keys.forEach((key) => assert.ok(key in ALL_POD_SETTINGS, key));
     });
 
-    it("is that of members and Jobs alike", async () => {
-        const { members, jobs, all } = await templates({ ...EVERY_SHAPE, ...EVERY_POD });
+    it("apply to members and Jobs alike", async () => {
+        const { members, jobs, all } = await templates({ ...ALL_POD_SETTINGS, ...EVERY_POD });
         assert.equal(all.length, 8);
         for (const { metadata, spec } of all) {
             const { "example.org/team": team, "example.org/cost-center": cost } = metadata.labels;
             assert.deepEqual([team, cost], ["databases", "4711"]);
             assert.equal(metadata.annotations["example.org/runbook"], "https://example.org/run book");
             assert.deepEqual(spec.imagePullSecrets, [{ name: "mirror-login" }]);
-            assert.deepEqual(spec.tolerations, EVERY_SHAPE.tolerations);
-            assert.deepEqual(spec.nodeSelector, EVERY_SHAPE.nodeSelector);
-            assert.equal(spec.priorityClassName, EVERY_SHAPE.priorityClassName);
-            assert.deepEqual(spec.hostAliases, EVERY_SHAPE.pod.hostAliases);
-            assert.deepEqual(spec.volumes.at(-1), EVERY_SHAPE.pod.volumes[0]);
+            assert.deepEqual(spec.tolerations, ALL_POD_SETTINGS.tolerations);
+            assert.deepEqual(spec.nodeSelector, ALL_POD_SETTINGS.nodeSelector);
+            assert.equal(spec.priorityClassName, ALL_POD_SETTINGS.priorityClassName);
+            assert.deepEqual(spec.hostAliases, ALL_POD_SETTINGS.pod.hostAliases);
+            assert.deepEqual(spec.volumes.at(-1), ALL_POD_SETTINGS.pod.volumes[0]);
             assert.deepEqual(spec.securityContext, {
                 runAsNonRoot: true,
                 runAsUser: PLATFORM_UID,
@@ -120,23 +123,23 @@ describe("the shape of the pods", () => {
         assert.deepEqual(etcd.volumeMounts.at(-1), { name: "scratch", mountPath: "/scratch" });
         assert.equal(members.spec.terminationGracePeriodSeconds, 200);
         for (const { spec } of jobs) {
-            assert.notEqual(spec.terminationGracePeriodSeconds, 200, "it would hold up what comes after it");
+            assert.notEqual(spec.terminationGracePeriodSeconds, 200, "a Job has the members' grace period");
             assert.doesNotMatch(JSON.stringify(spec), /GOMEMLIMIT/);
         }
     });
 
-    it("labels every object, and keeps what selectors look at", async () => {
+    it("label every object and keep the selector labels", async () => {
         const standard = {
             "app.kubernetes.io/name": "etcd",
             "app.kubernetes.io/instance": "infra-etcd-cluster",
             "app.kubernetes.io/managed-by": "pulumi",
         };
-        const objects = (await made(EVERY_SHAPE)).filter(({ type }) => type.startsWith("kubernetes:"));
+        const objects = (await register(ALL_POD_SETTINGS)).filter(({ type }) => type.startsWith("kubernetes:"));
         assert.ok(objects.length > 15);
         for (const { inputs, name, type } of objects) {
             const { labels } = inputs.metadata;
-            const wanted = { ...standard, "example.org/cost-center": "4711", "k8s-app": "infra-etcd-cluster" };
-            assert.deepEqual({ ...labels, ...wanted }, labels, name);
+            const expected = { ...standard, "example.org/cost-center": "4711", "k8s-app": "infra-etcd-cluster" };
+            assert.deepEqual({ ...labels, ...expected }, labels, name);
             const component = type.endsWith(":Job") ? "rollout" : "etcd";
             assert.equal(labels["app.kubernetes.io/component"], component, name);
             assert.equal(labels.app, component === "etcd" ? "etcd" : "etcd-rollout", name);
@@ -149,7 +152,7 @@ describe("the shape of the pods", () => {
         assert.deepEqual(apps, ["infra-etcd-cluster,etcd", "infra-etcd-cluster,etcd-rollout"]);
     });
 
-    it("has requests and a memory limit in every container, and images under their whole names", async () => {
+    it("give every container requests, a memory limit and a fully qualified image", async () => {
         const { all } = await templates();
         for (const { spec } of all) {
             for (const { name, resources, image } of containersOf(spec)) {
@@ -169,7 +172,7 @@ describe("the shape of the pods", () => {
         });
     });
 
-    it("takes images from a mirror, but those that are set themselves", async () => {
+    it("pull images from imageRegistry, except those that are set explicitly", async () => {
         const { all } = await templates({ imageRegistry: "mirror.example.org:5000/a", kubectlImage: "mine/kubectl:1" });
         const toolbox = "mirror.example.org:5000/a/docker.io/library/busybox:1.37.0-musl";
         const etcd = "mirror.example.org:5000/a/gcr.io/etcd-development/etcd:v3.6.16";
@@ -181,8 +184,8 @@ describe("the shape of the pods", () => {
         }
     });
 
-    it("keeps service meshes out, unless a word is said about them", async () => {
-        const told = async (args: EtcdClusterArgs) =>
+    it("opt out of service meshes unless the user configures one", async () => {
+        const meshSettings = async (args: EtcdClusterArgs) =>
             (await templates(args)).all.map(({ metadata: { labels, annotations } }) =>
                 [
                     labels["sidecar.istio.io/inject"],
@@ -190,26 +193,26 @@ describe("the shape of the pods", () => {
                     annotations["linkerd.io/inject"],
                 ].join(),
             );
-        assert.deepEqual(await told({}), ["false,none,disabled", "false,none,disabled"]);
-        const istio = await told({ podLabels: { "sidecar.istio.io/inject": "true" } });
+        assert.deepEqual(await meshSettings({}), ["false,none,disabled", "false,none,disabled"]);
+        const istio = await meshSettings({ podLabels: { "sidecar.istio.io/inject": "true" } });
         assert.deepEqual(istio, ["true,,disabled", "true,,disabled"]);
-        const linkerd = await told({ podAnnotations: { "linkerd.io/inject": "enabled" } });
+        const linkerd = await meshSettings({ podAnnotations: { "linkerd.io/inject": "enabled" } });
         assert.deepEqual(linkerd, ["false,none,enabled", "false,none,enabled"]);
-        const annotated = await told({ podAnnotations: { "sidecar.istio.io/inject": "true" } });
+        const annotated = await meshSettings({ podAnnotations: { "sidecar.istio.io/inject": "true" } });
         assert.deepEqual(annotated, [",,disabled", ",,disabled"]);
     });
 
-    it("lets the cluster autoscaler give up a node with them", async () => {
-        for (const { metadata, spec } of (await templates(EVERY_SHAPE)).all) {
+    it("let the cluster autoscaler evict the pods", async () => {
+        for (const { metadata, spec } of (await templates(ALL_POD_SETTINGS)).all) {
             const named =
                 metadata.annotations["cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes"].split(",");
             const local = names(spec.volumes.filter(({ emptyDir }: any) => emptyDir));
-            // The user's own is the user's word.
+            // The user's own volume is not marked as disposable.
             assert.deepEqual(local, [...named, "scratch"]);
         }
     });
 
-    it("prefers different zones, demands them or leaves them, for members alone", async () => {
+    it("spread only the members over zones, as topologySpread asks", async () => {
         const zones = async (topologySpread: "soft" | "hard" | "none") => {
             const { members, jobs } = await templates({ topologySpread });
             assert.equal(jobs[0].spec.topologySpreadConstraints, undefined);
@@ -227,7 +230,7 @@ describe("the shape of the pods", () => {
         assert.equal(await zones("none"), undefined);
     });
 
-    it("leaves user and groups to the platform, or names its own", async () => {
+    it("leave the UID and GID to the platform, or set fixed ones", async () => {
         for (const { spec } of (await templates({ podSecurity: "platform" })).all) {
             assert.doesNotMatch(JSON.stringify(spec), /runAsUser|runAsGroup|"fsGroup"/);
             assert.equal(spec.securityContext.runAsNonRoot, true);
@@ -238,7 +241,7 @@ describe("the shape of the pods", () => {
         }
     });
 
-    it("lays `pod` over what is there: by name where there are names, sidecars for members alone", async () => {
+    it("merge `pod` by name, and add sidecars only to members", async () => {
         const { members, jobs } = await templates({
             affinity: "soft",
             pod: {
@@ -268,9 +271,9 @@ describe("the shape of the pods", () => {
         assert.deepEqual(names(job.spec.containers), ["rollout", "watch"]);
         assert.equal(job.spec.containers[0].env.at(-1).name, "TZ");
         assert.deepEqual(Object.keys(members.spec.affinity).sort(), ["nodeAffinity", "podAntiAffinity"]);
-        const known = { seccompProfile: pulumi.output({ type: "Localhost" }) };
-        const later = await templates({ pod: { securityContext: known } });
-        for (const { spec } of later.all) {
+        const withOutput = { seccompProfile: pulumi.output({ type: "Localhost" }) };
+        const unresolved = await templates({ pod: { securityContext: withOutput } });
+        for (const { spec } of unresolved.all) {
             assert.deepEqual(spec.securityContext.seccompProfile, { type: "Localhost" });
             assert.equal(spec.securityContext.runAsNonRoot, true);
         }
@@ -278,7 +281,7 @@ describe("the shape of the pods", () => {
         assert.deepEqual([zone.maxSkew, more], [2, []]);
     });
 
-    it("refuses what the scripts own, each with the reason", () => {
+    it("reject overrides of fields that the scripts rely on, each with a reason", () => {
         const refused = (pod: EtcdClusterArgs["pod"]) => problemsOf({ pod }).map(({ key, fix }) => `${key}: ${fix}`);
         const [one, two, three, ...more] = refused({
             restartPolicy: "Never",
@@ -293,9 +296,9 @@ describe("the shape of the pods", () => {
         for (const field of fields.split(" ")) {
             assert.equal(refused({ [field]: true }).length, 1, field);
         }
-        const ours =
+        const containerFields =
             "image imagePullPolicy resources command args lifecycle livenessProbe startupProbe ports envFrom workingDir tty";
-        for (const field of ours.split(" ")) {
+        for (const field of containerFields.split(" ")) {
             for (const name of OUR_CONTAINERS) {
                 assert.equal(refused({ containers: [{ name, [field]: "x" }] }).length, 1, `${name} ${field}`);
             }
@@ -311,22 +314,26 @@ describe("the shape of the pods", () => {
             refused({ containers: [{ name: "etcd", volumeMounts: [{ name: "a", mountPath: "/stateful" }] }] }),
             [],
         );
-        // What is to be merged or looked at is there now; a value in it may be known later.
-        const later = pulumi.output("x") as never;
-        assert.equal(problemsOf({ pod: { securityContext: later } }).length, 1);
-        for (const part of [{ securityContext: later }, { env: later }, { env: [{ name: later, value: "a" }] }]) {
+        // A structure that is merged or validated must be resolved. Only its leaf values may be Outputs.
+        const unresolved = pulumi.output("x") as never;
+        assert.equal(problemsOf({ pod: { securityContext: unresolved } }).length, 1);
+        for (const part of [
+            { securityContext: unresolved },
+            { env: unresolved },
+            { env: [{ name: unresolved, value: "a" }] },
+        ]) {
             assert.equal(refused({ containers: [{ name: "etcd", ...part }] }).length, 1, Object.keys(part).join());
         }
-        for (const volumeMounts of [later, [{ name: later, mountPath: "/a" }]]) {
+        for (const volumeMounts of [unresolved, [{ name: unresolved, mountPath: "/a" }]]) {
             assert.equal(refused({ containers: [{ name: "mine", volumeMounts }] }).length, 1);
         }
-        assert.deepEqual(refused({ containers: [{ name: "etcd", env: [{ name: "TZ", value: later }] }] }), []);
-        // What may be a secret is not shown.
+        assert.deepEqual(refused({ containers: [{ name: "etcd", env: [{ name: "TZ", value: unresolved }] }] }), []);
+        // The value could be a secret, so it is not shown.
         const [hidden] = problemsOf({ pod: { containers: [{ name: "etcd", env: [{ name: "A", value: "b" }] }] } });
         assert.equal(hidden!.value, "(not shown)");
     });
 
-    it("changes a container of ours in the pods that have it, and puts it into no other", async () => {
+    it("override a built-in container only in the pods that have it", async () => {
         const securityContext = { runAsUser: 7 };
         const initContainers = ["toolbox", "kubectl", "save"].map((name) => ({ name, securityContext }));
         const pod = { initContainers, containers: [{ name: "publish", securityContext }] };
@@ -350,7 +357,7 @@ describe("the shape of the pods", () => {
         }
     });
 
-    it("knows what is its own: what is refused is what the pods are made of", async () => {
+    it("reserve exactly the names, paths and ports that the pods use", async () => {
         const all = [
             ...(await templates(EVERY_POD)).all,
             ...(await templates({ backup: IN_BUCKET })).jobs.slice(1),
@@ -372,14 +379,14 @@ describe("the shape of the pods", () => {
         assert.deepEqual([...new Set(ports.map(({ containerPort }: any) => containerPort))], OUR_PORTS);
     });
 
-    it("has the balancer's settings in the client Service alone", async () => {
+    it("apply load balancer settings only to the client Service", async () => {
         const args: EtcdClusterArgs = {
             clientServiceType: "LoadBalancer",
             loadBalancerClass: "service.k8s.aws/nlb",
             loadBalancerSourceRanges: ["10.0.0.0/8"],
             serviceAnnotations: { "service.beta.kubernetes.io/aws-load-balancer-scheme": "internal" },
         };
-        const services = (await made(args)).filter(({ type }) => type.endsWith(":Service"));
+        const services = (await register(args)).filter(({ type }) => type.endsWith(":Service"));
         const client = services.find(({ name }) => name === "etcd-client")!.inputs;
         const { "pulumi.com/waitFor": waitFor, ...annotations } = client.metadata.annotations;
         assert.match(waitFor, /loadBalancer/);

@@ -18,7 +18,7 @@ import { validated } from "../../../components/etcd-cluster/config/validation/va
 import { warningsOf } from "../../../components/etcd-cluster/config/validation/warnings";
 import { clusterArgs } from "../../../stacks/config";
 import { policies } from "../../../stacks/policy/policies";
-import { EVERY_SHAPE } from "../../support/unit/all-pod-settings";
+import { ALL_POD_SETTINGS } from "../../support/unit/all-pod-settings";
 import { mockEngine, settled } from "../../support/unit/mocks";
 
 interface Resource {
@@ -79,7 +79,7 @@ describe("the policy pack", () => {
         const backup = { schedule: "@daily", volume: "backups" };
         const resources = (
             await Promise.all(
-                [{}, { tls: "cert-manager" as const }, EVERY_SHAPE].map((args) => create({ ...args, backup })),
+                [{}, { tls: "cert-manager" as const }, ALL_POD_SETTINGS].map((args) => create({ ...args, backup })),
             )
         ).flat();
         assert.ok(resources.length > 15);

@@ -1,4 +1,4 @@
-// What cert-manager is asked for. That its definitions take it is seen on a real API server (tests/e2e/cluster/cert-manager.test.ts).
+// The cert-manager manifests. tests/e2e/cluster/cert-manager.test.ts checks them against the real CRDs.
 import assert from "assert";
 
 import type { EtcdClusterArgs } from "../../../components";
@@ -29,14 +29,14 @@ const LABELS = {
     app: "etcd",
 };
 
-describe("the objects that cert-manager is asked for", () => {
-    it("are these objects, all ours by label, and the rollout waits for them, not the plugin", () => {
-        const made = ALL.map((each) => each(OPTIONS));
+describe("the cert-manager objects", () => {
+    it("have the cluster's labels and no annotation that makes the provider wait", () => {
+        const objects = ALL.map((each) => each(OPTIONS));
         assert.deepEqual(
-            made.map(({ kind, metadata }) => `${kind} ${(metadata as { name: string }).name}`),
+            objects.map(({ kind, metadata }) => `${kind} ${(metadata as { name: string }).name}`),
             ["Issuer db-self-signed", "Certificate db-ca", "Issuer db-ca", "Certificate db-tls"],
         );
-        for (const { apiVersion, metadata } of made) {
+        for (const { apiVersion, metadata } of objects) {
             assert.equal(apiVersion, "cert-manager.io/v1");
             const { name, ...rest } = metadata as { name: string };
             assert.ok(name);
@@ -47,7 +47,7 @@ describe("the objects that cert-manager is asked for", () => {
         }
     });
 
-    it("begin with a CA that signs itself, keeps its key and lives ten years", () => {
+    it("start with a self-signed CA that keeps its key and lasts ten years", () => {
         assert.deepEqual(selfSignedIssuer(OPTIONS).spec, { selfSigned: {} });
         assert.deepEqual(caIssuer(OPTIONS).spec, { ca: { secretName: "db-ca" } });
         assert.deepEqual(caCertificate(OPTIONS).spec, {
@@ -63,7 +63,7 @@ describe("the objects that cert-manager is asked for", () => {
         });
     });
 
-    it("have the members' certificate in the Secret that pods mount, good for server and client, for a year", () => {
+    it("include a one-year server and client certificate in the Secret that the members mount", () => {
         const { dns, addresses } = certificateNames(OPTIONS);
         assert.deepEqual(memberCertificate(OPTIONS).spec, {
             commonName: "db",
@@ -79,7 +79,7 @@ describe("the objects that cert-manager is asked for", () => {
         });
     });
 
-    it("have one for each application, in its namespace, made out to its user and good for a client alone", () => {
+    it("include a client certificate for each application's user, in its namespace", () => {
         const options = resolve({
             tls: "cert-manager",
             name: "db",
@@ -95,7 +95,7 @@ describe("the objects that cert-manager is asked for", () => {
         assert.deepEqual(issuerRef, { name: "company", kind: "ClusterIssuer", group: "cert-manager.io" });
     });
 
-    it("are made out to ordinals that are not yet born, and to the host that clients outside use", () => {
+    it("cover future ordinals and the external host", () => {
         const [one, nine] = [1, 9].map((replicas) => specOf({ replicas }));
         assert.deepEqual(one, nine);
         assert.ok((one!.dnsNames as string[]).includes("*.infra-etcd-cluster.default.svc.cluster.local"));
@@ -103,7 +103,7 @@ describe("the objects that cert-manager is asked for", () => {
         assert.ok((specOf({ externalHost: "[2001:db8::1]" }).ipAddresses as string[]).includes("2001:db8::1"));
     });
 
-    it("fit what cert-manager's webhook asks beyond the definitions", () => {
+    it("satisfy the checks of cert-manager's webhook", () => {
         const longest = resolve({ tls: "cert-manager", name: "x".repeat(52) });
         for (const certificate of [caCertificate(longest), memberCertificate(longest)]) {
             const { commonName, duration, renewBefore } = certificate.spec as Record<string, string>;
@@ -115,7 +115,7 @@ describe("the objects that cert-manager is asked for", () => {
 
 describe("an issuer", () => {
     const group = "cert-manager.io";
-    const named: [text: string, reference: object | undefined][] = [
+    const cases: [text: string, reference: object | undefined][] = [
         ["ca", { name: "ca", kind: "Issuer", group }],
         ["a.b-c", { name: "a.b-c", kind: "Issuer", group }],
         ["Issuer/ca", { name: "ca", kind: "Issuer", group }],
@@ -125,7 +125,7 @@ describe("an issuer", () => {
             "StepClusterIssuer.certmanager.step.sm/ca",
             { name: "ca", kind: "StepClusterIssuer", group: "certmanager.step.sm" },
         ],
-        // A kind that cert-manager does not have, in its group; a group of one part is one of Kubernetes' own.
+        // Invalid: a kind that cert-manager's group lacks, and a group without a dot, which belongs to Kubernetes.
         ["StepIssuer/ca", undefined],
         ["StepIssuer.cert-manager.io/ca", undefined],
         ["Deployment.apps/ca", undefined],
@@ -136,13 +136,13 @@ describe("an issuer", () => {
         ["StepIssuer.step..sm/ca", undefined],
         ["", undefined],
     ];
-    for (const [text, reference] of named) {
-        it(`called ${JSON.stringify(text)} ${reference ? "is understood" : "is none"}`, () => {
+    for (const [text, reference] of cases) {
+        it(`called ${JSON.stringify(text)} ${reference ? "is parsed" : "is rejected"}`, () => {
             assert.deepEqual(parseIssuer(text), reference);
         });
     }
 
-    it("named for the cluster signs the members' certificate", () => {
+    it("signs the members' certificate if tlsIssuer names it", () => {
         const { issuerRef } = specOf({ tlsIssuer: "ClusterIssuer/company" });
         assert.deepEqual(issuerRef, { name: "company", kind: "ClusterIssuer", group });
     });

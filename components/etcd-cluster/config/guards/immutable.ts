@@ -7,7 +7,7 @@ import * as pulumi from "@pulumi/pulumi";
 
 import type { EtcdClusterArgs } from "../../args";
 import { FORMAT_2_INPUTS } from "../../compat/format-1";
-import { hasLater, settled } from "../../util/unresolved";
+import { hasUnresolved, awaitValue } from "../../util/unresolved";
 import type { EtcdOptions } from "../options";
 import { EACH_SETTING } from "../settings";
 import type { Key } from "../settings/setting";
@@ -40,7 +40,7 @@ export function frozenInputs(args: EtcdClusterArgs, options: EtcdOptions): Froze
     const always = IMMUTABLE.filter(([key, { secret }]) => !secret && !WITH_TLS.includes(key));
     const { rootPassword, previousRootPassword } = args;
     return {
-        ...(hasLater(args) && { problems: problemsOfOutputs(args) }),
+        ...(hasUnresolved(args) && { problems: problemsOfOutputs(args) }),
         ...pick(
             options,
             always.map(([key]) => key),
@@ -123,7 +123,7 @@ async function unwrap(
         if (!pulumi.Output.isInstance(value)) {
             return [key, value];
         }
-        const found = (await settled(value)).value;
+        const found = (await awaitValue(value)).value;
         return [key, pulumi.Output.isInstance(found) ? fallback[key] : found];
     });
     return Object.fromEntries(await Promise.all(entries));

@@ -1,5 +1,5 @@
 /** Validation and defaults for the fields of `backup`. */
-import { given } from "../../util/omit-undefined";
+import { omitUndefined } from "../../util/omit-undefined";
 import { EtcdBackupBeforeChange, type EtcdBackup, type EtcdBackupKeep, type EtcdClusterArgs } from "../../args";
 import { isImage, isObjectName, isOneOf, isRecord, isText, type Check } from "../validation/checks";
 import { CRON_SCHEDULE, isCronSchedule } from "../validation/cron";
@@ -30,10 +30,10 @@ export function backupOption(args: Pick<EtcdClusterArgs, "backup" | "imageRegist
         return undefined;
     }
     // Values in a `pulumi config` object arrive as strings.
-    const keep = Object.entries(given(backup.keep ?? {})).map(([span, count]) => [span, Number(count)]);
+    const keep = Object.entries(omitUndefined(backup.keep ?? {})).map(([span, count]) => [span, Number(count)]);
     const { Require: beforeChange } = EtcdBackupBeforeChange;
     const defaults = { timeZone: TIME_ZONE, image: mirrored(args, RCLONE), beforeChange };
-    return { ...defaults, ...given(backup), keep: { ...KEEP, ...Object.fromEntries(keep) } };
+    return { ...defaults, ...omitUndefined(backup), keep: { ...KEEP, ...Object.fromEntries(keep) } };
 }
 
 const isCount =

@@ -1,6 +1,6 @@
 /** Arguments that are valid alone but conflict with each other. */
 import type { EtcdClusterArgs } from "../../args";
-import { isLater } from "../../util/unresolved";
+import { isUnresolved } from "../../util/unresolved";
 import { memberHost, namesOf } from "../../names";
 import type { EtcdOptions } from "../options";
 import { SETTINGS } from "../settings";
@@ -210,7 +210,7 @@ const CONFLICTS: [keys: Key[], find: ConflictCheck, whenSet?: "whenSet"][] = [
 
 /** `invalid` lists the keys that failed their own check. They are left out of `args`, and `options` has their defaults. */
 export function conflicts(args: EtcdClusterArgs, options: EtcdOptions, invalid: Set<Key>): Problem[] {
-    const isPending = (key: Key) => isLater(args[key]);
+    const isPending = (key: Key) => isUnresolved(args[key]);
     return CONFLICTS.filter(
         ([keys, , whenSet]) => !keys.some((key) => invalid.has(key) || (!whenSet && isPending(key))),
     )

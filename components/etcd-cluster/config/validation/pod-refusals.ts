@@ -16,7 +16,7 @@ import {
     ALLOWED_VARIABLE,
     RESERVED_POD_FIELDS,
 } from "./pod-reserved";
-import { isLater } from "../../util/unresolved";
+import { isUnresolved } from "../../util/unresolved";
 import { HIDDEN, type Problem } from "./problem";
 
 type Plain = Record<string, unknown>;
@@ -120,9 +120,9 @@ function userContainer(key: string, each: Plain): Problem[] {
 function unresolvedFields(key: string, each: Plain, fields: string[]): Problem[] {
     const isUnknown = (value: unknown) =>
         value !== undefined &&
-        (isLater(value) ||
+        (isUnresolved(value) ||
             (Array.isArray(value) &&
-                value.some((one: Plain) => [one, one.name, one.mountPath, one.containerPort].some(isLater))));
+                value.some((one: Plain) => [one, one.name, one.mountPath, one.containerPort].some(isUnresolved))));
     return fields
         .filter((field) => isUnknown(each[field]))
         .map((field) => ({
@@ -133,7 +133,7 @@ function unresolvedFields(key: string, each: Plain, fields: string[]): Problem[]
 }
 
 const variables = (env: unknown) =>
-    (Array.isArray(env) ? env.filter(isRecord) : []).map(({ name }) => (isLater(name) ? "TZ" : String(name)));
+    (Array.isArray(env) ? env.filter(isRecord) : []).map(({ name }) => (isUnresolved(name) ? "TZ" : String(name)));
 
 const mountsOf = ({ volumeMounts }: Plain) =>
     (Array.isArray(volumeMounts) ? volumeMounts.filter(isRecord) : []).map(({ name = "", mountPath = "" }) => ({

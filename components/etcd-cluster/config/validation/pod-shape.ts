@@ -1,7 +1,7 @@
 /** Checks the shape of `pod` and `tolerations`. The API server validates the contents of PodSpec fields. */
 import { isDnsLabel, isInteger, isLabelName, isOneOf, isRecord, isText, type Check } from "./checks";
-import { given } from "../../util/omit-undefined";
-import { isLater } from "../../util/unresolved";
+import { omitUndefined } from "../../util/omit-undefined";
+import { isUnresolved } from "../../util/unresolved";
 
 /** Fields of a PodSpec, as of Kubernetes 1.34. */
 const FIELDS =
@@ -19,12 +19,12 @@ const MAX_DEPTH = 20;
 
 export const isPod: Check = (value) =>
     isRecord(value) &&
-    !isLater(value) &&
+    !isUnresolved(value) &&
     Object.keys(value).every((field) => FIELDS.includes(field)) &&
-    Object.entries(given(value)).every(
+    Object.entries(omitUndefined(value)).every(
         ([field, part]) =>
             isPlain(part) &&
-            (!MERGED.includes(field) || !isLater(part)) &&
+            (!MERGED.includes(field) || !isUnresolved(part)) &&
             (!NAMED.includes(field) || isNamedList(part)),
     );
 
@@ -36,10 +36,10 @@ function isNamedList(list: unknown): boolean {
 
 /** Accepts JSON-like values and unresolved Outputs. Undefined map entries count as not set. */
 function isPlain(value: unknown, depth = 0): boolean {
-    if (["string", "number", "boolean"].includes(typeof value) || isLater(value)) {
+    if (["string", "number", "boolean"].includes(typeof value) || isUnresolved(value)) {
         return true;
     }
-    const parts = Array.isArray(value) ? value : isRecord(value) ? Object.values(given(value)) : [undefined];
+    const parts = Array.isArray(value) ? value : isRecord(value) ? Object.values(omitUndefined(value)) : [undefined];
     return depth < MAX_DEPTH && parts.every((part) => isPlain(part, depth + 1));
 }
 
@@ -60,7 +60,9 @@ export const isTolerations: Check = (value) =>
     value.every(
         (each) =>
             isRecord(each) &&
-            Object.entries(given(each)).every(([field, part]) => isLater(part) || TOLERATION[field]?.(part)) &&
+            Object.entries(omitUndefined(each)).every(
+                ([field, part]) => isUnresolved(part) || TOLERATION[field]?.(part),
+            ) &&
             (each.key !== undefined || each.operator === "Exists") &&
             (each.operator !== "Exists" || (each.value ?? "") === "") &&
             (each.tolerationSeconds === undefined || each.effect === "NoExecute"),

@@ -1,7 +1,7 @@
 /** An invalid argument, and the error that lists all of them. */
 import * as pulumi from "@pulumi/pulumi";
 
-import { isLater } from "../../util/unresolved";
+import { isUnresolved } from "../../util/unresolved";
 
 /** `allowed` describes the valid values. Where that is not enough, `fix` says in full sentences what is wrong and what to do. */
 export type Problem = { key: string; value: unknown } & (
@@ -32,7 +32,7 @@ function formatValue(value: unknown): string {
     if (value === undefined) {
         return "not set";
     }
-    if (isLater(value)) {
+    if (isUnresolved(value)) {
         return "an unresolved Output";
     }
     const text = printable(textOf(value));

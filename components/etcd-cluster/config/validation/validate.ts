@@ -3,7 +3,7 @@
  * users do not find them one preview at a time.
  */
 import type { EtcdClusterArgs } from "../../args";
-import { isLater, settled } from "../../util/unresolved";
+import { isUnresolved, awaitValue } from "../../util/unresolved";
 import { resolve, type EtcdOptions } from "../options";
 import { EACH_SETTING, KEYS } from "../settings";
 import { isRecord } from "./checks";
@@ -29,8 +29,8 @@ export function validated(args: EtcdClusterArgs): EtcdOptions {
  * knows; `pulumi up` checks all of them.
  */
 export async function problemsOfOutputs(args: EtcdClusterArgs): Promise<string | undefined> {
-    const outputKeys = KEYS.filter((key) => isLater(args[key]));
-    const values = await Promise.all(outputKeys.map(async (key) => ({ key, ...(await settled(args[key])) })));
+    const outputKeys = KEYS.filter((key) => isUnresolved(args[key]));
+    const values = await Promise.all(outputKeys.map(async (key) => ({ key, ...(await awaitValue(args[key])) })));
     // An Output that resolves to undefined must not pass as an omitted argument.
     const known = Object.fromEntries(values.map(({ key, value }) => [key, value ?? null]));
     const hidden = new Set<string>(values.filter(({ secret }) => secret).map(({ key }) => key));
@@ -51,7 +51,7 @@ function examine(given: EtcdClusterArgs): { problems: Problem[]; options?: EtcdO
     // An omitted argument takes its default, which is valid.
     const invalid = EACH_SETTING.filter(
         ([key, { check, acceptsOutput }]) =>
-            args[key] !== undefined && !(acceptsOutput && isLater(args[key])) && !check(args[key]),
+            args[key] !== undefined && !(acceptsOutput && isUnresolved(args[key])) && !check(args[key]),
     );
     const invalidKeys = new Set(invalid.map(([key]) => key));
     const valid: EtcdClusterArgs = Object.fromEntries(

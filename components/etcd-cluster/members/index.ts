@@ -1,0 +1,104 @@
+/** Registers the members: first everything that their pods need, then the StatefulSet. */
+import * as k8s from "@pulumi/kubernetes";
+import type * as pulumi from "@pulumi/pulumi";
+
+import type { RecordedInputs } from "../compat/format-1";
+import { jwtKeyName } from "../names";
+import type { Context } from "../shared/context";
+import { pvcVerbsFor, registerAccess } from "../shared/rbac";
+import { registerScripts, scriptsFor } from "../shared/scripts";
+import { registerMemberCertificate } from "../tls";
+import type { Certificates } from "../tls/generated-certificates";
+import { registerClusterState } from "./cluster-state";
+import type { Credentials } from "./credentials";
+import { disruptionBudget } from "./disruption-budget";
+import { egressPolicy, networkPolicy } from "./network-policy";
+import { memberAccess } from "./rbac";
+import { requestConfigMap } from "./request";
+import { jwtKeySecret, rootPasswordSecret } from "./secrets";
+import { headlessService } from "./services";
+import { podTemplate, statefulSet } from "./stateful-set";
+import { registerVolumeSize, type VolumeSize } from "./volume-size";
+
+/** The values that Pulumi generates and keeps in the stack's state. */
+export interface GeneratedValues {
+    credentials: Credentials;
+    /** The recovery request, while `recoverFrom` is set. */
+    recovery: pulumi.Output<string> | undefined;
+    /** Set with `tls: generated`. */
+    certificates: Certificates | undefined;
+}
+
+export interface Prerequisites {
+    /** Everything that must exist before a pod starts, and outlive it. */
+    resources: pulumi.Input<pulumi.Resource>[];
+    request: k8s.core.v1.ConfigMap;
+    volumeSize: VolumeSize;
+    /** What the members and the rollout may do with the PVCs. */
+    pvcVerbs: pulumi.Output<string[]>;
+}
+
+/**
+ * The scripts, the token key and the generated certificate get a new resource name when they change. The engine
+ * therefore deletes the previous ones last, after the rollout has succeeded, and old pods can mount them until then.
+ */
+export function registerPrerequisites(
+    context: Context,
+    { credentials, recovery, certificates }: GeneratedValues,
+    previousInputs: Promise<RecordedInputs | undefined>,
+): Prerequisites {
+    const { name, options, parent } = context;
+    const opts = { parent };
+    const volumeSize = registerVolumeSize(context, previousInputs);
+    const pvcVerbs = volumeSize.resizedTo.apply(pvcVerbsFor);
+    const request = new k8s.core.v1.ConfigMap(`${name}-recovery`, requestConfigMap(options, recovery), opts);
+    const jwtKey = jwtKeySecret(options, credentials.jwtKey);
+    const resources = [
+        new k8s.core.v1.Service(`${name}-headless`, headlessService(options), opts),
+        ...registerRootPasswordSecret(context, credentials),
+        registerScripts(context, "member"),
+        new k8s.core.v1.Secret(jwtKeyName(name, options.jwtKeyGeneration), jwtKey, opts),
+        ...registerMemberCertificate(context, certificates),
+        registerClusterState(context, previousInputs),
+        request,
+        ...registerAccess(name, memberAccess(options, pvcVerbs), parent),
+        ...registerNetworkPolicies(context),
+        new k8s.policy.v1.PodDisruptionBudget(name, disruptionBudget(options), opts),
+    ];
+    return { resources, request, volumeSize, pvcVerbs };
+}
+
+/** The StatefulSet is created after its prerequisites and deleted before them. It changes only after `backupGate`. */
+export function registerStatefulSet(
+    { name, options, parent }: Context,
+    { credentials, certificates }: GeneratedValues,
+    { resources, volumeSize }: Prerequisites,
+    backupGate: pulumi.Resource[],
+): k8s.apps.v1.StatefulSet {
+    const template = podTemplate(options, scriptsFor("member"), credentials.initialClusterToken, certificates?.ca);
+    return new k8s.apps.v1.StatefulSet(name, statefulSet(options, template, volumeSize), {
+        parent,
+        // `--target` skips the guards. A replacement then fails on the name conflict instead of deleting the pods.
+        deleteBeforeReplace: false,
+        dependsOn: [...resources, ...backupGate],
+    });
+}
+
+function registerRootPasswordSecret(
+    { name, options, parent }: Context,
+    { rootPassword, previousRootPassword }: Credentials,
+): pulumi.Resource[] {
+    if (!rootPassword) {
+        return [];
+    }
+    const secret = rootPasswordSecret(options, rootPassword, previousRootPassword);
+    return [new k8s.core.v1.Secret(`${name}-root-password`, secret, { parent })];
+}
+
+function registerNetworkPolicies({ name, options, parent }: Context): pulumi.Resource[] {
+    const policies = [new k8s.networking.v1.NetworkPolicy(name, networkPolicy(options), { parent })];
+    if (options.egress === "restricted") {
+        policies.push(new k8s.networking.v1.NetworkPolicy(`${name}-egress`, egressPolicy(options), { parent }));
+    }
+    return policies;
+}

@@ -1,0 +1,46 @@
+/** Registers the rollout Job. `pulumi up` finishes when exactly the desired members run the new template and are Ready. */
+import * as k8s from "@pulumi/kubernetes";
+import type * as pulumi from "@pulumi/pulumi";
+
+import type { GeneratedValues, Prerequisites } from "../members";
+import type { Context } from "../shared/context";
+import { registerAccess } from "../shared/rbac";
+import { registerScripts, scriptsFor } from "../shared/scripts";
+import { rolloutJob, type Trigger } from "./job";
+import { rolloutAccess } from "./rbac";
+import { runningVersion } from "./running-version";
+
+export interface Rollout {
+    job: k8s.batch.v1.Job;
+    /** The etcd version that all members run once the Job has succeeded. */
+    version: pulumi.Output<string>;
+}
+
+/** `dependsOn` lists the resources of other features that the rollout must wait for. */
+export function registerRollout(
+    context: Context,
+    { credentials, recovery }: GeneratedValues,
+    { request, volumeSize, pvcVerbs }: Prerequisites,
+    statefulSet: k8s.apps.v1.StatefulSet,
+    dependsOn: pulumi.Resource[],
+): Rollout {
+    const { name, options, parent } = context;
+    // The keys and their order are hashed. Changing either reruns the rollout of every existing stack.
+    const trigger: Trigger = {
+        generation: statefulSet.metadata.generation,
+        request: request.metadata.resourceVersion,
+        recovery,
+        acceptVolumes: options.acceptVolumes,
+        storageSize: volumeSize.resizedTo,
+        rotation: credentials.rotation,
+        clients: options.clients,
+    };
+    const scripts = registerScripts(context, "rollout");
+    const access = registerAccess(`${name}-rollout`, rolloutAccess(options, pvcVerbs), parent);
+    const job = new k8s.batch.v1.Job(
+        `${name}-rollout`,
+        rolloutJob(options, scriptsFor("rollout"), credentials.initialClusterToken, trigger),
+        { parent, dependsOn: [statefulSet, ...dependsOn, scripts, ...access] },
+    );
+    return { job, version: runningVersion(job, options) };
+}

@@ -1,0 +1,52 @@
+import type * as pulumi from "@pulumi/pulumi";
+
+import { CERT_MANAGER_GROUP } from "../config/issuer-reference";
+import type { EtcdOptions } from "../config/options";
+import { namesOf } from "../names";
+import {
+    access,
+    allPodNames,
+    allPvcNames,
+    pvcVerbsFor,
+    desiredStateRules,
+    type Access,
+    type Rules,
+} from "../shared/rbac";
+import { certificateObjects } from "../tls/cert-manager";
+
+/**
+ * The rollout may evict and delete the members' pods, by name, and patch its own Job in order to fail it. It reads
+ * events to learn why a pod is stuck, and writes events to report progress. Events cannot be restricted by name,
+ * because their names are not known in advance.
+ */
+export function rolloutAccess(options: EtcdOptions, pvcVerbs: pulumi.Input<string[]> = pvcVerbsFor(undefined)): Access {
+    const { clusterState, rollout } = namesOf(options.name);
+    const resourceNames = allPodNames(options);
+    return access(options, rollout, [
+        ...desiredStateRules(options),
+        { apiGroups: [""], resources: ["configmaps"], resourceNames: [clusterState], verbs: ["get"] },
+        { apiGroups: [""], resources: ["pods"], resourceNames, verbs: ["get", "delete"] },
+        { apiGroups: [""], resources: ["pods/eviction"], resourceNames, verbs: ["create"] },
+        {
+            apiGroups: [""],
+            resources: ["persistentvolumeclaims"],
+            resourceNames: allPvcNames(options),
+            verbs: pvcVerbs,
+        },
+        { apiGroups: [""], resources: ["events"], verbs: ["list", "create", "update"] },
+        { apiGroups: ["batch"], resources: ["jobs"], resourceNames: [rollout], verbs: ["get", "patch"] },
+        ...certificateRules(options),
+    ]);
+}
+
+/** Lets the rollout report why a certificate was not issued. cert-manager generates the names of its requests. */
+function certificateRules(options: EtcdOptions): Rules {
+    if (options.tls !== "cert-manager") {
+        return [];
+    }
+    const apiGroups = [CERT_MANAGER_GROUP];
+    return [
+        { apiGroups, resources: ["certificates"], resourceNames: certificateObjects(options), verbs: ["get"] },
+        { apiGroups, resources: ["certificaterequests"], verbs: ["list"] },
+    ];
+}

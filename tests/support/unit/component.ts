@@ -1,0 +1,25 @@
+// Registers an EtcdCluster with the mock engine.
+import type * as pulumi from "@pulumi/pulumi";
+
+import { EtcdCluster, type EtcdClusterArgs } from "../../../components";
+import { mockEngine, settled, type Answers, type Registered } from "./mocks";
+
+export async function registerCluster(
+    args: EtcdClusterArgs = {},
+    answers: Answers = {},
+    preview = false,
+    opts?: pulumi.ComponentResourceOptions,
+): Promise<[EtcdCluster, Registered[]]> {
+    const registered = mockEngine(answers, preview);
+    const cluster = new EtcdCluster("etcd", args, opts);
+    await settled();
+    return [cluster, registered];
+}
+
+/** The hash that decides whether the rollout Job runs again. */
+export const rolloutTrigger = async (args: EtcdClusterArgs) => {
+    const given = { rootPassword: "given password", initialClusterToken: "given" };
+    const [, registered] = await registerCluster({ ...given, ...args });
+    const { inputs } = registered.find(({ type }) => type === "kubernetes:batch/v1:Job")!;
+    return /"OCCASION","value":"([0-9a-f]{16})"/.exec(JSON.stringify(inputs))?.[1];
+};

@@ -1,0 +1,19 @@
+/* eslint-disable @typescript-eslint/no-explicit-any -- plain objects, read at any depth */
+// The members' manifests as plain objects, built without the engine.
+import assert from "assert";
+
+import type { EtcdClusterArgs } from "../../../components";
+import { resolve } from "../../../components/etcd-cluster/config/options";
+import { podTemplate, statefulSet } from "../../../components/etcd-cluster/members/stateful-set";
+import { scriptsFor } from "../../../components/etcd-cluster/shared/scripts";
+
+export const LABELS = { "k8s-app": "infra-etcd-cluster", app: "etcd" };
+
+const template = (args: EtcdClusterArgs) => podTemplate(resolve(args), scriptsFor("member"), "token");
+export const statefulSetOf = (args: EtcdClusterArgs = {}) => statefulSet(resolve(args), template(args)) as any;
+export const podOf = (args: EtcdClusterArgs = {}) => statefulSetOf(args).spec.template.spec;
+export const containerOf = (args: EtcdClusterArgs = {}) => podOf(args).containers[0];
+
+/** Asserts that a selector with `labels` matches an object with the labels in `object`. */
+export const assertSelects = (labels: Record<string, string>, object: Record<string, string>) =>
+    assert.deepEqual({ ...object, ...labels }, object);

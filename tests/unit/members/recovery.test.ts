@@ -1,0 +1,57 @@
+// How a recovery or a restore is requested.
+import assert from "assert";
+
+import type { EtcdClusterArgs } from "../../../components";
+import { registerCluster } from "../../support/unit/component";
+import type { Registered } from "../../support/unit/mocks";
+
+describe("a recovery request", () => {
+    it("has a nonce that changes with the member or the snapshot file", async () => {
+        const requestOf = async (args: EtcdClusterArgs) => {
+            const [, registered] = await registerCluster(args);
+            const { inputs } = registered.find(
+                ({ name, type }) => name === "etcd-recovery" && type.endsWith(":ConfigMap"),
+            )!;
+            const nonce = registered.find(({ name, type }) => name === "etcd-recovery" && type.startsWith("random:"));
+            const { annotations } = inputs.metadata as { annotations?: Record<string, string> };
+            return [annotations?.["etcd-cluster/recover-from"], nonce?.inputs.keepers];
+        };
+        assert.deepEqual(await requestOf({}), [undefined, undefined]);
+        const nonce = "etcd-recovery-generated".padEnd(32, "x");
+        assert.deepEqual(await requestOf({ recoverFrom: 2 }), [`2 ${nonce}`, { recoverFrom: "2" }]);
+        // A different file makes a different request.
+        assert.deepEqual(await requestOf({ recoverFrom: 0, recoverSnapshot: "a.db" }), [
+            `0 ${nonce} a.db`,
+            { recoverFrom: "0", recoverSnapshot: "a.db" },
+        ]);
+    });
+
+    it("for a backup adds the restore Job, and the rollout waits for it", async () => {
+        const backup = { schedule: "@daily", volume: "claim" };
+        const [, without] = await registerCluster({ backup, recoverFrom: 1, recoverSnapshot: "backup.db" });
+        const [, registered] = await registerCluster({
+            backup,
+            recoverFrom: 1,
+            recoverSnapshot: "backup:2026-11-27T03:00Z",
+        });
+        const names = (all: Registered[]) => all.map(({ type, name }) => `${type.split(":").at(-1)} ${name}`);
+        assert.deepEqual(
+            names(registered)
+                .filter((name) => !names(without).includes(name))
+                .sort(),
+            ["Job etcd-restore", "Role etcd-restore", "RoleBinding etcd-restore", "ServiceAccount etcd-restore"],
+        );
+        const of = (type: string, name: string) =>
+            registered.find((each) => each.type.endsWith(`:${type}`) && each.name === name)!;
+        assert.ok(of("Job", "etcd-rollout").options.dependsOn.includes("etcd-restore"));
+        assert.ok(of("Job", "etcd-restore").options.dependsOn.includes("etcd"));
+        // The members and the Job get the same unique file name.
+        const nonce = "etcd-recovery-generated".padEnd(32, "x");
+        const request = `1 ${nonce} backup-${nonce}.db`;
+        const { annotations } = of("ConfigMap", "etcd-recovery").inputs.metadata as Record<string, object>;
+        assert.deepEqual((annotations as Record<string, string>)["etcd-cluster/recover-from"], request);
+        const text = JSON.stringify(of("Job", "etcd-restore").inputs);
+        assert.ok(text.includes(`{"name":"RECOVERY","value":"${request}"}`), text);
+        assert.ok(text.includes('{"name":"WANTED","value":"20261127T030000Z"}'), text);
+    });
+});
