@@ -53,6 +53,16 @@ describe("a crash", () => {
         assert.deepEqual([report(member("2")), report(member("3")), report(member("9"), 600)], [2, 0, 2]);
     });
 
+    it("is not counted when etcd fails while it stops because its member was removed", () => {
+        const after = (error: string) =>
+            report(
+                new Shell(["member/start"])
+                    .has("data/default.etcd/member/wal/0.wal")
+                    .has("state/fatal", fatal("listener failed", error)),
+            );
+        assert.deepEqual([after("server is stopping"), after("address already in use")], [0, 2]);
+    });
+
     it("is not counted when a join merely has to be retried", () => {
         const shell = new Shell(["member/start"]);
         assert.deepEqual([report(shell), shell.file("state/crashes")], [0, undefined]);

@@ -82,8 +82,8 @@ crash_repair_count() {
 crash_report() {
     local cause count=0 previous='' earlier
     cause=$(crash_cause "$1")
-    # A join that lost a race against another join is retried, and is not a crash.
-    if [ "$cause" = unknown ] && [ ! -d "$DATA_DIR/member/wal" ]; then return 0; fi
+    # Two exits are not crashes: a join that lost a race against another join, and a removed member that stops untidily.
+    if [ "$cause" = unknown ] && { [ ! -d "$DATA_DIR/member/wal" ] || grep -qs 'server is stopping' "$STATE_DIR/fatal"; }; then return 0; fi
     # shellcheck disable=SC2034 # the cause before the previous one drops out
     if [ "$2" -lt 600 ] && [ -e "$STATE_DIR/crashes" ]; then read -r count previous earlier <"$STATE_DIR/crashes"; fi
     file_write "$STATE_DIR/crashes" "$((count + 1)) $cause $previous"
