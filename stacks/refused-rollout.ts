@@ -13,7 +13,7 @@ import { providerSettings, type ProviderSettings } from "./kubeconfig";
 /** Most Jobs finish before the first poll. */
 const FIRST_POLL_SECONDS = 60;
 const POLL_SECONDS = 10;
-/** Counted from the first poll. The total equals the rollout's own wait for a terminal error. */
+/** How long the Job may stay without a pod after the first poll. With that delay it is the 90 s that the rollout waits too. */
 const GIVE_UP_SECONDS = 30;
 
 /** Errors that may clear by themselves: quota is released, a webhook returns, or a ServiceAccount is created. */

@@ -63,7 +63,7 @@ describe("the version of a cluster that is taken over", () => {
         const waits = (env: Record<string, string>) =>
             new Shell(["member/start"])
                 .with(env)
-                .marker("version 1")
+                .clusterState("version 1")
                 .run(
                     `minor=3
                     etcd() { echo 'etcd Version: 3.6.16'; }
@@ -80,7 +80,7 @@ describe("a foreign cluster", () => {
     const joins = (list: string[], answers = true, state = "version 1") =>
         new Shell(["member/start"], 1)
             .with({ JOIN_EXISTING: FOREIGN })
-            .marker(state)
+            .clusterState(state)
             .run(
                 `etcd_serves() { return 1; }
                 volume_is_writable() { :; }; cluster_state_is_initialized() { :; }; pvc_expand() { :; }

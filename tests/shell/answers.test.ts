@@ -258,7 +258,7 @@ describe("auth", () => {
     });
 
     const enables = (users: string, state: string[], code = "") => {
-        const { out, said } = new Shell(START).marker(...state).run(
+        const { out, said } = new Shell(START).clusterState(...state).run(
             `etcd_ctl() { shift; case $* in 'user list') printf '${users}' ;; *) echo "$*" >&3 ;; esac; }
             cluster_state_set() { echo "cluster_state_set $*" >&3; }
             auth_set_password() { echo "password $1" >&3; }

@@ -102,12 +102,12 @@ describe("the restore Job", () => {
     }
 
     it("expands the member's volume before it copies the file", () => {
-        const expands = 'pvc_expand() { echo "expand $1" >&3; GROWTH=growing; [ "${slept:-0}" = 1 ]; }';
+        const expands = 'pvc_expand() { echo "expand $1" >&3; EXPANSION_STATUS=growing; [ "${slept:-0}" = 1 ]; }';
         assert.equal(runPlace(`${clock(1)}\n${expands}\nplace`).out, "expand 1, sleep, expand 1, dd, sha256sum, mv");
     });
 
     it("copies the file anyway when the volume does not expand while in use", () => {
-        const never = "pvc_expand() { GROWTH=growing; return 1; }";
+        const never = "pvc_expand() { EXPANSION_STATUS=growing; return 1; }";
         assert.equal(runPlace(`${clock(90)}\n${never}\nplace`).out, "sleep, sleep, dd, sha256sum, mv");
     });
 

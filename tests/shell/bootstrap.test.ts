@@ -9,7 +9,9 @@ const IDENTITY = "3c469e9d6c5875d37a43f353d4f88e61fcf812c66eee3457465a40b0da4153
 
 describe("the bootstrap", () => {
     const pod = (...state: string[]) =>
-        new Shell(START, 1).has("data/formation-nonce", "nonce").marker("version 7", "initialClusterSize 3", ...state);
+        new Shell(START, 1)
+            .has("data/formation-nonce", "nonce")
+            .clusterState("version 7", "initialClusterSize 3", ...state);
     const empty = ["member-0 empty a", "member-1 empty nonce", "member-2 empty c"];
     const step = (shell: Shell, code = "") => {
         const { out, said } = shell.run(
@@ -71,7 +73,7 @@ describe("the bootstrap", () => {
     it("leaves an ordinal above the initial members waiting", () => {
         const later = new Shell(START, 3).has("data/formation-nonce", "nonce");
         const state = ["initialClusterSize 3", "member-3 empty nonce", "member-2 empty c", ...empty.slice(0, 2)];
-        const { out, said } = step(later.marker(...state), "STS_REPLICAS=4");
+        const { out, said } = step(later.clusterState(...state), "STS_REPLICAS=4");
         assert.equal(out, "waits");
         assert.match(said, /waiting for ordinals 0 to 2 to bootstrap/);
     });
@@ -88,7 +90,7 @@ describe("the bootstrap", () => {
     describe("initializes the cluster state in one write, which", () => {
         const initialize = (...state: string[]) => {
             const { out, said } = new Shell(START, 1)
-                .marker("version 7", ...state)
+                .clusterState("version 7", ...state)
                 .run("head() { echo random; }\ncluster_state_read\nbootstrap_init_cluster_state || echo not");
             return { out: out.join(), said };
         };
@@ -111,7 +113,9 @@ describe("the bootstrap", () => {
         });
 
         it("must happen before any request is pending", () => {
-            const { out } = new Shell(START).marker("recover-from 1 a").run("cluster_state_read; request_pending");
+            const { out } = new Shell(START)
+                .clusterState("recover-from 1 a")
+                .run("cluster_state_read; request_pending");
             assert.deepEqual(out, []);
         });
     });
@@ -119,7 +123,7 @@ describe("the bootstrap", () => {
     it("derives unique IDs, and keeps the IDs of a cluster that has no random number", () => {
         const id = (...state: string[]) =>
             new Shell(START, 1)
-                .marker(...state)
+                .clusterState(...state)
                 .run("cluster_state_read; bootstrap_member_id")
                 .out.join();
         const digest = (token: string) =>
@@ -135,7 +139,7 @@ describe("the bootstrap", () => {
     it("waits for an unreported PVC of a higher ordinal", () => {
         const claims = (code: string, ...state: string[]) =>
             new Shell(START, 1)
-                .marker("initialClusterSize 3", ...state)
+                .clusterState("initialClusterSize 3", ...state)
                 .run(`${code}\ncluster_state_read\nreport_unreported_pvcs`)
                 .out.join();
         const existing =

@@ -10,7 +10,7 @@ describe("the cause reported for a pod", () => {
             .has("state/pods", `0 u0 new ${state}`)
             .has("state/events", event)
             .has("state/objects", objects)
-            .marker(`member-0 ${report}`)
+            .clusterState(`member-0 ${report}`)
             .run(`REVISION=new; cluster_state_read; timeout() { :; }\n${code}\ncause_of_pod 0`)
             .out.join("\n");
     const probe = (text: string, kind = "Readiness") => `5 Pod set-0 u0 Unhealthy "${kind} probe failed: ${text}"`;

@@ -9,7 +9,7 @@ const START = ["member/start"];
 describe("a member that has seen a leader", () => {
     const publish = (shell: Shell, code: string) =>
         shell.run(`disk_query_cluster_id() { echo c1; }\n${code}\npublish_bootstrapped || echo again`);
-    const bootstrapped = () => new Shell(START).marker("formed c1");
+    const bootstrapped = () => new Shell(START).clusterState("formed c1");
 
     it("gives the leader of a new cluster three rounds, and does not wait after a restart", () => {
         assert.deepEqual(publish(bootstrapped(), "IS_LEADER=0 ROUNDS=2").out, ["again"]);
@@ -33,7 +33,11 @@ describe("a member that has seen a leader", () => {
 
     it("reports no ConfigMap error when it is not its turn or another member wrote first", () => {
         for (const code of ["IS_LEADER=0 ROUNDS=3", unwritten("Conflict")]) {
-            assert.deepEqual(publish(new Shell(START).marker(), code), { status: 0, out: ["again"], said: "" }, code);
+            assert.deepEqual(
+                publish(new Shell(START).clusterState(), code),
+                { status: 0, out: ["again"], said: "" },
+                code,
+            );
         }
     });
 
@@ -61,7 +65,7 @@ describe("a leader that rewrites the ConfigMap", () => {
         it(`because it ${why} logs a failure, unless another member wrote first`, () => {
             const loggedError = (code: string) => {
                 const { said } = new Shell(START)
-                    .marker(...state)
+                    .clusterState(...state)
                     .run(
                         `etcd_http_get() { :; }\ngeneration_has_all_members() { :; }\n${failing("generation_is_superseded")}\n${code}\ncluster_state_read\npublish_reconcile`,
                     );
@@ -81,7 +85,7 @@ describe("a member with data and no leader", () => {
     it("initializes a new ConfigMap, but never an initialized one", () => {
         const publish = (...state: string[]) =>
             new Shell(START)
-                .marker(...state)
+                .clusterState(...state)
                 .run(`${named("bootstrap_init_cluster_state", "cluster_state_set")}\npublish_has_data`).out;
         assert.deepEqual(publish(), ["bootstrap_init_cluster_state", "cluster_state_set"]);
         assert.deepEqual(publish("initialClusterSize 3"), ["cluster_state_set"]);

@@ -71,7 +71,10 @@ describe("a crash", () => {
 
 describe("corrupt data", () => {
     const corrupt = (causes = "corrupt corrupt") =>
-        new Shell(["member/start"], 1).has("state/exited", "1").has("state/crashes", `2 ${causes}`).marker("version 7");
+        new Shell(["member/start"], 1)
+            .has("state/exited", "1")
+            .has("state/crashes", `2 ${causes}`)
+            .clusterState("version 7");
     const claims = (shell: Shell, code = "") =>
         shell.succeeds(`disk_ask_cluster() { cluster_state_read; }\n${code}\ncrash_claim_repair`);
 
@@ -97,13 +100,13 @@ describe("corrupt data", () => {
 
     it("releases the repair claim once its member is up", () => {
         const released = (last: number) =>
-            corrupt().marker(`repair "${last}"`).run("cluster_state_read; crash_release_repair").out;
+            corrupt().clusterState(`repair "${last}"`).run("cluster_state_read; crash_release_repair").out;
         assert.deepEqual([released(1), released(2)], [["cluster_state_set repair "], []]);
     });
 
     it("is repaired on one member at a time", () => {
         const after = (last: number, code = "etcd_serves() { return 1; }") =>
-            claims(corrupt().marker("version 7", `repair "${last}"`), code);
+            claims(corrupt().clusterState("version 7", `repair "${last}"`), code);
         assert.equal(after(2), false);
         assert.equal(after(2, "etcd_serves() { :; }"), true);
         assert.equal(after(1), true, "its own claim");
@@ -119,7 +122,7 @@ describe("the rollout", () => {
             .has("state/pods", `0 u0 ${pod}`)
             .has("state/objects", objects)
             .has("state/events", probe && `5 Pod set-0 u0 Unhealthy "Readiness probe failed: ${probe}"`)
-            .marker("formed id")
+            .clusterState("formed id")
             .run(`REVISION=new; cluster_state_read; timeout() { return 1; }\n${code}\ncause_of_pod 0`)
             .out.join();
 

@@ -30,7 +30,7 @@ function reconcile({
     code = "",
 }: Member): string[] {
     const versions = JSON.stringify({ etcdserver: server, etcdcluster: cluster, storage });
-    const { out } = new Shell(["member/start"]).marker("etcd-minor 3.6", ...state).run(
+    const { out } = new Shell(["member/start"]).clusterState("etcd-minor 3.6", ...state).run(
         `etcd_http_get() { case $1 in */version) echo '${versions}' ;; esac; }
         etcd_ctl() { shift; echo "etcdctl $*" >&3; CTL_ERROR='${error}'; [ -z "$CTL_ERROR" ]; }
         exec 3>&1
@@ -147,7 +147,7 @@ describe("the rollout", () => {
     const blockers = (server: string, cluster: string, ...state: string[]) => {
         const metrics = `etcd_server_version{server_version="${server}"} 1\\netcd_cluster_version{cluster_version="${cluster}"} 1\\n`;
         return new Shell(["rollout/rollout"])
-            .marker("etcd-minor 3.6", ...state)
+            .clusterState("etcd-minor 3.6", ...state)
             .run(`etcd_http_get() { printf '${metrics}'; }; cluster_state_read; version_unreadable_data 1 2`)
             .out.join();
     };

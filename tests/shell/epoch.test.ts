@@ -7,7 +7,7 @@ import { at, failing } from "../support/shell/stubs";
 const START = ["member/start"];
 
 describe("the epoch", () => {
-    const pod = () => new Shell(START).has("data/member-id", "a0").has("data/epoch", "4").marker("epoch-0 a0 4");
+    const pod = () => new Shell(START).has("data/member-id", "a0").has("data/epoch", "4").clusterState("epoch-0 a0 4");
     const published = () => pod().has("state/epoch-published").has("state/last-raise-epoch", "1000");
     const reconcile = (shell: Shell, code: string) => shell.run(`cluster_state_read\n${code}\nepoch_reconcile`).out;
 
@@ -34,7 +34,7 @@ describe("a rolled-back volume", () => {
         new Shell(START)
             .has("data/member-id", "a0")
             .has("data/epoch", "4")
-            .marker("formed c1", "size-at-formation 3", "epoch-0 a0 9");
+            .clusterState("formed c1", "size-at-formation 3", "epoch-0 a0 9");
     const awaitRollback = (shell: Shell, code = "") =>
         shell.run(
             `${failing("etcd_ask_others", "preflight_recovery")}\nsleep() { echo waits; exit; }\ncluster_state_read\nSTATE_WAS_READ=yes\n${code}\nfence_await_rollback\necho returns`,

@@ -11,7 +11,7 @@ describe("a fenced member", () => {
         new Shell(START)
             .has("data/life", "0 a")
             .has("data/newer-life", "1 b")
-            .marker(...state);
+            .clusterState(...state);
 
     it("stops waiting once its data is superseded", () => {
         const called = fenced("formed c1", "recovered 1 b")
@@ -69,10 +69,10 @@ describe("a fenced member", () => {
     });
 
     it("publishes only that the cluster exists when it knows of no other generation", () => {
-        assert.deepEqual(publish(new Shell(START).marker(INITIALIZED)), [
+        assert.deepEqual(publish(new Shell(START).clusterState(INITIALIZED)), [
             'cluster_state_compare_and_set "formed":"unknown"',
         ]);
-        assert.deepEqual(publish(new Shell(START).marker("formed unknown")), []);
+        assert.deepEqual(publish(new Shell(START).clusterState("formed unknown")), []);
     });
 });
 
@@ -80,7 +80,7 @@ describe("the generation in the ConfigMap", () => {
     it("stays current after a later request was refused and unset", () => {
         assert.deepEqual(
             new Shell(START)
-                .marker("formed c1", "recovered 1 b", "recovery-refused 2 c")
+                .clusterState("formed c1", "recovered 1 b", "recovery-refused 2 c")
                 .run("cluster_state_read\ngeneration_current").out,
             ["1 b"],
         );
@@ -88,7 +88,7 @@ describe("the generation in the ConfigMap", () => {
 
     it("does not match Pulumi's request when both are empty", () => {
         assert.equal(
-            new Shell(START).marker("formed c1").succeeds("cluster_state_read; generation_matches_request"),
+            new Shell(START).clusterState("formed c1").succeeds("cluster_state_read; generation_matches_request"),
             false,
         );
     });
@@ -98,7 +98,7 @@ describe("the generation in the ConfigMap", () => {
             new Shell(START)
                 .has("data/member-id", "a0")
                 .has("data/life", "0 a")
-                .marker(`recovered "${generation}"`, `recovered-members ${generation}|0 a: a0 a1`)
+                .clusterState(`recovered "${generation}"`, `recovered-members ${generation}|0 a: a0 a1`)
                 .run('file_write_durable() { echo "records $2"; }\ncluster_state_read\ngeneration_adopt').out;
         assert.deepEqual(["1 b", "0 a", ""].map(adopt), [["records 1 b"], [], []]);
     });
@@ -106,7 +106,7 @@ describe("the generation in the ConfigMap", () => {
     it("does not stop a listed member that fails to record it", () => {
         const { out } = new Shell(START)
             .has("data/member-id", "a0")
-            .marker("recovered 1 b", "recover-from 1 b", "recovered-members 1 b|: a0")
+            .clusterState("recovered 1 b", "recover-from 1 b", "recovered-members 1 b|: a0")
             .run(
                 `${failing("file_flush", "etcd_http_get")}\n${named("generation_stop_etcd")}\ncluster_state_read\ngeneration_reconcile || echo again`,
             );

@@ -12,7 +12,7 @@ const member = (...state: string[]) =>
     new Shell(START)
         .has("data/member-id", "a0")
         .has("data/cluster-id", "c1")
-        .marker(...state);
+        .clusterState(...state);
 
 describe("the ConfigMap's generation differs", () => {
     const differs = (generation: string | undefined, ...state: string[]) => {
@@ -40,7 +40,7 @@ describe("the ConfigMap's generation differs", () => {
         assert.equal(differs(undefined, "formed c1"), false);
         assert.equal(differs(undefined, "formed c2"), true);
         assert.equal(differs(undefined, "formed unknown"), false);
-        const fresh = new Shell(START).marker("formed c2");
+        const fresh = new Shell(START).clusterState("formed c2");
         assert.equal(fresh.succeeds("cluster_state_read; generation_differs"), false);
     });
 

@@ -16,7 +16,7 @@ function expand(claims: string[], { desired = "5Gi", refuses = "nothing", code =
             esac
         }
         ${code}
-        if pvc_expand 0 1; then echo large; else echo "$GROWTH"; fi`,
+        if pvc_expand 0 1; then echo large; else echo "$EXPANSION_STATUS"; fi`,
     );
     return { said: out.join(), patches: shell.file("state/patches")?.split("\n") ?? [] };
 }
@@ -87,7 +87,7 @@ describe("PVC expansion", () => {
         const shell = new Shell(["rollout/rollout"]).has("state/expansion-refused-since", "1000");
         const { out } = shell.run(
             `clock_read() { NOW=$((1000 + ${seconds})); }
-            pvc_expand() { GROWTH='${growth}'; [ -z "$GROWTH" ]; }
+            pvc_expand() { EXPANSION_STATUS='${growth}'; [ -z "$EXPANSION_STATUS" ]; }
             abort_with() { echo "$1"; exit; }
             if wait_for_volumes; then echo continues; else echo waits; fi`,
         );
@@ -111,7 +111,7 @@ describe("PVC expansion", () => {
     });
 
     it("delays the join of a pod with a new PVC for at most a minute", () => {
-        const joins = (seconds: number, code = "pvc_expand() { GROWTH=grows; return 1; }") => {
+        const joins = (seconds: number, code = "pvc_expand() { EXPANSION_STATUS=grows; return 1; }") => {
             const shell = new Shell(["member/start"]).has("state/growing", "1000");
             return shell.run(
                 `clock_read() { NOW=$((1000 + ${seconds})); }\n${code}\njoin_volume_is_expanded && echo joins || echo waits`,

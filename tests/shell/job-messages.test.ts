@@ -72,7 +72,7 @@ describe("the diagnosis of a pod that is not Ready", () => {
             .has("state/events-before", before)
             .has("state/objects", objects.join("\n"))
             .has("resolv", resolv)
-            .marker(...clusterState);
+            .clusterState(...clusterState);
         shell.with({ RESOLV_CONF: `${shell.folder}/resolv` });
         return shell
             .run(
@@ -206,7 +206,7 @@ describe("the diagnosis of a pod that is not Ready", () => {
 
 describe("the rollout's search for causes", () => {
     const refresh = (shell: Shell, second: number, pods: string) => {
-        shell.has("state/pods", pods).marker("formed id");
+        shell.has("state/pods", pods).clusterState("formed id");
         const { out } = shell.run(`clock_read() { NOW=${second}; }
             observe_events() { echo polls; : >"$STATE_DIR/events"; }
             observe_conditions() { echo "at $*"; : >"$STATE_DIR/objects"; }
@@ -343,7 +343,7 @@ describe("the rollout's wait for its certificate", () => {
         const shell = new Shell(ROLLOUT);
         files.forEach((file) => shell.has(`secrets/tls/${file}`));
         Object.entries(certificates).forEach(([name, text]) => shell.has(`c-${name}`, text));
-        shell.has("requests", requests.join("\n")).marker("formed id");
+        shell.has("requests", requests.join("\n")).clusterState("formed id");
         shell.with({ CERTIFICATES: Object.keys(certificates).join(" "), TLS_DIR: `${shell.folder}/secrets/tls` });
         const { out, said } = shell.run(`
             pods_read() { echo reads pods; return 1; }

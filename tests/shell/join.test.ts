@@ -8,7 +8,7 @@ const START = ["member/start"];
 
 describe("a pod that is not in the member list", () => {
     const joins = (code: string, list = [voter(0), voter(1)]) =>
-        new Shell(START, 2).marker("formed c1").run(
+        new Shell(START, 2).clusterState("formed c1").run(
             `etcd_ask_others() { :; }
             etcd_http_get() { :; }
             etcd_ctl() { echo "$2 $3" >&3; LIST='${fresh(2)}'; }
@@ -51,7 +51,7 @@ describe("a learner", () => {
     it("asks the members of a foreign cluster in turn, until one promotes it", () => {
         const { out } = new Shell(START)
             .with({ JOIN_EXISTING: "first second third" })
-            .marker()
+            .clusterState()
             .run(
                 `etcd_http_get() { :; }
                 etcd_ask_others() { :; }

@@ -9,7 +9,7 @@ const REQUEST = "recover-from 1 a f";
 
 describe("data on which etcd cannot start", () => {
     const shouldRestore = (files: string[], state = ["formed id", REQUEST], code = ":") => {
-        const shell = new Shell(START, 1).marker(...state);
+        const shell = new Shell(START, 1).clusterState(...state);
         files.forEach((file) => shell.has(file));
         return shell.succeeds(`preflight_recovery() { :; }; ${code}; should_restore_snapshot`);
     };
@@ -40,7 +40,7 @@ describe("data on which etcd cannot start", () => {
 
 describe("member/start.sh runs a restore", () => {
     const decide = (code: string, ...files: string[]) => {
-        const shell = new Shell(START, 1).marker("formed id", REQUEST);
+        const shell = new Shell(START, 1).clusterState("formed id", REQUEST);
         files.forEach((file) => shell.has(file));
         const { out } = shell.run(
             `preflight_recovery() { REQUEST='1 a f'; }
@@ -76,7 +76,7 @@ describe("member/start.sh runs a restore", () => {
 
 describe("a pod without data", () => {
     const start = (state: string[], code: string, ...files: string[]) => {
-        const shell = new Shell(START, 1).marker(...state);
+        const shell = new Shell(START, 1).clusterState(...state);
         files.forEach((file) => shell.has(file));
         const { out } = shell.run(
             `preflight_recovery() { return 1; }
@@ -132,7 +132,7 @@ describe("a pod without data", () => {
     it("restores only when every disk is reported empty and no PVC is left from a larger cluster", () => {
         const disksAreEmpty = (code: string, ...lines: string[]) =>
             new Shell(START, 1)
-                .marker("initialClusterSize 3", ...lines)
+                .clusterState("initialClusterSize 3", ...lines)
                 .succeeds(
                     `report_unreported_pvcs() { :; }\n${code}\ncluster_state_read\nREQUEST='1 a f'\npreflight_disks_are_empty`,
                 );
@@ -148,6 +148,6 @@ describe("a pod without data", () => {
         assert.equal(disksAreEmpty("report_unreported_pvcs() { echo one; }", ...empty), false);
         assert.equal(disksAreEmpty("", "formed id"), true, "a recovery is not a bootstrap");
         const own = `report_unreported_pvcs() { :; }\ncluster_state_read\nREQUEST='1 a'\npreflight_disks_are_empty`;
-        assert.equal(new Shell(START, 1).marker("initialClusterSize 3").succeeds(own), true, "its own data");
+        assert.equal(new Shell(START, 1).clusterState("initialClusterSize 3").succeeds(own), true, "its own data");
     });
 });

@@ -154,7 +154,7 @@ describe("joining", () => {
         );
         return { out: out.join("; "), said };
     };
-    const pod = () => new Shell(START, 1).marker("version 7", "formed id", "initialClusterSize 3");
+    const pod = () => new Shell(START, 1).clusterState("version 7", "formed id", "initialClusterSize 3");
 
     it("adds a pod that is not in the list", () => {
         assert.equal(joins(pod(), [voter(0), voter(2)]).out, "join_add_learner ; may start");
@@ -174,7 +174,7 @@ describe("joining", () => {
     });
 
     it("waits for a pending recovery, and for a voter that answers", () => {
-        const asked = joins(pod().marker("formed id", "recover-from 0 first"), [voter(0)]);
+        const asked = joins(pod().clusterState("formed id", "recover-from 0 first"), [voter(0)]);
         assert.equal(asked.out, "waits");
         assert.match(asked.said, /until the recovery from ordinal 0 is done/);
         const silent = joins(pod(), [voter(0)], "SILENT=yes");
@@ -205,7 +205,7 @@ describe("joining", () => {
 
     it("starts late with the bootstrap entry only if it never served and the volume was reported empty", () => {
         const initial = voter(1).replace(/http\S*:2379/, "");
-        const empty = () => pod().marker("version 7", "formed id", "member-1 empty nonce");
+        const empty = () => pod().clusterState("version 7", "formed id", "member-1 empty nonce");
         const late = joins(empty(), [voter(0), initial]);
         assert.equal(late.out, "cluster_state_set member-1 started nonce 7; join_plan_late_start ; may start");
         assert.match(joins(empty(), [voter(0), voter(1)]).out, /join_replace_member/, "it has served");
@@ -214,7 +214,7 @@ describe("joining", () => {
             /join_replace_member/,
             "not the bootstrap ID",
         );
-        const started = pod().marker("version 7", "formed id", "member-1 started nonce");
+        const started = pod().clusterState("version 7", "formed id", "member-1 started nonce");
         assert.match(joins(started, [voter(0), initial]).out, /join_replace_member/, "it was started");
         const lost = joins(empty(), [voter(0), initial], "cluster_state_set() { return 1; }");
         assert.equal(lost.out, "waits", "a conflicting write");
@@ -223,19 +223,19 @@ describe("joining", () => {
     it("asks all ordinals that may hold a voter", () => {
         const size = (code: string, ...state: string[]) =>
             pod()
-                .marker(...state)
+                .clusterState(...state)
                 .run(`${code}\ncluster_state_read\ncluster_state_max_members`).out;
         assert.deepEqual(size("STS_REPLICAS=3 STS_PODS=3"), ["3"]);
         assert.deepEqual(size("STS_REPLICAS=3 STS_PODS=5"), ["5"]);
         assert.deepEqual(size("STS_REPLICAS=1 STS_PODS=1", "initialClusterSize 3"), ["3"]);
         assert.deepEqual(size("STS_REPLICAS=5 STS_PODS=1", "initialClusterSize 3"), ["5"]);
         assert.deepEqual(size("STS_REPLICAS=2 STS_PODS=1", "initialClusterSize many"), ["2"]);
-        assert.equal(pod().marker().run("cluster_state_read\ncluster_state_max_members").said, "");
+        assert.equal(pod().clusterState().run("cluster_state_read\ncluster_state_max_members").said, "");
     });
 });
 
 describe("a learner", () => {
-    const pod = () => new Shell(START, 1).marker("formed id", "initialClusterSize 3");
+    const pod = () => new Shell(START, 1).clusterState("formed id", "initialClusterSize 3");
 
     it("is added, and starts only with an entry that the list shows as unstarted", () => {
         const adds = (answers: string, list: string[]) =>

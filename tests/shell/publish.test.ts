@@ -20,7 +20,8 @@ describe("publishing that the cluster exists", () => {
     };
 
     it("is repeated until the cluster ID is known, which requires a login", () => {
-        const seen = () => new Shell(START).has("data/formed").has("state/cluster-state-seen").marker("formed unknown");
+        const seen = () =>
+            new Shell(START).has("data/formed").has("state/cluster-state-seen").clusterState("formed unknown");
         const unknown = seen();
         assert.equal(publishBootstrap(unknown).out, "done");
         assert.equal(unknown.file("data/cluster-id"), "id");
@@ -29,7 +30,7 @@ describe("publishing that the cluster exists", () => {
     const PUBLISHED = 'cluster_state_compare_and_set "formed":"id","recovery-begun":null,"recovered":null';
 
     it("happens once, as soon as there is a leader", () => {
-        const shell = new Shell(START).marker();
+        const shell = new Shell(START).clusterState();
         assert.equal(publishBootstrap(shell).out, `${PUBLISHED} done`);
         assert.deepEqual([shell.file("data/formed"), shell.file("state/cluster-state-seen")], ["yes", "yes"]);
         assert.equal(
@@ -37,8 +38,8 @@ describe("publishing that the cluster exists", () => {
             "done",
             "the API server is left alone",
         );
-        assert.equal(publishBootstrap(new Shell(START).marker(), never).out, `${PUBLISHED} done`, "at once");
-        const known = new Shell(START).marker("formed id");
+        assert.equal(publishBootstrap(new Shell(START).clusterState(), never).out, `${PUBLISHED} done`, "at once");
+        const known = new Shell(START).clusterState("formed id");
         assert.equal(publishBootstrap(known).out, "done");
         assert.equal(known.file("data/formed"), "yes");
     });
@@ -49,14 +50,14 @@ describe("publishing that the cluster exists", () => {
             "kube_read_statefulset() { return 1; }",
             "cluster_state_compare_and_set() { KUBE_ERROR=lost; return 1; }",
         ]) {
-            const shell = new Shell(START).marker();
+            const shell = new Shell(START).clusterState();
             const waiting = publishBootstrap(shell, code);
             assert.equal(waiting.out, "again");
             assert.match(waiting.said, /cannot be written/);
             assert.equal(shell.file("data/formed"), undefined);
-            assert.equal(publishBootstrap(new Shell(START).marker().has("data/formed"), code).out, "done");
+            assert.equal(publishBootstrap(new Shell(START).clusterState().has("data/formed"), code).out, "done");
         }
-        const rarely = new Shell(START).has("data/formed").marker();
+        const rarely = new Shell(START).has("data/formed").clusterState();
         assert.equal(publishBootstrap(rarely, never).out, "done");
         assert.equal(publishBootstrap(rarely, always).out, `${PUBLISHED} done`, "the ConfigMap was recreated");
     });
@@ -65,7 +66,7 @@ describe("publishing that the cluster exists", () => {
         const recoveredDisk = () => new Shell(START).has("data/life", "1 a").has("state/auth-verified");
         const publish = (shell: Shell, ...state: string[]) =>
             shell
-                .marker(...state)
+                .clusterState(...state)
                 .run("cluster_state_read\ngeneration_publish || echo again")
                 .out.join();
         const all = 'cluster_state_compare_and_set "formed":"id","recovery-begun":null,"recovered":"1 a","root":"made"';
@@ -86,7 +87,7 @@ describe("publishing that the cluster exists", () => {
 
     it("is kept up to date by a leader with a verified quorum", () => {
         const reconcile = (code: string, ...state: string[]) => {
-            const shell = new Shell(START).marker(...state).has("data/cluster-id", "c1");
+            const shell = new Shell(START).clusterState(...state).has("data/cluster-id", "c1");
             const { out } = shell.run(
                 `cluster_state_read
                 veto_recovery() { echo vetoes; }
@@ -136,10 +137,10 @@ describe("publishing that the cluster exists", () => {
     });
 
     it("fences a disk that missed a recovery", () => {
-        const shell = new Shell(START).marker("formed id", "recovered 1 a");
+        const shell = new Shell(START).clusterState("formed id", "recovered 1 a");
         assert.equal(publishBootstrap(shell, "generation_is_superseded() { :; }").out, "kill child again");
         assert.equal(shell.file("state/fenced"), "yes");
-        const mismatched = new Shell(START).marker("formed id", "recovered 1 a").has("data/formed");
+        const mismatched = new Shell(START).clusterState("formed id", "recovered 1 a").has("data/formed");
         const silent = "generation_is_superseded() { return 1; }\nIS_LEADER=0";
         assert.equal(publishBootstrap(mismatched, `${silent}\n${always}`).out, "again");
         assert.equal(
@@ -147,7 +148,10 @@ describe("publishing that the cluster exists", () => {
             "again",
             "a mismatch is checked in every round",
         );
-        const unpublished = publishBootstrap(new Shell(START).marker("formed id"), "recovery_publish() { return 1; }");
+        const unpublished = publishBootstrap(
+            new Shell(START).clusterState("formed id"),
+            "recovery_publish() { return 1; }",
+        );
         assert.equal(unpublished.out, "again");
         assert.doesNotMatch(unpublished.said, /cannot be written/);
     });

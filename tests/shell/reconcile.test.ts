@@ -18,7 +18,7 @@ describe("a cluster-wide task", () => {
         );
         const publishBootstrap = (isLeader: number, rounds: number) =>
             new Shell(START)
-                .marker("version 1")
+                .clusterState("version 1")
                 .run(`IS_LEADER=${isLeader} ROUNDS=${rounds}; if publish_bootstrapped; then echo done; fi`)
                 .out.join(" ");
         assert.match(publishBootstrap(1, 1), /^cluster_state_compare_and_set "formed":"id".* done$/);
@@ -153,7 +153,7 @@ describe("a reconcile round", () => {
     it("explains how to repeat a recovery request only if that request is finished", () => {
         const hint = (...state: string[]) =>
             new Shell(START)
-                .marker("formed id", ...state)
+                .clusterState("formed id", ...state)
                 .run("cluster_state_read\nreconcile_stale_request_hint")
                 .out.join();
         assert.equal(hint(), "");
@@ -359,7 +359,7 @@ describe("a reconcile round", () => {
     it("reports its data to a ConfigMap that knows no cluster", () => {
         const publish = (code: string, ...state: string[]) =>
             new Shell(START)
-                .marker(...state)
+                .clusterState(...state)
                 .run(`${code}\npublish_has_data`)
                 .out.join()
                 .replace(/ [0-9a-f]{12}$/, "");
@@ -401,7 +401,7 @@ describe("an outdated peer URL", () => {
 });
 
 describe("the ConfigMap and the StatefulSet", () => {
-    const poll = (code: string, shell = new Shell(START).marker("version 1")) =>
+    const poll = (code: string, shell = new Shell(START).clusterState("version 1")) =>
         shell
             .run(
                 `IS_LEADER=0\n${code}\nreconcile_poll; echo "$CLUSTER_STATE_SEEN $STS_SEEN"; reconcile_poll; echo "$CLUSTER_STATE_SEEN $STS_SEEN"`,
@@ -415,7 +415,8 @@ describe("the ConfigMap and the StatefulSet", () => {
     });
 
     it("are polled at once after a restart, to veto a recovery, but not on a new disk", () => {
-        const seen = (shell: Shell) => poll("ROUNDS=3; publish_bootstrapped", shell.marker("version 1", "formed id"));
+        const seen = (shell: Shell) =>
+            poll("ROUNDS=3; publish_bootstrapped", shell.clusterState("version 1", "formed id"));
         assert.equal(seen(new Shell(START).has("data/formed", "yes")), "yes yes,no no");
         assert.equal(seen(new Shell(START)), "no no,no no");
     });

@@ -8,7 +8,7 @@ const START = ["member/start"];
 describe("a recovery", () => {
     const pending = (...state: string[]) =>
         new Shell(START)
-            .marker(...state)
+            .clusterState(...state)
             .run("cluster_state_read; request_pending")
             .out.join();
 
@@ -24,19 +24,19 @@ describe("a recovery", () => {
         const hasQuorum = 'etcd_http_get() { [ "${1%%\\?*}" = "$LOCAL_METRICS_URL/readyz" ]; }';
         const vetoes = (shell: Shell, code = hasQuorum) =>
             shell.run(`${code}\ncluster_state_read\nveto_recovery`).out.join();
-        const requested = () => new Shell(START).marker("formed id", "recover-from 1 a");
+        const requested = () => new Shell(START).clusterState("formed id", "recover-from 1 a");
         assert.equal(vetoes(requested()), 'cluster_state_compare_and_set "recovery-refused":"1 a"');
         assert.equal(
             vetoes(requested(), `${hasQuorum}; etcd_http_get() { return 1; }`),
             "",
             "an isolated member that still calls itself leader",
         );
-        assert.equal(vetoes(new Shell(START).marker("formed id")), "");
+        assert.equal(vetoes(new Shell(START).clusterState("formed id")), "");
         const begun = ["formed id", "recover-from 1 a", "recovery-begun 1 a"];
-        assert.equal(vetoes(new Shell(START).marker(...begun)), "", "too late to refuse");
+        assert.equal(vetoes(new Shell(START).clusterState(...begun)), "", "too late to refuse");
         assert.equal(vetoes(requested().has("data/life", "1 a")), "");
-        assert.equal(vetoes(new Shell(START).marker().has("data/life", "1 a")), "", "a withdrawn request");
-        assert.equal(vetoes(new Shell(START).marker("formed id", "recover-from 1 a", "recovered 1 a")), "");
+        assert.equal(vetoes(new Shell(START).clusterState().has("data/life", "1 a")), "", "a withdrawn request");
+        assert.equal(vetoes(new Shell(START).clusterState("formed id", "recover-from 1 a", "recovered 1 a")), "");
     });
 
     const considers = (shell: Shell, code = "") => {
@@ -52,7 +52,7 @@ describe("a recovery", () => {
             goes: shell.file("data/recovering"),
         };
     };
-    const named = () => new Shell(START, 1).marker("formed id", "recover-from 1 a");
+    const named = () => new Shell(START, 1).clusterState("formed id", "recover-from 1 a");
     const nothing = { waits: undefined, goes: undefined };
 
     it("waits for the veto period before the named member starts alone", () => {
@@ -68,7 +68,7 @@ describe("a recovery", () => {
 
     it("is announced to older scripts before the veto period begins", () => {
         const passes = (code: string, ...state: string[]) => {
-            const shell = new Shell(START, 1).marker("formed id", "recover-from 1 a", ...state);
+            const shell = new Shell(START, 1).clusterState("formed id", "recover-from 1 a", ...state);
             const stubs = 'etcd_serves() { return 1; }; veto_announce() { echo "announces $1"; }';
             const { out } = shell.run(`${stubs}\n${code}\npreflight_recovery || true`);
             return [...out, shell.file("state/recovery-since") === undefined ? "waits" : "begins"];
@@ -76,7 +76,7 @@ describe("a recovery", () => {
         assert.deepEqual(passes(""), ["announces 1 a", "begins"]);
         assert.deepEqual(passes("", "announced 0 z"), ["announces 1 a", "begins"]);
         assert.deepEqual(passes("", "announced 1 a"), ["begins"]);
-        const unheard = new Shell(START, 1).marker("formed id", "recover-from 1 a");
+        const unheard = new Shell(START, 1).clusterState("formed id", "recover-from 1 a");
         const { said } = unheard.run(
             "etcd_serves() { return 1; }; veto_announce() { KUBE_ERROR=refused; return 1; }; preflight_recovery || true",
         );
@@ -87,7 +87,7 @@ describe("a recovery", () => {
     it("has its announcement cleared once it is not pending", () => {
         const withdraws = (...state: string[]) =>
             new Shell(START, 1)
-                .marker(...state)
+                .clusterState(...state)
                 .run("veto_clear_announcement() { echo withdraws; }\ncluster_state_read\nveto_clear_stale_announcement")
                 .out.join();
         const read = "size-at-formation 3\nformed id";
@@ -97,7 +97,7 @@ describe("a recovery", () => {
         assert.equal(withdraws(read, "announced 1 a", "recover-from 1 a"), "");
         assert.equal(withdraws(read), "");
         assert.equal(withdraws("announced 1 a"), "", "an older version of the program wrote the request here");
-        const failed = new Shell(START, 1).marker(read, "announced 1 a");
+        const failed = new Shell(START, 1).clusterState(read, "announced 1 a");
         assert.equal(
             failed.succeeds(
                 "veto_clear_announcement() { return 1; }; cluster_state_read; veto_clear_stale_announcement",
@@ -113,7 +113,7 @@ describe("a recovery", () => {
 
     it("does not begin on another ordinal, while a voter serves, or with an unreadable cluster state", () => {
         const other = new Shell(START, 2)
-            .marker("formed id", "recover-from 1 a")
+            .clusterState("formed id", "recover-from 1 a")
             .has("state/recovery-since", "1000 1 a");
         assert.deepEqual(considers(other), nothing);
         const answered = considers(named().has("state/recovery-since", "1000 1 a"), 'etcd_serves() { [ "$1" != 1 ]; }');
@@ -140,7 +140,7 @@ describe("a recovery", () => {
         const completed = considers(named().has("data/life", "1 a").has("state/recovery-since", "1000 1 a"));
         assert.deepEqual(completed, nothing, "this volume already completed it");
         const done = new Shell(START, 1)
-            .marker("formed id", "recover-from 1 a", "recovered 1 a")
+            .clusterState("formed id", "recover-from 1 a", "recovered 1 a")
             .has("state/recovery-since", "1");
         assert.deepEqual(considers(done), nothing);
     });
@@ -165,7 +165,7 @@ describe("a recovery", () => {
             new Shell(START)
                 .has("data/life", "1 a")
                 .has("data/unnoted", unnoted)
-                .marker(...state);
+                .clusterState(...state);
         const publishes = (shell: Shell) =>
             shell.run("cluster_state_read; recovery_publish && echo done || echo not").out;
         const written = ['cluster_state_compare_and_set "formed":"id","recovered":"1 a","recovery-begun":null', "done"];
@@ -188,7 +188,7 @@ describe("a recovery", () => {
             ["done"],
             "it stopped before the generation was recorded",
         );
-        const idle = new Shell(START).has("data/life", "1 a").marker("formed id", "recover-from 1 a");
+        const idle = new Shell(START).has("data/life", "1 a").clusterState("formed id", "recover-from 1 a");
         assert.deepEqual(publishes(idle), ["done"]);
         for (const code of ["cluster_state_compare_and_set() { return 1; }", "cluster_state_read() { return 1; }"]) {
             const shell = completed("1 a", "formed id", "recover-from 1 a");
@@ -204,7 +204,7 @@ describe("a recovery", () => {
                 .has("data/life", generation)
                 .has("data/unnoted", generation)
                 .has(`data/${name}`);
-            shell.marker("formed id", `recover-from ${generation}`).run("cluster_state_read; recovery_publish");
+            shell.clusterState("formed id", `recover-from ${generation}`).run("cluster_state_read; recovery_publish");
             assert.equal(shell.file("data/unnoted"), undefined);
             return shell.file(`data/${name}`) !== undefined;
         };
@@ -215,7 +215,7 @@ describe("a recovery", () => {
         const claims = (code: string, ...state: string[]) =>
             new Shell(START)
                 .has("data/recovering", "1 a")
-                .marker("formed id", ...state)
+                .clusterState("formed id", ...state)
                 .run(`etcd_serves() { return 1; }\nREQUEST='1 a'\n${code}\nrecovery_claim && echo goes || echo drops`)
                 .out.join();
         const CLAIM = 'cluster_state_compare_and_set "recovery-begun":"1 a"';
@@ -253,7 +253,7 @@ describe("a recovery", () => {
 
     it("is cancelled if it cannot be claimed, but data that etcd may have changed stays fenced", () => {
         const confirms = (code: string, forced = false) => {
-            const shell = new Shell(START).has("data/recovering", "1 a").marker("formed id");
+            const shell = new Shell(START).has("data/recovering", "1 a").clusterState("formed id");
             if (forced) {
                 shell.has("data/forced");
             }
@@ -291,7 +291,7 @@ describe("a recovery", () => {
     it("is blocked by a bad snapshot or volume, and publishes the reason once", () => {
         const publishes = (why: string, ...state: string[]) =>
             new Shell(START)
-                .marker(...state)
+                .clusterState(...state)
                 .run(`cluster_state_read; REQUEST='1 a f'; preflight_publish_obstacle '${why}'`)
                 .out.join();
         assert.equal(publishes("bad"), "cluster_state_set recovery-hold 1 a f: bad");
@@ -299,7 +299,7 @@ describe("a recovery", () => {
         assert.equal(publishes("", "recovery-hold 1 a f: bad"), "cluster_state_set recovery-hold ");
         assert.equal(publishes(""), "");
         const shell = new Shell(START, 1)
-            .marker("formed id", "recover-from 1 a f")
+            .clusterState("formed id", "recover-from 1 a f")
             .has("state/recovery-since", "1000 1 a");
         const { out, said } = shell.run(
             "etcd_serves() { return 1; }; veto_announce() { :; }; snapshot_file_problem() { echo 'f is not there'; }; preflight_recovery || echo waits",
@@ -312,7 +312,7 @@ describe("a recovery", () => {
         );
         assert.match(full.said, /RECOVERY from ordinal 1 is blocked: the volume of set-1 is not writable/);
         const joining = new Shell(START, 1)
-            .marker("formed id", "recover-from 1 a")
+            .clusterState("formed id", "recover-from 1 a")
             .has("data/joining", "0")
             .run("etcd_serves() { return 1; }; veto_announce() { :; }; preflight_recovery || echo waits");
         assert.match(joining.said, /is blocked: set-1 was still joining and never became a voter/);
@@ -340,7 +340,7 @@ describe("a recovery", () => {
     it("makes a pod without data wait and report why", () => {
         const waits = (request: string) =>
             new Shell(START, 1)
-                .marker("formed id", `recover-from ${request}`)
+                .clusterState("formed id", `recover-from ${request}`)
                 .run(`preflight_report_waiting '${request}'`).said;
         assert.match(waits("1 a"), /but it has no data/);
         assert.match(waits("0 a"), /until the recovery from ordinal 0/);

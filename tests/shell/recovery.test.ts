@@ -10,12 +10,14 @@ const NOTHING = { status: 0, out: [], said: "" };
 
 describe("a recovery request", () => {
     it("is not vetoed once it is complete", () => {
-        const shell = new Shell(START).has("data/life", "0 a").marker("formed c1", "recover-from 0 a", "recovered 0 a");
+        const shell = new Shell(START)
+            .has("data/life", "0 a")
+            .clusterState("formed c1", "recover-from 0 a", "recovered 0 a");
         assert.deepEqual(shell.run("etcd_http_get() { :; }\ncluster_state_read\nveto_recovery"), NOTHING);
     });
 
     it("is not claimed again once it is complete", () => {
-        const shell = new Shell(START).marker("formed c1", "recover-from 0 a", "recovered 0 a");
+        const shell = new Shell(START).clusterState("formed c1", "recover-from 0 a", "recovered 0 a");
         assert.equal(
             shell.succeeds(`${failing("etcd_http_get")}\nsleep() { exit; }\nREQUEST='0 a'\nrecovery_claim`),
             false,
@@ -23,7 +25,7 @@ describe("a recovery request", () => {
     });
 
     it("has no announcement to clear if it was never announced", () => {
-        const shell = new Shell(START).marker("formed c1", "size-at-formation 3", "recover-from 0 a");
+        const shell = new Shell(START).clusterState("formed c1", "size-at-formation 3", "recover-from 0 a");
         assert.deepEqual(
             shell.run(`${named("veto_clear_announcement")}\ncluster_state_read\nveto_clear_stale_announcement`),
             NOTHING,
@@ -32,7 +34,7 @@ describe("a recovery request", () => {
 
     it("does not create a cluster from a snapshot while another disk holds data", () => {
         const { out, said } = new Shell(START)
-            .marker(
+            .clusterState(
                 "initialClusterSize 3",
                 "recover-from 0 a f",
                 "member-0 empty n",
@@ -48,7 +50,8 @@ describe("a recovery request", () => {
 
     it("has its snapshot problem cleared only when the file is replaced", () => {
         const after = (code: string) =>
-            new Shell(START).has("data/f").marker("recovery-hold 0 a f: damaged").run(`snapshot_file_problem() { :; }
+            new Shell(START).has("data/f").clusterState("recovery-hold 0 a f: damaged")
+                .run(`snapshot_file_problem() { :; }
                     snapshot_file_fingerprint "$DATA_ROOT/f" >"$STATE_DIR/snapshot-mark"
                     REQUEST='0 a f'
                     cluster_state_read
@@ -71,7 +74,7 @@ describe("a recovery that was refused after etcd had started alone", () => {
         new Shell(START)
             .has("data/recovering", "0 a")
             .has("data/forced")
-            .marker("formed c1", "recover-from 0 a", "recovery-refused 0 a");
+            .clusterState("formed c1", "recover-from 0 a", "recovery-refused 0 a");
 
     it("is cancelled when a quorum serves, and keeps the data that a killed run quarantined", () => {
         const shell = refused().has("data/set-aside/db", "old");
@@ -100,7 +103,7 @@ describe("a completed recovery", () => {
     });
 
     it("is not published before the disk has that generation", () => {
-        const shell = new Shell(START).has("data/unnoted", "0 a").marker("formed c1", "recovery-begun 0 a");
+        const shell = new Shell(START).has("data/unnoted", "0 a").clusterState("formed c1", "recovery-begun 0 a");
         assert.deepEqual(shell.run("cluster_state_read\nrecovery_publish"), NOTHING);
     });
 

@@ -10,7 +10,7 @@ describe("an empty volume with an uninitialized cluster state", () => {
     const starts = (code: string) =>
         new Shell(START)
             .has("data/formation-nonce", "n")
-            .marker("size-at-formation 3")
+            .clusterState("size-at-formation 3")
             .run(`volume_is_writable() { :; }\nAGAIN=no\n${code}\nstart_without_data || echo "again $AGAIN"`);
 
     it("is reported in the first write, and the pod retries at once", () => {
@@ -45,7 +45,7 @@ describe("the report that etcd has started", () => {
     const EMPTY = ["member-0 empty n", "member-1 empty o", "member-2 empty p"];
     // The first write hits a conflict; `meanwhile` is the concurrent change.
     const bootstrap = (meanwhile: string) =>
-        new Shell(START).marker(...EMPTY).run(`kube() { :; }
+        new Shell(START).clusterState(...EMPTY).run(`kube() { :; }
             cluster_state_set() { cluster_state_set() { echo "$1 $2"; }; ${meanwhile}; KUBE_ERROR='(Conflict)'; return 1; }
             ${named("bootstrap_plan")}
             cluster_state_read
@@ -64,23 +64,26 @@ describe("the report that etcd has started", () => {
 
     it("waits for an unreported ordinal, and names it without reading the StatefulSet", () => {
         const { said } = new Shell(START)
-            .marker(...EMPTY.slice(0, 2))
+            .clusterState(...EMPTY.slice(0, 2))
             .run(`${failing("kube_read_statefulset")}\ncluster_state_read\nbootstrap_when_all_empty 3 n`);
         assert.match(said, /WAITING to bootstrap a cluster of 3: ordinal 2 has not reported\./);
     });
 
     it("requests no PVCs when no higher ordinal can exist, because kubectl would list all of them", () => {
         const called = new Shell(START)
-            .marker()
+            .clusterState()
             .run(`${named("kube")}\nSTS_REPLICAS=9\ncluster_state_read\nreport_unreported_pvcs`);
         assert.deepEqual(called, { status: 0, out: [], said: "" });
     });
 
     it("is never overwritten by a later empty volume", () => {
-        assert.deepEqual(new Shell(START).marker("member-0 started other").run("cluster_state_read\nreport_empty"), {
-            status: 0,
-            out: [],
-            said: "",
-        });
+        assert.deepEqual(
+            new Shell(START).clusterState("member-0 started other").run("cluster_state_read\nreport_empty"),
+            {
+                status: 0,
+                out: [],
+                said: "",
+            },
+        );
     });
 });

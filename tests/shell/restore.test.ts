@@ -67,7 +67,7 @@ describe("a restore", () => {
     const RECORDS = ["recovering", "forced", "joining", "unlaunched", "formed", "member-id", "cluster-id"];
     const resume = (prepare: (shell: Shell) => void, state = requested, code = "") => {
         const { shell, given } = volume();
-        shell.has("data/restoring", REQUEST).marker(...state);
+        shell.has("data/restoring", REQUEST).clusterState(...state);
         prepare(shell);
         const { out, said, status } = shell.run(
             `${given}\netcd_serves() { return 1; }\ncluster_state_compare_and_set() { :; }\n${code}\nrestore_resume\necho done`,

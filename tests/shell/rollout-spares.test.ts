@@ -10,7 +10,7 @@ describe("an unready pod whose vote is not needed", () => {
     const isReplaced = (metrics: string, ...clusterState: string[]) => {
         const { status, out, said } = new Shell(["rollout/rollout"])
             .has("state/pods", "1 u1 old False yes")
-            .marker(...clusterState)
+            .clusterState(...clusterState)
             .run(
                 `UNREADY_SECONDS=0; restart_is_safe() { :; }; etcd_http_get() { ${metrics}; }; cluster_state_read; restart_pick_unready 1`,
             );

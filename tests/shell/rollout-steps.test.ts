@@ -10,7 +10,7 @@ const SINCE = "state/blocked-since";
 /** Runs one step with everything stubbed as healthy, except what `code` overrides. */
 function runStep(code: string, clusterState: string[] | undefined = ["formed id"], shell = new Shell(ROLLOUT)) {
     if (clusterState.length > 0) {
-        shell.marker(...clusterState);
+        shell.clusterState(...clusterState);
     }
     const { status, out, said } = shell.run(
         `VERDICT=$STATE_DIR/verdict REVISION=new
@@ -65,7 +65,7 @@ describe("a rollout step", () => {
     it("replaces only stopped pods during volume expansion, because a volume may expand only while mounted", () => {
         const pods = `printf '%s\\n' '0 u old True yes' '1 u old False yes' '2 u old False no' >"$STATE_DIR/pods"`;
         const grows = `${pods}
-            pvc_expand() { GROWTH=grows; return 1; }
+            pvc_expand() { EXPANSION_STATUS=grows; return 1; }
             pods_outdated() { printf '2\\n1\\n0\\n'; }
             restart_unready_pod() { echo "replaces $*"; }`;
         assert.equal(runStep(grows).out, "replaces 2; again");

@@ -41,7 +41,7 @@ describe("a member with a leader", () => {
 });
 
 describe("a member without a leader", () => {
-    const pod = () => new Shell(START).marker("formed c1");
+    const pod = () => new Shell(START).clusterState("formed c1");
 
     it("reports rejected certificates, which it checks twice a minute", () => {
         const { out } = pod().run(`cluster_state_read

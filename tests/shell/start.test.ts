@@ -9,7 +9,7 @@ const others = [voter(0), voter(2)];
 
 describe("data on the volume", () => {
     const removed = (list: string[], code = "", files = ["state/exited", "data/member-id"]) => {
-        const shell = new Shell(START, 1).marker();
+        const shell = new Shell(START, 1).clusterState();
         files.forEach((file) => shell.has(file, "a1"));
         return shell.succeeds(
             `etcd_ask_others() { :; }; cluster_state_read; ${code || ":"}; data_member_was_removed`,
@@ -33,7 +33,7 @@ describe("data on the volume", () => {
     });
 
     const failed = (failures: string, list: string[], code = ":") => {
-        const shell = new Shell(START, 1).marker().has("data/member-id", "a1");
+        const shell = new Shell(START, 1).clusterState().has("data/member-id", "a1");
         if (failures) {
             shell.has("data/joining", failures);
         }
@@ -152,8 +152,8 @@ describe("member/start.sh decides", () => {
                     "join_step() { echo join; }\nbootstrap_step() { echo bootstrap; }\nstart_without_data || echo waits",
                 )
                 .out.join();
-        assert.equal(starts(new Shell(START).marker("initialClusterSize 3")), "bootstrap");
-        assert.equal(starts(new Shell(START).marker("formed id")), "join");
+        assert.equal(starts(new Shell(START).clusterState("initialClusterSize 3")), "bootstrap");
+        assert.equal(starts(new Shell(START).clusterState("formed id")), "join");
         assert.equal(starts(new Shell(START)), "waits");
     });
 });

@@ -80,7 +80,7 @@ describe("v2 auth that someone else enables concurrently", () => {
 describe("the check for v2 data", () => {
     it("runs at most every 15 seconds", () => {
         const { out } = pod()
-            .marker("v2-0 unreadable")
+            .clusterState("v2-0 unreadable")
             .run(
                 `clock_read() { NOW=$second; }
                 timeout() { echo "$second" >&3; return 2; }

@@ -69,7 +69,7 @@ describe("v2 data", () => {
     const publish = (desired: string, known: string, output = "", code = 0, env: Record<string, string> = {}) => {
         const { out } = new Shell(["member/start"])
             .with(env)
-            .marker("version 1", ...(known ? [`v2-0 ${known}`] : []))
+            .clusterState("version 1", ...(known ? [`v2-0 ${known}`] : []))
             .run(`timeout() { echo '${output}' >&2; return ${code}; }\ncluster_state_read; v2_publish ${desired}`);
         return out.join().replace("cluster_state_set v2-0 ", "");
     };
@@ -94,7 +94,7 @@ describe("v2 data", () => {
     it("keeps a member from being restarted with an etcd that would not start on it", () => {
         const blockers = (minor: string, found: string, ready = "True") =>
             new Shell(["rollout/rollout"])
-                .marker(`etcd-minor ${minor}`, "v2-1 none", ...(found ? [`v2-2 ${found}`] : []))
+                .clusterState(`etcd-minor ${minor}`, "v2-1 none", ...(found ? [`v2-2 ${found}`] : []))
                 .has("state/pods", `2 uid old ${ready} yes\n`)
                 .run("cluster_state_read; version_v2_blockers 1 2")
                 .out.join();

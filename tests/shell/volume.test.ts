@@ -137,7 +137,7 @@ describe("a volume for a new member", () => {
 
     it("is tested before a join, a bootstrap or a restore", () => {
         for (const state of [["formed id"], ["initialClusterSize 3"], ["recover-from 0 a f"]]) {
-            const { out } = new Shell(START).marker(...state).run(
+            const { out } = new Shell(START).clusterState(...state).run(
                 `volume_is_writable() { echo full; return 1; }
                 join_step() { echo joins; }
                 bootstrap_step() { echo bootstraps; }

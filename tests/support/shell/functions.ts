@@ -98,7 +98,7 @@ export class Shell {
     }
 
     /** Sets the cluster state that cluster_state_read returns, one key per line. */
-    marker(...lines: string[]): this {
+    clusterState(...lines: string[]): this {
         const text = lines.map((line) => `${line}\n`).join("");
         fs.writeFileSync(path.join(this.folder, "state/cluster-state"), text);
         return this;
@@ -106,7 +106,7 @@ export class Shell {
 
     /**
      * Loads the functions and runs `code`, which may redefine some of them. The cluster state is the one set by
-     * `marker`, the STS_ variables describe three replicas, and `sleep` returns at once.
+     * `clusterState`, the STS_ variables describe three replicas, and `sleep` returns at once.
      */
     run(code: string, list: string[] = []): Called {
         const parts = this.scripts.flatMap(sources);

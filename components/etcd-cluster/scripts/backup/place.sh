@@ -158,7 +158,7 @@ volume_is_expanded() {
     # The pod is running, so the recorded causes are stale.
     rm -f "$STATE_DIR/causes"
     if pvc_expand "$MEMBER" || clock_elapsed "$(clock_first_seen "$STATE_DIR/growing")" 180; then return 0; fi
-    log_status "waiting: $GROWTH"
+    log_status "waiting: $EXPANSION_STATUS"
     return 1
 }
 

@@ -7,6 +7,7 @@
 set -eu
 
 : "${POD_NAME:?}" "${POD_NAMESPACE:?}" "${SET_NAME:?}" "${SERVICE_NAME:?}" "${CLUSTER_DOMAIN:?}"
+# MARKER_NAME is the name of the cluster-state ConfigMap.
 : "${MARKER_NAME:?}" "${REQUEST_NAME:?}" "${INITIAL_CLUSTER_TOKEN:?}"
 
 # busybox wget ignores NO_PROXY, and would reach this pod's own etcd through the proxy.

@@ -3,17 +3,17 @@
 # PVC expansion. A StatefulSet's volume claim template is immutable, so a larger size is kept in an annotation (STS_SIZE, empty
 # until the first expansion). The rollout expands the existing PVCs, and a pod expands its own if that was created later.
 #
-# Sets: GROWTH
+# Sets: EXPANSION_STATUS
 
 # pvc_expand ORDINALS...: requests STS_SIZE for those PVCs of these pods that request less, after a dry run for all of them.
-# Succeeds once every bound PVC has that capacity; otherwise GROWTH says why not. A larger request is ignored: it cannot be
+# Succeeds once every bound PVC has that capacity; otherwise EXPANSION_STATUS says why not. A larger request is ignored: it cannot be
 # reverted, and the storage may never satisfy it.
 pvc_expand() {
     local claim why
-    GROWTH=''
+    EXPANSION_STATUS=''
     if [ -z "${STS_SIZE:-}" ]; then return 0; fi
     if ! pvc_read_sizes "$@"; then
-        GROWTH="cannot read the PVC sizes: $KUBE_ERROR"
+        EXPANSION_STATUS="cannot read the PVC sizes: $KUBE_ERROR"
         return 1
     fi
     pvc_smaller_than 2 "$STS_SIZE" <"$STATE_DIR/sizes.$$" >"$STATE_DIR/small.$$"
@@ -21,7 +21,7 @@ pvc_expand() {
     if [ ! -s "$STATE_DIR/small.$$" ]; then pvc_smaller_than 3 "$STS_SIZE" <"$STATE_DIR/sizes.$$" >"$STATE_DIR/small.$$"; fi
     if [ ! -s "$STATE_DIR/small.$$" ]; then return 0; fi
     read -r claim why <"$STATE_DIR/small.$$"
-    GROWTH="the volume of $claim is being expanded to $STS_SIZE${why:+: $why}"
+    EXPANSION_STATUS="the volume of $claim is being expanded to $STS_SIZE${why:+: $why}"
     return 1
 }
 
@@ -39,7 +39,7 @@ pvc_request_size() {
     local claim why size="{\"spec\":{\"resources\":{\"requests\":{\"storage\":\"$STS_SIZE\"}}}}"
     while read -r claim why; do
         if ! kube patch persistentvolumeclaim "$claim" --type=merge --dry-run="$1" -p "$size" >/dev/null; then
-            GROWTH="PersistentVolumeClaim $claim cannot be expanded to $STS_SIZE: $KUBE_ERROR"
+            EXPANSION_STATUS="PersistentVolumeClaim $claim cannot be expanded to $STS_SIZE: $KUBE_ERROR"
             return 1
         fi
     done <"$STATE_DIR/small.$$"

@@ -11,11 +11,11 @@ wait_for_volumes() {
         rm -f "$STATE_DIR/expansion-refused-since"
         return 0
     fi
-    log_status "waiting: $GROWTH"
-    if [ "$(classify_admission "$GROWTH")" != final ]; then
+    log_status "waiting: $EXPANSION_STATUS"
+    if [ "$(classify_admission "$EXPANSION_STATUS")" != final ]; then
         rm -f "$STATE_DIR/expansion-refused-since"
     elif clock_elapsed "$(clock_first_seen "$STATE_DIR/expansion-refused-since")" "$UNREADY_SECONDS"; then
-        abort_with "gave up: $GROWTH. No volume or running member was changed. Revert storageSize or set allowVolumeExpansion: true on the StorageClass, then run pulumi up again. See docs/operations.md, 'Resize volumes'."
+        abort_with "gave up: $EXPANSION_STATUS. No volume or running member was changed. Revert storageSize or set allowVolumeExpansion: true on the StorageClass, then run pulumi up again. See docs/operations.md, 'Resize volumes'."
     fi
     return 1
 }

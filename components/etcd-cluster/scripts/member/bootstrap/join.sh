@@ -61,7 +61,7 @@ join_volume_is_expanded() {
     if pvc_expand "$ORDINAL"; then
         rm -f "$STATE_DIR/growing"
     elif ! clock_elapsed "$(clock_first_seen "$STATE_DIR/growing")" 60; then
-        log_status "WAITING to join: $GROWTH"
+        log_status "WAITING to join: $EXPANSION_STATUS"
         return 1
     fi
 }

@@ -78,7 +78,8 @@ fence_publish() {
     cluster_state_compare_and_set "$data" || true
 }
 
-# fence_is_published GENERATION: whether the ConfigMap has everything that a member fenced for GENERATION (or for none) knows.
+# fence_is_published GENERATION: whether the ConfigMap records a cluster ID or a generation. With an empty GENERATION,
+# `formed: unknown` is enough.
 fence_is_published() {
     generation_is_recorded || { [ -n "$(cluster_state_get formed)" ] && [ -z "$1" ]; }
 }
