@@ -7,7 +7,11 @@ import * as os from "os";
 import * as path from "path";
 
 import { flagVariables } from "../../components/etcd-cluster/members/etcd-flags";
-import { flagConflicts, flagProblem, FREE_FLAGS } from "../../components/etcd-cluster/config/validation/etcd-flags";
+import {
+    flagConflicts,
+    flagProblem,
+    ALLOWED_FLAG_VERSIONS,
+} from "../../components/etcd-cluster/config/validation/etcd-flags";
 import { waitFor } from "../support/shell/wait";
 
 const [, VERSION] = /etcd Version: (\S+)/.exec(execFileSync("etcd", ["--version"], { encoding: "utf8" }))!;
@@ -45,7 +49,7 @@ const VALUES: [end: RegExp, value: string][] = [
  * start.
  */
 function flagsOf(old: boolean): Record<string, string> {
-    const here = FREE_FLAGS.filter(([, lines]) => lines.includes(LINE)).map(([name]) => name);
+    const here = ALLOWED_FLAG_VERSIONS.filter(([, lines]) => lines.includes(LINE)).map(([name]) => name);
     const isOld = (name: string) => name.startsWith("experimental-");
     const hasNew = here.includes("feature-gates");
     const chosen = here.filter((name) =>
@@ -108,7 +112,7 @@ describe("etcd flags", () => {
         for (const name of named) {
             assert.notEqual(flagProblem(name, "\n", VERSION!), UNKNOWN, name);
         }
-        const free = FREE_FLAGS.filter(([, lines]) => lines.includes(LINE)).map(([name]) => name);
+        const free = ALLOWED_FLAG_VERSIONS.filter(([, lines]) => lines.includes(LINE)).map(([name]) => name);
         const has = (name: string) => {
             try {
                 execFileSync("etcd", [`--${name}=1`, "--version"], { stdio: ["ignore", "pipe", "pipe"] });
@@ -121,7 +125,7 @@ describe("etcd flags", () => {
             free.filter((name) => !has(name)),
             [],
         );
-        const others = FREE_FLAGS.filter(([, lines]) => !lines.includes(LINE)).map(([name]) => name);
+        const others = ALLOWED_FLAG_VERSIONS.filter(([, lines]) => !lines.includes(LINE)).map(([name]) => name);
         const left = LINE === "3.4" ? ["enable-pprof"] : [];
         assert.deepEqual(others.filter(has), left);
     });

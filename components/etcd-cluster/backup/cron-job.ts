@@ -9,7 +9,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import { backupLabelsOf, namesOf } from "../names";
 import type { EtcdOptions } from "../config/options";
 import type { Backup } from "../config/settings/backup-options";
-import { completed } from "../config/resources";
+import { withDefaultResources } from "../config/resources";
 import { storeAccess, WORK } from "./store";
 import { jobPod, scriptContainer } from "../shared/job-pod";
 import { labelled, metadata } from "../shared/metadata";
@@ -90,13 +90,13 @@ export function backupPod(
         });
     // The requests are adjustable because a LimitRange may cap the ratio of limit to request.
     const etcdStep = {
-        resources: completed(
+        resources: withDefaultResources(
             { requests: REQUESTS, limits: options.resources.limits },
             { requests: options.helperResources?.requests },
         ),
     };
     const storeStep = {
-        resources: completed({ requests: REQUESTS, limits: { memory: "1Gi" } }, options.helperResources),
+        resources: withDefaultResources({ requests: REQUESTS, limits: { memory: "1Gi" } }, options.helperResources),
     };
     return jobPod(options, "backup", backupLabelsOf(options.name), {
         serviceAccountName: namesOf(options.name).backup,

@@ -11,7 +11,7 @@ import type * as pulumi from "@pulumi/pulumi";
 
 import { backupLabelsOf, namesOf } from "../names";
 import type { EtcdOptions } from "../config/options";
-import { completed } from "../config/resources";
+import { withDefaultResources } from "../config/resources";
 import type { Backup } from "../config/settings/backup-options";
 import { AWAITED, ONE_TRY } from "../shared/awaited-job";
 import { backupPod } from "./cron-job";
@@ -89,7 +89,7 @@ export function backupGate(
                             { name: "WANTED_IMAGE", value: options.image },
                         ],
                         // kubectl needs about 50 MB.
-                        resources: completed(SMALL, options.helperResources),
+                        resources: withDefaultResources(SMALL, options.helperResources),
                         volumeMounts: scriptMounts,
                     }),
                 ],

@@ -3,7 +3,7 @@ import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 
 import type { EtcdOptions } from "../config/options";
-import { backupWanted } from "../config/settings/recovery";
+import { requestedBackup } from "../config/settings/recovery";
 import type { Context } from "../shared/context";
 import { WRITTEN_BY_PODS } from "../shared/metadata";
 import { registerAccess } from "../shared/rbac";
@@ -86,7 +86,7 @@ export function registerRestore(
     dependsOn: pulumi.Resource[],
 ): pulumi.Resource[] {
     const { backup, recoverFrom, recoverSnapshot } = options;
-    const backupName = backupWanted(recoverSnapshot);
+    const backupName = requestedBackup(recoverSnapshot);
     if (!backup || recoverFrom === undefined || !request || backupName === undefined) {
         return [];
     }

@@ -7,9 +7,9 @@ import type * as pulumi from "@pulumi/pulumi";
 
 import { backupMetricsLabelsOf, METRICS_PORT, namesOf } from "../names";
 import type { EtcdOptions } from "../config/options";
-import { completed } from "../config/resources";
+import { withDefaultResources } from "../config/resources";
 import type { Backup } from "../config/settings/backup-options";
-import { longestPause } from "../config/validation/cron";
+import { longestInterval } from "../config/validation/cron";
 import { labelled, metadata } from "../shared/metadata";
 import { namespacePeers, ingressRule } from "../shared/network-policy";
 import { RESTRICTED, initContainers, podSecurity, scriptCommand, scriptEnvironment, SMALL } from "../shared/pod";
@@ -56,11 +56,11 @@ export function backupMetrics(
                             command: scriptCommand("backup/serve.sh"),
                             env: [
                                 ...scriptEnvironment(options, initialClusterToken),
-                                { name: "SCHEDULE_SECONDS", value: String(longestPause(backup.schedule)) },
+                                { name: "SCHEDULE_SECONDS", value: String(longestInterval(backup.schedule)) },
                             ],
                             ports: [{ name: "metrics", containerPort: METRICS_PORT }],
                             readinessProbe: { tcpSocket: { port: METRICS_PORT } },
-                            resources: completed(SMALL, options.helperResources),
+                            resources: withDefaultResources(SMALL, options.helperResources),
                             securityContext: RESTRICTED,
                             volumeMounts: [...scriptMounts, RESULTS],
                         },

@@ -8,7 +8,7 @@ import type * as pulumi from "@pulumi/pulumi";
 
 import { backupLabelsOf, namesOf } from "../names";
 import type { EtcdOptions } from "../config/options";
-import { completed } from "../config/resources";
+import { withDefaultResources } from "../config/resources";
 import type { Backup } from "../config/settings/backup-options";
 import { AWAITED, ONE_TRY } from "../shared/awaited-job";
 import { storeAccess } from "./store";
@@ -56,14 +56,17 @@ export function restoreJob(
                         name: "fetch",
                         image: backup.image,
                         env: [...env, ...store.env, { name: "WANTED", value: backupName }],
-                        resources: completed(RESOURCES, options.helperResources),
+                        resources: withDefaultResources(RESOURCES, options.helperResources),
                         volumeMounts: [...mounts, store.mount],
                     }),
                     scriptContainer(options, "backup/place.sh", {
                         name: "place",
                         image: options.toolboxImage,
                         env: [...env, ...jobEnvironment(), { name: "RECOVERY", value: request }],
-                        resources: completed({ ...SMALL, limits: { memory: "256Mi" } }, options.helperResources),
+                        resources: withDefaultResources(
+                            { ...SMALL, limits: { memory: "256Mi" } },
+                            options.helperResources,
+                        ),
                         volumeMounts: [...mounts, TOKEN_MOUNT],
                     }),
                 ],

@@ -2,7 +2,7 @@
 import { PVC_TEMPLATE, CLIENT_PORT, CONTAINER, METRICS_PORT, PEER_PORT } from "../names";
 
 /** The containers that run the scripts, in member pods and Jobs. */
-export const OUR_CONTAINERS = [
+export const RESERVED_CONTAINERS = [
     CONTAINER,
     "rollout",
     "watch",
@@ -13,9 +13,9 @@ export const OUR_CONTAINERS = [
     "place",
     "defragment",
 ];
-export const OUR_INIT_CONTAINERS = ["toolbox", "kubectl", "ownership", "save", "copy", "verify"];
+export const RESERVED_INIT_CONTAINERS = ["toolbox", "kubectl", "ownership", "save", "copy", "verify"];
 
-export const OUR_VOLUMES = [
+export const RESERVED_VOLUMES = [
     ...[PVC_TEMPLATE, "toolbox", "state", "scripts", "root-password", "jwt-key", "tls"],
     // The rollout's list of users to create.
     "clients",
@@ -26,12 +26,12 @@ export const OUR_VOLUMES = [
 export const PRIVATE_VOLUMES = [PVC_TEMPLATE, "toolbox", "state", "jwt-key"];
 
 /** The mount paths of those volumes, and the directory of etcd's binaries. */
-export const OUR_PATHS = [
+export const RESERVED_PATHS = [
     ...["/toolbox", "/state", "/scripts", "/secrets", "/var/run/etcd", "/usr/local/bin"],
     ...["/work", "/backup", "/results"],
 ];
 
-export const OUR_PORTS = [CLIENT_PORT, PEER_PORT, METRICS_PORT];
+export const RESERVED_PORTS = [CLIENT_PORT, PEER_PORT, METRICS_PORT];
 
 /** Covers the slowest stop, when a member leaves: 145 s for scripts/member/pre-stop.sh and at least 30 s for etcd. */
 export const GRACE_SECONDS = 180;

@@ -8,7 +8,10 @@ type List = Record<string, string>;
  * Fills in omitted values from `defaults`, adjusted so that no request exceeds its limit. A user can therefore set a single
  * value, and the container still has the requests and limits that a ResourceQuota may require.
  */
-export function completed(defaults: EtcdResources, given: EtcdResources = {}): { requests: List; limits: List } {
+export function withDefaultResources(
+    defaults: EtcdResources,
+    given: EtcdResources = {},
+): { requests: List; limits: List } {
     const requests = bounded(defaults.requests, given.limits, Math.min);
     const limits = bounded(defaults.limits, given.requests, Math.max);
     return { requests: { ...requests, ...given.requests }, limits: { ...limits, ...given.limits } };

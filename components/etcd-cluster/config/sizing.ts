@@ -30,7 +30,7 @@ const entriesInMemory = (options: Sized): number =>
     Math.floor((LOG_SHARE * memoryLimit(options)) / entryBytes(options));
 
 /**
- * How many entries fit on the volume beside the file system, two copies of the database, and the WAL files being written and preallocated.
+ * How many entries fit on the volume after file system overhead, two copies of the database, and the WAL files being written and preallocated.
  * Half of that space stays free for what is written until etcd next deletes old WAL files, which it does every 30 s.
  */
 function entriesOnVolume(options: Sized): number {

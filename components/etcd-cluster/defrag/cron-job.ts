@@ -7,7 +7,7 @@ import type * as pulumi from "@pulumi/pulumi";
 
 import { defragmentationLabelsOf, namesOf } from "../names";
 import type { EtcdOptions } from "../config/options";
-import { completed } from "../config/resources";
+import { withDefaultResources } from "../config/resources";
 import { parseQuantity } from "../config/validation/quantity";
 import { jobPod, scriptContainer } from "../shared/job-pod";
 import { labelled, metadata } from "../shared/metadata";
@@ -56,7 +56,7 @@ export function defragmentationCronJob(
                                     { name: "VOLUME_BYTES", value: String(parseQuantity(options.storageSize)) },
                                     ...(options.autoCompaction === "off" ? [{ name: "COMPACTION", value: "off" }] : []),
                                 ],
-                                resources: completed(RESOURCES, options.helperResources),
+                                resources: withDefaultResources(RESOURCES, options.helperResources),
                                 volumeMounts: rootLoginMounts(options),
                             }),
                         ],

@@ -6,7 +6,7 @@
 import type * as k8s from "@pulumi/kubernetes";
 
 import type { EtcdOptions } from "../config/options";
-import { completed } from "../config/resources";
+import { withDefaultResources } from "../config/resources";
 import { RESTRICTED, SMALL, USER } from "../shared/pod";
 import { DATA } from "../shared/volumes";
 
@@ -27,7 +27,7 @@ export function ownershipContainers(options: EtcdOptions): k8s.types.input.core.
                 capabilities: { drop: ["ALL"], add: ["CHOWN", "DAC_OVERRIDE"] },
             },
             volumeMounts: [DATA],
-            resources: completed(SMALL, options.helperResources),
+            resources: withDefaultResources(SMALL, options.helperResources),
         },
     ];
 }

@@ -4,7 +4,7 @@ import * as pulumi from "@pulumi/pulumi";
 
 import type { ClientServiceType } from "../args";
 import type { EtcdOptions } from "../config/options";
-import { ofOrdinal } from "../config/settings/member-service-options";
+import { withOrdinal } from "../config/settings/member-service-options";
 import { CLIENT_PORT, clusterUrl, memberUrl, schemeOf } from "../names";
 import type { Context } from "../shared/context";
 import { clientService, memberService } from "./services";
@@ -53,7 +53,7 @@ function registerMemberServices(
     const urls = Array.from({ length: replicas }, (_, ordinal) => {
         const manifest = memberService(options, memberServices, ordinal);
         const service = new k8s.core.v1.Service(`${name}-member-${ordinal}`, manifest, opts);
-        return urlOf(options, type, service, host === undefined ? defaultHost : ofOrdinal(host, ordinal));
+        return urlOf(options, type, service, host === undefined ? defaultHost : withOrdinal(host, ordinal));
     });
     return pulumi.all(urls).apply((all) => all.filter((url) => url !== undefined));
 }

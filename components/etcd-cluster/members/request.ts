@@ -8,7 +8,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import * as random from "@pulumi/random";
 
 import type { EtcdOptions } from "../config/options";
-import { backupWanted } from "../config/settings/recovery";
+import { requestedBackup } from "../config/settings/recovery";
 import { namesOf } from "../names";
 import type { Context } from "../shared/context";
 import { metadata } from "../shared/metadata";
@@ -47,7 +47,7 @@ export function registerRecoveryRequest({ name, options, parent }: Context): pul
     const keepers = { recoverFrom: String(recoverFrom), ...(recoverSnapshot && { recoverSnapshot }) };
     const { result } = new random.RandomString(`${name}-recovery`, { length: 8, special: false, keepers }, { parent });
     return result.apply((nonce) => {
-        const file = backupWanted(recoverSnapshot) === undefined ? recoverSnapshot : `backup-${nonce}.db`;
+        const file = requestedBackup(recoverSnapshot) === undefined ? recoverSnapshot : `backup-${nonce}.db`;
         return [recoverFrom, nonce, file].filter((part) => part !== undefined).join(" ");
     });
 }

@@ -4,7 +4,7 @@ import type * as k8s from "@pulumi/kubernetes";
 import type { ClientServiceType } from "../args";
 import { CLIENT_PORT, labelsOf, memberServiceName, namesOf, PEER_PORT } from "../names";
 import type { EtcdOptions } from "../config/options";
-import { ofOrdinal, type MemberServices } from "../config/settings/member-service-options";
+import { withOrdinal, type MemberServices } from "../config/settings/member-service-options";
 import { metadata } from "../shared/metadata";
 
 /** Publishes unready addresses, because members must find each other before any of them is Ready. */
@@ -62,7 +62,7 @@ export function memberService(
     { type, annotations }: MemberServices,
     ordinal: number,
 ): k8s.core.v1.ServiceArgs {
-    const perMember = Object.entries(annotations).map(([name, text]) => [name, ofOrdinal(text, ordinal)]);
+    const perMember = Object.entries(annotations).map(([name, text]) => [name, withOrdinal(text, ordinal)]);
     return {
         metadata: {
             ...metadata(options, memberServiceName(options.name, ordinal)),

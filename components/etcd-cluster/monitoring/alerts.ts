@@ -8,7 +8,7 @@
 import { certificateObjects } from "../tls/cert-manager";
 import type { EtcdOptions } from "../config/options";
 import { PVC_TEMPLATE, namesOf } from "../names";
-import { longestPause } from "../config/validation/cron";
+import { longestInterval } from "../config/validation/cron";
 import { parseQuantity } from "../config/validation/quantity";
 
 export interface Alert {
@@ -240,7 +240,7 @@ function defragmentationOverdue(members: string, schedule: string): Alert {
         name: "EtcdDefragmentationOverdue",
         severity: "warning",
         expr: `max ${PER_CLUSTER} ((${large}) or (${nearQuota}))`,
-        for: `${2 * longestPause(schedule) + 3600}s`,
+        for: `${2 * longestInterval(schedule) + 3600}s`,
         summary: "etcd defragmentation is overdue",
         description:
             "{{ $value | humanize1024 }}B could be reclaimed, but the last two scheduled runs did not reclaim it.",

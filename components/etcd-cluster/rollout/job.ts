@@ -11,9 +11,9 @@ import { userListName } from "../clients/secrets";
 import { targetAnnotation } from "./running-version";
 import { namesOf, rolloutLabelsOf } from "../names";
 import type { EtcdOptions } from "../config/options";
-import { completed } from "../config/resources";
+import { withDefaultResources } from "../config/resources";
 import type { Client } from "../config/settings/client-options";
-import { MOST_REPLICAS } from "../config/settings/members";
+import { MAX_REPLICAS } from "../config/settings/members";
 import { AWAITED, ONE_TRY } from "../shared/awaited-job";
 import { certificateObjects } from "../tls/cert-manager";
 import { jobPod, scriptContainer } from "../shared/job-pod";
@@ -60,7 +60,7 @@ export function rolloutJob(
     const env = [
         ...scriptEnvironment(options, initialClusterToken),
         ...jobEnvironment(),
-        { name: "MOST_REPLICAS", value: String(MOST_REPLICAS) },
+        { name: "MOST_REPLICAS", value: String(MAX_REPLICAS) },
         ...certificateVariables(options),
     ];
     return {
@@ -79,7 +79,7 @@ export function rolloutJob(
                         name: "rollout",
                         image: options.image,
                         env: [...env, { name: "OCCASION", value: pulumi.output(trigger).apply(hash) }],
-                        resources: completed(RESOURCES, options.helperResources),
+                        resources: withDefaultResources(RESOURCES, options.helperResources),
                         volumeMounts: [...rootLoginMounts(options), ...userList.mounts],
                     }),
                     // Runs in the toolbox image, so that it can fail the Job when the etcd image cannot be pulled.
@@ -87,7 +87,7 @@ export function rolloutJob(
                         name: "watch",
                         image: options.toolboxImage,
                         env: [...env, POD_UID],
-                        resources: completed(SMALL, options.helperResources),
+                        resources: withDefaultResources(SMALL, options.helperResources),
                         volumeMounts: scriptMounts,
                         // Only the rollout container reports the result.
                         terminationMessagePolicy: undefined,

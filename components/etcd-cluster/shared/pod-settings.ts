@@ -10,7 +10,7 @@ import { labelsOf } from "../names";
 import type { EtcdOptions } from "../config/options";
 import { labelled } from "./metadata";
 import { merged } from "./merge";
-import { OUR_CONTAINERS, OUR_INIT_CONTAINERS } from "../config/reserved-names";
+import { RESERVED_CONTAINERS, RESERVED_INIT_CONTAINERS } from "../config/reserved-names";
 
 type Template = k8s.types.input.core.v1.PodTemplateSpec;
 type Spec = k8s.types.input.core.v1.PodSpec;
@@ -98,10 +98,10 @@ function overridesFor({ pod }: EtcdOptions, kind: PodKind, spec: BaseTemplate["s
     return {
         ...rest,
         ...(containers !== undefined && {
-            containers: applicable(containers, spec.containers, OUR_CONTAINERS, kind === "member"),
+            containers: applicable(containers, spec.containers, RESERVED_CONTAINERS, kind === "member"),
         }),
         ...(initContainers !== undefined && {
-            initContainers: applicable(initContainers, spec.initContainers, OUR_INIT_CONTAINERS, true),
+            initContainers: applicable(initContainers, spec.initContainers, RESERVED_INIT_CONTAINERS, true),
         }),
         ...(kind === "member" && terminationGracePeriodSeconds !== undefined && { terminationGracePeriodSeconds }),
     };

@@ -4,7 +4,7 @@ import type * as pulumi from "@pulumi/pulumi";
 
 import { namesOf } from "../names";
 import type { EtcdOptions } from "../config/options";
-import { completed } from "../config/resources";
+import { withDefaultResources } from "../config/resources";
 import { TLS_DIR } from "./volumes";
 
 type Container = k8s.types.input.core.v1.Container;
@@ -41,7 +41,7 @@ export function initContainers(options: EtcdOptions): Container[] {
         imagePullPolicy: options.imagePullPolicy,
         securityContext: RESTRICTED,
         volumeMounts: [TOOLBOX],
-        resources: completed(SMALL, options.helperResources),
+        resources: withDefaultResources(SMALL, options.helperResources),
     };
     const install = "/bin/busybox cp /bin/busybox /toolbox/busybox && /toolbox/busybox --install /toolbox";
     return [

@@ -3,7 +3,7 @@ import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 
 import type { EtcdOptions } from "../config/options";
-import { MOST_REPLICAS } from "../config/settings/members";
+import { MAX_REPLICAS } from "../config/settings/members";
 import { PVC_TEMPLATE, namesOf } from "../names";
 import { metadata } from "./metadata";
 
@@ -39,7 +39,7 @@ export function desiredStateRules(options: EtcdOptions): Rules {
 
 /** Every pod name that can exist. A list that followed `replicas` would be out of step while the cluster scales. */
 export const allPodNames = ({ name }: EtcdOptions) =>
-    Array.from({ length: MOST_REPLICAS }, (_, ordinal) => `${namesOf(name).statefulSet}-${ordinal}`);
+    Array.from({ length: MAX_REPLICAS }, (_, ordinal) => `${namesOf(name).statefulSet}-${ordinal}`);
 
 export const allPvcNames = (options: EtcdOptions) => allPodNames(options).map((pod) => `${PVC_TEMPLATE}-${pod}`);
 

@@ -454,7 +454,7 @@ export class Cluster {
             hosts: [],
             env: {
                 ...this.environmentOf(name),
-                MOST_REPLICAS: "9",
+                MAX_REPLICAS: "9",
                 ...jobOf(account, name),
                 ...env,
             },

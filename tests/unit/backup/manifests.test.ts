@@ -12,7 +12,7 @@ import { restoreJob } from "../../../components/etcd-cluster/backup/restore";
 import { hashOf, scriptsFor } from "../../../components/etcd-cluster/shared/scripts";
 import { podTemplate } from "../../../components/etcd-cluster/members/stateful-set";
 import { resolve } from "../../../components/etcd-cluster/config/options";
-import { longestPause } from "../../../components/etcd-cluster/config/validation/cron";
+import { longestInterval } from "../../../components/etcd-cluster/config/validation/cron";
 import { problemsOf, validated } from "../../../components/etcd-cluster/config/validation/validate";
 
 /* eslint-disable @typescript-eslint/no-explicit-any -- plain objects, read at any depth */
@@ -229,9 +229,9 @@ describe("scheduled backups", () => {
     });
 
     it("have a longest interval that follows from their schedule", () => {
-        const hours = (schedule: string) => longestPause(schedule) / 3600;
-        assert.equal(longestPause("*/15 * * * *"), 900);
-        assert.equal(longestPause("5,10 * * * *"), 55 * 60);
+        const hours = (schedule: string) => longestInterval(schedule) / 3600;
+        assert.equal(longestInterval("*/15 * * * *"), 900);
+        assert.equal(longestInterval("5,10 * * * *"), 55 * 60);
         assert.deepEqual(["@hourly", "@daily", "@weekly", "0 3 * * *"].map(hours), [1, 24, 168, 24]);
         assert.equal(hours("@monthly"), 31 * 24);
         assert.equal(hours("0 9-17 * * MON-FRI"), 64, "from Friday evening to Monday");

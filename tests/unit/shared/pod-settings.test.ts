@@ -7,11 +7,11 @@ import * as pulumi from "@pulumi/pulumi";
 
 import { EtcdCluster, type EtcdClusterArgs } from "../../../components";
 import {
-    OUR_CONTAINERS,
-    OUR_INIT_CONTAINERS,
-    OUR_PATHS,
-    OUR_PORTS,
-    OUR_VOLUMES,
+    RESERVED_CONTAINERS,
+    RESERVED_INIT_CONTAINERS,
+    RESERVED_PATHS,
+    RESERVED_PORTS,
+    RESERVED_VOLUMES,
 } from "../../../components/etcd-cluster/config/reserved-names";
 import { problemsOf } from "../../../components/etcd-cluster/config/validation/validate";
 import { ALL_POD_SETTINGS, PLATFORM_UID } from "../../support/unit/all-pod-settings";
@@ -299,11 +299,11 @@ describe("the pod settings", () => {
         const containerFields =
             "image imagePullPolicy resources command args lifecycle livenessProbe startupProbe ports envFrom workingDir tty";
         for (const field of containerFields.split(" ")) {
-            for (const name of OUR_CONTAINERS) {
+            for (const name of RESERVED_CONTAINERS) {
                 assert.equal(refused({ containers: [{ name, [field]: "x" }] }).length, 1, `${name} ${field}`);
             }
         }
-        for (const name of OUR_VOLUMES) {
+        for (const name of RESERVED_VOLUMES) {
             assert.equal(refused({ volumes: [{ name, emptyDir: {} }] }).length, 1, name);
         }
         for (const mountPath of ["/state", "/state/a", "/", "/var/run", "/secrets//tls/"]) {
@@ -364,19 +364,19 @@ describe("the pod settings", () => {
             (await templates(ADOPTED)).members,
         ];
         const every = (of: (spec: any) => string[]) => new Set(all.flatMap(({ spec }) => of(spec)));
-        assert.deepEqual([...every((spec) => names(spec.containers))].sort(), [...OUR_CONTAINERS].sort());
-        assert.deepEqual([...every((spec) => names(spec.initContainers))].sort(), [...OUR_INIT_CONTAINERS].sort());
-        assert.deepEqual([...every((spec) => names(spec.volumes)), "datadir"].sort(), [...OUR_VOLUMES].sort());
+        assert.deepEqual([...every((spec) => names(spec.containers))].sort(), [...RESERVED_CONTAINERS].sort());
+        assert.deepEqual([...every((spec) => names(spec.initContainers))].sort(), [...RESERVED_INIT_CONTAINERS].sort());
+        assert.deepEqual([...every((spec) => names(spec.volumes)), "datadir"].sort(), [...RESERVED_VOLUMES].sort());
         for (const mount of every((spec) =>
             containersOf(spec).flatMap((each) => each.volumeMounts.map((one: any) => one.mountPath)),
         )) {
             assert.ok(
-                [...OUR_PATHS, "/var/run/secrets"].some((own) => mount === own || mount.startsWith(`${own}/`)),
+                [...RESERVED_PATHS, "/var/run/secrets"].some((own) => mount === own || mount.startsWith(`${own}/`)),
                 mount,
             );
         }
         const ports = all.flatMap(({ spec }) => spec.containers.flatMap((each: any) => each.ports ?? []));
-        assert.deepEqual([...new Set(ports.map(({ containerPort }: any) => containerPort))], OUR_PORTS);
+        assert.deepEqual([...new Set(ports.map(({ containerPort }: any) => containerPort))], RESERVED_PORTS);
     });
 
     it("apply load balancer settings only to the client Service", async () => {

@@ -3,7 +3,7 @@ import { ClientServiceType, type EtcdMemberServices } from "../../args";
 import { isAnnotations, isHost, isOneOf, isRecord } from "../validation/checks";
 import { fieldProblems, type Fields } from "../validation/fields";
 import type { Problem } from "../validation/problem";
-import { MOST_REPLICAS } from "./members";
+import { MAX_REPLICAS } from "./members";
 import { ANNOTATIONS } from "./setting";
 
 /** `memberServices` with its defaults applied. */
@@ -19,13 +19,13 @@ export const memberServicesOption = ({ memberServices }: { memberServices?: Etcd
 const ORDINAL = "%d";
 
 /** Replaces each `%d` with a member's ordinal. */
-export const ofOrdinal = (text: string, ordinal: number) => text.replaceAll(ORDINAL, String(ordinal));
+export const withOrdinal = (text: string, ordinal: number) => text.replaceAll(ORDINAL, String(ordinal));
 
 /** The external hosts of all possible members, not only the current ones, so that scaling does not change the certificate. */
 export function hostsOfMembers(services: MemberServices | undefined): string[] {
     const { host } = services ?? {};
-    const ordinals = Array.from({ length: MOST_REPLICAS }, (_, ordinal) => ordinal);
-    return host === undefined ? [] : [...new Set(ordinals.map((ordinal) => ofOrdinal(host, ordinal)))];
+    const ordinals = Array.from({ length: MAX_REPLICAS }, (_, ordinal) => ordinal);
+    return host === undefined ? [] : [...new Set(ordinals.map((ordinal) => withOrdinal(host, ordinal)))];
 }
 
 const FIELDS: Fields = {
@@ -35,7 +35,7 @@ const FIELDS: Fields = {
         required: true,
     },
     host: {
-        check: (value) => typeof value === "string" && isHost(ofOrdinal(value, 0)),
+        check: (value) => typeof value === "string" && isHost(withOrdinal(value, 0)),
         allowed: "a host name or IP address, in which %d stands for the member's ordinal",
     },
     annotations: { check: isAnnotations, allowed: ANNOTATIONS },

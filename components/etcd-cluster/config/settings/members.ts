@@ -1,13 +1,13 @@
 /** Member count, name, resources and placement. */
 import { EtcdAffinity, type EtcdClusterArgs, type EtcdResources } from "../../args";
-import { completed } from "../resources";
+import { withDefaultResources } from "../resources";
 import { isDnsLabel, isInteger, isOneOf, isResources, isServiceName } from "../validation/checks";
 import { formatMi, memoryFor } from "../validation/database-quota";
 import { QUANTITIES, REFUSED, RESTARTS, type Settings } from "./setting";
 import { quotaOf } from "./storage";
 
 /** etcd recommends at most seven members. Nine leaves room for replacing some. */
-export const MOST_REPLICAS = 9;
+export const MAX_REPLICAS = 9;
 
 const REPLICAS = 3;
 
@@ -29,16 +29,16 @@ function defaultResources(args: EtcdClusterArgs): EtcdResources {
 export const MEMBERS = {
     replicas: {
         kind: "integer",
-        check: isInteger(1, MOST_REPLICAS),
-        allowed: `an integer from 1 to ${MOST_REPLICAS}`,
+        check: isInteger(1, MAX_REPLICAS),
+        allowed: `an integer from 1 to ${MAX_REPLICAS}`,
         default: REPLICAS,
-        description: `Number of members, 1 to ${MOST_REPLICAS}. An even number causes a warning, because it tolerates no more failures than the odd number below it`,
+        description: `Number of members, 1 to ${MAX_REPLICAS}. An even number causes a warning, because it tolerates no more failures than the odd number below it`,
         change: "adds or removes one member at a time, without restarts",
     },
     initialClusterSize: {
         kind: "integer",
-        check: isInteger(1, MOST_REPLICAS),
-        allowed: `an integer from 1 to ${MOST_REPLICAS}`,
+        check: isInteger(1, MAX_REPLICAS),
+        allowed: `an integer from 1 to ${MAX_REPLICAS}`,
         defaultText: `the smaller of ${INITIAL_CLUSTER_SIZE} and \`replicas\``,
         // The key stays in the configuration after bootstrap, so it must not block a scale-down.
         option: ({ initialClusterSize = INITIAL_CLUSTER_SIZE, replicas = REPLICAS }) =>
@@ -71,7 +71,7 @@ export const MEMBERS = {
         check: isResources,
         allowed: QUANTITIES,
         defaultText: "requests of 100m CPU and 256Mi memory; a memory limit of the quota plus 768Mi, at least 1Gi",
-        option: (args) => completed(defaultResources(args), args.resources),
+        option: (args) => withDefaultResources(defaultResources(args), args.resources),
         description:
             "Requests and limits of the etcd container ([sizing](docs/production.md#sizing)). For a busy cluster, start with 4 CPUs and 4Gi. Omitted values keep their defaults",
         change: RESTARTS,

@@ -1,6 +1,6 @@
 /** Requests to recover from a lost quorum or a volume rollback. */
 import { isInteger, isText } from "../validation/checks";
-import { MOST_REPLICAS } from "./members";
+import { MAX_REPLICAS } from "./members";
 import type { Settings } from "./setting";
 
 /** With this prefix, `recoverSnapshot` names a backup in the store instead of a file. */
@@ -15,7 +15,7 @@ const isFileName = isText(/^[A-Za-z0-9][A-Za-z0-9._-]*$/, 128);
  * The backup that `recoverSnapshot` selects, in the form that scripts/backup/fetch.sh expects: `latest`, a compact UTC time, or a
  * backup name without its extension. Undefined for a file name or an invalid value.
  */
-export function backupWanted(recoverSnapshot: string | undefined): string | undefined {
+export function requestedBackup(recoverSnapshot: string | undefined): string | undefined {
     if (!recoverSnapshot?.startsWith(FROM_BACKUP)) {
         return undefined;
     }
@@ -30,7 +30,7 @@ export function backupWanted(recoverSnapshot: string | undefined): string | unde
 export const RECOVERY = {
     recoverFrom: {
         kind: "integer",
-        check: isInteger(0, MOST_REPLICAS - 1),
+        check: isInteger(0, MAX_REPLICAS - 1),
         allowed: "an ordinal from 0 to `replicas` - 1",
         defaultText: "none",
         unset: -1,
@@ -40,7 +40,7 @@ export const RECOVERY = {
     },
     recoverSnapshot: {
         kind: "text",
-        check: (value) => isFileName(value) || (typeof value === "string" && backupWanted(value) !== undefined),
+        check: (value) => isFileName(value) || (typeof value === "string" && requestedBackup(value) !== undefined),
         allowed:
             "backup:latest, backup:NAME, backup:TIME in UTC such as backup:2026-11-27T03:00:00Z, or the name of a file in the volume's root directory (1 to 128 characters of A-Z a-z 0-9 . _ -)",
         defaultText: "none",

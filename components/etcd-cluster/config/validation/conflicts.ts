@@ -4,8 +4,8 @@ import { isUnresolved } from "../../util/unresolved";
 import { memberHost, namesOf } from "../../names";
 import type { EtcdOptions } from "../options";
 import { SETTINGS } from "../settings";
-import { MOST_REPLICAS } from "../settings/members";
-import { backupWanted } from "../settings/recovery";
+import { MAX_REPLICAS } from "../settings/members";
+import { requestedBackup } from "../settings/recovery";
 import type { Key } from "../settings/setting";
 import { podRefusals } from "./pod-refusals";
 import { HIDDEN, type Problem } from "./problem";
@@ -46,7 +46,7 @@ const CONFLICTS: [keys: Key[], find: ConflictCheck, whenSet?: "whenSet"][] = [
     [
         ["recoverSnapshot", "backup"],
         ({ recoverSnapshot, backup }) =>
-            backupWanted(recoverSnapshot) !== undefined &&
+            requestedBackup(recoverSnapshot) !== undefined &&
             backup === undefined && {
                 key: "recoverSnapshot",
                 value: recoverSnapshot,
@@ -268,7 +268,7 @@ function cronJobTooLong({ name, backup, defragmentation }: EtcdOptions): Finding
 }
 
 function hostTooLong({ name, namespace, clusterDomain }: EtcdOptions): Finding {
-    const { length } = memberHost(name, MOST_REPLICAS - 1, namespace as string, clusterDomain as string);
+    const { length } = memberHost(name, MAX_REPLICAS - 1, namespace as string, clusterDomain as string);
     const fix = `The host name <name>-0.<name>.<namespace>.svc.<clusterDomain> has ${length} characters, and the limit is ${MAX_HOST_LENGTH}. Shorten name or namespace.`;
     return length > MAX_HOST_LENGTH && { key: "clusterDomain", value: clusterDomain, fix };
 }

@@ -55,7 +55,7 @@ const DAYS = 366 * 9;
 const DAY = 24 * 60;
 
 /** The longest interval between two runs of a valid schedule, in seconds. Ignores daylight saving time. */
-export function longestPause(schedule: string): number {
+export function longestInterval(schedule: string): number {
     const fields = (MACROS[schedule] ?? schedule).split(" ");
     const [minutes, hours, days, months, weekdays] = fields.map((field, index) => numbersOf(field, FIELDS[index]!));
     const inDay = hours!.flatMap((hour) => minutes!.map((minute) => hour * 60 + minute));

@@ -38,7 +38,7 @@ function otherVersionFix(name: string, { lines }: Flag, line: string): string {
 }
 
 /** Every allowed flag, with the minor versions that have it. */
-export const FREE_FLAGS: [name: string, lines: string[]][] = [...ALLOWED_FLAGS].map(([name, { lines }]) => [
+export const ALLOWED_FLAG_VERSIONS: [name: string, lines: string[]][] = [...ALLOWED_FLAGS].map(([name, { lines }]) => [
     name,
     lines,
 ]);

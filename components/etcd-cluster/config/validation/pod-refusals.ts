@@ -1,11 +1,11 @@
 /** Refuses pod overrides that would break the scripts or that belong in another setting. */
 import {
     GRACE_SECONDS,
-    OUR_CONTAINERS,
-    OUR_INIT_CONTAINERS,
-    OUR_PATHS,
-    OUR_PORTS,
-    OUR_VOLUMES,
+    RESERVED_CONTAINERS,
+    RESERVED_INIT_CONTAINERS,
+    RESERVED_PATHS,
+    RESERVED_PORTS,
+    RESERVED_VOLUMES,
     PRIVATE_VOLUMES,
 } from "../reserved-names";
 import type { EtcdOptions } from "../options";
@@ -30,15 +30,15 @@ export function podRefusals({ pod }: EtcdOptions): Problem[] {
         ),
         ...gracePeriod(parts.terminationGracePeriodSeconds),
         ...listOf(parts.volumes).flatMap(({ name }) =>
-            OUR_VOLUMES.includes(name)
+            RESERVED_VOLUMES.includes(name)
                 ? refused(`pod.volumes.${name}`, name, "the program has a volume of this name, so choose another")
                 : [],
         ),
         ...listOf(parts.containers).flatMap((each) =>
-            container("containers", each, OUR_CONTAINERS, OUR_INIT_CONTAINERS),
+            container("containers", each, RESERVED_CONTAINERS, RESERVED_INIT_CONTAINERS),
         ),
         ...listOf(parts.initContainers).flatMap((each) =>
-            container("initContainers", each, OUR_INIT_CONTAINERS, OUR_CONTAINERS),
+            container("initContainers", each, RESERVED_INIT_CONTAINERS, RESERVED_CONTAINERS),
         ),
     ];
 }
@@ -87,7 +87,7 @@ function builtInContainer(key: string, each: Plain): Problem[] {
             ),
         ),
         ...mountsOf(each).flatMap(({ name, mountPath }) =>
-            OUR_PATHS.some((path) => overlaps(path, mountPath)) || OUR_VOLUMES.includes(name)
+            RESERVED_PATHS.some((path) => overlaps(path, mountPath)) || RESERVED_VOLUMES.includes(name)
                 ? refused(
                       `${key}.volumeMounts`,
                       `${name} at ${mountPath}`,
@@ -104,7 +104,7 @@ function userContainer(key: string, each: Plain): Problem[] {
     return [
         ...unresolvedFields(key, each, ["ports", "volumeMounts"]),
         ...ports.flatMap(({ containerPort }) =>
-            OUR_PORTS.includes(containerPort as number)
+            RESERVED_PORTS.includes(containerPort as number)
                 ? refused(`${key}.ports`, containerPort, "members listen on 2379 to 2381")
                 : [],
         ),
