@@ -21,6 +21,7 @@ veto_recovery() {
 # veto_period_is_over: starts the veto period for REQUEST, or checks whether it has passed.
 veto_period_is_over() {
     local since subject="the data of $POD_NAME"
+    # shellcheck disable=SC2153 # preflight_recovery sets REQUEST
     if [ -n "$(request_snapshot_name "$REQUEST")" ]; then subject="the snapshot $(file_read "$STATE_DIR/snapshot-content")"; fi
     # Time spent waiting on another request does not count.
     file_first_line "$STATE_DIR/recovery-since"
