@@ -112,7 +112,7 @@ config:
   helperResources:
     type: object
     default: {}
-    description: Requests and limits of init containers and Jobs. Omitted values keep their defaults. {} means requests of 10m CPU and 16Mi to 64Mi memory; memory limits of 128Mi to 256Mi. A change restarts one member at a time.
+    description: Requests and limits of init containers and Jobs. Omitted values keep their defaults. {} means requests of 10m to 100m CPU and 16Mi to 64Mi memory; memory limits of 128Mi to 256Mi. A change restarts one member at a time.
   podSecurity:
     type: string
     default: fixed

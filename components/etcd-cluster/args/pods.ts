@@ -70,7 +70,7 @@ export interface PodArgs<Pod> {
      * Requests and limits of init containers and Jobs. Omitted values keep their defaults, as with `resources`. Backups and
      * restores have larger defaults.
      * Changing it restarts one member at a time.
-     * @default 10m CPU and 16Mi memory with a 128Mi limit; for Jobs, 10m CPU and 64Mi memory with a 256Mi limit
+     * @default 10m CPU and 16Mi memory with a 128Mi limit; for Jobs, 10m CPU (the rollout: 100m) and 64Mi memory with a 256Mi limit
      */
     helperResources?: EtcdResources;
     /**

@@ -22,7 +22,8 @@ import { jobEnvironment, POD_UID, scriptEnvironment, SMALL } from "../shared/pod
 import type { Scripts } from "../shared/scripts";
 import { podVolumes, rootLoginMounts, scriptMounts, SECRET_MODE } from "../shared/volumes";
 
-const RESOURCES = { requests: { cpu: "10m", memory: "64Mi" }, limits: { memory: "256Mi" } };
+/** On a busy node a container gets only its CPU request. With 10m, each kubectl call outlasts its five-second timeout. */
+const RESOURCES = { requests: { cpu: "100m", memory: "64Mi" }, limits: { memory: "256Mi" } };
 
 /**
  * A backstop for rollout.sh, which gives up after ten minutes without progress. It allows more than that for each of

@@ -38,6 +38,11 @@ describe("the rollout Job", () => {
         );
     });
 
+    it("requests enough CPU to run kubectl on a busy node, but never more than a limit that the user set", () => {
+        const cpu = (args?: EtcdClusterArgs) => job(args).spec.template.spec.containers[0].resources.requests.cpu;
+        assert.deepEqual([cpu(), cpu({ helperResources: { limits: { cpu: "50m" } } })], ["100m", "50m"]);
+    });
+
     it("may only evict members' pods by name, fail itself, and report its progress", () => {
         const pods = Array.from({ length: 9 }, (_, ordinal) => `infra-etcd-cluster-${ordinal}`);
         const { account, role, binding } = rolloutAccess(resolve({})) as any;

@@ -84,7 +84,7 @@ export const PODS = {
         kind: "object",
         check: isResources,
         allowed: QUANTITIES,
-        defaultText: "requests of 10m CPU and 16Mi to 64Mi memory; memory limits of 128Mi to 256Mi",
+        defaultText: "requests of 10m to 100m CPU and 16Mi to 64Mi memory; memory limits of 128Mi to 256Mi",
         option: ({ helperResources = {} }) => helperResources,
         description: `[Requests and limits](${GUIDE}#resource-quotas) of init containers and Jobs. Omitted values keep their defaults`,
         change: RESTARTS,
