@@ -167,7 +167,7 @@ describe("the explorer's records", () => {
         const before = scriptsHash(copy);
         assert.equal(change("backup/lib/store.sh", /\n/, "\necho other\n"), before);
         assert.equal(change("rollout/rollout.sh", /^set -eu$/m, "set -u"), before);
-        assert.equal(change("member/bootstrap/join.sh", /^# join: .*\n/m, "# something else\n\n"), before);
+        assert.equal(change("member/bootstrap/join.sh", /^# join_step: .*\n/m, "# something else\n\n"), before);
         assert.notEqual(change("member/bootstrap/adoption.sh", /echo --learner/, ""), before);
     });
 });
