@@ -39,7 +39,8 @@ describe("a first pulumi up with a wrong immutable setting", () => {
             const view = await EtcdView.of(stack);
             const members = await view.settled(2);
             // The user runs the same commands again from the shell history.
-            await assert.rejects(typed(stack, printed), /this cluster has or had data/);
+            // The error also quotes the commands, so match the printed state.
+            await assert.rejects(typed(stack, printed), /Stopped: this cluster has or had data: \{/);
             assert.deepEqual(await view.settled(2), members);
         });
     });
