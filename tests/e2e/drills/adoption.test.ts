@@ -148,7 +148,9 @@ describe("a plain-YAML StatefulSet", function () {
             const [back] = runbook("Roll back the adoption", DOCUMENT);
             await old.type(`cat >etcd.yaml <<'end'\n${old.objects}\nend\n`, back!);
             for (const url of old.urls) {
-                assert.match(await (await fetch(`${url}/version`)).text(), /"etcdserver":"3\.3\./);
+                // DNS may still have the address of the previous pod.
+                const version = await waitFor(url, async () => (await fetch(`${url}/version`)).text());
+                assert.match(version, /"etcdserver":"3\.3\./);
             }
             await keptAll(old, old.urls[0]!);
         }));

@@ -12,8 +12,8 @@ import { onSharedStack } from "../../support/e2e/shared-stack";
 
 const TYPES = ["podmonitors", "prometheusrules"].map((kind) => `${kind}.monitoring.coreos.com`);
 
-/** Metrics from kube-state-metrics, which does not run here. */
-const ELSEWHERE = /^kube_/;
+/** Metrics from kube-state-metrics and the kubelet, which this Prometheus does not scrape. */
+const ELSEWHERE = /^kube(let)?_/;
 /** Alerts that may correctly fire on a busy test machine. */
 const SLOW_MACHINE_ALERTS = /^EtcdSlow/;
 

@@ -24,7 +24,8 @@ const hashes = (stack: EtcdStack, revision: number) =>
         [0, 1, 2].map(async (ordinal) => {
             const asked = ["/toolbox/sh", "/scripts/etcdctl.sh", "endpoint", "hashkv", `--rev=${revision}`];
             const said = await stack.kubectl("exec", `${stack.name}-${ordinal}`, "-c", "etcd", "--", ...asked);
-            return said.split(", ").at(-1);
+            // The endpoint comes first. Newer versions print the revision after the hash.
+            return said.split(", ")[1];
         }),
     );
 

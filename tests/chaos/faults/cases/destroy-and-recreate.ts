@@ -37,7 +37,7 @@ const formed = ({ stack }: World) =>
 async function waitForOthers({ stack }: World): Promise<boolean> {
     for (const ordinal of [0, 1, 2]) {
         const text = await stack.kubectl("describe", "pod", `${stack.name}-${ordinal}`);
-        if (!/WAITING.*(ordinal|claim|volume|disk)\S* .*\b(3|4|datadir-\S+-[34])\b/.test(text)) {
+        if (!/WAITING to bootstrap.*PersistentVolumeClaim datadir-\S+-[34] has no pod and may hold data/.test(text)) {
             return false;
         }
     }
