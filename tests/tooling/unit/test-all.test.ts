@@ -131,7 +131,7 @@ describe("test:all", function () {
     });
 
     it("invalidates a record when an input changes, and only then", () => {
-        writeTest("a", 'import "x"; import { load } from "../../chaos/faults/load";');
+        writeTest("a", 'import "x"; import { load } from "../chaos/faults/load";');
         const tier = { inputs: ["examples"] } as Tier;
         const now = (env: NodeJS.ProcessEnv = {}): string =>
             fingerprinter(root, env)(path.join(root, "tests/fake/a.test.ts"), tier);
