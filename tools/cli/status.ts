@@ -48,7 +48,7 @@ export function describe(status: ClusterStatus, upCommand: string, now = Date.no
     const { pods, quota, certificateEnds: expiry, nextBackup, nextDefragmentation } = status;
     const until = (date: Date) => `in ${ageOf((date.getTime() - now) / 1000)} (${date.toISOString().slice(0, 16)}Z)`;
     const outdated = `${pods.outdated} on an older revision; run ${upCommand} to see why`;
-    const expired = `EXPIRED; run ${upCommand}. See docs/tls-and-secrets.md, 'Expired certificates'.`;
+    const expired = `EXPIRED; run ${upCommand} if tls is generated. See docs/tls-and-secrets.md, 'Expired certificates'.`;
     return [
         `pods: ${pods.ready} of ${pods.wanted} Ready${pods.outdated > 0 ? `, ${outdated}` : ""}`,
         ...(quota ? [`database quota: ${(quota / 1e6).toFixed(0)} MB`] : []),
