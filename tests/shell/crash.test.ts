@@ -18,6 +18,8 @@ describe("the cause of a crash", () => {
         ["corrupt", '2026-01-01T00:00:00.000Z\tfatal\tetcd.go:183\tdiscovery failed\t{"error": "walpb: crc mismatch"}'],
         ["corrupt", "2026-01-01 00:00:00.000000 C | etcdmain: walpb: crc mismatch"],
         ["corrupt", `fatal error: fault\n\ngoroutine 1 [running]:\n${BBOLT}`],
+        ["unknown", `2026/01/01 00:00:00 http: panic serving 127.0.0.1:1: nil\ngoroutine 8 [running]:\n${BBOLT}`],
+        ["corrupt", `http: panic serving\ngoroutine 8 [running]:\npanic: page 3\n\ngoroutine 1 [running]:\n${BBOLT}`],
         ["unknown", `fatal error: concurrent map writes\n\ngoroutine 1 [running]:\nmain.f()\n\ngoroutine 2:\n${BBOLT}`],
         ["unknown", JSON.stringify({ level: "warn", msg: "apply request took too long", request: CRC })],
         ["unknown", fatal("failed to open database", "timeout")],

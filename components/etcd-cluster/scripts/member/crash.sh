@@ -9,10 +9,12 @@ VERDICT=${VERDICT:-/dev/termination-log}  # shown by `kubectl describe pod`, and
 
 # crash_relay_log: copies etcd's log to the container log, and keeps the first lines that explain a crash: fatal entries in each
 # log format, Go panics, and a bbolt frame in the panicking goroutine. The patterns are anchored, so no key or value can match.
+# An HTTP handler that panics prints a stack too, but etcd survives that.
 crash_relay_log() {
     awk -v kept="$STATE_DIR/fatal" '
         { print; fflush() }
-        /^goroutine / { stacks++ }
+        /^(panic|fatal error): / { dying = 1 }
+        dying && /^goroutine / { stacks++ }
         /^([{]"level":"(fatal|panic)"|[0-9TZ:.+-]+\t(fatal|panic)\t|[0-9 :.-]+ C [|] |panic: |fatal error: )/ ||
         /^([{]"level":"warn"[^[]*"msg":"|[0-9TZ:.+-]+\twarn\t[^\t]*\t)failed to verify flags/ || (stacks == 1 && /^go.etcd.io\/bbolt/) {
             if (lines++ < 4) print substr($0, 1, 600) >kept
