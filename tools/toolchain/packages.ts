@@ -60,7 +60,8 @@ export async function systemTools(programs: string[]): Promise<Record<string, st
     return Object.fromEntries(programs.map((program) => [program, find(program)!]));
 }
 
-async function install(packages: string[]): Promise<void> {
+/** Installs Debian packages. If it cannot, it throws and names them. */
+export async function install(packages: string[]): Promise<void> {
     const names = packages.join(" ");
     if (!find("apt-get") || process.getuid?.() !== 0) {
         throw new Error(
