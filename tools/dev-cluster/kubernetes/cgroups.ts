@@ -74,11 +74,21 @@ export function createGroups(home: string, nodes: string[]): void {
             delegate(hierarchy);
             delegate(group);
         }
+        raiseCpuWeight(group);
         parts.forEach((directory) => fs.mkdirSync(directory, { recursive: true }));
         if (path.basename(hierarchy) === "cpuset") {
             [group, ...parts].forEach((directory) => inherit(directory, ["cpuset.cpus", "cpuset.mems"]));
         }
     }
+}
+
+/**
+ * By default a whole group weighs as much as one thread outside it. A compiler or a test beside the cluster would then
+ * starve it until calls in the pods time out. Only the hierarchy with the CPU controller has one of these files.
+ */
+function raiseCpuWeight(group: string): void {
+    tryWrite(path.join(group, "cpu.shares"), String(4 * 1024));
+    tryWrite(path.join(group, "cpu.weight"), String(4 * 100));
 }
 
 /** In cgroup v2, a group has a controller only if its parent enables it. */
