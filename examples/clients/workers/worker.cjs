@@ -112,7 +112,8 @@ async function retry(action) {
             report(error);
             // Workaround: the library logs in again only after "invalid auth token", and never for a stream. It keeps a
             // token that gets "revision of auth store is old" (any user changed) or DEADLINE_EXCEEDED (after a
-            // restore). st isRejected = /invalid auth token|revision of auth store is old/.test(error.message);
+            // restore).
+            const isRejected = /invalid auth token|revision of auth store is old/.test(error.message);
             if (WORKAROUNDS && (isRejected || error instanceof GRPCDeadlineExceededError)) {
                 client?.pool.authenticator.invalidateMetadata();
             }
