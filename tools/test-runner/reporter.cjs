@@ -69,6 +69,10 @@ module.exports = class Counting extends reporters.Spec {
             if (current) {
                 leaveFile(true);
             }
+            // Benchmarks run without a summary.
+            if (!process.env.TEST_COUNTS) {
+                return;
+            }
             const { passes: passed, failures: failed, pending: skipped } = this.stats;
             const slowest = times.sort((a, b) => b.milliseconds - a.milliseconds).slice(0, 10);
             const durations = [...files]
