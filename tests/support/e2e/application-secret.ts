@@ -1,9 +1,7 @@
 // Reads the Secret that the program creates for an application.
-import * as fs from "fs";
-import * as path from "path";
-
 import { clientSecretName } from "../../../components/etcd-cluster/names";
 import { kubectl } from "./kubectl";
+import { mount } from "../clients/mount";
 import { decode } from "../shell/client";
 
 interface Place {
@@ -13,7 +11,10 @@ interface Place {
 }
 
 /** The keys for a client that logs in with a password, with `tls: generated`. */
-export type ApplicationSecret = Record<"username" | "password" | "endpoint" | "endpoints" | "ca.crt", string>;
+export type ApplicationSecret = Record<
+    "username" | "password" | "endpoint" | "endpoints" | "ca.crt" | "tls.crt" | "tls.key",
+    string
+>;
 
 export async function secretOf({ namespace, name }: Place, client: string): Promise<ApplicationSecret> {
     const json = await kubectl("-n", namespace, "get", "secret", clientSecretName(name, client), "-o", "json");
@@ -23,8 +24,5 @@ export async function secretOf({ namespace, name }: Place, client: string): Prom
 
 /** Writes the Secret's keys to files, as a volume mount would. */
 export async function mountSecret(place: Place, client: string, directory: string): Promise<void> {
-    fs.mkdirSync(directory, { recursive: true });
-    for (const [key, text] of Object.entries(await secretOf(place, client))) {
-        fs.writeFileSync(path.join(directory, key), text, { mode: 0o600 });
-    }
+    mount(directory, await secretOf(place, client));
 }
