@@ -43,7 +43,7 @@ export interface Authority {
 }
 
 const registerKey = (name: string, opts: pulumi.CustomResourceOptions) =>
-    new tls.PrivateKey(name, { algorithm: "ECDSA", ecdsaCurve: "P256" }, opts).privateKeyPem;
+    new tls.PrivateKey(name, { algorithm: "ECDSA", ecdsaCurve: "P256" }, opts);
 
 function registerCa(
     name: string,
@@ -51,7 +51,7 @@ function registerCa(
     generation: number,
     opts: pulumi.CustomResourceOptions,
 ): Authority {
-    const privateKeyPem = registerKey(caName(name, generation), opts);
+    const { privateKeyPem } = registerKey(caName(name, generation), opts);
     const { certPem } = new tls.SelfSignedCert(
         caName(name, generation),
         {
@@ -75,8 +75,9 @@ export function registerSignedCertificate(
     allowedUses: string[],
     opts: pulumi.CustomResourceOptions,
 ): Pick<Certificates, "certificate" | "key" | "expiry"> {
-    const key = registerKey(resource, opts);
-    const { certRequestPem } = new tls.CertRequest(resource, { privateKeyPem: key, ...request }, opts);
+    // Java reads only PKCS#8 keys.
+    const { privateKeyPem, privateKeyPemPkcs8: key } = registerKey(resource, opts);
+    const { certRequestPem } = new tls.CertRequest(resource, { privateKeyPem, ...request }, opts);
     const { certPem: certificate, validityEndTime: expiry } = new tls.LocallySignedCert(
         resource,
         { certRequestPem, caCertPem, caPrivateKeyPem, allowedUses, ...HOURS },

@@ -72,7 +72,10 @@ function generatedBy(type: string, name: string, inputs: { input?: unknown }): o
             return { result: `${name}-generated`.padEnd(32, "x") };
         case "tls":
             return Object.fromEntries(
-                ["privateKeyPem", "certPem", "certRequestPem"].map((output) => [output, `${name} ${output}`]),
+                ["privateKeyPem", "privateKeyPemPkcs8", "certPem", "certRequestPem"].map((output) => [
+                    output,
+                    `${name} ${output}`,
+                ]),
             );
         // The engine's own: a stash.
         case "pulumi":

@@ -27,8 +27,9 @@ describe("tls: generated", () => {
         // The CA's private key never reaches Kubernetes.
         const text = JSON.stringify(registered.filter(({ type }) => type.startsWith("kubernetes:")));
         const encoded = (plain: string) => Buffer.from(plain).toString("base64");
-        assert.ok(text.includes(encoded("etcd-tls privateKeyPem")) && text.includes(encoded("etcd-ca certPem")));
+        assert.ok(text.includes(encoded("etcd-tls privateKeyPemPkcs8")) && text.includes(encoded("etcd-ca certPem")));
         assert.ok(!text.includes(encoded("etcd-ca privateKeyPem")) && !text.includes("privateKeyPem"));
+        assert.ok(!text.includes(encoded("etcd-ca privateKeyPemPkcs8")));
     });
 
     /** Describes the CAs, the signer and the TLS Secret for a list of CA generations. */
