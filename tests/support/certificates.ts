@@ -15,10 +15,10 @@ function connect(url: string, options: tls.ConnectionOptions): tls.TLSSocket {
     return tls.connect({ host, port: Number(port), servername: host, ...options });
 }
 
-/** The serial number of the certificate served at `url`, verified against `ca`. */
-export function servedTo(ca: string, url: string): Promise<string> {
+/** The serial number of the certificate served at `url`, verified against `ca` and the host name. */
+export function servedTo(ca: string, url: string, servername = new URL(url).hostname): Promise<string> {
     return new Promise((resolve, reject) => {
-        const socket = connect(url, { ca, timeout: PATIENCE });
+        const socket = connect(url, { ca, servername, timeout: PATIENCE });
         socket.once("secureConnect", () => {
             resolve(socket.getPeerCertificate().serialNumber);
             socket.destroy();

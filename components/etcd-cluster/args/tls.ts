@@ -42,6 +42,13 @@ export interface TlsArgs {
      */
     tlsClientAuth?: boolean;
     /**
+     * With `tls: generated` or `cert-manager`: more host names and IP addresses for the members' certificate, such as those of
+     * an ingress or of an earlier installation. A name may start with `*.`.
+     * Changing it restarts no members. They serve the new certificate within a minute or two.
+     * @default none
+     */
+    tlsExtraNames?: string[];
+    /**
      * With `tls: generated`: the CA generations, 1 to 3 distinct integers from 1 to 999999. Each is a separate CA. The first
      * signs the member certificate; all are trusted and included in `caCert`. To rotate the CA, apply `[1, 2]`, give clients the
      * new `caCert`, then apply `[2, 1]` and `[2]`, each with its own `pulumi up`. A step is refused if it signs with a CA that

@@ -6,9 +6,10 @@ import type * as pulumi from "@pulumi/pulumi";
 import { isIP } from "net";
 
 import { derive } from "../util/unresolved";
-import { namesOf } from "../names";
+import { memberServiceName, namesOf } from "../names";
 import type { EtcdOptions } from "../config/options";
 import { hostsOfMembers } from "../config/settings/member-service-options";
+import { MAX_REPLICAS } from "../config/settings/members";
 
 export interface CertificateNames {
     dns: pulumi.Input<string[]>;
@@ -30,23 +31,27 @@ type Parts = {
 export function certificateNames(options: EtcdOptions): CertificateNames {
     const { name, namespace, clusterDomain, externalHost } = options;
     const memberHosts = hostsOfMembers(options.memberServices);
-    /** The hosts that external clients use, without the brackets around an IPv6 address. */
+    /** The hosts that the user named, without the brackets around an IPv6 address. */
     const externalHosts = (host: string | undefined) => {
-        const hosts = [...(host === undefined ? [] : [host]), ...memberHosts];
-        return [...new Set(hosts.map((each) => each.replace(/^\[|\]$/g, "")))];
+        const hosts = [...(host === undefined ? [] : [host]), ...memberHosts, ...options.tlsExtraNames];
+        return hosts.map((each) => each.replace(/^\[|\]$/g, ""));
     };
     return {
-        dns: derive({ namespace, clusterDomain, externalHost }, (resolved: Parts) => [
-            ...dnsNames(name, resolved),
-            ...externalHosts(resolved.externalHost).filter((host) => !isIP(host)),
-        ]),
-        addresses: derive({ host: externalHost }, ({ host }: { host: string | undefined }) => [
-            "127.0.0.1",
-            "::1",
-            ...externalHosts(host).filter((each) => isIP(each)),
-        ]),
+        dns: derive({ namespace, clusterDomain, externalHost }, (resolved: Parts) =>
+            unique([
+                ...dnsNames(name, resolved),
+                // An issuer may allow only certain names, and would then refuse to renew the certificate.
+                ...(options.tlsIssuer === undefined ? otherClusterNames(options, resolved) : []),
+                ...externalHosts(resolved.externalHost).filter((host) => !isIP(host)),
+            ]),
+        ),
+        addresses: derive({ host: externalHost }, ({ host }: { host: string | undefined }) =>
+            unique(["127.0.0.1", "::1", ...externalHosts(host).filter((each) => isIP(each))]),
+        ),
     };
 }
+
+const unique = (names: string[]): string[] => [...new Set(names)];
 
 function dnsNames(name: string, { namespace, clusterDomain }: Parts): string[] {
     const { headlessService, clientService } = namesOf(name);
@@ -62,5 +67,21 @@ function dnsNames(name: string, { namespace, clusterDomain }: Parts): string[] {
         `${clientService}.${short}`,
         `${clientService}.${full}`,
         "localhost",
+    ];
+}
+
+/** The remaining names that cluster DNS resolves to a member. */
+function otherClusterNames({ name, memberServices }: EtcdOptions, { namespace, clusterDomain }: Parts): string[] {
+    const { headlessService } = namesOf(name);
+    const ordinals = Array.from({ length: MAX_REPLICAS }, (_, ordinal) => ordinal);
+    const suffixes = ["", `.${namespace}`, `.${namespace}.svc`, `.${namespace}.svc.${clusterDomain}`];
+    const services = memberServices ? ordinals.map((ordinal) => memberServiceName(name, ordinal)) : [];
+    return [
+        headlessService,
+        `${headlessService}.${namespace}`,
+        `*.${headlessService}.${namespace}`,
+        // OpenSSL and Node.js ignore a wildcard that is followed by a single label.
+        ...ordinals.map((ordinal) => `${name}-${ordinal}.${headlessService}`),
+        ...services.flatMap((service) => suffixes.map((suffix) => service + suffix)),
     ];
 }

@@ -34,6 +34,15 @@ describe("TLS", () => {
                     assert.match(url, /^https:/);
                     await writable(etcdctl, url, file);
                 }
+                const { name, namespace } = stack;
+                for (const short of [
+                    name,
+                    `${name}.${namespace}`,
+                    `${name}-1.${name}`,
+                    `${name}-1.${name}.${namespace}`,
+                ]) {
+                    await servedTo(ca, endpoint, short);
+                }
                 assert.notEqual((await etcdctl(endpoint, "get", "greeting")).status, 0, "no CA");
                 const plain = endpoint.replace("https:", "http:");
                 assert.notEqual((await etcdctl(plain, "get", "greeting")).status, 0, "no TLS");

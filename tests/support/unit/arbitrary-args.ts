@@ -112,7 +112,7 @@ function withRequirements(args: EtcdClusterArgs): EtcdClusterArgs {
         ...((args.adopt || (args.joinExisting ?? []).length > 0) && {
             ...{ tls: "off", tlsSecret: undefined, tlsIssuer: undefined },
             ...{ tlsClientAuth: undefined, tlsCaGenerations: undefined, egress: undefined, apiServerCidrs: undefined },
-            ...{ clients: undefined, ...(args.adopt && { joinExisting: undefined }) },
+            ...{ clients: undefined, tlsExtraNames: undefined, ...(args.adopt && { joinExisting: undefined }) },
         }),
     };
     return { ...args, ...needs };

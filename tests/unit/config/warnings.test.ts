@@ -28,6 +28,7 @@ describe("warnings", () => {
             { clientServiceType: "LoadBalancer", tls: "off", serviceAnnotations: { "a.io/scheme": "internal" } },
             { podSecurity: "platform", pod: { securityContext: { runAsUser: 7 } } },
             { clientServiceType: "NodePort", tls: "off" },
+            { clientServiceType: "NodePort", tlsExtraNames: ["node.example"] },
             { clientServiceType: "NodePort", tls: "secret", tlsSecret: "mine" },
         ];
         quiet.forEach((args) => assert.deepEqual(warningsOf(args), [], JSON.stringify(args)));

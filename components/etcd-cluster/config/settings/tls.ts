@@ -1,7 +1,7 @@
 /** TLS for clients and between members. */
 import { EtcdTls } from "../../args";
 import { parseIssuer } from "../issuer-reference";
-import { isBoolean, isCaList, isOneOf, isText } from "../validation/checks";
+import { isBoolean, isCaList, isCertificateName, isListOf, isOneOf, isText } from "../validation/checks";
 import { REFUSED, RESTARTS, type Settings } from "./setting";
 
 /** The CA list of a cluster whose CA was never rotated. */
@@ -49,6 +49,17 @@ export const TLS = {
         default: false,
         description: "Require client certificates signed by the CA (mTLS). The common name is the etcd user",
         change: RESTARTS,
+    },
+    tlsExtraNames: {
+        kind: "texts",
+        check: isListOf(isCertificateName, 100),
+        allowed: "a list of up to 100 host names or IP addresses, without scheme or port; a name may start with *.",
+        defaultText: "none",
+        option: ({ tlsExtraNames = [] }) => tlsExtraNames.map((name) => name.toLowerCase()),
+        description:
+            "More [host names and IP addresses](docs/tls-and-secrets.md#certificate-names) for the members' certificate",
+        example: { "tlsExtraNames[0]": "etcd.example.org" },
+        change: "restarts no member; the new certificate is served within a minute or two",
     },
     tlsCaGenerations: {
         kind: "integers",

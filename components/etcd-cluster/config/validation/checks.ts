@@ -67,6 +67,10 @@ export const isHost: Check = (value) =>
         isIP(/^\[(.*)\]$/.exec(value)?.[1] ?? "") === 6 ||
         (isDomain(value.toLowerCase()) && !/(^|\.)\d+$/.test(value)));
 
+/** A host, or a wildcard for the hosts of a domain. */
+export const isCertificateName: Check = (value) =>
+    typeof value === "string" && isHost(value.replace(/^\*\./, "wildcard."));
+
 /** The URL of a member without TLS. */
 export const isPlainUrl: Check = (value) => {
     const [, host, port] = (typeof value === "string" && /^http:\/\/([^/]+):([1-9]\d{0,4})$/.exec(value)) || [];

@@ -188,6 +188,16 @@ const CONFLICTS: [keys: Key[], find: ConflictCheck, whenSet?: "whenSet"][] = [
                 fix: "It requires tls generated. Set that, or unset tlsCaGenerations.",
             },
     ],
+    [
+        ["tls", "tlsExtraNames"],
+        ({ tls, tlsExtraNames }) =>
+            tlsExtraNames.length > 0 &&
+            (tls === "off" || tls === "secret") && {
+                key: "tlsExtraNames",
+                value: tlsExtraNames,
+                fix: `With tls ${tls}, the program issues no certificate. Use generated or cert-manager, or unset tlsExtraNames.`,
+            },
+    ],
     [["version", "image"], imageVersionMismatch, "whenSet"],
     [["version", "image", "allowVulnerableVersion"], knownVulnerabilities, "whenSet"],
     [["rootPassword", "previousRootPassword", "rootPasswordSecret"], passwordsWithSecret, "whenSet"],

@@ -78,9 +78,15 @@ function storageWarnings({ storageSize, quotaBackendBytes }: EtcdOptions, args: 
     return warnings;
 }
 
-/** Only `externalHost` and `memberServices.host` add an external name or address to the certificate. */
-function certificateWarnings({ tls, clientServiceType, memberServices, externalHost }: EtcdOptions): string[] {
-    if (tls !== "generated" && tls !== "cert-manager") {
+/** Only `externalHost`, `memberServices.host` and `tlsExtraNames` add an external name or address to the certificate. */
+function certificateWarnings({
+    tls,
+    tlsExtraNames,
+    clientServiceType,
+    memberServices,
+    externalHost,
+}: EtcdOptions): string[] {
+    if ((tls !== "generated" && tls !== "cert-manager") || tlsExtraNames.length > 0) {
         return [];
     }
     const { type, host } = memberServices ?? {};

@@ -50,6 +50,20 @@ export const ACCESS = {
         carry: (text) => [text, `ClusterIssuer/${text}`, `${text}/ca`, `StepIssuer.${text}.sm/ca`],
     },
     tlsClientAuth: { good: [false], together: [true], type: ["true", 1, null], range: [""] },
+    tlsExtraNames: {
+        good: [[], ["etcd.example.org", "*.Example.org", "192.0.2.7", "2001:db8::1", "[2001:db8::2]"]],
+        type: ["a.example", 1, null, {}, [1], [["a"]]],
+        range: [
+            [""],
+            ["*"],
+            ["a.*.example"],
+            ["*.192.0.2.7"],
+            ["https://a.example"],
+            ["a.example:2379"],
+            Array(101).fill("a"),
+        ],
+        carry: (text) => [text, [text], [`*.${text}`]],
+    },
     tlsCaGenerations: {
         good: [],
         together: [[1], [1, 2], [2, 1], [7], [3, 2, 999_999]],

@@ -69,6 +69,7 @@ export const DEFAULTS: EtcdOptions = {
     tlsSecret: undefined,
     tlsIssuer: undefined,
     tlsClientAuth: false,
+    tlsExtraNames: [],
     tlsCaGenerations: [1],
     externalHost: undefined,
     rootPasswordSecret: undefined,
