@@ -29,6 +29,7 @@ export interface StorageArgs {
     /**
      * How long etcd keeps old revisions: a whole number of minutes or hours from `5m` to `168h`, or `off`. The leader compacts
      * once per period and at least hourly (`--auto-compaction-mode periodic`), starting after it has run for one full period.
+     * A count such as `1000 revisions` keeps that many instead, and compacts every five minutes (`--auto-compaction-mode revision`).
      * With `off`, the database grows with every write. Watches and reads of a compacted revision fail, and the client must read
      * the current state.
      * Changing it restarts one member at a time.

@@ -5,6 +5,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import { CLIENT_PORT, CONTAINER, METRICS_PORT, PEER_PORT } from "../names";
 import type { EtcdOptions } from "../config/options";
 import { goMemoryLimit, sizedFlags } from "../config/sizing";
+import { revisionsIn } from "../config/validation/checks";
 import { etcdVariables } from "./corruption-checks";
 import { RESTRICTED, scriptCommand, scriptEnvironment } from "../shared/pod";
 import { etcdMounts } from "../shared/volumes";
@@ -73,10 +74,11 @@ export function etcdContainer(
 
 /** Without these variables, etcd keeps every revision forever. */
 function compaction({ autoCompaction }: EtcdOptions): k8s.types.input.core.v1.EnvVar[] {
+    const revisions = revisionsIn(autoCompaction);
     return autoCompaction === "off"
         ? []
         : [
-              { name: "ETCD_AUTO_COMPACTION_MODE", value: "periodic" },
-              { name: "ETCD_AUTO_COMPACTION_RETENTION", value: autoCompaction },
+              { name: "ETCD_AUTO_COMPACTION_MODE", value: revisions ? "revision" : "periodic" },
+              { name: "ETCD_AUTO_COMPACTION_RETENTION", value: revisions ?? autoCompaction },
           ];
 }

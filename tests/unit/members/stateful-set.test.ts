@@ -174,6 +174,7 @@ describe("the StatefulSet", () => {
         const compactionValues = (args: EtcdClusterArgs) =>
             containerOf(args).env.flatMap(({ name, value }: any) => (/COMPACTION/.test(name) ? [value] : []));
         assert.deepEqual(compactionValues({ autoCompaction: "90m" }), ["periodic", "90m"]);
+        assert.deepEqual(compactionValues({ autoCompaction: "1000 revisions" }), ["revision", "1000"]);
         assert.deepEqual(compactionValues({ autoCompaction: "off" }), []);
         // etcd exits if a flag is set both as an argument and as a variable.
         Object.values(scriptsFor("member")).forEach((script) => assert.doesNotMatch(script, /auto-compaction/));

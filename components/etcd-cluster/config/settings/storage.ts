@@ -48,10 +48,11 @@ export const STORAGE = {
     autoCompaction: {
         kind: "text",
         check: isCompaction,
-        allowed: "a whole number of minutes or hours from 5m to 168h such as 1h, or off",
+        allowed:
+            "a whole number of minutes or hours from 5m to 168h such as 1h, a number of revisions such as '1000 revisions', or off",
         default: "1h",
         description:
-            "How long etcd keeps [old revisions](docs/troubleshooting.md#the-database-is-full): `5m` to `168h`, or `off`",
+            "How long etcd keeps [old revisions](docs/troubleshooting.md#the-database-is-full): `5m` to `168h`, a count such as `1000 revisions` (etcd's `revision` compaction mode), or `off`",
         change: RESTARTS,
     },
     defragmentation: {

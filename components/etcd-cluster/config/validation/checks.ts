@@ -125,11 +125,17 @@ export const isQuota = atLeast(MIN_QUOTA);
 const MIN_RETENTION = 5;
 const MAX_RETENTION = 168 * 60;
 
-/** A retention period that Go can parse, or "off". */
+/** The count in "1000 revisions". Undefined for any other value. */
+export const revisionsIn = (value: unknown): string | undefined =>
+    typeof value === "string" ? /^([1-9]\d{0,8}) ?revisions?$/.exec(value)?.[1] : undefined;
+
+/** A retention period that Go can parse, a number of revisions, or "off". */
 export const isCompaction: Check = (value) => {
     const [, count, unit] = (typeof value === "string" && /^([1-9]\d*)([mh])$/.exec(value)) || [];
     const minutes = Number(count) * (unit === "h" ? 60 : 1);
-    return value === "off" || (minutes >= MIN_RETENTION && minutes <= MAX_RETENTION);
+    return (
+        value === "off" || revisionsIn(value) !== undefined || (minutes >= MIN_RETENTION && minutes <= MAX_RETENTION)
+    );
 };
 
 export const isLabels: Check = (value) =>

@@ -26,7 +26,7 @@ export const STORAGE = {
         range: ["", "on", "OFF", "* * * *", "60 * * * *", "1h"],
     },
     autoCompaction: {
-        good: ["1h", "5m", "90m", "24h", "168h", "10080m", "off"],
+        good: ["1h", "5m", "90m", "24h", "168h", "10080m", "off", "1000 revisions", "1 revision"],
         type: [1, true, null, {}, ["1h"]],
         range: [
             "",
@@ -45,6 +45,10 @@ export const STORAGE = {
             "1d",
             "1h30m",
             "60s",
+            "0 revisions",
+            "1.5 revisions",
+            "1000000000 revisions",
+            "revisions",
         ],
         carry: (text) => [text, `1h${text}`],
     },
