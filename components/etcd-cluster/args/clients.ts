@@ -6,6 +6,11 @@ export const EtcdClientLogin = {
     Password: "password",
     /** With a client certificate issued for its name. Requires `tlsClientAuth`. */
     Certificate: "certificate",
+    /**
+     * With a user name and password, through etcd's JSON gateway, as Patroni and APISIX do. Its certificate has no common name,
+     * because the gateway refuses one.
+     */
+    Gateway: "gateway",
 } as const;
 export type EtcdClientLogin = (typeof EtcdClientLogin)[keyof typeof EtcdClientLogin];
 

@@ -16,8 +16,8 @@ const USES = ["digital_signature", "client_auth"];
 /** One generation of a client. User names get a random suffix, so a deleted user's credentials never work again. */
 function registerLogin(name: string, client: Client, generation: number, parent: pulumi.Resource): Login {
     const resource = `${name}-client-${client.name}-${generation}`;
-    // A new login method needs a new user, because etcd cannot add a password to a passwordless user.
-    const keepers = { login: client.login };
+    // etcd cannot add a password to a passwordless user, so that change needs a new user.
+    const keepers = { login: client.login === "certificate" ? "certificate" : "password" };
     const suffix = new random.RandomString(resource, { length: 8, special: false, upper: false, keepers }, { parent })
         .result;
     const user = suffix.apply((text) => `${client.name}-${text}`);
@@ -55,7 +55,8 @@ export function registerClients(
         for (const { client, logins } of clients) {
             const login = logins[0]!;
             const resource = `${name}-client-${client.name}`;
-            const subject = { commonName: login.user };
+            const subject =
+                client.login === "gateway" ? { organizationalUnit: login.user } : { commonName: login.user };
             const signed =
                 certificates &&
                 registerSignedCertificate(

@@ -3,7 +3,7 @@
  * is unset, a private CA. cert-manager owns their Secrets. The pods mount ca.crt, tls.crt and tls.key from the members'
  * Secret.
  */
-import type * as pulumi from "@pulumi/pulumi";
+import * as pulumi from "@pulumi/pulumi";
 
 import { derive } from "../util/unresolved";
 import { clientCertificateName, namesOf, tlsName } from "../names";
@@ -70,7 +70,9 @@ export function caIssuer(options: EtcdOptions): CertManagerObject {
 
 /** A certificate's subject and usages. */
 interface Request {
-    commonName: unknown;
+    commonName?: unknown;
+    subject?: unknown;
+    uris?: unknown;
     dnsNames?: unknown;
     ipAddresses?: unknown;
     usages: string[];
@@ -109,7 +111,13 @@ const AWAITED = { "pulumi.com/waitFor": "condition=Ready", "pulumi.com/timeoutSe
 /** A certificate in the application's namespace. `user` is the application's etcd user. */
 export function clientCertificate(options: EtcdOptions, client: Client, user: pulumi.Input<string>): CertManagerObject {
     const namespace = client.namespace ?? options.namespace;
-    const request = { commonName: user, usages: ["digital signature", "client auth"] };
+    // cert-manager requires a common name or an alternative name.
+    const withoutCommonName = {
+        subject: { organizationalUnits: [user] },
+        uris: [pulumi.interpolate`urn:etcd:user:${user}`],
+    };
+    const identity = client.login === "gateway" ? withoutCommonName : { commonName: user };
+    const request = { ...identity, usages: ["digital signature", "client auth"] };
     const manifest = certificate({ ...options, namespace }, clientCertificateName(options.name, client.name), request);
     // The provider waits for this certificate, because the rollout has already finished.
     return { ...manifest, metadata: { ...manifest.metadata, annotations: AWAITED } };

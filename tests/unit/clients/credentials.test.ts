@@ -4,7 +4,7 @@ import assert from "assert";
 
 import * as pulumi from "@pulumi/pulumi";
 
-import type { EtcdClusterArgs } from "../../../components";
+import type { EtcdClientLogin, EtcdClusterArgs } from "../../../components";
 import { registerCluster, rolloutTrigger } from "../../support/unit/component";
 import type { Registered } from "../../support/unit/mocks";
 
@@ -39,7 +39,7 @@ describe("each application", () => {
             secrets.every(({ name, options }) => name === listed.name || options.dependsOn.includes("etcd-rollout")),
         );
 
-        // A new login method needs a new user.
+        // Existing stacks have this value, and a change would replace the user.
         const [suffix] = registered.filter(({ name, type }) => name === "etcd-client-boss-1" && /String$/.test(type));
         assert.deepEqual(suffix!.inputs.keepers, { login: "password" });
 
@@ -53,6 +53,34 @@ describe("each application", () => {
         assert.notEqual(await rolloutTrigger({ clients }), await rolloutTrigger({}));
         const plain = registered.filter(({ type }) => /:(StatefulSet|Job|ConfigMap)$/.test(type));
         assert.ok(plain.every((each) => !JSON.stringify(each).includes(orders.data.password)));
+    });
+
+    /** The inputs of one client's resources, by the last part of their type. */
+    const resourcesOf = async (login: EtcdClientLogin) => {
+        const [, registered] = await registerCluster({ tlsClientAuth: true, clients: { app: { admin: true, login } } });
+        const own = registered.filter(({ name }) => name.startsWith("etcd-client-app"));
+        return Object.fromEntries(own.map(({ type, inputs }) => [type.split(":").at(-1), inputs])) as any;
+    };
+
+    it("keeps its user and password from password to gateway, but gets a new user for certificate login", async () => {
+        const [password, gateway] = [await resourcesOf("password"), await resourcesOf("gateway")];
+        assert.deepEqual(gateway.RandomString, password.RandomString);
+        assert.deepEqual(gateway.RandomPassword, password.RandomPassword);
+        assert.ok(gateway.Secret.data.value.password);
+        assert.deepEqual((await resourcesOf("certificate")).RandomString.keepers, { login: "certificate" });
+    });
+
+    it("gets a certificate without a common name only for the gateway, and always a PKCS#8 key", async () => {
+        for (const [login, field] of [
+            ["password", "commonName"],
+            ["certificate", "commonName"],
+            ["gateway", "organizationalUnit"],
+        ] as const) {
+            const { CertRequest, Secret } = await resourcesOf(login);
+            const decoded = (key: string) => Buffer.from(Secret.data.value[key], "base64").toString();
+            assert.deepEqual(CertRequest.subject, { [field]: decoded("username") });
+            assert.equal(decoded("tls.key"), "etcd-client-app-1 privateKeyPemPkcs8");
+        }
     });
 
     it("gets a cert-manager certificate if the issuer can sign in its namespace", async () => {

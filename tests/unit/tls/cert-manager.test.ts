@@ -1,6 +1,8 @@
 // The cert-manager manifests. tests/e2e/cluster/cert-manager.test.ts checks them against the real CRDs.
 import assert from "assert";
 
+import * as pulumi from "@pulumi/pulumi";
+
 import type { EtcdClusterArgs } from "../../../components";
 import {
     caCertificate,
@@ -12,6 +14,7 @@ import {
 import { resolve } from "../../../components/etcd-cluster/config/options";
 import { parseIssuer } from "../../../components/etcd-cluster/config/issuer-reference";
 import { certificateNames } from "../../../components/etcd-cluster/tls/subject-alternative-names";
+import { valueOf } from "../../support/unit/mocks";
 
 const OPTIONS = resolve({ tls: "cert-manager", name: "db", namespace: "data" });
 const ALL = [selfSignedIssuer, caCertificate, caIssuer, memberCertificate];
@@ -93,6 +96,16 @@ describe("the cert-manager objects", () => {
         assert.deepEqual([commonName, secretName, dnsNames], ["orders-1a2b", name, undefined]);
         assert.deepEqual(usages, ["digital signature", "client auth"]);
         assert.deepEqual(issuerRef, { name: "company", kind: "ClusterIssuer", group: "cert-manager.io" });
+    });
+
+    it("identify a gateway client without a common name", async () => {
+        const options = resolve({ tls: "cert-manager", clients: { patroni: { admin: true, login: "gateway" } } });
+        const { spec } = clientCertificate(options, options.clients[0]!, "patroni-1a2b");
+        const { commonName, subject, uris } = (await valueOf(pulumi.output(spec))) as Record<string, unknown>;
+        assert.deepEqual(
+            [commonName, subject, uris],
+            [undefined, { organizationalUnits: ["patroni-1a2b"] }, ["urn:etcd:user:patroni-1a2b"]],
+        );
     });
 
     it("cover future ordinals and the external host", () => {

@@ -81,7 +81,7 @@ const isKey = isText(/^[!-~]+$/, 512);
 const FIELDS: Fields = {
     access: { check: isListOf(isRecord, MAX_GRANTS), allowed: `a list of up to ${MAX_GRANTS} prefixes or keys` },
     admin: { check: (value) => isBooleanLike(String(value)), allowed: "true or false" },
-    login: { check: isOneOf(Object.values(EtcdClientLogin)), allowed: "password or certificate" },
+    login: { check: isOneOf(Object.values(EtcdClientLogin)), allowed: "password, certificate or gateway" },
     namespace: { check: isDnsLabel, allowed: "the name of a namespace" },
     generations: { check: isGenerations, allowed: "a list of one or two different integers from 1 to 999999" },
 };

@@ -78,6 +78,7 @@ export const ACCESS = {
                 orders: { access: [{ prefix: "/orders/" }, { key: "/shared", rights: "read" }], namespace: "shop" },
                 breakglass: { admin: true, generations: [2, 1] },
             },
+            { patroni: { login: "gateway", access: [{ prefix: "/service/" }] } },
             { a: { access: [{ prefix: "" }, { key: "a", rangeEnd: "b" }], admin: "false", generations: ["2"] } },
         ],
         together: [{ apiserver: { login: "certificate", access: [{ prefix: "/registry/" }] } }],
