@@ -46,7 +46,7 @@ export class EtcdCluster extends pulumi.ComponentResource {
     public readonly externalEndpoint: pulumi.Output<string | undefined>;
     /** External client URL of each member, by ordinal. Empty without `memberServices`. */
     public readonly externalEndpoints: pulumi.Output<string[]>;
-    /** Name of the Secret that holds the root password under the key `password`. */
+    /** Name of the Secret that holds the root password under the key `rootPasswordSecretKey`. */
     public readonly rootPasswordSecret: pulumi.Output<string>;
     /** The root password, as a Pulumi secret. Undefined with `rootPasswordSecret`, which the program never reads. */
     public readonly rootPassword: pulumi.Output<string | undefined>;

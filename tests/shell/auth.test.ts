@@ -43,3 +43,15 @@ describe("enabling auth", () => {
         assert.deepEqual(pod().run("timeout() { :; }\nauth_set_password add"), { status: 0, out: [], said: "" });
     });
 });
+
+describe("the root password", () => {
+    it("is read from the configured key, and the status names a missing key", () => {
+        const verify = (key: string) =>
+            new Shell(START)
+                .has(`secrets/root-password/${key}`, "secret")
+                .with({ PASSWORD_KEY: "root" })
+                .run("auth_anonymous_read() { echo refused; }; etcd_ctl() { :; }; auth_verify");
+        assert.equal(verify("root").status, 0);
+        assert.match(verify("password").said, /NOT READY: the Secret .* has no key 'root'/);
+    });
+});

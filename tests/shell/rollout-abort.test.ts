@@ -8,7 +8,7 @@ const ROLLOUT = ["rollout/rollout"];
 describe("the rollout's main loop", () => {
     /** `step` is the body of a step, and $n its number. One second passes between steps. */
     const runMain = (step: string, patience = 10) => {
-        const shell = new Shell(ROLLOUT);
+        const shell = new Shell(ROLLOUT).has("secrets/root-password/password");
         const { status, said } = shell.run(
             `VERDICT=$STATE_DIR/verdict PATIENCE=${patience}
             now_is=1000 n=0
@@ -39,6 +39,24 @@ describe("the rollout's main loop", () => {
         assert.match(verdict, /^gave up after 10 s without progress: waiting: it rains\. No further member/);
         assert.match(verdict, /: 1 of 2 still run the previous revision\. .* run pulumi up again\.$/);
         assert.ok(said.includes(verdict), said);
+    });
+
+    it("fails before its first step if the password is missing or empty, and lists the Secret's keys", () => {
+        for (const [code, keys] of [
+            ["", "other password"],
+            [': >"$PASSWORD_FILE"', "other password root"],
+        ]) {
+            const shell = new Shell(ROLLOUT)
+                .with({ PASSWORD_KEY: "root" })
+                .has("secrets/root-password/password")
+                .has("secrets/root-password/other");
+            const { status, out } = shell.run(`${code}\nstep() { echo step; }\nmain`);
+            assert.deepEqual([status, out], [1, []]);
+            assert.match(
+                shell.file("state/verdict")!,
+                new RegExp(`no password in the key 'root'\\. Its keys are: ${keys}\\. .* again\\.$`),
+            );
+        }
     });
 
     it("gives up when it never sees a pod", () => {

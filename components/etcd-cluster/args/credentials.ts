@@ -16,14 +16,20 @@ export interface CredentialArgs {
      */
     previousRootPassword?: pulumi.Input<string>;
     /**
-     * An existing Secret with the root password in the key `password` (8 to 72 printable ASCII characters), instead of
+     * An existing Secret with the root password (8 to 72 printable ASCII characters), instead of
      * `rootPassword`. The stack never reads the Secret, so the output `rootPassword` is undefined. To rotate, write the new
-     * password, without spaces, to `password` and the old one to `previous`. Members apply it within a minute or two, without
+     * password, without spaces, to the key `rootPasswordSecretKey` and the old one to `previous`. Members apply it within a minute or two, without
      * `pulumi up`.
      * Changing it is refused.
      * @default none: the component creates a Secret
      */
     rootPasswordSecret?: pulumi.Input<string>;
+    /**
+     * The key that holds the password in `rootPasswordSecret`.
+     * Changing it restarts one member at a time.
+     * @default "password"
+     */
+    rootPasswordSecretKey?: string;
     /**
      * Identifies the cluster's data; members refuse a volume with a different token. Set it together with `rootPassword` to reuse
      * the PVCs of a destroyed stack. 1 to 64 characters of A-Z a-z 0-9 . _ -

@@ -3,12 +3,10 @@ import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 
 import type { EtcdOptions } from "../config/options";
+import { PASSWORD_KEY, PREVIOUS_KEY } from "../config/settings/credentials";
 import { jwtKeyName, namesOf } from "../names";
 import { secret } from "../shared/secret";
 
-const PASSWORD_KEY = "password";
-/** Holds the old password during a rotation. */
-const PREVIOUS_KEY = "previous";
 const JWT_KEY = "jwt-key";
 
 export function rootPasswordSecret(

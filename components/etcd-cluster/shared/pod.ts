@@ -5,6 +5,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import { namesOf } from "../names";
 import type { EtcdOptions } from "../config/options";
 import { withDefaultResources } from "../config/resources";
+import { PASSWORD_KEY } from "../config/settings/credentials";
 import { TLS_DIR } from "./volumes";
 
 type Container = k8s.types.input.core.v1.Container;
@@ -78,6 +79,7 @@ export function scriptEnvironment(
     initialClusterToken: pulumi.Input<string>,
 ): k8s.types.input.core.v1.EnvVar[] {
     const names = namesOf(options.name);
+    const { rootPasswordSecretKey: passwordKey } = options;
     return [
         fromField("POD_NAME", "metadata.name"),
         fromField("POD_NAMESPACE", "metadata.namespace"),
@@ -91,6 +93,7 @@ export function scriptEnvironment(
         { name: "HOME", value: "/state" },
         ...(options.tls === "off" ? [] : [{ name: "TLS_DIR", value: TLS_DIR }]),
         ...(options.tlsClientAuth ? [{ name: "TLS_CLIENT_AUTH", value: "yes" }] : []),
+        ...(passwordKey === PASSWORD_KEY ? [] : [{ name: "PASSWORD_KEY", value: passwordKey }]),
         ...(options.adopt ? [{ name: "ADOPT", value: "yes" }] : []),
         ...(options.joinExisting.length > 0 ? [{ name: "JOIN_EXISTING", value: options.joinExisting.join(" ") }] : []),
     ];

@@ -92,7 +92,11 @@ function withRequirements(args: EtcdClusterArgs): EtcdClusterArgs {
         ...(args.tlsCaGenerations && { tls: "generated" }),
         ...((args.tls === "secret" || args.tlsSecret !== undefined) && { tls: "secret", tlsSecret: "certificates" }),
         ...(args.tlsIssuer !== undefined && { tls: "cert-manager", tlsSecret: undefined }),
-        ...(args.rootPasswordSecret !== undefined && { rootPassword: undefined, previousRootPassword: undefined }),
+        ...(args.rootPasswordSecretKey !== undefined && { rootPasswordSecret: args.rootPasswordSecret ?? "mine" }),
+        ...((args.rootPasswordSecret ?? args.rootPasswordSecretKey) !== undefined && {
+            rootPassword: undefined,
+            previousRootPassword: undefined,
+        }),
         ...(args.recoverSnapshot !== undefined && { recoverFrom: 0 }),
         ...(args.recoverSnapshot?.startsWith("backup:") && { backup: { schedule: "@daily", volume: "backups" } }),
         ...((args.apiServerCidrs ?? []).length > 0 && { egress: "restricted" }),

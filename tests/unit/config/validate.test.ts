@@ -155,6 +155,11 @@ describe("validation", () => {
             [{ tlsExtraNames: ["a.example"], tls: "cert-manager" }, []],
             [{ tlsExtraNames: ["a.example"], tls: "off" }, ["tlsExtraNames"]],
             [{ tlsExtraNames: ["a.example"], tls: "secret", tlsSecret: "a" }, ["tlsExtraNames"]],
+            [{ rootPasswordSecretKey: "root" }, ["rootPasswordSecretKey"]],
+            [{ rootPasswordSecretKey: "root", rootPasswordSecret: "a" }, []],
+            [{ rootPasswordSecretKey: "previous", rootPasswordSecret: "a" }, ["rootPasswordSecretKey"]],
+            [{ rootPasswordSecretKey: "../root", rootPasswordSecret: "a" }, ["rootPasswordSecretKey"]],
+            [{ rootPasswordSecretKey: "..data", rootPasswordSecret: "a" }, ["rootPasswordSecretKey"]],
             [{ nodePort: 30000, clientServiceType: "NodePort" }, []],
             [{ nodePort: 30000, clientServiceType: "LoadBalancer" }, []],
             [{ clientNamespaces: ["apps"], memberServices: { type: "NodePort" } }, ["clientNamespaces"]],
@@ -240,6 +245,7 @@ describe("validation", () => {
         assert.deepEqual(keys({ image: one, version: "3.6.16" }), []);
         assert.deepEqual(keys({ tlsSecret: one }), ["tlsSecret"]);
         assert.deepEqual(keys({ tlsIssuer: one }), ["tlsIssuer"]);
+        assert.deepEqual(keys({ rootPasswordSecret: one, rootPasswordSecretKey: "root" }), []);
         assert.deepEqual(keys({ rootPasswordSecret: one, rootPassword: one, previousRootPassword: one }), [
             "rootPassword",
             "previousRootPassword",

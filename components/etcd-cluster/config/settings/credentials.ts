@@ -1,9 +1,19 @@
 /** The root password, the cluster token and the key that signs login tokens. */
-import { isInteger, isObjectName, isPassword, isText } from "../validation/checks";
+import {
+    isInteger,
+    isObjectName,
+    isPassword,
+    isSecretKey,
+    isText,
+} from "../validation/checks";
 import { REFUSED, RESTARTS, type Settings } from "./setting";
 
 /** etcd's limit. An existing password may be longer, because older versions ignored the excess. */
 const PASSWORDS = "8 to 72 printable ASCII characters";
+
+export const PASSWORD_KEY = "password";
+/** Holds the old password during a rotation. */
+export const PREVIOUS_KEY = "previous";
 
 export const CREDENTIALS = {
     rootPassword: {
@@ -36,10 +46,18 @@ export const CREDENTIALS = {
         allowed: "the name of a Secret",
         defaultText: "none",
         description:
-            "[An existing Secret](docs/tls-and-secrets.md#supply-your-own-root-password-secret) with the root password in the key `password`, instead of `rootPassword`",
+            "[An existing Secret](docs/tls-and-secrets.md#supply-your-own-root-password-secret) with the root password, instead of `rootPassword`",
         change: REFUSED,
         refusal:
             "members would have different passwords during the rollout. To rotate the password, update the current Secret instead. See docs/tls-and-secrets.md, 'Supply your own root password Secret'",
+    },
+    rootPasswordSecretKey: {
+        kind: "text",
+        check: (value) => isSecretKey(value) && value !== PREVIOUS_KEY,
+        allowed: `a key of a Secret other than ${PREVIOUS_KEY}, made of A-Z a-z 0-9 . _ -`,
+        default: PASSWORD_KEY,
+        description: "The key that holds the password in `rootPasswordSecret`",
+        change: RESTARTS,
     },
     initialClusterToken: {
         kind: "text",

@@ -138,6 +138,9 @@ export const isCompaction: Check = (value) => {
     );
 };
 
+/** A key of a Secret. */
+export const isSecretKey = isText(/^(?!\.\.|\.$)[-._a-zA-Z0-9]+$/, 253);
+
 export const isLabels: Check = (value) =>
     isRecord(value) &&
     Object.entries(value).every(([name, text]) => isLabelName(name) && (text === "" || isText(LABEL_TEXT)(text)));

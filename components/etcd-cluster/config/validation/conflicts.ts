@@ -4,6 +4,7 @@ import { isUnresolved } from "../../util/unresolved";
 import { memberHost, namesOf } from "../../names";
 import type { EtcdOptions } from "../options";
 import { SETTINGS } from "../settings";
+import { PASSWORD_KEY } from "../settings/credentials";
 import { MAX_REPLICAS } from "../settings/members";
 import { requestedBackup } from "../settings/recovery";
 import type { Key } from "../settings/setting";
@@ -197,6 +198,17 @@ const CONFLICTS: [keys: Key[], find: ConflictCheck, whenSet?: "whenSet"][] = [
                 value: tlsExtraNames,
                 fix: `With tls ${tls}, the program issues no certificate. Use generated or cert-manager, or unset tlsExtraNames.`,
             },
+    ],
+    [
+        ["rootPasswordSecret", "rootPasswordSecretKey"],
+        ({ rootPasswordSecret, rootPasswordSecretKey }) =>
+            rootPasswordSecret === undefined &&
+            rootPasswordSecretKey !== PASSWORD_KEY && {
+                key: "rootPasswordSecretKey",
+                value: rootPasswordSecretKey,
+                fix: "It requires rootPasswordSecret. Set that, or unset rootPasswordSecretKey.",
+            },
+        "whenSet",
     ],
     [["version", "image"], imageVersionMismatch, "whenSet"],
     [["version", "image", "allowVulnerableVersion"], knownVulnerabilities, "whenSet"],

@@ -19,13 +19,14 @@ UPTIME=${UPTIME:-/proc/uptime}
 LISTEN_ADDRESS=${LISTEN_ADDRESS:-0.0.0.0}
 LOCAL_ADDRESS=${LOCAL_ADDRESS:-127.0.0.1}
 TLS_DIR=${TLS_DIR:-}                      # holds ca.crt, tls.crt and tls.key; empty without TLS
+PASSWORD_KEY=${PASSWORD_KEY:-password}    # the key in the root password Secret
 MOST_REPLICAS=${MOST_REPLICAS:-9}         # must match config/settings/members.ts
 CLIENT_PORT=2379
 PEER_PORT=2380
 METRICS_PORT=2381
 
 DATA_DIR=$DATA_ROOT/default.etcd
-PASSWORD_FILE=$SECRETS_DIR/root-password/password
+PASSWORD_FILE=$SECRETS_DIR/root-password/$PASSWORD_KEY
 ORDINAL=${POD_NAME##*-}
 if [ -n "$TLS_DIR" ]; then
     # busybox can neither verify nor present a certificate, so etcd also has a plaintext listener for this pod only.

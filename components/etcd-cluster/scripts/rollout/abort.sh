@@ -3,6 +3,12 @@
 #
 # Sets: no globals
 
+# abort_if_no_password: aborts if the user's own Secret lacks the root password.
+abort_if_no_password() {
+    if [ -s "$PASSWORD_FILE" ]; then return 0; fi
+    abort_with "the Secret that rootPasswordSecret names has no password in the key '$PASSWORD_KEY'. Its keys are: $(cd "${PASSWORD_FILE%/*}" && echo *). No member was restarted. Set rootPasswordSecretKey to the right key, or add the password to the Secret, and run pulumi up again."
+}
+
 # abort_if_deleted: aborts if the StatefulSet was deleted.
 abort_if_deleted() {
     case $KUBE_ERROR in

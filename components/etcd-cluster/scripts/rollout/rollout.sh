@@ -55,6 +55,7 @@ main() {
     STS_REPLICAS=0 REVISION=''
     : >"$STATE_DIR/pods"
     : >"$STATE_DIR/progress"
+    abort_if_no_password
     changed=$(clock_now)
     until step; do
         event_report_status

@@ -21,6 +21,12 @@ export const ACCESS = {
         type: [1, null, ["a"]],
         range: ["", "A", "a_b", "-a", "a".repeat(254)],
     },
+    rootPasswordSecretKey: {
+        good: ["password"],
+        together: ["etcd-root-password", "ROOT_PASSWORD", ".a"],
+        type: [1, null, ["a"]],
+        range: ["", "previous", ".", "..data", "a/b", "a".repeat(254)],
+    },
     jwtKeyGeneration: { good: [0, 7, 999_999], type: ["1", null, true], range: [-1, 0.5, 1_000_000] },
     tls: {
         good: ["off", "generated", "cert-manager"],

@@ -73,6 +73,7 @@ export const DEFAULTS: EtcdOptions = {
     tlsCaGenerations: [1],
     externalHost: undefined,
     rootPasswordSecret: undefined,
+    rootPasswordSecretKey: "password",
     clients: [],
     jwtKeyGeneration: 0,
     clusterDomain: "cluster.local",

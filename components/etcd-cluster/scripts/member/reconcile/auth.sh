@@ -10,7 +10,7 @@
 auth_verify() {
     local secret
     if ! secret=$(sha256sum "$PASSWORD_FILE"); then
-        log_status "NOT READY: the Secret with the root password ($SET_NAME-root-password, or the one that rootPasswordSecret names) has no key 'password'"
+        log_status "NOT READY: the Secret with the root password ($SET_NAME-root-password, or the one that rootPasswordSecret names) has no key '$PASSWORD_KEY'"
         return 1
     fi
     file_first_line "$STATE_DIR/auth-verified"
