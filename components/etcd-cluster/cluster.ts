@@ -79,7 +79,7 @@ export class EtcdCluster extends pulumi.ComponentResource {
         const certificates = registerGeneratedCertificates(context);
         const values = { credentials, recovery, certificates };
 
-        const prerequisites = registerPrerequisites(context, values, hooks.previousInputs(this));
+        const prerequisites = registerPrerequisites(context, values, hooks.history(this));
         const endpoints = registerEndpoints(context, prerequisites.resources);
         const backups = registerBackups(context, token, prerequisites.resources);
         registerDefragmentation(context, token, prerequisites.resources);

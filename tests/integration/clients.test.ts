@@ -99,13 +99,11 @@ describe("client users", () => {
                 { key: "/a", rangeEnd: "/c" },
             ];
             await rollOut(cluster, { orders: { access: other }, boss: { access: [{ key: "--odd" }] } });
-            // Any change to users or roles invalidates all tokens.
-            await assert.rejects(put(url, "/orders/2", "a", orders), /revision of auth store is old/);
-            const again = await as("orders");
-            await assert.rejects(put(url, "/orders/2", "a", again), denied);
-            assert.deepEqual([...(await readPrefix(url, "/orders/", again)).values()], ["a"]);
-            await put(url, "/b", "a", again);
-            await assert.rejects(readPrefix(url, "/shared", again), denied);
+            // A simple token stays valid, with the new permissions.
+            await assert.rejects(put(url, "/orders/2", "a", orders), denied);
+            assert.deepEqual([...(await readPrefix(url, "/orders/", orders)).values()], ["a"]);
+            await put(url, "/b", "a", orders);
+            await assert.rejects(readPrefix(url, "/shared", orders), denied);
             const boss = await as("boss");
             await put(url, "--odd", "a", boss);
             await assert.rejects(put(url, "/shared", "a", boss), denied);

@@ -7,7 +7,7 @@ import { EtcdCluster, type EtcdClusterArgs } from "../../components";
 import { EACH_SETTING } from "../../components/etcd-cluster/config/settings";
 import { hashOf, scriptsFor } from "../../components/etcd-cluster/shared/scripts";
 import { registerCluster } from "../support/unit/component";
-import { mockEngine, valueOf, type Registered } from "../support/unit/mocks";
+import { mockEngine, valueOf, warningsDuring, type Registered } from "../support/unit/mocks";
 
 /** Sorts the keys of an object at every level. */
 const sorted = (value: unknown): unknown =>
@@ -47,6 +47,7 @@ describe("EtcdCluster", () => {
             "kubernetes:rbac.authorization.k8s.io/v1:RoleBinding etcd",
             "kubernetes:rbac.authorization.k8s.io/v1:RoleBinding etcd-rollout",
             "pulumi:index:Stash etcd-storage-size",
+            "pulumi:index:Stash etcd-token-type",
             "random:index/randomPassword:RandomPassword etcd-jwt-key",
             "random:index/randomPassword:RandomPassword etcd-root-password",
             "random:index/randomString:RandomString etcd-cluster-token",
@@ -145,6 +146,7 @@ describe("EtcdCluster", () => {
             "RandomString etcd-cluster-token",
             "Secret etcd-root-password",
             "Stash etcd-storage-size",
+            "Stash etcd-token-type",
             "StatefulSet etcd",
         ]);
         const job = registered.find(({ type }) => type.endsWith(":Job"))!;
@@ -155,7 +157,7 @@ describe("EtcdCluster", () => {
         const [, registered] = await registerCluster();
         const of = (type: string) => registered.filter((each) => each.type.endsWith(type)).map((each) => each.options);
         const [component] = of("EtcdCluster");
-        assert.deepEqual(component!.beforeCreate, []);
+        assert.match(component!.beforeCreate.join(), /^etcd-new(-\d+)?$/);
         assert.match(component!.beforeUpdate.join(), /^etcd-frozen(-\d+)?$/);
         // A second cluster can have the same name under a parent of another type.
         const [, again] = await registerCluster();
@@ -279,23 +281,14 @@ describe("EtcdCluster's arguments", () => {
         const set = shown.find(({ type }) => type.endsWith(":StatefulSet"))!;
         assert.equal((set.inputs.metadata as { name: string }).name, "infra-etcd-cluster");
         const { options } = shown.find(({ type }) => type === "etcd:index:EtcdCluster")!;
-        assert.match(options.beforeCreate.join(), /^etcd-problems(-\d+)?$/);
+        assert.match(options.beforeCreate.join(), /^etcd-problems(-\d+)?,etcd-new(-\d+)?$/);
         assert.match(options.beforeUpdate.join(), /^etcd-problems(-\d+)?,etcd-frozen(-\d+)?$/);
         assert.equal((set.inputs.spec as { replicas: number }).replicas, 3);
     });
 
     it("cause a warning only if they are probably a mistake", async () => {
-        const { warn } = pulumi.log;
-        const warned: string[] = [];
-        Object.assign(pulumi.log, { warn: async (text: string) => void warned.push(text) });
-        try {
-            await registerCluster();
-            assert.deepEqual(warned, []);
-            await registerCluster({ replicas: 4 });
-            assert.match(warned.join(), /^replicas is 4: /);
-        } finally {
-            Object.assign(pulumi.log, { warn });
-        }
+        assert.deepEqual(await warningsDuring(() => registerCluster()), []);
+        assert.match((await warningsDuring(() => registerCluster({ replicas: 4 }))).join(), /^replicas is 4: /);
     });
 
     it("are all reported if invalid, and nothing is registered", () => {
@@ -311,7 +304,7 @@ describe("EtcdCluster's arguments", () => {
         const [cluster, registered] = await registerCluster({ replicas: 5 }, {}, true);
         assert.equal(await isKnown(cluster.rootPassword), false);
         assert.equal(await isKnown(cluster.initialClusterToken), false);
-        assert.equal(registered.length, 29);
+        assert.equal(registered.length, 30);
         assert.equal((await valueOf(cluster.endpoints)).length, 5);
     });
 });

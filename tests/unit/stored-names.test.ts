@@ -12,7 +12,7 @@ const COMPONENT = "etcd:index:EtcdCluster";
 /** Fixed, so that the rollout's hash does not depend on the scripts, and so that the volumes count as resized. */
 const ANSWERS = {
     "kubernetes:apps/v1:StatefulSet": { metadata: { name: "infra-etcd-cluster", generation: 1 } },
-    "pulumi:index:Stash": { output: "1Gi" },
+    "pulumi:index:Stash etcd-storage-size": { output: "1Gi" },
 };
 
 const sortedSet = (values: string[]) => [...new Set(values)].sort();

@@ -1,7 +1,28 @@
-// Root password, cluster token and JWT key.
+// Authentication, the root password, login tokens and the cluster token.
 import type * as pulumi from "@pulumi/pulumi";
 
+/** The kind of token that a client gets when it logs in with a password. */
+export const EtcdAuthTokenType = {
+    /** Kept in the members' memory. It stays valid while it is used, and a member forgets it when it restarts. */
+    Simple: "simple",
+    /** Signed. It survives restarts, but expires at a fixed time and whenever any user or role changes. */
+    Jwt: "jwt",
+} as const;
+export type EtcdAuthTokenType = (typeof EtcdAuthTokenType)[keyof typeof EtcdAuthTokenType];
+
 export interface CredentialArgs {
+    /**
+     * The kind of login token. Clients that log in with a certificate use none.
+     * Changing it restarts one member at a time. Tokens can be guessed meanwhile; see docs/clients.md.
+     * @default "simple", but a stack that is older than this setting keeps "jwt"
+     */
+    authTokenType?: EtcdAuthTokenType;
+    /**
+     * How long a login token is valid, from `10s` to `365d`: a simple token after its last use, and a JWT after the login.
+     * Changing it restarts one member at a time.
+     * @default "24h" for simple tokens, "10m" for JWTs
+     */
+    authTokenTtl?: string;
     /**
      * The root password: 8 to 72 printable ASCII characters. Treated as a secret.
      * Changing it is refused without `previousRootPassword`. With that, the password is rotated without a restart.
@@ -38,7 +59,7 @@ export interface CredentialArgs {
      */
     initialClusterToken?: pulumi.Input<string>;
     /**
-     * Generation of the key that signs login tokens, 0 to 999999. Raise it to rotate the key. During the rollout, members reject
+     * With `authTokenType: jwt`: generation of the key that signs login tokens, 0 to 999999. Raise it to rotate the key. During the rollout, members reject
      * tokens that were signed with the other key, and clients log in again.
      * Changing it restarts one member at a time. The old key is deleted when all members have the new one.
      * @default 0

@@ -26,6 +26,7 @@ export {
     type EtcdBackupKeep,
 } from "./backup";
 export { EtcdClientLogin, EtcdRights, type EtcdClientAccess, type EtcdClient } from "./clients";
+export { EtcdAuthTokenType } from "./credentials";
 export { type EtcdResources, EtcdAffinity } from "./members";
 export { type EtcdMonitoring } from "./monitoring";
 export { ClientServiceType, Egress, type EtcdMemberServices } from "./network";

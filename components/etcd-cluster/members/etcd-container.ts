@@ -2,11 +2,13 @@
 import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 
+import type { EtcdAuthTokenType } from "../args";
 import { CLIENT_PORT, CONTAINER, METRICS_PORT, PEER_PORT } from "../names";
 import type { EtcdOptions } from "../config/options";
 import { goMemoryLimit, sizedFlags } from "../config/sizing";
 import { revisionsIn } from "../config/validation/checks";
 import { etcdVariables } from "./corruption-checks";
+import { NEW_TOKEN_TYPE, tokenVariables } from "./login-tokens";
 import { RESTRICTED, scriptCommand, scriptEnvironment } from "../shared/pod";
 import { etcdMounts } from "../shared/volumes";
 
@@ -18,6 +20,7 @@ import { etcdMounts } from "../shared/volumes";
 export function etcdContainer(
     options: EtcdOptions,
     initialClusterToken: pulumi.Input<string>,
+    tokenType: pulumi.Input<EtcdAuthTokenType> = NEW_TOKEN_TYPE,
 ): k8s.types.input.core.v1.Container {
     return {
         name: CONTAINER,
@@ -34,6 +37,7 @@ export function etcdContainer(
             // etcd reads each ETCD_ variable as the flag of the same name.
             { name: "ETCD_QUOTA_BACKEND_BYTES", value: String(options.quotaBackendBytes) },
             ...compaction(options),
+            ...tokenVariables(options, tokenType),
             ...(options.enableV2 ? [{ name: "ETCD_ENABLE_V2", value: "true" }] : []),
             ...etcdVariables({ version: options.version, etcdFlags: sizedFlags(options) }),
             { name: "GOMEMLIMIT", value: goMemoryLimit(options) },

@@ -2,9 +2,10 @@
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 
-import type { RecordedInputs } from "../compat/format-1";
+import type { EtcdAuthTokenType } from "../args";
 import { jwtKeyName } from "../names";
 import type { Context } from "../shared/context";
+import type { History } from "../shared/hooks";
 import { pvcVerbsFor, registerAccess } from "../shared/rbac";
 import { registerScripts, scriptsFor } from "../shared/scripts";
 import { registerMemberCertificate } from "../tls";
@@ -12,6 +13,7 @@ import type { Certificates } from "../tls/generated-certificates";
 import { registerClusterState } from "./cluster-state";
 import type { Credentials } from "./credentials";
 import { disruptionBudget } from "./disruption-budget";
+import { registerTokenType } from "./login-tokens";
 import { egressPolicy, networkPolicy } from "./network-policy";
 import { memberAccess } from "./rbac";
 import { requestConfigMap } from "./request";
@@ -34,6 +36,7 @@ export interface Prerequisites {
     resources: pulumi.Input<pulumi.Resource>[];
     request: k8s.core.v1.ConfigMap;
     volumeSize: VolumeSize;
+    tokenType: pulumi.Output<EtcdAuthTokenType>;
     /** What the members and the rollout may do with the PVCs. */
     pvcVerbs: pulumi.Output<string[]>;
 }
@@ -45,10 +48,11 @@ export interface Prerequisites {
 export function registerPrerequisites(
     context: Context,
     { credentials, recovery, certificates }: GeneratedValues,
-    previousInputs: Promise<RecordedInputs | undefined>,
+    history: Promise<History>,
 ): Prerequisites {
     const { name, options, parent } = context;
     const opts = { parent };
+    const previousInputs = history.then((found) => found.previousInputs);
     const volumeSize = registerVolumeSize(context, previousInputs);
     const pvcVerbs = volumeSize.resizedTo.apply(pvcVerbsFor);
     const request = new k8s.core.v1.ConfigMap(`${name}-recovery`, requestConfigMap(options, recovery), opts);
@@ -65,17 +69,23 @@ export function registerPrerequisites(
         ...registerNetworkPolicies(context),
         new k8s.policy.v1.PodDisruptionBudget(name, disruptionBudget(options), opts),
     ];
-    return { resources, request, volumeSize, pvcVerbs };
+    return { resources, request, volumeSize, pvcVerbs, tokenType: registerTokenType(context, history) };
 }
 
 /** The StatefulSet is created after its prerequisites and deleted before them. It changes only after `backupGate`. */
 export function registerStatefulSet(
     { name, options, parent }: Context,
     { credentials, certificates }: GeneratedValues,
-    { resources, volumeSize }: Prerequisites,
+    { resources, volumeSize, tokenType }: Prerequisites,
     backupGate: pulumi.Resource[],
 ): k8s.apps.v1.StatefulSet {
-    const template = podTemplate(options, scriptsFor("member"), credentials.initialClusterToken, certificates?.ca);
+    const template = podTemplate(
+        options,
+        scriptsFor("member"),
+        credentials.initialClusterToken,
+        certificates?.ca,
+        tokenType,
+    );
     return new k8s.apps.v1.StatefulSet(name, statefulSet(options, template, volumeSize), {
         parent,
         // `--target` skips the guards. A replacement then fails on the name conflict instead of deleting the pods.

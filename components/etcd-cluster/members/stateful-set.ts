@@ -9,6 +9,7 @@ import { labelsOf, namesOf } from "../names";
 import type { EtcdOptions } from "../config/options";
 import type { VolumeSize } from "./volume-size";
 import { ownershipContainers } from "./adoption";
+import type { EtcdAuthTokenType } from "../args";
 import { etcdContainer } from "./etcd-container";
 import { metadata } from "../shared/metadata";
 import { GRACE_SECONDS } from "../config/reserved-names";
@@ -58,6 +59,7 @@ export function podTemplate(
     scripts: Scripts,
     initialClusterToken: pulumi.Input<string>,
     ca?: pulumi.Output<string>,
+    tokenType?: pulumi.Input<EtcdAuthTokenType>,
 ): k8s.types.input.core.v1.PodTemplateSpec {
     const affinity = affinityOf(options);
     // etcd rereads its certificate at every handshake, but reads the CAs only at startup, so new CAs need a restart.
@@ -72,7 +74,7 @@ export function podTemplate(
             securityContext: podSecurity(options),
             ...(affinity && { affinity }),
             initContainers: [...initContainers(options), ...ownershipContainers(options)],
-            containers: [etcdContainer(options, initialClusterToken)],
+            containers: [etcdContainer(options, initialClusterToken, tokenType)],
             volumes: podVolumes(options, scripts, etcdMounts(options)),
         },
     });

@@ -33,6 +33,9 @@ export const rootLoginMounts = (options: EtcdOptions): Mounts => [
 /** A member's data volume. */
 export const DATA = { name: PVC_TEMPLATE, mountPath: "/var/run/etcd" };
 
+/** The key that signs JWTs; see members/secrets.ts. */
+export const JWT_KEY_FILE = "/secrets/jwt-key/jwt-key";
+
 export const etcdMounts = (options: EtcdOptions): Mounts => [
     DATA,
     ...rootLoginMounts(options),

@@ -1,22 +1,27 @@
 // `npm run bench:dns` measures how much a DNS cache slows planned changes, for docs/performance.md. It asserts no
 // figure.
 import { setDnsCache } from "../../../tools/dev-cluster/kubernetes/dns";
+import { asRoot } from "../../chaos/faults/logins";
+import { Session } from "../../chaos/faults/session";
 import { seed } from "../../support/e2e/data";
 import { EtcdView } from "../../support/e2e/etcd";
 import { home } from "../../support/e2e/processes";
 import { EtcdStack } from "../../support/e2e/stack";
 import { drainAllNodes, restartLoop } from "../../support/e2e/planned-restarts";
-import { call, base64, Gap, login } from "../../support/shell/client";
+import { Gap } from "../../support/shell/client";
 
 /**
  * Starts a write every 50 ms, round-robin over the URLs, without waiting for earlier writes. Returns a function that
  * stops writing and returns the longest gap in seconds.
  */
-function watchGap(urls: string[], token: string): () => number {
+function watchGap(urls: string[], password: string): () => number {
+    // A member forgets its tokens when it restarts. With a session per URL, a login delays no writes to the others.
+    const sessions = urls.map((url) => new Session(() => url, asRoot([password]), 2000));
+    const write = (session: Session) => session.ready().then(() => session.put("gap", "x"));
     const gap = new Gap();
     let turn = 0;
     const timer = setInterval(() => {
-        call(urls[turn++ % urls.length]!, "kv/put", { key: base64("gap"), value: "eA==" }, token, 2000).then(
+        write(sessions[turn++ % sessions.length]!).then(
             () => gap.mark(),
             () => {},
         );
@@ -36,8 +41,9 @@ describe("planned changes", () => {
             await setDnsCache(home(), cached);
             await EtcdStack.with({ affinity: "hard" }, async (stack) => {
                 const measure = async (what: string, work: () => Promise<unknown>, view?: EtcdView) => {
-                    const token = view && (await login(view.endpoint, view.password));
-                    const gaps = view ? [[view.endpoint], view.endpoints].map((urls) => watchGap(urls, token!)) : [];
+                    const gaps = view
+                        ? [[view.endpoint], view.endpoints].map((urls) => watchGap(urls, view.password))
+                        : [];
                     const begun = performance.now();
                     await work();
                     const seconds = (performance.now() - begun) / 1000;

@@ -11,6 +11,7 @@ const PATIENCE_MS = 5000;
 
 export class Session {
     private token: Promise<string> | undefined;
+    private isReplacing = false;
 
     /**
      * Omit `login` if auth is off. `patience` is the request timeout in milliseconds. `renews` is called once for each
@@ -79,6 +80,8 @@ export class Session {
                 // 429, a full database: a login after each of those would leave no time for operations.
                 if (error instanceof Refusal && error.status < 500 && error.status !== 429) {
                     this.forget(used);
+                } else if (error instanceof Error && error.message.startsWith("timed out")) {
+                    void this.replaceToken();
                 }
                 if (!this.login || !isRefusedToken(error) || performance.now() >= end) {
                     throw error;
@@ -88,6 +91,22 @@ export class Session {
                 }
                 await this.ready();
             }
+        }
+    }
+
+    /**
+     * After a recovery, a request with an older token can hang instead of being rejected. The old token stays in use
+     * until the login succeeds, so that a member without a quorum still gets operations.
+     */
+    private async replaceToken(): Promise<void> {
+        if (!this.login || this.isReplacing) {
+            return;
+        }
+        this.isReplacing = true;
+        const token = await this.enter(this.login).catch(() => undefined);
+        this.isReplacing = false;
+        if (token !== undefined) {
+            this.token = Promise.resolve(token);
         }
     }
 
@@ -115,8 +134,8 @@ function valueOf(range: Record<string, unknown>): string | null {
 }
 
 /**
- * The token has expired, was signed with a different key, or predates a change to users or passwords. In each case etcd
- * rejects the request before applying it.
+ * The token has expired, is unknown to a restarted or new member, was signed with a different key, or predates a change
+ * to users or passwords. In each case etcd rejects the request before applying it.
  */
 const TOKEN = /invalid auth token|revision of auth store is old/;
 const isRefusedToken = (error: unknown) => error instanceof Refusal && TOKEN.test(error.reason);

@@ -11,7 +11,7 @@ import { killContainer } from "../../support/e2e/faults";
 import { changed, EtcdStack } from "../../support/e2e/stack";
 import { DAMAGE } from "../../support/corruption";
 import { readyMeansReachable } from "../../support/reachability";
-import { Writer } from "../../support/shell/client";
+import { login, Writer } from "../../support/shell/client";
 import { waitFor } from "../../support/shell/wait";
 
 const MEGABYTES = 60;
@@ -59,6 +59,7 @@ describe("a cluster with 60 MB of data", function () {
         await stack.upped();
         view = await EtcdView.of(stack);
         await view.complete(3);
+        assert.match(await login(view.endpoint, view.password), /^[a-z]+\.\d+$/i, "a new stack uses simple tokens");
         hash = await seed(view, MEGABYTES);
     });
 

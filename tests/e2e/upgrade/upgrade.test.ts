@@ -9,6 +9,7 @@ import { allUpdated, watched } from "../../chaos/faults/rollouts";
 import { World } from "../../chaos/faults/world";
 import { hashOfData } from "../../support/e2e/data";
 import { changed } from "../../support/e2e/stack";
+import { login } from "../../support/shell/client";
 
 const FORMATS = { 1: "5cd124b", 2: "842e0cb" };
 
@@ -37,6 +38,7 @@ describe("an upgrade of the program", () => {
                     await world.kept();
                 });
                 assert.equal(await hashOfData(view), hash);
+                assert.match(await login(view.endpoint, view.password), /^eyJ/, "the stack must keep its JWTs");
                 assert.deepEqual(changed(await stack.upped()), {});
             } catch (error) {
                 throw new Error(`${(error as Error).stack}\n${await stack.report()}`);

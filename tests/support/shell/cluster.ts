@@ -5,6 +5,8 @@ import * as fs from "fs";
 import * as path from "path";
 import { promisify } from "util";
 
+import type { EtcdAuthTokenType } from "../../../components";
+import { NEW_TOKEN_TYPE, tokenVariables } from "../../../components/etcd-cluster/members/login-tokens";
 import { scriptEnvironment } from "../../../components/etcd-cluster/shared/pod";
 import { ACCEPT_VOLUMES, ETCD_MINOR, RECOVER_FROM } from "../../../components/etcd-cluster/members/request";
 import { namesOf } from "../../../components/etcd-cluster/names";
@@ -33,6 +35,7 @@ export interface ClusterOptions {
     /** `SCRIPTS_TLS=yes` enables TLS for every test that does not set this. */
     tls?: boolean;
     tlsClientAuth?: boolean;
+    authTokenType?: EtcdAuthTokenType;
     /** Settings of the scripts that only tests override. */
     env?: Record<string, string>;
     /** A DNS server to use instead of the shared one. */
@@ -422,7 +425,12 @@ export class Cluster {
             ordinal,
             address,
             hosts: [this.host(ordinal), this.service],
-            env: { ...this.environmentOf(name), LISTEN_ADDRESS: address, LOCAL_ADDRESS: address },
+            env: {
+                ...this.tokenEnvironment(),
+                ...this.environmentOf(name),
+                LISTEN_ADDRESS: address,
+                LOCAL_ADDRESS: address,
+            },
             secrets: {
                 ...this.rootPassword,
                 "jwt-key/jwt-key": "a shared key of thirty-two bytes.",
@@ -514,6 +522,11 @@ export class Cluster {
     private componentEnvironment(): Record<string, string> {
         const variables = scriptEnvironment(this.componentOptions, this.token) as { name: string; value?: string }[];
         return Object.fromEntries(variables.flatMap(({ name, value }) => (value === undefined ? [] : [[name, value]])));
+    }
+
+    private tokenEnvironment(): Record<string, string> {
+        const variables = tokenVariables(this.componentOptions, this.options.authTokenType ?? NEW_TOKEN_TYPE);
+        return Object.fromEntries(variables.map(({ name, value }) => [name, value])) as Record<string, string>;
     }
 
     /** All members share one certificate, as they do in the program. */

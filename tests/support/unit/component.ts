@@ -23,3 +23,11 @@ export const rolloutTrigger = async (args: EtcdClusterArgs) => {
     const { inputs } = registered.find(({ type }) => type === "kubernetes:batch/v1:Job")!;
     return /"OCCASION","value":"([0-9a-f]{16})"/.exec(JSON.stringify(inputs))?.[1];
 };
+
+/** The environment of the first container of the StatefulSet or Job. */
+export function variablesOf(registered: Registered[], kind: "StatefulSet" | "Job"): Record<string, string | undefined> {
+    const { spec } = registered.find(({ type }) => type.endsWith(`:${kind}`))!.inputs as {
+        spec: { template: { spec: { containers: { env: { name: string; value?: string }[] }[] } } };
+    };
+    return Object.fromEntries(spec.template.spec.containers[0]!.env.map(({ name, value }) => [name, value]));
+}

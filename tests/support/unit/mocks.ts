@@ -36,7 +36,7 @@ interface Request {
 const options = new Map<string, Options>();
 const nameOf = (urn: string) => urn.split("::").pop()!;
 
-/** What the mocked Kubernetes answers beyond the inputs, by type. */
+/** What the mocked Kubernetes answers beyond the inputs, by type or by "TYPE NAME". */
 export type Answers = Record<string, object>;
 
 const { registerResource } = MockMonitor.prototype;
@@ -109,7 +109,13 @@ export function mockEngine(answers: Answers = {}, preview = false, stack = "test
             const generated = preview && !type.startsWith("pulumi:") ? {} : generatedBy(type, name, inputs);
             return {
                 id: `${name}-id`,
-                state: { ...(inputs as object), ...countedBy(type, inputs), ...generated, ...answers[type] },
+                state: {
+                    ...(inputs as object),
+                    ...countedBy(type, inputs),
+                    ...generated,
+                    ...answers[type],
+                    ...answers[`${type} ${name}`],
+                },
             };
         },
     };
@@ -125,4 +131,17 @@ export function valueOf<T>(output: pulumi.Output<T>): Promise<T> {
 /** Waits until everything is registered that the program has asked for by now. */
 export async function settled(): Promise<void> {
     await pulumi.runtime.disconnect();
+}
+
+/** The warnings that the program logs during `work`. */
+export async function warningsDuring(work: () => Promise<unknown>): Promise<string[]> {
+    const { warn } = pulumi.log;
+    const warnings: string[] = [];
+    Object.assign(pulumi.log, { warn: async (text: string) => void warnings.push(text) });
+    try {
+        await work();
+        return warnings;
+    } finally {
+        Object.assign(pulumi.log, { warn });
+    }
 }

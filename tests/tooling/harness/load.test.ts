@@ -127,8 +127,9 @@ describe("the load and the checker", () => {
 
     it("count rejected tokens, but not as failures", async () => {
         const load = await startLoad("tokens");
-        // Any auth change invalidates all tokens.
-        await call(url, "auth/role/add", { name: "reader" }, await login(url, cluster.password));
+        // Setting a user's password invalidates its tokens, even if the password stays the same.
+        const { password } = cluster;
+        await call(url, "auth/user/changepw", { name: "root", password }, await login(url, password));
         const refused = () => load.figures.renewed.balanced + load.figures.renewed.pinned;
         await cluster.waitFor("a token to be refused", () => refused() > 0);
         await progress(load, 200);

@@ -46,6 +46,7 @@ describe("the schema that Pulumi infers", () => {
         const values = (name: string) => schema.types[`etcd-cluster:index:${name}`]!.enum?.map(({ value }) => value);
         assert.deepEqual(values("EtcdAffinity"), ["soft", "hard", "none"]);
         assert.deepEqual(values("ClientServiceType"), ["ClusterIP", "NodePort", "LoadBalancer"]);
+        assert.deepEqual(values("EtcdAuthTokenType"), ["simple", "jwt"]);
         assert.deepEqual(values("EtcdTls"), ["off", "generated", "secret", "cert-manager"]);
     });
 });

@@ -95,7 +95,7 @@ describe("etcd flags", () => {
             "quota-backend-bytes": /quotaBackendBytes/,
             "auto-compaction-mode": /autoCompaction/,
             "peer-trusted-ca-file": /tls/,
-            "auth-token-ttl": /jwtKeyGeneration/,
+            "auth-token-ttl": /authTokenTtl/,
             "max-learners": /learner/,
             "unsafe-no-fsync": /lost/,
         })) {

@@ -147,6 +147,8 @@ describe("the StatefulSet", () => {
                 ["ETCD_QUOTA_BACKEND_BYTES", "268435456"],
                 ["ETCD_AUTO_COMPACTION_MODE", "periodic"],
                 ["ETCD_AUTO_COMPACTION_RETENTION", "1h"],
+                ["ETCD_AUTH_TOKEN", "simple"],
+                ["ETCD_AUTH_TOKEN_TTL", "86400"],
                 ["COMPARE_AT_START", "ETCD_FEATURE_GATES=CompactHashCheck=true,InitialCorruptCheck="],
                 ["ETCD_MAX_WALS", "2"],
                 ["ETCD_SNAPSHOT_CATCHUP_ENTRIES", "173"],

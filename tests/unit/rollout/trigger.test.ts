@@ -32,7 +32,10 @@ describe("a new rollout", () => {
 
     it("follows a volume resize, which adds an annotation and a permission and keeps the PVC template", async () => {
         const of = async (storageSize: string, first: string) => {
-            const [, registered] = await registerCluster({ storageSize }, { "pulumi:index:Stash": { output: first } });
+            const [, registered] = await registerCluster(
+                { storageSize },
+                { "pulumi:index:Stash etcd-storage-size": { output: first } },
+            );
             const one = (type: string) => registered.find((each) => each.type.endsWith(type))!.inputs as any;
             const { metadata, spec } = one(":StatefulSet");
             const pvcRules = registered

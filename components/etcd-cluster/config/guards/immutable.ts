@@ -50,6 +50,7 @@ export function frozenInputs(args: EtcdClusterArgs, options: EtcdOptions): Froze
         version: options.version,
         ...(options.allowDowngrade && { allowDowngrade: true }),
         storageSize: options.storageSize,
+        ...(options.authTokenType && { authTokenType: options.authTokenType }),
         ...FORMAT_2_INPUTS,
         ...tlsInputs(options),
     };

@@ -1,10 +1,13 @@
-/** The root password, the cluster token and the key that signs login tokens. */
+/** Authentication, the root password, login tokens and the cluster token. */
+import { EtcdAuthTokenType } from "../../args";
 import {
     isInteger,
     isObjectName,
+    isOneOf,
     isPassword,
     isSecretKey,
     isText,
+    secondsIn,
 } from "../validation/checks";
 import { REFUSED, RESTARTS, type Settings } from "./setting";
 
@@ -15,7 +18,25 @@ export const PASSWORD_KEY = "password";
 /** Holds the old password during a rotation. */
 export const PREVIOUS_KEY = "previous";
 
+export const DEFAULT_TOKEN_TTL: Record<EtcdAuthTokenType, string> = { simple: "24h", jwt: "10m" };
+
 export const CREDENTIALS = {
+    authTokenType: {
+        kind: "text",
+        check: isOneOf(Object.values(EtcdAuthTokenType)),
+        allowed: "simple or jwt",
+        defaultText: "`simple`; a stack that is older than this setting keeps `jwt`",
+        description: "The kind of [login token](docs/clients.md#login-tokens): `simple` or `jwt`",
+        change: `${RESTARTS}, and [needs care](docs/clients.md#change-the-token-type)`,
+    },
+    authTokenTtl: {
+        kind: "text",
+        check: (value) => secondsIn(value) >= secondsIn("10s") && secondsIn(value) <= secondsIn("365d"),
+        allowed: "a whole number of seconds, minutes, hours or days from 10s to 365d, such as 24h",
+        defaultText: `\`${DEFAULT_TOKEN_TTL.simple}\` for simple tokens, \`${DEFAULT_TOKEN_TTL.jwt}\` for JWTs`,
+        description: "How long a login token is valid: a simple token after its last use, and a JWT after the login",
+        change: RESTARTS,
+    },
     rootPassword: {
         kind: "text",
         acceptsOutput: true,
@@ -77,7 +98,7 @@ export const CREDENTIALS = {
         allowed: "an integer from 0 to 999999",
         default: 0,
         description:
-            "Generation of the key that signs login tokens. Raise it to [rotate the key](docs/tls-and-secrets.md#rotate-the-token-key)",
+            "With `authTokenType: jwt`: generation of the key that signs login tokens. Raise it to [rotate the key](docs/tls-and-secrets.md#rotate-the-token-key)",
         change: RESTARTS,
     },
 } satisfies Partial<Settings>;

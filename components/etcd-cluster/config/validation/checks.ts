@@ -138,6 +138,13 @@ export const isCompaction: Check = (value) => {
     );
 };
 
+/** The seconds in a duration such as "90s", "10m", "24h" or "7d". NaN for any other value. */
+export function secondsIn(value: unknown): number {
+    const [, count, unit = ""] = (typeof value === "string" && /^([1-9]\d*)([smhd])$/.exec(value)) || [];
+    const units: Record<string, number> = { s: 1, m: 60, h: 3600, d: 86_400 };
+    return Number(count) * (units[unit] ?? NaN);
+}
+
 /** A key of a Secret. */
 export const isSecretKey = isText(/^(?!\.\.|\.$)[-._a-zA-Z0-9]+$/, 253);
 

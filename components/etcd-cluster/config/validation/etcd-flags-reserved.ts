@@ -25,7 +25,7 @@ export const RESERVED_FLAGS: [prefix: string, reason: string][] = [
     ["experimental-memory-mlock", "the container may not lock memory"],
     ["quota-backend-bytes", "quotaBackendBytes sets it"],
     ["auto-compaction-", "autoCompaction sets it"],
-    ["auth-token", "login tokens last ten minutes and are signed with the key that jwtKeyGeneration selects"],
+    ["auth-token", "authTokenType and authTokenTtl set it"],
     ["cert-file", TLS],
     ["key-file", TLS],
     ["trusted-ca-file", TLS],

@@ -34,8 +34,7 @@ launch_etcd() {
             --advertise-client-urls="$(pod_client_url "$ORDINAL")" \
             --initial-cluster-token="$token" \
             --initial-cluster-state="$state" --initial-cluster="$members" \
-            --pre-vote=true ${force:+--force-new-cluster} "$@" \
-            --auth-token="jwt,sign-method=HS256,priv-key=$SECRETS_DIR/jwt-key/jwt-key,ttl=10m" &
+            --pre-vote=true ${force:+--force-new-cluster} "$@" &
     } 2>"$STATE_DIR/log"
     ETCD=$!
     reconcile_loop &

@@ -20,7 +20,8 @@ async function exhausted(world: World, ordinal: number): Promise<void> {
     await waitFor(
         `etcd of ordinal ${ordinal} to exit`,
         async () => {
-            await put(world.view.endpoint, `room/${n++}`, "x".repeat(200_000), token);
+            // Once the member has restarted it rejects the token, which must not hide the restart.
+            await put(world.view.endpoint, `room/${n++}`, "x".repeat(200_000), token).catch(() => undefined);
             return (await podOf(world, ordinal)).restarts > 0;
         },
         { limit: 120 },

@@ -39,7 +39,7 @@ async function worsened(world: World, how: (containerIds: string[]) => Promise<n
 }
 
 /**
- * Longer than the liveness probe (60 s), the grace period (60 s), the kubelet's longest back-off and a token's lifetime
+ * Longer than the liveness probe (60 s), the grace period (60 s), the kubelet's longest back-off and a JWT's lifetime
  * (10 min).
  */
 const TEN_MINUTES = 630;

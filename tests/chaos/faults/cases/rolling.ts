@@ -48,7 +48,6 @@ export const ROLLING: Case[] = [
             const old = await revisions.look();
             const kept = await secrets(world);
             assert.match(kept, /password.*jwt-key|jwt-key.*password/);
-            const token = await login(world.view.endpoint, world.view.password);
             await change(world);
             world.stack.programIs(otherScripts());
             const rolling = world.stack.upped();
@@ -72,7 +71,8 @@ export const ROLLING: Case[] = [
             await allUpdated(world);
             await world.kept();
             assert.equal(await secrets(world), kept, "the password or the signing key has changed");
-            // An old token must work on every member, because the signing key is unchanged.
+            // The members forgot their tokens when they restarted, but a new one must work on all of them.
+            const token = await login(world.view.endpoint, world.view.password);
             for (const pod of await world.view.pods()) {
                 await readPrefix(world.view.urlOf(pod), "none/", token);
             }

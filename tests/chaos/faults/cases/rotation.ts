@@ -16,6 +16,7 @@ export const ROTATION: Case[] = [
         id: "32c",
         title: "the key that signs login tokens is rotated",
         injected: "jwtKeyGeneration changed, pulumi up",
+        settings: { replicas: 3, authTokenType: "jwt" },
         run: async (world) => {
             const token = await login(world.view.endpoint, world.view.password);
             const name = await mountedOf(world, "jwt-key");

@@ -2,6 +2,13 @@
 import { PRINTABLE, type Cases } from "./cases";
 
 export const ACCESS = {
+    authTokenType: { good: ["simple", "jwt"], type: [true, 1, null], range: ["", "JWT", "jwt,ttl=1m"] },
+    authTokenTtl: {
+        good: ["10s", "10m", "24h", "365d"],
+        type: [600, true, null, ["1h"]],
+        range: ["", "9s", "366d", "600", "0m", "01h", "1.5h", "1h30m", "1w"],
+        carry: (text) => [text, `1h${text}`],
+    },
     rootPassword: {
         good: ["12345678", `a$:'"% b`, "x".repeat(72)],
         type: [12345678, null, {}],

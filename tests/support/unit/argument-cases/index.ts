@@ -72,6 +72,8 @@ export const DEFAULTS: EtcdOptions = {
     tlsExtraNames: [],
     tlsCaGenerations: [1],
     externalHost: undefined,
+    authTokenType: undefined,
+    authTokenTtl: undefined,
     rootPasswordSecret: undefined,
     rootPasswordSecretKey: "password",
     clients: [],
