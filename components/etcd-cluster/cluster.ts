@@ -86,7 +86,7 @@ export class EtcdCluster extends pulumi.ComponentResource {
         const statefulSet = registerStatefulSet(context, values, prerequisites, backups.gate);
         const restore = registerRestore(context, token, recovery, [statefulSet, ...backups.scripts]);
         const clients = registerClients(context, endpoints, certificates);
-        const rollout = registerRollout(context, values, prerequisites, statefulSet, [...restore, ...clients.userList]);
+        const rollout = registerRollout(context, values, prerequisites, statefulSet, clients, restore);
         clients.registerSecrets(rollout.job);
         registerMonitoring(context, certificates?.expiry, rollout.job);
 

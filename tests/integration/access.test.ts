@@ -86,7 +86,7 @@ describe("the component's service accounts", () => {
         ]);
     });
 
-    it("let the rollout read the cluster's objects, delete member pods by name, end its own Job, and write events", async () => {
+    it("let the rollout read the cluster's objects, patch the cluster state, delete member pods by name, end its own Job, and write events", async () => {
         const pods = PODS.flatMap((name) => [
             `create pods/eviction ${name}`,
             `delete pods ${name}`,
@@ -99,7 +99,7 @@ describe("the component's service accounts", () => {
                 ...pods,
                 ...["list", "create", "update"].map((verb) => `${verb} events *`),
                 ...["get", "patch"].map((verb) => `${verb} jobs.batch ${NAME}-rollout`),
-                `get configmaps ${NAME}-formation`,
+                ...["get", "patch"].map((verb) => `${verb} configmaps ${NAME}-formation`),
                 `get configmaps ${NAME}-recovery`,
                 `get statefulsets.apps ${NAME}`,
             ].sort(),

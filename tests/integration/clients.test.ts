@@ -1,6 +1,7 @@
 // The rollout creates client users in a real etcd from the list that the program generates. They get exactly the
 // declared permissions, and unmanaged users are left alone.
 import assert from "assert";
+import { createHash } from "crypto";
 
 import * as pulumi from "@pulumi/pulumi";
 
@@ -31,13 +32,26 @@ async function listOf(clients: Record<string, EtcdClient>): Promise<string> {
     return Buffer.from(await valueOf(data.list!), "base64").toString();
 }
 
-/** Runs a rollout that has no pod to restart, and waits for it to finish. */
-async function rollOut(cluster: Cluster, clients: Record<string, EtcdClient>): Promise<FakePod> {
-    const job = await cluster.addRollout({});
-    if (Object.keys(clients).length > 0) {
+/** Starts a rollout that has no pod to restart. */
+async function startRollout(
+    cluster: Cluster,
+    clients: Record<string, EtcdClient>,
+    env: Record<string, string> = {},
+): Promise<FakePod> {
+    const users = Object.keys(clients);
+    const hash = createHash("sha256").update(JSON.stringify(clients)).digest("hex");
+    const job = await cluster.addRollout({ ...(users.length > 0 && { LOGINS: [hash, ...users].join(" ") }), ...env });
+    if (users.length > 0) {
         job.mountSecrets({ "clients/list": await listOf(clients) });
     }
     await job.create();
+    return job;
+}
+
+/** Runs that rollout until it has succeeded. */
+async function rollOut(...args: Parameters<typeof startRollout>): Promise<FakePod> {
+    const [cluster] = args;
+    const job = await startRollout(...args);
     await cluster.waitFor("the rollout to end", () => job.exit);
     assert.equal(job.exit!.code, 0, job.said);
     return job;
@@ -174,4 +188,58 @@ describe("client users", () => {
             assert.match(await asked("registry", "/other"), /permission denied/);
             assert.match(await asked("registry2", "/registry/a"), /permission denied|user name/);
         }));
+});
+
+describe("a removed client", function () {
+    // Each test continues with the cluster that the previous one left.
+    this.bail(true);
+    const UNCHANGED = { MEMBERS_OCCASION: "first" };
+    const admins = (...names: string[]) => Object.fromEntries(names.map((name) => [name, { admin: true }]));
+    let cluster: Cluster;
+    let pods: PodObjects;
+
+    const loginAs = (name: string) => login(cluster.pod(0).clientUrl, PASSWORD, undefined, name);
+
+    /** Stops a member as the loss of its node would. */
+    async function lose(ordinal: number): Promise<void> {
+        await cluster.pod(ordinal).vanish();
+        await pods.condition(ordinal, "False");
+    }
+
+    before(async () => {
+        ({ cluster, pods } = await PodObjects.ofThree("new"));
+        await pods.reset("new", "new", "new");
+        await rollOut(cluster, admins("kept", "first", "second", "third"), UNCHANGED);
+        await lose(2);
+        await cluster.allReady(0, 1);
+    });
+
+    afterEach(() => Promise.all(cluster.jobs.map((job) => job.vanish())));
+    after(() => cluster.destroy());
+
+    it("is deleted while one of three members is down, although the rollout waits for that member", async () => {
+        const token = await cluster.waitFor("a login", () => loginAs("first"));
+        const job = await startRollout(cluster, admins("kept", "second", "third"), { MEMBERS_OCCASION: "changed" });
+        await cluster.waitFor("the rollout to wait after the deletion", () =>
+            /deleted user first,.*waiting: pod \S+-2 is not Ready/s.test(job.said),
+        );
+        await assert.rejects(loginAs("first"), /authentication failed/);
+        await assert.rejects(put(cluster.pod(0).clientUrl, "key", "value", token), /invalid auth token/);
+        await loginAs("kept");
+        assert.equal(job.exit, undefined, job.said);
+    });
+
+    it("lets the rollout succeed with that member down, if only the clients have changed", async () => {
+        const job = await rollOut(cluster, admins("kept", "third"), UNCHANGED);
+        assert.match(job.file("state/verdict"), /^the client users are up to date, and no member needs a restart/);
+        await assert.rejects(loginAs("second"), /authentication failed/);
+    });
+
+    it("is named in the failure message if there is no quorum", async () => {
+        await lose(1);
+        const job = await startRollout(cluster, admins("kept"), { ...UNCHANGED, PATIENCE: "5" });
+        await cluster.waitFor("the rollout to end", () => job.exit);
+        assert.equal(job.exit!.code, 1, job.said);
+        assert.match(job.file("state/verdict"), /These removed logins are still valid, [^:]*: third\./);
+    });
 });

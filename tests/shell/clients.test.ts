@@ -1,7 +1,7 @@
 // Reconciling client users: the order of the steps, resuming after a kill, and errors from etcd.
 import assert from "assert";
 
-import { Shell } from "../support/shell/functions";
+import { client, Shell } from "../support/shell/functions";
 
 const b64 = (text: string) => Buffer.from(text).toString("base64");
 
@@ -15,7 +15,8 @@ function reconcile(
         shell.has("secrets/clients/list", list.join("\n"));
     }
     const { out } = shell.run(
-        `etcd_ask_others() { [ "${fails}" != ask ]; }
+        `clients_find_voter() { [ "${fails}" != ask ]; }
+        logins_record() { :; }
         etcd_ctl() {
             shift
             case "$*" in
@@ -128,5 +129,20 @@ describe("client users", () => {
         for (const fails of ["role revoke", "user revoke"]) {
             assert.equal(reconcile(list, { ...more, fails }).at(-1), "again: busy", fails);
         }
+    });
+});
+
+describe("the member that applies the client users", () => {
+    const find = (serving: string) =>
+        new Shell(["rollout/rollout"])
+            .has("state/pods", ["0 u new False yes", "1 u old True yes", "2 u new True yes"].join("\n"))
+            .run(
+                `etcd_serves() { case $1 in ${serving}) ;; *) return 1 ;; esac; }
+                if clients_find_voter; then echo "$VOTER"; else echo "$CTL_ERROR"; fi`,
+            )
+            .out.join();
+
+    it("is the first Ready pod that serves", () => {
+        assert.deepEqual(["*", "2", "0"].map(find), [client(1), client(2), "no member serves"]);
     });
 });

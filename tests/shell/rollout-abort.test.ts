@@ -41,6 +41,18 @@ describe("the rollout's main loop", () => {
         assert.ok(said.includes(verdict), said);
     });
 
+    it("names the removed logins once when it gives up, even if its status names them too", () => {
+        const read = `echo 'logins hash leaked' >"$STATE_DIR/cluster-state"; cluster_state_read`;
+        for (const status of ["waiting", "waiting.$(logins_warning)"]) {
+            const { verdict } = runMain(`${read}; log_status "${status}"; false`);
+            assert.equal(
+                verdict.match(/\w\. These removed logins are still valid, [^.]*: leaked\./g)?.length,
+                1,
+                verdict,
+            );
+        }
+    });
+
     it("fails before its first step if the password is missing or empty, and lists the Secret's keys", () => {
         for (const [code, keys] of [
             ["", "other password"],

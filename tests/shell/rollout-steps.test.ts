@@ -2,9 +2,12 @@
 import assert from "assert";
 
 import { Shell } from "../support/shell/functions";
+import { at } from "../support/shell/stubs";
 
 const ROLLOUT = ["rollout/rollout"];
 const REQUEST = "2 abc";
+/** Without MEMBERS_OCCASION, the rollout records its pod's name. */
+const FINISHED = "cluster_state_set rolled-out set-0; done";
 const SINCE = "state/blocked-since";
 
 /** Runs one step with everything stubbed as healthy, except what `code` overrides. */
@@ -40,7 +43,7 @@ function runStep(code: string, clusterState: string[] | undefined = ["formed id"
 describe("a rollout step", () => {
     it("finishes when every member runs the newest revision", () => {
         const { out, statusText } = runStep("");
-        assert.deepEqual([out, statusText], ["done", "all 3 members run revision new"]);
+        assert.deepEqual([out, statusText], [FINISHED, "all 3 members run revision new"]);
         const waits = runStep("clients_reconcile() { CTL_ERROR=busy; return 1; }");
         assert.equal(waits.out, "again");
         assert.match(waits.statusText!, /^waiting: all members run revision new, but the client users .*: busy$/);
@@ -106,12 +109,76 @@ describe("a rollout step", () => {
     });
 
     it("fails when there are no members to apply a change to", () => {
-        const none = runStep("pods_read() { STS_REPLICAS=0; }", []);
+        const none = runStep("pods_read() { STS_REPLICAS=0; }");
         assert.equal(none.status, 1);
         assert.match(none.verdict ?? "", /scaled to 0, so nothing was changed in etcd.*pulumi up --refresh/);
         const gone = runStep('pods_read() { KUBE_ERROR="Error (NotFound): no such set"; return 1; }');
         assert.deepEqual([gone.status, gone.out], [1, ""]);
         assert.match(gone.verdict ?? "", /^there is nothing to roll out: .*NotFound/);
+    });
+});
+
+describe("a rollout step after a change to clients", () => {
+    const STATE = ["formed id", "rolled-out same", "logins h1 kept leaked"];
+    const APPLIED = "applies; event_emit Normal Progress the client users are up to date";
+    const WAITING = "waiting: set-2 is down";
+
+    /** One member is down, and the user `leaked` was removed. */
+    const stepWith = (code: string, clusterState = STATE, shell = new Shell(ROLLOUT)) =>
+        runStep(
+            `LOGINS='h2 kept' MEMBERS_OCCASION=same
+            health_problems() { echo 'set-2 is down; '; }
+            event_emit() { echo "event_emit $*"; }
+            clients_reconcile() { echo applies; sed -i "s/^logins .*/logins $LOGINS/" "$STATE_DIR/cluster-state"; }
+            ${code}`,
+            clusterState,
+            shell,
+        );
+
+    it("applies it and finishes with a member down, if nothing else has changed", () => {
+        const { out, statusText } = stepWith("");
+        assert.deepEqual(
+            [out, statusText],
+            [`${APPLIED}; done`, "the client users are up to date, and no member needs a restart"],
+        );
+    });
+
+    it("applies it and keeps waiting if another setting has changed or a pod is outdated", () => {
+        for (const code of ["MEMBERS_OCCASION=other", "pods_outdated() { echo 2; }"]) {
+            const { out, statusText } = stepWith(code);
+            assert.deepEqual([out, statusText], [`${APPLIED}; again`, WAITING], code);
+        }
+    });
+
+    it("does not apply it again", () => {
+        const { out, statusText } = stepWith("LOGINS='h1 kept leaked'");
+        assert.deepEqual([out, statusText], ["again", WAITING]);
+    });
+
+    it("names the removed logins while it fails, and retries every three seconds", () => {
+        const shell = new Shell(ROLLOUT);
+        const steps = [1000, 1002, 1003].map((second) =>
+            stepWith(`${at(second)}\nclients_reconcile() { echo tries; return 1; }`, STATE, shell),
+        );
+        assert.deepEqual(
+            steps.map(({ out }) => out),
+            ["tries; again", "again", "tries; again"],
+        );
+        assert.equal(
+            steps[0]!.statusText,
+            `${WAITING}. These removed logins are still valid, until pulumi up reaches a quorum: leaked.`,
+        );
+    });
+
+    it("restarts no pod if the cluster state is unreadable afterwards", () => {
+        const code = `MEMBERS_OCCASION=other
+            health_problems() { :; }
+            restart_pick_next() { echo 2; }`;
+        assert.equal(stepWith(code).out, `${APPLIED}; restart_evict 2; again`);
+        assert.equal(
+            stepWith(`${code}\nclients_reconcile() { echo applies; rm "$STATE_DIR/cluster-state"; }`).out,
+            `${APPLIED}; again`,
+        );
     });
 });
 

@@ -131,7 +131,8 @@ describe("the names that outlive a release", () => {
         assertPinned(
             writtenKeys,
             `initialClusterSize formation member-N formed root epoch-N repair downgrade storage-N v2-N
-            recovery-begun recovered recovered-members recovery-refused recovery-hold`,
+            recovery-begun recovered recovered-members recovery-refused recovery-hold
+            rolled-out logins logins-recovered`,
         );
     });
 

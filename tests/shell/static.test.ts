@@ -161,7 +161,7 @@ describe("script text", () => {
                 "expiry.sh": "date -u +%Y%m%d%H%M%S",
             };
             const allowed = Object.entries(others).find(([topic]) => name.includes(topic))?.[1];
-            assert.doesNotMatch(allowed ? code.replaceAll(allowed, "") : code, /\bdate\b/);
+            assert.doesNotMatch(allowed ? code.replaceAll(allowed, "") : code, /(?<!up to )\bdate\b/);
         });
 
         const libraries = sourcedBy(text).map(textOf).join("\n");

@@ -74,6 +74,15 @@ describe("the watch container", () => {
         assert.match(last.verdict!, /^gave up: the etcd image cannot be pulled: .*run pulumi up again$/);
     });
 
+    it("names the removed logins when it fails the Job", () => {
+        const pod = shell().has("state/watch/cluster-state", "logins hash leaked");
+        checkImage(pod, 1000, failed("not found"));
+        assert.match(
+            checkImage(pod, 1090, failed("not found")).verdict!,
+            /restarted\. These removed logins are still valid, .*: leaked\. Fix the cause/,
+        );
+    });
+
     it("waits for an unreachable registry, and ignores events of another pod", () => {
         const pod = shell();
         checkImage(pod, 1000, failed("connection refused"));

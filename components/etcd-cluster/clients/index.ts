@@ -30,6 +30,8 @@ function registerLogin(name: string, client: Client, generation: number, parent:
 export interface Clients {
     /** The Secret that lists the users for the rollout to create. Empty without `clients`. */
     userList: pulumi.Resource[];
+    /** The names of those users. */
+    users: pulumi.Output<string>[];
     /** Registers the applications' Secrets, which are created after `rollout` has created the users. */
     registerSecrets: (rollout: pulumi.Resource) => void;
 }
@@ -41,7 +43,7 @@ export function registerClients(
     certificates: Certificates | undefined,
 ): Clients {
     if (options.clients.length === 0) {
-        return { userList: [], registerSecrets: () => {} };
+        return { userList: [], users: [], registerSecrets: () => {} };
     }
     const clients = options.clients.map((client) => ({
         client,
@@ -74,5 +76,6 @@ export function registerClients(
             }
         }
     };
-    return { userList: [userList], registerSecrets };
+    const users = clients.flatMap(({ logins }) => logins.map(({ user }) => user));
+    return { userList: [userList], users, registerSecrets };
 }

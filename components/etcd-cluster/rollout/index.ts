@@ -2,6 +2,7 @@
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 
+import type { Clients } from "../clients";
 import type { GeneratedValues, Prerequisites } from "../members";
 import type { Context } from "../shared/context";
 import { registerAccess } from "../shared/rbac";
@@ -22,6 +23,7 @@ export function registerRollout(
     { credentials, recovery }: GeneratedValues,
     { request, volumeSize, pvcVerbs }: Prerequisites,
     statefulSet: k8s.apps.v1.StatefulSet,
+    { userList, users }: Clients,
     dependsOn: pulumi.Resource[],
 ): Rollout {
     const { name, options, parent } = context;
@@ -39,8 +41,8 @@ export function registerRollout(
     const access = registerAccess(`${name}-rollout`, rolloutAccess(options, pvcVerbs), parent);
     const job = new k8s.batch.v1.Job(
         `${name}-rollout`,
-        rolloutJob(options, scriptsFor("rollout"), credentials.initialClusterToken, trigger),
-        { parent, dependsOn: [statefulSet, ...dependsOn, scripts, ...access] },
+        rolloutJob(options, scriptsFor("rollout"), credentials.initialClusterToken, trigger, users),
+        { parent, dependsOn: [statefulSet, ...dependsOn, ...userList, scripts, ...access] },
     );
     return { job, version: runningVersion(job, options) };
 }

@@ -55,6 +55,7 @@ export function rolloutJob(
     scripts: Scripts,
     initialClusterToken: pulumi.Input<string>,
     trigger: Trigger,
+    users: pulumi.Input<string>[] = [],
 ): k8s.batch.v1.JobArgs {
     const names = namesOf(options.name);
     const userList = userListVolume(options);
@@ -63,6 +64,12 @@ export function rolloutJob(
         ...jobEnvironment(),
         { name: "MOST_REPLICAS", value: String(MAX_REPLICAS) },
         ...certificateVariables(options),
+        ...loginVariables(options, users),
+    ];
+    const occasions = [
+        { name: "OCCASION", value: pulumi.output(trigger).apply(hash) },
+        // If an earlier rollout has finished with this value, only `clients` has changed, and a quorum is enough.
+        { name: "MEMBERS_OCCASION", value: pulumi.output({ ...trigger, clients: undefined }).apply(hash) },
     ];
     return {
         metadata: {
@@ -79,7 +86,7 @@ export function rolloutJob(
                     scriptContainer(options, "rollout/rollout.sh", {
                         name: "rollout",
                         image: options.image,
-                        env: [...env, { name: "OCCASION", value: pulumi.output(trigger).apply(hash) }],
+                        env: [...env, ...occasions],
                         resources: withDefaultResources(RESOURCES, options.helperResources),
                         volumeMounts: [...rootLoginMounts(options), ...userList.mounts],
                     }),
@@ -112,6 +119,12 @@ function certificateVariables(options: EtcdOptions): k8s.types.input.core.v1.Env
         return [];
     }
     return [{ name: "CERTIFICATES", value: certificateObjects(options).join(" ") }];
+}
+
+/** Identifies the desired users and permissions without their passwords; see scripts/rollout/logins.sh. */
+function loginVariables({ clients }: EtcdOptions, users: pulumi.Input<string>[]): k8s.types.input.core.v1.EnvVar[] {
+    const value = pulumi.all(users).apply((names) => [hash(clients), ...names].join(" "));
+    return clients.length === 0 ? [] : [{ name: "LOGINS", value }];
 }
 
 /** The list of application users that the rollout creates. Empty without `clients`. */

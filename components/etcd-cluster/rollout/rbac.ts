@@ -15,8 +15,8 @@ import {
 import { certificateObjects } from "../tls/cert-manager";
 
 /**
- * The rollout may evict and delete the members' pods, by name, and patch its own Job in order to fail it. It reads
- * events to learn why a pod is stuck, and writes events to report progress. Events cannot be restricted by name,
+ * The rollout may evict and delete the members' pods, by name, and patch its own Job in order to fail it. It records
+ * what it has applied in the cluster-state ConfigMap. It reads events to learn why a pod is stuck, and writes events to report progress. Events cannot be restricted by name,
  * because their names are not known in advance.
  */
 export function rolloutAccess(options: EtcdOptions, pvcVerbs: pulumi.Input<string[]> = pvcVerbsFor(undefined)): Access {
@@ -24,7 +24,7 @@ export function rolloutAccess(options: EtcdOptions, pvcVerbs: pulumi.Input<strin
     const resourceNames = allPodNames(options);
     return access(options, rollout, [
         ...desiredStateRules(options),
-        { apiGroups: [""], resources: ["configmaps"], resourceNames: [clusterState], verbs: ["get"] },
+        { apiGroups: [""], resources: ["configmaps"], resourceNames: [clusterState], verbs: ["get", "patch"] },
         { apiGroups: [""], resources: ["pods"], resourceNames, verbs: ["get", "delete"] },
         { apiGroups: [""], resources: ["pods/eviction"], resourceNames, verbs: ["create"] },
         {

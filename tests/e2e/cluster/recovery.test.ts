@@ -45,6 +45,8 @@ describe("manual recovery", () => {
             const clusterState = async () => {
                 const json = await stack.kubectl("get", "configmap", `${stack.name}-formation`, "-o", "json");
                 const { metadata, data } = JSON.parse(json);
+                // Every completed rollout may rewrite this key.
+                delete data["rolled-out"];
                 return { uid: metadata.uid, data };
             };
             const before = await clusterState();

@@ -1,8 +1,12 @@
 // The lifecycle of one cluster with real data, using the documented commands. Each step builds on the previous one.
 import assert from "assert";
 import * as fs from "fs";
+import * as path from "path";
 
+import { CHECKOUT } from "../../../tools/support/paths";
 import { Bucket } from "../../support/bucket";
+import { Worker } from "../../support/clients/worker";
+import { type ApplicationSecret, mountSecret, secretOf } from "../../support/e2e/application-secret";
 import { backUp, loseAllVolumes, restoreLatest, unsetRestore } from "../../support/e2e/backups";
 import { hashOfData, seed } from "../../support/e2e/data";
 import { loseDiskOf, volumeOf } from "../../support/e2e/disks";
@@ -15,6 +19,7 @@ import { login, Writer } from "../../support/shell/client";
 import { waitFor } from "../../support/shell/wait";
 
 const MEGABYTES = 60;
+const ORDERS = { access: [{ prefix: "/orders/" }] };
 
 describe("a cluster with 60 MB of data", function () {
     this.bail(true);
@@ -22,11 +27,13 @@ describe("a cluster with 60 MB of data", function () {
     let stack: EtcdStack;
     let view: EtcdView;
     let hash: string;
+    let application: Worker;
 
-    /** Runs `work` while a client writes. No acknowledged write may be lost. */
+    /** Runs `work` while clients write. No acknowledged write may be lost, and the application must keep working. */
     async function underLoad(work: () => Promise<unknown>): Promise<void> {
         const writer = new Writer(() => [view.endpoint], view.password, `w/${Date.now()}/`, "root", 100);
         await work().finally(() => writer.stop());
+        assert.deepEqual((await application.check()).faults, [], application.report);
         assert.ok(writer.acknowledged.size > 0);
         assert.deepEqual(await writer.lost(view.endpoint), []);
         await view.sameData();
@@ -43,7 +50,10 @@ describe("a cluster with 60 MB of data", function () {
     }
 
     before(async () => {
-        [stack] = await Promise.all([EtcdStack.create(), bucket.start()]);
+        [stack] = await Promise.all([
+            EtcdStack.create({ clients: { orders: ORDERS, leaked: ORDERS } }),
+            bucket.start(),
+        ]);
         await bucket.giveKeysTo(stack.namespace);
     });
 
@@ -53,7 +63,7 @@ describe("a cluster with 60 MB of data", function () {
         }
     });
 
-    after(() => Promise.all([stack?.remove(), bucket.remove()]));
+    after(() => Promise.all([application?.stop(), stack?.remove(), bucket.remove()]));
 
     it("is created", async () => {
         await stack.upped();
@@ -62,6 +72,35 @@ describe("a cluster with 60 MB of data", function () {
         assert.match(await login(view.endpoint, view.password), /^[a-z]+\.\d+$/i, "a new stack uses simple tokens");
         hash = await seed(view, MEGABYTES);
     });
+
+    it("serves the example Node.js application", async () => {
+        const secret = fs.mkdtempSync(path.join(process.env.TEST_WORK!, "application-"));
+        await mountSecret(stack, "orders", secret);
+        application = new Worker("node", {
+            command: ["node", "examples/clients/workers/worker.cjs"],
+            cwd: CHECKOUT,
+            secret,
+        });
+        await application.started();
+    });
+
+    it("revokes one client and adds another while a member is down", () =>
+        underLoad(async () => {
+            const leaked = await secretOf(stack, "leaked");
+            const { name, node } = (await view.pods())[2]!;
+            // The member's volume is on that node, so its pod stays Pending.
+            await stack.kubectl("cordon", node);
+            await stack.kubectl("delete", "pod", name);
+            await stack.unsetAt("clients.leaked");
+            await stack.configureAll({ clients: { added: ORDERS } });
+            await stack.upped();
+            const logIn = ({ username, password }: ApplicationSecret) =>
+                login(view.endpoint, password, undefined, username);
+            await assert.rejects(logIn(leaked), /authentication failed/);
+            await logIn(await secretOf(stack, "added"));
+            await stack.kubectl("uncordon", node);
+            await view.settled(3);
+        }));
 
     it("scales to five members and back", () =>
         underLoad(async () => {
@@ -97,6 +136,7 @@ describe("a cluster with 60 MB of data", function () {
     it("is backed up to S3", () => backUp(stack, "first"));
 
     it("is restored with the same data after all volumes were lost", async () => {
+        application.stop();
         await loseAllVolumes(stack);
         await restoreLatest(stack);
         await view.complete(3);

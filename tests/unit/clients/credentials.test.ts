@@ -14,7 +14,9 @@ describe("each application", () => {
             orders: { access: [{ prefix: "/orders/" }], namespace: "shop", generations: [2, 1] },
             boss: { admin: true },
         };
-        const [, registered] = await registerCluster({ clients });
+        // By default the mocks give a user's suffix and its password the same value.
+        const answers = { "random:index/randomPassword:RandomPassword": { result: "a-generated-password" } };
+        const [, registered] = await registerCluster({ clients }, answers);
         const secrets = registered.filter(({ type, name }) => /Secret$/.test(type) && /^etcd-client/.test(name));
         const decode = ({ inputs }: Registered) => {
             const { metadata, data, type } = inputs as any;

@@ -43,7 +43,7 @@ describe("the rollout Job", () => {
         assert.deepEqual([cpu(), cpu({ helperResources: { limits: { cpu: "50m" } } })], ["100m", "50m"]);
     });
 
-    it("may only evict members' pods by name, fail itself, and report its progress", () => {
+    it("may only evict members' pods by name, fail itself, and record and report its progress", () => {
         const pods = Array.from({ length: 9 }, (_, ordinal) => `infra-etcd-cluster-${ordinal}`);
         const { account, role, binding } = rolloutAccess(resolve({})) as any;
         assert.deepEqual(role.rules, [
@@ -58,7 +58,7 @@ describe("the rollout Job", () => {
                 apiGroups: [""],
                 resources: ["configmaps"],
                 resourceNames: ["infra-etcd-cluster-formation"],
-                verbs: ["get"],
+                verbs: ["get", "patch"],
             },
             { apiGroups: [""], resources: ["pods"], resourceNames: pods, verbs: ["get", "delete"] },
             { apiGroups: [""], resources: ["pods/eviction"], resourceNames: pods, verbs: ["create"] },

@@ -4,7 +4,8 @@ import assert from "assert";
 
 import * as pulumi from "@pulumi/pulumi";
 
-import { registerCluster, rolloutTrigger } from "../../support/unit/component";
+import type { EtcdClusterArgs } from "../../../components";
+import { registerCluster, rolloutTrigger, variablesOf } from "../../support/unit/component";
 import { valueOf } from "../../support/unit/mocks";
 
 describe("a new rollout", () => {
@@ -53,6 +54,30 @@ describe("a new rollout", () => {
         assert.deepEqual([before.template, before.desired, before.verbs], ["1Gi", undefined, ["get", "get"]]);
         assert.deepEqual([after.template, after.desired, after.verbs], ["1Gi", "5Gi", ["get,patch", "get,patch"]]);
         assert.notEqual(after.trigger, before.trigger);
+    });
+});
+
+describe("a change to clients", () => {
+    const variables = async (args: EtcdClusterArgs) => variablesOf((await registerCluster(args))[1], "Job");
+    const clients = { orders: { admin: true, generations: [2, 1] } };
+
+    it("is the only trigger that keeps MEMBERS_OCCASION", async () => {
+        const [before, after] = [await variables({}), await variables({ clients })];
+        assert.notEqual(after.OCCASION, before.OCCASION);
+        assert.equal(after.MEMBERS_OCCASION, before.MEMBERS_OCCASION);
+        for (const change of [{ replicas: 5 }, { recoverFrom: 0 }]) {
+            assert.notEqual((await variables({ clients, ...change })).MEMBERS_OCCASION, before.MEMBERS_OCCASION);
+        }
+    });
+
+    it("reaches the rollout as a hash of the permissions and the name of every user", async () => {
+        assert.equal((await variables({})).LOGINS, undefined);
+        const [hash, ...users] = (await variables({ clients })).LOGINS!.split(" ");
+        assert.match(users.join(" "), /^orders-etcd-client-orders-2-\S+ orders-etcd-client-orders-1-\S+$/);
+        const narrowed = { orders: { access: [{ prefix: "/orders/" }], generations: [2, 1] } };
+        const [otherHash, ...sameUsers] = (await variables({ clients: narrowed })).LOGINS!.split(" ");
+        assert.notEqual(otherHash, hash);
+        assert.deepEqual(sameUsers, users);
     });
 });
 

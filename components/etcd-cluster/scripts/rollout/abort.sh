@@ -50,9 +50,16 @@ abort_if_recovery_blocked() {
 
 # abort_with TEXT: fails the Job with this termination message. Running members are left alone.
 abort_with() {
-    log "$1"
-    event_emit Warning Failed "$1"
-    printf '%s\n' "$1" >"$VERDICT" || true
+    local text="$1" warning
+    warning=$(logins_warning)
+    # A timeout message quotes the last status, which may hold the warning already.
+    case $text in
+        *"$warning"*) ;;
+        *) text="${text%.}.$warning" ;;
+    esac
+    log "$text"
+    event_emit Warning Failed "$text"
+    printf '%s\n' "$text" >"$VERDICT" || true
     exit 1
 }
 

@@ -5,15 +5,21 @@
 # The list file has these lines: `user NAME PASSWORD` (- for a certificate user), `admin NAME`, and `grant NAME PERMISSION KEY
 # END` (keys in base64; END is - for a single key). The file does not exist when no client is declared.
 #
-# Sets: no globals
+# Sets: CTL_ERROR VOTER
 
 CLIENTS=$SECRETS_DIR/clients/list
+
+# clients_reconcile_if_changed: applies a changed list. A quorum is enough, because a revocation must not wait for every member.
+clients_reconcile_if_changed() {
+    if logins_are_applied || ! clock_every 3 clients; then return 1; fi
+    clients_reconcile && event_emit Normal Progress 'the client users are up to date'
+}
 
 # clients_reconcile: applies the list. Every step can be killed and repeated. Fails with CTL_ERROR when a retry is needed.
 clients_reconcile() {
     local role kind name password list="$CLIENTS"
     if [ ! -e "$list" ]; then list=/dev/null; fi
-    if ! etcd_ask_others "$STS_REPLICAS" || ! etcd_ctl "$VOTER" role list >"$STATE_DIR/roles"; then return 1; fi
+    if ! clients_find_voter || ! etcd_ctl "$VOTER" role list >"$STATE_DIR/roles"; then return 1; fi
     while read -r role; do
         name=${role#client:}
         if [ "$name" != "$role" ] && ! clients_is_declared "$name" "$list"; then clients_delete "$name" || return 1; fi
@@ -21,6 +27,16 @@ clients_reconcile() {
     while read -r kind name password; do
         if [ "$kind" = user ]; then clients_ensure "$name" "$password" || return 1; fi
     done <"$list"
+    logins_record
+}
+
+# clients_find_voter: sets VOTER to a member with a quorum. It asks only Ready pods, because DNS caches remember missing names.
+clients_find_voter() {
+    local ordinal
+    CTL_ERROR='no member serves'
+    # shellcheck disable=SC2046 # one word per ordinal
+    ordinal=$(etcd_serving $(awk '$4 == "True" { print $1 }' "$STATE_DIR/pods") | head -n 1)
+    [ -n "$ordinal" ] && VOTER=$(pod_client_url "$ordinal")
 }
 
 # clients_is_declared NAME LIST: whether the list declares this user.

@@ -2,6 +2,7 @@
 # The rollout Job: restarts members one at a time until all run the newest revision of the StatefulSet. It runs once per revision.
 # The StatefulSet uses the OnDelete strategy because a Kubernetes rolling update checks only the pod that it has just replaced.
 #
+#   the client users changed        apply them as soon as a quorum serves, and exit if nothing else changed
 #   an outdated pod stays unready   replace it first, unless it is a voter that the others need: it serves no clients, and
 #                                   the new revision may fix it
 #   anything else is unhealthy      wait and report why; give up after ten minutes without progress, or sooner on a terminal
@@ -37,6 +38,7 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/rollout/version.sh"
 . "$SCRIPTS_DIR/rollout/health.sh"
 . "$SCRIPTS_DIR/rollout/restart.sh"
+. "$SCRIPTS_DIR/rollout/logins.sh"
 . "$SCRIPTS_DIR/rollout/abort.sh"
 . "$SCRIPTS_DIR/rollout/wait.sh"
 . "$SCRIPTS_DIR/rollout/certificate.sh"
@@ -44,6 +46,8 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 
 PATIENCE=${PATIENCE:-600}                 # seconds without progress before the Job fails
 VERDICT=${VERDICT:-/dev/termination-log}  # termination message, shown by `kubectl describe` and Pulumi
+# A hash of everything that triggers a rollout, except the clients. The default matches no earlier rollout.
+MEMBERS_OCCASION=${MEMBERS_OCCASION:-$POD_NAME}
 
 # main: repeats step until the rollout is done. Progress resets the timeout.
 main() {
@@ -85,7 +89,7 @@ made_progress() {
 
 # step: reads the state and takes at most one action. Succeeds when the rollout is done.
 step() {
-    local ordinal why
+    local ordinal why warning
     if ! certificate_is_mounted; then
         certificate_poll
         abort_if_terminal
@@ -97,12 +101,20 @@ step() {
         log_status "waiting: $KUBE_ERROR"
         return 1
     fi
-    if [ "$STS_REPLICAS" -eq 0 ]; then
-        abort_with "StatefulSet $SET_NAME is scaled to 0, so nothing was changed in etcd, including its passwords and users. Keep the current settings and run pulumi up --refresh to start the members and apply them"
-    fi
     if ! cluster_state_read; then
         log_status "waiting: $KUBE_ERROR"
         return 1
+    fi
+    if [ "$STS_REPLICAS" -eq 0 ]; then
+        abort_with "StatefulSet $SET_NAME is scaled to 0, so nothing was changed in etcd, including its passwords and users. Keep the current settings and run pulumi up --refresh to start the members and apply them"
+    fi
+    if clients_reconcile_if_changed; then
+        if members_are_unchanged; then
+            log_status "the client users are up to date, and no member needs a restart"
+            return 0
+        fi
+        # Read the new record. A failed read leaves an empty state, which would hide a pending recovery.
+        cluster_state_read || return 1
     fi
     abort_if_vetoed
     if ! wait_for_volumes; then
@@ -123,20 +135,32 @@ step() {
     why=$(health_problems)
     if [ -z "$why" ]; then why=$(health_split_brain); fi
     if [ -n "$why" ]; then
-        log_status "waiting: ${why%; }"
+        warning=$(logins_warning)
+        log_status "waiting: ${why%; }${warning:+.$warning}"
         return 1
     fi
     ordinal=$(restart_pick_next)
     if [ -z "$ordinal" ]; then
-        if ! clients_reconcile; then
-            log_status "waiting: all members run revision $REVISION, but the client users could not be updated: $CTL_ERROR"
-            return 1
-        fi
-        log_status "all $STS_REPLICAS members run revision $REVISION"
-        return 0
+        finish
+        return
     fi
     if restart_evict "$ordinal"; then log_status "restarting $SET_NAME-$ordinal"; else log_status "waiting to restart $SET_NAME-$ordinal: $KUBE_ERROR"; fi
     return 1
+}
+
+# members_are_unchanged: whether an earlier rollout has finished with the same settings, apart from the clients.
+members_are_unchanged() {
+    [ "$(cluster_state_get rolled-out)" = "$MEMBERS_OCCASION" ] && [ -z "$(pods_outdated)" ]
+}
+
+# finish: the steps after the last restart. Auth is turned off only now, because an outdated member would turn it on again.
+finish() {
+    if ! clients_reconcile; then
+        log_status "waiting: all members run revision $REVISION, but the client users could not be updated: $CTL_ERROR"
+        return 1
+    fi
+    cluster_state_set_if_changed rolled-out "$MEMBERS_OCCASION"
+    log_status "all $STS_REPLICAS members run revision $REVISION"
 }
 
 main "$@"

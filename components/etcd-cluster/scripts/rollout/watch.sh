@@ -11,10 +11,12 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/lib/clock.sh"
 . "$SCRIPTS_DIR/lib/log.sh"
 . "$SCRIPTS_DIR/lib/kube.sh"
+. "$SCRIPTS_DIR/lib/cluster-state.sh"
 . "$SCRIPTS_DIR/job/event.sh"
 . "$SCRIPTS_DIR/job/observe.sh"
 . "$SCRIPTS_DIR/job/classify.sh"
 . "$SCRIPTS_DIR/job/terminal.sh"
+. "$SCRIPTS_DIR/rollout/logins.sh"
 
 LONGEST=${LONGEST:-1200}                  # maximum run time in seconds: the pod cannot finish while this container runs
 ROLLOUT_DIR=$STATE_DIR
@@ -63,7 +65,8 @@ pull_failure() {
 
 # end_job TEXT: fails the Job by shortening its deadline, because the rollout container never starts and so cannot fail.
 end_job() {
-    log_status "gave up: $1. No member was restarted. Fix the cause and run pulumi up again"
+    cluster_state_read || true
+    log_status "gave up: $1. No member was restarted.$(logins_warning) Fix the cause and run pulumi up again"
     event_emit Warning Failed "$(file_read "$STATE_DIR/status")"
     printf '%s\n' "$(file_read "$STATE_DIR/status")" >"${VERDICT:-/dev/termination-log}" || true
     kube patch job "$JOB_NAME" --type=merge -p '{"spec":{"activeDeadlineSeconds":1}}' >/dev/null || log "cannot stop the Job: $KUBE_ERROR"

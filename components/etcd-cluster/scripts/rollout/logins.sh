@@ -1,0 +1,41 @@
+#!/bin/sh
+# Tracks in the cluster-state ConfigMap which client users etcd has, so that they can be named while etcd has no quorum.
+#
+# Sets: no globals
+
+LOGINS=${LOGINS:-}                        # a hash of the `clients` setting, then the user names; empty without clients
+
+# logins_are_applied: whether etcd has the desired users. A recovery may have brought back users that were deleted.
+logins_are_applied() {
+    [ "$(cluster_state_get logins)" = "$LOGINS" ] && logins_survived_recovery
+}
+
+# logins_survived_recovery: whether the users were last applied in the current recovery generation.
+logins_survived_recovery() {
+    [ "$(cluster_state_get logins-recovered)" = "$(cluster_state_get recovered)" ]
+}
+
+# logins_record: records that etcd has the desired users.
+logins_record() {
+    cluster_state_set_if_changed logins "$LOGINS"
+    cluster_state_set_if_changed logins-recovered "$(cluster_state_get recovered)"
+}
+
+# logins_warning: prints, after a space, the access that the settings revoke but that etcd still grants.
+logins_warning() {
+    local user removed=''
+    if [ ! -e "$STATE_DIR/cluster-state.$$" ] || logins_are_applied; then return 0; fi
+    for user in $(cluster_state_get logins | cut -d ' ' -f 2-); do
+        case " $LOGINS " in
+            *" $user "*) ;;
+            *) removed="$removed $user" ;;
+        esac
+    done
+    if [ -n "$removed" ]; then
+        printf ' These removed logins are still valid, until pulumi up reaches a quorum:%s.' "$removed"
+    elif ! logins_survived_recovery; then
+        printf ' All logins in the recovered data are valid, even removed ones, until pulumi up reaches a quorum.'
+    elif [ -n "$(cluster_state_get logins)" ]; then
+        printf ' The client users keep their previous permissions until pulumi up reaches a quorum.'
+    fi
+}
