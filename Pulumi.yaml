@@ -136,7 +136,7 @@ config:
   autoCompaction:
     type: string
     default: 1h
-    description: "How long etcd keeps old revisions: 5m to 168h, or off. A change restarts one member at a time."
+    description: "How long etcd keeps old revisions: 5m to 168h, a count such as 1000 revisions (etcd's revision compaction mode), or off. A change restarts one member at a time."
   defragmentation:
     type: string
     default: off
@@ -199,6 +199,18 @@ config:
     type: string
     default: cluster.local
     description: DNS domain of the Kubernetes cluster. A change is refused with TLS; without TLS, it restarts one member at a time and updates the URLs in the member list.
+  auth:
+    type: boolean
+    default: true
+    description: Whether clients must log in. See Turn authentication off. A change restarts one member at a time.
+  authTokenType:
+    type: string
+    default: ""
+    description: "The kind of login token: simple or jwt. Empty means simple; a stack that is older than this setting keeps jwt. A change restarts one member at a time, and needs care."
+  authTokenTtl:
+    type: string
+    default: ""
+    description: "How long a login token is valid: a simple token after its last use, and a JWT after the login. Empty means 24h for simple tokens, 10m for JWTs. A change restarts one member at a time."
   rootPassword:
     type: string
     default: ""
@@ -210,7 +222,11 @@ config:
   rootPasswordSecret:
     type: string
     default: ""
-    description: An existing Secret with the root password in the key password, instead of rootPassword. Empty means none. A change is refused.
+    description: An existing Secret with the root password, instead of rootPassword. Empty means none. A change is refused.
+  rootPasswordSecretKey:
+    type: string
+    default: password
+    description: The key that holds the password in rootPasswordSecret. A change restarts one member at a time.
   initialClusterToken:
     type: string
     default: ""
@@ -218,7 +234,7 @@ config:
   jwtKeyGeneration:
     type: integer
     default: 0
-    description: Generation of the key that signs login tokens. Raise it to rotate the key. A change restarts one member at a time.
+    description: "With authTokenType: jwt: generation of the key that signs login tokens. Raise it to rotate the key. A change restarts one member at a time."
   clients:
     type: object
     default: {}
@@ -239,6 +255,12 @@ config:
     type: boolean
     default: false
     description: Require client certificates signed by the CA (mTLS). The common name is the etcd user. A change restarts one member at a time.
+  tlsExtraNames:
+    type: array
+    items:
+      type: string
+    default: []
+    description: "More host names and IP addresses for the members' certificate. [] means none. A change restarts no member; the new certificate is served within a minute or two. Example: pulumi config set --path 'tlsExtraNames[0]' etcd.example.org."
   tlsCaGenerations:
     type: array
     items:

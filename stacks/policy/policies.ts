@@ -106,7 +106,18 @@ const disruptionBudget: StackValidationPolicy = {
     },
 };
 
-/** Auth needs no rule, because the program enables it before a member is Ready. */
+const authInProduction: ResourceValidationPolicy = {
+    name: "auth-in-production",
+    description: "A production etcd cluster requires clients to log in.",
+    configSchema: PRODUCTION,
+    validateResource: (args, reportViolation) => {
+        const set = productionSetOf(args);
+        if (set && containersOf(set).some(({ env }) => env?.some(({ name }) => name === "AUTH"))) {
+            reportViolation("auth is false; in production, unset it and give each application a login in clients");
+        }
+    },
+};
+
 const tlsInProduction: ResourceValidationPolicy = {
     name: "tls-in-production",
     description: "A production etcd cluster uses TLS for clients and peers.",
@@ -188,6 +199,7 @@ export const policies = [
     oddReplicas,
     disruptionBudget,
     tlsInProduction,
+    authInProduction,
     backupsInProduction,
     loadBalancerRestricted,
 ];

@@ -1,4 +1,4 @@
-// A pod is Ready only when auth is enabled with the configured root password.
+// A pod is Ready only when auth is enabled with the configured root password, unless auth is turned off.
 import assert from "assert";
 import { spawn } from "child_process";
 import { createHash } from "crypto";
@@ -7,22 +7,62 @@ import { once } from "events";
 import { call, login, put, Writer } from "../support/shell/client";
 import { Cluster } from "../support/shell/cluster";
 import { environment } from "../support/shell/environment";
+import { PodObjects } from "../support/shell/pod-objects";
 
 describe("auth", () => {
-    it("rejects clients without a password, and accepts one token on every member", async () => {
-        await Cluster.with({ replicas: 3 }, async (cluster) => {
+    for (const authTokenType of ["simple", "jwt"] as const) {
+        it(`rejects clients without a password, and accepts one ${authTokenType} token on every member`, async () => {
+            await Cluster.with({ replicas: 3, authTokenType }, async (cluster) => {
+                await cluster.createPods();
+                await cluster.allReady();
+                for (const pod of cluster.pods) {
+                    await assert.rejects(put(pod.clientUrl, "key", "value"), /user name is empty/);
+                    await assert.rejects(call(pod.clientUrl, "kv/range", { key: "a2V5" }), /user name is empty/);
+                    await assert.rejects(login(pod.clientUrl, "wrong"), /authentication failed/);
+                }
+                const token = await login(cluster.pod(0).clientUrl, cluster.password);
+                assert.equal(token.split(".").length, authTokenType === "jwt" ? 3 : 2);
+                for (const pod of cluster.pods) {
+                    await put(pod.clientUrl, `from ${pod.name}`, "value", token);
+                    await put(cluster.pod(0).clientUrl, "back", "value", await login(pod.clientUrl, cluster.password));
+                }
+            });
+        });
+    }
+
+    it("is turned off by the rollout, stays off after a restart, and is turned on again by a member", async () => {
+        await Cluster.with({ replicas: 1 }, async (cluster) => {
+            const pod = cluster.pod(0);
+            const restartWith = async (auth: "on" | "off") => {
+                await pod.delete();
+                pod.spec.env.AUTH = auth;
+                await pod.create();
+                await cluster.allReady();
+            };
+            const rollOut = async () => {
+                const job = await cluster.addRollout({ AUTH: "off" });
+                await job.create();
+                await cluster.waitFor("the rollout to end", () => job.exit);
+                assert.equal(job.exit!.code, 0, job.said);
+            };
             await cluster.createPods();
             await cluster.allReady();
-            for (const pod of cluster.pods) {
-                await assert.rejects(put(pod.clientUrl, "key", "value"), /user name is empty/);
-                await assert.rejects(call(pod.clientUrl, "kv/range", { key: "a2V5" }), /user name is empty/);
-                await assert.rejects(login(pod.clientUrl, "wrong"), /authentication failed/);
-            }
-            const token = await login(cluster.pod(0).clientUrl, cluster.password);
-            for (const pod of cluster.pods) {
-                await put(pod.clientUrl, `from ${pod.name}`, "value", token);
-                await put(cluster.pod(0).clientUrl, "back", "value", await login(pod.clientUrl, cluster.password));
-            }
+            const pods = new PodObjects(cluster);
+            await pods.newest("new");
+            await pods.add(0, "new");
+
+            await restartWith("off");
+            await assert.rejects(put(pod.clientUrl, "key", "value"), /user name is empty/);
+            await rollOut();
+            await put(pod.clientUrl, "key", "value");
+            await restartWith("off");
+            // A later rollout finds auth disabled already.
+            await rollOut();
+            await put(pod.clientUrl, "key", "value");
+
+            await restartWith("on");
+            await assert.rejects(put(pod.clientUrl, "key", "value"), /user name is empty/);
+            await put(pod.clientUrl, "key", "value", await login(pod.clientUrl, cluster.password));
         });
     });
 

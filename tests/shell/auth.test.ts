@@ -44,6 +44,32 @@ describe("enabling auth", () => {
     });
 });
 
+describe("a member with auth turned off", () => {
+    /** `read` is the result of an anonymous read. Returns the calls, and the start of auth-verified. */
+    const verify = (AUTH: string, read: string, verified?: string) => {
+        const shell = new Shell(START).has("secrets/root-password/password", "secret").with({ AUTH });
+        if (verified) {
+            shell.has("state/auth-verified", verified);
+        }
+        const { out } = shell.run(`exec 3>&1
+            auth_anonymous_read() { echo reads >&3; echo ${read}; }
+            auth_enable() { echo enables; return 1; }
+            etcd_ctl() { :; }
+            auth_verify || echo again`);
+        return [out.join(" "), shell.file("state/auth-verified")?.replace(/^[0-9a-f]{64}.*/, "hash")];
+    };
+
+    it("becomes Ready without enabling auth, and does not check again", () => {
+        assert.deepEqual(verify("off", "allowed"), ["reads", "open"]);
+        assert.deepEqual(verify("off", "allowed", "open"), ["", "open"]);
+        assert.deepEqual(verify("on", "allowed", "open"), ["reads enables again", "open"]);
+    });
+
+    it("verifies the password until the rollout has disabled auth", () => {
+        assert.deepEqual(verify("off", "refused"), ["reads", "hash"]);
+    });
+});
+
 describe("the root password", () => {
     it("is read from the configured key, and the status names a missing key", () => {
         const verify = (key: string) =>

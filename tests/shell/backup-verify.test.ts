@@ -81,8 +81,14 @@ describe("verifying the restored etcd", () => {
     it("requires that an anonymous read is rejected", () => {
         assert.deepEqual(
             runVerify("anonymous() { :; }"),
-            refused("auth-off: auth is disabled in the snapshot, so a cluster restored from it would be unprotected"),
+            refused(
+                "auth-off: auth is disabled in the snapshot, so a cluster restored from it would be unprotected. If that is intended, set auth to false",
+            ),
         );
+    });
+
+    it("accepts an anonymous read if auth is turned off", () => {
+        assert.deepEqual(runVerify("AUTH=off; anonymous() { :; }"), verified());
     });
 
     it("does not count a timeout as a rejection of that read", () => {

@@ -26,6 +26,7 @@ function runStep(code: string, clusterState: string[] | undefined = ["formed id"
         health_split_brain() { :; }
         restart_pick_next() { :; }
         clients_reconcile() { :; }
+        etcd_ctl() { echo "etcd_ctl $*" >&2; }
         cause_text() { echo ill; }
         restart_evict() { echo "restart_evict $1"; }
         ${code}
@@ -47,6 +48,17 @@ describe("a rollout step", () => {
         const waits = runStep("clients_reconcile() { CTL_ERROR=busy; return 1; }");
         assert.equal(waits.out, "again");
         assert.match(waits.statusText!, /^waiting: all members run revision new, but the client users .*: busy$/);
+    });
+
+    it("turns auth off only if AUTH is off, and only after the last restart", () => {
+        const off = runStep("AUTH=off");
+        assert.equal(off.out, FINISHED);
+        assert.match(off.said, /^etcd_ctl voter auth disable$/m);
+        assert.doesNotMatch(runStep("").said, /etcd_ctl/);
+        assert.doesNotMatch(runStep("AUTH=off; restart_pick_next() { echo 2; }").said, /etcd_ctl/);
+        const { out, statusText } = runStep("AUTH=off; etcd_ctl() { CTL_ERROR=busy; return 1; }");
+        assert.equal(out, "again");
+        assert.match(statusText!, /^waiting: .* auth could not be turned off: busy$/);
     });
 
     it("restarts one pod if the disruption budget allows it", () => {

@@ -12,6 +12,13 @@ export type EtcdAuthTokenType = (typeof EtcdAuthTokenType)[keyof typeof EtcdAuth
 
 export interface CredentialArgs {
     /**
+     * Whether clients must log in. With `false`, everyone who can reach the client port has full access, so restrict it with
+     * `clientNamespaces` or `tlsClientAuth`. Users, roles and the root password are kept for when it is turned on again.
+     * Changing it restarts one member at a time.
+     * @default true
+     */
+    auth?: boolean;
+    /**
      * The kind of login token. Clients that log in with a certificate use none.
      * Changing it restarts one member at a time. Tokens can be guessed meanwhile; see docs/clients.md.
      * @default "simple", but a stack that is older than this setting keeps "jwt"

@@ -93,6 +93,7 @@ export function scriptEnvironment(
         { name: "HOME", value: "/state" },
         ...(options.tls === "off" ? [] : [{ name: "TLS_DIR", value: TLS_DIR }]),
         ...(options.tlsClientAuth ? [{ name: "TLS_CLIENT_AUTH", value: "yes" }] : []),
+        ...(options.auth ? [] : [{ name: "AUTH", value: "off" }]),
         ...(passwordKey === PASSWORD_KEY ? [] : [{ name: "PASSWORD_KEY", value: passwordKey }]),
         ...(options.adopt ? [{ name: "ADOPT", value: "yes" }] : []),
         ...(options.joinExisting.length > 0 ? [{ name: "JOIN_EXISTING", value: options.joinExisting.join(" ") }] : []),

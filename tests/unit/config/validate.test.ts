@@ -155,6 +155,7 @@ describe("validation", () => {
             [{ tlsExtraNames: ["a.example"], tls: "cert-manager" }, []],
             [{ tlsExtraNames: ["a.example"], tls: "off" }, ["tlsExtraNames"]],
             [{ tlsExtraNames: ["a.example"], tls: "secret", tlsSecret: "a" }, ["tlsExtraNames"]],
+            [{ auth: false, enableV2: true, version: "3.5.35" }, ["auth"]],
             [{ rootPasswordSecretKey: "root" }, ["rootPasswordSecretKey"]],
             [{ rootPasswordSecretKey: "root", rootPasswordSecret: "a" }, []],
             [{ rootPasswordSecretKey: "previous", rootPasswordSecret: "a" }, ["rootPasswordSecretKey"]],

@@ -61,6 +61,13 @@ describe("warnings", () => {
         assert.match(warningsOf({ joinExisting, tls: "off" }).join(), /^joinExisting is set: /);
     });
 
+    it("are given while auth is off, and say who has access", () => {
+        const warned = (more: EtcdClusterArgs = {}) => warningsOf({ auth: false, ...more }).join();
+        assert.match(warned(), /^auth is false: every client that can reach the cluster .* Set clientNamespaces/);
+        assert.match(warned({ tlsClientAuth: true }), /every certificate holder that can reach the cluster/);
+        assert.match(warned({ clientNamespaces: ["apps"] }), /every client in clientNamespaces .* NetworkPolicies\.$/);
+    });
+
     it("are given for v2 data, which backups do not include", () => {
         const enableV2 = { enableV2: true, version: "3.5.35" };
         assert.match(

@@ -4,7 +4,7 @@ import assert from "assert";
 import * as pulumi from "@pulumi/pulumi";
 
 import type { EtcdClusterArgs } from "../../../components";
-import { registerCluster, rolloutTrigger } from "../../support/unit/component";
+import { registerCluster, rolloutTrigger, variablesOf } from "../../support/unit/component";
 import { valueOf } from "../../support/unit/mocks";
 
 describe("the credentials", () => {
@@ -36,6 +36,28 @@ describe("the credentials", () => {
             ).template.spec;
             const { secret } = volumes.find(({ name }) => name === "root-password")!;
             assert.deepEqual(secret, { secretName: "mine", defaultMode: 0o440 }, type);
+        }
+    });
+
+    it("reach members and Jobs with the Secret's key and the auth setting, unless those are the defaults", async () => {
+        const [, plain] = await registerCluster();
+        const [, changed] = await registerCluster({
+            auth: false,
+            rootPasswordSecret: "mine",
+            rootPasswordSecretKey: "root",
+        });
+        for (const kind of ["StatefulSet", "Job"] as const) {
+            const found = [plain, changed]
+                .map((each) => variablesOf(each, kind))
+                .map(({ AUTH, PASSWORD_KEY }) => [AUTH, PASSWORD_KEY]);
+            assert.deepEqual(
+                found,
+                [
+                    [undefined, undefined],
+                    ["off", "root"],
+                ],
+                kind,
+            );
         }
     });
 

@@ -65,7 +65,7 @@ describe("a change to clients", () => {
         const [before, after] = [await variables({}), await variables({ clients })];
         assert.notEqual(after.OCCASION, before.OCCASION);
         assert.equal(after.MEMBERS_OCCASION, before.MEMBERS_OCCASION);
-        for (const change of [{ replicas: 5 }, { recoverFrom: 0 }]) {
+        for (const change of [{ replicas: 5 }, { auth: false }, { recoverFrom: 0 }]) {
             assert.notEqual((await variables({ clients, ...change })).MEMBERS_OCCASION, before.MEMBERS_OCCASION);
         }
     });

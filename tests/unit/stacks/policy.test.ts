@@ -89,6 +89,9 @@ describe("the policy pack", () => {
         assert.deepEqual(violations(plain, { production: true }), [
             "tls-in-production: tls is off; in production, use generated, secret or cert-manager",
         ]);
+        const open = await create({ auth: false, backup });
+        assert.deepEqual(violations(open, { production: false }), []);
+        assert.match(violations(open, { production: true }).join(), /^auth-in-production: auth is false/);
     });
 
     it("finds secrets in plain text", () => {

@@ -1,6 +1,7 @@
 /** Authentication, the root password, login tokens and the cluster token. */
 import { EtcdAuthTokenType } from "../../args";
 import {
+    isBoolean,
     isInteger,
     isObjectName,
     isOneOf,
@@ -21,6 +22,15 @@ export const PREVIOUS_KEY = "previous";
 export const DEFAULT_TOKEN_TTL: Record<EtcdAuthTokenType, string> = { simple: "24h", jwt: "10m" };
 
 export const CREDENTIALS = {
+    auth: {
+        kind: "boolean",
+        check: isBoolean,
+        allowed: "true or false",
+        default: true,
+        description:
+            "Whether clients must log in. See [Turn authentication off](docs/clients.md#turn-authentication-off)",
+        change: RESTARTS,
+    },
     authTokenType: {
         kind: "text",
         check: isOneOf(Object.values(EtcdAuthTokenType)),

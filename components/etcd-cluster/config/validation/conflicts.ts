@@ -200,6 +200,16 @@ const CONFLICTS: [keys: Key[], find: ConflictCheck, whenSet?: "whenSet"][] = [
             },
     ],
     [
+        ["auth", "enableV2"],
+        ({ auth, enableV2 }) =>
+            !auth &&
+            enableV2 && {
+                key: "auth",
+                value: auth,
+                fix: "The program cannot turn off the v2 API's own auth. Unset enableV2, or leave auth on.",
+            },
+    ],
+    [
         ["rootPasswordSecret", "rootPasswordSecretKey"],
         ({ rootPasswordSecret, rootPasswordSecretKey }) =>
             rootPasswordSecret === undefined &&

@@ -20,6 +20,7 @@ export function warningsOf(options: EtcdOptions, args: EtcdClusterArgs): string[
         ...storageWarnings(options, args),
         ...sizingWarnings(options),
         ...certificateWarnings(options),
+        ...authWarnings(options),
         ...clientWarnings(options),
         ...loadBalancerWarnings(options),
         ...podWarnings(options),
@@ -108,6 +109,19 @@ function certificateWarnings({
             ([, what, setting]) =>
                 `${what} without ${setting}: the certificate covers only names inside the Kubernetes cluster, so external clients cannot verify it. Set ${setting} to the name or address that they connect to.`,
         );
+}
+
+function authWarnings({ auth, tlsClientAuth, clientNamespaces }: EtcdOptions): string[] {
+    if (auth) {
+        return [];
+    }
+    // An Output counts as set.
+    const isOpen = Array.isArray(clientNamespaces) && clientNamespaces.length === 0;
+    const who = `every ${tlsClientAuth ? "certificate holder" : "client"} ${isOpen ? "that can reach the cluster" : "in clientNamespaces"}`;
+    const advice = isOpen
+        ? "Set clientNamespaces to the namespaces of your applications."
+        : "Make sure that your network plugin enforces NetworkPolicies.";
+    return [`auth is false: ${who} can read and write all keys and remove members. ${advice}`];
 }
 
 /** With `tlsClientAuth`, a client without a certificate cannot connect. */

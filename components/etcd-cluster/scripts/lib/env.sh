@@ -19,6 +19,7 @@ UPTIME=${UPTIME:-/proc/uptime}
 LISTEN_ADDRESS=${LISTEN_ADDRESS:-0.0.0.0}
 LOCAL_ADDRESS=${LOCAL_ADDRESS:-127.0.0.1}
 TLS_DIR=${TLS_DIR:-}                      # holds ca.crt, tls.crt and tls.key; empty without TLS
+AUTH=${AUTH:-on}
 PASSWORD_KEY=${PASSWORD_KEY:-password}    # the key in the root password Secret
 MOST_REPLICAS=${MOST_REPLICAS:-9}         # must match config/settings/members.ts
 CLIENT_PORT=2379

@@ -9,7 +9,7 @@
 #                                   cause, and leave the remaining pods on the old revision
 #   healthy, a follower outdated    restart the one with the highest ordinal
 #   healthy, the leader outdated    restart it last; its preStop hook transfers leadership
-#   healthy, nothing outdated       reconcile the client users and exit
+#   healthy, nothing outdated       reconcile the client users, turn auth off if AUTH is off, and exit
 #
 # Healthy means that every desired pod is Ready and that the member list holds exactly these pods, all as started voters. A Ready
 # pod is evicted rather than deleted, so that the API server checks the PodDisruptionBudget at that instant.
@@ -157,6 +157,10 @@ members_are_unchanged() {
 finish() {
     if ! clients_reconcile; then
         log_status "waiting: all members run revision $REVISION, but the client users could not be updated: $CTL_ERROR"
+        return 1
+    fi
+    if [ "$AUTH" = off ] && ! etcd_ctl "$VOTER" auth disable >/dev/null; then
+        log_status "waiting: all members run revision $REVISION, but auth could not be turned off: $CTL_ERROR"
         return 1
     fi
     cluster_state_set_if_changed rolled-out "$MEMBERS_OCCASION"

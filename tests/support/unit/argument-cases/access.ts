@@ -2,6 +2,7 @@
 import { PRINTABLE, type Cases } from "./cases";
 
 export const ACCESS = {
+    auth: { good: [true, false], type: ["false", 0, null], range: [""] },
     authTokenType: { good: ["simple", "jwt"], type: [true, 1, null], range: ["", "JWT", "jwt,ttl=1m"] },
     authTokenTtl: {
         good: ["10s", "10m", "24h", "365d"],

@@ -72,6 +72,7 @@ export const DEFAULTS: EtcdOptions = {
     tlsExtraNames: [],
     tlsCaGenerations: [1],
     externalHost: undefined,
+    auth: true,
     authTokenType: undefined,
     authTokenTtl: undefined,
     rootPasswordSecret: undefined,

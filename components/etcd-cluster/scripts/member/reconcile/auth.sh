@@ -1,6 +1,6 @@
 #!/bin/sh
-# Keeps a pod unready until auth is on with the root password from the Secret, except during an adoption. Safe to run on several
-# pods at once. Auth is verified once per etcd start and Secret content, because a login costs 0.1 s of CPU (bcrypt).
+# Keeps a pod unready until auth is on with the root password from the Secret, unless AUTH is off or during an adoption.
+# Safe to run on several pods at once. Auth is verified once per etcd start and Secret content, because a login costs 0.1 s of CPU.
 #
 # Sets: no globals
 
@@ -14,14 +14,14 @@ auth_verify() {
         return 1
     fi
     file_first_line "$STATE_DIR/auth-verified"
-    if [ "$LINE" = "$secret" ]; then return 0; fi
+    if [ "$LINE" = "$secret" ] || [ "$LINE $AUTH" = 'open off' ]; then return 0; fi
     if [ -e "$STATE_DIR/auth-verified" ] && ! clock_every 5 verify-auth; then
         [ "$(file_read "$STATE_DIR/auth-verified")" = open ]
         return
     fi
     case $(auth_anonymous_read) in
         allowed)
-            if adoption_in_progress; then
+            if [ "$AUTH" = off ] || adoption_in_progress; then
                 address_is_reachable && file_write "$STATE_DIR/auth-verified" open
                 return
             fi
