@@ -7,28 +7,21 @@ import * as path from "path";
 import { CoreV1Api, KubeConfig } from "@kubernetes/client-node";
 
 import { ETCD, NEWEST_ETCD } from "../../../tools/toolchain/pins";
-import { mountSecret } from "../../support/e2e/application-secret";
+import { mountSecret, presentCertificateOf } from "../../support/e2e/application-secret";
 import { endingTomorrow } from "../../support/certificates";
 import { loseDiskOf } from "../../support/e2e/disks";
 import { EtcdView } from "../../support/e2e/etcd";
 import { EtcdStack } from "../../support/e2e/stack";
 import { ApiServer, type Store } from "../../support/shell/api";
-import { Gap } from "../../support/shell/client";
-import { TestCa } from "../../support/shell/tls";
+import { call, Gap, login } from "../../support/shell/client";
 import { sleep } from "../../support/shell/wait";
-import { trustAs } from "../../support/trust";
+import { runbook, typed } from "../../support/runbook";
 
-const CLIENT = "kubernetes";
+const CLIENT = "apiserver";
 const NAMESPACE = "default";
 
-/** The settings that docs/clients.md gives for a kube-apiserver. */
-const SETTINGS = {
-    replicas: 3,
-    tlsClientAuth: "true",
-    clients: {
-        [CLIENT]: { login: "certificate", access: [{ prefix: "/registry/" }, { key: "compact_rev_key" }] },
-    },
-};
+/** This process uses the JSON gateway. With etcd's own compaction off, only kube-apiserver can compact. */
+const SETTINGS = { autoCompaction: "off", clients: { observer: { login: "gateway", access: [{ key: "none" }] } } };
 
 /** Mounts the client's Secret, and returns the etcd options for a kube-apiserver. */
 async function mounted(stack: EtcdStack, directory: string): Promise<Store> {
@@ -38,24 +31,15 @@ async function mounted(stack: EtcdStack, directory: string): Promise<Store> {
     return { urls, ca: file("ca.crt"), certificate: file("tls.crt"), key: file("tls.key") };
 }
 
-interface Key {
-    type: string;
-    urn: string;
-    outputs: { privateKeyPem: { plaintext: string } };
-}
-
-/**
- * Gives this process a client certificate, signed with the CA key from the stack's state. It cannot use the application's
- * certificate, because etcd's JSON gateway rejects certificates that have a common name.
- */
-async function trustAsNobody(stack: EtcdStack, ca: string): Promise<void> {
-    const state = JSON.parse(await stack.exported("--show-secrets")) as { deployment: { resources: Key[] } };
-    const key = state.deployment.resources.find(
-        ({ type, urn }) => type.endsWith(":PrivateKey") && urn.endsWith("-ca"),
-    )!;
-    const signer = new TestCa(ca, JSON.parse(key.outputs.privateKeyPem.plaintext) as string);
-    const files = await signer.sign({ commonName: "", dnsNames: [], ipAddresses: [] });
-    trustAs({ cert: files["tls.crt"], key: files["tls.key"] }, `${stack.namespace}/${stack.name}`, ca);
+/** The revision up to which the history was compacted. */
+async function compactedAt({ endpoint, password }: EtcdView): Promise<number> {
+    const { compact_revision: revision } = await call(
+        endpoint,
+        "maintenance/hashkv",
+        {},
+        await login(endpoint, password),
+    );
+    return Number(revision ?? 0);
 }
 
 /** Creates ConfigMaps one at a time until it is stopped. */
@@ -90,16 +74,19 @@ class Load {
 }
 
 describe("a kube-apiserver", () => {
-    it("loses no object while members are added, replaced and restarted", async function () {
+    it("compacts, and loses no object while members are added, replaced and restarted", async function () {
         this.timeout(2_400_000);
         await EtcdStack.with(SETTINGS, async (stack) => {
-            await stack.upped();
+            await typed(stack, ...runbook("Create its user", "examples/kube-apiserver/README.md"));
             const directory = fs.mkdtempSync(path.join(process.env.TEST_WORK!, "kube-apiserver-"));
             const store = await mounted(stack, path.join(directory, "etcd"));
-            await trustAsNobody(stack, fs.readFileSync(store.ca, "utf8"));
+            await presentCertificateOf(stack, "observer");
             const view = await EtcdView.of(stack);
             await view.settled(3);
-            const server = new ApiServer(directory, 16443, undefined, store);
+            const server = new ApiServer(directory, 16443, undefined, {
+                ...store,
+                flags: ["--etcd-compaction-interval=20s"],
+            });
             try {
                 await server.start();
                 const config = new KubeConfig();
@@ -138,6 +125,7 @@ describe("a kube-apiserver", () => {
                     assert.ok(created > 0, `no object was created during this step: ${what}`);
                 }
                 await load.stop();
+                assert.ok((await compactedAt(view)) > 1, "kube-apiserver has not compacted");
                 new Set(load.failures).forEach((reason) => console.log(`      a create failed: ${reason}`));
                 const { items } = await api.listNamespacedConfigMap({ namespace: NAMESPACE });
                 // Resource version 0 is served from the kube-apiserver's watch cache, not from etcd.

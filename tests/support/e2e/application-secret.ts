@@ -3,6 +3,7 @@ import { clientSecretName } from "../../../components/etcd-cluster/names";
 import { kubectl } from "./kubectl";
 import { mount } from "../clients/mount";
 import { decode } from "../shell/client";
+import { trustAs } from "../trust";
 
 interface Place {
     namespace: string;
@@ -25,4 +26,10 @@ export async function secretOf({ namespace, name }: Place, client: string): Prom
 /** Writes the Secret's keys to files, as a volume mount would. */
 export async function mountSecret(place: Place, client: string, directory: string): Promise<void> {
     mount(directory, await secretOf(place, client));
+}
+
+/** Makes this process present the certificate of a client with `login: gateway`, for a cluster with `tlsClientAuth`. */
+export async function presentCertificateOf(place: Place, client: string): Promise<void> {
+    const secret = await secretOf(place, client);
+    trustAs({ cert: secret["tls.crt"], key: secret["tls.key"] }, `${place.namespace}/${place.name}`, secret["ca.crt"]);
 }

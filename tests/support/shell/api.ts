@@ -18,6 +18,8 @@ export interface Store {
     ca: string;
     certificate: string;
     key: string;
+    /** More flags for kube-apiserver. */
+    flags?: string[];
 }
 
 export class ApiServer {
@@ -44,7 +46,7 @@ export class ApiServer {
         fs.mkdirSync(this.folder, { recursive: true });
         this.writeCredentials();
         this.spawnLogged("kube-apiserver", [
-            ...(this.store ? flagsOf(this.store) : this.ownStore()),
+            ...(this.store ? [...flagsOf(this.store), ...(this.store.flags ?? [])] : this.ownStore()),
             `--bind-address=${HOST}`,
             `--advertise-address=${HOST}`,
             `--secure-port=${this.address.port}`,
