@@ -46,7 +46,7 @@ export function answerTo(identity: Identity, ca: string, url: string): Promise<s
     });
 }
 
-/** Edits a stack's exported state so that the members' certificate, or the CA's, expires tomorrow. */
+/** Edits a stack's exported state so that the certificates of members and clients, or those of the CAs, expire tomorrow. */
 export function endingTomorrow(
     state: string,
     kind: "LocallySignedCert" | "SelfSignedCert" = "LocallySignedCert",
@@ -54,7 +54,8 @@ export function endingTomorrow(
     const exported = JSON.parse(state) as {
         deployment: { resources: { type: string; outputs: Record<string, unknown> }[] };
     };
-    const certificate = exported.deployment.resources.find(({ type }) => type.endsWith(`:${kind}`))!;
-    certificate.outputs.validityEndTime = new Date(Date.now() + 24 * 3600_000).toISOString();
+    for (const { outputs } of exported.deployment.resources.filter(({ type }) => type.endsWith(`:${kind}`))) {
+        outputs.validityEndTime = new Date(Date.now() + 24 * 3600_000).toISOString();
+    }
     return JSON.stringify(exported);
 }

@@ -4,8 +4,9 @@ import { localClusterUnavailable } from "../dev-cluster/kubernetes";
 import { runTests } from "../test-runner";
 import { runAlone } from "../test-runner/processes";
 import { benchmark, clusterBenchmark } from "../test-runner/tiers";
+import { clientPrograms } from "../toolchain/client-programs";
 
-const IN_SANDBOX = ["backup", "defragment"];
+const IN_SANDBOX = ["backup", "defragment", "logins"];
 const ON_CLUSTER = ["sizing", "restore", "dns"];
 
 export async function bench([name = "backup"]: string[], options: { size?: string; grep?: string }): Promise<number> {
@@ -19,7 +20,8 @@ export async function bench([name = "backup"]: string[], options: { size?: strin
     }
     const settings = options.size === undefined ? {} : { BENCH_MEGABYTES: options.size };
     if (!onCluster) {
-        return runAlone(await benchmark(name, settings));
+        const clients = name === "logins" ? { TEST_CLIENTS: await clientPrograms() } : {};
+        return runAlone(await benchmark(name, { ...settings, ...clients }));
     }
     const tier = clusterBenchmark(name, settings);
     return runTests([tier.name], options.grep, { gate: [], rest: [], apart: [tier] });

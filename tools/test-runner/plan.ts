@@ -18,6 +18,7 @@ export const PLAN: Plan = {
         tiers.tools,
         tiers.drills,
         tiers.examples,
+        tiers.clients,
         tiers.faults,
         tiers.upgrade,
         tiers.availability,

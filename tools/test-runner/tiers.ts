@@ -12,6 +12,7 @@ import { clusterTools } from "../toolchain/cluster";
 import { certManagerDefinitions, prometheusOperatorDefinitions } from "../toolchain/definitions";
 import { examplePrograms } from "../toolchain/example-programs";
 import { systemTools } from "../toolchain/packages";
+import { patroniEnvironment } from "../toolchain/patroni";
 import { ADOPTED_ETCD, OTHER_ETCDS } from "../toolchain/pins";
 import { otherEtcd } from "../toolchain/recipes";
 import { installing, withTools } from "./environment";
@@ -240,9 +241,15 @@ export const drills = onOneNode(
 );
 
 export const examples: Tier = {
-    ...onOneNode("examples", ["pulumi-yaml"], async () => ({
-        env: { TEST_EXAMPLES: await examplePrograms(), TEST_CLIENTS: await clientPrograms() },
-    })),
+    ...onOneNode("examples", ["pulumi-yaml"], async () => ({ env: { TEST_EXAMPLES: await examplePrograms() } })),
+    inputs: ["examples"],
+};
+
+export const clients: Tier = {
+    ...onOneNode("clients", [], async () => {
+        await patroniEnvironment();
+        return { env: { TEST_CLIENTS: await clientPrograms() } };
+    }),
     inputs: ["examples"],
 };
 
