@@ -108,7 +108,7 @@ function asksFrozenMembers(world: World, ordinal: number): boolean {
         return false;
     }
     const pod = world.pod(ordinal);
-    return pod.running && !pod.file("state/status").includes("RECOVERY is held");
+    return pod.running && !/RECOVERY from .* is (blocked|waiting):/.test(pod.file("state/status"));
 }
 
 /** Takes the pod's node down when the file `note` appears. The generation file must also contain `request`. */

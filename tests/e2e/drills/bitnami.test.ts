@@ -79,6 +79,8 @@ function chart(namespace: string): object[] {
                                     { name: "ETCD_ROOT_PASSWORD", value: ROOT },
                                     { name: "PATH", value: "/usr/local/bin:/bin" },
                                 ],
+                                // Without a request, the members starve on a busy node and cannot answer a login in time.
+                                resources: { requests: { cpu: "100m" } },
                                 volumeMounts: [shell, { name: "data", mountPath: "/bitnami/etcd" }],
                                 securityContext,
                             },
