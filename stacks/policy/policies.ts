@@ -17,8 +17,11 @@ import {
 /** Names that suggest a secret value. */
 const SECRET_NAME =
     /password|passwd|passphrase|(^|[-_])pass$|secret|token|credential|(api|private|access|jwt)[-_]?key/i;
-/** The cluster token only identifies the data. etcd sends it in plain text, and it grants no access. */
-const NO_SECRETS = ["INITIAL_CLUSTER_TOKEN"];
+/**
+ * The cluster token only identifies the data: etcd sends it in plain text, and it grants no access. The others hold the
+ * type and lifetime of login tokens, and the name of a key in a Secret.
+ */
+const NO_SECRETS = ["INITIAL_CLUSTER_TOKEN", "ETCD_AUTH_TOKEN", "ETCD_AUTH_TOKEN_TTL", "PASSWORD_KEY"];
 
 const noPlainTextSecrets: ResourceValidationPolicy = {
     name: "no-plain-text-secrets",

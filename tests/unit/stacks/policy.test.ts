@@ -84,6 +84,8 @@ describe("the policy pack", () => {
         ).flat();
         assert.ok(resources.length > 15);
         assert.deepEqual(violations(resources, { production: true }), []);
+        const ownSecret = await create({ rootPasswordSecret: "mine", rootPasswordSecretKey: "root", backup });
+        assert.deepEqual(violations(ownSecret, { production: true }), []);
         const plain = await create({ tls: "off", backup });
         assert.deepEqual(violations(plain, { production: false }), []);
         assert.deepEqual(violations(plain, { production: true }), [
