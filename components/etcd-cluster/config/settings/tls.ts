@@ -53,7 +53,8 @@ export const TLS = {
     tlsExtraNames: {
         kind: "texts",
         check: isListOf(isCertificateName, 100),
-        allowed: "a list of up to 100 host names or IP addresses, without scheme or port; a name may start with *.",
+        allowed:
+            "a list of up to 100 host names or IP addresses, without scheme or port; wildcards such as *.example.org are allowed",
         defaultText: "none",
         option: ({ tlsExtraNames = [] }) => tlsExtraNames.map((name) => name.toLowerCase()),
         description:
