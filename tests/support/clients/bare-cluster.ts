@@ -84,30 +84,17 @@ export class BareCluster {
     /** etcd transfers its leadership when it gets SIGTERM. */
     async restartEach(): Promise<void> {
         for (const member of MEMBERS) {
-            await this.end(member, "SIGTERM");
+            this.down.add(member);
+            this.processes[member]!.kill("SIGTERM");
+            await once(this.processes[member]!, "exit");
             await this.launch(member);
             await sleep(8000);
         }
     }
 
-    /** The member's connections stay open and silent, as when its node loses power. */
-    async freeze(member: number, seconds: number): Promise<void> {
-        this.down.add(member);
-        this.processes[member]!.kill("SIGSTOP");
-        await sleep(seconds * 1000);
-        await this.end(member, "SIGKILL");
-        await this.launch(member);
-    }
-
     stop(): void {
         this.service.close();
         this.processes.forEach((process) => process.kill("SIGKILL"));
-    }
-
-    private async end(member: number, signal: NodeJS.Signals): Promise<void> {
-        this.down.add(member);
-        this.processes[member]!.kill(signal);
-        await once(this.processes[member]!, "exit");
     }
 
     private async launch(member: number): Promise<void> {

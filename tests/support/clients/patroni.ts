@@ -14,9 +14,6 @@ import { signalGroup } from "../../../tools/support/signal";
 import { patroniEnvironment } from "../../../tools/toolchain/patroni";
 import { waitFor } from "../shell/wait";
 
-/** The etcd client needs read and write access to this prefix, and nothing else. */
-export const PATRONI_PREFIX = "/service/postgres/";
-
 const START = path.join(CHECKOUT, "examples/patroni/start.sh");
 /**
  * PostgreSQL refuses to run as root. In this user namespace the caller appears as `nobody` and still owns its files, so
