@@ -118,8 +118,20 @@ describe("a reconcile round", () => {
             "etcd does not know yet that it is a learner",
         );
         assert.equal(shell.file("data/joining"), "0");
-        round("etcd_has_quorum() { :; }", shell);
-        assert.equal(shell.file("data/joining"), undefined, "a voter has joined");
+        round("etcd_has_quorum() { :; }; etcd_http_get() { :; }; etcd_read_members() { return 1; }", shell);
+        assert.equal(shell.file("data/joining"), undefined, "a voter has joined, even if it cannot log in");
+    });
+
+    it("promotes a learner on etcd 3.4, which passes /readyz and has no learner metric after a snapshot", () => {
+        const shell = new Shell(START).has("data/joining", "0");
+        const oldEtcd = "etcd_has_quorum() { :; }; etcd_http_get() { return 1; }";
+        assert.equal(
+            round(`${oldEtcd}; etcd_read_members() { return 1; }`, shell),
+            "disk_record_member_id join_promote again leaderless 0",
+        );
+        assert.equal(shell.file("data/joining"), "0");
+        round(`${oldEtcd}; etcd_read_members() { :; }`, shell);
+        assert.equal(shell.file("data/joining"), undefined);
     });
 
     it("tries remediation on a stuck learner, which never notices a lost leader", () => {

@@ -64,9 +64,14 @@ reconcile_round() {
 }
 
 # reconcile_is_joining: whether this member has never shown that it is a voter. etcd does not know that it is a learner until the
-# leader has sent it the member list.
+# leader has sent it the member list, and its metric misses a list that arrives in a snapshot.
 reconcile_is_joining() {
-    [ -e "$DATA_ROOT/joining" ] && ! etcd_has_quorum
+    [ -e "$DATA_ROOT/joining" ] && ! { etcd_has_quorum && reconcile_is_voter; }
+}
+
+# reconcile_is_voter: whether the local etcd shows that it is no learner. etcd 3.4 has no such check, but only a voter answers.
+reconcile_is_voter() {
+    etcd_http_get "$LOCAL_METRICS_URL/readyz/non_learner" >/dev/null || etcd_read_members "$LOCAL_CLIENT_URL"
 }
 
 # reconcile_stuck_learner: handles a learner that is not promoted. A learner keeps reporting its last leader even after it is
