@@ -16,9 +16,10 @@ export function summarize(mutants: Mutant[], records: Pick<Records, "get">, expl
         const { id, guard } = mutant;
         return result === "caught" ? [] : [`${result}: ${id}  line ${guard.line}: ${guard.source}`];
     });
+    const timeouts = tried.filter((mutant) => records.get(mutant)?.timedOut).length;
     const totals = [
         `${mutants.length} mutants`,
-        `${tried.length - survivors.length} caught`,
+        `${tried.length - survivors.length} caught${timeouts > 0 ? ` (${timeouts} by timeout)` : ""}`,
         `${survivors.length} survived`,
         `${mutants.length - tried.length} explained`,
     ];

@@ -23,6 +23,8 @@ export interface Failure {
     /** The titles of the test and of its unit. */
     title: string;
     unit: string;
+    /** A shell exceeded the timeout, as opposed to a failed assertion. */
+    timedOut?: boolean;
 }
 
 export interface Answer {

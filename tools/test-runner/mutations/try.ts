@@ -8,6 +8,8 @@ export interface Outcome {
     /** The test that failed, and its file. */
     by?: string;
     file?: string;
+    /** The test failed because a shell did not finish. */
+    timedOut?: true;
 }
 
 /** The duration of the first batch, which holds the quickest tests. */
@@ -48,7 +50,12 @@ export async function tryMutant(mutant: Mutant, units: FileUnit[], runner: Pick<
             if (!unit || (await runner.run(questionOf([unit]))).failure) {
                 throw new Error(`"${failure.title}" does not pass alone with the shipped scripts`);
             }
-            return { result: "caught", by: failure.title, file: unit.file };
+            return {
+                result: "caught",
+                by: failure.title,
+                file: unit.file,
+                ...(failure.timedOut && { timedOut: true }),
+            };
         }
     }
     return { result: able.length === 0 ? "not covered" : "survived" };

@@ -19,7 +19,10 @@ async function answer({ files, grep, seconds, notes }: Question): Promise<Answer
         mocha
             .run(ended)
             .on("test end", (test) => units.note(test))
-            .on("fail", (test) => (failure ??= { title: test.fullTitle(), unit: Units.of(test).title }));
+            .on("fail", (test, error: Error) => {
+                const timedOut = error.message.includes("ETIMEDOUT");
+                failure ??= { title: test.fullTitle(), unit: Units.of(test).title, timedOut };
+            });
     });
     mocha.dispose();
     cleanUp();
