@@ -101,6 +101,11 @@ describe("the restore Job", () => {
         });
     }
 
+    it("advises raising storageSize when the backup does not fit on the member's volume", () => {
+        const { verdict } = runPlace("send() { KUBE_ERROR='dd: No space left on device'; return 1; }; place");
+        assert.match(verdict!, /No space left on device\. Raise storageSize, or restore onto an empty volume/);
+    });
+
     it("expands the member's volume before it copies the file", () => {
         const expands = 'pvc_expand() { echo "expand $1" >&3; EXPANSION_STATUS=growing; [ "${slept:-0}" = 1 ]; }';
         assert.equal(runPlace(`${clock(1)}\n${expands}\nplace`).out, "expand 1, sleep, expand 1, dd, sha256sum, mv");

@@ -111,6 +111,12 @@ describe("client users", () => {
         assert.deepEqual(reconcile(["user ab word"], { roles: "root client:a", users: "ab" })[0], "user delete a");
     });
 
+    it("need no list file, and log no error about it, when no client is declared", () => {
+        const stubs = "clients_find_voter() { :; }; etcd_ctl() { :; }; logins_record() { :; }";
+        const { status, said } = new Shell(["rollout/rollout"]).run(`${stubs}; clients_reconcile`);
+        assert.deepEqual([status, said], [0, ""]);
+    });
+
     it("are retried whichever step fails", () => {
         const list = ["user a word", `grant a read ${b64("/a")} -`];
         for (const fails of [

@@ -40,9 +40,76 @@ describe("the cause of a crash", () => {
         });
     }
 
+    // Each error matches only one pattern of its cause.
+    for (const [cause, errors] of Object.entries({
+        memory: ["mmap: cannot allocate memory"],
+        disk: ["write db: disk quota exceeded", "open db: read-only file system", "open db: permission denied"],
+        flag: ["conflicting environment variable is shadowed", "unexpected TLS cipher suite", "unrecognized level: x"],
+        version: [
+            "failed to validate schema",
+            "cannot create migration plan",
+            "version 3.7.0 is not supported",
+            "incompatible with current running cluster",
+        ],
+        unknown: [
+            "open member/wal: not a directory",
+            "open 0.wal: interrupted system call",
+            "failed to read WAL: too many open files",
+        ],
+        corrupt: [
+            "wal: max entry size limit exceeded",
+            "proto: illegal wireType 7",
+            "failed to read WAL, cannot be repaired",
+            "failed to repair WAL",
+            "cannot use none as id",
+            "tocommit(9) is out of range [lastIndex(4)]. Was the raft log corrupted, truncated, or lost?",
+            "a0 state.commit 9 is out of range [0, 4]",
+            "snap: snapshot file doesn't exist",
+            "consistent index of the backend is missing",
+            "invalid database",
+            "checksum error",
+            "file size too small",
+        ],
+    })) {
+        for (const error of errors) {
+            it(`is ${cause} for the error "${error}"`, () => {
+                assert.deepEqual(causeOf(fatal("startup failed", error)).out, [cause]);
+            });
+        }
+    }
+
     it("is never corruption after a kill or on an unwritable volume", () => {
         assert.deepEqual(causeOf(CRC, 137).out, ["memory"]);
         assert.deepEqual(causeOf(CRC, 1, "volume_test_write() { return 1; }").out, ["disk"]);
+    });
+});
+
+describe("the message about a crash", () => {
+    const member = () => new Shell(["member/start"]).with({ MEMORY_LIMIT_MIB: "512" });
+    const message = (cause: string, shell = member().has("state/fatal", fatal("failed", "why"))) =>
+        shell.run(`crash_message ${cause} 2`).out.join();
+
+    for (const [cause, expected] of [
+        ["memory", /out of memory: the limit is 512Mi\. The data is safe\. Raise resources\.limits\.memory/],
+        ["disk", /cannot be written \(failed: why\)\. The data is safe\. .*raise storageSize/],
+        ["flag", /rejects a flag \(failed: why\)\. The data is safe\. Correct etcdFlags/],
+        ["version", /incompatible .* \(failed: why\)\. The data is safe\. Revert version/],
+        ["inconsistent", /one member differs from the rest\. Nothing was changed\. .*'Alarm CORRUPT'/],
+        ["corrupt", /is corrupt \(failed: why\)\. Corrupt members are rebuilt one at a time/],
+        ["unknown", /status 2 \(failed: why\)\. Nothing was changed\. Read kubectl logs set-0/],
+    ] as const) {
+        it(`explains the cause ${cause} and the next step`, () => assert.match(message(cause), expected));
+    }
+
+    it("quotes no error if etcd logged none", () => {
+        assert.match(message("unknown", member()), /^CRASHED: etcd exited with status 2\. Nothing/);
+    });
+
+    it("blames the disk after three repairs", () => {
+        assert.match(
+            message("corrupt", member().has("data/repairs", "3")),
+            /disk is suspect: delete PVC datadir-set-0/,
+        );
     });
 });
 
@@ -69,6 +136,11 @@ describe("a crash", () => {
         const shell = new Shell(["member/start"]);
         assert.deepEqual([report(shell), shell.file("state/crashes")], [0, undefined]);
     });
+
+    it("is counted before the member has any data if its cause is known", () => {
+        const shell = new Shell(["member/start"]).has("state/fatal", fatal("failed to verify flags", "invalid value"));
+        assert.deepEqual([report(shell), shell.file("state/crashes")], [2, "1 flag"]);
+    });
 });
 
 describe("corrupt data", () => {
@@ -89,8 +161,19 @@ describe("corrupt data", () => {
         );
     });
 
-    it("stays when etcd has run on it since, and was stopped", () => {
-        assert.equal(claims(corrupt().has("state/exited", "143")), false);
+    it("is quarantined without shell errors in the log when no member was repaired before", () => {
+        const { said } = corrupt().run("disk_ask_cluster() { cluster_state_read; }; crash_claim_repair");
+        assert.match(said, /^[^\n]*quarantining it to rejoin as a learner\n$/);
+    });
+
+    it("stays if the repair cannot be counted on the volume", () => {
+        assert.equal(claims(corrupt(), "file_write_durable() { return 1; }"), false);
+    });
+
+    it("stays when etcd has run on it since, and was stopped or removed", () => {
+        for (const status of ["143", "0", ""]) {
+            assert.equal(claims(corrupt().has("state/exited", status)), false, status);
+        }
     });
 
     it("stays without a quorum, at the retry limit, and during a join or a recovery", () => {
