@@ -8,7 +8,7 @@
  */
 import type { Node } from "web-tree-sitter";
 
-import { isFeed, isTolerant, operatorOf, parse, partsOf, type Span, spanOf } from "./syntax";
+import { isFeed, isTolerant, operatorOf, parse, partsOf, patternsOf, type Span, spanOf } from "./syntax";
 
 /**
  * The mutations: force a condition to true or false, delete a case arm, make it match everything, or drop one of its
@@ -160,17 +160,17 @@ class Finder {
     private arms(node: Node): void {
         const items = partsOf(node).filter(({ type }) => type === "case_item");
         const made = items.map((item) => {
-            const patterns = item.childrenForFieldName("value").filter((each) => each.isNamed);
+            const patterns = patternsOf(item);
             const bracket = item.children.find(({ type }) => type === ")")!;
             const kinds: Kind[] = ["gone"];
-            if (item.text[0] !== "*" || patterns[0]!.text !== "*") {
+            if (this.text.slice(patterns[0]!.start, patterns[0]!.end) !== "*") {
                 kinds.push("always");
             }
             if (patterns.length > 1) {
                 kinds.push("without");
             }
             const empty = this.text.slice(bracket.endIndex, item.endIndex).trim() === ";;";
-            const arm = { patterns: patterns.map(spanOf), body: bracket.endIndex, empty, later: [] };
+            const arm = { patterns, body: bracket.endIndex, empty, later: [] };
             return this.add(spanOf(item), kinds, false, arm);
         });
         made.forEach((guard, i) => (guard.arm!.later = made.slice(i + 1).map(({ id }) => id)));

@@ -40,6 +40,16 @@ export interface Span {
 
 export const spanOf = (node: Node): Span => ({ start: node.startIndex, end: node.endIndex });
 
+/** The patterns of a case arm. The grammar splits a pattern such as `*"text"*` into several nodes. */
+export function patternsOf(arm: Node): Span[] {
+    const patterns: Span[] = [];
+    for (const node of arm.childrenForFieldName("value").filter(({ isNamed }) => isNamed)) {
+        const start = patterns.at(-1)?.end === node.startIndex ? patterns.pop()!.start : node.startIndex;
+        patterns.push({ start, end: node.endIndex });
+    }
+    return patterns;
+}
+
 /** `|| true`, `|| log …` or `|| status …`: the script continues whatever the left side returns. */
 export const isTolerant = (node: Node) => /^(true$|log\b|status\b)/.test(node.text);
 
