@@ -154,6 +154,9 @@ class Finder {
             const kinds: Kind[] = within === "&&" ? ["true"] : within === "||" ? ["false"] : ["true", "false"];
             this.add({ start: node.startIndex, end }, kinds, pure);
         }
+        if (node.type === "negated_command" && node.lastChild!.type === "subshell") {
+            return this.condition(partsOf(node.lastChild!).at(-1)!);
+        }
         this.statement(node);
     }
 

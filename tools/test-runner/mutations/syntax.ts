@@ -13,7 +13,8 @@ async function load(): Promise<Parser> {
 /** Returns the root of the syntax tree. Throws if the grammar cannot parse the text. */
 export async function parse(text: string): Promise<Node> {
     parser ??= load();
-    const root = (await parser).parse(text)?.rootNode;
+    // The grammar takes the brace in `! { …; }` for a command name. A subshell has the same structure and offsets.
+    const root = (await parser).parse(text.replace(/! \{ (.*?); \}/g, "! ( $1; )"))?.rootNode;
     if (!root || root.hasError) {
         throw new Error("the shell text cannot be parsed");
     }
