@@ -12,6 +12,12 @@ describe("another member", () => {
         assert.deepEqual(new Shell(START).run(`${ready}\netcd_serving 1 2`).out, ["1"]);
     });
 
+    it("still counts as a vote under alarm CORRUPT, although it does not serve", () => {
+        const corrupt = 'etcd_http_get() { [ "${1##*/}" = "readyz?exclude=data_corruption" ]; }';
+        const serving = (args: string) => new Shell(START).run(`${corrupt}\netcd_serving ${args}`).out;
+        assert.deepEqual([serving("1 2"), serving("--ignore-corruption 1 2")], [[], ["1", "2"]]);
+    });
+
     it("of a foreign cluster gets a linearizable read before its list is trusted, because it may be old", () => {
         const { said } = new Shell(START)
             .with({ JOIN_EXISTING: "url" })

@@ -56,6 +56,24 @@ describe("the cause reported for a pod", () => {
     });
 });
 
+describe("a cluster in which no pod has data", () => {
+    const lastCause = (...clusterState: string[]) =>
+        new Shell(["rollout/rollout"])
+            .has("state/pods", "0 u0 new False yes")
+            .clusterState("size-at-formation 3", "formed id", ...clusterState)
+            .run(
+                `clock_elapsed() { :; }; observe_events() { :; }; observe_conditions() { :; }
+                cause_of_pod() { echo "$1 member wait WAITING to join: no voter answers"; }
+                cluster_state_read; cause_refresh; tail -n 1 "$STATE_DIR/causes"`,
+            )
+            .out.join();
+
+    it("is reported as down, unless a restore is requested", () => {
+        assert.match(lastCause(), /^- data final the cluster is down: no pod has data/);
+        assert.match(lastCause("recover-from 0 nonce b.db"), /^2 member wait /);
+    });
+});
+
 describe("a terminal cause", () => {
     const abort = (cause: string, replicas: number) => {
         const shell = new Shell(["rollout/rollout"]).has("state/causes", cause).has("state/pods", "0 u0 old True yes");

@@ -122,6 +122,15 @@ describe("a crash", () => {
         assert.deepEqual([report(member("2")), report(member("3")), report(member("9"), 600)], [2, 0, 2]);
     });
 
+    it("is counted when etcd fails, but not when it was stopped or its member was removed", () => {
+        const countAfter = (status: number) => {
+            const shell = member("0");
+            shell.run(`PAUSE=1 TERMINATING=no; handle_exit ${status} 1`);
+            return shell.file("state/crashes");
+        };
+        assert.deepEqual([2, 143, 0].map(countAfter), ["1 unknown", "0", "0"]);
+    });
+
     it("is not counted when etcd fails while it stops because its member was removed", () => {
         const after = (error: string) =>
             report(
@@ -164,6 +173,11 @@ describe("corrupt data", () => {
     it("is quarantined without shell errors in the log when no member was repaired before", () => {
         const { said } = corrupt().run("disk_ask_cluster() { cluster_state_read; }; crash_claim_repair");
         assert.match(said, /^[^\n]*quarantining it to rejoin as a learner\n$/);
+    });
+
+    it("counts as obsolete at the next start", () => {
+        const stubs = "disk_ask_cluster() { cluster_state_read; }; data_member_was_removed() { return 1; }";
+        assert.equal(corrupt().succeeds(`${stubs}; data_is_obsolete`), true);
     });
 
     it("stays if the repair cannot be counted on the volume", () => {
@@ -223,6 +237,17 @@ describe("the rollout", () => {
     it("does not give up over a crash that the new revision may fix, or that is over", () => {
         assert.match(cause("old False no", ENDED), /^0 crash wait /);
         assert.equal(cause("new False yes", ENDED, "no leader", "etcd_http_get() { :; }"), "0 member wait no leader");
-        assert.equal(cause("new False yes", ENDED, "WAITING to join"), "0 member wait WAITING to join");
+    });
+
+    it("reports what a pod is waiting for now, rather than its earlier crash", () => {
+        for (const status of ["WAITING to join", "HELD: rolled back", "RECOVERY: restoring"]) {
+            assert.equal(cause("new False yes", ENDED, status), `0 member wait ${status}`);
+        }
+        assert.equal(cause("new False yes", ENDED, "REFUSED: not ours"), "0 foreign final REFUSED: not ours");
+    });
+
+    it("prefers the pod's own crash message to an earlier OOM kill", () => {
+        const killed = "ended set-0 OOMKilled %!q(<nil>)";
+        assert.equal(cause("new False yes", killed, "CRASHED: newer"), "0 crash final CRASHED: newer");
     });
 });

@@ -113,7 +113,7 @@ describe("a reconcile round", () => {
         const shell = new Shell(START).has("data/joining", "0");
         assert.equal(round(metrics(1, 0, 1), shell), "disk_record_member_id join_promote again leaderless 0");
         assert.equal(
-            round("etcd_has_quorum() { return 1; }", shell),
+            round("etcd_has_quorum() { return 1; }; etcd_http_get() { :; }", shell),
             "disk_record_member_id join_promote again leaderless 0",
             "etcd does not know yet that it is a learner",
         );

@@ -71,6 +71,17 @@ describe("the rollout's main loop", () => {
         }
     });
 
+    it("lists no other files as the Secret's keys when the Secret is not mounted", () => {
+        const shell = new Shell(ROLLOUT).with({ PASSWORD_KEY: "root" });
+        assert.equal(shell.run("abort_if_no_password").status, 1);
+        assert.match(shell.file("state/verdict")!, /Its keys are: \. No member was restarted/);
+    });
+
+    it("counts no outdated members when it gives up after all of them were updated", () => {
+        const { verdict } = runMain(`STS_REPLICAS=1; ${pods("0 u0 new False")}; false`);
+        assert.match(verdict, /No further member was restarted\. Check/);
+    });
+
     it("gives up when it never sees a pod", () => {
         assert.deepEqual(runMain("false").steps, 11);
     });

@@ -50,3 +50,9 @@
 - id: rollout/clients.sh:clients_find_voter:3:true
   line: '[ -n "$ordinal" ] && VOTER=$(pod_client_url "$ordinal")'
   why: pod_client_url only prints into a command substitution, and does not fail
+- id: lib/etcd.sh:etcd_serving:2:true
+  line: "--*) option=$1 && shift ;;"
+  why: a plain assignment does not fail
+- id: member/probes/live.sh:memory_hint:1:true
+  line: pid=$(pidof etcd) || return 0
+  why: only saves time; without a process awk reads /proc//status, which does not exist, and prints nothing
