@@ -150,7 +150,11 @@ describe("stand-in Kubernetes provider: StatefulSets", function () {
         const up = await stack.up();
         assert.ok(up.ok, up.text);
         assert.match(await status("{.status.readyReplicas}"), /^0?$/);
-        assert.deepEqual((await stack.refresh()).changes, { same: 2 });
+        // A refresh ignores the expression and checks the pods.
+        const refreshed = await stack.refresh();
+        assert.deepEqual(refreshed.changes, { same: 2 }, refreshed.text);
+        assert.match(refreshed.text, /0 out of 3 replicas succeeded readiness checks/);
+        assert.deepEqual(operations(await stack.preview(), STATEFUL_SET), ["update"]);
         wanted.annotations = {
             "pulumi.com/waitFor": "jsonpath={.status.readyReplicas}=3",
             "pulumi.com/timeoutSeconds": "2",

@@ -1,12 +1,8 @@
-// Explains why the pods of a StatefulSet or Job are not ready, with the details that `kubectl describe` would show.
-import { isPlainObject, type Plain, type PlainObject } from "../shared/values";
+// Explains why the pods of a workload are not ready, with the details that `kubectl describe` would show.
+import { isPlainObject, type PlainObject } from "../shared/values";
 import { nameOf, namespaceOf } from "./annotations";
 import type { Target } from "./apply";
-import { nested } from "./state";
-
-function objects(list: Plain | undefined): PlainObject[] {
-    return Array.isArray(list) ? list.filter(isPlainObject) : [];
-}
+import { nested, objects } from "./state";
 
 /**
  * Maps each pod to its problems, one line each; a healthy pod has none. The result is only diagnostic, so it is empty
@@ -25,7 +21,7 @@ export async function podProblems(target: Target, owner: PlainObject): Promise<M
 }
 
 /** The selector only narrows the list. Each pod's ownerReferences decide whether it belongs to the owner. */
-function selectorOf(owner: PlainObject): Record<string, string> {
+export function selectorOf(owner: PlainObject): Record<string, string> {
     const labels = nested(owner, "spec", "selector", "matchLabels");
     const terms = Object.entries(isPlainObject(labels) ? labels : {}).map(([key, value]) => `${key}=${String(value)}`);
     return { labelSelector: terms.join(",") };
@@ -36,9 +32,9 @@ function list(target: Target, namespace: string, plural: string, query: Record<s
     return target.rest({ method: "GET", path, query });
 }
 
-function isOwnedBy(pod: PlainObject, owner: PlainObject): boolean {
+export function isOwnedBy(object: PlainObject, owner: PlainObject): boolean {
     const uid = nested(owner, "metadata", "uid");
-    return objects(nested(pod, "metadata", "ownerReferences")).some((reference) => reference["uid"] === uid);
+    return objects(nested(object, "metadata", "ownerReferences")).some((reference) => reference["uid"] === uid);
 }
 
 function conditions(pod: PlainObject): PlainObject[] {

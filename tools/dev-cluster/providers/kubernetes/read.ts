@@ -1,11 +1,12 @@
 // Reads an object for refresh and import. The returned inputs keep their old shape but hold the live values, so an
-// unmodified object shows no difference.
+// unmodified object shows no difference. An unhealthy object is reported as an initialization error, which makes the
+// engine update it in the next deployment.
 import { InitializationError, type ReadResult, type Request } from "../shared/provider";
 import { isPlainObject, omit, type PlainObject, type Properties, reveal } from "../shared/values";
 import { fieldManagerOf } from "./annotations";
 import { findLive } from "./apply";
 import { type Context, notInitialized, splitId, stateOf, targetOf } from "./context";
-import { readiness } from "./ready";
+import { health } from "./ready";
 import { liveInputs } from "./shape";
 import { markSecrets } from "./state";
 
@@ -35,7 +36,7 @@ export async function read(context: Context, request: Request): Promise<ReadResu
     const manager = fieldManagerOf(inputs, request.olds);
     const state = stateOf(request, inputs, live, manager);
     const marked = markSecrets(inputs as Properties, request.oldInputs);
-    const judge = imported ? undefined : readiness(target, before);
+    const judge = imported ? undefined : health(target, before);
     const judgement = await judge?.(live);
     if (judgement && !judgement.done) {
         const problems = (await judgement.problems?.()) ?? [];

@@ -1,25 +1,41 @@
-// Readiness checks for the kinds that the official provider waits for. All other kinds are ready immediately.
+// Decides when a created or updated object is ready, and whether a refreshed one is healthy. Kinds without a check are
+// always both.
 import { isPlainObject, type PlainObject } from "../shared/values";
-import { nameOf, namespaceOf, skipsAwait } from "./annotations";
-import { getLive, type Target } from "./apply";
+import { skipsAwait } from "./annotations";
+import type { Target } from "./apply";
+import { deploymentHealth } from "./deployment";
 import { jobJudge } from "./job";
 import { podProblems } from "./pods";
-import { isNotFound } from "./rest";
+import { judgeService, serviceHealth } from "./service";
 import { nested } from "./state";
 import type { Judgement } from "./wait";
 import { ownReadiness } from "./wait-for";
 
+type Checker = (live: PlainObject) => Promise<Judgement>;
+
 /**
  * Returns the checker for pulumi.com/waitFor or for the target's kind, or undefined if there is nothing to wait for.
  */
-export function readiness(
-    target: Target,
-    inputs: PlainObject,
-): ((live: PlainObject) => Promise<Judgement>) | undefined {
+export function readiness(target: Target, inputs: PlainObject): Checker | undefined {
     return skipsAwait(inputs) ? undefined : (ownReadiness(inputs) ?? readinessOfKind(target));
 }
 
-function readinessOfKind(target: Target): ((live: PlainObject) => Promise<Judgement>) | undefined {
+/** Returns the checker for a refresh. Like the official provider, it honors skipAwait but ignores waitFor. */
+export function health(target: Target, inputs: PlainObject): Checker | undefined {
+    if (skipsAwait(inputs)) {
+        return undefined;
+    }
+    switch (`${target.type.apiVersion}/${target.type.kind}`) {
+        case "apps/v1/Deployment":
+            return (live) => deploymentHealth(target, live);
+        case "v1/Service":
+            return (live) => serviceHealth(target, live);
+        default:
+            return readinessOfKind(target);
+    }
+}
+
+function readinessOfKind(target: Target): Checker | undefined {
     switch (`${target.type.apiVersion}/${target.type.kind}`) {
         case "apps/v1/StatefulSet":
             return async (live) => judgeStatefulSet(target, live);
@@ -72,42 +88,6 @@ function statefulSetProgress(generation: number, replicasReady: boolean, pods: s
     return replicasReady
         ? "[2/3] Waiting for StatefulSet to update .status.currentRevision"
         : `[1/3] Waiting for StatefulSet update to roll out (${pods})`;
-}
-
-const NO_PODS =
-    "Service does not target any Pods. Selected Pods may not be ready, or field '.spec.selector' may not match " +
-    "labels on any Pods";
-const NO_ADDRESS = "Service was not allocated an IP address; does your cloud provider support this?";
-
-async function judgeService(target: Target, live: PlainObject): Promise<Judgement> {
-    const type = nested(live, "spec", "type") ?? "ClusterIP";
-    const selector = nested(live, "spec", "selector");
-    const headless = nested(live, "spec", "clusterIP") === "None";
-    const selects = isPlainObject(selector) && Object.keys(selector).length > 0;
-    const ingress = nested(live, "status", "loadBalancer", "ingress");
-    const hasAddress = type !== "LoadBalancer" || (Array.isArray(ingress) && ingress.length > 0);
-    const hasPods = type === "ExternalName" || headless || !selects || (await hasEndpoints(target, live));
-    return {
-        done: hasAddress && hasPods,
-        progress: hasPods
-            ? "[2/3] Attempting to allocate IP address to Service"
-            : "[1/3] Finding Pods to direct traffic to",
-        problems: () => [...(hasPods ? [] : [NO_PODS]), ...(hasAddress ? [] : [NO_ADDRESS])],
-    };
-}
-
-async function hasEndpoints(target: Target, service: PlainObject): Promise<boolean> {
-    const type = { ...target.type, kind: "Endpoints", plural: "endpoints" };
-    try {
-        const endpoints = await getLive({ ...target, type, namespace: namespaceOf(service), name: nameOf(service) });
-        const subsets = endpoints["subsets"];
-        return Array.isArray(subsets) && subsets.length > 0;
-    } catch (error) {
-        if (isNotFound(error)) {
-            return false;
-        }
-        throw error;
-    }
 }
 
 function judgePod(live: PlainObject): Judgement {

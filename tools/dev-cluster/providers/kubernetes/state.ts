@@ -101,3 +101,8 @@ export function redact(message: string, inputs: Properties): string {
 export function nested(object: Plain | undefined, ...path: string[]): Plain | undefined {
     return path.reduce<Plain | undefined>((at, key) => (isPlainObject(at) ? at[key] : undefined), object);
 }
+
+/** The objects in a list, or none if the value is not a list. */
+export function objects(list: Plain | undefined): PlainObject[] {
+    return Array.isArray(list) ? list.filter(isPlainObject) : [];
+}
