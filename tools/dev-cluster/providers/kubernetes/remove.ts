@@ -8,31 +8,35 @@ import { isNotFound } from "./rest";
 import { nested, parseState } from "./state";
 import { waitFor } from "./wait";
 
-const DELETE_SECONDS = 300;
+const DELETE_SECONDS = 600;
+
+/** The kinds for which the official provider applies pulumi.com/skipAwait to deletions too. */
+const SKIPPABLE = new Set(["Deployment", "Job", "Namespace", "Pod", "StatefulSet"]);
 
 export async function remove(context: Context, request: Request): Promise<void> {
-    const { live } = parseState(request.olds);
+    // The annotations are those of the last deployment, even if a replacement has others.
+    const { inputs } = parseState(request.olds);
     if (!context.cluster.rest && context.cluster.settings.deleteUnreachable) {
         return;
     }
     const { namespace, name } = splitId(request.id);
     const target = targetOf(context, request, namespace, name);
     try {
-        await deleteObject(target, propagation(live));
+        await deleteObject(target, propagation(inputs));
     } catch (error) {
         if (isNotFound(error)) {
             return;
         }
         throw error;
     }
-    if (!skipsAwait(live)) {
-        await awaitGone(context, request, target, live);
+    if (!skipsAwait(inputs) || !SKIPPABLE.has(target.type.kind)) {
+        await awaitGone(context, request, target, inputs);
     }
 }
 
 /** Waits until the object is gone, or another object with the same name but a new UID has replaced it. */
-async function awaitGone(context: Context, request: Request, target: Target, live: PlainObject): Promise<void> {
-    const seconds = timeoutSeconds(request.timeout, live, DELETE_SECONDS);
+async function awaitGone(context: Context, request: Request, target: Target, inputs: PlainObject): Promise<void> {
+    const seconds = timeoutSeconds(request.timeout, inputs, DELETE_SECONDS);
     const waiting = { urn: request.urn, log: context.log, seconds, cancelled: context.cancelled };
     const subject = {
         timedOut: `Timed out waiting for deletion of ${target.type.apiVersion}/${target.type.kind} "${target.name}"`,
