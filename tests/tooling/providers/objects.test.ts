@@ -149,6 +149,33 @@ describe("stand-in Kubernetes provider: plain objects", function () {
         }
     });
 
+    it("updates a PodTemplate in place, and replaces it only if the program asks for that", async () => {
+        const type = "kubernetes:core/v1:PodTemplate";
+        const options: pulumi.CustomResourceOptions = {};
+        let image = "none:1";
+        const created = await run(() => {
+            const containers = [{ name: "main", image, resources: { requests: { cpu: "0.1" } } }];
+            new k8s.core.v1.PodTemplate("t", { metadata: named("pod"), template: { spec: { containers } } }, options);
+        });
+        assert.ok(created.ok, created.text);
+        for (const outcome of [await stack.refresh(), await stack.preview()]) {
+            assert.deepEqual(outcome.changes, { same: 2 }, outcome.text);
+        }
+        const stepsTo = async (next: string) => {
+            image = next;
+            const up = await stack.up();
+            assert.ok(up.ok, up.text);
+            assert.equal(
+                await kubectl("get", "podtemplate", "pod", "-o", "jsonpath={.template.spec.containers[0].image}"),
+                next,
+            );
+            return operations(up, type);
+        };
+        assert.deepEqual(await stepsTo("none:2"), ["update"]);
+        Object.assign(options, { replaceOnChanges: ["template"], deleteBeforeReplace: true });
+        assert.deepEqual(await stepsTo("none:3"), ["delete-replaced", "replace", "create-replacement"]);
+    });
+
     it("preserves ignored data patched outside Pulumi through up, refresh and a label update", async () => {
         let label = "one";
         await run(

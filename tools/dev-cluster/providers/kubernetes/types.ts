@@ -74,6 +74,7 @@ const TYPES: readonly ResourceType[] = [
     type("v1", "PersistentVolume", "persistentvolumes", VOLUME_SOURCES, false),
     type("v1", "PersistentVolumeClaim", "persistentvolumeclaims", CLAIM),
     type("v1", "Pod", "pods", POD_FIELDS),
+    type("v1", "PodTemplate", "podtemplates"),
     type("v1", "Secret", "secrets", ["type"]),
     type("v1", "Service", "services", ["spec.clusterIP"]),
     type("v1", "ServiceAccount", "serviceaccounts"),
