@@ -11,6 +11,7 @@ import { endNext, makeReady, NO_SCHEDULER } from "./pods";
 
 const JOB = "kubernetes:batch/v1:Job";
 const REPLACED = ["delete-replaced", "replace", "create-replacement"];
+const WAIT_FOR_UID = { "pulumi.com/waitFor": "jsonpath={.metadata.uid}" };
 const UNREADY = '.metadata.annotations["pulumi.com/replaceUnready"]';
 
 describe("stand-in Kubernetes provider: Jobs", function () {
@@ -176,6 +177,49 @@ describe("stand-in Kubernetes provider: Jobs", function () {
         const up = await stack.up();
         assert.ok(up.ok, up.text);
         await unchanged();
+    });
+
+    it("ignores pulumi.com/waitFor during a refresh, so a suspended Job is updated until it has skipAwait", async () => {
+        [annotations, spec] = [WAIT_FOR_UID, { suspend: true }];
+        assert.ok((await stack.up()).ok);
+        const first = await uid();
+        const refreshed = await stack.refresh();
+        assert.deepEqual(refreshed.changes, { same: 2 }, refreshed.text);
+        assert.match(await initErrors(), /failed to initialize/);
+        assert.deepEqual(operations(await stack.preview(), JOB), ["update"]);
+        annotations = { "pulumi.com/skipAwait": "true" };
+        const up = await stack.up();
+        assert.ok(up.ok, up.text);
+        assert.equal(await uid(), first);
+        await unchanged();
+    });
+
+    it("replaces a Job that has skipAwait and background deletion while its old pod still exists", async () => {
+        annotations = WAIT_FOR_UID;
+        spec = { suspend: true };
+        assert.ok((await stack.up()).ok);
+        const replace = async (next: string) => {
+            image = next;
+            const previous = await uid();
+            const up = await stack.up();
+            assert.ok(up.ok, up.text);
+            assert.deepEqual(operations(up, JOB), REPLACED);
+            assert.notEqual(await uid(), previous);
+        };
+        // The first deletion still follows the old annotations.
+        annotations = { "pulumi.com/skipAwait": "true", "pulumi.com/deletionPropagationPolicy": "background" };
+        spec = {};
+        await replace("none:2");
+        const pod = await waitFor("the Job's pod", pods);
+        await kubectl("patch", pod, "-p", '{"metadata":{"finalizers":["example.com/held"]}}');
+        try {
+            spec = { suspend: true };
+            await replace("none:3");
+            assert.equal(await pods(), pod);
+        } finally {
+            await kubectl("patch", pod, "--type=json", "-p", '[{"op":"remove","path":"/metadata/finalizers"}]');
+        }
+        await waitFor("the old pod to be deleted", async () => (await pods()) === "");
     });
 
     it("replaces a failed Job with pulumi.com/replaceUnready until it succeeds", async () => {
