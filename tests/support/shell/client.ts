@@ -30,7 +30,10 @@ export async function call(
     token?: string,
     limit = 8000,
 ): Promise<Record<string, unknown>> {
-    const { status, text } = await post(`${url}/v3/${method}`, token ? { authorization: token } : {}, body, limit);
+    const send = () => post(`${url}/v3/${method}`, token ? { authorization: token } : {}, body, limit);
+    const first = await send();
+    // A member that lags knows a simple token a moment later than the member that issued it.
+    const { status, text } = first.status === 401 ? await sleep(200).then(send) : first;
     const answer = JSON.parse(text) as Record<string, unknown>;
     if (status !== 200) {
         throw new Refusal(method, status, String(answer.message ?? answer.error));
