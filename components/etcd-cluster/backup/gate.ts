@@ -16,7 +16,7 @@ import type { Backup } from "../config/settings/backup-options";
 import { AWAITED, ONE_TRY } from "../shared/awaited-job";
 import { backupPod } from "./cron-job";
 import { jobPod, scriptContainer } from "../shared/job-pod";
-import { labelled, metadata } from "../shared/metadata";
+import { labelled, metadata, NOT_AWAITED } from "../shared/metadata";
 import { jobEnvironment, scriptEnvironment, SMALL } from "../shared/pod";
 import type { Scripts } from "../shared/scripts";
 import { podVolumes, scriptMounts } from "../shared/volumes";
@@ -33,26 +33,26 @@ export function beforeChangeJob(
     scripts: Scripts,
     initialClusterToken: pulumi.Input<string>,
 ): k8s.batch.v1.JobArgs {
-    const { replicas } = options;
     // The reason is part of the pod template, so each change gets a new Job. It is stored in backup manifests.
-    const reason = `before a change to ${replicas} of ${options.version}`;
+    const reason = `before a change to ${options.replicas} of ${options.version}`;
+    const template = backupPod(options, backup, scripts, initialClusterToken, reason);
+    return suspendedJob(options, namesOf(options.name).beforeChange, template);
+}
+
+/** A Job that runs `template` once a pod has resumed it. */
+export function suspendedJob(
+    options: EtcdOptions,
+    name: string,
+    template: k8s.types.input.core.v1.PodTemplateSpec,
+): k8s.batch.v1.JobArgs {
     return {
         metadata: {
-            ...metadata(options, namesOf(options.name).beforeChange),
+            ...metadata(options, name),
             labels: labelled(options, backupLabelsOf(options.name), "backup"),
-            annotations: {
-                // The Job may never run. skipAwait would also skip the wait for its deletion, and its replacement has
-                // the same name.
-                "pulumi.com/waitFor": "jsonpath={.metadata.uid}",
-                // The gate also writes `suspend`.
-                "pulumi.com/patchForce": "true",
-            },
+            // The Job may never run, and a pod also writes `suspend`.
+            annotations: { ...NOT_AWAITED, "pulumi.com/patchForce": "true" },
         },
-        spec: {
-            suspend: true,
-            backoffLimit: RETRIES,
-            template: backupPod(options, backup, scripts, initialClusterToken, reason),
-        },
+        spec: { suspend: true, backoffLimit: RETRIES, template },
     };
 }
 

@@ -10,7 +10,7 @@ import type { EtcdOptions } from "../config/options";
 import { withDefaultResources } from "../config/resources";
 import type { Backup } from "../config/settings/backup-options";
 import { longestInterval } from "../config/validation/cron";
-import { labelled, metadata } from "../shared/metadata";
+import { labelled, metadata, NOT_AWAITED } from "../shared/metadata";
 import { namespacePeers, ingressRule } from "../shared/network-policy";
 import { RESTRICTED, initContainers, podSecurity, scriptCommand, scriptEnvironment, SMALL } from "../shared/pod";
 import type { Scripts } from "../shared/scripts";
@@ -33,7 +33,7 @@ export function backupMetrics(
             ...metadata(options, names.backupMetrics),
             labels: labelled(options, labels, "backup-metrics"),
             // Nothing depends on this pod, so `pulumi up` does not wait for it.
-            annotations: { "pulumi.com/waitFor": "jsonpath={.metadata.uid}" },
+            annotations: NOT_AWAITED,
         },
         spec: {
             replicas: 1,

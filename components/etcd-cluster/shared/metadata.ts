@@ -33,3 +33,10 @@ export function labelled(
 
 /** Resource options for a ConfigMap that Pulumi creates empty and only pods write to. */
 export const WRITTEN_BY_PODS = { ignoreChanges: ["data", "metadata"], deleteBeforeReplace: false };
+
+/**
+ * Annotations of a workload that Pulumi does not wait for. With `waitFor` instead of `skipAwait`, `pulumi refresh` would
+ * report it as unhealthy. `skipAwait` also skips the wait for a deletion, and a replacement has the same name, so the object
+ * must disappear at once instead of after its pods.
+ */
+export const NOT_AWAITED = { "pulumi.com/skipAwait": "true", "pulumi.com/deletionPropagationPolicy": "background" };

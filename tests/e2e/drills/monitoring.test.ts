@@ -5,12 +5,10 @@ import assert from "assert";
 import * as fs from "fs";
 
 import { changed } from "../../support/e2e/stack";
-import { define, undefine } from "../../support/e2e/definitions";
+import { define, PROMETHEUS_TYPES, undefine } from "../../support/e2e/definitions";
 import { Prometheus } from "../../support/e2e/prometheus";
 import { waitFor } from "../../support/shell/wait";
 import { onSharedStack } from "../../support/e2e/shared-stack";
-
-const TYPES = ["podmonitors", "prometheusrules"].map((kind) => `${kind}.monitoring.coreos.com`);
 
 /** Metrics from kube-state-metrics and the kubelet, which this Prometheus does not scrape. */
 const ELSEWHERE = /^kube(let)?_/;
@@ -18,8 +16,8 @@ const ELSEWHERE = /^kube(let)?_/;
 const SLOW_MACHINE_ALERTS = /^EtcdSlow/;
 
 describe("monitoring", () => {
-    beforeEach(() => undefine(TYPES));
-    after(() => undefine(TYPES));
+    beforeEach(() => undefine(PROMETHEUS_TYPES));
+    after(() => undefine(PROMETHEUS_TYPES));
 
     it("reports a missing operator, and fires no alert while members join, leave and restart", async function () {
         // Alerts are slow to evaluate, especially on a busy machine.
@@ -36,7 +34,7 @@ describe("monitoring", () => {
             );
             assert.match(without.text, /pulumi config rm monitoring/);
 
-            await define(process.env.TEST_PROMETHEUS_OPERATOR!, TYPES);
+            await define(process.env.TEST_PROMETHEUS_OPERATOR!, PROMETHEUS_TYPES);
             const made = await stack.upped();
             assert.deepEqual(changed(made), { create: 2 }, made.text);
             assert.deepEqual(await view.pods(), pods);

@@ -4,6 +4,9 @@ import * as path from "path";
 import { kubectl } from "./kubectl";
 import { waitFor } from "../shell/wait";
 
+/** The Prometheus operator's types that `monitoring` needs. Their directory is in `TEST_PROMETHEUS_OPERATOR`. */
+export const PROMETHEUS_TYPES = ["podmonitors", "prometheusrules"].map((kind) => `${kind}.monitoring.coreos.com`);
+
 /** Installs CRDs. Each of `types` is `plural.group`, and has a file named `group_plural.yaml` in the directory. */
 export async function define(directory: string, types: string[]): Promise<void> {
     const files = types.flatMap((type) => {

@@ -251,7 +251,11 @@ describe("the backup before a change", () => {
     it("is a suspended Job that is replaced for each change that may need it", () => {
         const { backup, gate } = jobs({});
         assert.equal(backup.spec.suspend, true);
-        assert.equal(backup.metadata.annotations["pulumi.com/waitFor"], "jsonpath={.metadata.uid}");
+        assert.deepEqual(backup.metadata.annotations, {
+            "pulumi.com/skipAwait": "true",
+            "pulumi.com/deletionPropagationPolicy": "background",
+            "pulumi.com/patchForce": "true",
+        });
         // A Job with a new spec is replaced, and so runs again.
         const specs = [{}, { replicas: 5 }, { version: "3.5.33" }].map((args) =>
             JSON.stringify(jobs(args).backup.spec),
