@@ -82,12 +82,12 @@ export class EtcdCluster extends pulumi.ComponentResource {
         const prerequisites = registerPrerequisites(context, values, hooks.history(this));
         const endpoints = registerEndpoints(context, prerequisites.resources);
         const backups = registerBackups(context, token, prerequisites.resources);
-        registerDefragmentation(context, token, prerequisites.resources);
         const statefulSet = registerStatefulSet(context, values, prerequisites, backups.gate);
         const restore = registerRestore(context, token, recovery, [statefulSet, ...backups.scripts]);
         const clients = registerClients(context, endpoints, certificates);
         const rollout = registerRollout(context, values, prerequisites, statefulSet, clients, restore);
         clients.registerSecrets(rollout.job);
+        registerDefragmentation(context, token, rollout.job);
         registerMonitoring(context, certificates?.expiry, rollout.job);
 
         this.endpoint = endpoints.endpoint;

@@ -8,11 +8,11 @@ import { registerScripts, scriptsFor } from "../shared/scripts";
 import { defragmentationCronJob } from "./cron-job";
 import { defragmentationAccess } from "./rbac";
 
-/** `prerequisites` include the Secrets that the pods mount. */
+/** The CronJob changes only after `rollout`, so that it never gets an etcd image that does not work. */
 export function registerDefragmentation(
     context: Context,
     initialClusterToken: pulumi.Output<string>,
-    prerequisites: pulumi.Input<pulumi.Resource>[],
+    rollout: pulumi.Resource,
 ): void {
     const { name, options, parent } = context;
     if (options.defragmentation === "off") {
@@ -21,5 +21,5 @@ export function registerDefragmentation(
     const scripts = registerScripts(context, "defrag");
     const access = registerAccess(`${name}-defrag`, defragmentationAccess(options), parent);
     const cronJob = defragmentationCronJob(options, scriptsFor("defrag"), initialClusterToken);
-    new k8s.batch.v1.CronJob(`${name}-defrag`, cronJob, { parent, dependsOn: [...prerequisites, scripts, ...access] });
+    new k8s.batch.v1.CronJob(`${name}-defrag`, cronJob, { parent, dependsOn: [rollout, scripts, ...access] });
 }
