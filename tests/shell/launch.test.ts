@@ -65,10 +65,19 @@ describe("etcd is launched", () => {
 
     it("with both the identity and the ordinal recorded, whichever was missing", () => {
         for (const existing of ["data/identity", "data/ordinal"]) {
-            const shell = new Shell(START).has(existing, "0");
+            const shell = new Shell(START).has(existing, "0").has("data/namespace", "default");
             assert.deepEqual(launches(shell), ["etcd"]);
             assert.match(`${shell.file("data/identity")} ${shell.file("data/ordinal")}`, /^[0-9a-f]{64} 0$/);
         }
+    });
+
+    it("with a missing namespace recorded, and the volume's owner unchanged", () => {
+        const shell = new Shell(START).has("data/identity", "other").has("data/ordinal", "1");
+        assert.deepEqual(launches(shell), ["etcd"]);
+        assert.deepEqual(
+            ["identity", "ordinal", "namespace"].map((name) => shell.file(`data/${name}`)),
+            ["other", "1", "default"],
+        );
     });
 
     it("without the initial data check in a new cluster, even if other members serve", () => {

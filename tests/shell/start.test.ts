@@ -190,7 +190,10 @@ describe("member/start.sh runs etcd", () => {
         launches(taken);
         assert.match(taken.file("data/identity") ?? "", /^[0-9a-f]{64}$/);
         assert.equal(taken.file("data/ordinal"), "0");
-        const named = planned("restart").has("data/identity", "known").has("data/ordinal", "0");
+        const named = planned("restart")
+            .has("data/identity", "known")
+            .has("data/ordinal", "0")
+            .has("data/namespace", "default");
         launches(named);
         assert.equal(named.file("data/identity"), "known");
     });

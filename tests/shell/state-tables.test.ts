@@ -147,7 +147,7 @@ describe("the names that outlive a release", () => {
         assertPinned(
             volumeFiles,
             `default.etcd identity ordinal member-id cluster-id epoch held formation-nonce formed unlaunched joining repairs
-            set-aside life unnoted newer-life recovering forced restoring restored.part restored write-proof`,
+            set-aside life unnoted newer-life recovering forced restoring restored.part restored write-proof namespace`,
         );
     });
 

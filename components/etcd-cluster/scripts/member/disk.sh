@@ -19,9 +19,16 @@ disk_expected_identity() {
     printf '%s' "$INITIAL_CLUSTER_TOKEN" | sha256sum | cut -c 1-64
 }
 
-# disk_record_owner: records that the data belongs to this cluster and this ordinal.
+# disk_record_owner: records that the data belongs to this cluster, this ordinal and this namespace.
 disk_record_owner() {
-    file_write "$DATA_ROOT/identity" "$(disk_expected_identity)" && file_write "$DATA_ROOT/ordinal" "$ORDINAL"
+    file_write "$DATA_ROOT/identity" "$(disk_expected_identity)" && file_write "$DATA_ROOT/ordinal" "$ORDINAL" &&
+        file_write "$DATA_ROOT/namespace" "$POD_NAMESPACE"
+}
+
+# disk_is_from_other_namespace: whether the data was copied from another namespace. It has the addresses of the members there.
+disk_is_from_other_namespace() {
+    file_first_line "$DATA_ROOT/namespace"
+    [ -n "$LINE" ] && [ "$LINE" != "$POD_NAMESPACE" ]
 }
 
 # disk_record_member ID: assigns this volume to that member. The data directory has no WAL at this point, so it can be deleted.

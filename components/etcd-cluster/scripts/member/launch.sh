@@ -17,6 +17,7 @@ launch_etcd() {
     epoch_increment || return 1
     launch_reset_state
     if [ ! -e "$DATA_ROOT/identity" ] || [ ! -e "$DATA_ROOT/ordinal" ]; then disk_record_owner; fi
+    if [ ! -e "$DATA_ROOT/namespace" ]; then file_write "$DATA_ROOT/namespace" "$POD_NAMESPACE"; fi
     launch_set_initial_check "$state"
     log_phase starting
     # Not a pipeline: that would hide etcd's process ID and exit status.

@@ -11,7 +11,8 @@
 #                                                          starts; if it was refused after it changed the data, stay fenced
 #                                                          and quarantine the data once a quorum answers
 #   5  a WAL, except for row 6                             read the cluster state once, if the API server answers; fence if it
-#                                                          shows another recovery generation or a volume rollback; else start
+#                                                          shows another recovery generation or a volume rollback, or if the data
+#                                                          comes from another namespace; else start
 #   6  a WAL, and a serving quorum confirms that it is     quarantine it, and continue without a WAL
 #      obsolete: member removed, generation superseded,
 #      volume rolled back, join failed, or data corrupt
@@ -124,6 +125,8 @@ decide() {
         fi
         if disk_has_wal; then
             if [ ! -e "$DATA_ROOT/recovering" ]; then                      # 5
+                fence_await_namespace
+                if disk_recovery_started; then continue; fi
                 fence_await_generation
                 fence_await_rollback
                 if disk_recovery_started; then continue; fi

@@ -1,11 +1,30 @@
 #!/bin/sh
 # shellcheck disable=SC2034 # other modules read these globals
 # Fencing: keeps etcd stopped while its data is unsafe to serve. That is the case when the cluster-state ConfigMap names another
-# recovery generation, when the volume was rolled back, and when a recovery was vetoed after it had started. The data stays
-# untouched until a serving quorum supersedes it or the user decides. A rolled-back volume waits too, since the user may have
-# restored all volumes on purpose.
+# recovery generation, when the volume was rolled back or comes from another namespace, and when a recovery was vetoed after it had
+# started. The data stays untouched until a serving quorum supersedes it or the user decides. A rolled-back volume waits too, since
+# the user may have restored all volumes on purpose.
 #
 # Sets: FENCE_HINT REQUEST STATE_WAS_READ
+
+# fence_await_namespace: waits while the data comes from another namespace, because etcd would connect to the original members.
+# Returns when the data is superseded or a restore has begun.
+fence_await_namespace() {
+    while [ ! -e "$STATE_DIR/superseded" ] && disk_is_from_other_namespace; do
+        cluster_state_await "HELD: the volume of $POD_NAME comes from another namespace, so etcd stays stopped"
+        if generation_disk_is_replaceable; then
+            data_mark_superseded "the volume of $POD_NAME comes from another namespace and the other members have a quorum; replacing the member"
+            return
+        fi
+        if fence_try_recovery fence_report_namespace; then return; fi
+        sleep 2
+    done
+}
+
+# fence_report_namespace: sets the status of a member whose data comes from another namespace.
+fence_report_namespace() {
+    log_status "HELD: the volume of $POD_NAME was copied from namespace $(file_read "$DATA_ROOT/namespace"). etcd would connect to the members there, so it stays stopped. No data was changed. Restore a backup, or a snapshot of this volume. See docs/disaster-recovery.md, 'Volumes from another namespace'."
+}
 
 # fence_await_generation: reads the ConfigMap before etcd starts, if the API server answers (STATE_WAS_READ), and waits while it
 # names another generation. Returns when etcd may start, the data is superseded, or a recovery has begun.
