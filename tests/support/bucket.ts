@@ -35,7 +35,7 @@ export class Bucket {
     /** Creates the Secret with the access keys in the given namespace. */
     async giveKeysTo(namespace: string): Promise<void> {
         const { id, secret } = this.keys;
-        const stringData = { "access-key-id": id, "secret-access-key": secret };
+        const stringData = { AWS_ACCESS_KEY_ID: id, AWS_SECRET_ACCESS_KEY: secret };
         const object = { apiVersion: "v1", kind: "Secret", metadata: { name: SECRET }, stringData };
         await kubectlWith(JSON.stringify(object), "--namespace", namespace, "apply", "-f", "-");
     }

@@ -58,6 +58,8 @@ function s3Remote(s3: EtcdBackupS3): Remote {
         TYPE: "s3",
         // Avoids the need for permission to create or list buckets.
         NO_CHECK_BUCKET: "true",
+        // An ETag is no MD5 if the bucket encrypts with KMS by default. Every upload is read back instead.
+        USE_MULTIPART_ETAG: "false",
         REGION: s3.region,
         SERVER_SIDE_ENCRYPTION: s3.encryption,
         SSE_KMS_KEY_ID: s3.kmsKey,

@@ -154,6 +154,7 @@ describe("scheduled backups", () => {
             RCLONE_CONFIG_STORE_PROVIDER: "AWS",
             RCLONE_CONFIG_STORE_REGION: "eu-central-1",
             RCLONE_CONFIG_STORE_NO_CHECK_BUCKET: "true",
+            RCLONE_CONFIG_STORE_USE_MULTIPART_ETAG: "false",
         });
         assert.equal(env({ ...S3, endpoint: "https://a" }).RCLONE_CONFIG_STORE_PROVIDER, "Other");
         const hosted = env({ ...S3, endpoint: "https://a", addressing: "virtual-host", encryption: "AES256" });

@@ -3,7 +3,7 @@
 # Access to the backup store: a bucket, or a directory on a volume. rclone is configured only through the environment, so that no
 # credential appears in a config file, an argument or a log.
 #
-# Sets: STORE_ERROR
+# Sets: HTTPS_PROXY HTTP_PROXY NO_PROXY STORE_ERROR
 
 : "${DESTINATION:?}"                      # root of the store: store:BUCKET/PREFIX, or a path
 STORE_SECONDS=${STORE_SECONDS:-1200}      # timeout for one file transfer
@@ -16,19 +16,66 @@ store_open() {
     export RCLONE_RETRIES="${STORE_RETRIES:-3}" RCLONE_LOW_LEVEL_RETRIES="${STORE_RETRIES:-3}" RCLONE_CONTIMEOUT="${STORE_PAUSE:-60}s" RCLONE_TIMEOUT="${STORE_PAUSE:-60}s"
     # A partial upload may have its final name: without a manifest it is ignored, and deleted later.
     export RCLONE_INPLACE=true
-    if [ ! -d "$STORE_SECRET" ]; then return 0; fi
-    if [ "$RCLONE_CONFIG_STORE_TYPE" = azureblob ]; then store_load_azure_keys; else store_load_s3_keys; fi
+    # rclone takes an ETag for an MD5, which it is not under SSE-KMS. The scripts compare every download themselves.
+    export RCLONE_IGNORE_CHECKSUM=true
+    case ${RCLONE_CONFIG_STORE_TYPE:-} in
+        s3) store_load_s3_keys ;;
+        azureblob) store_load_azure_keys ;;
+        gcs) store_load_gcs_key ;;
+    esac
     if [ -e "$STORE_SECRET/ca.crt" ]; then export RCLONE_CA_CERT="$STORE_SECRET/ca.crt"; fi
+    store_use_proxy
 }
 
-# store_load_s3_keys: loads access-key-id, secret-access-key and the optional session-token.
+# store_secret KEYS...: prints the first of these entries that the store's Secret has, without line breaks; fails if it has none.
+store_secret() {
+    local key
+    for key in "$@"; do
+        if [ -s "$STORE_SECRET/$key" ]; then
+            tr -d '\r\n' <"$STORE_SECRET/$key"
+            return
+        fi
+    done
+    return 1
+}
+
+# store_use_identity KEYS: lets the cloud's SDK find the ServiceAccount's identity, or fails the step because KEYS are missing.
+store_use_identity() {
+    if [ -z "${STORE_IDENTITY:-}" ]; then step_fail store "the store's Secret does not exist in namespace $POD_NAMESPACE, or it has no $1"; fi
+    export RCLONE_CONFIG_STORE_ENV_AUTH=true
+}
+
+# store_use_proxy: sends requests through the proxy, except those for the API server and for the node's credential services.
+store_use_proxy() {
+    local url
+    url=$(store_secret proxy-url) || url=${STORE_PROXY:-}
+    if [ -z "$url" ]; then return 0; fi
+    # rclone would take a part of a malformed URL for the host, or use no proxy at all.
+    if ! printf '%s\n' "$url" | grep -Eqx "([a-z0-9]+://)?(([[:alnum:]._:~!\$&()*+,;=@-]|%[[:xdigit:]]{2})+@)?[][[:alnum:]._:-]+/?"; then
+        step_fail store "backup.proxy, or proxy-url in the store's Secret, must have the form http://USER:PASSWORD@HOST:PORT. Percent-encode special characters in the password"
+    fi
+    export HTTPS_PROXY="$url" HTTP_PROXY="$url"
+    export NO_PROXY="${KUBERNETES_SERVICE_HOST:-},169.254.0.0/16,fd00:ec2::/32,metadata.google.internal"
+}
+
+# store_load_s3_keys: loads the access key and the optional session token.
 store_load_s3_keys() {
-    RCLONE_CONFIG_STORE_ACCESS_KEY_ID=$(cat "$STORE_SECRET/access-key-id") || step_fail store "the store's Secret has no access-key-id"
-    RCLONE_CONFIG_STORE_SECRET_ACCESS_KEY=$(cat "$STORE_SECRET/secret-access-key") || step_fail store "the store's Secret has no secret-access-key"
+    if ! RCLONE_CONFIG_STORE_ACCESS_KEY_ID=$(store_secret access-key-id AWS_ACCESS_KEY_ID); then
+        store_use_identity 'access-key-id or AWS_ACCESS_KEY_ID'
+        return
+    fi
+    RCLONE_CONFIG_STORE_SECRET_ACCESS_KEY=$(store_secret secret-access-key AWS_SECRET_ACCESS_KEY) ||
+        step_fail store "the store's Secret has no secret-access-key or AWS_SECRET_ACCESS_KEY"
     export RCLONE_CONFIG_STORE_ACCESS_KEY_ID RCLONE_CONFIG_STORE_SECRET_ACCESS_KEY
-    if [ -e "$STORE_SECRET/session-token" ]; then
-        RCLONE_CONFIG_STORE_SESSION_TOKEN=$(cat "$STORE_SECRET/session-token")
-        export RCLONE_CONFIG_STORE_SESSION_TOKEN
+    if RCLONE_CONFIG_STORE_SESSION_TOKEN=$(store_secret session-token AWS_SESSION_TOKEN); then export RCLONE_CONFIG_STORE_SESSION_TOKEN; fi
+}
+
+# store_load_gcs_key: points rclone at the key of a Google service account.
+store_load_gcs_key() {
+    if [ -s "$STORE_SECRET/service-account.json" ]; then
+        export RCLONE_CONFIG_STORE_SERVICE_ACCOUNT_FILE="$STORE_SECRET/service-account.json"
+    else
+        store_use_identity service-account.json
     fi
 }
 
@@ -43,9 +90,10 @@ store_load_azure_keys() {
             *) step_fail store "sas-url in the store's Secret must have the form https://ACCOUNT.blob.core.windows.net/CONTAINER?TOKEN" ;;
         esac
         export RCLONE_CONFIG_STORE_SAS_URL
-    else
-        RCLONE_CONFIG_STORE_KEY=$(cat "$STORE_SECRET/account-key") || step_fail store "the store's Secret has neither sas-url nor account-key"
+    elif RCLONE_CONFIG_STORE_KEY=$(store_secret account-key); then
         export RCLONE_CONFIG_STORE_KEY
+    else
+        store_use_identity 'sas-url or account-key'
     fi
 }
 
@@ -62,11 +110,12 @@ store_rclone() {
     return 1
 }
 
-# store_error: prints rclone's last error without its timestamp and without URL signatures. A long error keeps its start (the
-# operation) and its end (the reason).
+# store_error: prints rclone's last error without its timestamp, attempt count, URL signatures and passwords. A long error keeps
+# its start (the operation) and its end (the reason).
 store_error() {
     local text
-    text=$(sed 's/^[0-9/]* [0-9:]* //; s/sig=[^& "]*/sig=.../g' "$STATE_DIR/store-error.$$" | grep -v '^$' | tail -n 1 |
+    text=$(sed -e 's/^[0-9/]* [0-9:]* //; s/^ERROR : Attempt .* errors and: //; s/ HostID: [^ ]*,//; s/[.]$//' \
+        -e 's/sig=[^& "]*/sig=.../g; s|://[^/ "]*@|://...@|g' "$STATE_DIR/store-error.$$" | grep -v '^$' | tail -n 1 |
         awk '{ if (length($0) > 400) $0 = substr($0, 1, 150) " ... " substr($0, length($0) - 244); print }') || true
     printf '%s' "${text:-rclone gave no reason}"
 }
