@@ -1,4 +1,5 @@
 #!/bin/sh
+# shellcheck disable=SC2119 # scratch_start's arguments are optional
 # Backup step 3 (see lib/step.sh): restores the downloaded snapshot into a private etcd on loopback, logs in with the root
 # password, and compares the data with the live members. Only then does it create the manifest.
 set -eu
@@ -19,15 +20,14 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/backup/lib/results.sh"
 . "$SCRIPTS_DIR/backup/lib/step.sh"
 . "$SCRIPTS_DIR/backup/lib/compare.sh"
+. "$SCRIPTS_DIR/backup/lib/scratch.sh"
 
-START_SECONDS=${START_SECONDS:-300}       # timeout for the restored etcd to answer
-RESTORED_URL=http://$LOCAL_ADDRESS:$CLIENT_PORT
 NO_BACKUP="The file does not count as a backup. $FAILURE_HINT"
 
 # main: restores, logs in and compares.
 main() {
     step_begin
-    start_restored_etcd
+    scratch_start || step_fail restore "$SCRATCH_ERROR. $NO_BACKUP"
     await_login
     if [ "$AUTH" = on ]; then require_auth; fi
     verify_hashes
@@ -36,34 +36,11 @@ main() {
     log "verified: revision $REVISION, hash $HASH; $AGREED of $ANSWERED members that answered have the same hash"
 }
 
-# start_restored_etcd: starts a single-member cluster from the snapshot. The revision is not bumped, because it is compared.
-start_restored_etcd() {
-    local peer="http://$LOCAL_ADDRESS:$PEER_PORT"
-    rm -rf "$WORK_DIR/proof"
-    log "restoring the downloaded snapshot"
-    if ! snapshot_etcdutl snapshot restore "$SNAPSHOT" --data-dir="$WORK_DIR/proof" --name=proof --initial-cluster="proof=$peer" \
-        --initial-advertise-peer-urls="$peer" --initial-cluster-token="$POD_NAME" >"$STATE_DIR/snapshot-error" 2>&1; then
-        step_fail restore "cannot restore the downloaded snapshot: $(snapshot_error_line "$STATE_DIR/snapshot-error"). $NO_BACKUP"
-    fi
-    etcd --data-dir="$WORK_DIR/proof" --name=proof --listen-client-urls="$RESTORED_URL" --advertise-client-urls="$RESTORED_URL" \
-        --listen-peer-urls="$peer" >"$WORK_DIR/etcd.log" 2>&1 &
-    RESTORED_PID=$!
-}
-
 # await_login: waits until the restored etcd accepts the root password.
 await_login() {
-    local since
-    since=$(clock_now)
-    until query_etcd 10 "$RESTORED_URL" get --limit=1 --keys-only / >/dev/null; do
-        if query_is_wrong_password; then
-            step_fail login "the restored etcd rejects the root password in Secret $SET_NAME-root-password: $CTL_ERROR. If the password was rotated during this backup, the next backup will succeed. $NO_BACKUP"
-        fi
-        if ! kill -0 "$RESTORED_PID" 2>/dev/null; then
-            step_fail restore "the restored etcd failed to start: $(tail -n 1 "$WORK_DIR/etcd.log" | cut -c 1-300). $NO_BACKUP"
-        fi
-        if clock_elapsed "$since" "$START_SECONDS"; then step_fail restore "the restored etcd did not answer within $START_SECONDS s: $CTL_ERROR. $NO_BACKUP"; fi
-        sleep 1
-    done
+    if scratch_await_login; then return 0; fi
+    if [ -n "$SCRATCH_ERROR" ]; then step_fail restore "$SCRATCH_ERROR. $NO_BACKUP"; fi
+    step_fail login "the restored etcd rejects the root password in Secret $SET_NAME-root-password: $CTL_ERROR. If the password was rotated during this backup, the next backup will succeed. $NO_BACKUP"
 }
 
 # require_auth: checks that an anonymous read is rejected. With auth disabled, the login would succeed with any password.
