@@ -275,6 +275,10 @@ config:
     type: string
     default: ""
     description: With recoverFrom, restore a backup (backup:latest, backup:TIME, backup:NAME) or a snapshot file on that member's volume instead of using its data. Unset it together with recoverFrom. Empty means none. A change requests a new recovery.
+  confirmRollback:
+    type: string
+    default: ""
+    description: Confirms that a serving cluster is rolled back to the backup that recoverSnapshot selects. pulumi up prints the value, which works once. Empty means none. A change stops client writes, takes a safety backup and restores, if the value matches.
   acceptVolumes:
     type: string
     default: ""
@@ -292,7 +296,7 @@ config:
   backup:
     type: object
     default: {}
-    description: "Backups on a schedule to an existing volume, s3 bucket or azure container. A backup counts only after it was restored and compared with the members. {} means none. A change is applied in place, without restarts. Example: pulumi config set --path backup.schedule '0 * * * *'; pulumi config set --path backup.volume etcd-backups."
+    description: "Backups on a schedule to an existing volume, s3 or gcs bucket, or azure container. A backup counts only after it was restored and compared with the members. {} means none. A change is applied in place, without restarts. Example: pulumi config set --path backup.schedule '0 * * * *'; pulumi config set --path backup.volume etcd-backups."
   monitoring:
     type: object
     default: {}

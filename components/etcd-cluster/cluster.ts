@@ -2,7 +2,7 @@
 import * as pulumi from "@pulumi/pulumi";
 
 import type { EtcdClusterArgs } from "./args";
-import { backupLocation, registerBackups, registerRestore } from "./backup";
+import { backupLocation, registerBackups, registerBackupSchedule, registerRestore } from "./backup";
 import { registerClients } from "./clients";
 import { frozenInputs } from "./config/guards/immutable";
 import { validated } from "./config/validation/validate";
@@ -83,10 +83,11 @@ export class EtcdCluster extends pulumi.ComponentResource {
         const endpoints = registerEndpoints(context, prerequisites.resources);
         const backups = registerBackups(context, token, prerequisites.resources);
         const statefulSet = registerStatefulSet(context, values, prerequisites, backups.gate);
-        const restore = registerRestore(context, token, recovery, [statefulSet, ...backups.scripts]);
+        const restore = registerRestore(context, token, recovery, [statefulSet, ...backups.prerequisites]);
         const clients = registerClients(context, endpoints, certificates);
         const rollout = registerRollout(context, values, prerequisites, statefulSet, clients, restore);
         clients.registerSecrets(rollout.job);
+        registerBackupSchedule(context, token, [rollout.job, ...backups.prerequisites]);
         registerDefragmentation(context, token, rollout.job);
         registerMonitoring(context, certificates?.expiry, rollout.job);
 

@@ -35,6 +35,14 @@ export interface Names {
     beforeChange: string;
     /** The Job that decides whether a change needs a backup. Pulumi waits for it before changing the StatefulSet. */
     backupGate: string;
+    /** The Job that tests the store when the backup settings change. */
+    backupCheck: string;
+    /** The Job that makes an empty `backup.volume` writable. It stays suspended until a backup pod resumes it. */
+    backupVolume: string;
+    /** The PodTemplate from which `npm run backup -- --list` creates a pod. */
+    backupList: string;
+    /** The Job that takes a backup before a rollback. It stays suspended until the restore Job resumes it. */
+    safetyBackup: string;
     /** The Deployment that exports the backup results as metrics. */
     backupMetrics: string;
     /** The restore Job, its ServiceAccount and its Role. */
@@ -67,6 +75,10 @@ export function namesOf(name: string): Names {
         backup: `${name}-backup`,
         beforeChange: `${name}-before-change`,
         backupGate: `${name}-backup-gate`,
+        backupCheck: `${name}-backup-check`,
+        backupVolume: `${name}-backup-volume`,
+        backupList: `${name}-backup-list`,
+        safetyBackup: `${name}-safety-backup`,
         backupMetrics: `${name}-backup-metrics`,
         restore: `${name}-restore`,
         dashboard: `${name}-dashboard`,

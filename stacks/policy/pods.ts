@@ -33,9 +33,11 @@ interface Workload {
         template?: PodTemplate;
         jobTemplate?: { spec?: { template?: PodTemplate } };
     };
+    /** A PodTemplate has this instead of `spec`. */
+    template?: PodTemplate;
 }
 
-const KINDS = /^kubernetes:(apps|batch|core)\/v1:(StatefulSet|Deployment|DaemonSet|CronJob|Job|Pod)$/;
+const KINDS = /^kubernetes:(apps|batch|core)\/v1:(StatefulSet|Deployment|DaemonSet|CronJob|Job|Pod|PodTemplate)$/;
 
 /** The resource as a workload, if it is one. */
 export function workloadOf(type: string, props: Properties): Workload | undefined {
@@ -44,7 +46,7 @@ export function workloadOf(type: string, props: Properties): Workload | undefine
 
 /** All containers of a workload, including init containers. */
 export function containersOf(workload: Workload): Container[] {
-    const { template = workload.spec?.jobTemplate?.spec?.template } = workload.spec ?? {};
+    const template = workload.template ?? workload.spec?.template ?? workload.spec?.jobTemplate?.spec?.template;
     const spec = template?.spec ?? workload.spec;
     return [...(spec?.initContainers ?? []), ...(spec?.containers ?? [])];
 }

@@ -62,7 +62,7 @@ describe("restoring a backup", () => {
                 await cluster.etcdctl(cluster.pod(0), ["put", "kept", "yes"]);
                 const none = await Backup.fetch(cluster, store, "latest");
                 assert.match(none.verdict, /^choice: there is no verified backup of infra-etcd-cluster \(store:/);
-                const backup = await Backup.make(cluster, store);
+                const backup = await Backup.make(cluster, store, { STACK: "prod" });
                 assert.equal(await backup.all(), undefined, backup.verdict);
                 name = backup.name;
                 const clusterId = backup.fact("cluster");
@@ -84,7 +84,12 @@ describe("restoring a backup", () => {
                 await cluster.saysUnready(cluster.pod(0), /WAITING to join/);
                 const { file, verdict, fact } = await Backup.fetch(cluster, store, "latest", clusterId);
                 assert.ok(file, verdict);
-                assert.match(fact("backup"), new RegExp(`/${name}, revision \\d+, \\d+ keys$`));
+                assert.match(
+                    fact("backup"),
+                    new RegExp(
+                        `/${name}, revision \\d+, \\d+ keys, taken in namespace ${cluster.namespace} by stack prod$`,
+                    ),
+                );
                 await restoreInto(cluster, 0, file);
                 await cluster.allReady();
                 assert.equal(await cluster.etcdctl(cluster.pod(0), ["get", "kept", "--print-value-only"]), "yes");

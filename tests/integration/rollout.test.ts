@@ -141,6 +141,18 @@ describe("the rollout", () => {
         // The script counts whole seconds.
         assert.ok(Date.now() - again >= 19_000, job.said);
     });
+
+    it("resumes the client writes that an abandoned rollback has stopped", async () => {
+        const put = () => cluster.etcdctl(cluster.pod(0), ["put", "key", "value"]);
+        await pods.reset(NEW, NEW, NEW);
+        const { code, output } = await cluster.pod(0).exec(["/toolbox/sh", "/scripts/member/writes.sh", "stop"], 60);
+        assert.equal(code, 0, output);
+        await assert.rejects(put(), /database space exceeded/);
+        await begin();
+        await cluster.waitFor("the rollout to be done", () => job.exit);
+        assert.equal(job.exit?.code, 0, job.said);
+        assert.equal(await put(), "OK");
+    });
 });
 
 describe("the rollout of two members", () => {

@@ -37,12 +37,12 @@ describe("the snapshot upload", () => {
 
     it("fails when the file cannot be read back", () => {
         const verdict = `read-back: ${NAME} was uploaded to ${DIRECTORY} but cannot be read back: denied. ${NO_BACKUP}. ${FAILURE_HINT}`;
-        assert.deepEqual(runCopy("*/back.db) denied ;;"), { status: 1, verdict, stored: [NAME] });
+        assert.deepEqual(runCopy("*--ignore-times*) denied ;;"), { status: 1, verdict, stored: [NAME] });
     });
 
     it("fails when the store returns different bytes", () => {
         const verdict = `read-back: the store returned 6 bytes with SHA-256 ${sha256Of("other")} for ${NAME}, but the upload had 11 bytes with ${SAVED.sha256}. ${NO_BACKUP}. Do not trust this store. ${FAILURE_HINT}`;
-        assert.deepEqual(runCopy('*/back.db) echo other >"$4" ;;'), { status: 1, verdict, stored: [NAME] });
+        assert.deepEqual(runCopy('*--ignore-times*) echo other >"$4" ;;'), { status: 1, verdict, stored: [NAME] });
     });
 });
 

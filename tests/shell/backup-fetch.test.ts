@@ -18,11 +18,13 @@ const results = (shell: Shell) =>
         .split("\n")
         .filter((line) => !/^(life|begun|doing) /.test(line));
 
-/** Runs the script, asserts that it fails, and returns the facts that it recorded. */
+/** Runs the script, asserts that it fails, and returns the facts that it recorded, apart from the backup's description. */
 function failure(shell: Shell, faults = ""): string {
     const { status, said } = shell.run(`${clock(1)}${rclone(faults)}\nmain`);
     assert.equal(status, 1, said);
-    return results(shell).join("\n");
+    return results(shell)
+        .filter((line) => !line.startsWith("backup "))
+        .join("\n");
 }
 
 describe("fetching a backup", () => {
@@ -32,16 +34,16 @@ describe("fetching a backup", () => {
         assert.deepEqual([status, out], [0, ["sleep"]], said);
         assert.equal(shell.file("work/snapshot.db"), CONTENT);
         assert.deepEqual(results(shell), [
-            `sha256 ${SAVED.sha256}`,
             `backup ${CHOSEN}, revision 27, 5 keys`,
+            `sha256 ${SAVED.sha256}`,
             "fetched yes",
         ]);
     });
 
     it("succeeds without a search when no restore is needed", () => {
-        const shell = fetching("needless");
+        const shell = step("backup/fetch", { ended: "yes" }).with({ WANTED: "latest" });
         const { status, said } = shell.run(`${clock(1)}${rclone()}\nmain`);
-        assert.deepEqual([status, shell.file("work/facts")], [0, "life needless\nbegun yes"], said);
+        assert.deepEqual([status, shell.file("work/facts")], [0, "ended yes\nbegun yes"], said);
     });
 
     it("works when only the directory with the cluster's name can be listed", () => {

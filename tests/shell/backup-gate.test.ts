@@ -183,6 +183,11 @@ describe("the backup before a change", () => {
         assert.match(verdict!, /no-source: no member is serving/);
     });
 
+    it("names the image that its pod cannot pull", () => {
+        const events = `7 Pod ${JOB}-x u Failed "Failed to pull image etcd:v9"\n8 Pod ${JOB}-x u Failed "Error: ImagePullBackOff"`;
+        assert.match(gate({ replicas: 5 }, {}, [{}, { events }]).verdict!, /180 s: Failed to pull image etcd:v9/);
+    });
+
     it("times out with the Kubernetes event when its pod cannot start", () => {
         const events = `7 Pod ${JOB}-x u FailedMount "secret \\"store\\" not found"`;
         const { status, verdict, said } = gate({ replicas: 5 }, {}, [{}, { events }]);
@@ -213,7 +218,7 @@ describe("the backup before a change", () => {
         const polls = [{}, own, ...Array<Poll>(30).fill({ results: { running: "another save" } }), verified];
         const { status, out, said } = gate({ replicas: 5 }, {}, polls);
         assert.equal(status, 0, said);
-        assert.ok(out.some((line) => /^event Warning Waiting .* alongside another backup/.test(line)));
+        assert.ok(out.some((line) => /^event Warning Waiting .* and so is another backup/.test(line)));
     });
 });
 

@@ -4,10 +4,14 @@ import assert from "assert";
 import { clock, SAVED, step } from "../support/shell/backup-step";
 
 const REQUEST = "1 nonce b.db";
+const STARTED = { begun: "yes", "begun-prepare": "yes" };
 
 /** `out` lists the sleeps and the programs run in the member's container. The program named in $broken fails. */
-function runPlace(code: string, facts: Record<string, string> = {}) {
-    const shell = step("backup/place", { sha256: SAVED.sha256, ...facts }).with({ RECOVERY: REQUEST });
+function runPlace(code: string, facts: Record<string, string> = STARTED) {
+    const shell = step("backup/place", { sha256: SAVED.sha256, ...facts }).with({
+        RECOVERY: REQUEST,
+        JOB_NAME: "restore",
+    });
     const { status, out } = shell.has("work/snapshot.db").has("state/place/cluster-state", 'formed "a1"').run(`
         exec 3>&1
         broken=''
@@ -22,7 +26,7 @@ function runPlace(code: string, facts: Record<string, string> = {}) {
         }
         recovered() { echo 'recovered "${REQUEST}"' >"$STATE_DIR/cluster-state"; }
         etcd_serving() { :; }
-        pods_read() { echo '1 u new False yes' >"$STATE_DIR/pods"; }
+        pods_read() { REVISION=new; echo '1 u new False yes' >"$STATE_DIR/pods"; }
         cause_refresh() { :; }
         kube() { echo "$*" >&3; }
         ${code}`);
@@ -32,8 +36,8 @@ const gaveUp = (why: string, out = "sleep, sleep") => ({ status: 1, out, verdict
 
 describe("the restore Job", () => {
     it("waits for the file, copies it, and deletes it only after the member has recovered from it", () => {
-        const onSleep = 'if [ "$slept" = 1 ]; then facts_set fetched yes; else recovered; fi';
-        assert.deepEqual(runPlace(`${clock(1, onSleep)}\nmain`, { begun: "yes", backup: "b" }), {
+        const onSleep = 'if [ "$slept" = 1 ]; then facts_set prepared yes; else recovered; fi';
+        assert.deepEqual(runPlace(`${clock(1, onSleep)}\nmain`, { ...STARTED, backup: "b" }), {
             status: 0,
             out: "sleep, dd, sha256sum, mv, sleep, rm",
             verdict: "the recovery from backup b was completed or refused",
@@ -58,17 +62,30 @@ describe("the restore Job", () => {
     it("gives up early when the rclone image does not exist", () => {
         const events = `kube() { echo "7 Pod $POD_NAME $POD_UID Failed \\"Failed to pull image: not found\\""; }`;
         assert.deepEqual(
-            runPlace(`${clock(45)}\n${events}\nawait_backup`),
-            gaveUp("pod: set-1: cannot pull backup.image: Failed to pull image: not found"),
+            runPlace(`${clock(45)}\n${events}\nawait_backup`, {}),
+            gaveUp("pod: set-1: cannot pull backup.image or the etcd image: Failed to pull image: not found"),
+        );
+    });
+
+    it("stops its Job if a container has not started, because the pod would never fail", () => {
+        assert.deepEqual(
+            runPlace("give_up pod why", { begun: "yes" }),
+            gaveUp("pod: why", 'patch job restore --type=merge -p {"spec":{"activeDeadlineSeconds":1}}'),
         );
     });
 
     it("polls every five seconds for why fetch has not started, and blames the image only if the kubelet does", () => {
-        const { out } = runPlace(`${clock(3)}
+        const { out } = runPlace(
+            `${clock(3)}
             kube() { echo "$1 $2" >&3; }
             for poll in 1 2 3; do client_runs || sleep 1; done
-            cat "$STATE_DIR/causes" "$STATE_DIR/status"`);
-        assert.equal(out, "get events, sleep, sleep, get events, sleep, waiting: the fetch container has not started");
+            cat "$STATE_DIR/causes" "$STATE_DIR/status"`,
+            {},
+        );
+        assert.equal(
+            out,
+            "get events, sleep, sleep, get events, sleep, waiting: a container of the restore has not started",
+        );
     });
 
     it("does not rely on an earlier pod list when the current request fails", () => {
@@ -83,6 +100,25 @@ describe("the restore Job", () => {
             pods_read() { REVISION=new; echo '1 u old False no' >"$STATE_DIR/pods"; }
             for poll in 1 2 3; do member_runs || sleep 1; done`);
         assert.equal(out, "sleep, sleep, delete pod set-1 --wait=false, sleep");
+    });
+
+    /** One poll of member_runs for a pod whose container runs. */
+    const poll = (pod: string, facts: Record<string, string> = {}) =>
+        runPlace(
+            `pods_read() { REVISION=new; echo '1 u ${pod} yes' >"$STATE_DIR/pods"; }
+            if member_runs; then echo runs; else cat "$STATE_DIR/status"; fi`,
+            facts,
+        ).out;
+
+    it("restarts an outdated pod that runs, because its etcd may be too old for the backup", () => {
+        const waiting = "waiting: restarting set-1 with the new settings";
+        assert.equal(poll("old False"), `delete pod set-1 --wait=false, ${waiting}`);
+        assert.equal(poll("old Going"), waiting);
+        assert.equal(poll("new False"), "runs");
+    });
+
+    it("does not restart an outdated pod for a rollback, because the cluster is serving", () => {
+        assert.equal(poll("old True", { confirmation: "b@a1" }), "runs");
     });
 
     for (const [broken, round] of [

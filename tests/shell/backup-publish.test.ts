@@ -63,7 +63,7 @@ describe("the backup manifest", () => {
     it("is kept, with a reported failure, when only the listing for retention fails", () => {
         assert.deepEqual(runPublish('lsf*) if [ -e listed ]; then denied; else : >listed; works "$@"; fi ;;'), {
             status: 0,
-            verdict: `retention: ${STEM} is stored and verified, but expired backups were not deleted: denied. Check the permission to delete, or the store will fill up`,
+            verdict: `retention: ${STEM} is stored and verified, but expired backups were not deleted: denied. Grant the permission to delete, or set backup.retention to bucket and add a lifecycle rule`,
             stored: BOTH,
         });
     });

@@ -164,28 +164,25 @@ describe("copying a backup to a member", () => {
         assert.match(shell.file("work/verdict")!, /^place: .*Nothing was changed/);
     });
 
-    it("is skipped when the request is already completed or refused, or a quorum is serving", () => {
-        const clusterIdFact = (clusterState: string[], serving = "") => {
+    it("is skipped when the request is already completed or refused", () => {
+        const clusterIdFact = (clusterState: string[]) => {
             const shell = placing().has("state/place/cluster-state", clusterState.join("\n"));
             const { out, said } = shell.run(
-                `${LOCAL_EXEC}\netcd_serving() { printf '${serving}'; }\nread_cluster_id; facts_get life`,
+                `${LOCAL_EXEC}\netcd_serving() { :; }\nread_cluster_id; echo "life $(facts_get life)"`,
             );
             assert.equal(out.length, 1, said);
-            return out[0];
+            return out[0]!.slice("life ".length);
         };
         assert.equal(clusterIdFact(["version 1"]), "none");
         assert.equal(clusterIdFact(["version 1", 'formed "a1"']), "a1");
         assert.equal(clusterIdFact(["version 1", 'formed "a1"', 'recovered "1 earlier backup-earlier.db"']), "a1");
-        assert.equal(clusterIdFact(["version 1", 'formed "a1"', `recovered "${REQUEST}"`]), "needless");
-        assert.equal(clusterIdFact(["version 1", 'formed "a1"', `recovery-refused "${REQUEST}"`]), "needless");
-        assert.equal(clusterIdFact(["version 1", 'formed "a1"'], "2"), "needless");
+        assert.equal(clusterIdFact(["version 1", 'formed "a1"', `recovered "${REQUEST}"`]), "");
+        assert.equal(clusterIdFact(["version 1", 'formed "a1"', `recovery-refused "${REQUEST}"`]), "");
     });
 
     it("deletes the file of an interrupted pod when the request has been settled since", () => {
         const shell = placing().has("data/backup-nonce.db").has("data/backup-nonce.db.part");
-        const { status, said } = shell.run(
-            `${LOCAL_EXEC}\nstep_begin() { :; }\nawait() { facts_set life needless; }\nmain`,
-        );
+        const { status, said } = shell.run(`${LOCAL_EXEC}\nstep_begin() { :; }\nawait() { :; }\nmain`);
         assert.equal(status, 0, said);
         assert.deepEqual([placedFile(shell), shell.file("data/backup-nonce.db.part")], [undefined, undefined]);
     });
@@ -216,13 +213,14 @@ describe("copying a backup to a member", () => {
         const shell = placing();
         const { status, out } = shell.run(`${LOCAL_EXEC}
             facts_set begun yes
+            facts_set begun-prepare yes
             facts_set doing 'downloading it'
             clock_elapsed() { [ "$2" = 1800 ]; }
             await_backup`);
         assert.equal(status, 1);
         assert.match(
             out.at(-1)!,
-            /the fetch container did not finish within 1800 s.*; it was downloading it\. It may have run out of memory/,
+            /the backup was not ready within 1800 s .* while downloading it\. A container may have run out of memory/,
         );
     });
 
@@ -230,6 +228,7 @@ describe("copying a backup to a member", () => {
         const shell = placing();
         const { status, out } = shell.run(`${LOCAL_EXEC}
             facts_set begun yes
+            facts_set begun-prepare yes
             facts_set failed 'choice: there is no verified backup of set (store:bucket)'
             await_backup`);
         assert.equal(status, 1);
@@ -256,7 +255,7 @@ describe("copying a backup to a member", () => {
         for (const pod of ["1 u new False no", "1 u old Going no"]) {
             assert.equal(deletes(pod), "");
         }
-        assert.equal(deletes("1 u old False yes"), "runs");
+        assert.equal(deletes("1 u new False yes"), "runs");
     });
 
     it("waits for a member that is not running and reports why, but gives up on a terminal cause", () => {

@@ -5,7 +5,7 @@ import { clock, FAILURE_HINT, SAVED, STEM, step } from "../support/shell/backup-
 
 /** Everything succeeds, except for the stubs that `code` replaces. `login` and `anonymous` are reads from the restored etcd. */
 function runVerify(code = "") {
-    const shell = step("backup/verify", { ...SAVED, keys: "5" }).has("secrets/root-password/password");
+    const shell = step("backup/verify", { ...SAVED, keys: "5", stored: "11" }).has("secrets/root-password/password");
     const { status, out } = shell.run(`${clock(150)}
         timeout() { shift 3; "$@"; }
         no() { echo "$1" >&2; return 1; }

@@ -21,7 +21,7 @@ function read(code = "") {
             echo etcd_server_proposals_applied_total 70
         }
         etcd_read_members() { :; }
-        etcd_ctl() { echo 'memberID:1 alarm:NOSPACE'; }
+        etcd_ctl() { echo 'memberID:7 alarm:NOSPACE'; }
         kube() { :; }
         ${code}
         if databases_read; then echo "healthy: $VOTER reports $ALARMS"; else echo "$WHY"; fi`,
@@ -33,11 +33,19 @@ function read(code = "") {
 describe("reading the databases", () => {
     it("finds every database and the alarms", () => {
         assert.deepEqual(read(), {
-            result: `healthy: ${client(2)} reports memberID:1 alarm:NOSPACE`,
+            result: `healthy: ${client(2)} reports memberID:7 alarm:NOSPACE`,
             databases: ["0 leader", "1 follower", "2 follower"].map(
                 (member) => `${member} 2000000 4096 2147483648 70 0`,
             ),
         });
+    });
+
+    it("fails under the alarm of a rollback, which compaction and disarming would defeat", () => {
+        const [rollback, full] = ["'memberID:1 alarm:NOSPACE '", "'memberID:11 alarm:NOSPACE '"];
+        const under = (alarms: string) => read(`etcd_ctl() { printf '%s\\n' ${alarms}; }`).result;
+        assert.equal(under(rollback), "a rollback has stopped client writes");
+        assert.equal(under(`${full} ${rollback}`), "a rollback has stopped client writes");
+        assert.match(under(full), /^healthy/);
     });
 
     it("treats a member without metrics as not serving", () => {

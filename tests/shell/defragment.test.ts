@@ -95,12 +95,12 @@ describe("the health check before defragmentation", () => {
 
     it("finds no problem in a healthy cluster, even under alarm NOSPACE", () => {
         assert.equal(problem(ALL), "");
-        assert.equal(problem(ALL, VOTERS, "", "memberID:1 alarm:NOSPACE "), "");
+        assert.equal(problem(ALL, VOTERS, "", "memberID:7 alarm:NOSPACE "), "");
     });
 
     it("reports an unhealthy or busy cluster", () => {
         for (const [reason, actual] of [
-            [/^alarm CORRUPT/, problem(ALL, VOTERS, "", "memberID:1 alarm:CORRUPT ")],
+            [/^alarm CORRUPT/, problem(ALL, VOTERS, "", "memberID:7 alarm:CORRUPT ")],
             [/^members are joining or leaving: 2 voters, 3 desired/, problem(ALL, [voter(0), voter(1), learner(2)])],
             [/^members are joining or leaving: 3 voters, 5/, problem(ALL, VOTERS, "STS_REPLICAS=5")],
             [/^members are joining or leaving/, problem(ALL, [...VOTERS, learner(3)])],

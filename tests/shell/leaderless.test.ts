@@ -92,12 +92,14 @@ describe("a pod without data", () => {
         return out.join(" ");
     };
 
+    const REPORTS = "cluster_state_set empty-1 1 a f";
+
     it("restores the requested snapshot, whether or not the cluster was ever bootstrapped", () => {
         for (const state of [
             [REQUEST, "initialClusterSize 3"],
             [REQUEST, "formed id"],
         ]) {
-            assert.equal(start(state, "preflight_recovery() { :; }"), "begins");
+            assert.equal(start(state, "preflight_recovery() { :; }"), `${REPORTS} begins`);
         }
     });
 
@@ -107,8 +109,8 @@ describe("a pod without data", () => {
             [REQUEST, "formed id"],
         ]) {
             const unread = 'preflight_recovery() { rm -f "$STATE_DIR/cluster-state.$$"; return 1; }';
-            assert.equal(start(state, unread), "awaits 1 a f again");
-            assert.equal(start(state, "", "state/recovery-since"), "again", "the status is already set");
+            assert.equal(start(state, unread), `${REPORTS} awaits 1 a f again`);
+            assert.equal(start(state, "", "state/recovery-since"), `${REPORTS} again`, "the status is already set");
         }
     });
 
@@ -126,7 +128,7 @@ describe("a pod without data", () => {
     it("reports its empty disk before a snapshot bootstraps a cluster", () => {
         const unreported = "report_empty() { return 1; }\npreflight_recovery() { :; }";
         assert.equal(start([REQUEST, "initialClusterSize 3"], unreported), "again");
-        assert.equal(start([REQUEST, "formed id"], unreported), "begins");
+        assert.equal(start([REQUEST, "formed id"], unreported), `${REPORTS} begins`);
     });
 
     it("restores only when every disk is reported empty and no PVC is left from a larger cluster", () => {

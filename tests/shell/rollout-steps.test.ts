@@ -54,11 +54,45 @@ describe("a rollout step", () => {
         const off = runStep("AUTH=off");
         assert.equal(off.out, FINISHED);
         assert.match(off.said, /^etcd_ctl voter auth disable$/m);
-        assert.doesNotMatch(runStep("").said, /etcd_ctl/);
+        assert.doesNotMatch(runStep("").said, /auth disable/);
         assert.doesNotMatch(runStep("AUTH=off; restart_pick_next() { echo 2; }").said, /etcd_ctl/);
         const { out, statusText } = runStep("AUTH=off; etcd_ctl() { CTL_ERROR=busy; return 1; }");
         assert.equal(out, "again");
         assert.match(statusText!, /^waiting: .* auth could not be turned off: busy$/);
+    });
+
+    const ROLLBACK_ALARM = "memberID:1 alarm:NOSPACE ";
+    /** etcd lists `alarms`, and the alarm command named `broken` fails. */
+    function underAlarms(alarms: string[], { broken = "", code = "" } = {}) {
+        const result = runStep(`${code}
+            etcd_ctl() {
+                echo "etcd_ctl $*" >&2
+                if [ "$3" = '${broken}' ]; then CTL_ERROR=busy; return 1; fi
+                printf '${alarms.map((alarm) => `${alarm}\\n`).join("")}'
+            }`);
+        return { ...result, disarms: /^etcd_ctl voter alarm disarm$/m.test(result.said) };
+    }
+
+    it("disarms the alarm of an abandoned rollback, but only after the last restart", () => {
+        const { out, disarms } = underAlarms([ROLLBACK_ALARM]);
+        assert.deepEqual([out, disarms], [FINISHED, true]);
+        assert.equal(underAlarms([ROLLBACK_ALARM], { code: "restart_pick_next() { echo 2; }" }).disarms, false);
+    });
+
+    it("never disarms another alarm", () => {
+        const [full, corrupt] = ["memberID:11 alarm:NOSPACE ", "memberID:7 alarm:CORRUPT "];
+        for (const alarms of [[], [full], [ROLLBACK_ALARM, full], [corrupt, ROLLBACK_ALARM]]) {
+            const { out, disarms } = underAlarms(alarms);
+            assert.deepEqual([out, disarms], [FINISHED, false], alarms.join());
+        }
+    });
+
+    it("does not finish while the alarms cannot be listed or disarmed", () => {
+        for (const broken of ["list", "disarm"]) {
+            const { out, statusText } = underAlarms([ROLLBACK_ALARM], { broken });
+            assert.equal(out, "again", broken);
+            assert.match(statusText!, /^waiting: .* the alarms could not be checked or disarmed: busy$/);
+        }
     });
 
     it("restarts one pod if the disruption budget allows it", () => {

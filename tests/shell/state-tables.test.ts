@@ -62,7 +62,8 @@ function keysWrittenBy(script: string): string[] {
     const code = codeOf(script);
     const single = captures(code, /\bcluster_state_set(?:_if_changed)? "?([a-z][\w$-]*)/g);
     const json = code.includes("cluster_state_compare_and_set ") ? linesWith(code, /compare_and_set |\bdata=/) : "";
-    return withOrdinalAsN([...single, ...jsonKeys(json)]);
+    const patched = captures(code, /\bcluster_state_patch "\{\\"data\\":(.*)/g).flatMap(jsonKeys);
+    return withOrdinalAsN([...single, ...jsonKeys(json), ...patched]);
 }
 
 const writtenKeys = unique(scripts.flatMap(keysWrittenBy));
@@ -132,7 +133,7 @@ describe("the names that outlive a release", () => {
             writtenKeys,
             `initialClusterSize formation member-N formed root epoch-N repair downgrade storage-N v2-N
             recovery-begun recovered recovered-members recovery-refused recovery-hold
-            rolled-out logins logins-recovered`,
+            rolled-out logins logins-recovered rollback empty-N`,
         );
     });
 
@@ -164,14 +165,16 @@ describe("the names that outlive a release", () => {
     it("include the event reasons", () => {
         assertPinned(
             captures(ALL_CODE, /\bevent_emit\w* (?:Normal|Warning) (\w+)/g),
-            "Progress Waiting Failed Unprotected Restoring BackupProven BackupFailed DefragmentationFailed",
+            `Progress Waiting Failed Unprotected Restoring BackupProven BackupFailed DefragmentationFailed
+            SafetyBackup WritesStopped`,
         );
     });
 
     it("include the fields of a backup manifest", () => {
         assertPinned(
             jsonKeys(codeOf("backup/verify.sh")),
-            "file sha256 size revision hash compactRevision keys clusterId etcdVersion taken proven members agreed reason",
+            `file sha256 size revision hash compactRevision keys clusterId etcdVersion taken proven members agreed reason
+            namespace stack storedSize keyFingerprint`,
         );
     });
 

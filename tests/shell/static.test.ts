@@ -43,7 +43,9 @@ function localsOf(body: string): string[] {
 
 /** The globals that a module's functions set. Variables for one command, or for a child process, do not count. */
 function globalsSetBy(text: string): string[] {
-    const code = functionsWithBodies(text).reduce((all, { body }) => all + body, "");
+    const code = functionsWithBodies(text)
+        .reduce((all, { body }) => all + body, "")
+        .replaceAll(/\benv(?:\s+(?:[A-Z_]+=\S+|\\$))+/gm, "env");
     const assigned = [...code.matchAll(/(?<![\w$"-])([A-Z][A-Z_]+):?=|\bfor ([A-Z_]+) in/g)].map(
         ([, a, b]) => (a ?? b)!,
     );
@@ -167,7 +169,9 @@ describe("script text", () => {
         const libraries = sourcedBy(text).map(textOf).join("\n");
 
         it(`${name} and its modules have one default per variable and one function per name`, () => {
-            const defaults = [...new Set((text + libraries).match(/\$\{[A-Z_]+:-\d+\}/g))];
+            // The check of the store has its own, shorter timeouts; backup-check.test.ts tests that they apply.
+            const own = name === "backup/check.sh" ? text.replaceAll(/\$\{STORE_(RETRIES|PAUSE):-\d+\}/g, "") : text;
+            const defaults = [...new Set((own + libraries).match(/\$\{[A-Z_]+:-\d+\}/g))];
             const variables = defaults.map((each) => each.slice(2, each.indexOf(":")));
             const names = [...variables, ...functionsOf(libraries).map((each) => each.name)];
             assert.deepEqual(names, [...new Set(names)]);

@@ -70,10 +70,13 @@ describe("EtcdCluster", () => {
             [
                 "kubernetes:apps/v1:Deployment etcd-backup-metrics",
                 "kubernetes:batch/v1:CronJob etcd-backup",
+                "kubernetes:batch/v1:Job etcd-backup-check",
                 "kubernetes:batch/v1:Job etcd-backup-gate",
+                "kubernetes:batch/v1:Job etcd-backup-volume",
                 "kubernetes:batch/v1:Job etcd-before-change",
                 "kubernetes:core/v1:ConfigMap etcd-backup",
                 `kubernetes:core/v1:ConfigMap etcd-scripts-${hashOf(scriptsFor("backup"))}`,
+                "kubernetes:core/v1:PodTemplate etcd-backup-list",
                 "kubernetes:core/v1:ServiceAccount etcd-backup",
                 "kubernetes:rbac.authorization.k8s.io/v1:Role etcd-backup",
                 "kubernetes:rbac.authorization.k8s.io/v1:RoleBinding etcd-backup",

@@ -11,6 +11,33 @@ export const EtcdBackupBeforeChange = {
 } as const;
 export type EtcdBackupBeforeChange = (typeof EtcdBackupBeforeChange)[keyof typeof EtcdBackupBeforeChange];
 
+/** How snapshots are compressed. */
+export const EtcdBackupCompression = {
+    /** With gzip. */
+    Gzip: "gzip",
+    /** Not at all. Faster if the values are already compressed or encrypted. */
+    None: "none",
+} as const;
+export type EtcdBackupCompression = (typeof EtcdBackupCompression)[keyof typeof EtcdBackupCompression];
+
+/** What deletes old backups. */
+export const EtcdBackupRetention = {
+    /** The backup Job, according to `keep`. */
+    Job: "job",
+    /** The bucket's lifecycle rules. No pod deletes anything, so the credentials need no permission to delete. */
+    Bucket: "bucket",
+} as const;
+export type EtcdBackupRetention = (typeof EtcdBackupRetention)[keyof typeof EtcdBackupRetention];
+
+/** Whether `pulumi up` tests the store when the backup settings are new or changed. */
+export const EtcdBackupCheck = {
+    /** It writes and reads a small file after the members are Ready, and fails if that does not work. */
+    Require: "require",
+    /** The store is first used by the first backup. */
+    Off: "off",
+} as const;
+export type EtcdBackupCheck = (typeof EtcdBackupCheck)[keyof typeof EtcdBackupCheck];
+
 /** Scheduled backups. `schedule` and exactly one destination are required. */
 export interface EtcdBackup {
     /** Cron schedule; `0 * * * *` is hourly. If all volumes are lost, so are the writes since the last backup. */
@@ -23,8 +50,32 @@ export interface EtcdBackup {
     s3?: EtcdBackupS3;
     /** Store backups in an existing Azure Blob Storage container. */
     azure?: EtcdBackupAzure;
+    /** Store backups in an existing Google Cloud Storage bucket. */
+    gcs?: EtcdBackupGcs;
+    /** Run the backup and restore pods as this existing ServiceAccount, for example one with a workload identity. */
+    serviceAccountName?: string;
+    /** Annotations of the ServiceAccount `NAME-backup`, such as `eks.amazonaws.com/role-arn`. */
+    serviceAccountAnnotations?: Record<string, string>;
+    /** URL of an HTTP proxy for the store, such as `http://proxy.example.org:3128`. */
+    proxy?: string;
+    /** Defaults to `gzip`. */
+    compression?: EtcdBackupCompression;
+    /**
+     * Name of a Secret whose entry `key` encrypts the snapshots before they are uploaded. Its other entries are previous keys,
+     * which only decrypt. Keep a copy of the keys outside the cluster: no backup can be restored without its key.
+     */
+    encryptionKeySecret?: string;
+    /** Defaults to `job`. */
+    retention?: EtcdBackupRetention;
     /** How many backups to keep. Only verified backups count. */
     keep?: EtcdBackupKeep;
+    /** Defaults to `require`. */
+    check?: EtcdBackupCheck;
+    /**
+     * The ephemeral storage that backup and restore pods request, or `0` for none. Defaults to twice the database quota plus
+     * 256Mi.
+     */
+    ephemeralStorage?: string;
     /**
      * Whether `pulumi up` takes and verifies a backup before a scale-down or a change of the etcd image. Other changes, a cluster
      * without a quorum, and `kubectl scale` never wait for a backup. Defaults to `require`.
@@ -59,8 +110,11 @@ export type EtcdS3Encryption = (typeof EtcdS3Encryption)[keyof typeof EtcdS3Encr
 export interface EtcdBackupS3 {
     /** Name of an existing bucket. */
     bucket: string;
-    /** Name of a Secret with `access-key-id` and `secret-access-key`, and optionally `session-token` and `ca.crt`. */
-    secret: string;
+    /**
+     * Name of a Secret with `AWS_ACCESS_KEY_ID` and `AWS_SECRET_ACCESS_KEY` (or `access-key-id` and `secret-access-key`), and
+     * optionally `ca.crt`. Without it, the pods use the identity of their ServiceAccount.
+     */
+    secret?: string;
     /** URL of the service. Defaults to the AWS endpoint for `region`. */
     endpoint?: string;
     /** Region of the bucket. Required unless `endpoint` is set. */
@@ -81,11 +135,26 @@ export interface EtcdBackupAzure {
     container: string;
     /** Name of the storage account. */
     account: string;
-    /** Name of a Secret with `account-key` or the container's `sas-url`, and optionally `ca.crt`. */
-    secret: string;
+    /**
+     * Name of a Secret with `account-key` or the container's `sas-url`, and optionally `ca.crt`. Without it, the pods use the
+     * identity of their ServiceAccount.
+     */
+    secret?: string;
     /** URL of the account's Blob service. Defaults to `https://ACCOUNT.blob.core.windows.net`. */
     endpoint?: string;
     /** Directory in the container. Defaults to the root. */
+    prefix?: string;
+}
+
+/** A Google Cloud Storage bucket. */
+export interface EtcdBackupGcs {
+    /** Name of an existing bucket. */
+    bucket: string;
+    /** Name of a Secret with `service-account.json`. Without it, the pods use the identity of their ServiceAccount. */
+    secret?: string;
+    /** URL of the JSON API, such as that of a private endpoint. Defaults to `https://storage.googleapis.com/storage/v1/`. */
+    endpoint?: string;
+    /** Directory in the bucket. Defaults to the root. */
     prefix?: string;
 }
 

@@ -18,11 +18,15 @@ import type { TlsArgs } from "./tls";
 
 export {
     EtcdBackupBeforeChange,
+    EtcdBackupCheck,
+    EtcdBackupCompression,
+    EtcdBackupRetention,
     type EtcdBackup,
     EtcdS3Addressing,
     EtcdS3Encryption,
     type EtcdBackupS3,
     type EtcdBackupAzure,
+    type EtcdBackupGcs,
     type EtcdBackupKeep,
 } from "./backup";
 export { EtcdClientLogin, EtcdRights, type EtcdClientAccess, type EtcdClient } from "./clients";

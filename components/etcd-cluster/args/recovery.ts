@@ -19,6 +19,14 @@ export interface RecoveryArgs {
      */
     recoverSnapshot?: string;
     /**
+     * Allows `recoverSnapshot` to roll a serving cluster back to a backup. Without it, `pulumi up` changes nothing and prints the
+     * value to set. The value names the backup and the cluster ID, so it works only once. Client writes are stopped and a safety
+     * backup is taken first.
+     * Changing it restarts etcd on all members if it confirms a rollback.
+     * @default none
+     */
+    confirmRollback?: string;
+    /**
      * Confirms that all volumes were rolled back on purpose, so that the fenced members start on them. Writes after the volume
      * snapshots were taken are lost. Use any new value, such as a date; a value that was already set when a member was fenced has
      * no effect. Not needed while the cluster has a quorum, because a rolled-back member is then replaced.

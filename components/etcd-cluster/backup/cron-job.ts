@@ -4,18 +4,16 @@
  * credentials.
  */
 import type * as k8s from "@pulumi/kubernetes";
-import type * as pulumi from "@pulumi/pulumi";
+import * as pulumi from "@pulumi/pulumi";
 
 import { backupLabelsOf, namesOf } from "../names";
 import type { EtcdOptions } from "../config/options";
 import type { Backup } from "../config/settings/backup-options";
-import { withDefaultResources } from "../config/resources";
-import { storeAccess, WORK } from "./store";
-import { jobPod, scriptContainer } from "../shared/job-pod";
+import { backupAccount, etcdContainer, storeContainer, storePod, withWorkSpace } from "./store-pod";
 import { labelled, metadata } from "../shared/metadata";
 import { jobEnvironment, POD_UID, scriptEnvironment } from "../shared/pod";
 import type { Scripts } from "../shared/scripts";
-import { podVolumes, rootLoginMounts, scriptMounts } from "../shared/volumes";
+import { podVolumes, rootLoginMounts } from "../shared/volumes";
 
 type Container = k8s.types.input.core.v1.Container;
 type Variables = k8s.types.input.core.v1.EnvVar[];
@@ -65,52 +63,24 @@ export function backupPod(
     initialClusterToken: pulumi.Input<string>,
     reason?: string,
 ): k8s.types.input.core.v1.PodTemplateSpec {
-    const commonEnv = [
+    const env = [
+        ...scriptEnvironment(options, initialClusterToken),
         POD_UID,
         ...jobEnvironment(),
         { name: "RESULTS_NAME", value: namesOf(options.name).backup },
+        { name: "STACK", value: `${pulumi.getProject()}/${pulumi.getStack()}` },
         ...(reason === undefined ? [] : [{ name: "REASON", value: reason }]),
     ];
-    const etcdStepMounts = [...rootLoginMounts(options), WORK];
-    const access = storeAccess(backup);
-    const storeStepMounts = [...scriptMounts, WORK, access.mount];
-    const step = (
-        name: string,
-        image: pulumi.Input<string>,
-        mounts: typeof etcdStepMounts,
-        env: Variables,
-        overrides: Partial<Container>,
-    ) =>
-        scriptContainer(options, `backup/${name}.sh`, {
-            name,
-            image,
-            env: [...scriptEnvironment(options, initialClusterToken), ...commonEnv, ...env],
-            volumeMounts: mounts,
-            ...overrides,
-        });
-    // The requests are adjustable because a LimitRange may cap the ratio of limit to request.
-    const etcdStep = {
-        resources: withDefaultResources(
-            { requests: REQUESTS, limits: options.resources.limits },
-            { requests: options.helperResources?.requests },
-        ),
-    };
-    const storeStep = {
-        resources: withDefaultResources({ requests: REQUESTS, limits: { memory: "1Gi" } }, options.helperResources),
-    };
-    return jobPod(options, "backup", backupLabelsOf(options.name), {
-        serviceAccountName: namesOf(options.name).backup,
-        initContainers: [
-            step("save", options.image, etcdStepMounts, [], etcdStep),
-            step("copy", backup.image, storeStepMounts, access.env, storeStep),
-            step("verify", options.image, etcdStepMounts, [], etcdStep),
-        ],
-        containers: [step("publish", backup.image, storeStepMounts, [...access.env, ...retention(backup)], storeStep)],
-        volumes: [...podVolumes(options, scripts, etcdStepMounts), ...access.volumes],
+    const etcdStep = (name: string): Container => etcdContainer(options, `backup/${name}.sh`, name, env);
+    const storeStep = (name: string, more: Variables = []): Container =>
+        storeContainer(options, backup, `backup/${name}.sh`, name, [...env, ...more]);
+    return storePod(options, backup, "backup", {
+        serviceAccountName: backupAccount(options),
+        initContainers: [withWorkSpace(options, backup, etcdStep("save")), storeStep("copy"), etcdStep("verify")],
+        containers: [storeStep("publish", retention(backup))],
+        volumes: podVolumes(options, scripts, rootLoginMounts(options)),
     });
 }
-
-const REQUESTS = { cpu: "50m", memory: "128Mi" };
 
 function retention({ keep }: Backup): Variables {
     return Object.entries(keep).map(([period, count]) => ({

@@ -15,6 +15,7 @@ import { withDefaultResources } from "../config/resources";
 import type { Backup } from "../config/settings/backup-options";
 import { AWAITED, ONE_TRY } from "../shared/awaited-job";
 import { backupPod } from "./cron-job";
+import { volumeJobVariables } from "./store-pod";
 import { jobPod, scriptContainer } from "../shared/job-pod";
 import { labelled, metadata, NOT_AWAITED } from "../shared/metadata";
 import { jobEnvironment, scriptEnvironment, SMALL } from "../shared/pod";
@@ -83,6 +84,7 @@ export function backupGate(
                             ...scriptEnvironment(options, initialClusterToken),
                             ...jobEnvironment(),
                             { name: "BACKUP_JOB", value: names.beforeChange },
+                            ...volumeJobVariables(options),
                             { name: "RESULTS_NAME", value: names.backup },
                             { name: "BEFORE_CHANGE", value: backup.beforeChange },
                             { name: "WANTED_REPLICAS", value: String(options.replicas) },

@@ -1,4 +1,4 @@
-/** Registers scheduled backups, the backup before a change, and the restore Job. */
+/** Registers scheduled backups, the check of their store, the backup before a change, and the restore Job. */
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 
@@ -8,23 +8,30 @@ import type { Context } from "../shared/context";
 import { WRITTEN_BY_PODS } from "../shared/metadata";
 import { registerAccess } from "../shared/rbac";
 import { registerScripts, scriptsFor } from "../shared/scripts";
+import { storeCheckJob } from "./check";
 import { backupCronJob } from "./cron-job";
 import { backupGate, beforeChangeJob } from "./gate";
+import { backupListTemplate } from "./list";
 import { backupMetrics, backupMetricsPolicy } from "./metrics";
 import { backupAccess, restoreAccess } from "./rbac";
-import { restoreJob } from "./restore";
+import { restoreJob, safetyBackupJob } from "./restore";
 import { backupResults } from "./results";
+import { mayOwnVolume } from "./store-pod";
+import { backupVolumeJob } from "./volume-job";
 
 /** The `backups` output, for people to read. Inside that location, each cluster has a directory named after its ID. */
 export function backupLocation({ name, backup }: EtcdOptions): string | undefined {
     if (!backup) {
         return undefined;
     }
-    const { volume, s3, azure } = backup;
+    const { volume, s3, azure, gcs } = backup;
     const directory = (...parts: (string | undefined)[]) => [...parts, name].filter((part) => part).join("/");
     const at = (endpoint?: string) => (endpoint ? ` at ${endpoint}` : "");
     if (s3) {
         return `s3://${directory(s3.bucket, s3.prefix)}${at(s3.endpoint)}`;
+    }
+    if (gcs) {
+        return `gs://${directory(gcs.bucket, gcs.prefix)}${at(gcs.endpoint)}`;
     }
     return azure
         ? `azure://${directory(azure.account, azure.container, azure.prefix)}${at(azure.endpoint)}`
@@ -33,8 +40,8 @@ export function backupLocation({ name, backup }: EtcdOptions): string | undefine
 
 /** Each list is empty if its resource is not needed. */
 export interface Backups {
-    /** The scripts ConfigMap, which the restore Job mounts too. */
-    scripts: pulumi.Resource[];
+    /** What every backup pod needs: the scripts, the permissions and the results ConfigMap. */
+    prerequisites: pulumi.Resource[];
     /** The Job that must finish before the StatefulSet changes. */
     gate: pulumi.Resource[];
 }
@@ -48,31 +55,59 @@ export function registerBackups(
     const { name, options, parent } = context;
     const { backup } = options;
     if (!backup) {
-        return { scripts: [], gate: [] };
+        return { prerequisites: [], gate: [] };
     }
-    const scripts = [registerScripts(context, "backup")];
-    const dependsOn = [
-        ...prerequisites,
-        ...scripts,
+    const own = [
+        registerScripts(context, "backup"),
         ...registerAccess(`${name}-backup`, backupAccess(options), parent),
         new k8s.core.v1.ConfigMap(`${name}-backup`, backupResults(options), { parent, ...WRITTEN_BY_PODS }),
     ];
     const inputs = [options, backup, scriptsFor("backup"), initialClusterToken] as const;
-    new k8s.batch.v1.CronJob(`${name}-backup`, backupCronJob(...inputs), { parent, dependsOn });
+    if (mayOwnVolume(options)) {
+        own.push(
+            new k8s.batch.v1.Job(`${name}-backup-volume`, backupVolumeJob(...inputs), { parent, dependsOn: [...own] }),
+        );
+    }
+    const dependsOn = [...prerequisites, ...own];
+    new k8s.core.v1.PodTemplate(`${name}-backup-list`, backupListTemplate(...inputs), { parent, dependsOn });
     new k8s.apps.v1.Deployment(`${name}-backup-metrics`, backupMetrics(...inputs), { parent, dependsOn });
     if (options.monitoringNamespace !== undefined) {
         const policy = backupMetricsPolicy(options, options.monitoringNamespace);
         new k8s.networking.v1.NetworkPolicy(`${name}-backup-metrics`, policy, { parent });
     }
     if (backup.beforeChange === "off") {
-        return { scripts, gate: [] };
+        return { prerequisites: own, gate: [] };
     }
     const job = new k8s.batch.v1.Job(`${name}-before-change`, beforeChangeJob(...inputs), { parent, dependsOn });
     const gate = new k8s.batch.v1.Job(`${name}-backup-gate`, backupGate(...inputs), {
         parent,
         dependsOn: [...dependsOn, job],
     });
-    return { scripts, gate: [gate] };
+    return { prerequisites: own, gate: [gate] };
+}
+
+/**
+ * Registers the check of the store and then the CronJob. `dependsOn` includes the rollout, so a store that is down cannot
+ * hold up the members. The CronJob keeps its old settings until the new etcd image and the new store have both worked.
+ */
+export function registerBackupSchedule(
+    { name, options, parent }: Context,
+    initialClusterToken: pulumi.Output<string>,
+    dependsOn: pulumi.Resource[],
+): void {
+    const { backup } = options;
+    if (!backup) {
+        return;
+    }
+    const inputs = [options, backup, scriptsFor("backup"), initialClusterToken] as const;
+    const check =
+        backup.check === "off"
+            ? []
+            : [new k8s.batch.v1.Job(`${name}-backup-check`, storeCheckJob(...inputs), { parent, dependsOn })];
+    new k8s.batch.v1.CronJob(`${name}-backup`, backupCronJob(...inputs), {
+        parent,
+        dependsOn: [...dependsOn, ...check],
+    });
 }
 
 /**
@@ -91,6 +126,15 @@ export function registerRestore(
         return [];
     }
     const access = registerAccess(`${name}-restore`, restoreAccess(options, recoverFrom), parent);
-    const job = restoreJob(options, backup, scriptsFor("backup"), initialClusterToken, { backupName, request });
-    return [new k8s.batch.v1.Job(`${name}-restore`, job, { parent, dependsOn: [...dependsOn, ...access] })];
+    const inputs = [options, backup, scriptsFor("backup"), initialClusterToken] as const;
+    const safetyBackup =
+        options.confirmRollback === undefined
+            ? []
+            : [new k8s.batch.v1.Job(`${name}-safety-backup`, safetyBackupJob(...inputs), { parent, dependsOn })];
+    return [
+        new k8s.batch.v1.Job(`${name}-restore`, restoreJob(...inputs, { backupName, request }), {
+            parent,
+            dependsOn: [...dependsOn, ...access, ...safetyBackup],
+        }),
+    ];
 }

@@ -16,6 +16,7 @@ import { RESTRICTED, initContainers, podSecurity, scriptCommand, scriptEnvironme
 import type { Scripts } from "../shared/scripts";
 import { withPodSettings } from "../shared/pod-settings";
 import { podVolumes, scriptMounts } from "../shared/volumes";
+import { hasIdentity } from "./store";
 
 const RESULTS: k8s.types.input.core.v1.VolumeMount = { name: "results", mountPath: "/results", readOnly: true };
 
@@ -41,7 +42,8 @@ export function backupMetrics(
             template: withPodSettings(options, "job", "backup-metrics", {
                 metadata: { labels },
                 spec: {
-                    serviceAccountName: names.backup,
+                    // The backup account may have a cloud identity, which a long-running pod should not hold.
+                    serviceAccountName: hasIdentity(backup) ? names.serviceAccount : names.backup,
                     automountServiceAccountToken: false,
                     enableServiceLinks: false,
                     // As PID 1, busybox httpd ignores SIGTERM. It has no work to finish.

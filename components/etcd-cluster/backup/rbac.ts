@@ -1,34 +1,66 @@
 import type { EtcdOptions } from "../config/options";
 import { PVC_TEMPLATE, namesOf } from "../names";
-import { access, allPodNames, allPvcNames, desiredStateRules, type Access } from "../shared/rbac";
+import { metadata } from "../shared/metadata";
+import {
+    access,
+    accessFor,
+    allPodNames,
+    allPvcNames,
+    desiredStateRules,
+    type Access,
+    type Rules,
+} from "../shared/rbac";
+import { hasIdentity } from "./store";
+import { backupAccount, mayOwnVolume, restoreAccount } from "./store-pod";
+
+const patching = (jobs: string[]): Rules =>
+    jobs.length === 0
+        ? []
+        : [{ apiGroups: ["batch"], resources: ["jobs"], resourceNames: jobs, verbs: ["get", "patch"] }];
 
 /**
- * Backup pods read the StatefulSet, which their events refer to, and write their results to one ConfigMap. The gate
- * may also patch the before-change Job in order to resume it. A patch cannot change what a Job's pods run.
+ * Backup pods read the StatefulSet, which their events refer to, and write their results to one ConfigMap. They
+ * may also patch the Jobs that they resume. A patch cannot change what a Job's pods run.
  */
 export function backupAccess(options: EtcdOptions): Access {
-    const { statefulSet, backup, beforeChange } = namesOf(options.name);
-    return access(options, backup, [
+    const { statefulSet, backup, beforeChange, backupVolume } = namesOf(options.name);
+    const rules = [
         { apiGroups: ["apps"], resources: ["statefulsets"], resourceNames: [statefulSet], verbs: ["get"] },
         { apiGroups: [""], resources: ["configmaps"], resourceNames: [backup], verbs: ["get", "patch"] },
         { apiGroups: [""], resources: ["events"], verbs: ["list", "create", "update"] },
-        ...(options.backup?.beforeChange === "off"
-            ? []
-            : [{ apiGroups: ["batch"], resources: ["jobs"], resourceNames: [beforeChange], verbs: ["get", "patch"] }]),
-    ]);
+        ...patching([
+            ...(options.backup?.beforeChange === "off" ? [] : [beforeChange]),
+            ...(mayOwnVolume(options) ? [backupVolume] : []),
+        ]),
+    ];
+    const { account, role, binding } = access(options, backup, rules);
+    const annotations = options.backup?.serviceAccountAnnotations;
+    // The gate keeps the program's own account, so a supplied one that is missing cannot hold up the members.
+    const subjects = [...new Set([backup, backupAccount(options)])].map((name) => ({
+        kind: "ServiceAccount",
+        name,
+        namespace: options.namespace,
+    }));
+    const own = annotations ? { ...account, metadata: { ...metadata(options, backup), annotations } } : account;
+    return { account: own, role, binding: { ...binding, subjects } };
 }
 
 /**
  * The restore Job reads the same objects as the rollout, so that it can report why the target member is not running.
- * For that one member it may also exec into the pod to copy the snapshot, resize the PVC, and delete an outdated pod
- * that does not start. The Role exists only while a restore is requested.
+ * For that one member it may also exec into the pod to copy the snapshot, resize the PVC, and delete an outdated pod.
+ * It may end its own Job. For a confirmed rollback it may also resume the safety backup and tell the
+ * members to stop. The Role exists only while a restore is requested.
  */
 export function restoreAccess(options: EtcdOptions, recoverFrom: number): Access {
-    const { statefulSet, clusterState, restore } = namesOf(options.name);
+    const { statefulSet, clusterState, restore, backup, safetyBackup } = namesOf(options.name);
     const target = [`${statefulSet}-${recoverFrom}`];
     const pods = allPodNames(options);
     const pvcs = allPvcNames(options);
-    return access(options, restore, [
+    const rollback = [
+        { apiGroups: [""], resources: ["configmaps"], resourceNames: [clusterState, backup], verbs: ["get", "patch"] },
+        ...patching([safetyBackup]),
+    ];
+    const rules = [
         ...desiredStateRules(options),
         { apiGroups: [""], resources: ["configmaps"], resourceNames: [clusterState], verbs: ["get"] },
         { apiGroups: [""], resources: ["pods"], resourceNames: pods, verbs: ["get"] },
@@ -43,5 +75,10 @@ export function restoreAccess(options: EtcdOptions, recoverFrom: number): Access
             resourceNames: [`${PVC_TEMPLATE}-${target[0]}`],
             verbs: ["patch"],
         },
-    ]);
+        ...patching([restore]),
+        ...(options.confirmRollback === undefined ? [] : rollback),
+    ];
+    return options.backup && hasIdentity(options.backup)
+        ? accessFor(restoreAccount(options), options, restore, rules)
+        : access(options, restore, rules);
 }

@@ -1,7 +1,7 @@
 /**
- * The restore Job, which exists while `recoverSnapshot` names a backup. It downloads the backup and copies it to the
- * target member's volume, where the member treats it like any snapshot file. The work is split so that no container has
- * both the store's credentials (`fetch`) and permission to exec into a member (`place`).
+ * The restore Job, which exists while `recoverSnapshot` names a backup. It downloads the backup, tests it, and copies it to
+ * the target member's volume, where the member treats it like any snapshot file. The work is split between the store's
+ * credentials (`fetch`), the root password (`prepare-backup`) and the permission to exec into a member (`place`).
  */
 import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
@@ -11,17 +11,17 @@ import type { EtcdOptions } from "../config/options";
 import { withDefaultResources } from "../config/resources";
 import type { Backup } from "../config/settings/backup-options";
 import { AWAITED, ONE_TRY } from "../shared/awaited-job";
-import { storeAccess } from "./store";
-import { jobPod, scriptContainer } from "../shared/job-pod";
+import { backupPod } from "./cron-job";
+import { suspendedJob } from "./gate";
+import { etcdContainer, restoreAccount, storeContainer, storePod, withWorkSpace, WORK } from "./store-pod";
+import { scriptContainer } from "../shared/job-pod";
 import { labelled, metadata } from "../shared/metadata";
 import { jobEnvironment, POD_UID, scriptEnvironment, SMALL } from "../shared/pod";
 import type { Scripts } from "../shared/scripts";
-import { podVolumes, scriptMounts } from "../shared/volumes";
+import { podVolumes, rootLoginMounts, scriptMounts } from "../shared/volumes";
 
 /** A backstop for the scripts' timeouts: 20 minutes to download, 20 to copy, and 10 for the member's pod to start. */
 const DEADLINE_SECONDS = 3600;
-
-const RESOURCES = { requests: { cpu: "50m", memory: "128Mi" }, limits: { memory: "1Gi" } };
 
 const TOKEN_MOUNT = { name: "account", mountPath: "/var/run/secrets/kubernetes.io/serviceaccount", readOnly: true };
 
@@ -33,47 +33,76 @@ export function restoreJob(
     initialClusterToken: pulumi.Input<string>,
     { backupName, request }: { backupName: string; request: pulumi.Input<string> },
 ): k8s.batch.v1.JobArgs {
-    const { restore: name } = namesOf(options.name);
-    const store = storeAccess(backup);
-    const mounts = [...scriptMounts, store.work];
+    const names = namesOf(options.name);
     const env = [...scriptEnvironment(options, initialClusterToken), POD_UID];
+    const fetch = storeContainer(options, backup, "backup/fetch.sh", "fetch", [
+        ...env,
+        { name: "WANTED", value: backupName },
+        { name: "WANTED_VERSION", value: options.version },
+    ]);
+    const { confirmRollback } = options;
+    const rollback = [
+        { name: "CONFIRMATION", value: confirmRollback },
+        { name: "SAFETY_JOB", value: names.safetyBackup },
+        { name: "SAFETY_RESULTS", value: names.backup },
+    ];
+    const place = scriptContainer(options, "backup/place.sh", {
+        name: "place",
+        image: options.toolboxImage,
+        env: [...env, ...jobEnvironment(), { name: "RECOVERY", value: request }, ...(confirmRollback ? rollback : [])],
+        resources: withDefaultResources({ ...SMALL, limits: { memory: "256Mi" } }, options.helperResources),
+        volumeMounts: [...scriptMounts, WORK, TOKEN_MOUNT],
+    });
+    const deadline = DEADLINE_SECONDS * (confirmRollback ? 2 : 1);
     return {
         metadata: {
-            ...metadata(options, name),
+            ...metadata(options, names.restore),
             labels: labelled(options, backupLabelsOf(options.name), "restore"),
-            annotations: { ...AWAITED, "pulumi.com/timeoutSeconds": String(DEADLINE_SECONDS) },
+            annotations: { ...AWAITED, "pulumi.com/timeoutSeconds": String(deadline) },
         },
         spec: {
             ...ONE_TRY,
-            activeDeadlineSeconds: DEADLINE_SECONDS,
-            // The pod has the backup labels, so a policy that lets backups reach the store covers restores too.
-            template: jobPod(options, "restore", backupLabelsOf(options.name), {
-                serviceAccountName: name,
+            activeDeadlineSeconds: deadline,
+            template: storePod(options, backup, "restore", {
+                serviceAccountName: restoreAccount(options),
                 // Only `place` gets a token.
                 automountServiceAccountToken: false,
                 containers: [
-                    scriptContainer(options, "backup/fetch.sh", {
-                        name: "fetch",
-                        image: backup.image,
-                        env: [...env, ...store.env, { name: "WANTED", value: backupName }],
-                        resources: withDefaultResources(RESOURCES, options.helperResources),
-                        volumeMounts: [...mounts, store.mount],
-                    }),
-                    scriptContainer(options, "backup/place.sh", {
-                        name: "place",
-                        image: options.toolboxImage,
-                        env: [...env, ...jobEnvironment(), { name: "RECOVERY", value: request }],
-                        resources: withDefaultResources(
-                            { ...SMALL, limits: { memory: "256Mi" } },
-                            options.helperResources,
-                        ),
-                        volumeMounts: [...mounts, TOKEN_MOUNT],
-                    }),
+                    withWorkSpace(options, backup, fetch),
+                    etcdContainer(options, "backup/prepare.sh", "prepare-backup", env),
+                    place,
                 ],
-                volumes: [...podVolumes(options, scripts, mounts), ...store.volumes, tokenVolume()],
+                volumes: [...podVolumes(options, scripts, rootLoginMounts(options)), tokenVolume()],
             }),
         },
     };
+}
+
+/** The backup of the data that a rollback replaces. It deletes nothing, because retention might delete the rollback's target. */
+export function safetyBackupJob(
+    options: EtcdOptions,
+    backup: Backup,
+    scripts: Scripts,
+    initialClusterToken: pulumi.Input<string>,
+): k8s.batch.v1.JobArgs {
+    const names = namesOf(options.name);
+    // The reason is part of the pod template, so each confirmation gets a new Job.
+    const reason = `before a rollback to ${options.confirmRollback}`;
+    const template = backupPod(options, { ...backup, retention: "bucket" }, scripts, initialClusterToken, reason);
+    if (backup.volume === undefined) {
+        return suspendedJob(options, names.safetyBackup, template);
+    }
+    // The restore pod has mounted the volume, which may attach to only one node.
+    const spec = template.spec as k8s.types.input.core.v1.PodSpec;
+    const restorePod = {
+        labelSelector: { matchLabels: { "job-name": names.restore } },
+        topologyKey: "kubernetes.io/hostname",
+    };
+    const affinity = {
+        ...spec.affinity,
+        podAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [restorePod] },
+    };
+    return suspendedJob(options, names.safetyBackup, { ...template, spec: { ...spec, affinity } });
 }
 
 /** The ServiceAccount volume that Kubernetes would otherwise mount into every container. */

@@ -4,53 +4,62 @@
  */
 import type * as k8s from "@pulumi/kubernetes";
 
-import { EtcdS3Addressing, type EtcdBackupAzure, type EtcdBackupS3 } from "../args";
-import type { Backup } from "../config/settings/backup-options";
-import { SECRET_MODE } from "../shared/volumes";
+import {
+    EtcdS3Addressing,
+    type EtcdBackup,
+    type EtcdBackupAzure,
+    type EtcdBackupGcs,
+    type EtcdBackupS3,
+} from "../args";
 
-type Mount = k8s.types.input.core.v1.VolumeMount;
 type Variables = k8s.types.input.core.v1.EnvVar[];
-type Destination = Pick<Backup, "volume" | "s3" | "azure">;
+type Store = Omit<EtcdBackup, "schedule">;
 type Remote = Record<string, string | undefined>;
 
 /** The mount point of `backup.volume`. */
-const VOLUME_DIR = "/backup";
+export const VOLUME_DIR = "/backup";
 
-const STORE: Mount = { name: "store", mountPath: "/secrets/store", readOnly: true };
-const VOLUME: Mount = { name: "backup", mountPath: VOLUME_DIR };
-/** Scratch space in which one step leaves files for the next. */
-export const WORK: Mount = { name: "work", mountPath: "/work" };
+/** The name of the Secret with the store's credentials, if there is one. */
+export const storeSecret = ({ s3, azure, gcs }: Store): string | undefined => (s3 ?? azure ?? gcs)?.secret;
 
-/** What a container needs to use the store: variables, and a mount of the credentials or of the backup volume. */
-export function storeAccess(backup: Destination) {
-    const secret = (backup.s3 ?? backup.azure)?.secret;
-    const storeVolume: k8s.types.input.core.v1.Volume = secret
-        ? { name: STORE.name, secret: { secretName: secret, defaultMode: SECRET_MODE } }
-        : { name: VOLUME.name, persistentVolumeClaim: { claimName: backup.volume! } };
-    return {
-        env: storeEnvironment(backup),
-        mount: secret ? STORE : VOLUME,
-        work: WORK,
-        volumes: [{ name: WORK.name, emptyDir: {} }, storeVolume],
-    };
+/** Whether the pods may log in to the cloud as their ServiceAccount. Keys in the Secret take precedence. */
+export const hasIdentity = (store: Store): boolean =>
+    store.serviceAccountName !== undefined ||
+    store.serviceAccountAnnotations !== undefined ||
+    (store.volume === undefined && storeSecret(store) === undefined);
+
+export function storeEnvironment(store: Store): Variables {
+    const usesIdentity = hasIdentity(store);
+    return [
+        ...destination(store),
+        ...variables({
+            STORE_IDENTITY: usesIdentity ? "yes" : undefined,
+            // The SDK asks the token service of this region.
+            AWS_REGION: usesIdentity ? store.s3?.region : undefined,
+            STORE_PROXY: store.proxy,
+            COMPRESSION: store.compression,
+            ENCRYPTED_WITH: store.encryptionKeySecret,
+            RETENTION: store.retention,
+        }),
+    ];
 }
 
-export function storeEnvironment({ s3, azure }: Destination): Variables {
+function destination({ s3, azure, gcs }: Store): Variables {
     if (s3) {
         return remote([s3.bucket, s3.prefix], s3Remote(s3));
     }
-    return azure
-        ? remote([azure.container, azure.prefix], azureRemote(azure))
-        : [{ name: "DESTINATION", value: VOLUME_DIR }];
+    if (gcs) {
+        return remote([gcs.bucket, gcs.prefix], gcsRemote(gcs));
+    }
+    return azure ? remote([azure.container, azure.prefix], azureRemote(azure)) : variables({ DESTINATION: VOLUME_DIR });
 }
 
+const variables = (values: Remote, prefix = ""): Variables =>
+    Object.entries(values).flatMap(([name, value]) => (value === undefined ? [] : [{ name: prefix + name, value }]));
+
 function remote(directory: (string | undefined)[], settings: Remote): Variables {
-    return [
-        { name: "DESTINATION", value: `store:${directory.filter((part) => part).join("/")}` },
-        ...Object.entries(settings).flatMap(([key, value]) =>
-            value === undefined ? [] : [{ name: `RCLONE_CONFIG_STORE_${key}`, value }],
-        ),
-    ];
+    const path = directory.filter((part) => part).join("/");
+    return [...variables({ DESTINATION: `store:${path}` }), ...variables(settings, "RCLONE_CONFIG_STORE_")];
 }
 
 function s3Remote(s3: EtcdBackupS3): Remote {
@@ -82,4 +91,15 @@ function s3CompatibleRemote({ endpoint, addressing }: EtcdBackupS3): Remote {
 
 function azureRemote({ account, endpoint }: EtcdBackupAzure): Remote {
     return { TYPE: "azureblob", ACCOUNT: account, ENDPOINT: endpoint, NO_CHECK_CONTAINER: "true" };
+}
+
+function gcsRemote({ endpoint }: EtcdBackupGcs): Remote {
+    return {
+        TYPE: "gcs",
+        // The client appends its paths to this URL.
+        ENDPOINT: endpoint?.replace(/\/?$/, "/"),
+        NO_CHECK_BUCKET: "true",
+        // Sends no ACL, which a bucket with uniform access would refuse.
+        BUCKET_POLICY_ONLY: "true",
+    };
 }

@@ -10,7 +10,11 @@ export const RESERVED_CONTAINERS = [
     "gate",
     "serve",
     "fetch",
+    "prepare-backup",
     "place",
+    "check-store",
+    "own-volume",
+    "list-backups",
     "defragment",
 ];
 export const RESERVED_INIT_CONTAINERS = ["toolbox", "kubectl", "ownership", "save", "copy", "verify"];
@@ -20,7 +24,7 @@ export const RESERVED_VOLUMES = [
     // The rollout's list of users to create.
     "clients",
     // Backup pods.
-    ...["work", "store", "backup", "results", "account"],
+    ...["work", "store", "backup", "backup-key", "results", "account"],
 ];
 /** Volumes that the user's containers must not mount: the data, the scripts' tools and state, and the token key. */
 export const PRIVATE_VOLUMES = [PVC_TEMPLATE, "toolbox", "state", "jwt-key"];

@@ -11,12 +11,13 @@ export type Rules = k8s.types.input.rbac.v1.PolicyRule[];
 
 /** A ServiceAccount, a Role and the RoleBinding between them. All three have the same name. */
 export interface Access {
-    account: k8s.core.v1.ServiceAccountArgs;
+    /** Undefined if the Role is bound to a ServiceAccount that is created elsewhere. */
+    account?: k8s.core.v1.ServiceAccountArgs;
     role: k8s.rbac.v1.RoleArgs;
     binding: k8s.rbac.v1.RoleBindingArgs;
 }
 
-export function access(options: EtcdOptions, name: string, rules: Rules): Access {
+export function access(options: EtcdOptions, name: string, rules: Rules): Required<Access> {
     return {
         account: { metadata: metadata(options, name), automountServiceAccountToken: false },
         role: { metadata: metadata(options, name), rules },
@@ -26,6 +27,13 @@ export function access(options: EtcdOptions, name: string, rules: Rules): Access
             subjects: [{ kind: "ServiceAccount", name, namespace: options.namespace }],
         },
     };
+}
+
+/** The Role called `name`, bound to the existing ServiceAccount `account`. */
+export function accessFor(account: string, options: EtcdOptions, name: string, rules: Rules): Access {
+    const { role, binding } = access(options, name, rules);
+    const subjects = [{ kind: "ServiceAccount", name: account, namespace: options.namespace }];
+    return { role, binding: { ...binding, subjects } };
 }
 
 /** Read access to the desired state: the StatefulSet and the request ConfigMap. */
@@ -52,7 +60,7 @@ export function registerAccess(
     parent: pulumi.Resource,
 ): pulumi.Resource[] {
     return [
-        new k8s.core.v1.ServiceAccount(name, account, { parent }),
+        ...(account ? [new k8s.core.v1.ServiceAccount(name, account, { parent })] : []),
         new k8s.rbac.v1.Role(name, role, { parent }),
         new k8s.rbac.v1.RoleBinding(name, binding, { parent }),
     ];

@@ -21,9 +21,12 @@ const POSITION = String.raw`(?:^|[;&|({!]|\b(?:then|do|else|if|while|until|timeo
 /** Comments and arithmetic, which contain no commands. */
 const NOT_CODE = [/(^|\s)#.*$/gm, /\$\(\([^()]*\)\)/g];
 
-/** The code of each script that runs in a member's container, by name, without comments and plain arithmetic. */
+/** The restore Job runs this script with `kubectl exec`, and so without shim.sh. */
+const WITHOUT_SHIM = "member/writes.sh";
+
+/** The code of each script that a member's container runs itself, by name, without comments and plain arithmetic. */
 export function codeOf(directory: string): Map<string, string> {
-    const names = scriptNames(directory).filter((name) => /^(lib|member)\//.test(name));
+    const names = scriptNames(directory).filter((name) => /^(lib|member)\//.test(name) && name !== WITHOUT_SHIM);
     const code = (name: string) =>
         NOT_CODE.reduce(
             (text, aside) => text.replaceAll(aside, ""),

@@ -1,10 +1,13 @@
 // Backups by real Jobs: on demand, and before a change that requires one.
 import assert from "assert";
+import * as fs from "fs";
+import * as path from "path";
 
 import { progressOf, type PodOfBackup } from "../../../tools/cli/backup";
 import { describeResults } from "../../../tools/cli/backup-results";
 import { createBackupClaim, ON_VOLUME } from "../../support/e2e/backups";
 import { seed } from "../../support/e2e/data";
+import { volumeOfClaim } from "../../support/e2e/disks";
 import { EtcdView } from "../../support/e2e/etcd";
 import { EtcdStack } from "../../support/e2e/stack";
 import { waitFor } from "../../support/shell/wait";
@@ -24,19 +27,25 @@ const generation = (stack: EtcdStack) =>
 
 describe("backups", () => {
     it("are written to a volume and verified, before a scale-down and on demand", async () => {
-        // The first `pulumi up` takes no backup, so the store and the volume need not exist.
         await EtcdStack.with({ replicas: 2 }, async (stack) => {
             await stack.configureAll({ backup: AWAY });
-            await stack.upped();
+            const keys = ["access-key-id", "secret-access-key"].map((key) => `--from-literal=${key}=x`);
+            await stack.kubectl("create", "secret", "generic", "keys", ...keys);
+
+            // A store that is down fails `pulumi up`, but only after the cluster is up and has its outputs.
+            const first = await stack.up();
+            assert.ok(!first.ok, first.text);
+            assert.match(
+                first.text,
+                /backup settings do not work: cannot write to store:away: .*connection refused/,
+            );
             const view = await EtcdView.of(stack);
-            await view.settled(2);
+            await view.complete(2);
             await seed(view);
             assert.deepEqual(await results(stack), {});
 
             // While the store is unreachable, no member is removed.
             const before = [await generation(stack), await view.pods()];
-            const keys = ["access-key-id", "secret-access-key"].map((key) => `--from-literal=${key}=x`);
-            await stack.kubectl("create", "secret", "generic", "keys", ...keys);
             await stack.configure({ replicas: 1 });
             const held = await stack.up();
             assert.ok(!held.ok, held.text);
@@ -53,17 +62,43 @@ describe("backups", () => {
             const [id, made] = [BigInt(await view.clusterId()).toString(16), await results(stack)];
             assert.match(
                 made.proven!,
-                new RegExp(`^/backup/${stack.name}/${id}/[0-9]{8}T[0-9]{6}Z-[0-9]+-[0-9a-f-]{36}[.]db$`),
+                new RegExp(`^/backup/${stack.name}/${id}/[0-9]{8}T[0-9]{6}Z-[0-9]+-[0-9a-f-]{36}[.]db[.]gz$`),
             );
             assert.match(
                 describeResults(made),
                 /^newest verified backup: .* taken \d+ (s|min) ago$/,
                 "no failure is reported after the verified backup",
             );
-            await backUpOnDemand(stack, made.proven!);
+            await keepsItsImageAfterATypo(stack);
+            await leavesOtherFilesAlone(stack, () => backUpOnDemand(stack, made.proven!));
         });
     });
 });
+
+/** A version that does not exist reaches neither the members nor the CronJobs. */
+async function keepsItsImageAfterATypo(stack: EtcdStack): Promise<void> {
+    const images = () => stack.kubectl("get", "cronjobs", "-o", "jsonpath={..image}");
+    const before = await images();
+    await stack.configureAll({ version: "3.6.99", backup: { beforeChange: "off" } });
+    const { ok, text } = await stack.up();
+    assert.equal(ok, false, text);
+    assert.equal(await images(), before);
+}
+
+/** Turns the volume into one that is shared with another user, who owns its root directory. */
+async function leavesOtherFilesAlone(stack: EtcdStack, backUp: () => Promise<void>): Promise<void> {
+    const root = await volumeOfClaim(stack, ON_VOLUME.volume);
+    const other = path.join(root, "other");
+    fs.writeFileSync(other, "", { mode: 0o600 });
+    [root, other].forEach((file) => fs.chownSync(file, 1000, 1000));
+    fs.chmodSync(root, 0o755);
+    await backUp();
+    const owner = (file: string) => {
+        const { uid, gid, mode } = fs.statSync(file);
+        return `${uid}:${gid} ${(mode & 0o7777).toString(8)}`;
+    };
+    assert.deepEqual([root, other].map(owner), ["1000:1000 755", "1000:1000 600"]);
+}
 
 /** Takes a backup as `npm run backup` does. `before` is the name of the newest existing backup. */
 async function backUpOnDemand(stack: EtcdStack, before: string): Promise<void> {

@@ -81,7 +81,7 @@ describe("members that keep crashing", () => {
             assert.ok((await stack.destroy()).ok);
             await stack.kubectl("delete", "pvc", "--selector=app=etcd");
             const other = await stack.sibling(stack.name, { replicas: 1, backup: ON_VOLUME });
-            await restoreIntoNewStack(other, view.password)
+            await restoreIntoNewStack(other)
                 .then(async () => {
                     assert.equal(await hashOfData(await EtcdView.of(other)), hash);
                 })

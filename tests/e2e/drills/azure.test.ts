@@ -62,7 +62,7 @@ describe("Azure Blob Storage", () => {
             await stack.kubectl("create", "job", "now", `--from=cronjob/${stack.name}-backup`);
             await stack.kubectl("wait", "--for=condition=complete", "--timeout=600s", "job/now");
             const listed = await rclone("lsf", "--recursive", "--files-only", `store:${CONTAINER}`);
-            assert.match(listed, new RegExp(`^etcd/${stack.name}/[0-9a-f]+/[^/]+\\.db$`, "m"));
+            assert.match(listed, new RegExp(`^etcd/${stack.name}/[0-9a-f]+/[^/]+\\.db\\.gz$`, "m"));
             assert.match(listed, /\.json$/m);
         });
     });

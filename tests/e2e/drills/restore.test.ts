@@ -2,19 +2,22 @@
 import assert from "assert";
 
 import { Bucket } from "../../support/bucket";
-import { backUp, loseAllVolumes, restoreIntoNewStack, unsetRestore } from "../../support/e2e/backups";
+import { backUp, loseAllVolumes } from "../../support/e2e/backups";
 import { hashOfData, seed } from "../../support/e2e/data";
 import { EtcdView } from "../../support/e2e/etcd";
 import { EtcdStack } from "../../support/e2e/stack";
 import { runbook, typed } from "../../support/runbook";
-import { login, put } from "../../support/shell/client";
+import { call, login, put } from "../../support/shell/client";
+import { waitFor } from "../../support/shell/wait";
 
-const MEMBERS = 2;
+const RECOVERY = "docs/disaster-recovery.md";
+const ROLLBACK = "Roll back to an earlier backup";
+const MEMBERS = 3;
 /** Too much to restore onto volumes of the initial size. */
 const MEGABYTES = 60;
 
 describe("a restore", () => {
-    it("rolls back on resized volumes, fills a new stack, and reports when it leaves the cluster down", async function () {
+    it("rolls a serving cluster back once, works on resized volumes, and reports when it leaves the cluster down", async function () {
         this.timeout(2_400_000);
         await Bucket.with(async (bucket) => {
             // With an explicit quota and flags, the larger volumes restart no member.
@@ -29,25 +32,29 @@ describe("a restore", () => {
                 const hash = await seed(view, MEGABYTES);
                 await backUp(stack, "first");
 
-                await rollsBack(stack, view, hash);
+                const first = await rollsBack(stack, view, hash);
                 const told = ["get", "events", "--field-selector=reason=Restoring,type=Warning", "-o", "yaml"];
                 assert.match(
                     await stack.kubectl(...told),
                     /restoring backup infra-etcd-cluster\/[0-9a-f]+\/\d{8}T\d{6}Z-/,
                 );
-                const exec = ["exec", `${stack.name}-1`, "-c", "etcd", "--", "/toolbox/ls", "/var/run/etcd"];
+                const exec = ["exec", `${stack.name}-0`, "-c", "etcd", "--", "/toolbox/ls", "/var/run/etcd"];
                 assert.doesNotMatch(await stack.kubectl(...exec), /backup-/, "the file was not deleted");
                 const log = await stack.kubectl("logs", `job/${stack.name}-restore`, "--all-containers");
                 for (const text of [log, await stack.exported()]) {
                     assert.ok(!text.includes(bucket.keys.secret), "the store's secret key leaked");
                 }
-                await unsetRestore(stack);
+                await typed(stack, runbook(ROLLBACK, RECOVERY)[2]!);
 
                 await loseAllVolumes(stack);
-                await Promise.all([
-                    isRefused(stack).then(() => staysDown(stack)),
-                    EtcdStack.with({ replicas: 1 }, (other) => isRestoredInto(other, bucket, view.password, hash)),
-                ]);
+                await isRefused(stack);
+                await staysDown(stack);
+
+                // The new PVCs have the first size, which is too small for the backup.
+                await stack.configure({ recoverFrom: 1, recoverSnapshot: `backup:${first}` });
+                await stack.upped();
+                await view.complete(MEMBERS);
+                assert.equal(await hashOfData(view), hash);
             });
         });
     });
@@ -76,23 +83,52 @@ async function staysDown(stack: EtcdStack): Promise<void> {
     assert.match(text, /the cluster is down: no pod has data, no other member answers/);
 }
 
-/** Rolls a serving cluster with damaged data back to a backup, as documented. */
-async function rollsBack(stack: EtcdStack, view: EtcdView, hash: string): Promise<void> {
+/** Rolls a serving cluster with damaged data back to a backup, and then undoes that, as documented. Returns the backup's name. */
+async function rollsBack(stack: EtcdStack, view: EtcdView, hash: string): Promise<string> {
     await put(view.endpoint, "seed/000000", "spoiled", await login(view.endpoint, view.password));
-    const [lines] = runbook("Roll back to an earlier backup", "docs/disaster-recovery.md") as [string];
-    await typed(stack, lines.replace(/backup:\S+/, "backup:latest"));
+    const writer = view.writer();
+    const [request, confirm] = runbook(ROLLBACK, RECOVERY) as [string, string];
+    const failed = await typed(stack, request.replace(/backup:\S+/, "backup:latest")).then(
+        () => assert.fail("the rollback needs no confirmation"),
+        ({ stdout }: { stdout: string }) => stdout,
+    );
+    const first = confirmationIn(failed);
+    await view.complete(MEMBERS);
+
+    // The writer would continue in the restored cluster, so it ends when the rollback has stopped its writes.
+    const isStopped = async () => /NOSPACE/.test(JSON.stringify(await alarms(view)));
+    const [output] = await Promise.all([
+        typed(stack, confirm.replace("BACKUP-NAME@CLUSTER-ID", first)),
+        waitFor("the alarm", isStopped, { limit: 600, interval: 500 }).then(() => writer.stop()),
+    ]);
     await view.complete(MEMBERS);
     assert.equal(await hashOfData(view), hash);
+    assert.ok(writer.acknowledged.size > 100);
+    assert.equal((await writer.lost(view.endpoint)).length, writer.acknowledged.size);
+
+    // The same confirmation does not work for another request.
+    const [, safety] = /data before the rollback is kept: backup \S+\/([^/.]+)\.db/.exec(output) ?? assert.fail(output);
+    await stack.configure({ recoverSnapshot: `backup:${first.split("@")[0]}` });
+    const again = await stack.up();
+    assert.equal(again.ok, false, again.text);
+    const id = confirmationIn(again.text).split("@")[1]!;
+    assert.notEqual(id, first.split("@")[1]);
+
+    await stack.configure({ recoverSnapshot: `backup:${safety}`, confirmRollback: `${safety}@${id}` });
+    await stack.upped();
+    await view.complete(MEMBERS);
+    assert.deepEqual(await writer.lost(view.endpoint), []);
+    await put(
+        view.endpoint,
+        "after",
+        "the alarm in the safety backup is gone",
+        await login(view.endpoint, view.password),
+    );
+    return first.split("@")[0]!;
 }
 
-/** Restores into a new stack as documented. The new stack's root password replaces the old one. */
-async function isRestoredInto(stack: EtcdStack, bucket: Bucket, old: string, hash: string): Promise<void> {
-    await bucket.giveKeysTo(stack.namespace);
-    await stack.configureAll({ backup: bucket.backup });
-    await restoreIntoNewStack(stack, old);
-    const view = await EtcdView.of(stack);
-    await view.complete(1);
-    assert.notEqual(view.password, old);
-    assert.equal(await hashOfData(view), hash);
-    await assert.rejects(login(view.endpoint, old), /authentication failed/);
-}
+const confirmationIn = (output: string) =>
+    /'pulumi config set confirmRollback (\S+)'/.exec(output)?.[1] ?? assert.fail(output);
+
+const alarms = async ({ endpoint, password }: EtcdView) =>
+    call(endpoint, "maintenance/alarm", { action: "GET" }, await login(endpoint, password));

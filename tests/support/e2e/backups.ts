@@ -45,11 +45,6 @@ export const restoreLatest = (stack: EtcdStack) =>
 export const unsetRestore = (stack: EtcdStack) =>
     typed(stack, runbook("Restore a backup", "docs/disaster-recovery.md")[1]!);
 
-/** Runs the documented commands for a new stack. `password` is the root password at the time of the backup. */
-export async function restoreIntoNewStack(stack: EtcdStack, password: string): Promise<void> {
-    const [lines] = runbook("Restore into a new stack", "docs/disaster-recovery.md") as [string];
-    // This command would prompt for the password.
-    const [prompt] = /^pulumi config set --secret previousRootPassword.*\n/m.exec(lines)!;
-    await stack.configureSecret("previousRootPassword", password);
-    await typed(stack, lines.replace(prompt, ""));
-}
+/** Runs the documented commands for a new stack. */
+export const restoreIntoNewStack = (stack: EtcdStack) =>
+    typed(stack, runbook("Restore into a new stack", "docs/disaster-recovery.md")[0]!);

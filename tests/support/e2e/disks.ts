@@ -7,9 +7,11 @@ import { findSandbox } from "../../../tools/dev-cluster/kubernetes/sandbox";
 import { home } from "./processes";
 import type { EtcdStack } from "./stack";
 
-/** The root of a member's volume. It is mounted in the cluster's mount namespace, so the path goes through /proc. */
-export async function volumeOf(stack: EtcdStack, ordinal: number): Promise<string> {
-    const claim = `datadir-${stack.name}-${ordinal}`;
+/** The root of a member's volume. */
+export const volumeOf = (stack: EtcdStack, ordinal: number) => volumeOfClaim(stack, `datadir-${stack.name}-${ordinal}`);
+
+/** The root of a PVC's volume. It is mounted in the cluster's mount namespace, so the path goes through /proc. */
+export async function volumeOfClaim(stack: EtcdStack, claim: string): Promise<string> {
     const volume = await stack.kubectl("get", "pvc", claim, "-o", "jsonpath={.spec.volumeName}");
     const place = await stack.kubectl("get", "pv", volume, "-o", "jsonpath={.spec.hostPath.path}{.spec.local.path}");
     return path.join(`/proc/${findSandbox(home())!.pid}/root`, place);

@@ -56,17 +56,37 @@ export const clock = (seconds: number, onSleep = "") => `
         ${onSleep}
     }`;
 
-/** A stub for rclone. `faults` are case branches over its arguments, which may call `works "$@"` and `denied`. */
+/** A valid encryption key, and the fingerprint by which a manifest names a key. */
+export const KEY = "0123456789abcdef0123456789abcdef";
+export const fingerprintOf = (key: string) => createHash("sha256").update(key).digest("hex").slice(0, 16);
+/** What the `rclone` stub turns a text into when it encrypts it. */
+export const sealed = (key: string, text: string) => `obscured ${key}\n${text}`;
+
+/**
+ * A stub for rclone. `faults` are case branches over its arguments, which may call `works "$@"` and `denied`. The remote
+ * "sealed" prepends the password to a file, and requires the same password to remove it.
+ */
 export const rclone = (faults = "") => `
     timeout() { shift 3; "$@"; }
     denied() { echo denied >&2; return 1; }
+    sealed_path() { echo "$RCLONE_CONFIG_SEALED_REMOTE/\${1#sealed:}$RCLONE_CONFIG_SEALED_SUFFIX"; }
     works() {
         local each from='' to='' only='/*'
         for each; do
             if [ "$to" = --include ]; then only=$each; fi
             from=$to to=$each
         done
+        case "$from $to" in
+            'obscure -') echo "obscured $(cat)"; return ;;
+            *' sealed:'*) { echo "$RCLONE_CONFIG_SEALED_PASSWORD"; cat "$from"; } >"$(sealed_path "$to")"; return ;;
+            sealed:*)
+                if [ "$(head -n 1 "$(sealed_path "$from")")" != "$RCLONE_CONFIG_SEALED_PASSWORD" ]; then echo 'bad password' >&2; return 1; fi
+                tail -n +2 "$(sealed_path "$from")" >"$to"
+                return
+                ;;
+        esac
         case "$1 $2" in
+            'copy '*) for each in $(cat "$6"); do mkdir -p "$to/\${each%/*}" && cp "$from$each" "$to/$each"; done ;;
             copyto*) mkdir -p "\${to%/*}" && cp "$from" "$to" ;;
             deletefile*) rm "$to" ;;
             'lsf --recursive') cd "$to" && find * -type f ;;

@@ -1,6 +1,7 @@
 // Backup fixtures: the backup pod's four steps, run as the kubelet would run them, and a real S3 server.
+import assert from "assert";
 import { execFile, spawn, type ChildProcess } from "child_process";
-import { randomBytes } from "crypto";
+import { createHash, createHmac, randomBytes } from "crypto";
 import * as fs from "fs";
 import * as http from "http";
 import * as https from "https";
@@ -17,10 +18,13 @@ import type { FakePod } from "./pod";
 import { waitFor } from "./wait";
 
 export const STEPS = ["save", "copy", "verify", "publish"] as const;
-/** `fetch` is a step of a restore, not of a backup. */
-export type Step = (typeof STEPS)[number] | "fetch";
+/** `fetch` and `prepare` are steps of a restore. `check` and `list` have pods of their own. */
+export type Step = (typeof STEPS)[number] | "fetch" | "prepare" | "check" | "list";
 
 export const BUCKET = "backups";
+
+/** Keeps the AWS SDK from looking for the metadata service of a cloud machine. */
+const NO_METADATA = { AWS_EC2_METADATA_DISABLED: "true" };
 
 /** Inspects or changes a request before the server receives it. Returning true leaves the request unanswered. */
 type Intercept = (request: http.IncomingMessage) => boolean | void | Promise<boolean | void>;
@@ -28,12 +32,28 @@ type Intercept = (request: http.IncomingMessage) => boolean | void | Promise<boo
 /** The domain of a store with virtual-host addressing. */
 const DOMAIN = "s3.example";
 
+type Settings = Parameters<typeof storeEnvironment>[0];
+
+/** The environment that the program gives to containers that use the store, without retries. */
+export function backupEnvironment(settings: Settings): Record<string, string> {
+    const variables = storeEnvironment(settings) as { name: string; value: string }[];
+    return {
+        ...Object.fromEntries(variables.map(({ name, value }) => [name, value])),
+        ...NO_METADATA,
+        STORE_RETRIES: "1",
+    };
+}
+
 /** versitygw, behind a proxy that lets tests intercept requests. */
 export class Store {
     readonly keys = { id: randomBytes(8).toString("hex"), secret: randomBytes(16).toString("hex") };
     intercept: Intercept = () => {};
     /** Additional S3 settings for the backup. */
     settings: Partial<EtcdBackupS3> = {};
+    /** Additional backup settings. */
+    backup: Settings = {};
+    /** Changes the headers of the server's response. */
+    rewrite: (request: http.IncomingMessage, headers: http.IncomingHttpHeaders) => void = () => {};
     private server: ChildProcess | undefined;
     private port = 0;
     /** The proxy's port, which is kept after the proxy stops. */
@@ -76,12 +96,7 @@ export class Store {
     /** The environment that the program gives to containers that use this store. */
     get env(): Record<string, string> {
         const where = { bucket: BUCKET, secret: "keys", endpoint: this.endpoint, prefix: "some/where" };
-        const s3 = { ...where, ...this.settings };
-        const variables = storeEnvironment({ s3 }) as { name: string; value: string }[];
-        return {
-            ...Object.fromEntries(variables.map(({ name, value }) => [name, value])),
-            STORE_RETRIES: "1",
-        };
+        return backupEnvironment({ s3: { ...where, ...this.settings }, ...this.backup });
     }
 
     /** The content of its Secret. */
@@ -110,6 +125,7 @@ export class Store {
     async putAll(contents: Record<string, string | Buffer>): Promise<void> {
         const env = {
             PATH: process.env.PATH,
+            ...NO_METADATA,
             RCLONE_CONFIG_STORE_TYPE: "s3",
             RCLONE_CONFIG_STORE_PROVIDER: "Other",
             RCLONE_CONFIG_STORE_ENDPOINT: `http://127.0.0.1:${this.port}`,
@@ -127,6 +143,35 @@ export class Store {
         fs.rmSync(folder, { recursive: true });
     }
 
+    /** Sends a request to the S3 API as the account's owner, and returns the response's body. */
+    async request(method: string, target: string, body = "", headers: Record<string, string> = {}): Promise<string> {
+        const url = new URL(target, `http://127.0.0.1:${this.port}`);
+        const response = await fetch(url, {
+            method,
+            headers: signed(this.keys, method, url, body, headers),
+            ...(body && { body }),
+        });
+        const answer = await response.text();
+        assert.ok(response.ok, `${method} ${target}: ${answer}`);
+        return answer;
+    }
+
+    /** Creates a user who may only perform these actions, on the bucket or below the prefix. */
+    async userWith(actions: string[]): Promise<Access> {
+        const [id, secret] = [randomBytes(8).toString("hex"), randomBytes(16).toString("hex")];
+        environment().leaks.forbid(secret);
+        const account = `<Account><Access>${id}</Access><Secret>${secret}</Secret><Role>user</Role></Account>`;
+        await this.request("PATCH", "/create-user", account);
+        const Statement = actions.map((Action) => ({
+            Effect: "Allow",
+            Principal: { AWS: id },
+            Action,
+            Resource: `arn:aws:s3:::${BUCKET}${Action === "s3:ListBucket" ? "" : "/some/where/*"}`,
+        }));
+        await this.request("PUT", `/${BUCKET}?policy=`, JSON.stringify({ Version: "2012-10-17", Statement }));
+        return { env: this.env, secrets: { "store/access-key-id": id, "store/secret-access-key": secret } };
+    }
+
     /** Stops the server, so that connections are refused. */
     async stop(): Promise<void> {
         this.server?.kill("SIGKILL");
@@ -138,13 +183,17 @@ export class Store {
     private async serve(): Promise<void> {
         const data = path.join(this.folder, "data");
         const sidecar = path.join(this.folder, "sidecar");
-        fs.mkdirSync(path.join(data, BUCKET), { recursive: true });
-        fs.mkdirSync(sidecar, { recursive: true });
+        const versions = path.join(this.folder, "versions");
+        const users = path.join(this.folder, "users");
+        for (const folder of [path.join(data, BUCKET), sidecar, versions, users]) {
+            fs.mkdirSync(folder, { recursive: true });
+        }
         this.port = await freePort();
         const log = fs.openSync(path.join(this.folder, "log"), "a");
         const env = { PATH: process.env.PATH, ROOT_ACCESS_KEY: this.keys.id, ROOT_SECRET_KEY: this.keys.secret };
         const hosted = this.domain ? ["--virtual-domain", this.domain] : [];
-        const argv = ["--port", `127.0.0.1:${this.port}`, "--quiet", ...hosted, "posix", "--sidecar", sidecar, data];
+        const backend = ["posix", "--sidecar", sidecar, "--versioning-dir", versions, data];
+        const argv = ["--port", `127.0.0.1:${this.port}`, "--quiet", "--iam-dir", users, ...hosted, ...backend];
         this.server = spawn("versitygw", argv, { env, stdio: ["ignore", log, log] });
         fs.closeSync(log);
         await waitFor("the S3 server", () => fetch(`http://127.0.0.1:${this.port}/`), {
@@ -159,6 +208,7 @@ export class Store {
         const { method, url: target, headers } = request;
         const options = { host: "127.0.0.1", port: this.port, method, path: target, headers };
         const onward = http.request(options, (answer) => {
+            this.rewrite(request, answer.headers);
             response.writeHead(answer.statusCode!, answer.headers);
             answer.pipe(response);
         });
@@ -166,6 +216,28 @@ export class Store {
         request.on("error", () => onward.destroy());
         request.pipe(onward);
     }
+}
+
+/** The headers of a request with AWS Signature Version 4. The URL's parameters must be in alphabetical order. */
+function signed(keys: Store["keys"], method: string, url: URL, body: string, more: Record<string, string>) {
+    const sha256 = (content: string) => createHash("sha256").update(content).digest("hex");
+    const time = new Date().toISOString().replaceAll(/[-:]|\.\d+/g, "");
+    const headers = {
+        ...more,
+        "content-md5": createHash("md5").update(body).digest("base64"),
+        "x-amz-content-sha256": sha256(body),
+        "x-amz-date": time,
+    };
+    const all = Object.entries({ ...headers, host: url.host }).sort();
+    const names = all.map(([name]) => name).join(";");
+    const lines = all.map(([name, value]) => `${name}:${value}`);
+    const request = [method, url.pathname, url.search.slice(1), ...lines, "", names, sha256(body)].join("\n");
+    const scope = [time.slice(0, 8), "us-east-1", "s3", "aws4_request"];
+    const signature = [...scope, ["AWS4-HMAC-SHA256", time, scope.join("/"), sha256(request)].join("\n")]
+        .reduce((key, part) => createHmac("sha256", key).update(part).digest(), Buffer.from(`AWS4${keys.secret}`))
+        .toString("hex");
+    const authorization = `AWS4-HMAC-SHA256 Credential=${keys.id}/${scope.join("/")}, SignedHeaders=${names}, Signature=${signature}`;
+    return { ...headers, authorization };
 }
 
 async function freePort(): Promise<number> {
@@ -181,6 +253,14 @@ export interface Fetched {
     file: string | undefined;
     verdict: string;
     fact: (key: string) => string;
+    /** The restore's pod, in which `prepare` can run next. */
+    restore: Backup;
+}
+
+/** What a pod needs to use a store. */
+export interface Access {
+    env: Record<string, string>;
+    secrets: Record<string, string>;
 }
 
 /** One backup, run as the Job would run it. */
@@ -191,7 +271,7 @@ export class Backup {
     ) {}
 
     /** Prepares a backup to the store or, without one, to a volume in the cluster's directory. */
-    static async make(cluster: Cluster, store?: Store, env: Record<string, string> = {}): Promise<Backup> {
+    static async make(cluster: Cluster, store?: Access, env: Record<string, string> = {}): Promise<Backup> {
         if (!store) {
             fs.mkdirSync(path.join(cluster.folder, "backup"), { recursive: true });
         }
@@ -228,6 +308,21 @@ export class Backup {
         return undefined;
     }
 
+    /** Runs all steps, and fails with the termination message if one of them fails. */
+    static async take(cluster: Cluster, store: Access, env: Record<string, string> = {}): Promise<Backup> {
+        const backup = await Backup.make(cluster, store, env);
+        assert.equal(await backup.all(), undefined, `${backup.verdict}\n${backup.pod.said}`);
+        return backup;
+    }
+
+    /** Runs the check of the store, with its own retries. Returns its termination message, which is empty on success. */
+    static async check(cluster: Cluster, store: Access, env: Record<string, string> = {}): Promise<string> {
+        const check = await Backup.make(cluster, store, { STORE_RETRIES: "", RESULTS_NAME: "", ...env });
+        const code = await check.run("check");
+        assert.equal(code, check.verdict ? 1 : 0, check.pod.said);
+        return check.verdict;
+    }
+
     /** Its termination message. */
     get verdict(): string {
         return this.pod.file("work/verdict");
@@ -237,12 +332,12 @@ export class Backup {
      * Runs the restore Job's first container to completion. `life` is the fact about the cluster that backup/place.sh
      * would write. The result's `file` is undefined if the fetch failed.
      */
-    static async fetch(cluster: Cluster, store: Store, wanted: string, life = "none"): Promise<Fetched> {
+    static async fetch(cluster: Cluster, store: Access, wanted: string, life = "none"): Promise<Fetched> {
         const fetching = await Backup.make(cluster, store, { WANTED: wanted });
         fs.writeFileSync(fetching.pod.path("work/facts"), `life ${life}\n`);
         const code = await fetching.run("fetch");
         const file = code === 0 ? fetching.pod.path("work/snapshot.db") : undefined;
-        return { file, verdict: fetching.verdict, fact: (key) => fetching.fact(key) };
+        return { file, verdict: fetching.verdict, fact: (key) => fetching.fact(key), restore: fetching };
     }
 
     fact(key: string): string {

@@ -129,6 +129,16 @@ export function imageWith(folder: string): string {
     return other;
 }
 
+/** An image whose kubectl connects to the API server itself, instead of asking the resident kubectl. */
+export function imageWithKubectl(): string {
+    const other = copyOfImage();
+    const itself = path.join(other, "toolbox/kubectl-itself");
+    if (fs.existsSync(itself)) {
+        fs.renameSync(itself, path.join(other, "toolbox/kubectl"));
+    }
+    return other;
+}
+
 /** An image with the given etcd version, whose binaries the toolchain names `etcd-VERSION` and so on. */
 export function imageOf(version: string): string {
     const other = copyOfImage();

@@ -116,8 +116,8 @@ export class FakePod {
         this.writeFiles();
         this.wanted = this.spec.kind === "member";
         const env = {
-            ...this.spec.env,
             KUBERNETES_SERVICE_HOST: "127.0.0.1",
+            ...this.spec.env,
             KUBERNETES_SERVICE_PORT: String(this.api.port),
         };
         const namespaces = ["--mount", "--pid", "--fork", "--kill-child"];
@@ -220,8 +220,8 @@ export class FakePod {
         const began = Date.now();
         const enter = ["--target", String(this.init), "--mount", "--pid", "--root", "--wd", "--"];
         const env = {
-            ...this.spec.env,
             KUBERNETES_SERVICE_HOST: "127.0.0.1",
+            ...this.spec.env,
             KUBERNETES_SERVICE_PORT: String(this.api.port),
         };
         const stdin = fs.openSync(input, "r");

@@ -99,6 +99,10 @@ function withRequirements(args: EtcdClusterArgs): EtcdClusterArgs {
         }),
         ...(args.recoverSnapshot !== undefined && { recoverFrom: 0 }),
         ...(args.recoverSnapshot?.startsWith("backup:") && { backup: { schedule: "@daily", volume: "backups" } }),
+        ...(args.confirmRollback !== undefined && {
+            ...{ recoverFrom: 0, recoverSnapshot: "backup:latest" },
+            backup: args.backup ?? { schedule: "@daily", volume: "backups" },
+        }),
         ...((args.apiServerCidrs ?? []).length > 0 && { egress: "restricted" }),
         ...(args.quotaBackendBytes !== undefined && { storageSize: "64Gi" }),
         ...(args.version !== undefined && { allowVulnerableVersion: true }),

@@ -1,6 +1,15 @@
 // Configurations that together register every kind of resource that EtcdCluster has.
 import type { EtcdClusterArgs } from "../../../components";
 
+export const BACKUP_NAME = "20261127T030000Z-48211-0b2c0000-0000-4000-8000-000000000000";
+
+/** With `backup`, these arguments register the restore Job and the safety backup. */
+export const ROLLBACK = {
+    recoverFrom: 1,
+    recoverSnapshot: "backup:latest",
+    confirmRollback: `${BACKUP_NAME}@cdf818194e3a8c32`,
+} satisfies EtcdClusterArgs;
+
 export const CONFIGURATIONS = {
     default: {},
     everything: {

@@ -38,16 +38,20 @@ describe("the restore Job", () => {
     }) as any;
     const { spec } = job.spec.template;
 
-    it("gives one container the store's credentials, the other the API token, and neither the root password", () => {
-        const [fetch, place] = spec.containers;
-        assert.deepEqual([fetch.name, place.name], ["fetch", "place"]);
+    it("gives the store's credentials, the root password and the API token to three different containers", () => {
         assert.equal(spec.automountServiceAccountToken, false);
-        assert.deepEqual([mountsOf(fetch).includes("store"), mountsOf(fetch).includes("account")], [true, false]);
-        assert.deepEqual([mountsOf(place).includes("store"), mountsOf(place).includes("account")], [false, true]);
-        assert.ok(!JSON.stringify(spec.volumes).includes("root-password"));
+        const mounting = (volume: string) =>
+            [...spec.initContainers, ...spec.containers]
+                .filter((each) => mountsOf(each).includes(volume))
+                .map(({ name }) => name);
+        assert.deepEqual(["store", "root-password", "account"].map(mounting), [
+            ["fetch"],
+            ["prepare-backup"],
+            ["place"],
+        ]);
     });
 
-    it("may exec into, delete and resize only the target member", () => {
+    it("may exec into, delete and resize only the target member, and end only its own Job", () => {
         const { rules } = restoreAccess(options, 2).role as any;
         const privileged = rules.filter(
             ({ resources, verbs }: any) =>
@@ -59,6 +63,7 @@ describe("the restore Job", () => {
                 ["pods/exec", "infra-etcd-cluster-2"],
                 ["pods", "infra-etcd-cluster-2"],
                 ["persistentvolumeclaims", "datadir-infra-etcd-cluster-2"],
+                ["jobs", "infra-etcd-cluster-restore"],
             ],
         );
         assert.deepEqual([...new Set(rules.flatMap(({ verbs }: any) => verbs))].sort(), [
@@ -208,7 +213,7 @@ describe("scheduled backups", () => {
             () => validated({ backup }),
             (error: Error) => {
                 const keys = [...error.message.matchAll(/^ {2}(\S+) is /gm)].map(([, key]) => key);
-                const expected = ["schedule", "s3.secretAccessKey", "s3.bucket", "s3.secret", "keep.last", "s3.region"];
+                const expected = ["schedule", "s3.secretAccessKey", "s3.bucket", "keep.last", "s3.region"];
                 assert.deepEqual(
                     keys,
                     expected.map((key) => `backup.${key}`),

@@ -15,6 +15,7 @@ import {
 } from "../../../components/etcd-cluster/config/reserved-names";
 import { problemsOf } from "../../../components/etcd-cluster/config/validation/validate";
 import { ALL_POD_SETTINGS, PLATFORM_UID } from "../../support/unit/all-pod-settings";
+import { ROLLBACK } from "../../support/unit/configurations";
 import { mockEngine, settled, type Registered } from "../../support/unit/mocks";
 
 /* eslint-disable @typescript-eslint/no-explicit-any -- plain objects, read at any depth */
@@ -29,14 +30,14 @@ const BACKUP: EtcdClusterArgs["backup"] = { schedule: "@daily", volume: "backups
 const IN_BUCKET: EtcdClusterArgs["backup"] = {
     schedule: "@daily",
     s3: { bucket: "backups", secret: "keys", region: "eu-central-1" },
+    encryptionKeySecret: "key",
 };
 
 /** Enables every kind of pod. */
 const EVERY_POD: EtcdClusterArgs = {
     clients: { boss: { admin: true } },
     backup: BACKUP,
-    recoverFrom: 0,
-    recoverSnapshot: "backup:latest",
+    ...ROLLBACK,
     defragmentation: "@hourly",
 };
 /** An adopted member has an extra init container. */
@@ -44,12 +45,12 @@ const ADOPTED: EtcdClusterArgs = { adopt: true, tls: "off", version: "3.5.33" };
 
 /** Every registered pod template, from any kind of workload. */
 async function templates(args: EtcdClusterArgs = {}): Promise<{ members: any; jobs: any[]; all: any[] }> {
-    const templateOf = ({ spec }: any) => spec?.template ?? spec?.jobTemplate?.spec.template;
+    const templateOf = ({ spec, template }: any) => template ?? spec?.template ?? spec?.jobTemplate?.spec.template;
     const objects = (await register(args)).filter(({ inputs }) => templateOf(inputs)?.spec?.containers);
     const of = (type: string) =>
         objects.filter((each) => each.type.endsWith(type)).map((each) => templateOf(each.inputs));
     const [members] = of(":StatefulSet");
-    const jobs = [...of(":Job"), ...of(":CronJob"), ...of(":Deployment")];
+    const jobs = [...of(":Job"), ...of(":CronJob"), ...of(":Deployment"), ...of(":PodTemplate")];
     assert.equal(jobs.length + 1, objects.length, "a workload of an unexpected kind");
     return { members, jobs, all: [members, ...jobs] };
 }
@@ -95,7 +96,7 @@ describe("the pod settings", () => {
 
     it("apply to members and Jobs alike", async () => {
         const { members, jobs, all } = await templates({ ...ALL_POD_SETTINGS, ...EVERY_POD });
-        assert.equal(all.length, 8);
+        assert.equal(all.length, 11);
         for (const { metadata, spec } of all) {
             const { "example.org/team": team, "example.org/cost-center": cost } = metadata.labels;
             assert.deepEqual([team, cost], ["databases", "4711"]);
@@ -115,7 +116,11 @@ describe("the pod settings", () => {
                 seccompProfile: { type: "RuntimeDefault" },
             });
             containersOf(spec).forEach(({ name, resources }) =>
-                assert.equal(resources.limits.cpu, ["etcd", "save", "verify"].includes(name) ? "2" : "500m", name),
+                assert.equal(
+                    resources.limits.cpu,
+                    ["etcd", "save", "verify", "prepare-backup"].includes(name) ? "2" : "500m",
+                    name,
+                ),
             );
         }
         const [etcd] = members.spec.containers;
@@ -343,11 +348,14 @@ describe("the pod settings", () => {
             all.map(({ spec }) => names(containersOf(spec)).join()),
             [
                 "toolbox,kubectl,etcd",
+                "toolbox,kubectl,own-volume",
                 "toolbox,kubectl,save,copy,verify,publish",
                 "toolbox,kubectl,gate",
                 "toolbox,kubectl,rollout,watch",
+                "toolbox,kubectl,check-store",
                 "toolbox,kubectl,save,copy,verify,publish",
                 "toolbox,serve",
+                "toolbox,kubectl,list-backups",
             ],
         );
         for (const each of all.flatMap(({ spec }) => containersOf(spec))) {

@@ -19,6 +19,7 @@ import { warningsOf } from "../../../components/etcd-cluster/config/validation/w
 import { clusterArgs } from "../../../stacks/config";
 import { policies } from "../../../stacks/policy/policies";
 import { ALL_POD_SETTINGS } from "../../support/unit/all-pod-settings";
+import { ROLLBACK } from "../../support/unit/configurations";
 import { mockEngine, settled } from "../../support/unit/mocks";
 
 interface Resource {
@@ -86,6 +87,10 @@ describe("the policy pack", () => {
         assert.deepEqual(violations(resources, { production: true }), []);
         const ownSecret = await create({ rootPasswordSecret: "mine", rootPasswordSecretKey: "root", backup });
         assert.deepEqual(violations(ownSecret, { production: true }), []);
+        const gcs = { schedule: "@daily", gcs: { bucket: "abc" }, encryptionKeySecret: "key", proxy: "http://proxy" };
+        for (const each of [backup, gcs]) {
+            assert.deepEqual(violations(await create({ ...ROLLBACK, backup: each }), { production: true }), []);
+        }
         const plain = await create({ tls: "off", backup });
         assert.deepEqual(violations(plain, { production: false }), []);
         assert.deepEqual(violations(plain, { production: true }), [
@@ -94,6 +99,12 @@ describe("the policy pack", () => {
         const open = await create({ auth: false, backup });
         assert.deepEqual(violations(open, { production: false }), []);
         assert.match(violations(open, { production: true }).join(), /^auth-in-production: auth is false/);
+    });
+
+    it("checks the containers of a PodTemplate", () => {
+        const template = { spec: { containers: [container({ image: "rclone:latest" })] } };
+        const found = violations([{ type: "kubernetes:core/v1:PodTemplate", props: { template } }]);
+        assert.match(found.join("\n"), /^images-pinned: container main: image rclone:latest[^\n]*$/);
     });
 
     it("finds secrets in plain text", () => {

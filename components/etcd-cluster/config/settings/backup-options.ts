@@ -1,20 +1,31 @@
 /** Validation and defaults for the fields of `backup`. */
 import { omitUndefined } from "../../util/omit-undefined";
-import { EtcdBackupBeforeChange, type EtcdBackup, type EtcdBackupKeep, type EtcdClusterArgs } from "../../args";
-import { isImage, isObjectName, isOneOf, isRecord, isText, type Check } from "../validation/checks";
+import {
+    EtcdBackupBeforeChange,
+    EtcdBackupCheck,
+    EtcdBackupCompression,
+    EtcdBackupRetention,
+    type EtcdBackup,
+    type EtcdBackupKeep,
+    type EtcdClusterArgs,
+} from "../../args";
+import { isAnnotations, isImage, isObjectName, isOneOf, isRecord, isText, type Check } from "../validation/checks";
 import { CRON_SCHEDULE, isCronSchedule } from "../validation/cron";
 import { fieldProblems, type Fields } from "../validation/fields";
-import type { Problem } from "../validation/problem";
-import { AZURE, S3, s3Conflicts } from "./backup-stores";
+import { HIDDEN, type Problem } from "../validation/problem";
+import { parseQuantity } from "../validation/quantity";
+import { AZURE, GCS, isServerUrl, oneOf, S3, s3Conflicts } from "./backup-stores";
 import { mirrored } from "./images";
 
 /** `backup` with its defaults applied. */
-export interface Backup extends Pick<EtcdBackup, "volume" | "s3" | "azure"> {
-    schedule: string;
+export interface Backup extends EtcdBackup {
     timeZone: string;
     image: string;
     keep: Required<EtcdBackupKeep>;
     beforeChange: EtcdBackupBeforeChange;
+    compression: EtcdBackupCompression;
+    retention: EtcdBackupRetention;
+    check: EtcdBackupCheck;
 }
 
 /** The rclone version that the tests use. */
@@ -31,8 +42,14 @@ export function backupOption(args: Pick<EtcdClusterArgs, "backup" | "imageRegist
     }
     // Values in a `pulumi config` object arrive as strings.
     const keep = Object.entries(omitUndefined(backup.keep ?? {})).map(([span, count]) => [span, Number(count)]);
-    const { Require: beforeChange } = EtcdBackupBeforeChange;
-    const defaults = { timeZone: TIME_ZONE, image: mirrored(args, RCLONE), beforeChange };
+    const defaults = {
+        timeZone: TIME_ZONE,
+        image: mirrored(args, RCLONE),
+        beforeChange: EtcdBackupBeforeChange.Require,
+        compression: EtcdBackupCompression.Gzip,
+        retention: EtcdBackupRetention.Job,
+        check: EtcdBackupCheck.Require,
+    };
     return { ...defaults, ...omitUndefined(backup), keep: { ...KEEP, ...Object.fromEntries(keep) } };
 }
 
@@ -45,6 +62,10 @@ const isCount =
 
 const count = (min: number) => ({ check: isCount(min), allowed: `an integer from ${min} to ${MAX_KEPT}` });
 
+/** `pulumi config` stores "0" as a number. */
+const isRequest: Check = (value) =>
+    value === 0 || value === "0" || (typeof value === "string" && (parseQuantity(value) ?? 0) >= 2 ** 20);
+
 const FIELDS: Fields = {
     schedule: {
         check: isCronSchedule,
@@ -54,8 +75,21 @@ const FIELDS: Fields = {
     timeZone: { check: isTimeZone, allowed: "a time zone name such as Europe/Berlin or Etc/UTC" },
     image: { check: isImage, allowed: `an image reference such as ${RCLONE}` },
     volume: { check: isObjectName, allowed: "the name of a PersistentVolumeClaim" },
-    s3: { check: isRecord, allowed: "an object with bucket, secret, and region or endpoint" },
-    azure: { check: isRecord, allowed: "an object with container, account and secret" },
+    s3: { check: isRecord, allowed: "an object with bucket, and region or endpoint" },
+    azure: { check: isRecord, allowed: "an object with container and account" },
+    gcs: { check: isRecord, allowed: "an object with bucket" },
+    serviceAccountName: { check: isObjectName, allowed: "the name of a ServiceAccount in the cluster's namespace" },
+    serviceAccountAnnotations: { check: isAnnotations, allowed: "a map of annotation names to strings" },
+    proxy: {
+        check: isServerUrl,
+        allowed:
+            "a URL such as http://proxy.example.org:3128. Put a URL with a password into the store's Secret, as proxy-url",
+    },
+    compression: oneOf(EtcdBackupCompression),
+    encryptionKeySecret: { check: isObjectName, allowed: "the name of a Secret in the cluster's namespace" },
+    retention: oneOf(EtcdBackupRetention),
+    check: oneOf(EtcdBackupCheck),
+    ephemeralStorage: { check: isRequest, allowed: "a size such as 5Gi, or 0 to request none" },
     keep: { check: isRecord, allowed: "an object with last, hourly, daily or weekly" },
     beforeChange: { check: isOneOf(Object.values(EtcdBackupBeforeChange)), allowed: "require, try or off" },
 };
@@ -65,23 +99,50 @@ const KEEP_FIELDS: Fields = { last: count(1), hourly: count(0), daily: count(0),
 /** Every problem in `backup`, by field. Values of unknown fields are hidden because they may be credentials. */
 export function backupProblems(value: unknown): Problem[] {
     if (!isRecord(value)) {
-        return [{ key: "backup", value, allowed: "an object with schedule and one of volume, s3 or azure" }];
+        return [{ key: "backup", value, allowed: "an object with schedule and one of volume, s3, azure or gcs" }];
     }
     const problems = (path: string, object: Record<string, unknown>, fields: Fields) =>
-        fieldProblems(path, object, fields, " Store credentials belong in the Secret.");
+        fieldProblems(path, object, fields, " Store credentials belong in the Secret.").map(withoutSecrets);
     const nestedProblems = (key: string, fields: Fields) =>
         isRecord(value[key]) ? problems(`backup.${key}`, value[key], fields) : [];
-    const destinations = ["volume", "s3", "azure"].filter((key) => value[key] !== undefined);
+    const destinations = ["volume", "s3", "azure", "gcs"].filter((key) => value[key] !== undefined);
     return [
         ...problems("backup", value, FIELDS),
         ...nestedProblems("s3", S3),
         ...nestedProblems("azure", AZURE),
+        ...nestedProblems("gcs", GCS),
         ...nestedProblems("keep", KEEP_FIELDS),
         ...(destinations.length === 1
             ? []
-            : [{ key: "backup", value: destinations, allowed: "exactly one destination: volume, s3 or azure" }]),
+            : [{ key: "backup", value: destinations, allowed: "exactly one destination: volume, s3, azure or gcs" }]),
         ...(isRecord(value.s3) ? s3Conflicts(value.s3) : []),
+        ...conflicts(value),
     ];
+}
+
+/** A URL may hold a password, and a key may be given in place of its Secret's name. */
+function withoutSecrets(problem: Problem): Problem {
+    const { key, value } = problem;
+    const hasCredentials = key.endsWith(".endpoint") && typeof value === "string" && /[@?]/.test(value);
+    return hasCredentials || /[.](proxy|secret|encryptionKeySecret)$/.test(key)
+        ? { ...problem, value: HIDDEN }
+        : problem;
+}
+
+/** Fields that are valid alone but conflict with each other. */
+function conflicts(backup: Record<string, unknown>): Problem[] {
+    const isSet = (key: string): boolean => backup[key] !== undefined;
+    const isLeftToBucket = backup.retention === EtcdBackupRetention.Bucket;
+    const checks: [conflicts: boolean, key: string, fix: string][] = [
+        [
+            isSet("serviceAccountName") && isSet("serviceAccountAnnotations"),
+            "serviceAccountAnnotations",
+            "The program does not change the ServiceAccount that backup.serviceAccountName names. Annotate it yourself, or unset serviceAccountName.",
+        ],
+        [isLeftToBucket && isSet("keep"), "keep", "It has no effect with backup.retention bucket. Unset one of them."],
+        [isLeftToBucket && isSet("volume"), "retention", "Nothing would delete the backups on a volume. Unset it."],
+    ];
+    return checks.filter(([found]) => found).map(([, key, fix]) => ({ key: `backup.${key}`, value: backup[key], fix }));
 }
 
 function isTimeZone(value: unknown): boolean {

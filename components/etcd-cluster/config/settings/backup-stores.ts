@@ -1,16 +1,18 @@
-/** Validation for the fields of `backup.s3` and `backup.azure`. */
+/** Validation for the fields of `backup.s3`, `backup.azure` and `backup.gcs`. */
 import { EtcdS3Addressing, EtcdS3Encryption } from "../../args";
 import { isObjectName, isOneOf, isText } from "../validation/checks";
 import type { Fields } from "../validation/fields";
 import type { Problem } from "../validation/problem";
 
-function oneOf(choices: Record<string, string>): Fields[string] {
+export function oneOf(choices: Record<string, string>): Fields[string] {
     const all = Object.values(choices);
     return { check: isOneOf(all), allowed: all.join(", ") };
 }
 
 const HOST = "([A-Za-z0-9]([-A-Za-z0-9.]*[A-Za-z0-9])?|\\[[0-9a-fA-F:]+\\])(:\\d{1,5})?";
 const PATH = "[A-Za-z0-9_][A-Za-z0-9._-]*(/[A-Za-z0-9_][A-Za-z0-9._-]*)*";
+
+export const isServerUrl = isText(new RegExp(`^https?://${HOST}/?$`), 300);
 
 function prefixIn(what: string): Fields[string] {
     return {
@@ -27,8 +29,8 @@ export const S3: Fields = {
     },
     secret: {
         check: isObjectName,
-        allowed: "the name of a Secret in the cluster's namespace with the keys access-key-id and secret-access-key",
-        required: true,
+        allowed:
+            "the name of a Secret in the cluster's namespace with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY",
     },
     endpoint: {
         check: isText(new RegExp(`^https?://${HOST}$`), 300),
@@ -59,13 +61,29 @@ export const AZURE: Fields = {
     secret: {
         check: isObjectName,
         allowed: "the name of a Secret in the cluster's namespace with the key account-key or sas-url",
-        required: true,
     },
     endpoint: {
         check: isText(new RegExp(`^https?://${HOST}(/${PATH})?$`), 300),
         allowed: "the URL of the account's Blob service, such as https://ACCOUNT.blob.core.usgovcloudapi.net",
     },
     prefix: prefixIn("container"),
+};
+
+export const GCS: Fields = {
+    bucket: {
+        check: isText(/^[a-z0-9][a-z0-9._-]{1,220}[a-z0-9]$/),
+        allowed: "the name of an existing bucket: 3 to 222 characters of a-z 0-9 . _ -",
+        required: true,
+    },
+    secret: {
+        check: isObjectName,
+        allowed: "the name of a Secret in the cluster's namespace with the key service-account.json",
+    },
+    endpoint: {
+        check: isText(new RegExp(`^https?://${HOST}(/${PATH})?/?$`), 300),
+        allowed: "the URL of the JSON API, such as https://storage-example.p.googleapis.com/storage/v1/",
+    },
+    prefix: prefixIn("bucket"),
 };
 
 /** Fields that are valid alone but conflict with each other. */

@@ -6,8 +6,12 @@ import type { Settings } from "./setting";
 /** With this prefix, `recoverSnapshot` names a backup in the store instead of a file. */
 const FROM_BACKUP = "backup:";
 /** A backup's name consists of its time, its revision and the UID of the pod that took it. */
-const BACKUP_NAME = /^\d{8}T\d{6}Z-\d+-[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}(\.db)?$/;
+const BACKUP_NAME = /^\d{8}T\d{6}Z-\d+-[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}(\.json|\.db(\.gz)?(\.enc)?)?$/;
 const UTC = /^(\d{4})-([01]\d)-([0-3]\d)T([0-2]\d):([0-5]\d)(?::([0-5]\d))?Z$/;
+
+/** A backup's name and the ID of the cluster whose data it replaces; see scripts/backup/fetch.sh. */
+const isConfirmation = (value: unknown): boolean =>
+    typeof value === "string" && /@[0-9a-f]{1,16}$/.test(value) && BACKUP_NAME.test(value.replace(/@[^@]*$/, ""));
 
 const isFileName = isText(/^[A-Za-z0-9][A-Za-z0-9._-]*$/, 128);
 
@@ -24,7 +28,7 @@ export function requestedBackup(recoverSnapshot: string | undefined): string | u
     if (year !== undefined) {
         return `${year}${month}${day}T${hour}${minute}${second}Z`;
     }
-    return selector === "latest" || BACKUP_NAME.test(selector) ? selector.replace(/\.db$/, "") : undefined;
+    return selector === "latest" || BACKUP_NAME.test(selector) ? selector.replace(/\..*$/, "") : undefined;
 }
 
 export const RECOVERY = {
@@ -47,6 +51,15 @@ export const RECOVERY = {
         description:
             "With `recoverFrom`, restore a [backup](docs/disaster-recovery.md#restore-a-backup) (`backup:latest`, `backup:TIME`, `backup:NAME`) or a [snapshot file](docs/disaster-recovery.md#restore-a-snapshot-file) on that member's volume instead of using its data. Unset it together with `recoverFrom`",
         change: "requests a new recovery",
+    },
+    confirmRollback: {
+        kind: "text",
+        check: isConfirmation,
+        allowed: "BACKUP-NAME@CLUSTER-ID, as pulumi up prints it when a restore is requested on a serving cluster",
+        defaultText: "none",
+        description:
+            "Confirms that a serving cluster is [rolled back](docs/disaster-recovery.md#roll-back-to-an-earlier-backup) to the backup that `recoverSnapshot` selects. `pulumi up` prints the value, which works once",
+        change: "stops client writes, takes a safety backup and restores, if the value matches",
     },
     acceptVolumes: {
         kind: "text",

@@ -54,6 +54,25 @@ const CONFLICTS: [keys: Key[], find: ConflictCheck, whenSet?: "whenSet"][] = [
                 fix: "Restoring a backup requires the backup setting. Set backup, or name a snapshot file on the volume.",
             },
     ],
+    [
+        ["name", "backup"],
+        ({ name, backup }) =>
+            backup?.serviceAccountName === namesOf(name).backup && {
+                key: "backup.serviceAccountName",
+                value: backup.serviceAccountName,
+                fix: "The program creates that ServiceAccount. Unset this and use backup.serviceAccountAnnotations, or choose another name.",
+            },
+    ],
+    [
+        ["recoverSnapshot", "confirmRollback"],
+        ({ recoverSnapshot, confirmRollback }) =>
+            confirmRollback !== undefined &&
+            requestedBackup(recoverSnapshot) === undefined && {
+                key: "confirmRollback",
+                value: confirmRollback,
+                fix: "It requires a recoverSnapshot that names a backup. Set that, or run pulumi config rm confirmRollback.",
+            },
+    ],
     [["adopt", "joinExisting", "tls", "egress"], migrationConflicts],
     [
         ["adopt", "version"],

@@ -1,6 +1,6 @@
 #!/bin/sh
-# Backup step 2 (see lib/step.sh): uploads the snapshot and reads it back. The next step restores the downloaded copy, because a
-# store may report success and still keep different bytes.
+# Backup step 2 (see lib/step.sh): compresses, encrypts and uploads the snapshot, and reads it back. The next step restores the
+# downloaded copy, because a store may report success and still keep different bytes.
 set -eu
 
 SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
@@ -16,27 +16,36 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/backup/lib/step.sh"
 . "$SCRIPTS_DIR/backup/lib/store.sh"
 . "$SCRIPTS_DIR/backup/lib/retention.sh"
+. "$SCRIPTS_DIR/backup/lib/archive.sh"
+. "$SCRIPTS_DIR/backup/lib/ownership.sh"
 
-# main: uploads, downloads and compares checksums.
+# main: packs and uploads the snapshot, then downloads and unpacks it, and compares checksums.
 main() {
-    local name sum
+    local name file sum
     step_begin
     store_open
-    name=$(step_backup_name).db
-    delete_abandoned "$name"
+    archive_check_key
+    if ownership_is_needed && ! ownership_request; then
+        step_fail new-volume "the volume is new and not writable yet. Job $VOLUME_JOB is fixing that, so a later attempt should succeed"
+    fi
+    if store_may_delete; then delete_abandoned "$(step_backup_name)"; fi
+    archive_pack
+    name=$(step_backup_file)
+    file=$SNAPSHOT$(facts_get extension)
+    facts_set stored "$(stat -c %s "$file")"
     log "uploading $name to $(store_directory)"
-    if ! store_put "$SNAPSHOT" "$name"; then
+    if ! store_put "$file" "$name"; then
         step_fail upload "cannot upload $name to $(store_directory): $STORE_ERROR. $FAILURE_HINT"
     fi
     log 'reading it back'
-    if ! store_get "$name" "$WORK_DIR/back.db"; then
+    if ! store_get "$name" "$file"; then
         step_fail read-back "$name was uploaded to $(store_directory) but cannot be read back: $STORE_ERROR. It does not count as a backup. $FAILURE_HINT"
     fi
-    sum=$(sha256sum "$WORK_DIR/back.db" | cut -c 1-64)
+    archive_unpack "the download of $name" "$(facts_get extension)"
+    sum=$(sha256sum "$SNAPSHOT" | cut -c 1-64)
     if [ "$sum" != "$(facts_get sha256)" ]; then
-        step_fail read-back "the store returned $(stat -c %s "$WORK_DIR/back.db") bytes with SHA-256 $sum for $name, but the upload had $(facts_get size) bytes with $(facts_get sha256). It does not count as a backup. Do not trust this store. $FAILURE_HINT"
+        step_fail read-back "the store returned $(stat -c %s "$SNAPSHOT") bytes with SHA-256 $sum for $name, but the upload had $(facts_get size) bytes with $(facts_get sha256). It does not count as a backup. Do not trust this store. $FAILURE_HINT"
     fi
-    mv "$WORK_DIR/back.db" "$SNAPSHOT"
     log 'the download matches the upload'
 }
 
@@ -48,7 +57,7 @@ delete_abandoned() {
     if ! store_list >"$WORK_DIR/names"; then return 0; fi
     retention_abandoned "$1" <"$WORK_DIR/names" >"$WORK_DIR/unfinished"
     while read -r file; do
-        if store_list --include "/${file%.db}.*" >"$WORK_DIR/left" && [ "$(cat "$WORK_DIR/left")" = "$file" ]; then
+        if store_list --include "/${file%%.*}.*" >"$WORK_DIR/left" && [ "$(cat "$WORK_DIR/left")" = "$file" ]; then
             log "deleting $file: it was never verified"
             store_delete "$file" || log "cannot delete $file: $STORE_ERROR"
         fi

@@ -1,6 +1,6 @@
 #!/bin/sh
 # Finds the backup that recoverSnapshot requests, downloads it, and checks it against the SHA-256 in its manifest. place.sh runs
-# in the same pod without the store's credentials, and reports this container's progress. The two communicate through
+# in the same pod without the store's credentials, and reports this container's progress. The containers communicate through
 # lib/facts.sh.
 set -eu
 
@@ -17,28 +17,33 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/backup/lib/step.sh"
 . "$SCRIPTS_DIR/backup/lib/store.sh"
 . "$SCRIPTS_DIR/backup/lib/choice.sh"
+. "$SCRIPTS_DIR/backup/lib/archive.sh"
 
 : "${WANTED:?}"                           # latest, a time like 20261127T030000Z, or a backup name
+WANTED_VERSION=${WANTED_VERSION:-}        # the etcd version that the members will run
 
 # main: waits for the cluster ID from place.sh (the fact `life`), then downloads one backup.
 main() {
-    trap 'report_exit' EXIT
+    trap 'step_report_exit fetched' EXIT
     step_begin
     facts_set begun yes
-    until [ -n "$(facts_get life)" ]; do sleep 1; done
-    if [ "$(facts_get life)" = needless ]; then return; fi
+    until [ -n "$(facts_get life)" ]; do
+        if [ -n "$(facts_get ended)" ]; then return 0; fi
+        sleep 0.3
+    done
+    # Once a rollback has stopped the members, the latest backup is its safety backup.
+    if [ -n "$(facts_get wanted)" ]; then WANTED=$(facts_get wanted); fi
+    # Backups that were taken since the confirmation, such as the safety backup of a failed attempt, do not change its target.
+    case "$WANTED $(facts_get confirmation)" in
+        "latest "*"@$(facts_get life)") WANTED=$(facts_get confirmation | cut -d @ -f 1) ;;
+    esac
     store_open
     find_backup
-    read_backup
+    read_manifest
+    check_version
+    check_confirmation
+    download
     facts_set fetched yes
-}
-
-# report_exit: tells place.sh why this container exits without a backup.
-report_exit() {
-    local text
-    if [ -n "$(facts_get fetched)" ] || [ "$(facts_get life)" = needless ]; then return 0; fi
-    text=$(head -n 1 "$VERDICT") || true
-    facts_set failed "${text:-client: the fetch container exited without a message}"
 }
 
 # find_backup: sets CHOSEN to the backup's path below DESTINATION, without an extension.
@@ -59,20 +64,51 @@ find_in() {
     choice_resolve "$WANTED" "$(facts_get life)" "$WORK_DIR/verified"
 }
 
-# read_backup: downloads the snapshot and checks it against its manifest.
-read_backup() {
-    local sum size
+# read_manifest: downloads the manifest, selects its key, and records a description of the backup.
+read_manifest() {
+    local origin=''
     if ! store_get_path "$CHOSEN.json" "$WORK_DIR/manifest.json"; then step_fail store "cannot read the manifest of $CHOSEN: $STORE_ERROR"; fi
-    sum=$(sed -n 's/.*"sha256":"\([0-9a-f]\{64\}\)".*/\1/p' "$WORK_DIR/manifest.json")
-    size=$(text_json_number "$WORK_DIR/manifest.json" size)
-    if [ -z "$sum" ]; then step_fail manifest "the manifest of $CHOSEN is invalid: it has no SHA-256. Choose another backup"; fi
-    facts_set doing "downloading $CHOSEN (${size:-?} bytes)"
-    if ! store_get_path "$CHOSEN.db" "$SNAPSHOT"; then step_fail store "cannot download $CHOSEN.db: $STORE_ERROR"; fi
-    if [ "$(sha256sum "$SNAPSHOT" | cut -c 1-64)" != "$sum" ]; then
-        step_fail read-back "$CHOSEN.db does not match the SHA-256 in its manifest ($(stat -c %s "$SNAPSHOT") bytes downloaded, ${size:-?} expected). Choose another backup"
+    if ! manifest_text sha256 | grep -qx '[0-9a-f]\{64\}'; then step_fail manifest "the manifest of $CHOSEN is invalid: it has no SHA-256. Choose another backup"; fi
+    if [ -n "$(manifest_text keyFingerprint)" ]; then archive_select_key "$(manifest_text keyFingerprint)"; fi
+    if [ -n "$(manifest_text namespace)" ]; then origin=", taken in namespace $(manifest_text namespace) by stack $(manifest_text stack)"; fi
+    facts_set backup "$CHOSEN, revision $(text_json_number "$WORK_DIR/manifest.json" revision), $(text_json_number "$WORK_DIR/manifest.json" keys) keys$origin"
+}
+
+# manifest_text KEY: prints a string from the manifest, or nothing. Backups of format 2 lack some keys.
+manifest_text() {
+    sed -n 's/.*"'"$1"'":"\([^"]*\)".*/\1/p' "$WORK_DIR/manifest.json"
+}
+
+# check_version: refuses a backup of a newer minor version, on which the members' etcd would crash.
+check_version() {
+    local version
+    version=$(manifest_text etcdVersion)
+    if text_is_older_minor "${WANTED_VERSION%.*}" "$(printf '%s' "$version" | cut -d . -f 1,2)"; then
+        step_fail version "$CHOSEN was taken from etcd $version, and etcd $WANTED_VERSION cannot open it. Set version to $version, or choose an older backup"
     fi
-    facts_set sha256 "$sum"
-    facts_set backup "$CHOSEN, revision $(text_json_number "$WORK_DIR/manifest.json" revision), $(text_json_number "$WORK_DIR/manifest.json" keys) keys"
+}
+
+# check_confirmation: refuses to replace the data of a serving cluster, unless the user has confirmed this backup for this cluster.
+# A restore changes the cluster ID, so a confirmation works only once.
+check_confirmation() {
+    local expected
+    expected=${CHOSEN##*/}@$(facts_get life)
+    if [ -z "$(facts_get confirmation)" ] || [ "$(facts_get confirmation)" = "$expected" ]; then return 0; fi
+    step_fail unconfirmed "the cluster has a quorum, so a restore would discard its writes since backup $(facts_get backup). If you want that, run 'pulumi config set confirmRollback $expected'; if not, unset recoverFrom and recoverSnapshot. See docs/disaster-recovery.md, 'Roll back to an earlier backup'"
+}
+
+# download: downloads and unpacks the snapshot, and checks it against its manifest.
+download() {
+    local extension size
+    extension=$(manifest_text file | grep -oE '([.]gz)?([.]enc)?$' || true)
+    size=$(text_json_number "$WORK_DIR/manifest.json" size)
+    facts_set doing "downloading $CHOSEN (${size:-?} bytes)"
+    if ! store_get_path "$CHOSEN.db$extension" "$SNAPSHOT$extension"; then step_fail store "cannot download $CHOSEN.db$extension: $STORE_ERROR"; fi
+    archive_unpack "$CHOSEN.db$extension" "$extension"
+    if [ "$(sha256sum "$SNAPSHOT" | cut -c 1-64)" != "$(manifest_text sha256)" ]; then
+        step_fail read-back "$CHOSEN.db$extension does not match the SHA-256 in its manifest ($(stat -c %s "$SNAPSHOT") bytes downloaded, ${size:-?} expected). Choose another backup"
+    fi
+    facts_set sha256 "$(manifest_text sha256)"
 }
 
 main "$@"

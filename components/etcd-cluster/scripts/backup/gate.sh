@@ -8,6 +8,8 @@
 #   it fails, BEFORE_CHANGE=require       fails, and so does `pulumi up`; the StatefulSet and its pods are unchanged
 #   it fails, BEFORE_CHANGE=try           succeeds with a warning
 #
+# With ROLLBACK=yes, lib/rollback.sh runs this script for its safety backup, which is always required.
+#
 # The backup is a separate Job (BACKUP_JOB) that Pulumi creates suspended. Resuming it needs permission for that one Job, whereas
 # permission to create Jobs would give access to everything in the namespace.
 set -eu
@@ -71,8 +73,11 @@ read_image() {
 
 # backup_reason: prints why this change needs a backup, or nothing.
 backup_reason() {
-    if [ "$STS_REPLICAS" -eq 0 ]; then return 0; fi
-    if [ "$WANTED_REPLICAS" -lt "$STS_REPLICAS" ]; then
+    if [ -n "${ROLLBACK:-}" ]; then
+        printf 'the cluster will be rolled back'
+    elif [ "$STS_REPLICAS" -eq 0 ]; then
+        return 0
+    elif [ "$WANTED_REPLICAS" -lt "$STS_REPLICAS" ]; then
         printf '%s of %s members will be removed' $((STS_REPLICAS - WANTED_REPLICAS)) "$STS_REPLICAS"
     elif [ "$WANTED_IMAGE" != "$IMAGE" ]; then
         printf 'the members will run %s instead of %s' "$WANTED_IMAGE" "$IMAGE"
@@ -136,13 +141,18 @@ follow() {
     if [ "$FAILED_BEFORE" -gt 0 ]; then limit=$((limit + BACK_OFF)); fi
     while :; do
         if read_job && read_results; then
-            # Suspending the Job would stop its pod, so wait for it. A verified backup counts even if retention then fails.
-            if [ "$JOB_DONE" = yes ] || { [ "$(result proven-run)" = "$BACKUP_UID" ] && [ "$JOB_FAILED" -gt "$FAILED_BEFORE" ]; }; then
+            # Suspending the Job would stop its pod, so wait for it. A verified backup counts even if retention then fails,
+            # except for a rollback, where it may be that of an earlier attempt.
+            if [ "$JOB_DONE" = yes ] || { [ -z "${ROLLBACK:-}" ] && [ "$(result proven-run)" = "$BACKUP_UID" ] && [ "$JOB_FAILED" -gt "$FAILED_BEFORE" ]; }; then
                 finish "backup $(result proven) is verified; the change can proceed"
                 return
             fi
+            if is_volume_new; then
+                yield_to_volume_job
+                continue
+            fi
             # Removing members would make a lost quorum worse.
-            if [ "$(result failed-run)" = "$BACKUP_UID" ] && [ "$WANTED_REPLICAS" -ge "$STS_REPLICAS" ]; then
+            if [ -z "${ROLLBACK:-}" ] && [ "$(result failed-run)" = "$BACKUP_UID" ] && [ "$WANTED_REPLICAS" -ge "$STS_REPLICAS" ]; then
                 case "$(are_enough_ready) $(result failed)" in
                     'no no-source:'*)
                         warn "no backup was taken before this change because the cluster has no quorum: $(result failed). The change proceeds, since it may be the fix"
@@ -159,7 +169,7 @@ follow() {
                 has_started=yes
                 log_status "waiting: the backup before this change is at step ${step#* }"
             elif [ "$has_started" = yes ]; then
-                log_status 'waiting: the backup before this change is running alongside another backup'
+                log_status 'waiting: the backup before this change is running, and so is another backup'
             elif clock_elapsed "$started" "$limit"; then
                 fail "the backup pod did not start within $limit s: $(pod_problem)"
             else
@@ -172,11 +182,34 @@ follow() {
     done
 }
 
-# pod_problem: prints the latest warning about the backup Job or its pod since this script started.
+# is_volume_new: whether the backup failed on a volume that is not writable yet; see lib/ownership.sh.
+is_volume_new() {
+    case "$(result failed-run) $(result failed)" in
+        "$BACKUP_UID new-volume:"*) [ -n "${VOLUME_JOB:-}" ] ;;
+        *) return 1 ;;
+    esac
+}
+
+# yield_to_volume_job: pauses the backup until VOLUME_JOB has suspended itself. Their retries would otherwise always overlap.
+yield_to_volume_job() {
+    local started
+    started=$(clock_now)
+    suspend_job
+    log_status "waiting: Job $VOLUME_JOB is making the new volume writable"
+    until [ "$(kube get job "$VOLUME_JOB" -o 'jsonpath={.spec.suspend}')" = true ]; do
+        if clock_elapsed "$started" "$BEGIN_SECONDS"; then fail "$(result failed)"; fi
+        event_report_status
+        sleep 1
+    done
+    resume
+}
+
+# pod_problem: prints the latest warning about the backup Job or its pod since this script started. The kubelet follows the
+# warning that names an image with others that do not.
 pod_problem() {
     local event
     if observe_is_due; then observe_events; fi
-    event=$(awk -v job="$BACKUP_JOB" '($2 == "Pod" && index($3, job "-") == 1) || ($2 == "Job" && $3 == job) { last = $0 } END { print last }' "$STATE_DIR/events")
+    event=$(awk -v job="$BACKUP_JOB" '/"Error: (ImagePullBackOff|ErrImagePull)"$/ { next } ($2 == "Pod" && index($3, job "-") == 1) || ($2 == "Job" && $3 == job) { last = $0 } END { print last }' "$STATE_DIR/events")
     if [ -n "$event" ] && observe_is_new_event "$event"; then
         text_quoted 6 "$event"
     else
@@ -207,6 +240,10 @@ warn() {
 # fail WHY: exits without a backup.
 fail() {
     local text
+    if [ -n "${ROLLBACK:-}" ]; then
+        printf '%s\n' "$1" >"$VERDICT"
+        exit 1
+    fi
     if [ "$BEFORE_CHANGE" != require ]; then
         warn "no backup was taken before this change: $1. The change proceeds because backup.beforeChange is $BEFORE_CHANGE"
         exit 0

@@ -1,7 +1,7 @@
 #!/bin/sh
 # Copies the backup that fetch.sh downloads to the volume of the member that will restore it. The member treats it like a snapshot
 # file supplied by a user (see ../lib/request.sh), and this script deletes it afterwards. It reports progress and failures for
-# both containers, and has no credentials for the store.
+# all containers, and has no credentials for the store.
 set -eu
 
 SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
@@ -26,17 +26,17 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/backup/lib/facts.sh"
 . "$SCRIPTS_DIR/backup/lib/results.sh"
 . "$SCRIPTS_DIR/backup/lib/step.sh"
+. "$SCRIPTS_DIR/backup/lib/target.sh"
+. "$SCRIPTS_DIR/backup/lib/rollback.sh"
 
-: "${RECOVERY:?}"                         # the recovery request: ORDINAL NONCE FILE
+CONFIRMATION=${CONFIRMATION:-}            # confirmRollback: BACKUP_NAME@CLUSTER_ID
 PATIENCE=${PATIENCE:-600}                 # seconds to wait for the API server, fetch.sh or the member
 OUTCOME_SECONDS=${OUTCOME_SECONDS:-300}   # timeout for the recovery; the rollout then keeps waiting
-CLIENT_SECONDS=${CLIENT_SECONDS:-1800}    # timeout for fetch.sh: two listings, the manifest and the snapshot
+CLIENT_SECONDS=${CLIENT_SECONDS:-1800}    # timeout for fetch.sh and prepare.sh
 STATE_DIR=$STATE_DIR/place                # the containers have separate PID namespaces, so $$ is not unique
-MEMBER=${RECOVERY%% *}
-TARGET=$SET_NAME-$MEMBER
-FILE=$DATA_ROOT/${RECOVERY##* }
 
 UNTOUCHED='Nothing was changed'
+ROLLBACK_BEGUN='The rollback has begun, and the safety backup has the previous data'
 
 # results_record_failure: overrides lib/results.sh, because a failed restore must not raise a backup alert.
 results_record_failure() {
@@ -45,22 +45,40 @@ results_record_failure() {
 
 # main: places the backup and waits until the member has used it.
 main() {
-    # fetch.sh would otherwise wait forever.
-    trap 'if [ -z "$(facts_get life)" ]; then facts_set life needless; fi' EXIT
+    trap on_exit EXIT
     step_begin
     : >"$STATE_DIR/pods"
     # shellcheck disable=SC2034 # read by job/pods.sh and job/cause.sh
     STS_REPLICAS=0 REVISION=''
     await 'the cluster-state ConfigMap' read_cluster_id
-    if [ "$(facts_get life)" = needless ]; then
+    if [ -z "$(facts_get life)" ]; then
+        log 'nothing to restore: the request was already completed or refused'
         # An interrupted pod of this Job may have left the file behind.
         delete_file
         return
     fi
     await_backup
     place
-    event_emit Warning Restoring "restoring backup $(facts_get backup). If the root password in the backup differs from this stack's, set previousRootPassword to it. See docs/troubleshooting.md, 'Wrong root password'."
+    if [ -n "$(facts_get confirmation)" ]; then roll_back; fi
+    event_emit Warning Restoring "restoring backup $(facts_get backup)"
     await_outcome
+}
+
+# roll_back: makes the serving members stop for the restore.
+roll_back() {
+    if ! rollback_prepare; then
+        delete_file
+        give_up rollback "$WHY"
+    fi
+    UNTOUCHED='The rollback may have begun, and the safety backup has the previous data'
+    rollback_claim || give_up rollback "$WHY"
+    UNTOUCHED=$ROLLBACK_BEGUN
+}
+
+# on_exit: ends the other containers, which would wait forever, and an unfinished rollback.
+on_exit() {
+    facts_set ended yes
+    rollback_resume_writes
 }
 
 # await WHAT FUNCTION: retries FUNCTION until it succeeds. Gives up after PATIENCE seconds, or on a terminal cause.
@@ -76,27 +94,42 @@ await() {
     done
 }
 
-# give_up CAUSE TEXT: fails the Job, and with it `pulumi up`.
+# give_up CAUSE TEXT: fails the Job, and with it `pulumi up`. A pod with a container that cannot start never fails by itself.
 give_up() {
     event_emit Warning Failed "not restored: ${2%.}. $UNTOUCHED. Fix that or change recoverSnapshot, then run pulumi up again"
+    if ! has_all_containers; then
+        kube patch job "${JOB_NAME:-}" --type=merge -p '{"spec":{"activeDeadlineSeconds":1}}' >/dev/null || log "cannot stop the Job: $KUBE_ERROR"
+    fi
     step_fail "$1" "${2%.}. $UNTOUCHED"
 }
 
-# read_cluster_id: sets the fact `life` for fetch.sh: the cluster ID, `none` if it is unknown, or `needless` if the request is
-# settled or a quorum is serving. A serving quorum will veto the request, which the rollout reports.
+# read_cluster_id: sets the facts for fetch.sh, unless the request is settled. `life` is the cluster ID, or `none` if it is
+# unknown. `confirmation` is set if a quorum is serving, which makes the restore a rollback.
 read_cluster_id() {
-    local formed
+    local id
     if ! cluster_state_read; then
         log_status "waiting: $KUBE_ERROR"
         return 1
     fi
-    formed=$(cluster_state_get formed | grep -x '[0-9a-f]*' || true)
+    id=$(cluster_state_cluster_id)
+    if [ "$(cluster_state_get recovered)" = "$RECOVERY" ]; then return 0; fi
     # shellcheck disable=SC2046 # one word per ordinal
-    if is_settled || [ -n "$(etcd_serving $(pod_ordinals "$MOST_REPLICAS"))" ]; then
-        log 'nothing to restore: the request was already completed or refused, or a quorum is serving'
-        formed=needless
+    if [ "$(cluster_state_get rollback)" = "$RECOVERY" ] && [ "$(cluster_state_get recovery-begun)" = "$RECOVERY" ]; then
+        UNTOUCHED=$ROLLBACK_BEGUN
+        if [ -z "$CONFIRMATION" ]; then give_up rollback 'confirmRollback names the backup to restore, so set it again'; fi
+        facts_set wanted "${CONFIRMATION%@*}"
+    elif [ -n "$(etcd_serving $(pod_ordinals "$MOST_REPLICAS"))" ]; then
+        # The restored member serves a moment before it records that.
+        if [ "$(cluster_state_get recovery-begun)" = "$RECOVERY" ]; then return 0; fi
+        rollback_inherit_alarm
+        facts_set confirmation "${CONFIRMATION:-none}"
+    elif [ -n "$id" ] && [ "${CONFIRMATION##*@}" = "$id" ]; then
+        log_status "waiting: a rollback needs a quorum for its safety backup. To restore without one, unset confirmRollback and run $REPEAT_REQUEST"
+        return 1
+    elif is_settled; then
+        return 0
     fi
-    facts_set life "${formed:-none}"
+    facts_set life "${id:-none}"
 }
 
 # is_settled: whether the cluster state just read shows the request as completed or refused.
@@ -104,15 +137,15 @@ is_settled() {
     [ "$(cluster_state_get recovered)" = "$RECOVERY" ] || [ "$(cluster_state_get recovery-refused)" = "$RECOVERY" ]
 }
 
-# await_backup: waits for fetch.sh, which has its own timeouts and reports its failures, unless it is killed.
+# await_backup: waits for fetch.sh and prepare.sh, which have their own timeouts and report their failures, unless they are killed.
 await_backup() {
     local since
-    await 'the fetch container to start' client_runs
+    await 'the other containers to start' client_runs
     since=$(clock_now)
-    until [ -n "$(facts_get fetched)" ]; do
+    until [ -n "$(facts_get prepared)" ]; do
         if [ -n "$(facts_get failed)" ]; then give_up "$(facts_get failed | cut -d : -f 1)" "$(facts_get failed | cut -d ' ' -f 2-)"; fi
         if clock_elapsed "$since" "$CLIENT_SECONDS"; then
-            give_up client "the fetch container did not finish within $CLIENT_SECONDS s and reported no error; it was $(facts_get doing). It may have run out of memory; see kubectl describe pod $POD_NAME"
+            give_up client "the backup was not ready within $CLIENT_SECONDS s and no error was reported while $(facts_get doing). A container may have run out of memory; see kubectl describe pod $POD_NAME"
         fi
         log_status "waiting: $(facts_get doing)"
         event_report_status
@@ -120,35 +153,47 @@ await_backup() {
     done
 }
 
-# client_runs: whether fetch.sh has started. Otherwise reports the kubelet's reason.
+# has_all_containers: whether fetch.sh and prepare.sh have recorded their start.
+has_all_containers() {
+    [ -n "$(facts_get begun)" ] && [ -n "$(facts_get begun-prepare)" ]
+}
+
+# client_runs: whether fetch.sh and prepare.sh have started. Otherwise reports the kubelet's reason.
 client_runs() {
     local text
-    if [ -n "$(facts_get begun)" ]; then return 0; fi
+    if has_all_containers; then return 0; fi
     if observe_is_due; then
         observe_events
         text=$(observe_last_event Pod "$POD_NAME" "$POD_UID" Failed 'Failed to pull image')
         : >"$STATE_DIR/causes"
-        if [ -n "$text" ]; then printf -- '- image %s cannot pull backup.image: %s\n' "$(classify_image "$text")" "$text" >"$STATE_DIR/causes"; fi
-        log_status "waiting: the fetch container has not started${text:+: $text}"
+        if [ -n "$text" ]; then printf -- '- image %s cannot pull backup.image or the etcd image: %s\n' "$(classify_image "$text")" "$text" >"$STATE_DIR/causes"; fi
+        log_status "waiting: a container of the restore has not started${text:+: $text}"
     fi
     return 1
 }
 
-# member_runs: whether the member's container is running; otherwise reports why not. Deletes an outdated pod that is not running,
-# because the rollout, which would replace it, runs after the restore.
+# member_runs: whether the member's container is running; otherwise reports why not. Deletes an outdated pod, because its etcd may
+# be too old for the backup and the rollout runs only after the restore. A serving cluster is left alone.
 member_runs() {
     if ! pods_read; then
         log_status "waiting: $KUBE_ERROR"
     elif [ "$(pods_field "$MEMBER" 5)" = yes ]; then
-        return 0
+        if [ -n "$(facts_get confirmation)" ] || ! pods_is_outdated "$MEMBER"; then return 0; fi
+        log_status "waiting: restarting $TARGET with the new settings"
+        if [ "$(pods_field "$MEMBER" 4)" != Going ]; then delete_member_pod; fi
     else
         cause_refresh
         log_status "waiting: pod $TARGET is not running$(cause_in_parentheses "$MEMBER")"
         if pods_is_outdated "$MEMBER" && [ "$(pods_field "$MEMBER" 4)" != Going ] && clock_elapsed "$(clock_first_seen "$STATE_DIR/stuck" "$(pods_field "$MEMBER" 2)")" "$UNREADY_SECONDS"; then
-            kube delete pod "$TARGET" --wait=false >/dev/null || log "cannot delete the outdated pod $TARGET: $KUBE_ERROR"
+            delete_member_pod
         fi
     fi
     return 1
+}
+
+# delete_member_pod: makes the StatefulSet recreate the pod with the newest revision.
+delete_member_pod() {
+    kube delete pod "$TARGET" --wait=false >/dev/null || log "cannot delete the outdated pod $TARGET: $KUBE_ERROR"
 }
 
 # volume_is_expanded: whether the member's volume is as large as storageSize, or had three minutes to expand: some drivers expand
@@ -172,9 +217,9 @@ place() {
         await "the volume of $TARGET to expand" volume_is_expanded
         log_status "waiting: copying the backup to the volume of $TARGET"
         event_report_status
-        if send && has_arrived && exec_in_member /dev/null mv "$FILE.part" "$FILE"; then return 0; fi
+        if send && has_arrived && target_exec /dev/null mv "$FILE.part" "$FILE"; then return 0; fi
         log "copy attempt $try of 3 failed: $KUBE_ERROR"
-        exec_in_member /dev/null rm -f "$FILE.part" || true
+        target_exec /dev/null rm -f "$FILE.part" || true
     done
     case $KUBE_ERROR in
         *'No space left'*) KUBE_ERROR="$KUBE_ERROR. $NO_SPACE_HINT" ;;
@@ -187,29 +232,14 @@ place() {
 # becoming dd.
 send() {
     # shellcheck disable=SC2016 # the member's shell expands it
-    exec_in_member "$SNAPSHOT" sh -c 'dd of="$1" bs=1M conv=fsync; exit' sh "$FILE.part"
+    target_exec "$SNAPSHOT" sh -c 'dd of="$1" bs=1M conv=fsync; exit' sh "$FILE.part"
 }
 
 # has_arrived: whether the file on the member's volume has the expected hash.
 has_arrived() {
-    exec_in_member /dev/null sha256sum "$FILE.part" >"$STATE_DIR/there" || return 1
+    target_exec /dev/null sha256sum "$FILE.part" >"$STATE_DIR/there" || return 1
     if [ "$(cut -c 1-64 "$STATE_DIR/there")" = "$(facts_get sha256)" ]; then return 0; fi
     KUBE_ERROR='the copy has the wrong checksum'
-    return 1
-}
-
-# exec_in_member INPUT APPLET ARGS...: runs a toolbox applet in the member's container, with the file INPUT as standard input;
-# fails with KUBE_ERROR. The timeout is two minutes, plus one minute per 240 MB of backup.
-exec_in_member() {
-    local input="$1" applet="$2" limit code=0
-    shift 2
-    limit=$((120 + $(stat -c %s "$SNAPSHOT" 2>/dev/null || echo 0) / 4194304))
-    timeout -k 5 "$limit" kubectl --namespace="$POD_NAMESPACE" exec -i "$TARGET" -c etcd -- "/toolbox/$applet" "$@" \
-        <"$input" 2>"$STATE_DIR/kube-error.$$" &
-    wait $! || code=$?
-    if [ "$code" = 0 ]; then return 0; fi
-    KUBE_ERROR=$(grep -v '^command terminated' "$STATE_DIR/kube-error.$$" | tail -n 1 | cut -c 1-300) || true
-    KUBE_ERROR=${KUBE_ERROR:-"kubectl exec exited with status $code"}
     return 1
 }
 
@@ -227,7 +257,7 @@ await_outcome() {
             log "the recovery has not finished; $FILE stays on the volume of $TARGET"
             return
         fi
-        log_status "waiting: $TARGET will restore backup $(facts_get backup), unless a quorum vetoes that within a minute"
+        log_status "waiting: $TARGET is restoring backup $(facts_get backup)"
         event_report_status
         sleep 1
     done
@@ -238,7 +268,7 @@ await_outcome() {
 
 # delete_file: deletes the complete or partial file from the member's volume.
 delete_file() {
-    exec_in_member /dev/null rm -f "$FILE" "$FILE.part" || log "$FILE stays on the volume of $TARGET: $KUBE_ERROR"
+    target_exec /dev/null rm -f "$FILE" "$FILE.part" || log "$FILE stays on the volume of $TARGET: $KUBE_ERROR"
 }
 
 # is_blocked: whether the member has reported an obstacle for long enough that it must concern this file, not its earlier absence.

@@ -19,7 +19,7 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 
 # main: publishes the backup and applies retention.
 main() {
-    local name
+    local name path
     step_begin
     name=$(step_backup_name)
     if [ -z "$(facts_get proven)" ] || [ "$(facts_get proven)" != "$(facts_get sha256)" ]; then
@@ -27,15 +27,16 @@ main() {
     fi
     store_open
     write_manifest "$name"
-    log "backup $(store_directory)/$name.db: revision $(facts_get revision), $(facts_get size) bytes, verified"
-    results_record_success "$(store_directory)/$name.db"
-    if ! apply_retention "$name"; then
+    path=$(store_directory)/$(step_backup_file)
+    log "backup $path: revision $(facts_get revision), $(facts_get size) bytes, verified"
+    results_record_success "$path"
+    if store_may_delete && ! apply_retention "$name"; then
         # The step succeeds, because a retry would only add another backup.
-        step_report_failure retention "$name is stored and verified, but expired backups were not deleted: $STORE_ERROR. Check the permission to delete, or the store will fill up"
+        step_report_failure retention "$name is stored and verified, but expired backups were not deleted: $STORE_ERROR. Grant the permission to delete, or set backup.retention to bucket and add a lifecycle rule"
         return
     fi
-    printf 'proven: %s\n' "$(store_directory)/$name.db" >"$VERDICT" || true
-    event_emit_result Normal BackupProven "$(store_directory)/$name.db was verified: a test restore matches the live members"
+    printf 'proven: %s\n' "$path" >"$VERDICT" || true
+    event_emit_result Normal BackupProven "$path was verified: a test restore matches the live members"
 }
 
 # write_manifest NAME: uploads the manifest and reads it back. Also checks that the snapshot still exists: another run, whose
@@ -47,8 +48,8 @@ write_manifest() {
     if ! store_get "$1.json" "$WORK_DIR/back.json" || ! cmp -s "$WORK_DIR/manifest.json" "$WORK_DIR/back.json"; then
         retract_manifest "$1" "the manifest of $1 was not read back intact: ${STORE_ERROR:-its content differs}"
     fi
-    if ! store_list >"$WORK_DIR/names" || ! grep -Fqx -e "$1.db" "$WORK_DIR/names"; then
-        retract_manifest "$1" "$1.db is missing from $(store_directory): ${STORE_ERROR:-it was deleted}"
+    if ! store_list >"$WORK_DIR/names" || ! grep -Fqx -e "$(step_backup_file)" "$WORK_DIR/names"; then
+        retract_manifest "$1" "$(step_backup_file) is missing from $(store_directory): ${STORE_ERROR:-it was deleted}"
     fi
 }
 

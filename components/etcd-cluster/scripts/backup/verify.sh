@@ -83,11 +83,12 @@ find_voters() {
     return 1
 }
 
-# write_manifest: writes the manifest that publish.sh uploads. The values are numbers, IDs and times, so they need no escaping.
+# write_manifest: writes the manifest that publish.sh uploads. The values are numbers, IDs, names and times, so they need no escaping.
 write_manifest() {
-    printf '{"file":"%s.db","sha256":"%s","size":%s,"revision":%s,"hash":%s,"compactRevision":%s,"keys":%s,"clusterId":"%s","etcdVersion":"%s","taken":"%s","proven":"%s","members":%s,"agreed":%s,"reason":"%s"}\n' \
-        "$(step_backup_name)" "$(facts_get sha256)" "$(facts_get size)" "$REVISION" "$HASH" "$COMPACTED" "$(facts_get keys)" "$(facts_get cluster)" "$(facts_get version)" \
-        "$(facts_get taken)" "$(date -u +%Y-%m-%dT%H:%M:%SZ)" "$ANSWERED" "$AGREED" "${REASON:-schedule}" >"$WORK_DIR/manifest.json"
+    printf '{"file":"%s","sha256":"%s","size":%s,"revision":%s,"hash":%s,"compactRevision":%s,"keys":%s,"clusterId":"%s","etcdVersion":"%s","taken":"%s","proven":"%s","members":%s,"agreed":%s,"reason":"%s","namespace":"%s","stack":"%s","storedSize":%s,"keyFingerprint":"%s"}\n' \
+        "$(step_backup_file)" "$(facts_get sha256)" "$(facts_get size)" "$REVISION" "$HASH" "$COMPACTED" "$(facts_get keys)" "$(facts_get cluster)" "$(facts_get version)" \
+        "$(facts_get taken)" "$(date -u +%Y-%m-%dT%H:%M:%SZ)" "$ANSWERED" "$AGREED" "${REASON:-schedule}" \
+        "$POD_NAMESPACE" "${STACK:-}" "$(facts_get stored)" "$(facts_get fingerprint)" >"$WORK_DIR/manifest.json"
 }
 
 main "$@"

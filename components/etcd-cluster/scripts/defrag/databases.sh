@@ -61,7 +61,9 @@ databases_has_alarm() {
 databases_problem() {
     local voters
     voters=$(query_voter_urls | wc -l)
-    if databases_has_alarm CORRUPT; then
+    if printf '%s\n' "$ALARMS" | grep -Fq "$ROLLBACK_ALARM"; then
+        echo 'a rollback has stopped client writes'
+    elif databases_has_alarm CORRUPT; then
         echo "alarm CORRUPT: members have inconsistent data; see docs/troubleshooting.md, 'Alarm CORRUPT'"
     elif [ "$voters" -ne "$STS_REPLICAS" ] || [ "$(printf '%s\n' "$LIST" | wc -l)" -ne "$STS_REPLICAS" ]; then
         echo "members are joining or leaving: $voters voters, $STS_REPLICAS desired"

@@ -25,6 +25,7 @@ MOST_REPLICAS=${MOST_REPLICAS:-9}         # must match config/settings/members.t
 CLIENT_PORT=2379
 PEER_PORT=2380
 METRICS_PORT=2381
+ROLLBACK_ALARM='memberID:1 alarm:NOSPACE' # stops client writes during a rollback; no member has this ID
 
 DATA_DIR=$DATA_ROOT/default.etcd
 PASSWORD_FILE=$SECRETS_DIR/root-password/$PASSWORD_KEY

@@ -163,8 +163,20 @@ finish() {
         log_status "waiting: all members run revision $REVISION, but auth could not be turned off: $CTL_ERROR"
         return 1
     fi
+    if ! resume_writes; then
+        log_status "waiting: all members run revision $REVISION, but the alarms could not be checked or disarmed: $CTL_ERROR"
+        return 1
+    fi
     cluster_state_set_if_changed rolled-out "$MEMBERS_OCCASION"
     log_status "all $STS_REPLICAS members run revision $REVISION"
+}
+
+# resume_writes: disarms the alarm of a rollback that was abandoned. etcdctl can only disarm all alarms, so it must be the only one.
+resume_writes() {
+    etcd_ctl "$VOTER" alarm list >"$STATE_DIR/alarms" || return 1
+    if [ "$(sed 's/ *$//' "$STATE_DIR/alarms")" != "$ROLLBACK_ALARM" ]; then return 0; fi
+    log 'an unfinished rollback has stopped client writes; resuming them'
+    etcd_ctl "$VOTER" alarm disarm >/dev/null
 }
 
 main "$@"

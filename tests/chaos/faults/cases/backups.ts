@@ -15,7 +15,8 @@ const CLAIM = {
     spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } },
 };
 
-const SETTINGS = { replicas: 3, backup: { schedule: "0 0 1 1 *", volume: "backups" } };
+/** The store cannot be checked, because the PVC is created after the stack. */
+const SETTINGS = { replicas: 3, backup: { schedule: "0 0 1 1 *", volume: "backups", check: "off" } };
 
 interface PodObject {
     metadata: { name: string };

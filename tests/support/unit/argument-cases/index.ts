@@ -60,6 +60,7 @@ export const DEFAULTS: EtcdOptions = {
     initialClusterToken: undefined,
     recoverFrom: undefined,
     recoverSnapshot: undefined,
+    confirmRollback: undefined,
     acceptVolumes: undefined,
     adopt: false,
     joinExisting: [],

@@ -1,4 +1,5 @@
 // Valid and invalid values for volumes, backups and recovery.
+import { BACKUP_NAME } from "../configurations";
 import type { Cases } from "./cases";
 
 export const STORAGE = {
@@ -69,12 +70,23 @@ export const STORAGE = {
             "backup:2026-11-27T03:00Z",
             "backup:20261127T030000Z-48211-0b2c0000-0000-4000-8000-000000000000",
             "backup:20261127T030000Z-48211-0b2c0000-0000-4000-8000-000000000000.db",
+            `backup:${BACKUP_NAME}.db.gz.enc`,
         ],
         type: [3, null, {}],
         range: [
             ...["", "a/b", ".hidden", "-a", "x".repeat(129)],
             ...["backup:", "backup:newest", "backup:2026-11-27", "backup:2026-11-27T03:00:00+01:00", "backup:a.db"],
         ],
+    },
+    confirmRollback: {
+        good: [],
+        together: [`${BACKUP_NAME}@cdf818194e3a8c32`, `${BACKUP_NAME}@1`],
+        type: [3, true, null, {}],
+        range: [
+            ...["", "yes", "latest@1", "@1", BACKUP_NAME, `backup:${BACKUP_NAME}@1`],
+            ...["", "G", "1@1", "1".repeat(17)].map((id) => `${BACKUP_NAME}@${id}`),
+        ],
+        carry: (text) => [text, `${text}@1`, `${BACKUP_NAME}@1${text}`],
     },
     acceptVolumes: {
         good: ["2026-11-27", "after.the_restore-1"],
@@ -100,6 +112,19 @@ export const STORAGE = {
                 image: "registry.example.org/rclone:1.76.0",
                 beforeChange: "try",
             },
+            { schedule: "@daily", s3: { bucket: "abc", region: "a" }, serviceAccountName: "mine", retention: "bucket" },
+            { schedule: "@daily", azure: { container: "abc", account: "acme" }, check: "off", ephemeralStorage: "0" },
+            {
+                schedule: "@daily",
+                gcs: { bucket: "my_bucket", secret: "a", endpoint: "https://a/storage/v1/", prefix: "a/b" },
+                serviceAccountAnnotations: { "iam.gke.io/gcp-service-account": "etcd@acme.iam.gserviceaccount.com" },
+                ...{
+                    proxy: "http://proxy:3128/",
+                    compression: "none",
+                    encryptionKeySecret: "a",
+                    ephemeralStorage: "5Gi",
+                },
+            },
         ],
         type: [1, null, "0 * * * *", ["a"], true, {}, { schedule: 1, volume: "a" }, { schedule: "@daily", s3: "a" }],
         range: [
@@ -124,7 +149,20 @@ export const STORAGE = {
             { schedule: "@daily", volume: "a", keep: { last: 0 } },
             { schedule: "@daily", volume: "a", keep: { monthly: 1 } },
             { schedule: "@daily", volume: "a", keep: { hourly: 1.5 } },
-            { schedule: "@daily", s3: { bucket: "abc", region: "a" } },
+            ...["proxy:3128", "socks5://proxy", "http://proxy/a"].map((proxy) => ({
+                schedule: "@daily",
+                volume: "a",
+                proxy,
+            })),
+            ...["", "-1Gi", "5GB", "500m"].map((ephemeralStorage) => ({
+                schedule: "@daily",
+                volume: "a",
+                ephemeralStorage,
+            })),
+            ...[{ bucket: "gs://abc" }, { endpoint: "storage.googleapis.com" }, { prefix: "../a" }].map((more) => ({
+                schedule: "@daily",
+                gcs: { bucket: "abc", ...more },
+            })),
             { schedule: "@daily", s3: { bucket: "abc", secret: "a" } },
             { schedule: "@daily", s3: { bucket: "abc", secret: "a", region: "a", secretKey: "topsecret" } },
             ...["s3.example.org", "https://a/b", "ftp://a", "https://a:x"].map((endpoint) => ({
@@ -139,7 +177,7 @@ export const STORAGE = {
                 { encryption: "aws:kms", kmsKey: "a b" },
             ].map((more) => ({ schedule: "@daily", s3: { bucket: "abc", secret: "a", region: "a", ...more } })),
             ...[
-                { secret: undefined },
+                { secret: "" },
                 { account: "Acme" },
                 { container: "a--b" },
                 { endpoint: "acme.blob.core.windows.net" },
@@ -165,6 +203,18 @@ export const STORAGE = {
             { schedule: "@daily", s3: { bucket: "abc", secret: "a", region: text } },
             { schedule: "@daily", s3: { bucket: "abc", secret: "a", region: "a", prefix: `a/${text}` } },
             { schedule: "@daily", s3: { bucket: "abc", secret: "a", endpoint: `https://a/${text}` } },
+            ...[
+                "serviceAccountName",
+                "proxy",
+                "compression",
+                "encryptionKeySecret",
+                "retention",
+                "check",
+                "ephemeralStorage",
+            ].map((key) => ({ schedule: "@daily", volume: "a", [key]: text })),
+            { schedule: "@daily", volume: "a", serviceAccountAnnotations: { [text]: "a" } },
+            { schedule: "@daily", gcs: { bucket: text } },
+            { schedule: "@daily", gcs: { bucket: "abc", endpoint: `https://a:1${text}` } },
             { schedule: "@daily", azure: { container: text, account: text, secret: text } },
         ],
     },

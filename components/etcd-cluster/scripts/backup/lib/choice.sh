@@ -2,8 +2,8 @@
 # shellcheck disable=SC2034 # other modules read these globals
 # Resolves the backup that a restore requests, from file names alone.
 #
-# A backup is NAME/CLUSTER_ID/STEM.db with the manifest STEM.json. Every recovery changes the cluster ID, and several clusters may
-# share a name, so a time identifies a backup only within one ID.
+# A backup is NAME/CLUSTER_ID/STEM.db (see archive.sh for further extensions) with the manifest STEM.json. Every recovery changes
+# the cluster ID, and several clusters may share a name, so a time identifies a backup only within one ID.
 #
 # Sets: CHOSEN WHY
 
@@ -11,9 +11,9 @@
 # extension. Sorts by revision, because a clock may have been wrong.
 choice_verified_backups() {
     awk '
-        /^[^\/]+\/[0-9a-f]+\/[0-9]{8}T[0-9]{6}Z-[0-9]+-[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}[.](db|json)$/ {
-            path = $0; sub(/[.][a-z]*$/, "", path)
-            if (++files[path] < 2) next
+        /^[^\/]+\/[0-9a-f]+\/[0-9]{8}T[0-9]{6}Z-[0-9]+-[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}[.](json|db([.]gz)?([.]enc)?)$/ {
+            path = $0; sub(/[.][a-z.]*$/, "", path)
+            if (seen[path, /json$/]++ || ++files[path] < 2) next
             stem = path; sub(/^.*\//, "", stem)
             split(stem, part, "-")
             print part[2], part[1], path
@@ -44,7 +44,8 @@ choice_resolve() {
         WHY="no verified backup of $SET_NAME was taken at or before $wanted; the oldest is $(printf '%s\n' "$own" | sort -k 2,2 | choice_backup_names | head -n 1)"
         return 1
     fi
-    clusters=$(printf '%s\n' "$candidates" | awk '{ split($3, part, "/") } !seen[part[2]]++ { print part[2] }')
+    # Also counts clusters without a backup of that time, because one of them may be the cluster that is meant.
+    clusters=$(printf '%s\n' "$own" | awk '{ split($3, part, "/") } !seen[part[2]]++ { print part[2] }')
     if [ "$cluster" = none ] && [ "$(printf '%s\n' "$clusters" | wc -l)" -eq 1 ]; then cluster=$clusters; fi
     own=$(printf '%s\n' "$candidates" | awk -v id="$cluster" '{ split($3, part, "/") } part[2] == id ""')
     CHOSEN=$(printf '%s\n' "$own" | awk '{ path = $3 } END { print path }')
@@ -57,7 +58,7 @@ choice_resolve() {
     else
         WHY="no backup matches this cluster (ID $cluster); the matches predate a recovery or belong to other clusters named $SET_NAME"
     fi
-    WHY="$WHY. Choose one by setting recoverSnapshot to backup:NAME. Newest per cluster: $(choice_newest_per_cluster "$candidates")"
+    WHY="$WHY. Choose one by setting recoverSnapshot to backup:NAME. Newest per cluster: $(choice_newest_per_cluster "$candidates"). npm run backup -- --list shows the namespace and stack of each"
     return 1
 }
 

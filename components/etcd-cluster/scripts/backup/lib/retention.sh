@@ -11,7 +11,7 @@
 # awk functions that recognize a backup's file name and convert its timestamp to days or seconds.
 NAME_FUNCTIONS='
         function is_backup(name) {
-            return name ~ /^[0-9]{8}T[0-9]{6}Z-[0-9]+-[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}[.](db|json)$/
+            return name ~ /^[0-9]{8}T[0-9]{6}Z-[0-9]+-[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}[.](json|db([.]gz)?([.]enc)?)$/
         }
         function days(stamp,   y, m, d) {
             y = substr(stamp, 1, 4) + 0; m = substr(stamp, 5, 2) + 0; d = substr(stamp, 7, 2) + 0
@@ -27,9 +27,9 @@ NAME_FUNCTIONS='
 # NAME. No Job runs that long, so they will never be verified.
 retention_abandoned() {
     awk -v now="$1" "$NAME_FUNCTIONS"'
-        { name = $0; sub(/[.][a-z]*$/, "", name); has[$0] = 1 }
-        is_backup($0) && /db$/ && seconds(name) + 10800 < seconds(now) { old[name] = 1 }
-        END { for (name in old) if (!((name ".json") in has)) print name ".db" }'
+        { name = $0; sub(/[.].*$/, "", name); has[$0] = 1 }
+        is_backup($0) && !/json$/ && seconds(name) + 10800 < seconds(now) { old[name] = $0 }
+        END { for (name in old) if (!((name ".json") in has)) print old[name] }'
 }
 
 # retention_expired NAME: reads file names and prints those to delete. NAME is the current backup, without an extension. A
@@ -45,12 +45,12 @@ retention_expired() {
         is_backup($0) {
             stem = $0; sub(/[.].*$/, "", stem)
             if (!(stem in listed)) { listed[stem] = 1; stems[++n] = stem }
-            has[$0] = 1
+            if (/json$/) manifest[stem] = $0; else snapshot[stem] = $0
         }
         END {
             for (i = 1; i <= n; i++) {
                 stem = stems[i]
-                verified[stem] = has[stem ".db"] && has[stem ".json"]
+                verified[stem] = (stem in snapshot) && (stem in manifest)
                 if (verified[stem] && (highest == "" || revision(stem) > revision(highest))) highest = stem
             }
             if (!verified[current]) exit
@@ -61,11 +61,7 @@ retention_expired() {
                 if (is_first("hour", substr(stem, 1, 11), hourly)) keep = 1
                 if (is_first("day", substr(stem, 1, 8), daily)) keep = 1
                 if (is_first("week", int((days(stem) + 1) / 7), weekly)) keep = 1
-                if (!keep && stem != current && stem != highest) remove(stem)
+                if (!keep && stem != current && stem != highest) print manifest[stem] "\n" snapshot[stem]
             }
-        }
-        function remove(stem) {
-            if (has[stem ".json"]) print stem ".json"
-            if (has[stem ".db"]) print stem ".db"
         }'
 }

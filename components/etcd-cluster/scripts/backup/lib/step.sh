@@ -3,13 +3,14 @@
 # Startup, termination and failure handling for the steps of a backup. Each step is a container, and they run in this order:
 #
 #   save.sh      takes a snapshot from a follower                  etcd image
-#   copy.sh      uploads it and reads it back                      rclone image, with the store's credentials
+#   copy.sh      packs it, uploads it and reads it back            rclone image, with the store's credentials
 #   verify.sh    restores the downloaded copy and compares it      etcd image
 #   publish.sh   writes the manifest and deletes expired backups   rclone image, with the store's credentials
 #
 # A file in the store is a backup only if it has a manifest, which is written last and only for a verified file.
 #
-# A restore runs two containers side by side: fetch.sh downloads a backup, and place.sh copies it to a member's volume.
+# A restore runs three containers side by side: fetch.sh downloads a backup, prepare.sh tests it, and place.sh copies it to a
+# member's volume.
 #
 # Sets: CHILD
 
@@ -55,9 +56,22 @@ step_fail() {
     exit 1
 }
 
+# step_report_exit FACT: tells place.sh why this container exits without having recorded FACT.
+step_report_exit() {
+    local text
+    if [ -n "$(facts_get "$1")$(facts_get ended)" ]; then return 0; fi
+    text=$(head -n 1 "$VERDICT") || true
+    facts_set failed "${text:-client: the $(results_step_name) container exited without a message}"
+}
+
 # step_backup_name: prints this backup's file name without an extension. The pod UID separates backups taken in the same second.
 step_backup_name() {
     printf '%s-%s-%s' "$(facts_get taken | tr -d ':-')" "$(facts_get revision)" "$(facts_get pod)"
+}
+
+# step_backup_file: prints the name of this backup's snapshot in the store; see archive.sh.
+step_backup_file() {
+    printf '%s.db%s' "$(step_backup_name)" "$(facts_get extension)"
 }
 
 # step_run_bounded SECONDS COMMAND...: runs a command with a timeout, without blocking the TERM trap. Returns the command's

@@ -120,6 +120,11 @@ store_error() {
     printf '%s' "${text:-rclone gave no reason}"
 }
 
+# store_may_delete: whether the scripts delete old files, rather than the bucket's lifecycle rules.
+store_may_delete() {
+    [ "${RETENTION:-job}" = job ]
+}
+
 # store_directory: prints this cluster's backup directory. No other cluster shares it, because a cluster ID is never reused.
 store_directory() {
     printf '%s/%s/%s' "${DESTINATION%/}" "$SET_NAME" "$(facts_get cluster)"
@@ -159,12 +164,12 @@ store_get_path() {
 
 # store_list_all: prints the paths of the snapshots and manifests of every cluster.
 store_list_all() {
-    store_rclone 300 lsf --recursive --files-only --include '/*/*/*.{db,json}' "${DESTINATION%/}/"
+    store_rclone 300 lsf --recursive --files-only --include '/*/*/*.{db*,json}' "${DESTINATION%/}/"
 }
 
 # store_list_by_name: the same for clusters named like this one. Other directories on a volume may be unreadable.
 store_list_by_name() {
-    store_rclone 300 lsf --recursive --files-only --include '/*/*.{db,json}' "${DESTINATION%/}/$SET_NAME" >"$WORK_DIR/ours" || return 1
+    store_rclone 300 lsf --recursive --files-only --include '/*/*.{db*,json}' "${DESTINATION%/}/$SET_NAME" >"$WORK_DIR/ours" || return 1
     sed "s/^/$SET_NAME\//" "$WORK_DIR/ours"
 }
 

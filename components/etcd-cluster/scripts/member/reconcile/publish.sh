@@ -58,7 +58,7 @@ publish_reconcile() {
 publish_check_as_follower() {
     if ! generation_differs; then
         publish_record_agreement
-    elif [ "$STS_SEEN" = yes ] && generation_is_superseded; then
+    elif generation_is_rollback || { [ "$STS_SEEN" = yes ] && generation_is_superseded; }; then
         generation_stop_etcd
     fi
 }

@@ -8,6 +8,7 @@
 #   the ConfigMap names another generation, and                      action
 #   a member of that generation is serving, with the ConfigMap's     stop etcd, quarantine the data, join that generation
 #     cluster ID or ours, and does not list this member
+#   the user confirmed a rollback to it                              fence: stop etcd, keep the data
 #   every ordinal serves in our generation, or the leader saw the    the ConfigMap is wrong: the leader rewrites it
 #     ConfigMap agree too recently for a recovery to have happened
 #   Pulumi's request, which no pod can write, names it too           fence: stop etcd, keep the data
@@ -78,6 +79,12 @@ generation_matches_request() {
     [ -n "$(generation_current)" ] && [ "$(generation_current)" = "$(cluster_state_get recover-from)" ]
 }
 
+# generation_is_rollback: whether the restore Job has begun the requested recovery although a quorum serves, because the user
+# confirmed that; see backup/lib/rollback.sh.
+generation_is_rollback() {
+    generation_matches_request && [ "$(cluster_state_get rollback)" = "$(generation_current)" ]
+}
+
 # generation_is_superseded: whether a member of the ConfigMap's generation is serving right now and does not list this member.
 # Needs STS_*; call it after generation_differs.
 generation_is_superseded() {
@@ -124,7 +131,7 @@ generation_reconcile() {
     fi
     # Only the StatefulSet says which members to ask.
     if [ "$STS_SEEN" != yes ]; then return 1; fi
-    if generation_is_superseded; then
+    if generation_is_rollback || generation_is_superseded; then
         generation_stop_etcd
         return 1
     fi

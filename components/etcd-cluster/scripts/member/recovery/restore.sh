@@ -21,6 +21,7 @@ restore_or_wait() {
     # Saved first, because preflight_recovery reads the ConfigMap again and may fail.
     request=$(request_pending)
     if [ -z "$(cluster_state_get formed)" ] && ! report_empty; then return 1; fi
+    cluster_state_set_if_changed "empty-$ORDINAL" "$request"
     if preflight_recovery; then
         recovery_begin
         return

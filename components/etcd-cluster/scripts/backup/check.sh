@@ -1,0 +1,65 @@
+#!/bin/sh
+# shellcheck disable=SC2119 # store_list's arguments are optional
+# Tests the store for `pulumi up`: writes, reads, lists and deletes a small file, as a backup would, and checks the encryption key.
+set -eu
+
+SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
+. "$SCRIPTS_DIR/lib/env.sh"
+. "$SCRIPTS_DIR/lib/text.sh"
+. "$SCRIPTS_DIR/lib/file.sh"
+. "$SCRIPTS_DIR/lib/clock.sh"
+. "$SCRIPTS_DIR/lib/log.sh"
+. "$SCRIPTS_DIR/lib/kube.sh"
+. "$SCRIPTS_DIR/job/event.sh"
+. "$SCRIPTS_DIR/backup/lib/facts.sh"
+. "$SCRIPTS_DIR/backup/lib/results.sh"
+. "$SCRIPTS_DIR/backup/lib/step.sh"
+. "$SCRIPTS_DIR/backup/lib/store.sh"
+. "$SCRIPTS_DIR/backup/lib/archive.sh"
+. "$SCRIPTS_DIR/backup/lib/ownership.sh"
+
+: "${POD_UID:?}"
+# Someone is waiting for the result, so an endpoint that does not answer must fail sooner than in a backup.
+STORE_RETRIES=${STORE_RETRIES:-2} STORE_PAUSE=${STORE_PAUSE:-10} STORE_SECONDS=60
+HINT="Run pulumi up again after the fix, or set backup.check to off. See docs/backups.md, 'When the check of the store fails'"
+
+# results_record_failure CAUSE TEXT: overrides lib/results.sh, because no backup has failed.
+results_record_failure() {
+    event_emit Warning Failed "the members are not affected, but the new backup settings do not work: ${2%.}. $HINT"
+}
+
+# main: fails with the first thing that a backup could not do.
+main() {
+    step_begin
+    store_open
+    archive_check_key
+    if ownership_is_needed && ! ownership_request; then return 0; fi
+    # The test file gets a directory of its own, in place of a cluster ID.
+    facts_set cluster check
+    printf '%s\n' "$POD_UID" >"$WORK_DIR/manifest.json"
+    store_put "$WORK_DIR/manifest.json" "$POD_UID" || fail_to_write
+    store_get "$POD_UID" "$WORK_DIR/back.json" || fail_to 'read from'
+    if ! cmp -s "$WORK_DIR/manifest.json" "$WORK_DIR/back.json"; then step_fail store "$DESTINATION returned other bytes than were written"; fi
+    store_list >"$WORK_DIR/names" || fail_to list
+    if store_may_delete && ! store_delete "$POD_UID"; then
+        step_fail store "cannot delete from $DESTINATION: $STORE_ERROR. Grant the permission, or set backup.retention to bucket"
+    fi
+    log "$DESTINATION can hold backups"
+}
+
+# fail_to VERB: fails the step with STORE_ERROR.
+fail_to() {
+    step_fail store "cannot $1 $DESTINATION: $STORE_ERROR"
+}
+
+# fail_to_write: fails the step, and adds a reason where rclone gave none.
+fail_to_write() {
+    case $STORE_ERROR in
+        # An upload to S3 begins with a HEAD request, whose refusal has no reason. A refused listing has one.
+        *HeadObject*'api error'*) store_list >/dev/null || true ;;
+        'rclone timed out'*) STORE_ERROR="$STORE_ERROR. Check the endpoint, the proxy, and any firewall or NetworkPolicy on the way" ;;
+    esac
+    fail_to 'write to'
+}
+
+main "$@"

@@ -1,0 +1,26 @@
+#!/bin/sh
+# A newly provisioned backup.volume belongs to root. Only fsGroup makes it writable, but fsGroup changes every file on a volume, so
+# only the pod of the suspended Job VOLUME_JOB has it.
+#
+# Sets: no globals
+
+# ownership_is_needed: whether the store is an empty volume that this pod cannot write to.
+ownership_is_needed() {
+    [ -n "${VOLUME_JOB:-}" ] && [ ! -w "$DESTINATION" ] && [ -r "$DESTINATION" ] &&
+        [ -z "$(find "$DESTINATION" -mindepth 1 -maxdepth 1 ! -name lost+found)" ]
+}
+
+# ownership_request: resumes that Job, and succeeds if the volume soon becomes writable. Otherwise this pod must exit first: the
+# volume may attach to only one node, and the kubelet does not change a local volume that is in use. The Job then retries until it
+# has the volume to itself.
+ownership_request() {
+    local seconds
+    kube patch job "$VOLUME_JOB" --field-manager=etcd-pods --type=merge -p '{"spec":{"suspend":false}}' >/dev/null ||
+        step_fail store "cannot resume Job $VOLUME_JOB, which makes the empty volume writable: $KUBE_ERROR"
+    log "the volume is empty and not writable; Job $VOLUME_JOB gives it to this pod's group"
+    for seconds in 2 2 2 2; do
+        sleep "$seconds"
+        if [ -w "$DESTINATION" ]; then return 0; fi
+    done
+    return 1
+}

@@ -1,0 +1,112 @@
+#!/bin/sh
+# shellcheck disable=SC2034 # other modules read these globals
+# Rolls a serving cluster back, once the backup is tested and on the member's volume:
+#
+#   1  stop client writes with alarm NOSPACE
+#   2  take a safety backup
+#   3  claim the request in the cluster-state ConfigMap, over the members' veto; they then stop, and the target restores
+#
+# Until step 3, a failure lets the writes continue and leaves the data as it was.
+#
+# Sets: WHY WRITES_STOPPED
+
+RESTORE_OVERHEAD_KB=${RESTORE_OVERHEAD_KB:-147456}      # must match lib/snapshot.sh
+WRITES_STOPPED=no                         # whether the alarm must be disarmed if this pod exits
+
+# rollback_inherit_alarm: takes over the alarm of an earlier pod that was killed, so that a failure of this one disarms it.
+rollback_inherit_alarm() {
+    if rollback_writes are-stopped; then WRITES_STOPPED=yes; fi
+}
+
+# rollback_prepare: runs steps 1 and 2; fails with WHY.
+rollback_prepare() {
+    rollback_check_members && rollback_check_space && rollback_check_safety_job || return 1
+    log_status 'waiting: stopping client writes'
+    WRITES_STOPPED=yes
+    if ! rollback_writes stop; then
+        WHY="cannot stop client writes: $KUBE_ERROR"
+        return 1
+    fi
+    rollback_take_safety_backup || return 1
+    if ! rollback_writes are-stopped; then
+        WHY="alarm NOSPACE was disarmed during the safety backup, or $TARGET is down, so that backup may lack writes. Take a new one with $(rollback_repeat_command)"
+        return 1
+    fi
+    # An interrupted `pulumi up` leaves this Job running.
+    WHY='the request was withdrawn, or the API server does not answer'
+    cluster_state_read && [ "$(cluster_state_get recover-from)" = "$RECOVERY" ]
+}
+
+# rollback_check_members: whether all pods run the current scripts. Older ones would ignore step 3.
+rollback_check_members() {
+    WHY='some members have not been restarted for an earlier change. Unset the request, finish that change with pulumi up, and then roll back'
+    if ! pods_read; then
+        WHY="cannot read the pods: $KUBE_ERROR"
+        return 1
+    fi
+    [ -z "$(pods_outdated)" ]
+}
+
+# rollback_check_space: whether the member can restore the file beside its data. It would find out only after it has stopped.
+rollback_check_space() {
+    local missing
+    if ! target_exec /dev/null df -Pk "$DATA_ROOT" >"$STATE_DIR/there"; then
+        WHY="cannot read the free space of $TARGET: $KUBE_ERROR"
+        return 1
+    fi
+    missing=$(($(stat -c %s "$SNAPSHOT") / 1024 + RESTORE_OVERHEAD_KB - $(awk 'NR == 2 { print $4 }' "$STATE_DIR/there")))
+    WHY="the volume of $TARGET lacks $((missing / 1024 + 1)) MB to restore the backup beside its data. Unset the request, raise storageSize, and then roll back"
+    [ "$missing" -le 0 ]
+}
+
+# rollback_check_safety_job: fails if an earlier attempt began the safety backup and writes have continued since. A Job runs once.
+rollback_check_safety_job() {
+    if ! kube get job "$SAFETY_JOB" -o 'jsonpath={.status.succeeded}{.status.active}' >"$STATE_DIR/there"; then
+        WHY="cannot read Job $SAFETY_JOB: $KUBE_ERROR"
+        return 1
+    fi
+    WHY="the safety backup of an earlier attempt lacks the writes since then. Take a new one with $(rollback_repeat_command)"
+    [ ! -s "$STATE_DIR/there" ] || rollback_writes are-stopped
+}
+
+# rollback_repeat_command: prints the command that repeats the rollback with a new safety backup.
+rollback_repeat_command() {
+    printf "pulumi up --replace '**:Job::*-safety-backup'"
+}
+
+# rollback_writes stop|resume|are-stopped: runs member/writes.sh in the member's container.
+rollback_writes() {
+    target_exec /dev/null sh /scripts/member/writes.sh "$1"
+}
+
+# rollback_take_safety_backup: runs the suspended Job as the gate of a change would.
+rollback_take_safety_backup() {
+    if step_run_bounded 3700 env STATE_DIR="$STATE_DIR" VERDICT="$STATE_DIR/safety-backup" ROLLBACK=yes BACKUP_JOB="$SAFETY_JOB" \
+        RESULTS_NAME="$SAFETY_RESULTS" BEFORE_CHANGE=require WANTED_REPLICAS=0 WANTED_IMAGE=any sh "$SCRIPTS_DIR/backup/gate.sh"; then
+        event_emit Warning SafetyBackup "the data before the rollback is kept: $(file_read "$STATE_DIR/safety-backup" | cut -d ";" -f 1)"
+        return 0
+    fi
+    WHY="the safety backup failed: $(file_read "$STATE_DIR/safety-backup")"
+    return 1
+}
+
+# rollback_claim: step 3. A call that timed out may have been applied, so client writes stay stopped from here on.
+rollback_claim() {
+    local try
+    WRITES_STOPPED=no
+    for try in $(seq 30); do
+        if cluster_state_patch "{\"data\":{\"rollback\":\"$RECOVERY\",\"recovery-begun\":\"$RECOVERY\",\"recovery-refused\":null}}"; then return 0; fi
+        log "attempt $try to start the rollback failed: $KUBE_ERROR"
+        sleep 2
+    done
+    WHY="cannot write ConfigMap $MARKER_NAME: $KUBE_ERROR. Client writes are still stopped: repeat the rollback, or unset the request"
+    return 1
+}
+
+# rollback_resume_writes: undoes steps 1 and 2, when this pod exits before step 3.
+rollback_resume_writes() {
+    if [ "$WRITES_STOPPED" = no ]; then return 0; fi
+    kube patch job "${SAFETY_JOB:-}" --field-manager=etcd-pods --type=merge -p '{"spec":{"suspend":true}}' >/dev/null || true
+    if rollback_writes resume; then return 0; fi
+    event_emit Warning WritesStopped "client writes are still stopped ($KUBE_ERROR). Unset the request and run pulumi up, or run /scripts/etcdctl.sh alarm disarm in a member's pod"
+}

@@ -1,0 +1,37 @@
+#!/bin/sh
+# Prints one line for each verified backup in the store, for `npm run backup -- --list`: "backup PATH MANIFEST". PATH is
+# NAME/CLUSTER_ID/STEM, and MANIFEST is JSON.
+set -eu
+
+SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
+. "$SCRIPTS_DIR/lib/env.sh"
+. "$SCRIPTS_DIR/lib/text.sh"
+. "$SCRIPTS_DIR/lib/file.sh"
+. "$SCRIPTS_DIR/lib/clock.sh"
+. "$SCRIPTS_DIR/lib/log.sh"
+. "$SCRIPTS_DIR/lib/kube.sh"
+. "$SCRIPTS_DIR/job/event.sh"
+. "$SCRIPTS_DIR/backup/lib/facts.sh"
+. "$SCRIPTS_DIR/backup/lib/results.sh"
+. "$SCRIPTS_DIR/backup/lib/step.sh"
+. "$SCRIPTS_DIR/backup/lib/store.sh"
+. "$SCRIPTS_DIR/backup/lib/choice.sh"
+
+# main: lists the store and downloads the manifests.
+main() {
+    local path
+    step_begin
+    store_open
+    # Other directories on a volume may be unreadable.
+    if ! store_list_all >"$WORK_DIR/names" && ! store_list_by_name >"$WORK_DIR/names"; then step_fail store "cannot read $DESTINATION: $STORE_ERROR"; fi
+    choice_verified_backups <"$WORK_DIR/names" | awk '{ print $3 ".json" }' >"$WORK_DIR/verified"
+    if [ ! -s "$WORK_DIR/verified" ]; then return 0; fi
+    store_rclone 600 copy --no-traverse --transfers 16 --files-from-raw "$WORK_DIR/verified" "${DESTINATION%/}/" "$WORK_DIR/manifests" ||
+        step_fail store "cannot read the manifests in $DESTINATION: $STORE_ERROR"
+    while read -r path; do
+        # Retention may have deleted it meanwhile.
+        if [ -e "$WORK_DIR/manifests/$path" ]; then printf 'backup %s %s\n' "${path%.json}" "$(tr -d '\n' <"$WORK_DIR/manifests/$path")"; fi
+    done <"$WORK_DIR/verified"
+}
+
+main "$@"

@@ -1,0 +1,107 @@
+#!/bin/sh
+# Starts a temporary etcd from the backup that fetch.sh downloads, which shows that the members' etcd version can run it. If the
+# backup has another root password than this stack, or an alarm, it corrects that and saves a new snapshot for place.sh.
+set -eu
+
+SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
+. "$SCRIPTS_DIR/lib/env.sh"
+. "$SCRIPTS_DIR/lib/text.sh"
+. "$SCRIPTS_DIR/lib/file.sh"
+. "$SCRIPTS_DIR/lib/clock.sh"
+. "$SCRIPTS_DIR/lib/log.sh"
+. "$SCRIPTS_DIR/lib/pod.sh"
+. "$SCRIPTS_DIR/lib/kube.sh"
+. "$SCRIPTS_DIR/lib/etcd.sh"
+. "$SCRIPTS_DIR/lib/snapshot.sh"
+. "$SCRIPTS_DIR/job/query.sh"
+. "$SCRIPTS_DIR/job/event.sh"
+. "$SCRIPTS_DIR/backup/lib/facts.sh"
+. "$SCRIPTS_DIR/backup/lib/results.sh"
+. "$SCRIPTS_DIR/backup/lib/step.sh"
+. "$SCRIPTS_DIR/backup/lib/scratch.sh"
+
+STATE_DIR=$STATE_DIR/prepare              # the containers have separate PID namespaces, so $$ is not unique
+SAVE_SECONDS=${SAVE_SECONDS:-900}         # timeout for the new snapshot
+
+# main: waits for fetch.sh, then tests and corrects the snapshot.
+main() {
+    local changed=no
+    trap 'step_report_exit prepared' EXIT
+    step_begin
+    facts_set begun-prepare yes
+    until [ -n "$(facts_get fetched)" ]; do
+        if [ -n "$(facts_get ended)" ]; then return 0; fi
+        sleep 0.3
+    done
+    facts_set doing 'testing the backup in a temporary etcd'
+    start_etcd
+    if ! scratch_await_login; then
+        if [ -n "$SCRATCH_ERROR" ]; then step_fail restore "$SCRATCH_ERROR. Choose another backup"; fi
+        reset_password
+        changed=yes
+    fi
+    if disarm_alarms; then changed=yes; fi
+    if [ "$changed" = yes ]; then save_snapshot; fi
+    kill -9 "$RESTORED_PID"
+    rm -rf "$WORK_DIR/proof"
+    facts_set prepared yes
+}
+
+# start_etcd: starts the temporary etcd, without a quota, and makes it accept the token of root_token.
+start_etcd() {
+    repeated k >"$STATE_DIR/token-key"
+    if ! scratch_start --quota-backend-bytes=-1 --auth-token="jwt,sign-method=HS256,priv-key=$STATE_DIR/token-key"; then
+        step_fail restore "$SCRATCH_ERROR. Choose another backup"
+    fi
+}
+
+# root_token: prints a JWT for root, which needs no password. Neither it nor its key is a secret: only the temporary etcd accepts
+# it, and only this pod, which has the snapshot anyway, can connect. The key is 64 times k, so HMAC pads it to ] and 7.
+root_token() {
+    local claims
+    claims=$(printf '{"alg":"HS256","typ":"JWT"}' | base64url).$(printf '{"username":"root","revision":1e15}' | base64url)
+    printf '%s.' "$claims"
+    { repeated 7 && { repeated ']' && printf '%s' "$claims"; } | binary_sha256; } | binary_sha256 | base64url
+}
+
+# repeated CHARACTER: prints it 64 times.
+repeated() {
+    printf '%64s' '' | tr ' ' "$1"
+}
+
+# binary_sha256: prints the SHA-256 of its input as bytes.
+binary_sha256() {
+    sha256sum | cut -c 1-64 | xxd -r -p
+}
+
+# base64url: encodes its input as JWTs require.
+base64url() {
+    base64 | tr -d '=\n' | tr '+/' '\055_'
+}
+
+# reset_password: gives root this stack's password. etcdctl would truncate it at a space, so it is posted to the JSON gateway.
+reset_password() {
+    log "the backup has another root password; replacing it with this stack's"
+    text_root_login_json name >"$STATE_DIR/password.json"
+    if ! timeout 60 wget -q -O /dev/null --header="Authorization: $(root_token)" --post-file="$STATE_DIR/password.json" \
+        "$RESTORED_URL/v3/auth/user/changepw" 2>"$STATE_DIR/ctl-error.$$"; then
+        step_fail login "cannot replace the root password in the backup: $(etcd_ctl_error). The password must have at most 72 bytes"
+    fi
+    rm "$STATE_DIR/password.json"
+    scratch_await_login || step_fail login "the backup still rejects this stack's root password: ${SCRATCH_ERROR:-$CTL_ERROR}"
+}
+
+# disarm_alarms: succeeds if there was an alarm, as in the safety backup of a rollback. The restored cluster would refuse writes.
+disarm_alarms() {
+    query_etcd 10 "$RESTORED_URL" alarm disarm >"$STATE_DIR/answer.$$" || step_fail restore "cannot disarm the alarms in the backup: $CTL_ERROR"
+    grep -q alarm "$STATE_DIR/answer.$$"
+}
+
+# save_snapshot: replaces SNAPSHOT with the temporary etcd's data.
+save_snapshot() {
+    rm "$SNAPSHOT"
+    query_etcd "$SAVE_SECONDS" "$RESTORED_URL" snapshot save "$SNAPSHOT" >/dev/null || step_fail restore "cannot save the corrected backup: $CTL_ERROR"
+    facts_set sha256 "$(sha256sum "$SNAPSHOT" | cut -c 1-64)"
+}
+
+main "$@"
