@@ -85,7 +85,6 @@ describe("recovery from a snapshot", () => {
             await cluster.saysUnready(cluster.pod(0), /WAITING to join.*no new one is created/);
             await place(cluster.pod(0), file);
             await cluster.ask(`0 first ${NAME}`);
-            await cluster.saysUnready(cluster.pod(0), /RECOVERY from the snapshot .*\(revision \d+, \d+ keys\)/);
             await cluster.waitFor("the other to wait", () => {
                 return /until the recovery from ordinal 0 is done/.test(cluster.pod(1).said);
             });
@@ -116,6 +115,7 @@ describe("recovery from a snapshot", () => {
             await cluster.saysUnready(alive, /no leader.*No leader/);
             await place(alive, file);
             await cluster.ask(`2 second ${NAME}`);
+            await cluster.saysUnready(alive, /RECOVERY from the snapshot .*\(revision \d+, \d+ keys\)/);
             await cluster.allReady(2);
             assert.ok(fs.existsSync(alive.path("data/set-aside/member/wal")), "the old data is gone");
             // One member returns with data of the previous generation, which has no quorum. The other returns empty.

@@ -23,6 +23,7 @@ veto_period_is_over() {
     local since subject="the data of $POD_NAME"
     # shellcheck disable=SC2153 # preflight_recovery sets REQUEST
     if [ -n "$(request_snapshot_name "$REQUEST")" ]; then subject="the snapshot $(file_read "$STATE_DIR/snapshot-content")"; fi
+    if generation_is_rollback || veto_is_impossible; then return 0; fi
     # Time spent waiting on another request does not count.
     file_first_line "$STATE_DIR/recovery-since"
     case $LINE in
@@ -41,6 +42,16 @@ veto_period_is_over() {
     fi
     log_status "RECOVERY from $subject was requested; it begins unless a quorum vetoes it within $VETO_SECONDS s"
     clock_elapsed "$since" "$VETO_SECONDS"
+}
+
+# veto_is_impossible: whether every pod has reported an empty volume since REQUEST was made. Only a pod with data can veto: the
+# API server rejects the token of a deleted pod, even if its etcd still runs on an unreachable node.
+veto_is_impossible() {
+    local i
+    for i in $(pod_ordinals $((STS_PODS > STS_REPLICAS ? STS_PODS : STS_REPLICAS))); do
+        if [ "$(cluster_state_get "empty-$i")" != "$REQUEST" ]; then return 1; fi
+    done
+    [ "$STS_REPLICAS" -gt 0 ]
 }
 
 # veto_announce REQUEST: copies REQUEST to an annotation of the ConfigMap, for older scripts that do not read the request
