@@ -1,8 +1,9 @@
 // What `npm run backup` and `npm run status` print about backups.
 import assert from "assert";
 
-import { progressOf, type PodOfBackup } from "../../tools/cli/backup";
+import { progressOf, runBackup, type PodOfBackup } from "../../tools/cli/backup";
 import { describeResults } from "../../tools/cli/backup-results";
+import { describe as describeStatus } from "../../tools/cli/status";
 
 const at = (second: number) => new Date(Date.UTC(2026, 0, 1) + second * 1000).toISOString();
 const ended = (name: string, seconds: number, exitCode = 0, message = "") => ({
@@ -47,15 +48,30 @@ describe("npm run backup", () => {
             "save FAILED after 3 s: login: wrong password",
             "attempt 2: save is waiting: ImagePullBackOff: no such image",
         ]);
-        const done = pod(1, ended("publish", 1, 0, "proven: store:a/b.db\n"));
-        assert.equal(progressOf([done]).at(-1), "publish: 1 s; proven: store:a/b.db");
+        const done = pod(1, ended("publish", 1, 0, "proven: store:a/b.db.gz.enc\n"));
+        assert.equal(progressOf([done]).at(-1), "publish: 1 s; proven: store:a/b.db.gz.enc");
+    });
+
+    it("tells a CronJob that does not exist yet from backups that are not enabled", async () => {
+        const run = (existing: string) =>
+            runBackup({
+                kubectl: async (...args) => ({
+                    status: args.includes(existing) ? 0 : 1,
+                    stdout: "",
+                    stderr: "(NotFound)",
+                }),
+                cluster: async () => ({ statefulSet: "db", namespace: "infra", endpoints: [] }),
+                upCommand: "pulumi up",
+            });
+        await assert.rejects(run("configmap"), /backups are not scheduled: .* check of the store .* Run pulumi up/);
+        await assert.rejects(run("nothing"), /backups are not enabled for this cluster/);
     });
 });
 
 describe("npm run status", () => {
     const now = 1_000_000;
     const verified = {
-        proven: "b.db",
+        proven: "b.db.gz.enc",
         "proven-time": String(now - 7300),
         "proven-size": "1500000",
         "proven-revision": "7",
@@ -63,9 +79,17 @@ describe("npm run status", () => {
     const linesOf = (results?: Record<string, string>) => describeResults(results, now * 1000).split("\n");
 
     it("shows the newest verified backup and its age, or that there is none", () => {
-        assert.deepEqual(linesOf(verified), ["newest verified backup: b.db, revision 7, 1.5 MB, taken 2 h ago"]);
+        assert.deepEqual(linesOf(verified), ["newest verified backup: b.db.gz.enc, revision 7, 1.5 MB, taken 2 h ago"]);
         assert.match(linesOf({})[0]!, /none yet; npm run backup/);
         assert.match(linesOf()[0]!, /not enabled/);
+    });
+
+    it("explains why enabled backups have no next run", () => {
+        const last = (more: object) =>
+            describeStatus({ pods: { wanted: 3, ready: 3, outdated: 0 }, ...more }, "pulumi up", 0).at(-1)!;
+        assert.match(last({ backups: {} }), /^next backup: not scheduled: .* Run pulumi up to see why$/);
+        assert.match(last({ backups: {}, nextBackup: new Date(60_000) }), /^next backup: in 60 s/);
+        assert.match(last({}), /^backups: not enabled/);
     });
 
     it("shows a failure only if it is newer than that backup", () => {

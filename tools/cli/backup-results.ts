@@ -20,6 +20,10 @@ export function describeResults(results: Results | undefined, now = Date.now()):
     ].join("\n");
 }
 
+/** For a cluster whose backups are enabled, but whose CronJob does not exist. */
+export const notScheduled = (upCommand: string): string =>
+    `not scheduled: the CronJob is created only after the rollout and the check of the store have succeeded. Run ${upCommand} to see why`;
+
 /** Formats a duration in the largest unit that fits at least twice. */
 export function ageOf(seconds: number): string {
     const units: [string, number][] = [

@@ -1,6 +1,7 @@
 /** `npm run backup`: creates a Job from the backup CronJob and shows its progress. */
 import { namesOf } from "../../components/etcd-cluster/names";
 import { duration, say } from "../support/progress";
+import { notScheduled } from "./backup-results";
 import { withConnection, type Connection, type StackChoice } from "./connection";
 import type { Kubectl } from "./kubectl";
 
@@ -34,16 +35,26 @@ const STEPS: Record<string, string> = {
 
 export const backup = (choice: StackChoice): Promise<number> => withConnection(choice, runBackup);
 
-async function runBackup({ kubectl, cluster }: Connection): Promise<number> {
+export async function runBackup({
+    kubectl,
+    cluster,
+    upCommand,
+}: Pick<Connection, "kubectl" | "cluster" | "upCommand">): Promise<number> {
     const { statefulSet, namespace } = await cluster();
     const { backup: cronJob } = namesOf(statefulSet);
     const name = `${cronJob}-${Date.now().toString(36)}`;
     const created = await kubectl("--namespace", namespace, "create", "job", name, `--from=cronjob/${cronJob}`);
     if (created.status !== 0) {
-        const hint = /NotFound|not found/.test(created.stderr)
-            ? "backups are not enabled for this cluster. See docs/backups.md, 'Enable backups'. "
-            : "";
-        throw new Error(`${hint}${created.stderr.trim()}`);
+        if (!/NotFound|not found/.test(created.stderr)) {
+            throw new Error(created.stderr.trim());
+        }
+        // The results ConfigMap has the CronJob's name, and exists as soon as backups are enabled.
+        const results = await kubectl("--namespace", namespace, "get", "configmap", cronJob);
+        const hint =
+            results.status === 0
+                ? `backups are ${notScheduled(upCommand)}`
+                : "backups are not enabled for this cluster. See docs/backups.md, 'Enable backups'";
+        throw new Error(`${hint}. ${created.stderr.trim()}`);
     }
     say(`- Job ${name} is taking a backup. Ctrl-C does not stop the Job.`);
     return follow(kubectl, namespace, name);

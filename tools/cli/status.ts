@@ -1,5 +1,5 @@
 /** `npm run status`: prints a cluster's status as text or JSON. */
-import { ageOf, describeResults } from "./backup-results";
+import { ageOf, describeResults, notScheduled } from "./backup-results";
 import { clusterStatus, type ClusterStatus } from "./cluster-status";
 import { withConnection, type Connection, type StackChoice } from "./connection";
 import { memberTable, readTable } from "./members";
@@ -55,6 +55,7 @@ export function describe(status: ClusterStatus, upCommand: string, now = Date.no
         ...(expiry ? [`certificate: ${expiry.getTime() > now ? `expires ${until(expiry)}` : expired}`] : []),
         describeResults(status.backups, now),
         ...(nextBackup ? [`next backup: ${until(nextBackup)}`] : []),
+        ...(status.backups && !nextBackup ? [`next backup: ${notScheduled(upCommand)}`] : []),
         ...(nextDefragmentation ? [`next defragmentation: ${until(nextDefragmentation)}`] : []),
     ];
 }
