@@ -5,6 +5,7 @@ import { runAllTests } from "../test-runner/all";
 import { say } from "../support/progress";
 import { parseCommandLine } from "./arguments";
 import { backup } from "./backup";
+import { listBackups } from "./backup-list";
 import { bench } from "./bench";
 import { down } from "./down";
 import { explore } from "./explore";
@@ -15,7 +16,7 @@ import { up } from "./up";
 const USAGE = `usage: npm run COMMAND [-- OPTIONS]
   up      creates an etcd cluster on a local Kubernetes, or on yours with --context NAME or with KUBECONFIG set
   status  shows members, backups, the certificate and the next scheduled jobs; --json for programs
-  backup  takes a backup now and shows its progress
+  backup  takes a backup now and shows its progress; --list shows the backups that can be restored
   shell   opens a shell in which pulumi and kubectl work on the stack
           status, backup and shell use --stack NAME, else the stack of npm run up, else Pulumi's selected stack
   down    destroys the stack of npm run up, and the local Kubernetes
@@ -34,7 +35,7 @@ async function main(): Promise<number> {
         case "status":
             return status(values);
         case "backup":
-            return backup(values);
+            return values.list ? listBackups(values) : backup(values);
         case "shell":
             return shell(values, words);
         case "down":

@@ -6,11 +6,13 @@ import type { ProviderSettings } from "../../stacks/kubeconfig";
 import { CHECKOUT } from "../support/paths";
 import { collect } from "../support/run";
 import { find } from "../toolchain/packages";
-import type { ClusterOfStack } from "./cluster-of-stack";
+import { locationIn, type ClusterOfStack, type Location, type State } from "./cluster-of-stack";
 
 export interface SelectedStack {
     name: string;
     outputs: Partial<ClusterOfStack>;
+    /** Known as soon as a `pulumi up` has begun, unlike the outputs. */
+    location?: Location;
     /** The Kubernetes provider's settings in the stack's configuration. */
     configured: ProviderSettings;
     /** The settings that the last `pulumi up` used. Read only as far as the configuration leaves them open. */
@@ -19,10 +21,6 @@ export interface SelectedStack {
     clusterId?: string;
     /** The ID that the user has accepted instead, after the cluster's CA or address changed. */
     acceptedId?: string;
-}
-
-interface State {
-    deployment?: { resources?: { type: string; inputs?: Values; outputs?: Values }[] };
 }
 
 type Values = Record<string, unknown>;
@@ -65,12 +63,12 @@ export async function readSelectedStack(name?: string): Promise<SelectedStack | 
 
     const { acceptedId, ...configured } = await read(["config", "--json"], fromConfig);
     const isNamed = Boolean(configured.context ?? configured.kubeconfig);
-    const { statefulSet, namespace, endpoints, clusterId, ...recorded } = await read<State>(
+    const { statefulSet, namespace, endpoints, location, clusterId, ...recorded } = await read<State>(
         ["stack", "export"],
         (state) => fromState(state, isNamed ? ["context"] : ["context", "kubeconfig", "cluster"]),
     );
     const outputs = { statefulSet, namespace, endpoints };
-    return { name: stack, outputs, configured, recorded, clusterId, acceptedId } as SelectedStack;
+    return { name: stack, outputs, location, configured, recorded, clusterId, acceptedId } as SelectedStack;
 }
 
 const errorIn = (stderr: string) => stderr.trim().replace(/^error: /m, "");
@@ -95,6 +93,7 @@ function fromState({ deployment }: State, settings: string[]): Values {
     return {
         ...pick(resource("pulumi:pulumi:Stack")?.outputs, ["statefulSet", "namespace", "endpoints"]),
         ...pick(resource("pulumi:providers:kubernetes")?.inputs, settings),
+        location: locationIn({ deployment }),
         clusterId: resource("etcd:stacks:KubernetesCluster")?.inputs?.cluster,
     };
 }

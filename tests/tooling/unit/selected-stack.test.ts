@@ -29,6 +29,10 @@ const KUBECTL = `#!/bin/sh
 echo "kubectl $(cat "\${KUBECONFIG%%:*}") $*" >>"$HOME/calls"
 case $* in
     *members.sh) printf 'NAME ID ROLE VERSION DB-SIZE HEALTH\\ndb-0 a1 leader 3.6.16 1MB healthy\\n' ;;
+    *'get podtemplate'*) echo '{"template":{"spec":{}}}' ;;
+    *'create --filename -') cat >"$HOME/job" ;;
+    *job-name=db-list-*) echo '{"items":[{"metadata":{"name":"a"},"status":{"phase":"Succeeded"}}]}' ;;
+    *' logs '*) cat "$HOME/log" ;;
     *'get job'*) echo '{"status":{"conditions":[{"type":"Complete","status":"True"}]}}' ;;
     *) echo '{"items":[]}' ;;
 esac
@@ -52,6 +56,7 @@ const state = (provider: object, outputs: object = OUTPUTS) => ({
         resources: [
             { type: "pulumi:pulumi:Stack", outputs: { ...outputs, rootPassword: { ...SECRET, ciphertext: "x" } } },
             { type: "etcd:stacks:KubernetesCluster", inputs: { cluster: "prod.invalid" } },
+            { type: "etcd:index:EtcdCluster", inputs: { name: "db", namespace: "infra" } },
             { type: "pulumi:providers:kubernetes", inputs: provider },
         ],
     },
@@ -180,6 +185,19 @@ describe("a stack that pulumi up created", () => {
             assert.match(calls(), /--namespace infra create job db-backup-\w+ --from=cronjob\/db-backup/);
             assert.deepEqual(calls().match(/^kubectl (?!.*"current-context":"prod").*/gm), null);
             assert.equal(fs.existsSync(at("cache")), false);
+        });
+
+        it("backup --list works before the stack has outputs, and takes no backup", async () => {
+            const name = "20261127T030000Z-7-0b2c0000-0000-4000-8000-000000000000";
+            write("state", state({ context: "prod" }, {}));
+            write("log", `backup db/c1/${name} {\n`);
+            const { status, stdout, stderr } = await run("backup", "--list");
+            assert.equal(status, 0, stderr);
+            assert.match(stdout, new RegExp(`^TIME .*\n2026-11-27T03:00:00Z .* backup:${name}\n$`));
+            assert.match(stderr, /^warning: the manifest of \S+ is not a JSON object/m);
+            assert.equal(JSON.parse(fs.readFileSync(at("job"), "utf8")).kind, "Job");
+            assert.match(calls(), /--namespace infra delete job db-list-/);
+            assert.doesNotMatch(calls(), /cronjob/);
         });
 
         it("shell works on the stack that --stack names before it has outputs, and cleans up", async () => {

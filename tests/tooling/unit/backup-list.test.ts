@@ -1,0 +1,205 @@
+// `npm run backup -- --list`, against a kubectl that answers from a script.
+import assert from "assert";
+
+import { readListing } from "../../../tools/cli/backup-list";
+import { backupsIn, backupTable } from "../../../tools/cli/backup-table";
+import { locationOf } from "../../../tools/cli/cluster-of-stack";
+import type { Stack } from "../../../tools/cli/stack";
+import type { Outcome } from "../../../tools/support/run";
+
+const UID = "0b2c0000-0000-4000-8000-000000000000";
+const stem = (day: number, revision: number) => `202611${day}T030405Z-${revision}-${UID}`;
+const line = (name: string, manifest: object | string, directory = "db/c1d") =>
+    `backup ${directory}/${name} ${typeof manifest === "string" ? manifest : JSON.stringify(manifest)}\n`;
+const tableOf = (log: string) => backupTable(backupsIn(log));
+const rowsOf = (log: string) =>
+    tableOf(log)
+        .trimEnd()
+        .split("\n")
+        .map((row) => row.replace(/ +/g, " "));
+
+describe("the table of backups", () => {
+    const OLD = { size: 1_500_000, etcdVersion: "3.5.35" };
+    const NEW = { size: 9e6, storedSize: 2e6, etcdVersion: "3.6.16", namespace: "infra", stack: "etcd/prod" };
+
+    it("is sorted by time, shows each origin, and ends with the value for recoverSnapshot", () => {
+        const encrypted = line(stem(28, 5), { ...NEW, keyFingerprint: "ab12" });
+        const log = `a log line\n${encrypted}${line(stem(27, 900), OLD, "other/e2")}`;
+        assert.deepEqual(rowsOf(log), [
+            "TIME DB-SIZE STORED REVISION ETCD NAMESPACE STACK CLUSTER CLUSTER-ID KEY recoverSnapshot",
+            `2026-11-27T03:04:05Z 1.5MB 1.5MB 900 3.5.35 unknown unknown other e2 - backup:${stem(27, 900)}`,
+            `2026-11-28T03:04:05Z 9.0MB 2.0MB 5 3.6.16 infra etcd/prod db c1d ab12 backup:${stem(28, 5)}`,
+        ]);
+        const [header, ...rows] = tableOf(log).trimEnd().split("\n");
+        rows.forEach((row) => assert.equal(row.indexOf("backup:"), header!.indexOf("recoverSnapshot")));
+    });
+
+    it("has no key column if nothing is encrypted", () => {
+        assert.match(rowsOf(line(stem(27, 1), { ...NEW, keyFingerprint: "" }))[0]!, /CLUSTER-ID recoverSnapshot$/);
+    });
+
+    it("lists a backup whose manifest is invalid or has the wrong types", () => {
+        const wrong = { size: "big", storedSize: -1, etcdVersion: 3, namespace: {}, stack: ["a"] };
+        for (const manifest of ["", "{", "null", "[1]", "7", wrong]) {
+            assert.deepEqual(rowsOf(line(stem(27, 1), manifest)).slice(1), [
+                `2026-11-27T03:04:05Z unknown unknown 1 unknown unknown unknown db c1d backup:${stem(27, 1)}`,
+            ]);
+        }
+    });
+
+    it("shows no control characters, added lines or endless values from the store", () => {
+        const manifest = { etcdVersion: "x".repeat(5000), namespace: "a\nb c", stack: "\u001b[2J\u202e\u2028" };
+        assert.deepEqual(rowsOf(line(stem(27, 1), manifest, "d\u0007b/c1d")).slice(1), [
+            `2026-11-27T03:04:05Z unknown unknown 1 ${"x".repeat(100)}... a?b?c ?[2J?? d?b c1d backup:${stem(27, 1)}`,
+        ]);
+        assert.equal(backupsIn(line(stem(27, 1), `{}\r${line(stem(28, 2), "{}")}`)).length, 1);
+    });
+});
+
+describe("the Job that lists the backups", () => {
+    const TEMPLATE = { metadata: { labels: { app: "etcd-backup" } }, template: { spec: { restartPolicy: "Never" } } };
+    const ok = (output: object | string = ""): Outcome => ({
+        status: 0,
+        stdout: typeof output === "string" ? output : JSON.stringify(output),
+        stderr: "",
+    });
+    const error = (stderr: string): Outcome => ({ status: 1, stdout: "", stderr });
+    const pod = (phase: string, status: object = {}) =>
+        ok({ items: [{ metadata: { name: "the-pod" }, status: { phase, ...status } }] });
+    const container = (state: object) => ({ containerStatuses: [{ name: "list-backups", state }] });
+    const NONE = ok({ items: [] });
+
+    /** `answers` are by the start of the command; the last one repeats. Asserts that a created Job is deleted last. */
+    async function run(answers: Record<string, (Outcome | (() => Outcome))[]>, limit = 30_000, statefulSet = "db") {
+        const script = {
+            ...{ "get podtemplate": [ok(TEMPLATE)], create: [ok()], "get pods": [pod("Succeeded")] },
+            ...{ "get events": [NONE], logs: [ok("the log")], delete: [ok()], ...answers },
+        };
+        const calls: string[] = [];
+        const kubectl = async (...args: string[]) => {
+            assert.deepEqual(args.slice(0, 2), ["--namespace", "infra"]);
+            const call = args.slice(2).join(" ");
+            calls.push(call);
+            const [, queue] = Object.entries<(Outcome | (() => Outcome))[]>(script).find(([key]) =>
+                call.startsWith(key),
+            )!;
+            const answer = queue.length > 1 ? queue.shift()! : queue[0]!;
+            return typeof answer === "function" ? answer() : answer;
+        };
+        let job: { metadata: { name: string }; spec: object } | undefined;
+        const connection = {
+            kubectl,
+            kubectlWithInput: (input: string) => ((job = JSON.parse(input)), kubectl),
+            location: async () => ({ statefulSet, namespace: "infra" }),
+            upCommand: "pulumi up",
+        };
+        const { write } = process.stderr;
+        let said = "";
+        process.stderr.write = (text) => Boolean((said += text));
+        const result = await readListing(connection, { start: limit, finish: limit * 2, poll: 1 })
+            .catch((failure: Error) => `error: ${failure.message}`)
+            .finally(() => (process.stderr.write = write));
+        if (job) {
+            assert.equal(calls.at(-1), `delete job ${job.metadata.name} --ignore-not-found --wait=false`);
+        }
+        return { result, said, calls, job: job! };
+    }
+
+    it("runs the PodTemplate once, survives an API server outage, and returns the log", async () => {
+        const pods = [NONE, pod("Pending"), error("connection refused"), pod("Running"), pod("Succeeded")];
+        const { result, calls, job } = await run({ "get pods": pods });
+        assert.equal(result, "the log");
+        assert.match(calls[0]!, /^get podtemplate db-backup-list /);
+        assert.equal(calls.at(-2), "logs the-pod --container list-backups");
+        const limits = { backoffLimit: 0, activeDeadlineSeconds: 120, ttlSecondsAfterFinished: 300 };
+        assert.deepEqual(job.spec, { ...limits, template: TEMPLATE.template });
+    });
+
+    it("has a name that fits a label with the longest cluster name", async () => {
+        assert.ok((await run({}, 30_000, "x".repeat(45))).job.metadata.name.length <= 63);
+    });
+
+    it("is not created without the PodTemplate", async () => {
+        const { result, job } = await run({ "get podtemplate": [ok()] });
+        assert.match(result, /^error: PodTemplate db-backup-list does not exist\. Set backup .* run pulumi up/);
+        assert.equal(job, undefined);
+    });
+
+    it("reports why its pod failed, without control characters", async () => {
+        const failure = async (status: object) => (await run({ "get pods": [pod("Failed", status)] })).result;
+        const prefix = "error: cannot list the backups: ";
+        const message = "store: cannot read store:b: \u001b[2JAccessDenied\n";
+        assert.equal(
+            await failure(container({ terminated: { exitCode: 1, message } })),
+            `${prefix}store: cannot read store:b: ?[2JAccessDenied`,
+        );
+        const killed = container({ terminated: { exitCode: 137, reason: "OOMKilled" } });
+        assert.equal(await failure(killed), `${prefix}container list-backups exited with code 137 (OOMKilled)`);
+        assert.equal(
+            await failure({ ...killed, message: "The node was low on disk" }),
+            `${prefix}The node was low on disk`,
+        );
+    });
+
+    it("gives up on a pod that does not start, and reports the cause", async () => {
+        const cause = { reason: "Why", message: "the cause" };
+        const events = [ok({ items: [{ ...cause, lastTimestamp: "2026-01-02" }, { lastTimestamp: "2026-01-01" }] })];
+        const cases: [Parameters<typeof run>[0], RegExp?][] = [
+            [{ "get pods": [pod("Pending", container({ waiting: cause }))] }],
+            [{ "get pods": [pod("Pending", { conditions: [{ type: "PodScheduled", ...cause }] })] }],
+            [{ "get pods": [pod("Pending")], "get events": events }, /involvedObject.name=the-pod,type=Warning/],
+            [{ "get pods": [NONE], "get events": events }, /involvedObject.name=db-list-\w+,type=Warning/],
+        ];
+        for (const [answers, selector] of cases) {
+            const { result, calls } = await run(answers, 10);
+            assert.match(result, /^error: the pod of Job db-list-\w+ did not start within 0 s: Why: the cause$/);
+            assert.match(calls.at(-2)!, selector ?? /^get pods/);
+        }
+    });
+
+    it("shows an obstacle once while it waits", async () => {
+        const stuck = pod("Pending", container({ waiting: { reason: "ErrImagePull", message: "timeout" } }));
+        const { result, said } = await run({ "get pods": [stuck, stuck, pod("Succeeded")] });
+        assert.deepEqual([result, said.match(/waiting: .*/g)], ["the log", ["waiting: ErrImagePull: timeout"]]);
+    });
+
+    it("gives up on a pod that does not finish or is deleted", async () => {
+        assert.match((await run({ "get pods": [pod("Running")] }, 5)).result, /did not finish within 0 s$/);
+        assert.match((await run({ "get pods": [pod("Running"), NONE] })).result, /was deleted before it finished$/);
+    });
+
+    it("reports a refused call at once", async () => {
+        const refused = [error("Error from server (Forbidden): no")];
+        assert.match((await run({ create: refused })).result, /^error: cannot create Job .*\(Forbidden\): no$/);
+        assert.match((await run({ "get pods": refused })).result, /^error: cannot read the pod .*\(Forbidden\): no$/);
+        assert.match((await run({ logs: refused })).result, /^error: cannot read the log .*\(Forbidden\): no$/);
+        const { result, said } = await run({ delete: refused });
+        assert.equal(result, "the log");
+        assert.match(said, /^warning: cannot delete Job /m);
+    });
+
+    it("is deleted after Ctrl-C", async () => {
+        const before = process.listeners("SIGINT");
+        const interrupt = () => {
+            process
+                .listeners("SIGINT")
+                .filter((each) => !before.includes(each))
+                .forEach((each) => each("SIGINT"));
+            return pod("Running");
+        };
+        assert.equal((await run({ "get pods": [interrupt] })).result, "error: interrupted");
+        assert.deepEqual(process.listeners("SIGINT"), before);
+    });
+
+    it("is located through the state of a stack of npm run up that has no outputs", async () => {
+        const stack = (...resources: object[]) =>
+            ({
+                exists: () => true,
+                read: async () => JSON.stringify({ deployment: { resources } }),
+            }) as unknown as Stack;
+        const component = { type: "etcd:index:EtcdCluster", inputs: { name: "db", namespace: "infra" } };
+        const { statefulSet, namespace } = await locationOf(stack({ type: "pulumi:pulumi:Stack" }, component));
+        assert.deepEqual([statefulSet, namespace], ["db", "infra"]);
+        await assert.rejects(locationOf(stack()), /this target has no etcd cluster/);
+    });
+});
