@@ -79,9 +79,11 @@ describe("backups", () => {
 async function keepsItsImageAfterATypo(stack: EtcdStack): Promise<void> {
     const images = () => stack.kubectl("get", "cronjobs", "-o", "jsonpath={..image}");
     const before = await images();
-    await stack.configureAll({ version: "3.6.99", backup: { beforeChange: "off" } });
+    // An unreachable registry would be retried for ten minutes.
+    await stack.configureAll({ version: "3.6.99", imagePullPolicy: "Never", backup: { beforeChange: "off" } });
     const { ok, text } = await stack.up();
     assert.equal(ok, false, text);
+    assert.match(text, /the etcd image cannot be pulled: .*3\.6\.99/);
     assert.equal(await images(), before);
 }
 
