@@ -217,3 +217,19 @@ describe("choosing among packed backups", () => {
         assert.equal(chosen("a1"), `set/a1/${stemOf(20)}`);
     });
 });
+
+describe("compression of a large snapshot", () => {
+    it("is skipped if samples of it do not shrink", () => {
+        const extension = (source: string, mebibytes: number) =>
+            step("backup/copy").with({ COMPRESSION: "gzip" }).run(`
+                dd if=${source} of="$SNAPSHOT" bs=1M count=${mebibytes} iflag=fullblock 2>/dev/null
+                archive_run() { :; }
+                archive_pack
+                rm "$SNAPSHOT"
+                echo "db$(facts_get extension)"`).out;
+        assert.deepEqual(
+            [extension("/dev/urandom", 64), extension("/dev/zero", 64), extension("/dev/urandom", 63)],
+            [["db"], ["db.gz"], ["db.gz"]],
+        );
+    });
+});

@@ -1,5 +1,5 @@
 // `npm run bench:restore` times a backup and a restore on a real cluster, beside etcd's own tools (`--size` is in MB).
-// It asserts only that the data is intact. The data is random, so compression only costs time.
+// It asserts only that the data is intact. The data is random, so it is not compressed.
 import assert from "assert";
 import * as fs from "fs";
 import * as path from "path";

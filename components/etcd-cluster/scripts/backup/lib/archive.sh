@@ -56,7 +56,7 @@ archive_use_key() {
 # archive_pack: replaces SNAPSHOT with the file to store, and records its `extension` and the `fingerprint` of its key.
 archive_pack() {
     local extension=''
-    if [ "${COMPRESSION:-none}" = gzip ]; then
+    if [ "${COMPRESSION:-none}" = gzip ] && archive_is_worth_compressing; then
         archive_run room 'cannot compress the snapshot' gzip -1 "$SNAPSHOT"
         extension=.gz
     fi
@@ -68,6 +68,16 @@ archive_pack() {
         facts_set fingerprint "$(archive_fingerprint "$KEY_DIR/key")"
     fi
     facts_set extension "$extension"
+}
+
+# archive_is_worth_compressing: whether SNAPSHOT is small, or four samples of 1 MiB shrink by a fifth. On values that are already
+# compressed or encrypted, busybox gzip gains nothing and takes minutes per gigabyte.
+archive_is_worth_compressing() {
+    local mebibytes part packed
+    mebibytes=$(($(stat -c %s "$SNAPSHOT") / 1048576))
+    if [ "$mebibytes" -lt 64 ]; then return 0; fi
+    packed=$(for part in 1 3 5 7; do dd if="$SNAPSHOT" bs=1M skip=$((mebibytes * part / 8)) count=1 2>/dev/null; done | gzip -1 | wc -c)
+    [ "$packed" -lt $((4 * 1048576 * 4 / 5)) ]
 }
 
 # archive_unpack NAME EXTENSION: replaces the download of NAME, which is SNAPSHOT plus EXTENSION, with SNAPSHOT.
