@@ -305,7 +305,7 @@ describe("the order of backup resources", () => {
     it("lets neither the members nor the list of backups wait for the check", async () => {
         const { waitsFor } = await order(VOLUME);
         assert.deepEqual(waitsFor("StatefulSet", "etcd"), ["backup-gate", "backup-volume", "before-change"]);
-        assert.deepEqual(waitsFor("Job", "rollout"), ["restore", "safety-backup"]);
+        assert.deepEqual(waitsFor("Job", "rollout"), ["backup-volume", "restore", "safety-backup"]);
         assert.deepEqual(waitsFor("PodTemplate", "backup-list"), ["backup-volume"]);
         assert.ok(waitsFor("Job", "backup-check").includes("backup-volume"));
     });

@@ -56,7 +56,7 @@ fail_to() {
 fail_to_write() {
     case $STORE_ERROR in
         # An upload to S3 begins with a HEAD request, whose refusal has no reason. A refused listing has one.
-        *HeadObject*'api error'*) store_list >/dev/null || true ;;
+        *HeadObject*api?error*) store_list >/dev/null || true ;;
         'rclone timed out'*) STORE_ERROR="$STORE_ERROR. Check the endpoint, the proxy, and any firewall or NetworkPolicy on the way" ;;
     esac
     fail_to 'write to'

@@ -97,7 +97,7 @@ archive_run() {
     if step_run_bounded "$ARCHIVE_SECONDS" "$@" 2>"$STATE_DIR/store-error.$$"; then return 0; fi
     error=$(tail -n 1 "$STATE_DIR/store-error.$$" | cut -c 1-300)
     case $error in
-        *[Nn]'o space left'*) cause=room text="the node's disk is full" ;;
+        *'No space left'* | *'no space left'*) cause=room text="the node's disk is full" ;;
     esac
     step_fail "$cause" "$text (${error:-timed out}). Other backups are unchanged"
 }
