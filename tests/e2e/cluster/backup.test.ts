@@ -35,10 +35,7 @@ describe("backups", () => {
             // A store that is down fails `pulumi up`, but only after the cluster is up and has its outputs.
             const first = await stack.up();
             assert.ok(!first.ok, first.text);
-            assert.match(
-                first.text,
-                /backup settings do not work: cannot write to store:away: .*connection refused/,
-            );
+            assert.match(first.text, /backup settings do not work: cannot write to store:away: .*connection refused/);
             const view = await EtcdView.of(stack);
             await view.complete(2);
             await seed(view);
