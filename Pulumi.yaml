@@ -121,6 +121,10 @@ config:
     type: object
     default: {}
     description: Partial PodSpec merged last into all pods, for sidecars, volumes, host aliases or security contexts. Fields that the scripts depend on are refused. {} means none. A change restarts one member at a time.
+  preflightChecks:
+    type: boolean
+    default: true
+    description: Check that the namespace exists and that Kubernetes admits the pods. Turn it off if a check is wrong for your cluster. A change has no effect on the cluster.
   storageClass:
     type: string
     default: ""

@@ -5,8 +5,9 @@ import type { EtcdClusterArgs } from "./args";
 import { backupLocation, registerBackups, registerBackupSchedule, registerRestore } from "./backup";
 import { registerClients } from "./clients";
 import { frozenInputs } from "./config/guards/immutable";
-import { validated } from "./config/validation/validate";
-import { warningsOf } from "./config/validation/warnings";
+import { optionsOf, resolved } from "./config/outputs";
+import { validate } from "./config/validation/validate";
+import { logWarnings } from "./config/validation/warnings";
 import { registerDefragmentation } from "./defrag";
 import { registerPrerequisites, registerStatefulSet } from "./members";
 import { registerCredentials } from "./members/credentials";
@@ -67,10 +68,11 @@ export class EtcdCluster extends pulumi.ComponentResource {
     // Pulumi's schema inference cannot describe a pod spec, so `pod` is untyped here. ../index.ts restores its type.
     // eslint-disable-next-line @typescript-eslint/no-explicit-any
     constructor(name: string, args: EtcdClusterArgs<any> = {}, opts: pulumi.ComponentResourceOptions = {}) {
-        const options = validated(args);
+        validate(args);
+        const options = optionsOf(args);
         const hooks = guardHooks(name, args);
         super(TYPE, name, frozenInputs(args, options), withProtection(TYPE, hooks.addTo(opts)));
-        warningsOf(options, args).forEach((warning) => void pulumi.log.warn(warning, this));
+        logWarnings(options, this);
 
         const context = { name, options, parent: this };
         const credentials = registerCredentials(context, args);
@@ -100,7 +102,7 @@ export class EtcdCluster extends pulumi.ComponentResource {
         this.rootPassword = pulumi.output(credentials.rootPassword);
         this.initialClusterToken = token;
         this.version = rollout.version;
-        this.backups = pulumi.output(backupLocation(options));
+        this.backups = pulumi.output(resolved(options, backupLocation));
         this.statefulSet = statefulSet.metadata.name;
         this.namespace = pulumi.output(options.namespace);
         this.registerOutputs({

@@ -7,7 +7,7 @@ import * as pulumi from "@pulumi/pulumi";
 
 import type { EtcdClient } from "../../components";
 import { userListSecret } from "../../components/etcd-cluster/clients/secrets";
-import { resolve } from "../../components/etcd-cluster/config/options";
+import { optionsOf } from "../../components/etcd-cluster/config/outputs";
 import { valueOf } from "../support/unit/mocks";
 import { base64, call, login, put, readPrefix } from "../support/shell/client";
 import { Cluster } from "../support/shell/cluster";
@@ -18,17 +18,11 @@ const PASSWORD = "password-of-an-application";
 
 /** The file that the rollout pod mounts. Here each user has the same name as its client. */
 async function listOf(clients: Record<string, EtcdClient>): Promise<string> {
-    const options = resolve({ clients });
-    const logins = options.clients.map((client) => ({
-        client,
-        logins: [
-            {
-                user: pulumi.output(client.name),
-                ...(client.login === "password" && { password: pulumi.output(PASSWORD) }),
-            },
-        ],
-    }));
-    const { data } = userListSecret(options, logins) as { data: Record<string, pulumi.Output<string>> };
+    const options = optionsOf({ clients });
+    const logins = options.clients.map(({ name, login }) => [
+        { user: pulumi.output(name), ...(login === "password" && { password: pulumi.output(PASSWORD) }) },
+    ]);
+    const { data } = userListSecret(options, "list", logins) as { data: Record<string, pulumi.Output<string>> };
     return Buffer.from(await valueOf(data.list!), "base64").toString();
 }
 

@@ -1,4 +1,5 @@
 // Scheduled backups.
+import type * as pulumi from "@pulumi/pulumi";
 
 /** Whether a scale-down or a change of the etcd image waits for a verified backup. */
 export const EtcdBackupBeforeChange = {
@@ -41,51 +42,64 @@ export type EtcdBackupCheck = (typeof EtcdBackupCheck)[keyof typeof EtcdBackupCh
 /** Scheduled backups. `schedule` and exactly one destination are required. */
 export interface EtcdBackup {
     /** Cron schedule; `0 * * * *` is hourly. If all volumes are lost, so are the writes since the last backup. */
-    schedule: string;
+    schedule: pulumi.Input<string>;
     /** Time zone of the schedule. Defaults to `Etc/UTC`. */
-    timeZone?: string;
+    timeZone?: pulumi.Input<string>;
     /** Store backups on this existing PVC in the cluster's namespace. */
-    volume?: string;
-    /** Store backups in an existing S3 bucket. */
+    volume?: pulumi.Input<string>;
+    /**
+     * Store backups in an existing S3 bucket.
+     * Its fields may be Outputs, but not the object itself, which decides which ServiceAccounts are created.
+     */
     s3?: EtcdBackupS3;
-    /** Store backups in an existing Azure Blob Storage container. */
+    /**
+     * Store backups in an existing Azure Blob Storage container.
+     * Its fields may be Outputs, but not the object itself, which decides which ServiceAccounts are created.
+     */
     azure?: EtcdBackupAzure;
-    /** Store backups in an existing Google Cloud Storage bucket. */
+    /**
+     * Store backups in an existing Google Cloud Storage bucket.
+     * Its fields may be Outputs, but not the object itself, which decides which ServiceAccounts are created.
+     */
     gcs?: EtcdBackupGcs;
     /** Run the backup and restore pods as this existing ServiceAccount, for example one with a workload identity. */
-    serviceAccountName?: string;
+    serviceAccountName?: pulumi.Input<string>;
     /** Annotations of the ServiceAccount `NAME-backup`, such as `eks.amazonaws.com/role-arn`. */
-    serviceAccountAnnotations?: Record<string, string>;
+    serviceAccountAnnotations?: pulumi.Input<Record<string, pulumi.Input<string>>>;
     /** URL of an HTTP proxy for the store, such as `http://proxy.example.org:3128`. */
-    proxy?: string;
+    proxy?: pulumi.Input<string>;
     /** Defaults to `gzip`. */
-    compression?: EtcdBackupCompression;
+    compression?: pulumi.Input<EtcdBackupCompression>;
     /**
      * Name of a Secret whose entry `key` encrypts the snapshots before they are uploaded. Its other entries are previous keys,
      * which only decrypt. Keep a copy of the keys outside the cluster: no backup can be restored without its key.
      */
-    encryptionKeySecret?: string;
+    encryptionKeySecret?: pulumi.Input<string>;
     /** Defaults to `job`. */
-    retention?: EtcdBackupRetention;
+    retention?: pulumi.Input<EtcdBackupRetention>;
     /** How many backups to keep. Only verified backups count. */
-    keep?: EtcdBackupKeep;
-    /** Defaults to `require`. */
+    keep?: pulumi.Input<EtcdBackupKeep>;
+    /**
+     * Defaults to `require`.
+     * It cannot be an Output, because it decides whether the Job that tests the store is created.
+     */
     check?: EtcdBackupCheck;
     /**
      * The ephemeral storage that backup and restore pods request, or `0` for none. Defaults to twice the database quota plus
      * 256Mi.
      */
-    ephemeralStorage?: string;
+    ephemeralStorage?: pulumi.Input<string>;
     /**
      * Whether `pulumi up` takes and verifies a backup before a scale-down or a change of the etcd image. Other changes, a cluster
      * without a quorum, and `kubectl scale` never wait for a backup. Defaults to `require`.
+     * It cannot be an Output, because it decides whether the Jobs for that backup are created.
      */
     beforeChange?: EtcdBackupBeforeChange;
     /**
      * Image with rclone on its PATH; it needs no shell. Defaults to `docker.io/rclone/rclone:1.76.0`, from `imageRegistry` if
      * that is set.
      */
-    image?: string;
+    image?: pulumi.Input<string>;
 }
 
 /** Where the bucket name goes in a URL. */
@@ -109,65 +123,65 @@ export type EtcdS3Encryption = (typeof EtcdS3Encryption)[keyof typeof EtcdS3Encr
 /** A bucket in S3 or an S3-compatible store. */
 export interface EtcdBackupS3 {
     /** Name of an existing bucket. */
-    bucket: string;
+    bucket: pulumi.Input<string>;
     /**
      * Name of a Secret with `AWS_ACCESS_KEY_ID` and `AWS_SECRET_ACCESS_KEY` (or `access-key-id` and `secret-access-key`), and
      * optionally `ca.crt`. Without it, the pods use the identity of their ServiceAccount.
      */
-    secret?: string;
+    secret?: pulumi.Input<string>;
     /** URL of the service. Defaults to the AWS endpoint for `region`. */
-    endpoint?: string;
+    endpoint?: pulumi.Input<string>;
     /** Region of the bucket. Required unless `endpoint` is set. */
-    region?: string;
+    region?: pulumi.Input<string>;
     /** Directory in the bucket. Defaults to the root. */
-    prefix?: string;
+    prefix?: pulumi.Input<string>;
     /** Addressing style for `endpoint`. Defaults to `path`; AWS always uses `virtual-host`. */
-    addressing?: EtcdS3Addressing;
+    addressing?: pulumi.Input<EtcdS3Addressing>;
     /** Server-side encryption to request for each object. By default the bucket's own setting applies. */
-    encryption?: EtcdS3Encryption;
+    encryption?: pulumi.Input<EtcdS3Encryption>;
     /** With `encryption: aws:kms`: the key's ARN or ID. Defaults to the store's own key. */
-    kmsKey?: string;
+    kmsKey?: pulumi.Input<string>;
 }
 
 /** An Azure Blob Storage container. */
 export interface EtcdBackupAzure {
     /** Name of an existing container. */
-    container: string;
+    container: pulumi.Input<string>;
     /** Name of the storage account. */
-    account: string;
+    account: pulumi.Input<string>;
     /**
      * Name of a Secret with `account-key` or the container's `sas-url`, and optionally `ca.crt`. Without it, the pods use the
      * identity of their ServiceAccount.
      */
-    secret?: string;
+    secret?: pulumi.Input<string>;
     /** URL of the account's Blob service. Defaults to `https://ACCOUNT.blob.core.windows.net`. */
-    endpoint?: string;
+    endpoint?: pulumi.Input<string>;
     /** Directory in the container. Defaults to the root. */
-    prefix?: string;
+    prefix?: pulumi.Input<string>;
 }
 
 /** A Google Cloud Storage bucket. */
 export interface EtcdBackupGcs {
     /** Name of an existing bucket. */
-    bucket: string;
+    bucket: pulumi.Input<string>;
     /** Name of a Secret with `service-account.json`. Without it, the pods use the identity of their ServiceAccount. */
-    secret?: string;
+    secret?: pulumi.Input<string>;
     /** URL of the JSON API, such as that of a private endpoint. Defaults to `https://storage.googleapis.com/storage/v1/`. */
-    endpoint?: string;
+    endpoint?: pulumi.Input<string>;
     /** Directory in the bucket. Defaults to the root. */
-    prefix?: string;
+    prefix?: pulumi.Input<string>;
 }
 
 /** Retention. Periods are in UTC, and only periods that have a backup count. */
 export interface EtcdBackupKeep {
     /** Number of most recent backups to keep, at least 1. Defaults to 6. */
-    last?: number;
+    last?: pulumi.Input<number>;
     /** Number of hours for which the newest backup is kept. Defaults to 24. */
-    hourly?: number;
+    hourly?: pulumi.Input<number>;
     /** Number of days for which the newest backup is kept. Defaults to 7. */
-    daily?: number;
+    daily?: pulumi.Input<number>;
     /** Number of weeks for which the newest backup is kept. Defaults to 4. */
-    weekly?: number;
+    weekly?: pulumi.Input<number>;
 }
 
 export interface BackupArgs {
@@ -176,6 +190,7 @@ export interface BackupArgs {
      * restored into a temporary etcd and compared with the live cluster. Only then does it count, and older backups are deleted.
      * The schedule determines how many writes you lose if all volumes are lost.
      * Changing it restarts no members.
+     * Its fields may be Outputs, but not the object itself, which decides whether the backup objects are created.
      * @default none
      */
     backup?: EtcdBackup;

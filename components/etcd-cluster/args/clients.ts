@@ -1,4 +1,5 @@
 // etcd users for applications.
+import type * as pulumi from "@pulumi/pulumi";
 
 /** How an application logs in. */
 export const EtcdClientLogin = {
@@ -21,28 +22,32 @@ export type EtcdRights = (typeof EtcdRights)[keyof typeof EtcdRights];
 /** A permission on the keys that `prefix` or `key` selects. */
 export interface EtcdClientAccess {
     /** All keys with this prefix. An empty prefix means all keys. */
-    prefix?: string;
+    prefix?: pulumi.Input<string>;
     /** A single key, or the start of a range with `rangeEnd`. */
-    key?: string;
+    key?: pulumi.Input<string>;
     /** The exclusive end of the range. */
-    rangeEnd?: string;
+    rangeEnd?: pulumi.Input<string>;
     /** Defaults to `readwrite`. */
-    rights?: EtcdRights;
+    rights?: pulumi.Input<EtcdRights>;
 }
 
 /** An application with its own etcd user. The Secret `<name>-client-<client>` holds its credentials and the endpoints. */
 export interface EtcdClient {
     /** The keys that it may read or write. */
-    access?: EtcdClientAccess[];
+    access?: pulumi.Input<pulumi.Input<EtcdClientAccess>[]>;
     /** Grants full access, including user and member management. Defaults to `false`. */
-    admin?: boolean;
-    /** Defaults to `password`. */
+    admin?: pulumi.Input<boolean>;
+    /**
+     * Defaults to `password`.
+     * It cannot be an Output, because it decides whether a password is generated.
+     */
     login?: EtcdClientLogin;
     /** An existing namespace for its Secret. Defaults to the cluster's namespace. */
-    namespace?: string;
+    namespace?: pulumi.Input<string>;
     /**
      * One or two login generations. Both work, and the Secret holds the first. To rotate, apply `[2, 1]` and then `[2]`. Defaults
      * to `[1]`.
+     * It cannot be an Output, because it decides which users are generated.
      */
     generations?: number[];
 }
@@ -52,6 +57,7 @@ export interface ClientArgs {
      * etcd users for applications, by name (up to 40 characters of a-z 0-9 -). Each gets a Secret and a role with the permissions
      * in `access`. Removing an entry deletes its user, role and Secret. Users that were created by hand are never changed.
      * Changing it restarts no members.
+     * The map and its entries cannot be Outputs, because they decide which users are created.
      * @default none
      */
     clients?: Record<string, EtcdClient>;

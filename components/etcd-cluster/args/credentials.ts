@@ -17,19 +17,19 @@ export interface CredentialArgs {
      * Changing it restarts one member at a time.
      * @default true
      */
-    auth?: boolean;
+    auth?: pulumi.Input<boolean>;
     /**
      * The kind of login token. Clients that log in with a certificate use none.
      * Changing it restarts one member at a time. Tokens can be guessed meanwhile; see docs/clients.md.
      * @default "simple", but a stack that is older than this setting keeps "jwt"
      */
-    authTokenType?: EtcdAuthTokenType;
+    authTokenType?: pulumi.Input<EtcdAuthTokenType>;
     /**
      * How long a login token is valid, from `10s` to `365d`: a simple token after its last use, and a JWT after the login.
      * Changing it restarts one member at a time.
      * @default "24h" for simple tokens, "10m" for JWTs
      */
-    authTokenTtl?: string;
+    authTokenTtl?: pulumi.Input<string>;
     /**
      * The root password: 8 to 72 printable ASCII characters. Treated as a secret.
      * Changing it is refused without `previousRootPassword`. With that, the password is rotated without a restart.
@@ -57,7 +57,7 @@ export interface CredentialArgs {
      * Changing it restarts one member at a time.
      * @default "password"
      */
-    rootPasswordSecretKey?: string;
+    rootPasswordSecretKey?: pulumi.Input<string>;
     /**
      * Identifies the cluster's data; members refuse a volume with a different token. Set it together with `rootPassword` to reuse
      * the PVCs of a destroyed stack. 1 to 64 characters of A-Z a-z 0-9 . _ -
@@ -69,6 +69,7 @@ export interface CredentialArgs {
      * With `authTokenType: jwt`: generation of the key that signs login tokens, 0 to 999999. Raise it to rotate the key. During the rollout, members reject
      * tokens that were signed with the other key, and clients log in again.
      * Changing it restarts one member at a time. The old key is deleted when all members have the new one.
+     * It cannot be an Output, because it is part of the key's resource name.
      * @default 0
      */
     jwtKeyGeneration?: number;

@@ -1,4 +1,5 @@
 // Flags of the etcd server.
+import type * as pulumi from "@pulumi/pulumi";
 
 export interface EtcdServerArgs {
     /**
@@ -9,7 +10,7 @@ export interface EtcdServerArgs {
      * @default etcd's defaults, except that `snapshot-count`, `snapshot-catchup-entries` and `max-wals` are sized to fit
      * @see https://etcd.io/docs/latest/op-guide/configuration/
      */
-    etcdFlags?: Record<string, string>;
+    etcdFlags?: pulumi.Input<Record<string, pulumi.Input<string>>>;
     /**
      * Also serve the v2 API, for legacy clients (docs/migration.md, 'The v2 API'). It has separate keys and users, the same root
      * password, and no anonymous access. Only etcd 3.4 and 3.5 have it, and 3.6 does not start if v2 data exists. Backups do not
@@ -17,5 +18,5 @@ export interface EtcdServerArgs {
      * Changing it restarts one member at a time.
      * @default false
      */
-    enableV2?: boolean;
+    enableV2?: pulumi.Input<boolean>;
 }

@@ -9,23 +9,23 @@ export interface ImageArgs {
      * @default the version in the tag of `image`, otherwise "3.6.16"
      * @see https://etcd.io/docs/latest/upgrades/
      */
-    version?: string;
+    version?: pulumi.Input<string>;
     /**
      * Allow a `version` with known vulnerabilities. CVE-2026-73499 lets a user who can read one key watch every later key, and
      * CVE-2026-73500 lets anyone who reaches a TLS port exhaust memory. Not needed to upgrade from such a version.
      * Changing it has no effect by itself.
      * @default false
      */
-    allowVulnerableVersion?: boolean;
+    allowVulnerableVersion?: pulumi.Input<boolean>;
     /**
      * Allow a downgrade by one minor version: 3.7 to 3.6, or 3.6 to 3.5. The members convert their data (`etcdctl downgrade`) and
      * then restart one at a time. If etcd refuses, no member restarts and `pulumi up` reports why. Unset it afterwards.
      * Changing it has no effect by itself.
      * @default false
      */
-    allowDowngrade?: boolean;
+    allowDowngrade?: pulumi.Input<boolean>;
     /**
-     * Image with `etcd` and `etcdctl` on its PATH; it needs no shell and may have a digest. If it is an Output, set `version` too.
+     * Image with `etcd` and `etcdctl` on its PATH; it needs no shell and may have a digest.
      * Changing it restarts one member at a time.
      * @default "gcr.io/etcd-development/etcd:v<version>"
      */
@@ -47,7 +47,7 @@ export interface ImageArgs {
      * Changing it restarts one member at a time.
      * @default "IfNotPresent"
      */
-    imagePullPolicy?: string;
+    imagePullPolicy?: pulumi.Input<string>;
     /**
      * A mirror that holds the default images under their full names: `<imageRegistry>/gcr.io/etcd-development/etcd:v3.6.16`,
      * `<imageRegistry>/docker.io/library/busybox:...`, `<imageRegistry>/registry.k8s.io/kubectl:...`, and with `backup`
@@ -55,5 +55,5 @@ export interface ImageArgs {
      * Changing it restarts one member at a time.
      * @default none
      */
-    imageRegistry?: string;
+    imageRegistry?: pulumi.Input<string>;
 }

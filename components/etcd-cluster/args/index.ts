@@ -38,9 +38,9 @@ export { EtcdPodSecurity, type EtcdPod } from "./pods";
 export { EtcdTls } from "./tls";
 
 /**
- * Arguments of {@link EtcdCluster}. Invalid values are refused at preview, all in one error. An `Input` argument may be an Output
- * of another resource; if the preview does not know its value, `pulumi up` validates it before creating any of the cluster's
- * objects.
+ * Arguments of {@link EtcdCluster}. Invalid values are refused at preview, all in one error. Any value may be an Output,
+ * unless it decides which resources exist. If the preview does not know a value, `pulumi up` validates it before creating any of
+ * the cluster's objects.
  *
  * A change that "is refused" fails at preview, because it would delete the StatefulSet of a running cluster or leave etcd out of
  * step with its Secrets.

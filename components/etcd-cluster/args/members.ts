@@ -4,9 +4,9 @@ import type * as pulumi from "@pulumi/pulumi";
 /** Requests and limits of a container, as Kubernetes quantities. Omitted values keep their defaults. */
 export interface EtcdResources {
     /** What the scheduler reserves, e.g. `{ cpu: "4", memory: "4Gi" }`. */
-    requests?: Record<string, string>;
+    requests?: pulumi.Input<Record<string, pulumi.Input<string>>>;
     /** What the kernel enforces. Avoid a CPU limit: throttling delays etcd's heartbeats. */
-    limits?: Record<string, string>;
+    limits?: pulumi.Input<Record<string, pulumi.Input<string>>>;
 }
 
 /** How members are spread across nodes or zones. As with the other enums, the plain strings work too. */
@@ -24,6 +24,7 @@ export interface MemberArgs {
     /**
      * Number of members, 1 to 9. An even number tolerates no more failures than the odd number below it.
      * Changing it adds members (as learners) or removes them, one at a time. No running pod restarts.
+     * It cannot be an Output, because it decides how many Services `memberServices` creates.
      * @default 3
      */
     replicas?: number;
@@ -32,10 +33,11 @@ export interface MemberArgs {
      * Changing it after bootstrap has no effect.
      * @default the smaller of 3 and `replicas`
      */
-    initialClusterSize?: number;
+    initialClusterSize?: pulumi.Input<number>;
     /**
      * Name of the StatefulSet and prefix of all other objects: a DNS label of at most 52 characters.
      * Changing it is refused.
+     * It cannot be an Output, because it names every object.
      * @default "infra-etcd-cluster"
      */
     name?: string;
@@ -51,12 +53,12 @@ export interface MemberArgs {
      * Changing it restarts one member at a time.
      * @default requests of 100m CPU and 256Mi memory; a memory limit of the quota plus 768Mi, at least 1Gi
      */
-    resources?: EtcdResources;
+    resources?: pulumi.Input<EtcdResources>;
     /**
      * Spread members across nodes: `soft` prefers it, `hard` requires one node per member, and `none` leaves it to the scheduler.
      * With `hard`, the preview says how many nodes are needed but does not check that they exist.
      * Changing it restarts one member at a time.
      * @default "soft"
      */
-    affinity?: EtcdAffinity;
+    affinity?: pulumi.Input<EtcdAffinity>;
 }

@@ -1,4 +1,5 @@
 // Migration from an existing cluster.
+import type * as pulumi from "@pulumi/pulumi";
 
 export interface MigrationArgs {
     /**
@@ -8,7 +9,7 @@ export interface MigrationArgs {
      * Changing it restarts one member at a time. Unsetting it enables auth.
      * @default false
      */
-    adopt?: boolean;
+    adopt?: pulumi.Input<boolean>;
     /**
      * Client URLs of all members of a running etcd cluster without TLS, such as
      * `["http://etcd-0.etcd-headless.old.svc.cluster.local:2379"]`. The new members join that cluster instead of bootstrapping,
@@ -18,5 +19,5 @@ export interface MigrationArgs {
      * bootstrapped never joins another.
      * @default none
      */
-    joinExisting?: string[];
+    joinExisting?: pulumi.Input<pulumi.Input<string>[]>;
 }

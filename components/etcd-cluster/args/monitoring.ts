@@ -1,16 +1,20 @@
 // Alerts and dashboard.
+import type * as pulumi from "@pulumi/pulumi";
 
 /** Alerts and a dashboard. */
 export interface EtcdMonitoring {
-    /** Whether to create the monitoring objects. */
+    /**
+     * Whether to create the monitoring objects.
+     * It cannot be an Output, because it decides whether those objects are created.
+     */
     enabled: boolean;
     /**
      * Labels of the PodMonitor and the PrometheusRule. They must match the `podMonitorSelector` and `ruleSelector` of your
      * Prometheus: `{"release": "NAME"}` with the kube-prometheus-stack chart. Defaults to none.
      */
-    labels?: Record<string, string>;
+    labels?: pulumi.Input<Record<string, pulumi.Input<string>>>;
     /** URL of a browsable copy of this repository, for the runbook links in alerts. By default the links are relative paths. */
-    documents?: string;
+    documents?: pulumi.Input<string>;
 }
 
 export interface MonitoringArgs {
@@ -19,6 +23,7 @@ export interface MonitoringArgs {
      * `monitoringNamespace`. If the operator's CRDs are missing, `pulumi up` fails with an error that says so, but etcd still
      * runs.
      * Changing it restarts no members.
+     * Its fields may be Outputs, but not the object itself, which decides whether the monitoring objects are created.
      * @default none
      */
     monitoring?: EtcdMonitoring;

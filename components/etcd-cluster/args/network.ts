@@ -22,14 +22,14 @@ export type Egress = (typeof Egress)[keyof typeof Egress];
 /** One Service per member, for external clients that do their own load balancing. */
 export interface EtcdMemberServices {
     /** Type of the Services. Use `ClusterIP` behind a gateway. */
-    type: ClientServiceType;
+    type: pulumi.Input<ClientServiceType>;
     /**
      * External host of each member, where `%d` is its ordinal, as in `etcd-%d.example.org`. Defaults to the address of its load
      * balancer, or to `externalHost` with NodePort.
      */
-    host?: string;
+    host?: pulumi.Input<string>;
     /** Annotations of these Services; `%d` is the ordinal. */
-    annotations?: Record<string, string>;
+    annotations?: pulumi.Input<Record<string, pulumi.Input<string>>>;
 }
 
 export interface NetworkArgs {
@@ -38,19 +38,19 @@ export interface NetworkArgs {
      * Changing it updates the Service in place and restarts no members.
      * @default "ClusterIP"
      */
-    clientServiceType?: ClientServiceType;
+    clientServiceType?: pulumi.Input<ClientServiceType>;
     /**
      * Node port of the client Service, 30000 to 32767. Requires `clientServiceType` NodePort or LoadBalancer.
      * Changing it updates the Service in place.
      * @default chosen by Kubernetes
      */
-    nodePort?: number;
+    nodePort?: pulumi.Input<number>;
     /**
      * Annotations of the client Service, which many clouds use to configure the load balancer.
      * Changing it updates the Service in place.
      * @default none
      */
-    serviceAnnotations?: Record<string, string>;
+    serviceAnnotations?: pulumi.Input<Record<string, pulumi.Input<string>>>;
     /**
      * CIDR ranges that may connect to the load balancers, such as `["10.0.0.0/8"]`. Requires `clientServiceType` or
      * `memberServices.type` LoadBalancer. The preview warns about a load balancer that has no ranges, class or internal
@@ -58,18 +58,19 @@ export interface NetworkArgs {
      * Changing it updates the Service in place.
      * @default any address
      */
-    loadBalancerSourceRanges?: string[];
+    loadBalancerSourceRanges?: pulumi.Input<pulumi.Input<string>[]>;
     /**
      * Load balancer class, such as `service.k8s.aws/nlb`. Requires `clientServiceType` or `memberServices.type` LoadBalancer.
      * Changing it needs an intermediate `pulumi up` without a load balancer, because Kubernetes cannot change the class in place.
      * @default the Kubernetes cluster's default
      */
-    loadBalancerClass?: string;
+    loadBalancerClass?: pulumi.Input<string>;
     /**
      * One Service per member, for external clients that do their own load balancing, such as `{ type: "LoadBalancer", host:
      * "etcd-%d.example.org" }`. The output `externalEndpoints` lists their URLs. With `tls: generated` or `cert-manager`, the
      * certificate includes their hosts.
      * Changing it restarts no members.
+     * Its fields may be Outputs, but not the object itself, which decides whether the Services are created.
      * @default none
      */
     memberServices?: EtcdMemberServices;
@@ -90,6 +91,7 @@ export interface NetworkArgs {
      * `open` does not limit outgoing connections. `restricted` adds a NetworkPolicy that allows only DNS, the API server and the
      * members, if the network enforces policies. Use it in a namespace that denies all traffic by default.
      * Changing it creates or deletes that NetworkPolicy and restarts no members.
+     * It cannot be an Output, because it decides whether the egress policy is created.
      * @default "open"
      */
     egress?: Egress;
@@ -99,7 +101,7 @@ export interface NetworkArgs {
      * Changing it updates the NetworkPolicy in place.
      * @default ports 443 and 6443 on any address
      */
-    apiServerCidrs?: string[];
+    apiServerCidrs?: pulumi.Input<pulumi.Input<string>[]>;
     /**
      * Host name or IP address of the node or load balancer that external clients connect to. It goes into the output
      * `externalEndpoint` and, with `tls: generated` or `cert-manager`, into the certificate.

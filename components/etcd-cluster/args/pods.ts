@@ -1,5 +1,6 @@
 // Scheduling, metadata and overrides for all pods.
 import type * as k8s from "@pulumi/kubernetes";
+import type * as pulumi from "@pulumi/pulumi";
 
 import type { EtcdAffinity, EtcdResources } from "./members";
 
@@ -12,7 +13,7 @@ export const EtcdPodSecurity = {
 } as const;
 export type EtcdPodSecurity = (typeof EtcdPodSecurity)[keyof typeof EtcdPodSecurity];
 
-/** A partial PodSpec. Values may be Outputs, but lists, maps and item names must be plain values. */
+/** A partial PodSpec. */
 export type EtcdPod = Partial<k8s.types.input.core.v1.PodSpec>;
 
 export interface PodArgs<Pod> {
@@ -21,62 +22,63 @@ export interface PodArgs<Pod> {
      * Changing it restarts one member at a time.
      * @default none
      */
-    imagePullSecrets?: string[];
+    imagePullSecrets?: pulumi.Input<pulumi.Input<string>[]>;
     /**
      * Tolerations of member and Job pods.
      * Changing it restarts one member at a time.
      * @default none
      */
-    tolerations?: k8s.types.input.core.v1.Toleration[];
+    tolerations?: pulumi.Input<pulumi.Input<k8s.types.input.core.v1.Toleration>[]>;
     /**
      * Labels of the nodes that member and Job pods may run on.
      * Changing it restarts one member at a time. A member stays Pending if its volume cannot be attached to a matching node.
      * @default none
      */
-    nodeSelector?: Record<string, string>;
+    nodeSelector?: pulumi.Input<Record<string, pulumi.Input<string>>>;
     /**
      * PriorityClass of member and Job pods.
      * Changing it restarts one member at a time.
      * @default the Kubernetes cluster's default
      */
-    priorityClassName?: string;
+    priorityClassName?: pulumi.Input<string>;
     /**
      * Spread members across zones (`topology.kubernetes.io/zone`), in addition to `affinity`: `soft` prefers it, `hard` keeps a
      * pod Pending rather than let zones differ by more than one member, and `none` leaves it to the scheduler.
      * Changing it restarts one member at a time.
      * @default "soft"
      */
-    topologySpread?: EtcdAffinity;
+    topologySpread?: pulumi.Input<EtcdAffinity>;
     /**
      * Additional labels of member and Job pods. `app` and `k8s-app` are reserved.
      * Changing it restarts one member at a time.
      * @default none
      */
-    podLabels?: Record<string, string>;
+    podLabels?: pulumi.Input<Record<string, pulumi.Input<string>>>;
     /**
      * Annotations of member and Job pods. Service mesh injection is disabled unless you enable it here.
      * Changing it restarts one member at a time.
      * @default none
      */
-    podAnnotations?: Record<string, string>;
+    podAnnotations?: pulumi.Input<Record<string, pulumi.Input<string>>>;
     /**
      * Additional labels of all objects and pods. `app` and `k8s-app` are reserved. PVCs and an existing cluster-state ConfigMap
      * keep their labels.
      * Changing it restarts one member at a time.
      * @default none
      */
-    commonLabels?: Record<string, string>;
+    commonLabels?: pulumi.Input<Record<string, pulumi.Input<string>>>;
     /**
      * Requests and limits of init containers and Jobs. Omitted values keep their defaults, as with `resources`. Backups and
      * restores have larger defaults.
      * Changing it restarts one member at a time.
      * @default 10m CPU and 16Mi memory with a 128Mi limit; for Jobs, 10m CPU (the rollout: 100m) and 64Mi memory with a 256Mi limit
      */
-    helperResources?: EtcdResources;
+    helperResources?: pulumi.Input<EtcdResources>;
     /**
      * User and group of the pods. `fixed` uses 65532. With `platform`, the Kubernetes cluster must assign a user and an fsGroup,
      * as OpenShift does.
      * Changing it restarts one member at a time.
+     * It cannot be an Output, because it decides whether the Job that prepares `backup.volume` is created.
      * @default "fixed"
      */
     podSecurity?: EtcdPodSecurity;
@@ -88,5 +90,12 @@ export interface PodArgs<Pod> {
      * Changing it restarts one member at a time.
      * @default none
      */
-    pod?: Pod;
+    pod?: pulumi.Input<Pod>;
+    /**
+     * Whether the program asks the API server, with the provider's kubeconfig, if the namespace exists and if the pods will be
+     * admitted. Turn it off if a check is wrong for your cluster.
+     * Changing it restarts no members.
+     * @default true
+     */
+    preflightChecks?: pulumi.Input<boolean>;
 }

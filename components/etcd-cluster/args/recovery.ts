@@ -1,4 +1,5 @@
 // Disaster recovery.
+import type * as pulumi from "@pulumi/pulumi";
 
 export interface RecoveryArgs {
     /**
@@ -6,6 +7,7 @@ export interface RecoveryArgs {
      * others rejoin with empty data. Refused while the cluster has a quorum. The request runs once: unset it afterwards, and set
      * it again for another recovery.
      * Changing it restarts only the member that it names.
+     * It cannot be an Output, because it decides whether the restore Job is created.
      * @default none
      */
     recoverFrom?: number;
@@ -15,6 +17,7 @@ export interface RecoveryArgs {
      * specific one. Any other value names a snapshot file in the root directory of that member's volume. A new value is a new
      * request.
      * Changing it restarts only the member that `recoverFrom` names.
+     * It cannot be an Output, because it decides whether the restore Job is created.
      * @default none
      */
     recoverSnapshot?: string;
@@ -25,7 +28,7 @@ export interface RecoveryArgs {
      * Changing it restarts etcd on all members if it confirms a rollback.
      * @default none
      */
-    confirmRollback?: string;
+    confirmRollback?: pulumi.Input<string>;
     /**
      * Confirms that all volumes were rolled back on purpose, so that the fenced members start on them. Writes after the volume
      * snapshots were taken are lost. Use any new value, such as a date; a value that was already set when a member was fenced has
@@ -33,5 +36,5 @@ export interface RecoveryArgs {
      * Changing it restarts only fenced members.
      * @default none
      */
-    acceptVolumes?: string;
+    acceptVolumes?: pulumi.Input<string>;
 }

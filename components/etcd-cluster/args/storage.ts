@@ -15,7 +15,7 @@ export interface StorageArgs {
      * changes. Shrinking is refused.
      * @default "1Gi"
      */
-    storageSize?: string;
+    storageSize?: pulumi.Input<string>;
     /**
      * Database size at which etcd raises the NOSPACE alarm and rejects writes (`--quota-backend-bytes`): a Kubernetes quantity of
      * at least 16Mi and less than `storageSize`. A full volume crashes the member, so the volume needs 512Mi for the WAL plus
@@ -25,7 +25,7 @@ export interface StorageArgs {
      * active alarm with `etcdctl alarm disarm`.
      * @default half of (`storageSize` minus 512Mi), at least a quarter of `storageSize`, at most 2Gi
      */
-    quotaBackendBytes?: string;
+    quotaBackendBytes?: pulumi.Input<string>;
     /**
      * How long etcd keeps old revisions: a whole number of minutes or hours from `5m` to `168h`, or `off`. The leader compacts
      * once per period and at least hourly (`--auto-compaction-mode periodic`), starting after it has run for one full period.
@@ -35,12 +35,13 @@ export interface StorageArgs {
      * Changing it restarts one member at a time.
      * @default "1h"
      */
-    autoCompaction?: string;
+    autoCompaction?: pulumi.Input<string>;
     /**
      * Cron schedule in UTC for defragmentation, or `off`. A CronJob defragments only databases that are large and mostly unused,
      * or near their quota. It handles one member at a time and the leader last, after moving leadership, and does nothing while
      * the cluster is unhealthy. It also clears a NOSPACE alarm that old revisions caused.
      * Changing it restarts no members.
+     * It cannot be an Output, because it decides whether the CronJob is created.
      * @default "off"
      */
     defragmentation?: string;
@@ -49,5 +50,5 @@ export interface StorageArgs {
      * Changing it is refused.
      * @default none
      */
-    storageSelector?: Record<string, string>;
+    storageSelector?: pulumi.Input<Record<string, pulumi.Input<string>>>;
 }

@@ -19,6 +19,7 @@ export interface TlsArgs {
      * TLS for clients and peers. `generated` creates a CA and certificates, which `pulumi up` renews before they expire. `secret`
      * uses `tlsSecret`, `cert-manager` requests them from cert-manager, and `off` is plain HTTP.
      * Changing it is refused.
+     * It cannot be an Output, because it decides which certificates are created.
      * @default "generated"
      */
     tls?: EtcdTls;
@@ -40,20 +41,21 @@ export interface TlsArgs {
      * Changing it restarts one member at a time.
      * @default false
      */
-    tlsClientAuth?: boolean;
+    tlsClientAuth?: pulumi.Input<boolean>;
     /**
      * With `tls: generated` or `cert-manager`: more host names and IP addresses for the members' certificate, such as those of
      * an ingress or of an earlier installation. A name may start with `*.`.
      * Changing it restarts no members. They serve the new certificate within a minute or two.
      * @default none
      */
-    tlsExtraNames?: string[];
+    tlsExtraNames?: pulumi.Input<pulumi.Input<string>[]>;
     /**
      * With `tls: generated`: the CA generations, 1 to 3 distinct integers from 1 to 999999. Each is a separate CA. The first
      * signs the member certificate; all are trusted and included in `caCert`. To rotate the CA, apply `[1, 2]`, give clients the
      * new `caCert`, then apply `[2, 1]` and `[2]`, each with its own `pulumi up`. A step is refused if it signs with a CA that
      * the members do not trust yet, or drops the CA that currently signs.
      * Changing it restarts one member at a time. A removed CA is deleted when no member uses it.
+     * It cannot be an Output, because it decides which CAs are created.
      * @default [1]
      */
     tlsCaGenerations?: number[];

@@ -3,11 +3,14 @@ import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 
 import type { EtcdOptions } from "../config/options";
+import type { Backup } from "../config/settings/backup-options";
 import { requestedBackup } from "../config/settings/recovery";
+import { namesOf, type Names } from "../names";
 import type { Context } from "../shared/context";
 import { WRITTEN_BY_PODS } from "../shared/metadata";
 import { registerAccess } from "../shared/rbac";
-import { registerScripts, scriptsFor } from "../shared/scripts";
+import { registerScripts, scriptsFor, type Scripts } from "../shared/scripts";
+import { workload } from "../shared/workload";
 import { storeCheckJob } from "./check";
 import { backupCronJob } from "./cron-job";
 import { backupGate, beforeChangeJob } from "./gate";
@@ -38,6 +41,19 @@ export function backupLocation({ name, backup }: EtcdOptions): string | undefine
         : `PersistentVolumeClaim ${volume}, folder ${name}`;
 }
 
+type BuildWorkload<T> = (options: EtcdOptions, backup: Backup, scripts: Scripts, token: pulumi.Input<string>) => T;
+
+/** Returns a function that builds the manifest of a backup workload. They all have the same inputs. */
+const workloadsOf =
+    (options: EtcdOptions, token: pulumi.Output<string>) =>
+    <T extends object>(name: keyof Names, build: BuildWorkload<T>, body?: "template"): T =>
+        workload(
+            options,
+            namesOf(options.name)[name],
+            (plain) => build(plain, plain.backup!, scriptsFor("backup"), token),
+            body,
+        );
+
 /** Each list is empty if its resource is not needed. */
 export interface Backups {
     /** What every backup pod needs: the scripts, the permissions and the results ConfigMap. */
@@ -62,15 +78,24 @@ export function registerBackups(
         ...registerAccess(`${name}-backup`, backupAccess(options), parent),
         new k8s.core.v1.ConfigMap(`${name}-backup`, backupResults(options), { parent, ...WRITTEN_BY_PODS }),
     ];
-    const inputs = [options, backup, scriptsFor("backup"), initialClusterToken] as const;
+    const manifest = workloadsOf(options, initialClusterToken);
     if (mayOwnVolume(options)) {
         own.push(
-            new k8s.batch.v1.Job(`${name}-backup-volume`, backupVolumeJob(...inputs), { parent, dependsOn: [...own] }),
+            new k8s.batch.v1.Job(`${name}-backup-volume`, manifest("backupVolume", backupVolumeJob), {
+                parent,
+                dependsOn: [...own],
+            }),
         );
     }
     const dependsOn = [...prerequisites, ...own];
-    new k8s.core.v1.PodTemplate(`${name}-backup-list`, backupListTemplate(...inputs), { parent, dependsOn });
-    new k8s.apps.v1.Deployment(`${name}-backup-metrics`, backupMetrics(...inputs), { parent, dependsOn });
+    new k8s.core.v1.PodTemplate(`${name}-backup-list`, manifest("backupList", backupListTemplate, "template"), {
+        parent,
+        dependsOn,
+    });
+    new k8s.apps.v1.Deployment(`${name}-backup-metrics`, manifest("backupMetrics", backupMetrics), {
+        parent,
+        dependsOn,
+    });
     if (options.monitoringNamespace !== undefined) {
         const policy = backupMetricsPolicy(options, options.monitoringNamespace);
         new k8s.networking.v1.NetworkPolicy(`${name}-backup-metrics`, policy, { parent });
@@ -78,8 +103,11 @@ export function registerBackups(
     if (backup.beforeChange === "off") {
         return { prerequisites: own, gate: [] };
     }
-    const job = new k8s.batch.v1.Job(`${name}-before-change`, beforeChangeJob(...inputs), { parent, dependsOn });
-    const gate = new k8s.batch.v1.Job(`${name}-backup-gate`, backupGate(...inputs), {
+    const job = new k8s.batch.v1.Job(`${name}-before-change`, manifest("beforeChange", beforeChangeJob), {
+        parent,
+        dependsOn,
+    });
+    const gate = new k8s.batch.v1.Job(`${name}-backup-gate`, manifest("backupGate", backupGate), {
         parent,
         dependsOn: [...dependsOn, job],
     });
@@ -99,12 +127,17 @@ export function registerBackupSchedule(
     if (!backup) {
         return;
     }
-    const inputs = [options, backup, scriptsFor("backup"), initialClusterToken] as const;
+    const manifest = workloadsOf(options, initialClusterToken);
     const check =
         backup.check === "off"
             ? []
-            : [new k8s.batch.v1.Job(`${name}-backup-check`, storeCheckJob(...inputs), { parent, dependsOn })];
-    new k8s.batch.v1.CronJob(`${name}-backup`, backupCronJob(...inputs), {
+            : [
+                  new k8s.batch.v1.Job(`${name}-backup-check`, manifest("backupCheck", storeCheckJob), {
+                      parent,
+                      dependsOn,
+                  }),
+              ];
+    new k8s.batch.v1.CronJob(`${name}-backup`, manifest("backup", backupCronJob), {
         parent,
         dependsOn: [...dependsOn, ...check],
     });
@@ -126,15 +159,24 @@ export function registerRestore(
         return [];
     }
     const access = registerAccess(`${name}-restore`, restoreAccess(options, recoverFrom), parent);
-    const inputs = [options, backup, scriptsFor("backup"), initialClusterToken] as const;
+    const manifest = workloadsOf(options, initialClusterToken);
     const safetyBackup =
         options.confirmRollback === undefined
             ? []
-            : [new k8s.batch.v1.Job(`${name}-safety-backup`, safetyBackupJob(...inputs), { parent, dependsOn })];
+            : [
+                  new k8s.batch.v1.Job(`${name}-safety-backup`, manifest("safetyBackup", safetyBackupJob), {
+                      parent,
+                      dependsOn,
+                  }),
+              ];
     return [
-        new k8s.batch.v1.Job(`${name}-restore`, restoreJob(...inputs, { backupName, request }), {
-            parent,
-            dependsOn: [...dependsOn, ...access, ...safetyBackup],
-        }),
+        new k8s.batch.v1.Job(
+            `${name}-restore`,
+            manifest("restore", (...inputs) => restoreJob(...inputs, { backupName, request })),
+            {
+                parent,
+                dependsOn: [...dependsOn, ...access, ...safetyBackup],
+            },
+        ),
     ];
 }

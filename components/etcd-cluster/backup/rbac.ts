@@ -1,4 +1,5 @@
 import type { EtcdOptions } from "../config/options";
+import { resolved } from "../config/outputs";
 import { PVC_TEMPLATE, namesOf } from "../names";
 import { metadata } from "../shared/metadata";
 import {
@@ -34,13 +35,20 @@ export function backupAccess(options: EtcdOptions): Access {
         ]),
     ];
     const { account, role, binding } = access(options, backup, rules);
-    const annotations = options.backup?.serviceAccountAnnotations;
+    const annotations =
+        options.backup?.serviceAccountAnnotations &&
+        resolved(options, (plain) => plain.backup!.serviceAccountAnnotations!);
     // The gate keeps the program's own account, so a supplied one that is missing cannot hold up the members.
-    const subjects = [...new Set([backup, backupAccount(options)])].map((name) => ({
-        kind: "ServiceAccount",
-        name,
-        namespace: options.namespace,
-    }));
+    const subjects =
+        options.backup?.serviceAccountName === undefined
+            ? binding.subjects
+            : resolved(options, (plain) =>
+                  [...new Set([backup, backupAccount(plain)])].map((name) => ({
+                      kind: "ServiceAccount",
+                      name,
+                      namespace: plain.namespace,
+                  })),
+              );
     const own = annotations ? { ...account, metadata: { ...metadata(options, backup), annotations } } : account;
     return { account: own, role, binding: { ...binding, subjects } };
 }
@@ -79,6 +87,6 @@ export function restoreAccess(options: EtcdOptions, recoverFrom: number): Access
         ...(options.confirmRollback === undefined ? [] : rollback),
     ];
     return options.backup && hasIdentity(options.backup)
-        ? accessFor(restoreAccount(options), options, restore, rules)
+        ? accessFor(resolved(options, restoreAccount), options, restore, rules)
         : access(options, restore, rules);
 }

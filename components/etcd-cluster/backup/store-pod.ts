@@ -2,9 +2,8 @@
 import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 
-import type { EtcdResources } from "../args";
 import type { EtcdOptions } from "../config/options";
-import { withDefaultResources } from "../config/resources";
+import { withDefaultResources, type Resources } from "../config/resources";
 import type { Backup } from "../config/settings/backup-options";
 import { backupLabelsOf, namesOf } from "../names";
 import { jobPod, scriptContainer } from "../shared/job-pod";
@@ -104,7 +103,7 @@ export function withWorkSpace(options: EtcdOptions, backup: Backup, container: C
     if (size === "0") {
         return container;
     }
-    const current = container.resources as Required<EtcdResources>;
+    const current = container.resources as Required<Resources>;
     const requests = { ...current.requests, "ephemeral-storage": size };
     // The limit of any container also limits the pod's emptyDirs, so a lower limit is raised to the request.
     const helperLimit = options.helperResources?.limits?.["ephemeral-storage"];

@@ -11,9 +11,10 @@ import {
     type EtcdBackupGcs,
     type EtcdBackupS3,
 } from "../args";
+import type { Plain } from "../util/unresolved";
 
 type Variables = k8s.types.input.core.v1.EnvVar[];
-type Store = Omit<EtcdBackup, "schedule">;
+type Store = Omit<Plain<EtcdBackup>, "schedule">;
 type Remote = Record<string, string | undefined>;
 
 /** The mount point of `backup.volume`. */
@@ -62,7 +63,7 @@ function remote(directory: (string | undefined)[], settings: Remote): Variables 
     return [...variables({ DESTINATION: `store:${path}` }), ...variables(settings, "RCLONE_CONFIG_STORE_")];
 }
 
-function s3Remote(s3: EtcdBackupS3): Remote {
+function s3Remote(s3: Plain<EtcdBackupS3>): Remote {
     return {
         TYPE: "s3",
         // Avoids the need for permission to create or list buckets.
@@ -77,7 +78,7 @@ function s3Remote(s3: EtcdBackupS3): Remote {
 }
 
 /** Uses rclone's conservative settings for generic S3-compatible services. */
-function s3CompatibleRemote({ endpoint, addressing }: EtcdBackupS3): Remote {
+function s3CompatibleRemote({ endpoint, addressing }: Plain<EtcdBackupS3>): Remote {
     return {
         PROVIDER: "Other",
         ENDPOINT: endpoint,
@@ -89,11 +90,11 @@ function s3CompatibleRemote({ endpoint, addressing }: EtcdBackupS3): Remote {
     };
 }
 
-function azureRemote({ account, endpoint }: EtcdBackupAzure): Remote {
+function azureRemote({ account, endpoint }: Plain<EtcdBackupAzure>): Remote {
     return { TYPE: "azureblob", ACCOUNT: account, ENDPOINT: endpoint, NO_CHECK_CONTAINER: "true" };
 }
 
-function gcsRemote({ endpoint }: EtcdBackupGcs): Remote {
+function gcsRemote({ endpoint }: Plain<EtcdBackupGcs>): Remote {
     return {
         TYPE: "gcs",
         // The client appends its paths to this URL.

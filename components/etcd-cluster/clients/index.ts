@@ -4,12 +4,13 @@ import type * as pulumi from "@pulumi/pulumi";
 import * as random from "@pulumi/random";
 
 import { isIssuedTo } from "../config/issuer-reference";
+import { resolved } from "../config/outputs";
 import type { Client } from "../config/settings/client-options";
 import type { Endpoints } from "../members/endpoints";
 import type { Context } from "../shared/context";
 import { clientCertificate } from "../tls/cert-manager";
 import { registerSignedCertificate, type Certificates } from "../tls/generated-certificates";
-import { clientSecret, userListName, userListSecret, type Login } from "./secrets";
+import { clientSecret, userListNames, userListSecret, type Login } from "./secrets";
 
 const USES = ["digital_signature", "client_auth"];
 
@@ -27,11 +28,17 @@ function registerLogin(name: string, client: Client, generation: number, parent:
     return { user, password: new random.RandomPassword(resource, { length: 32, special: false }, { parent }).result };
 }
 
+/** The users that the rollout creates. */
+export interface Logins {
+    /** The Secret that lists them. */
+    secretName: pulumi.Input<string>;
+    users: pulumi.Output<string>[];
+}
+
 export interface Clients {
     /** The Secret that lists the users for the rollout to create. Empty without `clients`. */
     userList: pulumi.Resource[];
-    /** The names of those users. */
-    users: pulumi.Output<string>[];
+    logins?: Logins;
     /** Registers the applications' Secrets, which are created after `rollout` has created the users. */
     registerSecrets: (rollout: pulumi.Resource) => void;
 }
@@ -43,18 +50,23 @@ export function registerClients(
     certificates: Certificates | undefined,
 ): Clients {
     if (options.clients.length === 0) {
-        return { userList: [], users: [], registerSecrets: () => {} };
+        return { userList: [], registerSecrets: () => {} };
     }
     const clients = options.clients.map((client) => ({
         client,
         logins: client.generations.map((generation) => registerLogin(name, client, generation, parent)),
     }));
-    const userList = new k8s.core.v1.Secret(userListName(options.clients, name), userListSecret(options, clients), {
-        parent,
-    });
+    const { resourceName, secretName } = userListNames(name, options);
+    const list = userListSecret(
+        options,
+        secretName,
+        clients.map(({ logins }) => logins),
+    );
+    const userList = new k8s.core.v1.Secret(resourceName, list, { parent });
     const registerSecrets = (rollout: pulumi.Resource) => {
         const opts = { parent, dependsOn: [rollout] };
-        for (const { client, logins } of clients) {
+        for (const [index, { client, logins }] of clients.entries()) {
+            const namespace = resolved(options, (plain) => plain.clients[index]!.namespace ?? plain.namespace);
             const login = logins[0]!;
             const resource = `${name}-client-${client.name}`;
             const subject =
@@ -69,13 +81,13 @@ export function registerClients(
                     { parent },
                 );
             const content = { ...login, endpoint, endpoints, ca: certificates?.ca, ...signed };
-            new k8s.core.v1.Secret(resource, clientSecret(options, client, content), opts);
+            new k8s.core.v1.Secret(resource, clientSecret(options, client, namespace, content), opts);
             if (isIssuedTo(options, client)) {
-                const certificate = clientCertificate(options, client, login.user);
+                const certificate = clientCertificate(options, client, namespace, login.user);
                 new k8s.apiextensions.CustomResource(`${resource}-tls`, certificate, opts);
             }
         }
     };
     const users = clients.flatMap(({ logins }) => logins.map(({ user }) => user));
-    return { userList: [userList], users, registerSecrets };
+    return { userList: [userList], logins: { secretName, users }, registerSecrets };
 }

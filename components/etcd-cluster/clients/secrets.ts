@@ -5,7 +5,9 @@ import { createHash } from "crypto";
 
 import { clientSecretName, userListSecretName } from "../names";
 import type { EtcdOptions } from "../config/options";
+import { resolved } from "../config/outputs";
 import type { Client } from "../config/settings/client-options";
+import { metadata } from "../shared/metadata";
 import { secret } from "../shared/secret";
 
 /** The key in the Secret, and the file name in the rollout's pod. */
@@ -22,8 +24,19 @@ export interface Login {
  * hash covers the generations, which determine the users and passwords. The Pulumi resource uses the same hash, so
  * reverting a failed change reuses the Secret that still exists.
  */
-export const userListName = (clients: EtcdOptions["clients"], name: string) =>
-    userListSecretName(name, createHash("sha256").update(JSON.stringify(clients)).digest("hex").slice(0, HASH_LENGTH));
+export function userListNames(
+    component: string,
+    options: EtcdOptions,
+): { resourceName: string; secretName: pulumi.Input<string> } {
+    const hash = resolved(options, ({ clients }) => createHash("sha256").update(JSON.stringify(clients)).digest("hex"));
+    if (typeof hash === "string") {
+        const named = (prefix: string) => userListSecretName(prefix, hash.slice(0, HASH_LENGTH));
+        return { resourceName: named(component), secretName: named(options.name) };
+    }
+    // A resource name cannot depend on an Output. The longer hash avoids a conflict when a plain value becomes an Output.
+    const secretName = hash.apply((text) => userListSecretName(options.name, text.slice(0, HASH_LENGTH + 1)));
+    return { resourceName: `${component}-clients`, secretName };
+}
 
 /**
  * Older stacks have a 10-character hash under another resource name. The object names must differ, because the engine
@@ -40,24 +53,23 @@ const HASH_LENGTH = 11;
  */
 export function userListSecret(
     options: EtcdOptions,
-    clients: { client: Client; logins: Login[] }[],
+    name: pulumi.Input<string>,
+    loginsByClient: Login[][],
 ): k8s.core.v1.SecretArgs {
-    const lines = clients.flatMap(({ client: { admin, grants }, logins }) =>
-        logins.map(({ user, password }) =>
-            pulumi
-                .all([user, password])
-                .apply(([name, plaintext]) => [
-                    `user ${name} ${plaintext ?? "-"}`,
-                    ...(admin ? [`admin ${name}`] : []),
-                    ...grants.map(
-                        ({ rights, key, end }) => `grant ${name} ${rights} ${base64(key)} ${base64(end) ?? "-"}`,
-                    ),
-                ]),
-        ),
-    );
-    const text = pulumi.all(lines).apply((all) => `${all.flat().join("\n")}\n`);
-    return secret(options, userListName(options.clients, options.name), { [LIST]: text });
+    const text = pulumi
+        .all([resolved(options, ({ clients }) => clients), loginsByClient])
+        .apply(([clients, logins]) => {
+            const lines = clients.flatMap((client, index) => logins[index]!.flatMap((login) => linesOf(client, login)));
+            return `${lines.join("\n")}\n`;
+        });
+    return secret(options, name, { [LIST]: text });
 }
+
+const linesOf = ({ admin, grants }: Client, { user, password }: pulumi.Unwrap<Login>): string[] => [
+    `user ${user} ${password ?? "-"}`,
+    ...(admin ? [`admin ${user}`] : []),
+    ...grants.map(({ rights, key, end }) => `grant ${user} ${rights} ${base64(key)} ${base64(end) ?? "-"}`),
+];
 
 const base64 = (text?: string) => (text === undefined ? undefined : Buffer.from(text).toString("base64"));
 
@@ -65,6 +77,7 @@ const base64 = (text?: string) => (text === undefined ? undefined : Buffer.from(
 export function clientSecret(
     options: EtcdOptions,
     client: Client,
+    namespace: pulumi.Input<string>,
     content: Login & {
         endpoint: pulumi.Output<string>;
         endpoints: pulumi.Output<string[]>;
@@ -88,6 +101,8 @@ export function clientSecret(
     ][];
     const name = clientSecretName(options.name, client.name);
     const type = content.certificate ? "kubernetes.io/tls" : "Opaque";
-    const { namespace = options.namespace } = client;
-    return secret({ ...options, namespace }, name, Object.fromEntries(entries), type);
+    return {
+        ...secret(options, name, Object.fromEntries(entries), type),
+        metadata: { ...metadata(options, name), namespace },
+    };
 }

@@ -27,7 +27,10 @@ export function parseIssuer(text: string): IssuerRef | undefined {
 const isClusterScoped = (issuer: unknown) =>
     isUnresolved(issuer) || (typeof issuer === "string" && parseIssuer(issuer)?.kind.includes("Cluster") === true);
 
+/** A client's namespace that is an Output is assumed to be another one, since it would not be set otherwise. */
+const mayShareNamespace = (ofCluster: unknown, ofClient: unknown) =>
+    ofClient === undefined || ofClient === ofCluster || (isUnresolved(ofCluster) && !isUnresolved(ofClient));
+
 /** Whether cert-manager can issue this client's certificate, as far as is known. An Issuer signs only in its own namespace. */
 export const isIssuedTo = ({ tls, tlsIssuer, namespace }: EtcdOptions, client: Client) =>
-    tls === "cert-manager" &&
-    (isUnresolved(namespace) || (client.namespace ?? namespace) === namespace || isClusterScoped(tlsIssuer));
+    tls === "cert-manager" && (mayShareNamespace(namespace, client.namespace) || isClusterScoped(tlsIssuer));

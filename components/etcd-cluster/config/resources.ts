@@ -1,17 +1,16 @@
 /** Merges a user's requests and limits with the defaults. */
 import type { EtcdResources } from "../args";
+import type { Plain } from "../util/unresolved";
 import { parseQuantity } from "./validation/quantity";
 
+export type Resources = Plain<EtcdResources>;
 type List = Record<string, string>;
 
 /**
  * Fills in omitted values from `defaults`, adjusted so that no request exceeds its limit. A user can therefore set a single
  * value, and the container still has the requests and limits that a ResourceQuota may require.
  */
-export function withDefaultResources(
-    defaults: EtcdResources,
-    given: EtcdResources = {},
-): { requests: List; limits: List } {
+export function withDefaultResources(defaults: Resources, given: Resources = {}): { requests: List; limits: List } {
     const requests = bounded(defaults.requests, given.limits, Math.min);
     const limits = bounded(defaults.limits, given.requests, Math.max);
     return { requests: { ...requests, ...given.requests }, limits: { ...limits, ...given.limits } };

@@ -2,9 +2,11 @@
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 
+import { namesOf } from "../names";
 import type { Context } from "../shared/context";
 import { registerAccess } from "../shared/rbac";
 import { registerScripts, scriptsFor } from "../shared/scripts";
+import { workload } from "../shared/workload";
 import { defragmentationCronJob } from "./cron-job";
 import { defragmentationAccess } from "./rbac";
 
@@ -20,6 +22,8 @@ export function registerDefragmentation(
     }
     const scripts = registerScripts(context, "defrag");
     const access = registerAccess(`${name}-defrag`, defragmentationAccess(options), parent);
-    const cronJob = defragmentationCronJob(options, scriptsFor("defrag"), initialClusterToken);
+    const cronJob = workload(options, namesOf(options.name).defragmentation, (plain) =>
+        defragmentationCronJob(plain, scriptsFor("defrag"), initialClusterToken),
+    );
     new k8s.batch.v1.CronJob(`${name}-defrag`, cronJob, { parent, dependsOn: [rollout, scripts, ...access] });
 }

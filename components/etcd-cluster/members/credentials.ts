@@ -34,8 +34,8 @@ export function registerCredentials({ name, options, parent }: Context, args: Et
     const { previousRootPassword } = args;
     const previous = previousRootPassword === undefined ? undefined : pulumi.secret(previousRootPassword);
     warnIfUnchanged(name, previous, rootPassword, parent);
-    const initialClusterToken = args.initialClusterToken
-        ? pulumi.output(args.initialClusterToken)
+    const initialClusterToken = options.initialClusterToken
+        ? pulumi.output(options.initialClusterToken)
         : new random.RandomString(`${name}-cluster-token`, { length: 32, special: false }, opts).result;
     return {
         rootPassword: rootPassword && pulumi.secret(rootPassword),

@@ -4,6 +4,7 @@ import * as pulumi from "@pulumi/pulumi";
 
 import type { ClientServiceType } from "../args";
 import type { EtcdOptions } from "../config/options";
+import { resolved } from "../config/outputs";
 import { withOrdinal } from "../config/settings/member-service-options";
 import { CLIENT_PORT, clusterUrl, memberUrl, schemeOf } from "../names";
 import type { Context } from "../shared/context";
@@ -32,7 +33,9 @@ export function registerEndpoints(
         endpoints: domain.apply((parts) =>
             ordinals.map((ordinal) => memberUrl(scheme, options.name, ordinal, ...parts)),
         ),
-        externalEndpoint: urlOf(options, options.clientServiceType, client, options.externalHost),
+        externalEndpoint: asOutput(
+            resolved(options, (plain) => urlOf(plain, plain.clientServiceType, client, plain.externalHost)),
+        ),
         externalEndpoints: registerMemberServices(name, options, opts),
     };
 }
@@ -43,20 +46,29 @@ function registerMemberServices(
     options: EtcdOptions,
     opts: pulumi.CustomResourceOptions,
 ): pulumi.Output<string[]> {
-    const { memberServices, replicas } = options;
-    if (memberServices === undefined) {
+    if (options.memberServices === undefined) {
         return pulumi.output([]);
     }
-    const { type, host } = memberServices;
-    // A node serves the ports of every Service, but a load balancer at `externalHost` serves only the client Service.
-    const defaultHost = type === "NodePort" ? options.externalHost : undefined;
-    const urls = Array.from({ length: replicas }, (_, ordinal) => {
-        const manifest = memberService(options, memberServices, ordinal);
-        const service = new k8s.core.v1.Service(`${name}-member-${ordinal}`, manifest, opts);
-        return urlOf(options, type, service, host === undefined ? defaultHost : withOrdinal(host, ordinal));
+    const urls = Array.from({ length: options.replicas }, (_, ordinal) => {
+        const service = new k8s.core.v1.Service(`${name}-member-${ordinal}`, memberService(options, ordinal), opts);
+        return asOutput(resolved(options, (plain) => memberServiceUrl(plain, service, ordinal)));
     });
     return pulumi.all(urls).apply((all) => all.filter((url) => url !== undefined));
 }
+
+function memberServiceUrl(
+    options: EtcdOptions,
+    service: k8s.core.v1.Service,
+    ordinal: number,
+): pulumi.Output<string | undefined> {
+    const { type, host } = options.memberServices!;
+    // A node serves the ports of every Service, but a load balancer at `externalHost` serves only the client Service.
+    const defaultHost = type === "NodePort" ? options.externalHost : undefined;
+    return urlOf(options, type, service, host === undefined ? defaultHost : withOrdinal(host, ordinal));
+}
+
+/** The engine flattens nested Outputs, but their types do not say so. */
+const asOutput = (url: unknown) => pulumi.output(url as pulumi.Output<string | undefined>);
 
 /** An IPv6 address needs brackets in a URL. */
 const urlHost = (host: string) => (host.includes(":") && !host.startsWith("[") ? `[${host}]` : host);
@@ -65,21 +77,21 @@ function urlOf(
     { tls }: EtcdOptions,
     type: ClientServiceType,
     service: k8s.core.v1.Service,
-    externalHost: pulumi.Input<string> | undefined,
+    externalHost: string | undefined,
 ): pulumi.Output<string | undefined> {
     const scheme = schemeOf(tls);
     switch (type) {
         case "ClusterIP":
             return pulumi.output(undefined);
         case "NodePort":
-            return pulumi.all([service.spec.ports, externalHost]).apply(([ports, host]) => {
+            return service.spec.ports.apply((ports) => {
                 const port = ports?.[0]?.nodePort;
-                return port && host ? `${scheme}://${urlHost(host)}:${port}` : port?.toString();
+                return port && externalHost ? `${scheme}://${urlHost(externalHost)}:${port}` : port?.toString();
             });
         case "LoadBalancer":
-            return pulumi.all([service.status, externalHost]).apply(([status, configuredHost]) => {
+            return service.status.apply((status) => {
                 const ingress = status?.loadBalancer?.ingress?.[0];
-                const host = configuredHost ?? ingress?.hostname ?? ingress?.ip;
+                const host = externalHost ?? ingress?.hostname ?? ingress?.ip;
                 return host && `${scheme}://${urlHost(host)}:${CLIENT_PORT}`;
             });
     }

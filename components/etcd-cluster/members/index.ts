@@ -3,6 +3,7 @@ import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 
 import type { EtcdAuthTokenType } from "../args";
+import { resolved } from "../config/outputs";
 import { jwtKeyName } from "../names";
 import type { Context } from "../shared/context";
 import type { History } from "../shared/hooks";
@@ -79,12 +80,8 @@ export function registerStatefulSet(
     { resources, volumeSize, tokenType }: Prerequisites,
     backupGate: pulumi.Resource[],
 ): k8s.apps.v1.StatefulSet {
-    const template = podTemplate(
-        options,
-        scriptsFor("member"),
-        credentials.initialClusterToken,
-        certificates?.ca,
-        tokenType,
+    const template = resolved(options, (plain) =>
+        podTemplate(plain, scriptsFor("member"), credentials.initialClusterToken, certificates?.ca, tokenType),
     );
     return new k8s.apps.v1.StatefulSet(name, statefulSet(options, template, volumeSize), {
         parent,

@@ -7,6 +7,7 @@ import * as pulumi from "@pulumi/pulumi";
 
 import { EtcdAuthTokenType } from "../args";
 import type { EtcdOptions } from "../config/options";
+import { resolved } from "../config/outputs";
 import { DEFAULT_TOKEN_TTL } from "../config/settings/credentials";
 import { secondsIn } from "../config/validation/checks";
 import type { Context } from "../shared/context";
@@ -23,15 +24,21 @@ export function registerTokenType(
 ): pulumi.Output<EtcdAuthTokenType> {
     const type = history.then(({ isNew, previousInputs }) => {
         // Members that join another cluster must have its token type, and the Bitnami chart uses JWTs.
-        const input = isNew && options.joinExisting.length === 0 ? NEW_TOKEN_TYPE : EtcdAuthTokenType.Jwt;
+        const input = isNew
+            ? resolved(options, ({ joinExisting }) =>
+                  joinExisting.length === 0 ? NEW_TOKEN_TYPE : EtcdAuthTokenType.Jwt,
+              )
+            : EtcdAuthTokenType.Jwt;
         const stash = new pulumi.Stash(`${name}-token-type`, { input }, { parent, ignoreChanges: ["input"] });
-        return stash.output.apply((fallback: EtcdAuthTokenType) => {
-            const desired = options.authTokenType ?? fallback;
-            if (previousInputs && (previousInputs.authTokenType ?? fallback) !== desired) {
-                void pulumi.log.warn(changeWarning(desired), parent);
-            }
-            return desired;
-        });
+        return pulumi
+            .all([stash.output as pulumi.Output<EtcdAuthTokenType>, options.authTokenType])
+            .apply(([fallback, chosen]) => {
+                const desired = chosen ?? fallback;
+                if (previousInputs && (previousInputs.authTokenType ?? fallback) !== desired) {
+                    void pulumi.log.warn(changeWarning(desired), parent);
+                }
+                return desired;
+            });
     });
     return pulumi.output(type);
 }
@@ -47,7 +54,7 @@ export function tokenVariables(
 ): k8s.types.input.core.v1.EnvVar[] {
     const variable = (name: string, valueOf: (type: EtcdAuthTokenType, seconds: number) => string) => ({
         name,
-        value: derive({ type: tokenType }, ({ type }: { type: EtcdAuthTokenType }) =>
+        value: derive(tokenType, (type: EtcdAuthTokenType) =>
             valueOf(type, secondsIn(authTokenTtl ?? DEFAULT_TOKEN_TTL[type])),
         ),
     });

@@ -5,7 +5,6 @@
  */
 import type * as k8s from "@pulumi/kubernetes";
 
-import { derive } from "../util/unresolved";
 import {
     backupLabelsOf,
     CLIENT_PORT,
@@ -18,6 +17,7 @@ import {
     rolloutLabelsOf,
 } from "../names";
 import type { EtcdOptions } from "../config/options";
+import { resolved } from "../config/outputs";
 import { metadata } from "../shared/metadata";
 import { namespacePeers, portsOf, ingressRule } from "../shared/network-policy";
 
@@ -27,34 +27,42 @@ const DNS_PORTS = [53, 5353];
 const API_SERVER_PORTS = [443, 6443];
 
 export function networkPolicy(options: EtcdOptions): k8s.networking.v1.NetworkPolicyArgs {
-    const { name, clientNamespaces, monitoringNamespace, backup } = options;
-    const members = [{ podSelector: { matchLabels: labelsOf(name) } }];
-    const rollout = [{ podSelector: { matchLabels: rolloutLabelsOf(name) } }];
-    const backups = [{ podSelector: { matchLabels: backupLabelsOf(name) } }];
-    const defragmentation = [{ podSelector: { matchLabels: defragmentationLabelsOf(name) } }];
+    const { name, backup } = options;
     return {
         metadata: metadata(options, namesOf(name).networkPolicy),
         spec: {
             podSelector: { matchLabels: labelsOf(name) },
             policyTypes: ["Ingress"],
-            ingress: [
-                ingressRule(members, CLIENT_PORT, PEER_PORT, METRICS_PORT),
-                ingressRule(rollout, CLIENT_PORT, METRICS_PORT),
-                // The members of the cluster that is being joined can run anywhere.
-                ...(options.joinExisting.length > 0 ? [ingressRule([], PEER_PORT)] : []),
-                ...(backup ? [ingressRule(backups, CLIENT_PORT, METRICS_PORT)] : []),
-                ...(options.defragmentation === "off" ? [] : [ingressRule(defragmentation, CLIENT_PORT, METRICS_PORT)]),
-                // An empty list admits clients from everywhere.
-                derive({ names: clientNamespaces }, ({ names }) => ingressRule(namespacePeers(names), CLIENT_PORT)),
-                ...(monitoringNamespace ? [ingressRule(namespacePeers([monitoringNamespace]), METRICS_PORT)] : []),
-            ],
+            ingress: resolved(options, (plain) => ingressRules(plain, backup !== undefined)),
         },
     };
 }
 
+function ingressRules(
+    options: EtcdOptions,
+    hasBackups: boolean,
+): k8s.types.input.networking.v1.NetworkPolicyIngressRule[] {
+    const { name, clientNamespaces, monitoringNamespace } = options;
+    const members = [{ podSelector: { matchLabels: labelsOf(name) } }];
+    const rollout = [{ podSelector: { matchLabels: rolloutLabelsOf(name) } }];
+    const backups = [{ podSelector: { matchLabels: backupLabelsOf(name) } }];
+    const defragmentation = [{ podSelector: { matchLabels: defragmentationLabelsOf(name) } }];
+    return [
+        ingressRule(members, CLIENT_PORT, PEER_PORT, METRICS_PORT),
+        ingressRule(rollout, CLIENT_PORT, METRICS_PORT),
+        // The members of the cluster that is being joined can run anywhere.
+        ...(options.joinExisting.length > 0 ? [ingressRule([], PEER_PORT)] : []),
+        ...(hasBackups ? [ingressRule(backups, CLIENT_PORT, METRICS_PORT)] : []),
+        ...(options.defragmentation === "off" ? [] : [ingressRule(defragmentation, CLIENT_PORT, METRICS_PORT)]),
+        // An empty list admits clients from everywhere.
+        ingressRule(namespacePeers(clientNamespaces), CLIENT_PORT),
+        ...(monitoringNamespace ? [ingressRule(namespacePeers([monitoringNamespace]), METRICS_PORT)] : []),
+    ];
+}
+
 /** The policy for `egress: restricted`. DNS is allowed by port, because its location differs between clusters. */
 export function egressPolicy(options: EtcdOptions): k8s.networking.v1.NetworkPolicyArgs {
-    const { name, apiServerCidrs } = options;
+    const { name } = options;
     return {
         metadata: metadata(options, namesOf(name).egressPolicy),
         spec: {
@@ -62,9 +70,11 @@ export function egressPolicy(options: EtcdOptions): k8s.networking.v1.NetworkPol
             policyTypes: ["Egress"],
             egress: [
                 { ports: [...portsOf("UDP", DNS_PORTS), ...portsOf("TCP", DNS_PORTS)] },
-                apiServerCidrs.length > 0
-                    ? { to: apiServerCidrs.map((cidr) => ({ ipBlock: { cidr } })), ports: [{ protocol: "TCP" }] }
-                    : { ports: portsOf("TCP", API_SERVER_PORTS) },
+                resolved(options, ({ apiServerCidrs }) =>
+                    apiServerCidrs.length > 0
+                        ? { to: apiServerCidrs.map((cidr) => ({ ipBlock: { cidr } })), ports: [{ protocol: "TCP" }] }
+                        : { ports: portsOf("TCP", API_SERVER_PORTS) },
+                ),
                 {
                     to: [{ podSelector: { matchLabels: labelsOf(name) } }],
                     ports: portsOf("TCP", [CLIENT_PORT, PEER_PORT, METRICS_PORT]),

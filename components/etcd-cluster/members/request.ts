@@ -8,6 +8,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import * as random from "@pulumi/random";
 
 import type { EtcdOptions } from "../config/options";
+import { resolved } from "../config/outputs";
 import { requestedBackup } from "../config/settings/recovery";
 import { namesOf } from "../names";
 import type { Context } from "../shared/context";
@@ -24,9 +25,9 @@ export function requestConfigMap(options: EtcdOptions, request?: pulumi.Output<s
         metadata: {
             ...metadata(options, namesOf(options.name).recoveryRequest),
             annotations: {
-                [BOOTSTRAP_SIZE]: String(options.initialClusterSize),
+                [BOOTSTRAP_SIZE]: resolved(options, ({ initialClusterSize }) => String(initialClusterSize)),
                 // Members that run a newer minor version downgrade their data to this one.
-                [ETCD_MINOR]: options.version.split(".").slice(0, 2).join("."),
+                [ETCD_MINOR]: resolved(options, ({ version }) => version.split(".").slice(0, 2).join(".")),
                 ...(request && { [RECOVER_FROM]: request }),
                 ...(options.acceptVolumes !== undefined && { [ACCEPT_VOLUMES]: options.acceptVolumes }),
             },

@@ -4,6 +4,7 @@ import type * as k8s from "@pulumi/kubernetes";
 import type { ClientServiceType } from "../args";
 import { CLIENT_PORT, labelsOf, memberServiceName, namesOf, PEER_PORT } from "../names";
 import type { EtcdOptions } from "../config/options";
+import { resolved } from "../config/outputs";
 import { withOrdinal, type MemberServices } from "../config/settings/member-service-options";
 import { metadata } from "../shared/metadata";
 
@@ -41,44 +42,45 @@ const clientPort = (nodePort?: number) => ({
 
 /** Balances over the Ready members: voters that are in sync and have verified that auth is enabled. */
 export function clientService(options: EtcdOptions): k8s.core.v1.ServiceArgs {
-    const type = options.clientServiceType;
     return {
         metadata: {
             ...metadata(options, namesOf(options.name).clientService),
-            annotations: { ...awaitAnnotations(type), ...options.serviceAnnotations },
+            annotations: resolved(options, ({ clientServiceType, serviceAnnotations }) => ({
+                ...awaitAnnotations(clientServiceType),
+                ...serviceAnnotations,
+            })),
         },
-        spec: {
-            type,
-            ...loadBalancerSettings(options, type),
-            selector: labelsOf(options.name),
-            ports: [clientPort(options.nodePort)],
-        },
+        spec: resolved(options, (plain) => ({
+            ...typeSettings(plain, plain.clientServiceType),
+            selector: labelsOf(plain.name),
+            ports: [clientPort(plain.nodePort)],
+        })),
     };
 }
 
 /** Exposes one member while it is Ready. Otherwise a client-side balancer picks another member. */
-export function memberService(
-    options: EtcdOptions,
-    { type, annotations }: MemberServices,
-    ordinal: number,
-): k8s.core.v1.ServiceArgs {
-    const perMember = Object.entries(annotations).map(([name, text]) => [name, withOrdinal(text, ordinal)]);
+export function memberService(options: EtcdOptions, ordinal: number): k8s.core.v1.ServiceArgs {
     return {
         metadata: {
             ...metadata(options, memberServiceName(options.name, ordinal)),
-            annotations: { ...awaitAnnotations(type), ...Object.fromEntries(perMember) },
+            annotations: resolved(options, ({ memberServices }) => memberAnnotations(memberServices!, ordinal)),
         },
-        spec: {
-            type,
-            ...loadBalancerSettings(options, type),
-            selector: { ...labelsOf(options.name), "statefulset.kubernetes.io/pod-name": `${options.name}-${ordinal}` },
+        spec: resolved(options, (plain) => ({
+            ...typeSettings(plain, plain.memberServices!.type),
+            selector: { ...labelsOf(plain.name), "statefulset.kubernetes.io/pod-name": `${plain.name}-${ordinal}` },
             ports: [clientPort()],
-        },
+        })),
     };
 }
 
-function loadBalancerSettings({ loadBalancerClass, loadBalancerSourceRanges }: EtcdOptions, type: ClientServiceType) {
+function memberAnnotations({ type, annotations }: MemberServices, ordinal: number): Record<string, string> {
+    const perMember = Object.entries(annotations).map(([name, text]) => [name, withOrdinal(text, ordinal)] as const);
+    return { ...awaitAnnotations(type), ...Object.fromEntries(perMember) };
+}
+
+function typeSettings({ loadBalancerClass, loadBalancerSourceRanges }: EtcdOptions, type: ClientServiceType) {
     return {
+        type,
         ...(type === "LoadBalancer" && loadBalancerClass !== undefined && { loadBalancerClass }),
         ...(type === "LoadBalancer" && loadBalancerSourceRanges.length > 0 && { loadBalancerSourceRanges }),
     };

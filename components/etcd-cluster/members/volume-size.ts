@@ -24,5 +24,10 @@ export function registerVolumeSize(
         return new pulumi.Stash(`${name}-storage-size`, { input }, { parent }).output;
     });
     const template = pulumi.output(remembered) as pulumi.Output<string>;
-    return { template, resizedTo: template.apply((size) => (size === storageSize ? undefined : storageSize)) };
+    return {
+        template,
+        resizedTo: pulumi
+            .all([template, storageSize])
+            .apply(([size, desired]) => (size === desired ? undefined : desired)),
+    };
 }

@@ -1,10 +1,10 @@
 /** The ConfigMap from which Grafana's sidecar loads the dashboard. */
 import type * as k8s from "@pulumi/kubernetes";
 
-import { derive } from "../util/unresolved";
 import { namesOf } from "../names";
 import type { EtcdOptions } from "../config/options";
-import { metadata } from "../shared/metadata";
+import { resolved } from "../config/outputs";
+import { metadata, objectLabels } from "../shared/metadata";
 import { memberMatchers } from "./prometheus";
 
 /** The Grafana SDK is slow to load, so it is loaded only when a dashboard is needed. */
@@ -16,10 +16,10 @@ const SIDECAR_LABEL = { grafana_dashboard: "1" };
 
 export function dashboardConfigMap(options: EtcdOptions): k8s.core.v1.ConfigMapArgs {
     const { name } = options;
-    const { labels, ...rest } = metadata(options, namesOf(name).dashboard);
+    const labels = resolved(options, (plain) => ({ ...objectLabels(plain), ...SIDECAR_LABEL }));
     return {
-        metadata: { ...rest, labels: { ...labels, ...SIDECAR_LABEL } },
-        data: derive({ namespace: options.namespace }, ({ namespace }) => ({
+        metadata: { ...metadata(options, namesOf(name).dashboard), labels },
+        data: resolved(options, ({ namespace }) => ({
             // The sidecar puts the files of all namespaces into one directory. Neither name can contain "_", so this
             // file name is unique.
             [`etcd-${namespace}_${name}.json`]: JSON.stringify(

@@ -9,7 +9,8 @@ import { derive } from "../util/unresolved";
 import { backupMetricsLabelsOf, labelsOf, namesOf } from "../names";
 import type { EtcdOptions } from "../config/options";
 import { alerts, type Alert } from "./alerts";
-import { metadata } from "../shared/metadata";
+import { resolved } from "../config/outputs";
+import { metadata, objectLabels } from "../shared/metadata";
 
 /** A Prometheus operator object whose spec may be unresolved. */
 interface OperatorObject<T extends { apiVersion: string; kind: string; spec: unknown }> {
@@ -22,10 +23,10 @@ interface OperatorObject<T extends { apiVersion: string; kind: string; spec: unk
 /** The name of the metrics port in member and backup-metrics pods. */
 const PORT = "metrics";
 
-const monitoringMetadata = (options: EtcdOptions, name: string) => {
-    const { labels, ...rest } = metadata(options, name);
-    return { ...rest, labels: { ...options.monitoring?.labels, ...labels } };
-};
+const monitoringMetadata = (options: EtcdOptions, name: string) => ({
+    ...metadata(options, name),
+    labels: resolved(options, (plain) => ({ ...plain.monitoring?.labels, ...objectLabels(plain) })),
+});
 
 /** Scrapes every member. A Service would omit the unready ones, which matter most. */
 export function podMonitor(options: EtcdOptions): OperatorObject<IPodMonitor> {
@@ -65,18 +66,22 @@ export function prometheusRule(
     options: EtcdOptions,
     certificateExpiry?: pulumi.Input<string>,
 ): OperatorObject<IPrometheusRule> {
-    const { name, monitoring } = options;
     return {
         apiVersion: "monitoring.coreos.com/v1",
         kind: "PrometheusRule",
-        metadata: monitoringMetadata(options, name),
-        spec: derive({ namespace: options.namespace, expiry: certificateExpiry }, ({ namespace, expiry }) => {
-            const seconds = expiry === undefined ? undefined : Math.floor(Date.parse(expiry) / 1000);
-            const all = alerts(options, memberMatchers(name, namespace), namespace, seconds);
-            const rules = all.map((alert) => ruleOf(alert, monitoring!.documents, { namespace, job: name }));
-            return { groups: [{ name: `${namespace}/${name}`, rules }] };
-        }),
+        metadata: monitoringMetadata(options, options.name),
+        spec: derive(certificateExpiry, (expiry) =>
+            resolved(options, (plain) => ruleGroups(plain, expiry)),
+        ) as pulumi.Input<IPrometheusRule["spec"]>,
     };
+}
+
+function ruleGroups(options: EtcdOptions, certificateExpiry?: string): IPrometheusRule["spec"] {
+    const { name, namespace, monitoring } = options;
+    const seconds = certificateExpiry === undefined ? undefined : Math.floor(Date.parse(certificateExpiry) / 1000);
+    const all = alerts(options, memberMatchers(name, namespace), namespace, seconds);
+    const rules = all.map((alert) => ruleOf(alert, monitoring!.documents, { namespace, job: name }));
+    return { groups: [{ name: `${namespace}/${name}`, rules }] };
 }
 
 /** `labels` are for alert routing. They are set explicitly, because an aggregation can drop them. */

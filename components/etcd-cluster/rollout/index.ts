@@ -3,10 +3,13 @@ import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 
 import type { Clients } from "../clients";
+import type { EtcdOptions } from "../config/options";
 import type { GeneratedValues, Prerequisites } from "../members";
+import { namesOf } from "../names";
 import type { Context } from "../shared/context";
 import { registerAccess } from "../shared/rbac";
 import { registerScripts, scriptsFor } from "../shared/scripts";
+import { workload } from "../shared/workload";
 import { rolloutJob, type Trigger } from "./job";
 import { rolloutAccess } from "./rbac";
 import { runningVersion } from "./running-version";
@@ -23,25 +26,27 @@ export function registerRollout(
     { credentials, recovery }: GeneratedValues,
     { request, volumeSize, pvcVerbs }: Prerequisites,
     statefulSet: k8s.apps.v1.StatefulSet,
-    { userList, users }: Clients,
+    { userList, logins }: Clients,
     dependsOn: pulumi.Resource[],
 ): Rollout {
     const { name, options, parent } = context;
     // The keys and their order are hashed. Changing either reruns the rollout of every existing stack.
-    const trigger: Trigger = {
+    const trigger = ({ acceptVolumes, clients }: EtcdOptions): Trigger => ({
         generation: statefulSet.metadata.generation,
         request: request.metadata.resourceVersion,
         recovery,
-        acceptVolumes: options.acceptVolumes,
+        acceptVolumes,
         storageSize: volumeSize.resizedTo,
         rotation: credentials.rotation,
-        clients: options.clients,
-    };
+        clients,
+    });
     const scripts = registerScripts(context, "rollout");
     const access = registerAccess(`${name}-rollout`, rolloutAccess(options, pvcVerbs), parent);
     const job = new k8s.batch.v1.Job(
         `${name}-rollout`,
-        rolloutJob(options, scriptsFor("rollout"), credentials.initialClusterToken, trigger, users),
+        workload(options, namesOf(options.name).rollout, (plain) =>
+            rolloutJob(plain, scriptsFor("rollout"), credentials.initialClusterToken, trigger(plain), logins),
+        ),
         { parent, dependsOn: [statefulSet, ...dependsOn, ...userList, scripts, ...access] },
     );
     return { job, version: runningVersion(job, options) };

@@ -7,7 +7,7 @@ import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { createHash } from "crypto";
 
-import { userListName } from "../clients/secrets";
+import type { Logins } from "../clients";
 import { targetAnnotation } from "./running-version";
 import { namesOf, rolloutLabelsOf } from "../names";
 import type { EtcdOptions } from "../config/options";
@@ -55,16 +55,16 @@ export function rolloutJob(
     scripts: Scripts,
     initialClusterToken: pulumi.Input<string>,
     trigger: Trigger,
-    users: pulumi.Input<string>[] = [],
+    logins?: Logins,
 ): k8s.batch.v1.JobArgs {
     const names = namesOf(options.name);
-    const userList = userListVolume(options);
+    const userList = userListVolume(logins);
     const env = [
         ...scriptEnvironment(options, initialClusterToken),
         ...jobEnvironment(),
         { name: "MOST_REPLICAS", value: String(MAX_REPLICAS) },
         ...certificateVariables(options),
-        ...loginVariables(options, users),
+        ...loginVariables(options, logins),
     ];
     const occasions = [
         { name: "OCCASION", value: pulumi.output(trigger).apply(hash) },
@@ -122,19 +122,19 @@ function certificateVariables(options: EtcdOptions): k8s.types.input.core.v1.Env
 }
 
 /** Identifies the desired users and permissions without their passwords; see scripts/rollout/logins.sh. */
-function loginVariables({ clients }: EtcdOptions, users: pulumi.Input<string>[]): k8s.types.input.core.v1.EnvVar[] {
-    const value = pulumi.all(users).apply((names) => [hash(clients), ...names].join(" "));
-    return clients.length === 0 ? [] : [{ name: "LOGINS", value }];
+function loginVariables({ clients }: EtcdOptions, logins?: Logins): k8s.types.input.core.v1.EnvVar[] {
+    const value = logins && pulumi.all(logins.users).apply((names) => [hash(clients), ...names].join(" "));
+    return value === undefined ? [] : [{ name: "LOGINS", value }];
 }
 
 /** The list of application users that the rollout creates. Empty without `clients`. */
-function userListVolume({ name, clients }: EtcdOptions) {
-    if (clients.length === 0) {
+function userListVolume(logins?: Logins) {
+    if (logins === undefined) {
         return { mounts: [], volumes: [] };
     }
     return {
         mounts: [{ name: "clients", mountPath: "/secrets/clients", readOnly: true }],
-        volumes: [{ name: "clients", secret: { secretName: userListName(clients, name), defaultMode: SECRET_MODE } }],
+        volumes: [{ name: "clients", secret: { secretName: logins.secretName, defaultMode: SECRET_MODE } }],
     };
 }
 

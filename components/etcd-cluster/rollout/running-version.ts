@@ -6,6 +6,7 @@ import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 
 import type { EtcdOptions } from "../config/options";
+import { resolved } from "../config/outputs";
 
 const TARGET = "etcd-cluster/made-for";
 
@@ -21,9 +22,11 @@ export const targetAnnotation = ({
 
 /** Undefined if the last Job rolled out other settings or did not succeed. */
 export function runningVersion(job: k8s.batch.v1.Job, options: EtcdOptions): pulumi.Output<string> {
-    const version = pulumi.all([job.id, job.metadata, job.status]).apply(([, { annotations = {} }, status]) => {
+    const target = resolved(options, (plain) => targetAnnotation(plain)[TARGET]);
+    const inputs = pulumi.all([job.id, job.metadata, job.status, target, options.version]);
+    const version = inputs.apply(([, { annotations = {} }, status, desired, running]) => {
         const isDone = status === undefined || (status.succeeded ?? 0) > 0;
-        return isDone && annotations[TARGET] === targetAnnotation(options)[TARGET] ? options.version : undefined;
+        return isDone && annotations[TARGET] === desired ? running : undefined;
     });
     // The version is always set after a successful `pulumi up`.
     return version as pulumi.Output<string>;

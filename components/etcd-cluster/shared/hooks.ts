@@ -5,7 +5,7 @@ import type { EtcdClusterArgs } from "../args";
 import type { RecordedInputs } from "../compat/format-1";
 import { refuseFrozenChanges, refuseProblems } from "../config/guards/immutable";
 import { hookName } from "../util/hook-name";
-import { hasUnresolved } from "../util/unresolved";
+import { isUnresolved } from "../util/unresolved";
 
 /** What the engine knows about earlier runs. */
 export interface History {
@@ -28,7 +28,7 @@ export function guardHooks(name: string, args: EtcdClusterArgs): GuardHooks {
     const creation = new pulumi.ResourceHook(hookName(`${name}-new`), () => void (history.isNew = true), {
         onDryRun: true,
     });
-    const validation = hasUnresolved(args) ? [refuseProblems(name)] : [];
+    const validation = isUnresolved(args) ? [refuseProblems(name)] : [];
     return {
         addTo: (opts) => ({
             ...opts,

@@ -1,7 +1,6 @@
 /** Merges pod overrides into a pod spec like `kubectl patch`: maps by key, and lists of named items by name. */
 import { isRecord } from "../config/validation/checks";
 import { omitUndefined } from "../util/omit-undefined";
-import { isUnresolved } from "../util/unresolved";
 
 type Plain = Record<string, unknown>;
 
@@ -30,7 +29,7 @@ function mergedValue(field: string, base: unknown, override: unknown): unknown {
     if (key !== undefined && Array.isArray(base) && Array.isArray(override)) {
         return mergedList(key, base as Plain[], override as Plain[]);
     }
-    return isMap(base) && isMap(override) ? merged(base, override) : override;
+    return isRecord(base) && isRecord(override) ? merged(base, override) : override;
 }
 
 /** Items that match one in `base` are merged in place. The others are appended in order. */
@@ -42,6 +41,3 @@ function mergedList(key: string, base: Plain[], override: Plain[]): Plain[] {
     });
     return [...kept, ...override.filter((each) => !findMatch(base, each))];
 }
-
-/** An Output cannot be inspected, so it is treated as a scalar. */
-const isMap = (value: unknown): value is Plain => isRecord(value) && !isUnresolved(value);

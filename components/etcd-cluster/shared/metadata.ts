@@ -2,18 +2,22 @@
 import type * as pulumi from "@pulumi/pulumi";
 
 import type { EtcdOptions } from "../config/options";
+import { resolved } from "../config/outputs";
 import { labelsOf } from "../names";
 
 export interface Metadata {
-    name: string;
+    name: pulumi.Input<string>;
     namespace: pulumi.Input<string>;
-    labels: Record<string, string>;
+    labels: pulumi.Input<Record<string, string>>;
 }
 
 /** The object's name, namespace and labels, including the immutable selector labels. */
-export function metadata(options: EtcdOptions, name: string): Metadata {
-    return { name, namespace: options.namespace, labels: labelled(options, labelsOf(options.name), "etcd") };
+export function metadata(options: EtcdOptions, name: pulumi.Input<string>): Metadata {
+    return { name, namespace: options.namespace, labels: resolved(options, objectLabels) };
 }
+
+export const objectLabels = (options: EtcdOptions): Record<string, string> =>
+    labelled(options, labelsOf(options.name), "etcd");
 
 /** Adds the recommended Kubernetes labels and `commonLabels` to `labels`. No selector uses the added labels. */
 export function labelled(

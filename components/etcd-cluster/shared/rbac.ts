@@ -30,7 +30,7 @@ export function access(options: EtcdOptions, name: string, rules: Rules): Requir
 }
 
 /** The Role called `name`, bound to the existing ServiceAccount `account`. */
-export function accessFor(account: string, options: EtcdOptions, name: string, rules: Rules): Access {
+export function accessFor(account: pulumi.Input<string>, options: EtcdOptions, name: string, rules: Rules): Access {
     const { role, binding } = access(options, name, rules);
     const subjects = [{ kind: "ServiceAccount", name: account, namespace: options.namespace }];
     return { role, binding: { ...binding, subjects } };

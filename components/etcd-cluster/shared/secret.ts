@@ -12,7 +12,7 @@ const encoded = (value: pulumi.Input<string>) =>
 
 export function secret(
     options: EtcdOptions,
-    name: string,
+    name: pulumi.Input<string>,
     values: Record<string, pulumi.Input<string>>,
     type = "Opaque",
 ): k8s.core.v1.SecretArgs {

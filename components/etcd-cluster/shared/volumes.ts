@@ -4,6 +4,7 @@ import type * as pulumi from "@pulumi/pulumi";
 
 import { PVC_TEMPLATE, jwtKeyName, labelsOf, tlsName } from "../names";
 import type { EtcdOptions } from "../config/options";
+import { resolved } from "../config/outputs";
 import { scriptsVolume, type Scripts } from "./scripts";
 import { rootPasswordSecretName } from "./secret";
 
@@ -81,19 +82,23 @@ export function pvcTemplate(
     options: EtcdOptions,
     size: pulumi.Input<string> = options.storageSize,
 ): k8s.types.input.core.v1.PersistentVolumeClaim {
+    return {
+        apiVersion: "v1",
+        kind: "PersistentVolumeClaim",
+        metadata: { name: PVC_TEMPLATE, labels: labelsOf(options.name) },
+        spec: resolved(options, (plain) => pvcSpec(plain, size)),
+    };
+}
+
+function pvcSpec(options: EtcdOptions, size: pulumi.Input<string>): k8s.types.input.core.v1.PersistentVolumeClaimSpec {
     const hasSelector = Object.keys(options.storageSelector).length > 0;
     // Dynamic provisioning ignores PVCs with a selector, and pre-created volumes usually have no class. Without an
     // explicit empty class, the PVC would get the default class and never bind.
     const storageClass = options.storageClass ?? (hasSelector ? "" : undefined);
     return {
-        apiVersion: "v1",
-        kind: "PersistentVolumeClaim",
-        metadata: { name: PVC_TEMPLATE, labels: labelsOf(options.name) },
-        spec: {
-            accessModes: ["ReadWriteOnce"],
-            ...(storageClass !== undefined && { storageClassName: storageClass }),
-            ...(hasSelector && { selector: { matchLabels: options.storageSelector } }),
-            resources: { requests: { storage: size } },
-        },
+        accessModes: ["ReadWriteOnce"],
+        ...(storageClass !== undefined && { storageClassName: storageClass }),
+        ...(hasSelector && { selector: { matchLabels: options.storageSelector } }),
+        resources: { requests: { storage: size } },
     };
 }

@@ -90,7 +90,7 @@ function certificate(options: EtcdOptions, secretName: string, request: Request)
         issuerRef:
             options.tlsIssuer === undefined
                 ? issuerOf(namesOf(options.name).ca)
-                : derive({ text: options.tlsIssuer }, ({ text }: { text: string }) => parseIssuer(text)!),
+                : derive(options.tlsIssuer, (text: string) => parseIssuer(text)!),
     });
 }
 
@@ -109,8 +109,12 @@ export function memberCertificate(options: EtcdOptions): CertManagerObject {
 const AWAITED = { "pulumi.com/waitFor": "condition=Ready", "pulumi.com/timeoutSeconds": "120" };
 
 /** A certificate in the application's namespace. `user` is the application's etcd user. */
-export function clientCertificate(options: EtcdOptions, client: Client, user: pulumi.Input<string>): CertManagerObject {
-    const namespace = client.namespace ?? options.namespace;
+export function clientCertificate(
+    options: EtcdOptions,
+    client: Client,
+    namespace: pulumi.Input<string>,
+    user: pulumi.Input<string>,
+): CertManagerObject {
     // cert-manager requires a common name or an alternative name.
     const withoutCommonName = {
         subject: { organizationalUnits: [user] },
@@ -118,9 +122,9 @@ export function clientCertificate(options: EtcdOptions, client: Client, user: pu
     };
     const identity = client.login === "gateway" ? withoutCommonName : { commonName: user };
     const request = { ...identity, usages: ["digital signature", "client auth"] };
-    const manifest = certificate({ ...options, namespace }, clientCertificateName(options.name, client.name), request);
+    const manifest = certificate(options, clientCertificateName(options.name, client.name), request);
     // The provider waits for this certificate, because the rollout has already finished.
-    return { ...manifest, metadata: { ...manifest.metadata, annotations: AWAITED } };
+    return { ...manifest, metadata: { ...manifest.metadata, namespace, annotations: AWAITED } };
 }
 
 /** The names of the Certificates, in dependency order. */

@@ -5,9 +5,9 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { isIP } from "net";
 
-import { derive } from "../util/unresolved";
 import { memberServiceName, namesOf } from "../names";
 import type { EtcdOptions } from "../config/options";
+import { resolved } from "../config/outputs";
 import { hostsOfMembers } from "../config/settings/member-service-options";
 import { MAX_REPLICAS } from "../config/settings/members";
 
@@ -16,44 +16,40 @@ export interface CertificateNames {
     addresses: pulumi.Input<string[]>;
 }
 
-/** The resolved arguments that the names are built from. */
-type Parts = {
-    namespace: string;
-    clusterDomain: string;
-    externalHost: string | undefined;
-};
-
 /**
  * Besides the names that clients use, etcd needs two more. The wildcard covers each member's own name. The headless
  * Service's name distinguishes a peer from a client (scripts/member/start.sh), and resolves to all pod addresses, which
  * etcd compares with a peer's source address.
  */
 export function certificateNames(options: EtcdOptions): CertificateNames {
-    const { name, namespace, clusterDomain, externalHost } = options;
-    const memberHosts = hostsOfMembers(options.memberServices);
-    /** The hosts that the user named, without the brackets around an IPv6 address. */
-    const externalHosts = (host: string | undefined) => {
-        const hosts = [...(host === undefined ? [] : [host]), ...memberHosts, ...options.tlsExtraNames];
-        return hosts.map((each) => each.replace(/^\[|\]$/g, ""));
-    };
     return {
-        dns: derive({ namespace, clusterDomain, externalHost }, (resolved: Parts) =>
+        dns: resolved(options, (plain) =>
             unique([
-                ...dnsNames(name, resolved),
+                ...dnsNames(plain),
                 // An issuer may allow only certain names, and would then refuse to renew the certificate.
-                ...(options.tlsIssuer === undefined ? otherClusterNames(options, resolved) : []),
-                ...externalHosts(resolved.externalHost).filter((host) => !isIP(host)),
+                ...(options.tlsIssuer === undefined ? otherClusterNames(plain) : []),
+                ...externalHosts(plain).filter((host) => !isIP(host)),
             ]),
         ),
-        addresses: derive({ host: externalHost }, ({ host }: { host: string | undefined }) =>
-            unique(["127.0.0.1", "::1", ...externalHosts(host).filter((each) => isIP(each))]),
+        addresses: resolved(options, (plain) =>
+            unique(["127.0.0.1", "::1", ...externalHosts(plain).filter((host) => isIP(host))]),
         ),
     };
 }
 
+/** The hosts that the user named, without the brackets around an IPv6 address. */
+function externalHosts({ externalHost, memberServices, tlsExtraNames }: EtcdOptions): string[] {
+    const hosts = [
+        ...(externalHost === undefined ? [] : [externalHost]),
+        ...hostsOfMembers(memberServices),
+        ...tlsExtraNames,
+    ];
+    return hosts.map((each) => each.replace(/^\[|\]$/g, ""));
+}
+
 const unique = (names: string[]): string[] => [...new Set(names)];
 
-function dnsNames(name: string, { namespace, clusterDomain }: Parts): string[] {
+function dnsNames({ name, namespace, clusterDomain }: EtcdOptions): string[] {
     const { headlessService, clientService } = namesOf(name);
     const short = `${namespace}.svc`;
     const full = `${short}.${clusterDomain}`;
@@ -71,7 +67,7 @@ function dnsNames(name: string, { namespace, clusterDomain }: Parts): string[] {
 }
 
 /** The remaining names that cluster DNS resolves to a member. */
-function otherClusterNames({ name, memberServices }: EtcdOptions, { namespace, clusterDomain }: Parts): string[] {
+function otherClusterNames({ name, namespace, clusterDomain, memberServices }: EtcdOptions): string[] {
     const { headlessService } = namesOf(name);
     const ordinals = Array.from({ length: MAX_REPLICAS }, (_, ordinal) => ordinal);
     const suffixes = ["", `.${namespace}`, `.${namespace}.svc`, `.${namespace}.svc.${clusterDomain}`];

@@ -1,28 +1,40 @@
 /** Helpers for unresolved values: Outputs and Promises, whose content is known only while the engine runs. */
 import * as pulumi from "@pulumi/pulumi";
 
-/** Whether the value is unresolved, or is an array with an unresolved element. */
-export const isUnresolved = (value: unknown): boolean =>
-    pulumi.Output.isInstance(value) || value instanceof Promise || (Array.isArray(value) && value.some(isUnresolved));
+/** The type without Outputs and Promises, at any depth. */
+export type Plain<T> = T extends pulumi.OutputInstance<unknown> | Promise<unknown>
+    ? never
+    : T extends object
+      ? { [K in keyof T]: Plain<T[K]> }
+      : T;
 
-/** Whether any property of the object is unresolved. */
-export const hasUnresolved = (values: object): boolean => Object.values(values).some(isUnresolved);
+export const isOutputOrPromise = (value: unknown): boolean =>
+    pulumi.Output.isInstance(value) || value instanceof Promise;
 
-/**
- * Applies `compute` to the inputs. The result is an Output only if an input is unresolved. Plain values stay plain, so
- * that replacing one resource does not replace another.
- */
-export function derive<T extends Record<string, unknown>, U>(
-    inputs: { [K in keyof T]: pulumi.Input<T[K]> },
-    compute: (values: T) => U,
-): pulumi.Input<U> {
-    return hasUnresolved(inputs) ? pulumi.output(inputs).apply((values) => compute(values as T)) : compute(inputs as T);
+/** Whether the value is an Output or a Promise, or contains one. */
+export function isUnresolved(value: unknown, seen = new Set<unknown>()): boolean {
+    if (isOutputOrPromise(value)) {
+        return true;
+    }
+    if (typeof value !== "object" || value === null || seen.has(value)) {
+        return false;
+    }
+    seen.add(value);
+    return Object.values(value).some((part) => isUnresolved(part, seen));
 }
 
-/** Waits for a value. Returns the Output itself if its value is unknown, as it can be during a preview. */
+/** Applies `compute` to the input. The result is an Output only if the input is unresolved. */
+export const derive = <T, U>(input: pulumi.Input<T>, compute: (value: T) => U): pulumi.Input<U> =>
+    isUnresolved(input) ? pulumi.output(input).apply((value) => compute(value as T)) : compute(input as T);
+
+/** Waits for a value. Returns an Output if the value is unknown, as it can be during a preview. */
 export async function awaitValue(value: unknown): Promise<{ value: unknown; secret: boolean }> {
     const output: pulumi.Output<unknown> = pulumi.output(value);
     const { isKnown, isSecret } = output as unknown as Record<"isKnown" | "isSecret", Promise<boolean>>;
     const known = await isKnown;
     return { value: known ? await new Promise((resolve) => output.apply(resolve)) : output, secret: await isSecret };
 }
+
+/** An Output without a value. The SDK does not declare the type of its marker. */
+export const unknownOutput = <T>(): pulumi.Output<T> =>
+    pulumi.output((pulumi as unknown as { unknown: unknown }).unknown) as pulumi.Output<T>;

@@ -14,7 +14,7 @@ import {
     memberCertificate,
     selfSignedIssuer,
 } from "../../../components/etcd-cluster/tls/cert-manager";
-import { resolve } from "../../../components/etcd-cluster/config/options";
+import { optionsOf } from "../../../components/etcd-cluster/config/outputs";
 import { problemsOf } from "../../../components/etcd-cluster/config/validation/validate";
 import { plausibleArgs, SEED } from "../../support/unit/arbitrary-args";
 import { installDefinitions, SimulatedCertManager, removeDefinitions } from "../../support/e2e/cert-manager";
@@ -35,11 +35,13 @@ const tried = (items: object[]) =>
     );
 
 const objectsOf = (args: EtcdClusterArgs) => {
-    const options = resolve({ ...args, namespace: "default", tls: "cert-manager" });
+    const options = optionsOf({ ...args, namespace: "default", tls: "cert-manager" });
     const ofCluster = [selfSignedIssuer, caCertificate, caIssuer, memberCertificate].map((make) => make(options));
     // Only the default namespace exists.
-    const applications = options.clients.map((each) => ({ ...each, namespace: undefined }));
-    return [...ofCluster, ...applications.map((each) => clientCertificate(options, each, `${each.name}-1a2b3c4d`))];
+    const applications = options.clients.map((each) =>
+        clientCertificate(options, each, "default", `${each.name}-1a2b3c4d`),
+    );
+    return [...ofCluster, ...applications];
 };
 
 /** The deleted resources, in the order in which Pulumi deleted them. */

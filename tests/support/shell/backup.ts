@@ -11,6 +11,7 @@ import { promisify } from "util";
 
 import type { EtcdBackupS3 } from "../../../components";
 import { storeEnvironment } from "../../../components/etcd-cluster/backup/store";
+import type { Plain } from "../../../components/etcd-cluster/util/unresolved";
 import type { Cluster } from "./cluster";
 import { environment } from "./environment";
 import { TestCa } from "./tls";
@@ -49,7 +50,7 @@ export class Store {
     readonly keys = { id: randomBytes(8).toString("hex"), secret: randomBytes(16).toString("hex") };
     intercept: Intercept = () => {};
     /** Additional S3 settings for the backup. */
-    settings: Partial<EtcdBackupS3> = {};
+    settings: Partial<Plain<EtcdBackupS3>> = {};
     /** Additional backup settings. */
     backup: Settings = {};
     /** Changes the headers of the server's response. */

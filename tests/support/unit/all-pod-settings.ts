@@ -32,5 +32,6 @@ export const ALL_POD_SETTINGS = {
             },
         ],
     },
+    preflightChecks: true,
     serviceAnnotations: { "example.org/balancer": "internal" },
 } satisfies EtcdClusterArgs;

@@ -3,6 +3,7 @@
 import * as fc from "fast-check";
 
 import type { EtcdClusterArgs } from "../../../components";
+import type { PlainArgs } from "../../../components/etcd-cluster/config/settings/setting";
 import { CASES, HOSTILE, type Cases } from "./argument-cases";
 
 type Key = keyof EtcdClusterArgs;
@@ -86,8 +87,8 @@ const sparse = (of: (key: Key) => fc.Arbitrary<unknown>) =>
         .map((args) => Object.fromEntries(Object.entries(args).filter(([, value]) => value !== undefined)));
 
 /** Adds the arguments that the chosen ones require. */
-function withRequirements(args: EtcdClusterArgs): EtcdClusterArgs {
-    const needs: EtcdClusterArgs = {
+function withRequirements(args: PlainArgs): PlainArgs {
+    const needs: PlainArgs = {
         ...(args.tlsClientAuth && { tls: "generated" }),
         ...(args.tlsCaGenerations && { tls: "generated" }),
         ...((args.tls === "secret" || args.tlsSecret !== undefined) && { tls: "secret", tlsSecret: "certificates" }),
@@ -127,7 +128,7 @@ function withRequirements(args: EtcdClusterArgs): EtcdClusterArgs {
 }
 
 /** Individually valid arguments. They may conflict, but most get the arguments that they require. */
-const single = sparse(valid) as fc.Arbitrary<EtcdClusterArgs>;
+const single = sparse(valid) as fc.Arbitrary<PlainArgs>;
 export const plausibleArgs = fc.oneof(
     { arbitrary: single.map(withRequirements), weight: 3 },
     { arbitrary: single, weight: 1 },

@@ -3,14 +3,14 @@
 import assert from "assert";
 
 import type { EtcdClusterArgs } from "../../../components";
-import { resolve } from "../../../components/etcd-cluster/config/options";
+import { optionsOf } from "../../../components/etcd-cluster/config/outputs";
 import { podTemplate, statefulSet } from "../../../components/etcd-cluster/members/stateful-set";
 import { scriptsFor } from "../../../components/etcd-cluster/shared/scripts";
 
 export const LABELS = { "k8s-app": "infra-etcd-cluster", app: "etcd" };
 
-const template = (args: EtcdClusterArgs) => podTemplate(resolve(args), scriptsFor("member"), "token");
-export const statefulSetOf = (args: EtcdClusterArgs = {}) => statefulSet(resolve(args), template(args)) as any;
+const template = (args: EtcdClusterArgs) => podTemplate(optionsOf(args), scriptsFor("member"), "token");
+export const statefulSetOf = (args: EtcdClusterArgs = {}) => statefulSet(optionsOf(args), template(args)) as any;
 export const podOf = (args: EtcdClusterArgs = {}) => statefulSetOf(args).spec.template.spec;
 export const containerOf = (args: EtcdClusterArgs = {}) => podOf(args).containers[0];
 

@@ -11,9 +11,11 @@ import { networkPolicy } from "../../../components/etcd-cluster/members/network-
 import { restoreJob } from "../../../components/etcd-cluster/backup/restore";
 import { hashOf, scriptsFor } from "../../../components/etcd-cluster/shared/scripts";
 import { podTemplate } from "../../../components/etcd-cluster/members/stateful-set";
-import { resolve } from "../../../components/etcd-cluster/config/options";
+import { optionsOf } from "../../../components/etcd-cluster/config/outputs";
 import { longestInterval } from "../../../components/etcd-cluster/config/validation/cron";
-import { problemsOf, validated } from "../../../components/etcd-cluster/config/validation/validate";
+import { problemsOf } from "../../../components/etcd-cluster/config/validation/validate";
+import type { Plain } from "../../../components/etcd-cluster/util/unresolved";
+import { validated } from "../../support/unit/validation";
 
 /* eslint-disable @typescript-eslint/no-explicit-any -- plain objects, read at any depth */
 const S3 = { bucket: "bucket", secret: "store-keys", region: "eu-central-1", prefix: "a/b" };
@@ -22,7 +24,7 @@ const TO_VOLUME: EtcdClusterArgs = { backup: { schedule: "0 * * * *", volume: "c
 
 /** The CronJob for these arguments, as a plain object. */
 const cronJob = (args: EtcdClusterArgs) => {
-    const options = resolve(args);
+    const options = optionsOf(args);
     return backupCronJob(options, options.backup!, scriptsFor("backup"), "token") as any;
 };
 const podOf = (args: EtcdClusterArgs) => cronJob(args).spec.jobTemplate.spec.template.spec;
@@ -31,7 +33,7 @@ const mountsOf = (container: any) => container.volumeMounts.map(({ name }: any) 
 
 describe("the restore Job", () => {
     const args: EtcdClusterArgs = { ...TO_S3, recoverFrom: 2, recoverSnapshot: "backup:latest" };
-    const options = resolve(args);
+    const options = optionsOf(args);
     const job = restoreJob(options, options.backup!, scriptsFor("backup"), "token", {
         backupName: "latest",
         request: "2 nonce file",
@@ -115,7 +117,7 @@ describe("scheduled backups", () => {
     it("use the defaults for settings that are undefined", () => {
         const unset = { image: undefined, beforeChange: undefined, timeZone: undefined };
         const backup = TO_S3.backup!;
-        assert.deepEqual(resolve({ backup: { ...backup, ...unset } }).backup, resolve({ backup }).backup);
+        assert.deepEqual(optionsOf({ backup: { ...backup, ...unset } }).backup, optionsOf({ backup }).backup);
     });
 
     it("pull every image from imageRegistry if it is set", () => {
@@ -149,9 +151,9 @@ describe("scheduled backups", () => {
     });
 
     it("configure the store through environment variables that hold no credentials", () => {
-        const of = (store: Partial<EtcdBackup>) =>
+        const of = (store: Partial<Plain<EtcdBackup>>) =>
             Object.fromEntries((storeEnvironment(store) as any[]).map(({ name, value }) => [name, value]));
-        const env = (s3: EtcdBackupS3) => of({ s3 });
+        const env = (s3: Plain<EtcdBackupS3>) => of({ s3 });
         assert.deepEqual(of({ volume: "claim" }), { DESTINATION: "/backup" });
         assert.deepEqual(env(S3), {
             DESTINATION: "store:bucket/a/b",
@@ -175,7 +177,7 @@ describe("scheduled backups", () => {
 
     it("merge the retention settings with the defaults, and accept numbers as strings", () => {
         const { backup } = TO_S3;
-        const keepOf = (keep: any) => resolve({ backup: { ...backup!, keep } }).backup!.keep;
+        const keepOf = (keep: any) => optionsOf({ backup: { ...backup!, keep } }).backup!.keep;
         assert.deepEqual(keepOf(undefined), { last: 6, hourly: 24, daily: 7, weekly: 4 });
         assert.deepEqual(keepOf({ last: "2", weekly: 0 }), { last: 2, hourly: 24, daily: 7, weekly: 0 });
         const publish = steps(TO_S3)
@@ -186,7 +188,7 @@ describe("scheduled backups", () => {
 
     it("do not affect the members' pod template", () => {
         const template = (args: EtcdClusterArgs) =>
-            JSON.stringify(podTemplate(resolve(args), scriptsFor("member"), "token"));
+            JSON.stringify(podTemplate(optionsOf(args), scriptsFor("member"), "token"));
         assert.equal(template(TO_S3), template({}));
         assert.ok(Object.keys(scriptsFor("member")).every((file) => !file.includes("backup")));
         assert.ok(Object.keys(scriptsFor("backup")).includes("backup/save.sh"));
@@ -194,7 +196,7 @@ describe("scheduled backups", () => {
     });
 
     it("are admitted by the NetworkPolicy and selected by no Service", () => {
-        const rules = (args: EtcdClusterArgs) => (networkPolicy(resolve(args)) as any).spec.ingress;
+        const rules = (args: EtcdClusterArgs) => (networkPolicy(optionsOf(args)) as any).spec.ingress;
         assert.equal(rules(TO_S3).length, rules({}).length + 1);
         const { labels } = cronJob(TO_S3).spec.jobTemplate.spec.template.metadata;
         const expected = { "k8s-app": "infra-etcd-cluster", app: "etcd-backup" };
@@ -249,7 +251,7 @@ describe("scheduled backups", () => {
 
 describe("the backup before a change", () => {
     const jobs = (args: EtcdClusterArgs) => {
-        const options = resolve({ ...TO_S3, ...args });
+        const options = optionsOf({ ...TO_S3, ...args });
         const parts = [options, options.backup!, scriptsFor("backup"), "token"] as const;
         return { backup: beforeChangeJob(...parts) as any, gate: backupGate(...parts) as any };
     };
@@ -279,14 +281,14 @@ describe("the backup before a change", () => {
             containers.map(({ name }: any) => name),
             ["gate"],
         );
-        const { rules } = backupAccess(resolve(TO_S3)).role as any;
+        const { rules } = backupAccess(optionsOf(TO_S3)).role as any;
         assert.equal(serviceAccountName, "infra-etcd-cluster-backup");
         const named = rules.filter(({ resources }: any) => resources[0] !== "events");
         named.forEach(({ resourceNames }: any) => assert.equal(resourceNames.length, 1));
         const verbs = (kind: string) => rules.find(({ resources }: any) => resources[0] === kind)?.verbs;
         assert.deepEqual(verbs("jobs"), ["get", "patch"]);
         assert.deepEqual(verbs("statefulsets"), ["get"]);
-        const off = resolve({ backup: { ...TO_S3.backup!, beforeChange: "off" } });
+        const off = optionsOf({ backup: { ...TO_S3.backup!, beforeChange: "off" } });
         assert.equal((backupAccess(off).role as any).rules.length, rules.length - 1);
     });
 });

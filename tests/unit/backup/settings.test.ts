@@ -6,12 +6,13 @@ import * as pulumi from "@pulumi/pulumi";
 import type { EtcdClusterArgs } from "../../../components";
 import { backupLocation } from "../../../components/etcd-cluster/backup";
 import { storeEnvironment } from "../../../components/etcd-cluster/backup/store";
-import { resolve } from "../../../components/etcd-cluster/config/options";
+import { optionsOf } from "../../../components/etcd-cluster/config/outputs";
 import { requestedBackup } from "../../../components/etcd-cluster/config/settings/recovery";
 import { errorOf } from "../../../components/etcd-cluster/config/validation/problem";
-import { problemsOf, validated } from "../../../components/etcd-cluster/config/validation/validate";
+import { problemsOf } from "../../../components/etcd-cluster/config/validation/validate";
 import { clusterArgs } from "../../../stacks/config";
 import { BACKUP_NAME, ROLLBACK } from "../../support/unit/configurations";
+import { validated } from "../../support/unit/validation";
 
 const S3 = { bucket: "bucket", region: "eu-west-1" };
 const KEYS = { s3: { ...S3, secret: "keys" } };
@@ -32,7 +33,7 @@ function variables(backup: object): Record<string, unknown> {
 describe("the backup settings", () => {
     it("default to gzip, retention by the Job and a required check, without encryption or a proxy", () => {
         assert.deepEqual(variables({ volume: "a" }), { DESTINATION: "/backup", COMPRESSION: "gzip", RETENTION: "job" });
-        assert.equal(resolve(withBackup(KEYS)).backup!.check, "require");
+        assert.equal(optionsOf(withBackup(KEYS)).backup!.check, "require");
     });
 
     it("reach the scripts", () => {
@@ -68,7 +69,7 @@ describe("the backup settings", () => {
                 "https://a/storage/v1/",
             );
         }
-        assert.equal(backupLocation(resolve(withBackup({ gcs }))), "gs://my_bucket/a/b/infra-etcd-cluster");
+        assert.equal(backupLocation(optionsOf(withBackup({ gcs }))), "gs://my_bucket/a/b/infra-etcd-cluster");
     });
 
     it("accept the numbers and booleans that pulumi config set --path stores", () => {

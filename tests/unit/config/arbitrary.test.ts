@@ -16,11 +16,9 @@ import { rolloutJob } from "../../../components/etcd-cluster/rollout/job";
 import { scriptsFor } from "../../../components/etcd-cluster/shared/scripts";
 import { clientService, headlessService } from "../../../components/etcd-cluster/members/services";
 import { podTemplate, statefulSet } from "../../../components/etcd-cluster/members/stateful-set";
-import { resolve } from "../../../components/etcd-cluster/config/options";
 import { KEYS } from "../../../components/etcd-cluster/config/settings";
-import { validated } from "../../../components/etcd-cluster/config/validation/validate";
-import { warningsOf } from "../../../components/etcd-cluster/config/validation/warnings";
 import { arbitraryArgs, SEED } from "../../support/unit/arbitrary-args";
+import { validated, warningsOf } from "../../support/unit/validation";
 
 const RUNS = 1000;
 const scripts = scriptsFor("member");
@@ -42,7 +40,7 @@ function refusalOf(args: EtcdClusterArgs): number | undefined {
 
 /** Builds the manifests. Secrets are left out because only their names depend on the arguments. */
 function build(args: EtcdClusterArgs): unknown[] {
-    const options = resolve(args);
+    const options = validated(args);
     const template = podTemplate(options, scripts, "token");
     const pure = [statefulSet(options, template), clusterStateConfigMap(options), disruptionBudget(options)];
     const more = [
@@ -59,7 +57,7 @@ function build(args: EtcdClusterArgs): unknown[] {
         ...pure,
         ...more,
         rolloutJob(options, scripts, "token", { generation: 1 }),
-        warningsOf(options, args),
+        warningsOf(args),
     ];
 }
 

@@ -59,6 +59,8 @@ describe("immutable inputs", () => {
 
     it("are recorded exactly as existing stacks recorded them", () => {
         const always = {
+            problems: undefined,
+            allowDowngrade: undefined,
             name: "infra-etcd-cluster",
             namespace: "default",
             storageSize: "1Gi",

@@ -32,10 +32,10 @@ describe("the schema that Pulumi infers", () => {
             assert.doesNotMatch(description, /@|\[object/, key);
         }
         // `pod` has the type Any in the schema, which may contain Outputs.
-        for (const [key, { acceptsOutput }] of EACH_SETTING.filter(([key]) => key !== "pod")) {
+        for (const [key, { plain, layout }] of EACH_SETTING.filter(([key]) => key !== "pod")) {
             assert.equal(
                 inputs[key]?.plain,
-                acceptsOutput ? undefined : true,
+                (plain ?? layout?.plain[key]) === undefined ? undefined : true,
                 `${key}: the schema and the setting disagree on whether it accepts an Output`,
             );
         }

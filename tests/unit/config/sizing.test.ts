@@ -1,13 +1,13 @@
 import assert from "assert";
 
 import type { EtcdClusterArgs } from "../../../components";
-import { resolve } from "../../../components/etcd-cluster/config/options";
+import { optionsOf } from "../../../components/etcd-cluster/config/outputs";
 import { goMemoryLimit, sizedFlags, sizingWarnings } from "../../../components/etcd-cluster/config/sizing";
 import { flagProblem } from "../../../components/etcd-cluster/config/validation/etcd-flags";
 
 /** Memory limit, GOMEMLIMIT, snapshot-count, catch-up entries. */
 function sized(args: EtcdClusterArgs): string {
-    const options = resolve(args);
+    const options = optionsOf(args);
     const flags = sizedFlags(options);
     const catchUp = flags["snapshot-catchup-entries"] ?? flags["experimental-snapshot-catchup-entries"];
     return [options.resources.limits.memory, goMemoryLimit(options), flags["snapshot-count"], catchUp].join(" ");
@@ -31,7 +31,7 @@ describe("sizing", () => {
     it("splits the memory between both numbers with etcd 3.5, and uses only flags that each version has", () => {
         assert.equal(sized({ storageSize: "10Gi", version: "3.5.35" }), "2816Mi 2112MiB 375 375");
         for (const version of ["3.4.42", "3.5.35", "3.6.16", "3.7.3"]) {
-            for (const [name, value] of Object.entries(sizedFlags(resolve({ version })))) {
+            for (const [name, value] of Object.entries(sizedFlags(optionsOf({ version })))) {
                 assert.equal(flagProblem(name, value, version), undefined, `${name} in ${version}`);
             }
         }
@@ -43,12 +43,12 @@ describe("sizing", () => {
 
     it("keeps what the user set, also under the flag's other name", () => {
         const etcdFlags = { "snapshot-count": "9", "experimental-snapshot-catchup-entries": "8", "max-wals": "5" };
-        assert.deepEqual(sizedFlags(resolve({ etcdFlags })), etcdFlags);
+        assert.deepEqual(sizedFlags(optionsOf({ etcdFlags })), etcdFlags);
         assert.equal(sized({ storageSize: "5Gi", resources: { limits: { memory: "1Gi" } } }), "1Gi 768MiB 223 173");
     });
 
     it("warns about values that do not fit the quota, and never about the defaults", () => {
-        const warnings = (args: EtcdClusterArgs) => sizingWarnings(resolve(args)).join("\n");
+        const warnings = (args: EtcdClusterArgs) => sizingWarnings(optionsOf(args)).join("\n");
         assert.equal(
             ["256Mi", "1Gi", "1500M", "5Gi", "1Ti"].map((storageSize) => warnings({ storageSize })).join(""),
             "",

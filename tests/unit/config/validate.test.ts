@@ -6,7 +6,8 @@ import * as fc from "fast-check";
 
 import type { EtcdClusterArgs } from "../../../components";
 import { KEYS, SETTINGS } from "../../../components/etcd-cluster/config/settings";
-import { problemsOf, validated, problemsOfOutputs } from "../../../components/etcd-cluster/config/validation/validate";
+import { awaitArguments } from "../../../components/etcd-cluster/config/validation/awaited";
+import { problemsOf, validate } from "../../../components/etcd-cluster/config/validation/validate";
 import { CASES, HOSTILE } from "../../support/unit/argument-cases";
 
 /** Valid alone, but it can push a member's host name over 253 characters. */
@@ -61,7 +62,7 @@ describe("validation", () => {
     it("shows a refused value on one short line, without control characters", () => {
         for (const text of HOSTILE) {
             assert.throws(
-                () => validated({ namespace: text, [text]: 1 } as EtcdClusterArgs),
+                () => validate({ namespace: text, [text]: 1 } as EtcdClusterArgs),
                 (error: Error) => {
                     const lines = error.message.split("\n");
                     assert.equal(lines.length, 4, error.message);
@@ -77,9 +78,9 @@ describe("validation", () => {
         const circle: Record<string, unknown> = {};
         circle.circle = circle;
         const odd = [null, "replicas", [1], { name: 1n }, { name: circle }, { name: () => "a" }, { name: Symbol("a") }];
-        for (const value of [...odd, { name: pulumi.output("etcd") }, { storageSize: Promise.resolve("1Gi") }]) {
+        for (const value of [...odd, { name: pulumi.output("etcd") }, { replicas: Promise.resolve(3) }]) {
             assert.throws(
-                () => validated(value as EtcdClusterArgs),
+                () => validate(value as EtcdClusterArgs),
                 (error: Error) => pulumi.RunError.isInstance(error) && /has 1 problem:/.test(error.message),
             );
         }
@@ -87,7 +88,7 @@ describe("validation", () => {
 
     it("lists all problems in one error, with key, value and what is allowed", () => {
         const bad = { replicas: 0, storageSize: "big", clientServiceType: "Internal" } as unknown as EtcdClusterArgs;
-        assert.throws(() => validated(bad), {
+        assert.throws(() => validate(bad), {
             message: [
                 "the etcd cluster's configuration has 3 problems:",
                 "  replicas is 0; allowed: an integer from 1 to 9",
@@ -100,7 +101,7 @@ describe("validation", () => {
 
     it("gives the fix for a conflict, and calls a missing value not set", () => {
         assert.throws(
-            () => validated({ tls: "secret" }),
+            () => validate({ tls: "secret" }),
             /\n {2}tlsSecret is not set\. With tls secret, set it to the name of the Secret/,
         );
     });
@@ -214,7 +215,7 @@ describe("validation", () => {
             rootPassword: unresolved("short"),
         };
         assert.deepEqual(problemsOf(bad), [], "nothing is known yet");
-        const message = (await problemsOfOutputs(bad))!;
+        const message = (await awaitArguments(bad)).problems!;
         assert.match(message, /has 6 problems:\n/);
         for (const line of [
             /namespace is "Apps"; allowed: a DNS label/,
@@ -227,7 +228,7 @@ describe("validation", () => {
             assert.match(message, line);
         }
         assert.doesNotMatch(message, /Fast|short/);
-        const valid = await problemsOfOutputs({
+        const valid = await awaitArguments({
             ...bad,
             namespace: unresolved("apps"),
             image: unresolved("etcd:v3.6.16"),
@@ -236,13 +237,13 @@ describe("validation", () => {
             tlsSecret: unresolved("a"),
             rootPassword: unresolved("long enough"),
         });
-        assert.equal(valid, undefined);
+        assert.equal(valid.problems, undefined);
     });
 
     it("refuses conflicts that do not depend on an Output's value without waiting for it", () => {
         const one = pulumi.output("a");
         const keys = (args: EtcdClusterArgs) => problemsOf(args).map(({ key }) => key);
-        assert.deepEqual(keys({ image: one }), ["version"]);
+        assert.deepEqual(keys({ image: one }), []);
         assert.deepEqual(keys({ image: one, version: "3.6.16" }), []);
         assert.deepEqual(keys({ tlsSecret: one }), ["tlsSecret"]);
         assert.deepEqual(keys({ tlsIssuer: one }), ["tlsIssuer"]);
@@ -265,7 +266,7 @@ describe("validation", () => {
         // The value of a misspelled key may be a secret.
         const misspelt = { rootPasword: "hidden-7d1" } as EtcdClusterArgs;
         assert.throws(
-            () => validated(misspelt),
+            () => validate(misspelt),
             (error: Error) => !error.message.includes("7d1") && error.message.includes("rootPasword"),
         );
     });
@@ -286,7 +287,7 @@ describe("validation", () => {
     it("never shows the password", () => {
         const secret = "päss";
         assert.throws(
-            () => validated({ rootPassword: secret, previousRootPassword: secret }),
+            () => validate({ rootPassword: secret, previousRootPassword: secret }),
             (error: Error) => /2 problems/.test(error.message) && !error.message.includes(secret),
         );
     });

@@ -2,10 +2,7 @@
 import assert from "assert";
 
 import type { EtcdClusterArgs, EtcdMemberServices } from "../../../components";
-import { validated } from "../../../components/etcd-cluster/config/validation/validate";
-import * as warnings from "../../../components/etcd-cluster/config/validation/warnings";
-
-const warningsOf = (args: EtcdClusterArgs) => warnings.warningsOf(validated(args), args);
+import { warningsOf } from "../../support/unit/validation";
 
 describe("warnings", () => {
     it("are not given for the defaults or for common settings", () => {

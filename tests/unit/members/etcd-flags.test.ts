@@ -4,7 +4,7 @@ import assert from "assert";
 import type { EtcdClusterArgs } from "../../../components";
 import { etcdContainer } from "../../../components/etcd-cluster/members/etcd-container";
 import { etcdVariables } from "../../../components/etcd-cluster/members/corruption-checks";
-import { resolve } from "../../../components/etcd-cluster/config/options";
+import { optionsOf } from "../../../components/etcd-cluster/config/outputs";
 import { problemsOf } from "../../../components/etcd-cluster/config/validation/validate";
 
 const problemsWith = (etcdFlags: Record<string, string>, more: EtcdClusterArgs = {}) =>
@@ -13,7 +13,7 @@ const problemsWith = (etcdFlags: Record<string, string>, more: EtcdClusterArgs =
 describe("etcd flags", () => {
     it("are passed as environment variables", () => {
         const flags = { "snapshot-count": "5000", "election-timeout": "5000", "heartbeat-interval": "500" };
-        const { env } = etcdContainer(resolve({ etcdFlags: flags }), "token") as {
+        const { env } = etcdContainer(optionsOf({ etcdFlags: flags }), "token") as {
             env: { name: string; value: string }[];
         };
         assert.deepEqual(
@@ -28,7 +28,7 @@ describe("etcd flags", () => {
 
     it("enable each version's corruption checks unless the user configures them", () => {
         const pairs = (args: EtcdClusterArgs) =>
-            etcdVariables(resolve(args)).map(({ name, value }) => `${name} ${String(value)}`);
+            etcdVariables(optionsOf(args)).map(({ name, value }) => `${name} ${String(value)}`);
         const startupCheck = "COMPARE_AT_START ETCD_FEATURE_GATES=";
         assert.deepEqual(pairs({}), [`${startupCheck}CompactHashCheck=true,InitialCorruptCheck=`]);
         const old = "COMPARE_AT_START ETCD_EXPERIMENTAL_INITIAL_CORRUPT_CHECK=";

@@ -5,7 +5,7 @@ import * as pulumi from "@pulumi/pulumi";
 
 import type { EtcdAuthTokenType, EtcdClusterArgs } from "../../../components";
 import { frozenInputs } from "../../../components/etcd-cluster/config/guards/immutable";
-import { resolve } from "../../../components/etcd-cluster/config/options";
+import { optionsOf } from "../../../components/etcd-cluster/config/outputs";
 import { registerTokenType, tokenVariables } from "../../../components/etcd-cluster/members/login-tokens";
 import { guardHooks } from "../../../components/etcd-cluster/shared/hooks";
 import { scriptsFor } from "../../../components/etcd-cluster/shared/scripts";
@@ -27,7 +27,7 @@ async function update(args: EtcdClusterArgs, { before, remembered }: Stack = {})
     const registered = mockEngine(remembered && { [STASH]: { output: remembered } });
     const guards = guardHooks("etcd", args);
     const { beforeCreate, beforeUpdate } = guards.addTo({}).hooks!;
-    const inputsOf = (some: EtcdClusterArgs) => frozenInputs(some, resolve(some));
+    const inputsOf = (some: EtcdClusterArgs) => frozenInputs(some, optionsOf(some));
     const event = {
         urn: "urn",
         id: "",
@@ -43,7 +43,7 @@ async function update(args: EtcdClusterArgs, { before, remembered }: Stack = {})
     let type: EtcdAuthTokenType | undefined;
     const warnings = await warningsDuring(async () => {
         type = await valueOf(
-            registerTokenType({ name: "etcd", options: resolve(args), parent }, guards.history(parent)),
+            registerTokenType({ name: "etcd", options: optionsOf(args), parent }, guards.history(parent)),
         );
     });
     await settled();
@@ -97,7 +97,7 @@ describe("the token type", () => {
 
 describe("the token lifetime", () => {
     const values = (type: EtcdAuthTokenType, authTokenTtl?: string) =>
-        tokenVariables(resolve({ authTokenTtl }), type).map(({ value }) => value);
+        tokenVariables(optionsOf({ authTokenTtl }), type).map(({ value }) => value);
 
     it("has a default per type, and reaches etcd in seconds", () => {
         assert.deepEqual(values("simple"), ["simple", "86400"]);

@@ -3,7 +3,7 @@
 import assert from "assert";
 
 import type { EtcdClusterArgs } from "../../../components";
-import { resolve } from "../../../components/etcd-cluster/config/options";
+import { optionsOf } from "../../../components/etcd-cluster/config/outputs";
 import { clusterStateConfigMap } from "../../../components/etcd-cluster/members/cluster-state";
 import { disruptionBudget } from "../../../components/etcd-cluster/members/disruption-budget";
 import { egressPolicy, networkPolicy } from "../../../components/etcd-cluster/members/network-policy";
@@ -14,7 +14,7 @@ import { rolloutJob } from "../../../components/etcd-cluster/rollout/job";
 import { scriptsFor } from "../../../components/etcd-cluster/shared/scripts";
 import { assertSelects, LABELS, podOf, statefulSetOf } from "../../support/unit/manifests";
 
-const options = resolve({});
+const options = optionsOf({});
 
 describe("the Services", () => {
     it("include a headless one for DNS names and one for clients", () => {
@@ -29,7 +29,7 @@ describe("the Services", () => {
         const client = clientService(options) as any;
         // The rollout waits for the pods. The provider waits only for a load balancer's address.
         assert.deepEqual(client.metadata.annotations, { "pulumi.com/skipAwait": "true" });
-        const loadBalancer = clientService(resolve({ clientServiceType: "LoadBalancer" })) as any;
+        const loadBalancer = clientService(optionsOf({ clientServiceType: "LoadBalancer" })) as any;
         assert.deepEqual(loadBalancer.metadata.annotations, {
             "pulumi.com/waitFor": "jsonpath={.status.loadBalancer.ingress}",
         });
@@ -38,7 +38,7 @@ describe("the Services", () => {
         assert.equal(client.spec.publishNotReadyAddresses, undefined);
         assert.deepEqual(client.spec.ports, [{ name: "client", port: 2379, targetPort: "client" }]);
         assert.deepEqual(client.spec.selector, LABELS);
-        const nodePort = clientService(resolve({ clientServiceType: "NodePort", nodePort: 30001 })) as any;
+        const nodePort = clientService(optionsOf({ clientServiceType: "NodePort", nodePort: 30001 })) as any;
         assert.equal(nodePort.spec.type, "NodePort");
         assert.equal(nodePort.spec.ports[0].nodePort, 30001);
     });
@@ -48,8 +48,8 @@ describe("the Services", () => {
             type: "NodePort",
             annotations: { "external-dns.alpha.kubernetes.io/hostname": "etcd-%d.example.org" },
         } as const;
-        const withServices = resolve({ memberServices, loadBalancerClass: "a.io/b" });
-        const { metadata, spec } = memberService(withServices, withServices.memberServices!, 2) as any;
+        const withServices = optionsOf({ memberServices, loadBalancerClass: "a.io/b" });
+        const { metadata, spec } = memberService(withServices, 2) as any;
         assert.equal(metadata.name, "infra-etcd-cluster-member-2");
         assert.equal(metadata.annotations["external-dns.alpha.kubernetes.io/hostname"], "etcd-2.example.org");
         assert.deepEqual(spec, {
@@ -57,8 +57,8 @@ describe("the Services", () => {
             selector: { ...LABELS, "statefulset.kubernetes.io/pod-name": "infra-etcd-cluster-2" },
             ports: [{ name: "client", port: 2379, targetPort: "client" }],
         });
-        const withLoadBalancers = resolve({ memberServices: { type: "LoadBalancer" }, loadBalancerClass: "a.io/b" });
-        const loadBalancer = memberService(withLoadBalancers, withLoadBalancers.memberServices!, 0) as any;
+        const withLoadBalancers = optionsOf({ memberServices: { type: "LoadBalancer" }, loadBalancerClass: "a.io/b" });
+        const loadBalancer = memberService(withLoadBalancers, 0) as any;
         assert.equal(loadBalancer.spec.loadBalancerClass, "a.io/b");
         // Kubernetes rejects loadBalancerClass on any other Service type.
         assert.equal((clientService(withLoadBalancers) as any).spec.loadBalancerClass, undefined);
@@ -121,7 +121,7 @@ describe("the NetworkPolicies", () => {
 
     it("admit clients and monitoring only from the selected namespaces", () => {
         const args = { clientNamespaces: ["apps", "jobs"], monitoringNamespace: "monitoring" };
-        const { spec } = networkPolicy(resolve(args)) as any;
+        const { spec } = networkPolicy(optionsOf(args)) as any;
         const from = (name: string) => ({
             namespaceSelector: { matchLabels: { "kubernetes.io/metadata.name": name } },
         });
@@ -132,7 +132,7 @@ describe("the NetworkPolicies", () => {
     });
 
     it("allow only DNS, the API server and the members if egress is restricted", () => {
-        const egressOf = (args: EtcdClusterArgs) => (egressPolicy(resolve(args)) as any).spec;
+        const egressOf = (args: EtcdClusterArgs) => (egressPolicy(optionsOf(args)) as any).spec;
         const { podSelector, policyTypes, egress } = egressOf({ egress: "restricted" });
         assert.deepEqual(policyTypes, ["Egress"]);
         assertSelects(podSelector.matchLabels, statefulSetOf().spec.template.metadata.labels);
@@ -155,18 +155,18 @@ describe("the NetworkPolicies", () => {
 
 describe("the ConfigMaps and the disruption budget", () => {
     it("start with empty cluster state, record the bootstrap size, and keep a majority at any size", () => {
-        assert.equal(clusterStateConfigMap(resolve({ replicas: 5 })).data, undefined, "only the pods write data");
-        const { metadata } = requestConfigMap(resolve({ replicas: 5 })) as any;
+        assert.equal(clusterStateConfigMap(optionsOf({ replicas: 5 })).data, undefined, "only the pods write data");
+        const { metadata } = requestConfigMap(optionsOf({ replicas: 5 })) as any;
         assert.deepEqual(metadata.annotations, {
             "etcd-cluster/size-at-formation": "3",
             "etcd-cluster/etcd-minor": "3.6",
         });
         for (let replicas = 2; replicas <= 9; replicas++) {
-            const { spec } = disruptionBudget(resolve({ replicas })) as any;
+            const { spec } = disruptionBudget(optionsOf({ replicas })) as any;
             assert.deepEqual(spec, { minAvailable: "51%", selector: { matchLabels: LABELS } });
             // Kubernetes rounds up.
             assert.equal(Math.ceil((replicas * 51) / 100), Math.floor(replicas / 2) + 1);
         }
-        assert.equal((disruptionBudget(resolve({ replicas: 1 })) as any).spec.maxUnavailable, 1);
+        assert.equal((disruptionBudget(optionsOf({ replicas: 1 })) as any).spec.maxUnavailable, 1);
     });
 });

@@ -5,7 +5,7 @@ import * as fs from "fs";
 import * as path from "path";
 
 import type { EtcdClusterArgs } from "../../../components";
-import { resolve } from "../../../components/etcd-cluster/config/options";
+import { optionsOf } from "../../../components/etcd-cluster/config/outputs";
 import { problemsOf } from "../../../components/etcd-cluster/config/validation/validate";
 import { rolloutJob } from "../../../components/etcd-cluster/rollout/job";
 import { hashOf, scriptsConfigMap, scriptsFor } from "../../../components/etcd-cluster/shared/scripts";
@@ -75,7 +75,7 @@ describe("the StatefulSet", () => {
             [{ tls: "cert-manager", tlsIssuer: "ClusterIssuer/ca", tlsClientAuth: true }, "infra-etcd-cluster-tls"],
             [{ tls: "secret", tlsSecret: "mine", tlsClientAuth: true }, "mine"],
         ] as [EtcdClusterArgs, string][]) {
-            const job = rolloutJob(resolve(args), scriptsFor("rollout"), "token", { generation: 1 }) as any;
+            const job = rolloutJob(optionsOf(args), scriptsFor("rollout"), "token", { generation: 1 }) as any;
             const member = podOf(args);
             for (const spec of [member, job.spec.template.spec]) {
                 const [container] = spec.containers;
@@ -93,7 +93,7 @@ describe("the StatefulSet", () => {
     });
 
     it("ships every member script byte for byte, in an immutable ConfigMap", () => {
-        const { metadata, immutable, data } = scriptsConfigMap(resolve({}), scriptsFor("member")) as any;
+        const { metadata, immutable, data } = scriptsConfigMap(optionsOf({}), scriptsFor("member")) as any;
         const files = fs
             .readdirSync(SCRIPTS, { recursive: true, encoding: "utf8" })
             .filter((file) => /\.sh$/.test(file) && !/^(backup|defrag|job|rollout)\//.test(file));
@@ -117,7 +117,7 @@ describe("the StatefulSet", () => {
 
     it("names the scripts ConfigMap after its content", () => {
         const scripts = scriptsFor("member");
-        assert.match((scriptsConfigMap(resolve({}), scripts) as any).metadata.name, /-scripts-[0-9a-f]{10}$/);
+        assert.match((scriptsConfigMap(optionsOf({}), scripts) as any).metadata.name, /-scripts-[0-9a-f]{10}$/);
         assert.equal(hashOf({ ...scripts }), hashOf(scripts));
         assert.notEqual(hashOf({ ...scripts, "member/start.sh": `${scripts["member/start.sh"]}\n` }), hashOf(scripts));
         assert.notEqual(hashOf({ "a.sh": "x" }), hashOf({ "b.sh": "x" }));
@@ -194,8 +194,8 @@ describe("the StatefulSet", () => {
         // etcd exits if a flag is set both as an argument and as a variable.
         Object.values(scriptsFor("member")).forEach((script) => assert.doesNotMatch(script, /quota-backend-bytes/));
         // The rollout pod runs no etcd server.
-        const job = rolloutJob(resolve({}), scriptsFor("rollout"), "token", { generation: 1 }) as any;
-        assert.doesNotMatch(JSON.stringify(job.spec.template.spec.containers[0].env), /ETCD_/);
+        const job = rolloutJob(optionsOf({}), scriptsFor("rollout"), "token", { generation: 1 }) as any;
+        job.spec.template.spec.containers[0].env.forEach(({ name }: any) => assert.doesNotMatch(name, /ETCD_/));
     });
 
     it("mounts the data, tools and Secrets where the scripts expect them", () => {
@@ -256,8 +256,8 @@ describe("the StatefulSet", () => {
             kubectlImage: `kubectl${digest("c")}`,
         };
         assert.deepEqual(problemsOf(pinned), []);
-        assert.equal(resolve(pinned).version, "3.5.40");
-        const rollout = rolloutJob(resolve(pinned), {}, "token", { generation: 1 }) as any;
+        assert.equal(optionsOf(pinned).version, "3.5.40");
+        const rollout = rolloutJob(optionsOf(pinned), {}, "token", { generation: 1 }) as any;
         for (const { initContainers, containers } of [podOf(pinned), rollout.spec.template.spec]) {
             assert.deepEqual(
                 [...initContainers, containers[0]].map(({ image }: any) => image),

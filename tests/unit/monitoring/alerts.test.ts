@@ -8,7 +8,7 @@ import * as path from "path";
 
 import type { EtcdClusterArgs } from "../../../components";
 import { prometheusRule } from "../../../components/etcd-cluster/monitoring/prometheus";
-import { resolve } from "../../../components/etcd-cluster/config/options";
+import { optionsOf } from "../../../components/etcd-cluster/config/outputs";
 import { systemTools } from "../../../tools/toolchain/packages";
 
 const ARGS: EtcdClusterArgs = {
@@ -36,7 +36,7 @@ interface Rules {
 }
 
 const rulesOf = (args: EtcdClusterArgs, expiresInDays = 60) =>
-    prometheusRule(resolve({ ...ARGS, ...args }), new Date(expiresInDays * DAY * 1000).toISOString()).spec as Rules;
+    prometheusRule(optionsOf({ ...ARGS, ...args }), new Date(expiresInDays * DAY * 1000).toISOString()).spec as Rules;
 
 const steady = (value: number, minutes = MINUTES) => `${value}x${minutes}`;
 const growing = (by: number, minutes = MINUTES) => `0+${by}x${minutes}`;

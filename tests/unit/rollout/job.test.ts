@@ -2,16 +2,19 @@
 // The rollout Job's manifest and permissions.
 import assert from "assert";
 
+import * as pulumi from "@pulumi/pulumi";
+
 import type { EtcdClusterArgs } from "../../../components";
-import { resolve } from "../../../components/etcd-cluster/config/options";
+import { optionsOf } from "../../../components/etcd-cluster/config/outputs";
 import { rolloutJob } from "../../../components/etcd-cluster/rollout/job";
 import { rolloutAccess } from "../../../components/etcd-cluster/rollout/rbac";
 import { scriptsFor } from "../../../components/etcd-cluster/shared/scripts";
 import { containerOf, LABELS, podOf } from "../../support/unit/manifests";
+import { valueOf } from "../../support/unit/mocks";
 
 describe("the rollout Job", () => {
     const job = (args: EtcdClusterArgs = {}, generation = 1) =>
-        rolloutJob(resolve(args), scriptsFor("rollout"), "token", { generation }) as any;
+        rolloutJob(optionsOf(args), scriptsFor("rollout"), "token", { generation }) as any;
     const hash = async (args: EtcdClusterArgs = {}, generation = 1) => {
         const { env } = job(args, generation).spec.template.spec.containers[0];
         const { value } = env.find((each: any) => each.name === "OCCASION");
@@ -23,7 +26,8 @@ describe("the rollout Job", () => {
         assert.match(String(first), /^[0-9a-f]{16}$/);
         assert.equal(await hash({ initialClusterSize: 1, clientServiceType: "NodePort" }), first);
         assert.notEqual(await hash({}, 2), first);
-        assert.equal(JSON.stringify(job({ clientServiceType: "NodePort" })), JSON.stringify(job()));
+        const manifest = (args?: EtcdClusterArgs) => valueOf(pulumi.output(job(args)));
+        assert.deepEqual(await manifest({ clientServiceType: "NodePort" }), await manifest());
     });
 
     it("has a deadline and knows the maximum number of members", () => {
@@ -45,7 +49,7 @@ describe("the rollout Job", () => {
 
     it("may only evict members' pods by name, fail itself, and record and report its progress", () => {
         const pods = Array.from({ length: 9 }, (_, ordinal) => `infra-etcd-cluster-${ordinal}`);
-        const { account, role, binding } = rolloutAccess(resolve({})) as any;
+        const { account, role, binding } = rolloutAccess(optionsOf({})) as any;
         assert.deepEqual(role.rules, [
             { apiGroups: ["apps"], resources: ["statefulsets"], resourceNames: ["infra-etcd-cluster"], verbs: ["get"] },
             {
@@ -77,7 +81,7 @@ describe("the rollout Job", () => {
             },
         ]);
         const issued = (args: EtcdClusterArgs) =>
-            (rolloutAccess(resolve({ tls: "cert-manager", ...args })) as any).role.rules.slice(role.rules.length);
+            (rolloutAccess(optionsOf({ tls: "cert-manager", ...args })) as any).role.rules.slice(role.rules.length);
         const group = { apiGroups: ["cert-manager.io"] };
         const requests = { ...group, resources: ["certificaterequests"], verbs: ["list"] };
         const certificates = (...resourceNames: string[]) => [
@@ -112,7 +116,7 @@ describe("the rollout Job", () => {
             [{ tls: "cert-manager" }, "infra-etcd-cluster-ca infra-etcd-cluster-tls"],
             [{ tls: "cert-manager", tlsIssuer: "company" }, "infra-etcd-cluster-tls"],
         ] as [EtcdClusterArgs, string | undefined][]) {
-            const rollout = rolloutJob(resolve(args), {}, "token", { generation: 1 }) as any;
+            const rollout = rolloutJob(optionsOf(args), {}, "token", { generation: 1 }) as any;
             for (const { env } of rollout.spec.template.spec.containers) {
                 const variables = Object.fromEntries(env.map((each: any) => [each.name, each]));
                 assert.equal(variables.JOB_NAME.valueFrom.fieldRef.fieldPath, "metadata.labels['job-name']");

@@ -319,20 +319,6 @@ describe("the pod settings", () => {
             refused({ containers: [{ name: "etcd", volumeMounts: [{ name: "a", mountPath: "/stateful" }] }] }),
             [],
         );
-        // A structure that is merged or validated must be resolved. Only its leaf values may be Outputs.
-        const unresolved = pulumi.output("x") as never;
-        assert.equal(problemsOf({ pod: { securityContext: unresolved } }).length, 1);
-        for (const part of [
-            { securityContext: unresolved },
-            { env: unresolved },
-            { env: [{ name: unresolved, value: "a" }] },
-        ]) {
-            assert.equal(refused({ containers: [{ name: "etcd", ...part }] }).length, 1, Object.keys(part).join());
-        }
-        for (const volumeMounts of [unresolved, [{ name: unresolved, mountPath: "/a" }]]) {
-            assert.equal(refused({ containers: [{ name: "mine", volumeMounts }] }).length, 1);
-        }
-        assert.deepEqual(refused({ containers: [{ name: "etcd", env: [{ name: "TZ", value: unresolved }] }] }), []);
         // The value could be a secret, so it is not shown.
         const [hidden] = problemsOf({ pod: { containers: [{ name: "etcd", env: [{ name: "A", value: "b" }] }] } });
         assert.equal(hidden!.value, "(not shown)");

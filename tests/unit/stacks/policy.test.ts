@@ -14,13 +14,12 @@ import * as pulumi from "@pulumi/pulumi";
 import { parse } from "yaml";
 
 import { EtcdCluster, type EtcdClusterArgs } from "../../../components";
-import { validated } from "../../../components/etcd-cluster/config/validation/validate";
-import { warningsOf } from "../../../components/etcd-cluster/config/validation/warnings";
 import { clusterArgs } from "../../../stacks/config";
 import { policies } from "../../../stacks/policy/policies";
 import { ALL_POD_SETTINGS } from "../../support/unit/all-pod-settings";
 import { ROLLBACK } from "../../support/unit/configurations";
 import { mockEngine, settled } from "../../support/unit/mocks";
+import { warningsOf } from "../../support/unit/validation";
 
 interface Resource {
     type: string;
@@ -168,7 +167,7 @@ describe("the policy pack", () => {
         const args = clusterArgs(new pulumi.Config("etcd"));
         pulumi.runtime.setAllConfig({});
         assert.ok(Object.keys(args).length >= 8);
-        const [warning, ...more] = warningsOf(validated(args), args);
+        const [warning, ...more] = warningsOf(args);
         assert.match(warning!, /^affinity is hard: 3 members need 3 nodes/);
         assert.deepEqual(more, []);
         new EtcdCluster("etcd", args);

@@ -11,16 +11,16 @@ import {
     memberCertificate,
     selfSignedIssuer,
 } from "../../../components/etcd-cluster/tls/cert-manager";
-import { resolve } from "../../../components/etcd-cluster/config/options";
+import { optionsOf } from "../../../components/etcd-cluster/config/outputs";
 import { parseIssuer } from "../../../components/etcd-cluster/config/issuer-reference";
 import { certificateNames } from "../../../components/etcd-cluster/tls/subject-alternative-names";
 import { valueOf } from "../../support/unit/mocks";
 
-const OPTIONS = resolve({ tls: "cert-manager", name: "db", namespace: "data" });
+const OPTIONS = optionsOf({ tls: "cert-manager", name: "db", namespace: "data" });
 const ALL = [selfSignedIssuer, caCertificate, caIssuer, memberCertificate];
 const KEY = { algorithm: "ECDSA", size: 256, encoding: "PKCS8" };
 const specOf = (args: EtcdClusterArgs) =>
-    memberCertificate(resolve({ tls: "cert-manager", ...args })).spec as Record<string, unknown>;
+    memberCertificate(optionsOf({ tls: "cert-manager", ...args })).spec as Record<string, unknown>;
 const hours = (duration: unknown) => Number(/^(\d+)h0m0s$/.exec(String(duration))![1]);
 
 const LABELS = {
@@ -83,13 +83,13 @@ describe("the cert-manager objects", () => {
     });
 
     it("include a client certificate for each application's user, in its namespace", () => {
-        const options = resolve({
+        const options = optionsOf({
             tls: "cert-manager",
             name: "db",
             tlsIssuer: "ClusterIssuer/company",
             clients: { orders: { admin: true, namespace: "shop" } },
         });
-        const { kind, metadata, spec } = clientCertificate(options, options.clients[0]!, "orders-1a2b");
+        const { kind, metadata, spec } = clientCertificate(options, options.clients[0]!, "shop", "orders-1a2b");
         const { name, namespace } = metadata as Record<string, string>;
         assert.deepEqual([kind, namespace, name], ["Certificate", "shop", "db-client-orders.tls"]);
         const { commonName, usages, secretName, dnsNames, issuerRef } = spec as Record<string, unknown>;
@@ -99,8 +99,8 @@ describe("the cert-manager objects", () => {
     });
 
     it("identify a gateway client without a common name", async () => {
-        const options = resolve({ tls: "cert-manager", clients: { patroni: { admin: true, login: "gateway" } } });
-        const { spec } = clientCertificate(options, options.clients[0]!, "patroni-1a2b");
+        const options = optionsOf({ tls: "cert-manager", clients: { patroni: { admin: true, login: "gateway" } } });
+        const { spec } = clientCertificate(options, options.clients[0]!, "default", "patroni-1a2b");
         const { commonName, subject, uris } = (await valueOf(pulumi.output(spec))) as Record<string, unknown>;
         assert.deepEqual(
             [commonName, subject, uris],
@@ -117,7 +117,7 @@ describe("the cert-manager objects", () => {
     });
 
     it("satisfy the checks of cert-manager's webhook", () => {
-        const longest = resolve({ tls: "cert-manager", name: "x".repeat(52) });
+        const longest = optionsOf({ tls: "cert-manager", name: "x".repeat(52) });
         for (const certificate of [caCertificate(longest), memberCertificate(longest)]) {
             const { commonName, duration, renewBefore } = certificate.spec as Record<string, string>;
             assert.ok(commonName!.length <= 64);

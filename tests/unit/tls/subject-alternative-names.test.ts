@@ -2,11 +2,11 @@
 import assert from "assert";
 
 import type { EtcdClusterArgs } from "../../../components";
-import { resolve } from "../../../components/etcd-cluster/config/options";
+import { optionsOf } from "../../../components/etcd-cluster/config/outputs";
 import { certificateNames } from "../../../components/etcd-cluster/tls/subject-alternative-names";
 
 const namesOf = (args: EtcdClusterArgs = {}) =>
-    certificateNames(resolve({ name: "db", namespace: "data", ...args })) as { dns: string[]; addresses: string[] };
+    certificateNames(optionsOf({ name: "db", namespace: "data", ...args })) as { dns: string[]; addresses: string[] };
 
 /** Matches as OpenSSL does: a wildcard stands for one label, and needs two more after it. */
 const covers = (names: string[], host: string) =>

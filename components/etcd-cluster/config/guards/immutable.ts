@@ -7,13 +7,14 @@ import * as pulumi from "@pulumi/pulumi";
 
 import type { EtcdClusterArgs } from "../../args";
 import { FORMAT_2_INPUTS } from "../../compat/format-1";
-import { hasUnresolved, awaitValue } from "../../util/unresolved";
+import { redacted, stringsIn } from "../../util/redact";
+import { awaitValue } from "../../util/unresolved";
 import type { EtcdOptions } from "../options";
+import { awaitedArguments, resolved } from "../outputs";
 import { EACH_SETTING } from "../settings";
 import type { Key } from "../settings/setting";
 import { FIRST_CA } from "../settings/tls";
 import { parseIssuer } from "../issuer-reference";
-import { problemsOfOutputs } from "../validation/validate";
 import { caRefusals } from "./ca-rotation";
 import { cleanupInstructions } from "./failed-first-update";
 import { hookName } from "../../util/hook-name";
@@ -40,7 +41,7 @@ export function frozenInputs(args: EtcdClusterArgs, options: EtcdOptions): Froze
     const always = IMMUTABLE.filter(([key, { secret }]) => !secret && !WITH_TLS.includes(key));
     const { rootPassword, previousRootPassword } = args;
     return {
-        ...(hasUnresolved(args) && { problems: problemsOfOutputs(args) }),
+        problems: awaitedArguments(options)?.then(({ problems }) => problems),
         ...pick(
             options,
             always.map(([key]) => key),
@@ -48,7 +49,7 @@ export function frozenInputs(args: EtcdClusterArgs, options: EtcdOptions): Froze
         rootPassword: rootPassword && pulumi.secret(rootPassword),
         previousRootPassword: previousRootPassword && pulumi.secret(previousRootPassword),
         version: options.version,
-        ...(options.allowDowngrade && { allowDowngrade: true }),
+        allowDowngrade: resolved(options, ({ allowDowngrade }) => allowDowngrade || undefined),
         storageSize: options.storageSize,
         ...(options.authTokenType && { authTokenType: options.authTokenType }),
         ...FORMAT_2_INPUTS,
@@ -114,18 +115,20 @@ function canonicalJson(value: unknown): string | undefined {
 
 /**
  * Resolves Outputs, including secrets, for comparison only. A value that the preview does not know is taken from `fallback`; the
- * update compares it again.
+ * update compares it again. The strings in secrets are added to `secrets`.
  */
 async function unwrap(
     inputs: Record<string, unknown>,
     fallback: Record<string, unknown>,
+    secrets: string[] = [],
 ): Promise<Record<string, unknown>> {
     const entries = Object.entries(inputs).map(async ([key, value]): Promise<[string, unknown]> => {
-        if (!pulumi.Output.isInstance(value)) {
-            return [key, value];
+        const { value: found, secret } = await awaitValue(value);
+        const known = pulumi.Output.isInstance(found) ? fallback[key] : found;
+        if (secret) {
+            secrets.push(...stringsIn(known));
         }
-        const found = (await awaitValue(value)).value;
-        return [key, pulumi.Output.isInstance(found) ? fallback[key] : found];
+        return [key, known];
     });
     return Object.fromEntries(await Promise.all(entries));
 }
@@ -141,9 +144,10 @@ export function refuseFrozenChanges(
     return new pulumi.ResourceHook(
         hookName(`${name}-frozen`),
         async ({ urn, oldInputs, newInputs, oldOutputs }) => {
-            const before = await unwrap(oldInputs ?? {}, {});
+            const secrets: string[] = [];
+            const before = await unwrap(oldInputs ?? {}, {}, secrets);
             found(before);
-            const after = await unwrap(newInputs ?? {}, before);
+            const after = await unwrap(newInputs ?? {}, before, secrets);
             const { version, rootPassword } = await unwrap(
                 { version: oldOutputs?.version, rootPassword: oldOutputs?.rootPassword },
                 {},
@@ -176,18 +180,12 @@ export function refuseFrozenChanges(
             const rotation = rotationRefusals(before, after, succeeded);
             if (refused.length + rotation.length > 0) {
                 // After a failed update, the cluster may never have bootstrapped, so offer the cleanup commands.
-                throw new Error(
-                    [
-                        "refused, nothing was changed:",
-                        ...rotation,
-                        ...refused,
-                        ...(!succeeded && refused.length > 0 ? [cleanup()] : []),
-                    ].join("\n"),
-                );
+                const lines = [...rotation, ...refused, ...(!succeeded && refused.length > 0 ? [cleanup()] : [])];
+                throw new Error(redacted(["refused, nothing was changed:", ...lines].join("\n"), secrets));
             }
             const warning = sizeWarning(sizes, cleanup);
             if (warning !== undefined) {
-                void pulumi.log.warn(warning);
+                void pulumi.log.warn(redacted(warning, secrets));
             }
         },
         { onDryRun: true },

@@ -1,5 +1,6 @@
 /** Validation and defaults for the fields of `backup`. */
 import { omitUndefined } from "../../util/omit-undefined";
+import { isUnresolved, type Plain } from "../../util/unresolved";
 import {
     EtcdBackupBeforeChange,
     EtcdBackupCheck,
@@ -7,7 +8,6 @@ import {
     EtcdBackupRetention,
     type EtcdBackup,
     type EtcdBackupKeep,
-    type EtcdClusterArgs,
 } from "../../args";
 import { isAnnotations, isImage, isObjectName, isOneOf, isRecord, isText, type Check } from "../validation/checks";
 import { CRON_SCHEDULE, isCronSchedule } from "../validation/cron";
@@ -16,12 +16,13 @@ import { HIDDEN, type Problem } from "../validation/problem";
 import { parseQuantity } from "../validation/quantity";
 import { AZURE, GCS, isServerUrl, oneOf, S3, s3Conflicts } from "./backup-stores";
 import { mirrored } from "./images";
+import type { PlainArgs } from "./setting";
 
 /** `backup` with its defaults applied. */
-export interface Backup extends EtcdBackup {
+export interface Backup extends Plain<EtcdBackup> {
     timeZone: string;
     image: string;
-    keep: Required<EtcdBackupKeep>;
+    keep: Required<Plain<EtcdBackupKeep>>;
     beforeChange: EtcdBackupBeforeChange;
     compression: EtcdBackupCompression;
     retention: EtcdBackupRetention;
@@ -31,11 +32,11 @@ export interface Backup extends EtcdBackup {
 /** The rclone version that the tests use. */
 const RCLONE = "docker.io/rclone/rclone:1.76.0";
 const TIME_ZONE = "Etc/UTC";
-const KEEP: Required<EtcdBackupKeep> = { last: 6, hourly: 24, daily: 7, weekly: 4 };
+const KEEP: Backup["keep"] = { last: 6, hourly: 24, daily: 7, weekly: 4 };
 /** Limit per retention period. Listing thousands of backups is slow and adds little. */
 const MAX_KEPT = 1000;
 
-export function backupOption(args: Pick<EtcdClusterArgs, "backup" | "imageRegistry">): Backup | undefined {
+export function backupOption(args: Pick<PlainArgs, "backup" | "imageRegistry">): Backup | undefined {
     const { backup } = args;
     if (backup === undefined) {
         return undefined;
@@ -115,7 +116,7 @@ export function backupProblems(value: unknown): Problem[] {
         ...(destinations.length === 1
             ? []
             : [{ key: "backup", value: destinations, allowed: "exactly one destination: volume, s3, azure or gcs" }]),
-        ...(isRecord(value.s3) ? s3Conflicts(value.s3) : []),
+        ...(isRecord(value.s3) && !isUnresolved(value.s3.encryption) ? s3Conflicts(value.s3) : []),
         ...conflicts(value),
     ];
 }
@@ -124,9 +125,8 @@ export function backupProblems(value: unknown): Problem[] {
 function withoutSecrets(problem: Problem): Problem {
     const { key, value } = problem;
     const hasCredentials = key.endsWith(".endpoint") && typeof value === "string" && /[@?]/.test(value);
-    return hasCredentials || /[.](proxy|secret|encryptionKeySecret)$/.test(key)
-        ? { ...problem, value: HIDDEN }
-        : problem;
+    const mayBeSecret = hasCredentials || /[.](proxy|secret|encryptionKeySecret)$/.test(key);
+    return mayBeSecret && !isUnresolved(value) ? { ...problem, value: HIDDEN } : problem;
 }
 
 /** Fields that are valid alone but conflict with each other. */

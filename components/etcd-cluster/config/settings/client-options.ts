@@ -1,8 +1,10 @@
 /** Validation and defaults for the fields of `clients`. */
-import { EtcdClientLogin, EtcdRights, type EtcdClient } from "../../args";
+import { EtcdClientLogin, EtcdRights } from "../../args";
+import { isUnresolved } from "../../util/unresolved";
 import { isDnsLabel, isInteger, isListOf, isOneOf, isRecord, isText } from "../validation/checks";
 import { fieldProblems, type Fields } from "../validation/fields";
 import type { Problem } from "../validation/problem";
+import type { PlainArgs } from "./setting";
 
 /**
  * A permission on one key, or on the range from `key` up to but excluding `end`. As in etcd, a zero byte in both means all keys.
@@ -31,7 +33,7 @@ const ALL_KEYS = "\0";
 const SHAPE = "an object per client name, with access, admin, login, namespace or generations";
 const MAX_GRANTS = 50;
 
-export function clientsOption({ clients = {} }: { clients?: Record<string, EtcdClient> }): Client[] {
+export function clientsOption({ clients = {} }: Pick<PlainArgs, "clients">): Client[] {
     return Object.entries(clients).map(([name, { login, namespace, generations = [1], admin, access = [] }]) => ({
         name,
         login: login ?? EtcdClientLogin.Password,
@@ -48,6 +50,15 @@ export function clientsOption({ clients = {} }: { clients?: Record<string, EtcdC
             })),
         ),
     }));
+}
+
+/** The clients without their permissions, which may be Outputs. */
+export function clientsLayout({ clients = {} }: Pick<PlainArgs, "clients">): Client[] {
+    const entries = Object.entries(clients).map(([name, { login, namespace, generations }]) => [
+        name,
+        { login, namespace, generations },
+    ]);
+    return clientsOption({ clients: Object.fromEntries(entries) as PlainArgs["clients"] });
 }
 
 /** etcd stores one permission per range, so a read grant and a write grant on the same range become one readwrite grant. */
@@ -80,7 +91,7 @@ const isKey = isText(/^[!-~]+$/, 512);
 
 const FIELDS: Fields = {
     access: { check: isListOf(isRecord, MAX_GRANTS), allowed: `a list of up to ${MAX_GRANTS} prefixes or keys` },
-    admin: { check: (value) => isBooleanLike(String(value)), allowed: "true or false" },
+    admin: { check: (value) => typeof value === "boolean" || isBooleanLike(value), allowed: "true or false" },
     login: { check: isOneOf(Object.values(EtcdClientLogin)), allowed: "password, certificate or gateway" },
     namespace: { check: isDnsLabel, allowed: "the name of a namespace" },
     generations: { check: isGenerations, allowed: "a list of one or two different integers from 1 to 999999" },
@@ -118,6 +129,9 @@ function problemsOf(key: string, client: Record<string, unknown>): Problem[] {
     const access = isListOf(isRecord, MAX_GRANTS)(client.access) ? (client.access as Record<string, unknown>[]) : [];
     const grants = access.flatMap((grant, n) => {
         const where = `${key}.access[${n}]`;
+        if (isUnresolved(grant)) {
+            return [];
+        }
         const [byPrefix, byKey] = [grant.prefix !== undefined, grant.key !== undefined];
         return [
             ...fieldProblems(where, grant, GRANT),
@@ -133,7 +147,7 @@ function problemsOf(key: string, client: Record<string, unknown>): Problem[] {
                 : []),
         ];
     });
-    const isAdmin = String(client.admin) === "true";
+    const isAdmin = client.admin === true || client.admin === "true";
     const noPermissions =
         client.access === undefined && !isAdmin
             ? [{ key, value: client, fix: "The client has no permissions. Set access or admin." }]

@@ -1,6 +1,9 @@
 /** etcd users for applications. */
-import { clientProblems, clientsOption } from "./client-options";
+import { clientProblems, clientsLayout, clientsOption } from "./client-options";
 import { checkedByField, NO_RESTART, type Settings } from "./setting";
+
+const USERS = "decides which users are created; access, admin and namespace may be Outputs";
+const GENERATIONS = "decides which users are generated";
 
 export const CLIENTS = {
     clients: {
@@ -9,6 +12,16 @@ export const CLIENTS = {
         allowed: "an object per client name, with access, admin, login, namespace or generations",
         defaultText: "none",
         option: clientsOption,
+        layout: {
+            plain: {
+                clients: USERS,
+                "clients.*": USERS,
+                "clients.*.login": "decides whether a password is generated",
+                "clients.*.generations": GENERATIONS,
+                "clients.*.generations.*": GENERATIONS,
+            },
+            option: clientsLayout,
+        },
         description:
             "[etcd users for applications](docs/clients.md), by name. Each gets its own permissions and Secret",
         example: { "clients.orders.access[0].prefix": "/orders/" },

@@ -49,7 +49,6 @@ export const CREDENTIALS = {
     },
     rootPassword: {
         kind: "text",
-        acceptsOutput: true,
         check: isPassword,
         allowed: PASSWORDS,
         secret: true,
@@ -61,7 +60,6 @@ export const CREDENTIALS = {
     },
     previousRootPassword: {
         kind: "text",
-        acceptsOutput: true,
         check: isText(/^[\x20-\x7e]{8,128}$/),
         allowed: "8 to 128 printable ASCII characters",
         secret: true,
@@ -72,7 +70,6 @@ export const CREDENTIALS = {
     },
     rootPasswordSecret: {
         kind: "text",
-        acceptsOutput: true,
         check: isObjectName,
         allowed: "the name of a Secret",
         defaultText: "none",
@@ -92,7 +89,6 @@ export const CREDENTIALS = {
     },
     initialClusterToken: {
         kind: "text",
-        acceptsOutput: true,
         check: isText(/^[A-Za-z0-9._-]{1,64}$/),
         allowed: "1 to 64 characters of A-Z a-z 0-9 . _ -",
         defaultText: "generated",
@@ -104,6 +100,7 @@ export const CREDENTIALS = {
     },
     jwtKeyGeneration: {
         kind: "integer",
+        plain: "is part of the key's resource name",
         check: isInteger(0, 999_999),
         allowed: "an integer from 0 to 999999",
         default: 0,

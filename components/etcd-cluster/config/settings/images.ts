@@ -1,5 +1,4 @@
 /** The etcd version and the container images. */
-import type { EtcdClusterArgs } from "../../args";
 import { isBoolean, isImage, isOneOf, isRegistry } from "../validation/checks";
 import {
     isSupportedVersion,
@@ -7,7 +6,7 @@ import {
     SUPPORTED_VERSIONS,
     versionOfImage,
 } from "../validation/supported-versions";
-import { RESTARTS, type Settings } from "./setting";
+import { RESTARTS, type PlainArgs, type Settings } from "./setting";
 
 /** The defaults are the versions that the tests use. */
 const VERSION = "3.6.16";
@@ -16,12 +15,11 @@ const TOOLBOX = "docker.io/library/busybox:1.37.0-musl";
 const KUBECTL = "registry.k8s.io/kubectl:v1.34.4";
 
 /** Prefixes a default image with `imageRegistry`. Not applied to images that the user sets. */
-export const mirrored = ({ imageRegistry }: Pick<EtcdClusterArgs, "imageRegistry">, image: string) =>
+export const mirrored = ({ imageRegistry }: Pick<PlainArgs, "imageRegistry">, image: string) =>
     imageRegistry === undefined ? image : `${imageRegistry}/${image}`;
 
-/** An unresolved `image` has no tag to read, so validation requires `version` with it. */
-const versionOf = ({ version, image }: EtcdClusterArgs): string =>
-    (version ?? (typeof image === "string" ? versionOfImage(image) : undefined) ?? VERSION).replace(/^v/, "");
+const versionOf = (args: PlainArgs): string =>
+    (args.version ?? (args.image === undefined ? undefined : versionOfImage(args.image)) ?? VERSION).replace(/^v/, "");
 
 export const IMAGES = {
     version: {
@@ -53,7 +51,6 @@ export const IMAGES = {
     },
     image: {
         kind: "text",
-        acceptsOutput: true,
         check: isImage,
         allowed: `an image reference such as ${REPOSITORY}:v${VERSION}`,
         defaultText: `\`${REPOSITORY}:v<version>\``,
@@ -63,7 +60,6 @@ export const IMAGES = {
     },
     toolboxImage: {
         kind: "text",
-        acceptsOutput: true,
         check: isImage,
         allowed: `an image reference such as ${TOOLBOX}`,
         defaultText: `\`${TOOLBOX}\``,
@@ -73,7 +69,6 @@ export const IMAGES = {
     },
     kubectlImage: {
         kind: "text",
-        acceptsOutput: true,
         check: isImage,
         allowed: `an image reference such as ${KUBECTL}`,
         defaultText: `\`${KUBECTL}\``,

@@ -1,10 +1,10 @@
 /** Validation and defaults for the fields of `memberServices`. */
-import { ClientServiceType, type EtcdMemberServices } from "../../args";
+import { ClientServiceType } from "../../args";
 import { isAnnotations, isHost, isOneOf, isRecord } from "../validation/checks";
 import { fieldProblems, type Fields } from "../validation/fields";
 import type { Problem } from "../validation/problem";
 import { MAX_REPLICAS } from "./members";
-import { ANNOTATIONS } from "./setting";
+import { ANNOTATIONS, type PlainArgs } from "./setting";
 
 /** `memberServices` with its defaults applied. */
 export interface MemberServices {
@@ -13,7 +13,7 @@ export interface MemberServices {
     annotations: Record<string, string>;
 }
 
-export const memberServicesOption = ({ memberServices }: { memberServices?: EtcdMemberServices }) =>
+export const memberServicesOption = ({ memberServices }: Pick<PlainArgs, "memberServices">) =>
     memberServices && { ...memberServices, annotations: memberServices.annotations ?? {} };
 
 const ORDINAL = "%d";
@@ -49,7 +49,11 @@ export function memberServiceProblems(value: unknown): Problem[] {
         return [{ key: "memberServices", value, allowed: MEMBER_SERVICES_SHAPE }];
     }
     const { type, host } = value;
-    const isSharedHost = type !== ClientServiceType.NodePort && typeof host === "string" && !host.includes(ORDINAL);
+    const isSharedHost =
+        typeof type === "string" &&
+        type !== ClientServiceType.NodePort &&
+        typeof host === "string" &&
+        !host.includes(ORDINAL);
     const fix =
         "Each member has its own address unless the type is NodePort. Put %d in the host, as in etcd-%d.example.org.";
     const problems = fieldProblems("memberServices", value, FIELDS);

@@ -1,9 +1,9 @@
 /** Member count, name, resources and placement. */
-import { EtcdAffinity, type EtcdClusterArgs, type EtcdResources } from "../../args";
-import { withDefaultResources } from "../resources";
+import { EtcdAffinity } from "../../args";
+import { withDefaultResources, type Resources } from "../resources";
 import { isDnsLabel, isInteger, isOneOf, isResources, isServiceName } from "../validation/checks";
 import { formatMi, memoryFor } from "../validation/database-quota";
-import { QUANTITIES, REFUSED, RESTARTS, type Settings } from "./setting";
+import { QUANTITIES, REFUSED, RESTARTS, type PlainArgs, type Settings } from "./setting";
 import { quotaOf } from "./storage";
 
 /** etcd recommends at most seven members. Nine leaves room for replacing some. */
@@ -18,7 +18,7 @@ const INITIAL_CLUSTER_SIZE = 3;
 const NAME_LIMIT = 52;
 
 /** The requests fit a laptop. The limit follows the quota, and is never below 1Gi. */
-function defaultResources(args: EtcdClusterArgs): EtcdResources {
+function defaultResources(args: PlainArgs): Resources {
     const needed = memoryFor(quotaOf(args));
     return {
         requests: { cpu: "100m", memory: "256Mi" },
@@ -29,6 +29,7 @@ function defaultResources(args: EtcdClusterArgs): EtcdResources {
 export const MEMBERS = {
     replicas: {
         kind: "integer",
+        plain: "decides how many Services memberServices creates",
         check: isInteger(1, MAX_REPLICAS),
         allowed: `an integer from 1 to ${MAX_REPLICAS}`,
         default: REPLICAS,
@@ -48,6 +49,7 @@ export const MEMBERS = {
     },
     name: {
         kind: "text",
+        plain: "names every object",
         check: isServiceName(NAME_LIMIT),
         allowed: `a DNS label of at most ${NAME_LIMIT} characters of a-z 0-9 -, starting with a letter and not ending with -`,
         default: "infra-etcd-cluster",
@@ -58,7 +60,6 @@ export const MEMBERS = {
     },
     namespace: {
         kind: "text",
-        acceptsOutput: true,
         check: isDnsLabel,
         allowed: "a DNS label of at most 63 characters of a-z 0-9 -, not starting or ending with -",
         default: "default",

@@ -1,9 +1,8 @@
 /** Validation and defaults for the fields of `monitoring`. */
-import type { EtcdMonitoring } from "../../args";
 import { isLabels, isOneOf, isRecord, isText, type Check } from "../validation/checks";
 import { fieldProblems, type Fields } from "../validation/fields";
 import type { Problem } from "../validation/problem";
-import { LABELS } from "./setting";
+import { LABELS, type PlainArgs } from "./setting";
 
 /** `monitoring` with its defaults applied. */
 export interface Monitoring {
@@ -12,7 +11,7 @@ export interface Monitoring {
     documents: string;
 }
 
-export function monitoringOption({ monitoring }: { monitoring?: EtcdMonitoring }): Monitoring | undefined {
+export function monitoringOption({ monitoring }: Pick<PlainArgs, "monitoring">): Monitoring | undefined {
     // Values in a `pulumi config` object arrive as strings.
     if (monitoring === undefined || String(monitoring.enabled) !== "true") {
         return undefined;

@@ -9,6 +9,13 @@ export const MONITORING = {
         allowed: "an object with enabled, and optionally labels and documents",
         defaultText: "none",
         option: monitoringOption,
+        layout: {
+            plain: {
+                monitoring: "decides whether the monitoring objects are created; labels and documents may be Outputs",
+                "monitoring.enabled": "decides whether the monitoring objects are created",
+            },
+            option: ({ monitoring }) => monitoringOption({ monitoring: { enabled: monitoring!.enabled } }),
+        },
         description:
             "[Alerts and a dashboard](docs/monitoring.md) for the Prometheus operator and Grafana. Requires `monitoringNamespace`",
         example: { "monitoring.enabled": "true", monitoringNamespace: "monitoring" },

@@ -65,6 +65,10 @@ export const NETWORK = {
         defaultText: "none",
         unset: {},
         option: memberServicesOption,
+        layout: {
+            plain: { memberServices: "decides whether the Services are created; its fields may be Outputs" },
+            option: memberServicesOption,
+        },
         description:
             "[One Service per member](docs/clients.md#clients-outside-the-kubernetes-cluster), for external clients that do their own load balancing",
         example: { "memberServices.type": "LoadBalancer", "memberServices.host": "etcd-%d.example.org" },
@@ -72,7 +76,6 @@ export const NETWORK = {
     },
     clientNamespaces: {
         kind: "texts",
-        acceptsOutput: true,
         check: isListOf(isDnsLabel, 32),
         allowed: "a list of at most 32 namespace names",
         defaultText: "any namespace",
@@ -83,7 +86,6 @@ export const NETWORK = {
     },
     monitoringNamespace: {
         kind: "text",
-        acceptsOutput: true,
         check: isDnsLabel,
         allowed: "the name of a namespace",
         defaultText: "none",
@@ -92,6 +94,7 @@ export const NETWORK = {
     },
     egress: {
         kind: "text",
+        plain: "decides whether the egress policy is created",
         check: isOneOf(Object.values(Egress)),
         allowed: "open or restricted",
         default: Egress.Open,
@@ -111,7 +114,6 @@ export const NETWORK = {
     },
     externalHost: {
         kind: "text",
-        acceptsOutput: true,
         check: isHost,
         allowed: "a host name or an IP address",
         defaultText: "none",
@@ -121,7 +123,6 @@ export const NETWORK = {
     },
     clusterDomain: {
         kind: "text",
-        acceptsOutput: true,
         check: isDomain,
         allowed: "a lower-case DNS domain such as cluster.local",
         default: "cluster.local",

@@ -1,6 +1,6 @@
 /** Scheduling, metadata and overrides for all pods. */
 import { EtcdAffinity, EtcdPodSecurity } from "../../args";
-import { isAnnotations, isLabels, isListOf, isObjectName, isOneOf, isResources } from "../validation/checks";
+import { isAnnotations, isBoolean, isLabels, isListOf, isObjectName, isOneOf, isResources } from "../validation/checks";
 import { isPod, isTolerations } from "../validation/pod-shape";
 import { ANNOTATIONS, LABELS, QUANTITIES, RESTARTS, type Settings } from "./setting";
 
@@ -91,6 +91,7 @@ export const PODS = {
     },
     podSecurity: {
         kind: "text",
+        plain: "decides whether the Job that prepares backup.volume is created",
         check: isOneOf(Object.values(EtcdPodSecurity)),
         allowed: "fixed or platform",
         default: EtcdPodSecurity.Fixed,
@@ -100,11 +101,20 @@ export const PODS = {
     pod: {
         kind: "structure",
         check: isPod,
-        allowed: "a partial PodSpec whose lists and maps are not Outputs",
+        allowed: "a partial PodSpec",
         defaultText: "none",
         option: ({ pod = {} }) => pod,
         unset: {},
         description: `[Partial PodSpec](${GUIDE}#pod-overrides) merged last into all pods, for sidecars, volumes, host aliases or security contexts. Fields that the scripts depend on are refused`,
         change: RESTARTS,
+    },
+    preflightChecks: {
+        kind: "boolean",
+        check: isBoolean,
+        allowed: "true or false",
+        default: true,
+        description:
+            "Check that the namespace exists and that Kubernetes [admits the pods](docs/troubleshooting.md#kubernetes-refuses-a-pod). Turn it off if a check is wrong for your cluster",
+        change: "has no effect on the cluster",
     },
 } satisfies Partial<Settings>;

@@ -34,6 +34,7 @@ export function requestedBackup(recoverSnapshot: string | undefined): string | u
 export const RECOVERY = {
     recoverFrom: {
         kind: "integer",
+        plain: "decides whether the restore Job is created",
         check: isInteger(0, MAX_REPLICAS - 1),
         allowed: "an ordinal from 0 to `replicas` - 1",
         defaultText: "none",
@@ -44,6 +45,7 @@ export const RECOVERY = {
     },
     recoverSnapshot: {
         kind: "text",
+        plain: "decides whether the restore Job is created",
         check: (value) => isFileName(value) || (typeof value === "string" && requestedBackup(value) !== undefined),
         allowed:
             "backup:latest, backup:NAME, backup:TIME in UTC such as backup:2026-11-27T03:00:00Z, or the name of a file in the volume's root directory (1 to 128 characters of A-Z a-z 0-9 . _ -)",

@@ -1,39 +1,37 @@
 /** The type of an entry in the settings table, and texts that several entries share. */
-import type * as pulumi from "@pulumi/pulumi";
-
 import type { EtcdClusterArgs } from "../../args";
+import type { Plain } from "../../util/unresolved";
 import type { Check } from "../validation/checks";
 import type { Problem } from "../validation/problem";
 
 export type Key = keyof EtcdClusterArgs;
-type Value<K extends Key> = NonNullable<EtcdClusterArgs[K]>;
 
-/**
- * How `pulumi config` stores a value, derived from the argument's type. A string argument that accepts an Output counts as text.
- */
+/** The arguments once all Outputs have resolved. */
+export type PlainArgs = Plain<EtcdClusterArgs>;
+
+type Value<K extends Key> = NonNullable<PlainArgs[K]>;
+
+/** How `pulumi config` stores a value, derived from the argument's type. */
 type KindOf<V> = [V] extends [boolean]
     ? "boolean"
     : [V] extends [number]
       ? "integer"
-      : [string] extends [V]
+      : [V] extends [string]
         ? "text"
-        : [V] extends [string]
-          ? "text"
-          : [V] extends [number[]]
-            ? "integers"
-            : [V] extends [string[]]
-              ? "texts"
-              : [pulumi.Output<string[]>] extends [V]
-                ? "texts"
-                : // See valueOf in stacks/config.ts for how each is converted.
-                  "object" | "structure";
+        : [V] extends [number[]]
+          ? "integers"
+          : [V] extends [string[]]
+            ? "texts"
+            : // See valueOf in stacks/config.ts for how each is converted.
+              "object" | "structure";
 
-/** Requires `acceptsOutput` exactly where the argument's type accepts an Output. */
-type AcceptsOutput<V> = [pulumi.Output<string>] extends [V]
-    ? { acceptsOutput: true }
-    : [pulumi.Output<string[]>] extends [V]
-      ? { acceptsOutput: true }
-      : { acceptsOutput?: undefined };
+/** For an object that may contain Outputs, although parts of it decide which resources exist. */
+interface Layout {
+    /** The paths that cannot be Outputs, each with a reason like that of `plain`. `*` stands for any field or item. */
+    plain: Record<string, string>;
+    /** The option while Outputs are unresolved. It must not compute with them, and may leave their fields out. */
+    option: (args: PlainArgs) => unknown;
+}
 
 /** A constant default, which Pulumi.yaml declares too. */
 interface Fixed<K extends Key> {
@@ -46,7 +44,7 @@ interface Derived {
     /** Describes the default in Markdown. */
     defaultText: string;
     /** Computes the value in `EtcdOptions`. Without it, the argument is passed through. */
-    option?: (args: EtcdClusterArgs) => unknown;
+    option?: (args: PlainArgs) => unknown;
     /** The value that means "not set" in Pulumi.yaml. Needed for an integer where 0 is valid, and for a structure ([] or {}). */
     unset?: number | object;
 }
@@ -67,11 +65,14 @@ interface Common<K extends Key> {
     change: string;
     /** Makes the setting immutable (see guards/immutable.ts), and says why and what to do instead. */
     refusal?: string;
+    /** Refuses Outputs, and completes the sentence "It must be a plain value, because it ...". */
+    plain?: string;
+    layout?: Layout;
     /** Hidden in messages and left out of `EtcdOptions`. */
     secret?: true;
 }
 
-export type Setting<K extends Key> = Common<K> & AcceptsOutput<Value<K>> & (Fixed<K> | Derived);
+export type Setting<K extends Key> = Common<K> & (Fixed<K> | Derived);
 
 /** An argument without a setting is a type error. */
 export type Settings = { [K in Key]-?: Setting<K> };

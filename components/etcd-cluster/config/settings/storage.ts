@@ -1,15 +1,14 @@
 /** Volumes and database size. */
-import type { EtcdClusterArgs } from "../../args";
 import { isCompaction, isLabels, isObjectName, isQuota, isStorageSize } from "../validation/checks";
 import { CRON_SCHEDULE, isCronSchedule } from "../validation/cron";
 import { defaultQuota } from "../validation/database-quota";
 import { parseQuantity } from "../validation/quantity";
-import { LABELS, NO_RESTART, REFUSED, RESTARTS, type Settings } from "./setting";
+import { LABELS, NO_RESTART, REFUSED, RESTARTS, type PlainArgs, type Settings } from "./setting";
 
 const STORAGE_SIZE = "1Gi";
 
 /** The database quota in bytes. */
-export const quotaOf = ({ quotaBackendBytes, storageSize = STORAGE_SIZE }: EtcdClusterArgs): number =>
+export const quotaOf = ({ quotaBackendBytes, storageSize = STORAGE_SIZE }: PlainArgs): number =>
     quotaBackendBytes ? Math.floor(parseQuantity(quotaBackendBytes)!) : defaultQuota(parseQuantity(storageSize)!);
 
 const IMMUTABLE_PVC_TEMPLATE =
@@ -18,7 +17,6 @@ const IMMUTABLE_PVC_TEMPLATE =
 export const STORAGE = {
     storageClass: {
         kind: "text",
-        acceptsOutput: true,
         check: isObjectName,
         allowed: "the name of a StorageClass",
         defaultText: "the Kubernetes cluster's default class, or no class with `storageSelector`",
@@ -57,6 +55,7 @@ export const STORAGE = {
     },
     defragmentation: {
         kind: "text",
+        plain: "decides whether the CronJob is created",
         check: (value) => value === "off" || isCronSchedule(value),
         allowed: `${CRON_SCHEDULE}; or off`,
         default: "off",

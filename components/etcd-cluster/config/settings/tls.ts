@@ -10,6 +10,7 @@ export const FIRST_CA = [1];
 export const TLS = {
     tls: {
         kind: "text",
+        plain: "decides which certificates are created",
         check: isOneOf(Object.values(EtcdTls)),
         allowed: "off, generated, secret or cert-manager",
         default: EtcdTls.Generated,
@@ -21,7 +22,6 @@ export const TLS = {
     },
     tlsSecret: {
         kind: "text",
-        acceptsOutput: true,
         check: isText(/^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$/, 253),
         allowed: "the name of a Secret",
         defaultText: "none",
@@ -32,7 +32,6 @@ export const TLS = {
     },
     tlsIssuer: {
         kind: "text",
-        acceptsOutput: true,
         check: (value) => typeof value === "string" && parseIssuer(value) !== undefined,
         allowed: "the name of an Issuer, ClusterIssuer/NAME, or KIND.GROUP/NAME for an issuer in another API group",
         defaultText: "a private CA that cert-manager creates",
@@ -64,6 +63,7 @@ export const TLS = {
     },
     tlsCaGenerations: {
         kind: "integers",
+        plain: "decides which CAs are created",
         check: isCaList,
         allowed: "a list of 1 to 3 different integers from 1 to 999999",
         defaultText: `\`${JSON.stringify(FIRST_CA)}\``,

@@ -4,6 +4,7 @@
  */
 import { isIP } from "net";
 
+import { isOutputOrPromise } from "../../util/unresolved";
 import { MIN_QUOTA } from "./database-quota";
 import { parseQuantity } from "./quantity";
 
@@ -19,7 +20,7 @@ const MIN_STORAGE = 256 * 2 ** 20;
 const MIN_MEMORY = 128 * 2 ** 20;
 
 export const isRecord = (value: unknown): value is Record<string, unknown> =>
-    typeof value === "object" && value !== null && !Array.isArray(value);
+    typeof value === "object" && value !== null && !Array.isArray(value) && !isOutputOrPromise(value);
 
 export const isInteger =
     (low: number, high: number): Check =>

@@ -1,5 +1,4 @@
 /** Arguments that are valid alone but conflict with each other. */
-import type { EtcdClusterArgs } from "../../args";
 import { isUnresolved } from "../../util/unresolved";
 import { memberHost, namesOf } from "../../names";
 import type { EtcdOptions } from "../options";
@@ -7,7 +6,7 @@ import { SETTINGS } from "../settings";
 import { PASSWORD_KEY } from "../settings/credentials";
 import { MAX_REPLICAS } from "../settings/members";
 import { requestedBackup } from "../settings/recovery";
-import type { Key } from "../settings/setting";
+import type { Key, PlainArgs } from "../settings/setting";
 import { podRefusals } from "./pod-refusals";
 import { HIDDEN, type Problem } from "./problem";
 import { parseQuantity } from "./quantity";
@@ -26,11 +25,11 @@ const MAX_HOST_LENGTH = 253;
 export type Finding = Problem | undefined | false;
 
 /** `args` shows whether the user set an argument, and how it was written. */
-type ConflictCheck = (options: EtcdOptions, args: EtcdClusterArgs) => Finding | Finding[];
+type ConflictCheck = (options: EtcdOptions, args: PlainArgs) => Finding | Finding[];
 
 /**
  * A check runs only if each of its keys is valid and resolved. `whenSet` checks run on unresolved Outputs too, because they only
- * need to know that a key is set.
+ * need to know that a key is set. They must look for it in `args`.
  */
 const CONFLICTS: [keys: Key[], find: ConflictCheck, whenSet?: "whenSet"][] = [
     [["replicas", "recoverFrom"], recoverFromOutOfRange],
@@ -121,7 +120,7 @@ const CONFLICTS: [keys: Key[], find: ConflictCheck, whenSet?: "whenSet"][] = [
         ({ clientNamespaces, clientServiceType, memberServices }) => {
             const outside = [clientServiceType, memberServices?.type].find((type) => type && type !== "ClusterIP");
             return (
-                (clientNamespaces as string[]).length > 0 &&
+                clientNamespaces.length > 0 &&
                 outside !== undefined && {
                     key: "clientNamespaces",
                     value: clientNamespaces,
@@ -142,7 +141,7 @@ const CONFLICTS: [keys: Key[], find: ConflictCheck, whenSet?: "whenSet"][] = [
     ],
     [
         ["monitoring", "monitoringNamespace"],
-        ({ monitoring, monitoringNamespace }) =>
+        ({ monitoring }, { monitoringNamespace }) =>
             monitoring !== undefined &&
             monitoringNamespace === undefined && {
                 key: "monitoringNamespace",
@@ -155,7 +154,7 @@ const CONFLICTS: [keys: Key[], find: ConflictCheck, whenSet?: "whenSet"][] = [
     [["name", "backup", "defragmentation"], cronJobTooLong],
     [
         ["tls", "tlsSecret"],
-        ({ tls, tlsSecret }) =>
+        ({ tls }, { tlsSecret }) =>
             (tls === "secret") !== (tlsSecret !== undefined) && {
                 key: "tlsSecret",
                 value: tlsSecret,
@@ -168,7 +167,7 @@ const CONFLICTS: [keys: Key[], find: ConflictCheck, whenSet?: "whenSet"][] = [
     ],
     [
         ["tls", "tlsIssuer"],
-        ({ tls, tlsIssuer }) =>
+        ({ tls }, { tlsIssuer }) =>
             tlsIssuer !== undefined &&
             tls !== "cert-manager" && {
                 key: "tlsIssuer",
@@ -230,7 +229,7 @@ const CONFLICTS: [keys: Key[], find: ConflictCheck, whenSet?: "whenSet"][] = [
     ],
     [
         ["rootPasswordSecret", "rootPasswordSecretKey"],
-        ({ rootPasswordSecret, rootPasswordSecretKey }) =>
+        ({ rootPasswordSecretKey }, { rootPasswordSecret }) =>
             rootPasswordSecret === undefined &&
             rootPasswordSecretKey !== PASSWORD_KEY && {
                 key: "rootPasswordSecretKey",
@@ -239,8 +238,8 @@ const CONFLICTS: [keys: Key[], find: ConflictCheck, whenSet?: "whenSet"][] = [
             },
         "whenSet",
     ],
-    [["version", "image"], imageVersionMismatch, "whenSet"],
-    [["version", "image", "allowVulnerableVersion"], knownVulnerabilities, "whenSet"],
+    [["version", "image"], imageVersionMismatch],
+    [["version", "image", "allowVulnerableVersion"], knownVulnerabilities],
     [["rootPassword", "previousRootPassword", "rootPasswordSecret"], passwordsWithSecret, "whenSet"],
     [["rootPassword", "previousRootPassword"], invalidRotation],
     [["resources"], ({ resources }) => requestsAboveLimits("resources", resources)],
@@ -259,8 +258,8 @@ const CONFLICTS: [keys: Key[], find: ConflictCheck, whenSet?: "whenSet"][] = [
     ],
 ];
 
-/** `invalid` lists the keys that failed their own check. They are left out of `args`, and `options` has their defaults. */
-export function conflicts(args: EtcdClusterArgs, options: EtcdOptions, invalid: Set<Key>): Problem[] {
+/** `invalid` lists the keys that failed their own check. They are left out of `args`. `options` has the defaults for them and for unresolved keys. */
+export function conflicts(args: PlainArgs, options: EtcdOptions, invalid: Set<Key>): Problem[] {
     const isPending = (key: Key) => isUnresolved(args[key]);
     return CONFLICTS.filter(
         ([keys, , whenSet]) => !keys.some((key) => invalid.has(key) || (!whenSet && isPending(key))),
@@ -301,7 +300,7 @@ function migrationConflicts({ adopt, joinExisting, tls, egress }: EtcdOptions): 
 }
 
 /** Applies even if existing volumes were expanded by hand, because a new or replacement volume gets `storageSize`. */
-function quotaAboveVolume({ storageSize, quotaBackendBytes }: EtcdOptions, args: EtcdClusterArgs): Finding {
+function quotaAboveVolume({ storageSize, quotaBackendBytes }: EtcdOptions, args: PlainArgs): Finding {
     const fix = `It must be less than storageSize (${storageSize}), the size of every new volume. Lower it, or raise storageSize.`;
     const isAbove = args.quotaBackendBytes !== undefined && quotaBackendBytes >= parseQuantity(storageSize)!;
     return isAbove && { key: "quotaBackendBytes", value: args.quotaBackendBytes, fix };
@@ -319,14 +318,14 @@ function cronJobTooLong({ name, backup, defragmentation }: EtcdOptions): Finding
 }
 
 function hostTooLong({ name, namespace, clusterDomain }: EtcdOptions): Finding {
-    const { length } = memberHost(name, MAX_REPLICAS - 1, namespace as string, clusterDomain as string);
+    const { length } = memberHost(name, MAX_REPLICAS - 1, namespace, clusterDomain);
     const fix = `The host name <name>-0.<name>.<namespace>.svc.<clusterDomain> has ${length} characters, and the limit is ${MAX_HOST_LENGTH}. Shorten name or namespace.`;
     return length > MAX_HOST_LENGTH && { key: "clusterDomain", value: clusterDomain, fix };
 }
 
 /** Once auth is on, the pods can set a password only with etcdctl, which cuts it off at the first space. */
-function invalidRotation(_: EtcdOptions, { rootPassword, previousRootPassword }: EtcdClusterArgs): Finding {
-    if (previousRootPassword === undefined || typeof rootPassword !== "string") {
+function invalidRotation(_: EtcdOptions, { rootPassword, previousRootPassword }: PlainArgs): Finding {
+    if (previousRootPassword === undefined || rootPassword === undefined) {
         return undefined;
     }
     if (rootPassword.includes(" ")) {
@@ -338,7 +337,7 @@ function invalidRotation(_: EtcdOptions, { rootPassword, previousRootPassword }:
 }
 
 /** With `rootPasswordSecret`, both passwords come from that Secret. */
-function passwordsWithSecret(_: EtcdOptions, args: EtcdClusterArgs): Finding[] {
+function passwordsWithSecret(_: EtcdOptions, args: PlainArgs): Finding[] {
     const both = ["rootPassword", "previousRootPassword"] as const;
     return both.map((key) => {
         const hasBoth = args.rootPasswordSecret !== undefined && args[key] !== undefined;
@@ -349,18 +348,9 @@ function passwordsWithSecret(_: EtcdOptions, args: EtcdClusterArgs): Finding[] {
 }
 
 /** Either the image's tag or `version` must give a supported version. If both give one, they must agree. */
-function imageVersionMismatch(_: EtcdOptions, { image, version }: EtcdClusterArgs): Finding {
+function imageVersionMismatch(_: EtcdOptions, { image, version }: PlainArgs): Finding {
     if (!image) {
         return undefined;
-    }
-    if (typeof image !== "string") {
-        return (
-            !version && {
-                key: "version",
-                value: version,
-                fix: "Set it to the etcd version in image, because the tag of an Output cannot be read in advance.",
-            }
-        );
     }
     const tagged = versionOfImage(image);
     if (tagged && version && tagged !== version.replace(/^v/, "")) {
@@ -374,7 +364,7 @@ function imageVersionMismatch(_: EtcdOptions, { image, version }: EtcdClusterArg
  * Checks only the desired version, so that a cluster can upgrade from a vulnerable one. Unsupported versions are reported
  * elsewhere.
  */
-function knownVulnerabilities({ version, allowVulnerableVersion }: EtcdOptions, args: EtcdClusterArgs): Finding {
+function knownVulnerabilities({ version, allowVulnerableVersion }: EtcdOptions, args: PlainArgs): Finding {
     if (allowVulnerableVersion || !isSupportedVersion(version) || isSafeVersion(version)) {
         return undefined;
     }

@@ -16,7 +16,6 @@ import {
     ALLOWED_VARIABLE,
     RESERVED_POD_FIELDS,
 } from "./pod-reserved";
-import { isUnresolved } from "../../util/unresolved";
 import { HIDDEN, type Problem } from "./problem";
 
 type Plain = Record<string, unknown>;
@@ -71,7 +70,6 @@ function container(list: string, each: Plain & { name: string }, sameKind: strin
 function builtInContainer(key: string, each: Plain): Problem[] {
     const fields = Object.keys(each).filter((field) => !ALLOWED_CONTAINER_FIELDS.includes(field));
     return [
-        ...unresolvedFields(key, each, ["securityContext", "env", "volumeMounts"]),
         ...fields.flatMap((field) =>
             refused(
                 `${key}.${field}`,
@@ -102,7 +100,6 @@ function builtInContainer(key: string, each: Plain): Problem[] {
 function userContainer(key: string, each: Plain): Problem[] {
     const ports = Array.isArray(each.ports) ? each.ports.filter(isRecord) : [];
     return [
-        ...unresolvedFields(key, each, ["ports", "volumeMounts"]),
         ...ports.flatMap(({ containerPort }) =>
             RESERVED_PORTS.includes(containerPort as number)
                 ? refused(`${key}.ports`, containerPort, "members listen on 2379 to 2381")
@@ -116,24 +113,7 @@ function userContainer(key: string, each: Plain): Problem[] {
     ];
 }
 
-/** Fields that are merged or validated must be resolved, including the names, paths and ports in them. */
-function unresolvedFields(key: string, each: Plain, fields: string[]): Problem[] {
-    const isUnknown = (value: unknown) =>
-        value !== undefined &&
-        (isUnresolved(value) ||
-            (Array.isArray(value) &&
-                value.some((one: Plain) => [one, one.name, one.mountPath, one.containerPort].some(isUnresolved))));
-    return fields
-        .filter((field) => isUnknown(each[field]))
-        .map((field) => ({
-            key: `${key}.${field}`,
-            value: HIDDEN,
-            fix: "It is or contains an Output. Use plain values for lists, maps, names, paths and ports.",
-        }));
-}
-
-const variables = (env: unknown) =>
-    (Array.isArray(env) ? env.filter(isRecord) : []).map(({ name }) => (isUnresolved(name) ? "TZ" : String(name)));
+const variables = (env: unknown) => (Array.isArray(env) ? env.filter(isRecord) : []).map(({ name }) => String(name));
 
 const mountsOf = ({ volumeMounts }: Plain) =>
     (Array.isArray(volumeMounts) ? volumeMounts.filter(isRecord) : []).map(({ name = "", mountPath = "" }) => ({

@@ -1,7 +1,6 @@
 /** Checks the shape of `pod` and `tolerations`. The API server validates the contents of PodSpec fields. */
 import { isDnsLabel, isInteger, isLabelName, isOneOf, isRecord, isText, type Check } from "./checks";
 import { omitUndefined } from "../../util/omit-undefined";
-import { isUnresolved } from "../../util/unresolved";
 
 /** Fields of a PodSpec, as of Kubernetes 1.34. */
 const FIELDS =
@@ -11,21 +10,15 @@ const FIELDS =
 
 /** Lists that are merged by item name. */
 const NAMED = ["containers", "initContainers", "volumes"];
-/** Maps that are merged, so they cannot be unresolved Outputs. */
-const MERGED = ["securityContext", "affinity", "nodeSelector"];
 
 /** No PodSpec is nested this deeply. The limit also stops circular references. */
 const MAX_DEPTH = 20;
 
 export const isPod: Check = (value) =>
     isRecord(value) &&
-    !isUnresolved(value) &&
     Object.keys(value).every((field) => FIELDS.includes(field)) &&
     Object.entries(omitUndefined(value)).every(
-        ([field, part]) =>
-            isPlain(part) &&
-            (!MERGED.includes(field) || !isUnresolved(part)) &&
-            (!NAMED.includes(field) || isNamedList(part)),
+        ([field, part]) => isPlain(part) && (!NAMED.includes(field) || isNamedList(part)),
     );
 
 /** Every item has a unique name. */
@@ -34,9 +27,9 @@ function isNamedList(list: unknown): boolean {
     return names.every(isDnsLabel) && new Set(names).size === names.length;
 }
 
-/** Accepts JSON-like values and unresolved Outputs. Undefined map entries count as not set. */
+/** Accepts JSON-like values. Undefined map entries count as not set. */
 function isPlain(value: unknown, depth = 0): boolean {
-    if (["string", "number", "boolean"].includes(typeof value) || isUnresolved(value)) {
+    if (["string", "number", "boolean"].includes(typeof value)) {
         return true;
     }
     const parts = Array.isArray(value) ? value : isRecord(value) ? Object.values(omitUndefined(value)) : [undefined];
@@ -60,9 +53,7 @@ export const isTolerations: Check = (value) =>
     value.every(
         (each) =>
             isRecord(each) &&
-            Object.entries(omitUndefined(each)).every(
-                ([field, part]) => isUnresolved(part) || TOLERATION[field]?.(part),
-            ) &&
+            Object.entries(omitUndefined(each)).every(([field, part]) => TOLERATION[field]?.(part)) &&
             (each.key !== undefined || each.operator === "Exists") &&
             (each.operator !== "Exists" || (each.value ?? "") === "") &&
             (each.tolerationSeconds === undefined || each.effect === "NoExecute"),

@@ -3,72 +3,60 @@
  * users do not find them one preview at a time.
  */
 import type { EtcdClusterArgs } from "../../args";
-import { isUnresolved, awaitValue } from "../../util/unresolved";
-import { resolve, type EtcdOptions } from "../options";
+import { isUnresolved } from "../../util/unresolved";
+import { resolve } from "../options";
 import { EACH_SETTING, KEYS } from "../settings";
+import type { AnySetting, Key, PlainArgs } from "../settings/setting";
 import { isRecord } from "./checks";
 import { conflicts } from "./conflicts";
+import { outputProblems } from "./plain-values";
 import { errorOf, HIDDEN, type Problem } from "./problem";
 
-/** Unknown arguments first, then invalid values, then conflicts. Empty if the arguments are valid. */
-export function problemsOf(args: EtcdClusterArgs): Problem[] {
-    return examine(args).problems;
-}
-
-/** The arguments with all defaults applied. Throws one pulumi.RunError that lists every problem. */
-export function validated(args: EtcdClusterArgs): EtcdOptions {
-    const { problems, options } = examine(args);
-    if (options === undefined || problems.length > 0) {
+/** Throws one pulumi.RunError that lists every problem. */
+export function validate(args: EtcdClusterArgs): void {
+    const problems = problemsOf(args);
+    if (problems.length > 0) {
         throw errorOf(problems);
     }
-    return options;
 }
 
 /**
- * Waits for Output arguments and validates again. Returns the error text, or undefined. A preview checks the values that it
- * knows; `pulumi up` checks all of them.
+ * Unknown arguments first, then invalid values, then conflicts. Empty if the arguments are valid. Whatever depends on the value of
+ * an Output is left to awaited.ts.
  */
-export async function problemsOfOutputs(args: EtcdClusterArgs): Promise<string | undefined> {
-    const outputKeys = KEYS.filter((key) => isUnresolved(args[key]));
-    const values = await Promise.all(outputKeys.map(async (key) => ({ key, ...(await awaitValue(args[key])) })));
-    // An Output that resolves to undefined must not pass as an omitted argument.
-    const known = Object.fromEntries(values.map(({ key, value }) => [key, value ?? null]));
-    const hidden = new Set<string>(values.filter(({ secret }) => secret).map(({ key }) => key));
-    const problems = problemsOf({ ...args, ...known });
-    return problems.length === 0
-        ? undefined
-        : errorOf(problems.map((each) => (hidden.has(each.key) ? { ...each, value: HIDDEN } : each))).message;
-}
-
-/** `options` is built from the individually valid arguments, with defaults for the rest. */
-function examine(given: EtcdClusterArgs): { problems: Problem[]; options?: EtcdOptions } {
+export function problemsOf(given: EtcdClusterArgs): Problem[] {
     const args: unknown = given;
     if (!isRecord(args)) {
-        return { problems: [{ key: "args", value: args, allowed: "an object" }] };
+        return [{ key: "args", value: args, allowed: "an object" }];
     }
     const known = new Set<string>(KEYS);
     const unknown = Object.keys(args).filter((key) => !known.has(key));
     // An omitted argument takes its default, which is valid.
-    const invalid = EACH_SETTING.filter(
-        ([key, { check, acceptsOutput }]) =>
-            args[key] !== undefined && !(acceptsOutput && isUnresolved(args[key])) && !check(args[key]),
-    );
-    const invalidKeys = new Set(invalid.map(([key]) => key));
-    const valid: EtcdClusterArgs = Object.fromEntries(
-        KEYS.filter((key) => !invalidKeys.has(key)).map((key) => [key, args[key]]),
-    );
-    const options = resolve(valid);
-    const problems = [
+    const invalid = EACH_SETTING.filter(([key]) => args[key] !== undefined)
+        .map(([key, setting]) => ({ key, problems: settingProblems(key, setting, args[key]) }))
+        .filter(({ problems }) => problems.length > 0);
+    const invalidKeys = new Set(invalid.map(({ key }) => key));
+    const argsOf = (keys: Key[]) => Object.fromEntries(keys.map((key) => [key, args[key]])) as PlainArgs;
+    const valid = KEYS.filter((key) => !invalidKeys.has(key));
+    const options = resolve(argsOf(valid.filter((key) => !isUnresolved(args[key]))));
+    return [
         ...unknown.map((key) => ({
             key,
             // The key may be a misspelled rootPassword.
             value: typeof args[key] === "number" ? args[key] : HIDDEN,
             fix: "There is no such setting. Check the spelling in docs/configuration.md, or remove it.",
         })),
-        ...invalid.flatMap(([key, { secret, allowed, problems }]) =>
-            problems ? problems(args[key]) : [{ key, value: secret ? HIDDEN : args[key], allowed }],
-        ),
-        ...conflicts(valid, options, invalidKeys),
+        ...invalid.flatMap(({ problems }) => problems),
+        ...conflicts(argsOf(valid), options, invalidKeys),
     ];
-    return { problems, options };
+}
+
+function settingProblems(key: Key, setting: AnySetting, value: unknown): Problem[] {
+    const { check, secret, allowed, problems } = setting;
+    if (!isUnresolved(value)) {
+        return check(value) ? [] : (problems?.(value) ?? [{ key, value: secret ? HIDDEN : value, allowed }]);
+    }
+    const refused = outputProblems(key, setting, value);
+    // The plain fields beside an Output are checked now, because some of them decide which resources exist.
+    return refused.length > 0 ? refused : (problems?.(value) ?? []).filter((each) => !isUnresolved(each.value));
 }

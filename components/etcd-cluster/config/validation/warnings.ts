@@ -2,8 +2,12 @@
  * Warnings about settings that are valid but probably unintended. The defaults cause none. Neither does an even
  * `initialClusterSize`, because the remaining members join at once and only `replicas` matters afterwards.
  */
-import type { EtcdClusterArgs } from "../../args";
+import * as pulumi from "@pulumi/pulumi";
+
+import { redacted } from "../../util/redact";
 import type { EtcdOptions } from "../options";
+import { awaitedArguments, resolved } from "../outputs";
+import type { PlainArgs } from "../settings/setting";
 import { sizingWarnings } from "../sizing";
 import { isIssuedTo } from "../issuer-reference";
 import { isRestricted } from "./load-balancer";
@@ -11,22 +15,34 @@ import { defaultQuota, formatMi, MAX_RECOMMENDED_QUOTA, volumeSizeFor } from "./
 import { parseQuantity } from "./quantity";
 import { isSafeVersion } from "./supported-versions";
 
-/** `args` lets the warnings quote sizes as the user wrote them. */
-export function warningsOf(options: EtcdOptions, args: EtcdClusterArgs): string[] {
-    return [
-        ...replicaWarnings(options),
-        ...versionWarnings(options),
-        ...affinityWarnings(options),
-        ...storageWarnings(options, args),
-        ...sizingWarnings(options),
-        ...certificateWarnings(options),
-        ...authWarnings(options),
-        ...clientWarnings(options),
-        ...loadBalancerWarnings(options),
-        ...podWarnings(options),
-        ...migrationWarnings(options),
-        ...v2Warnings(options),
-    ];
+/** `args` lets a warning quote a size as the user wrote it. */
+const WARNINGS: ((options: EtcdOptions, args: PlainArgs) => string[])[] = [
+    replicaWarnings,
+    versionWarnings,
+    affinityWarnings,
+    storageWarnings,
+    sizingWarnings,
+    certificateWarnings,
+    authWarnings,
+    clientWarnings,
+    loadBalancerWarnings,
+    podWarnings,
+    migrationWarnings,
+    v2Warnings,
+];
+
+/** Logs each warning as soon as the arguments that it depends on are known. */
+export function logWarnings(options: EtcdOptions, component: pulumi.Resource): void {
+    const log = (texts: string[], secrets: string[] = []) =>
+        texts.forEach((text) => void pulumi.log.warn(redacted(text, secrets), component));
+    for (const find of WARNINGS) {
+        const found = resolved(options, find);
+        if (Array.isArray(found)) {
+            log(found);
+        } else {
+            found.apply(async (texts) => log(texts, (await awaitedArguments(options))?.secrets));
+        }
+    }
 }
 
 function replicaWarnings({ replicas }: EtcdOptions): string[] {
@@ -59,7 +75,7 @@ function affinityWarnings({ affinity, replicas }: EtcdOptions): string[] {
 }
 
 /** A full volume is worse than a full database: the member crashes, and deleting keys does not help. */
-function storageWarnings({ storageSize, quotaBackendBytes }: EtcdOptions, args: EtcdClusterArgs): string[] {
+function storageWarnings({ storageSize, quotaBackendBytes }: EtcdOptions, args: PlainArgs): string[] {
     const storage = parseQuantity(storageSize)!;
     const warnings = [];
     if (volumeSizeFor(quotaBackendBytes) > storage) {
@@ -115,8 +131,7 @@ function authWarnings({ auth, tlsClientAuth, clientNamespaces }: EtcdOptions): s
     if (auth) {
         return [];
     }
-    // An Output counts as set.
-    const isOpen = Array.isArray(clientNamespaces) && clientNamespaces.length === 0;
+    const isOpen = clientNamespaces.length === 0;
     const who = `every ${tlsClientAuth ? "certificate holder" : "client"} ${isOpen ? "that can reach the cluster" : "in clientNamespaces"}`;
     const advice = isOpen
         ? "Set clientNamespaces to the namespaces of your applications."

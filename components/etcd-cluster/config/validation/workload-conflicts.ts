@@ -1,13 +1,13 @@
 /** Conflicts among the settings for resources, etcd flags, labels and load balancers. */
-import type { EtcdResources } from "../../args";
 import type { EtcdOptions } from "../options";
+import type { Resources } from "../resources";
 import type { Key } from "../settings/setting";
 import type { Finding } from "./conflicts";
 import { flagConflicts, flagProblem } from "./etcd-flags";
 import { parseQuantity } from "./quantity";
 
 /** Kubernetes would refuse a request above its limit only when it creates the first pod. */
-export function requestsAboveLimits(key: Key, { requests = {}, limits = {} }: EtcdResources): Finding[] {
+export function requestsAboveLimits(key: Key, { requests = {}, limits = {} }: Resources): Finding[] {
     return Object.entries(requests).map(([name, request]) => {
         const limit = limits[name];
         const isAbove = limit !== undefined && parseQuantity(request)! > parseQuantity(limit)!;

@@ -38,6 +38,7 @@ export const DEFAULTS: EtcdOptions = {
     helperResources: {},
     podSecurity: "fixed",
     pod: {},
+    preflightChecks: true,
     serviceAnnotations: {},
     loadBalancerSourceRanges: [],
     loadBalancerClass: undefined,

@@ -71,6 +71,7 @@ export const PODS = {
         ],
         carry: (text) => [text, { [text]: {} }, { limits: { cpu: `1${text}` } }],
     },
+    preflightChecks: { good: [true, false], type: ["true", 1, null, {}], range: [""] },
     podSecurity: { good: ["fixed", "platform"], type: [true, 65532, null, {}], range: ["", "openshift", "Platform"] },
     pod: {
         good: [
