@@ -3,12 +3,10 @@ import { EtcdCluster } from "./components";
 import { onClusterOfStack } from "./stacks/cluster-of-stack";
 import { clusterArgs } from "./stacks/config";
 import { warnIfUnhealthy } from "./stacks/health";
-import { watchRollout } from "./stacks/refused-rollout";
 
 // The resource name is constant. If it followed the `name` setting, changing that would create a second cluster instead of
 // failing.
 const cluster = onClusterOfStack((opts) => new EtcdCluster("etcd", clusterArgs(), opts));
-watchRollout(cluster);
 warnIfUnhealthy(cluster);
 
 export const endpoint = cluster.endpoint;

@@ -6,8 +6,8 @@
  */
 import * as pulumi from "@pulumi/pulumi";
 
-import { providerSettings, targetOf, type ProviderSettings, type Target } from "./kubeconfig";
-import { refuseMissingNamespace } from "./namespace";
+import { providerSettings, type ProviderSettings } from "../components/etcd-cluster/preflight/provider-settings";
+import { targetOf, type Target } from "./kubeconfig";
 
 /** Stored in state. `ambient` means that the stack named no context and used the current one. */
 interface RecordedCluster {
@@ -109,7 +109,7 @@ export function onClusterOfStack<T extends pulumi.Resource>(create: (opts: pulum
     // Depending on the component itself would not wait: the SDK waits for a component's children, and this one has none.
     const dependsOn = record.urn.apply(() => []);
     if (named) {
-        return create({ dependsOn, hooks: { beforeCreate: [refuseMissingNamespace(settings)] } });
+        return create({ dependsOn });
     }
     const created = create({ dependsOn, hooks: { beforeCreate: [refuseUnnamed(target)] } });
     // The URN resolves only if the hook did not refuse, so a new stack does not get both messages.

@@ -6,8 +6,8 @@ import type { V1Pod } from "@kubernetes/client-node";
 import * as pulumi from "@pulumi/pulumi";
 
 import { labelsOf } from "../components/etcd-cluster/names";
-import { tryRequest, apiServerOf } from "./api-server";
-import { providerSettings, type ProviderSettings } from "./kubeconfig";
+import { tryRequest, apiServerOf } from "../components/etcd-cluster/preflight/api-server";
+import { providerSettings, type ProviderSettings } from "../components/etcd-cluster/preflight/provider-settings";
 
 type Cluster = Record<"namespace" | "statefulSet" | "version", pulumi.Output<string>>;
 

@@ -6,26 +6,11 @@ import * as fs from "fs";
 import * as os from "os";
 import * as path from "path";
 
-import * as pulumi from "@pulumi/pulumi";
 import { createHash, X509Certificate } from "crypto";
 import { isIPv6 } from "net";
 import { parse } from "yaml";
 
-/** From the stack's configuration. The environment supplies the rest. */
-export interface ProviderSettings {
-    context?: string;
-    /** A path, or the contents of a kubeconfig. */
-    kubeconfig?: string;
-    cluster?: string;
-}
-
-/** The current stack's `kubernetes:` settings. */
-export function providerSettings(): ProviderSettings {
-    const setting = (key: string) => pulumi.runtime.getConfig(`kubernetes:${key}`) || undefined;
-    // The provider expands `~` too.
-    const kubeconfig = setting("kubeconfig")?.replace(/^~(?=\/)/, os.homedir());
-    return { context: setting("context"), kubeconfig, cluster: setting("cluster") };
-}
+import type { ProviderSettings } from "../components/etcd-cluster/preflight/provider-settings";
 
 export interface Target {
     /** The kubeconfig context. Undefined inside a pod. */

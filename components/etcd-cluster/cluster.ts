@@ -14,6 +14,7 @@ import { registerCredentials } from "./members/credentials";
 import { registerEndpoints } from "./members/endpoints";
 import { registerRecoveryRequest } from "./members/request";
 import { registerMonitoring } from "./monitoring";
+import { withPreflight } from "./preflight";
 import { registerRollout } from "./rollout";
 import { guardHooks } from "./shared/hooks";
 import { withProtection } from "./shared/protection";
@@ -71,7 +72,8 @@ export class EtcdCluster extends pulumi.ComponentResource {
         validate(args);
         const options = optionsOf(args);
         const hooks = guardHooks(name, args);
-        super(TYPE, name, frozenInputs(args, options), withProtection(TYPE, hooks.addTo(opts)));
+        const guarded = withPreflight(TYPE, name, options, hooks.addTo(opts));
+        super(TYPE, name, frozenInputs(args, options), withProtection(TYPE, guarded));
         logWarnings(options, this);
 
         const context = { name, options, parent: this };

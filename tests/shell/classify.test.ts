@@ -1,6 +1,7 @@
 // Which messages make a cause final. Any sign of a temporary problem takes precedence: in doubt, a Job waits.
 import assert from "assert";
 
+import { SCOPES_REFUSAL } from "../support/admission-texts";
 import { Shell } from "../support/shell/functions";
 
 function assertVerdict(kind: string, expected: "final" | "wait", texts: string[]): void {
@@ -17,7 +18,6 @@ function assertVerdict(kind: string, expected: "final" | "wait", texts: string[]
 describe("an admission error", () => {
     it("is temporary when the pod is forbidden only for the moment", () => {
         const reasons = [
-            "insufficient quota to match these scopes",
             'failed calling webhook "v.example"',
             "failed to call webhook: EOF",
             "not yet ready to handle request",
@@ -29,6 +29,10 @@ describe("an admission error", () => {
             "wait",
             reasons.map((why) => `pods "set-0" is forbidden: ${why}`),
         );
+    });
+
+    it("is final when the namespace lacks the quota that a priority class requires", () => {
+        assertVerdict("admission", "final", [SCOPES_REFUSAL]);
     });
 
     it("is final when a policy denies the pod", () => {

@@ -159,7 +159,7 @@ describe("EtcdCluster", () => {
         const [, registered] = await registerCluster();
         const of = (type: string) => registered.filter((each) => each.type.endsWith(type)).map((each) => each.options);
         const [component] = of("EtcdCluster");
-        assert.match(component!.beforeCreate.join(), /^etcd-new(-\d+)?$/);
+        assert.match(component!.beforeCreate.join(), /^etcd-new(-\d+)?,etcd-namespace(-\d+)?$/);
         assert.match(component!.beforeUpdate.join(), /^etcd-frozen(-\d+)?$/);
         // A second cluster can have the same name under a parent of another type.
         const [, again] = await registerCluster();
@@ -276,7 +276,7 @@ describe("EtcdCluster's arguments", () => {
         const set = shown.find(({ type }) => type.endsWith(":StatefulSet"))!;
         assert.equal((set.inputs.metadata as { name: string }).name, "infra-etcd-cluster");
         const { options } = shown.find(({ type }) => type === "etcd:index:EtcdCluster")!;
-        assert.match(options.beforeCreate.join(), /^etcd-problems(-\d+)?,etcd-new(-\d+)?$/);
+        assert.match(options.beforeCreate.join(), /^etcd-problems(-\d+)?,etcd-new(-\d+)?,etcd-namespace(-\d+)?$/);
         assert.match(options.beforeUpdate.join(), /^etcd-problems(-\d+)?,etcd-frozen(-\d+)?$/);
         assert.equal((set.inputs.spec as { replicas: number }).replicas, 3);
     });

@@ -8,7 +8,8 @@ import * as path from "path";
 
 import { parse } from "yaml";
 
-import { targetOf, type ProviderSettings } from "../../stacks/kubeconfig";
+import type { ProviderSettings } from "../../components/etcd-cluster/preflight/provider-settings";
+import { targetOf } from "../../stacks/kubeconfig";
 import { CHECKOUT } from "../support/paths";
 import type { SelectedStack } from "./selected-stack";
 import { defaultKubeconfig } from "./target";

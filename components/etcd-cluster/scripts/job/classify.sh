@@ -5,12 +5,14 @@
 # Sets: no globals
 
 # classify_admission TEXT: classifies a rejected object. An exhausted quota and an unreachable webhook can both recover.
+# "insufficient quota" cannot: it means that the namespace needs a quota for such pods and has none.
 classify_admission() {
     case $1 in
-        *'exceeded quota'* | *'status unknown for quota'* | *'insufficient quota'*) echo wait ;;
+        *'exceeded quota'* | *'status unknown for quota'*) echo wait ;;
         *'failed calling webhook'* | *'failed to call webhook'* | *'error looking up service account'*) echo wait ;;
         *'not yet ready to handle request'* | *'is being terminated'* | *'object is being deleted'*) echo wait ;;
         *'is forbidden'* | *'denied the request'* | *'denied request'* | *'is invalid'*) echo final ;;
+        *'insufficient quota'*) echo final ;;
         *) echo wait ;;
     esac
 }

@@ -1,39 +1,11 @@
-// The program's direct API requests: whether the namespace exists, and why the rollout has no pod.
+// How the component reads the API server's answers: which refusals are final, and which Jobs have no pod.
 import assert from "assert";
 
-import * as pulumi from "@pulumi/pulumi";
-
-import { apiServerOf, tryRequest } from "../../../stacks/api-server";
-import { refuseMissingNamespace } from "../../../stacks/namespace";
-import { hasNoPod, refusalOf } from "../../../stacks/refused-rollout";
+import { apiServerOf, tryRequest } from "../../../components/etcd-cluster/preflight/api-server";
+import { hasNoPod, refusalOf } from "../../../components/etcd-cluster/preflight/refused-job";
 import { ADMISSION } from "../../support/admission-texts";
-import { mockEngine } from "../../support/unit/mocks";
 
-describe("a namespace that does not exist", () => {
-    /** Runs the hook. `missing` lists the API server's answers in order; returns how many were not used. */
-    const attempt = async (namespace: unknown, preview: boolean, ...missing: boolean[]) => {
-        mockEngine({}, preview);
-        const hook = refuseMissingNamespace({}, async () => missing.shift()!);
-        await hook.callback({ newInputs: { namespace } } as unknown as pulumi.ResourceHookArgs);
-        return missing.length;
-    };
-
-    it("fails pulumi up before anything is created and prints the fix; a preview only warns", async () => {
-        await assert.rejects(
-            attempt("apps", false, ...Array<boolean>(9).fill(true)),
-            /^Error: refused, nothing was created: namespace apps does not exist\. To create it:\n {2}kubectl create namespace apps$/,
-        );
-        assert.equal(await attempt("apps", true, true), 0);
-    });
-
-    it("may be created by the same program, earlier, concurrently or with a name that the preview does not know", async () => {
-        assert.equal(await attempt("apps", false, false), 0);
-        assert.equal(await attempt("apps", false, true, false), 0);
-        assert.equal(await attempt(pulumi.unknown, true, true), 1);
-    });
-});
-
-describe("a rollout whose pod is refused", () => {
+describe("a Job whose pod is refused", () => {
     const event = (reason: string, message: string, second: number) => ({
         reason,
         message: `Error creating: ${message}`,
