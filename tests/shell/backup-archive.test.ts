@@ -101,6 +101,11 @@ describe("the stored file", () => {
             failure(copying(GZIP), "", "gunzip() { echo 'No space left on device' >&2; return 1; }"),
             "room: the node's disk is full (No space left on device). Other backups are unchanged",
         );
+        // rclone writes the same error in lower case.
+        assert.equal(
+            failure(copying(ENCRYPTED), "*' sealed:'*.db' '*) echo 'no space left on device' >&2; return 1 ;;"),
+            "room: the node's disk is full (no space left on device). Other backups are unchanged",
+        );
     });
 });
 

@@ -47,6 +47,23 @@ describe("the check of the store", () => {
         });
     }
 
+    it("asks for a listing to learn why S3 refused the HEAD request of an upload", () => {
+        const head = "operation error S3: HeadObject, StatusCode: 403, api error Forbidden: Forbidden";
+        const upload = `*--immutable*) echo '${head}' >&2; return 1 ;;`;
+        assert.equal(
+            check(`${upload} lsf*) echo InvalidAccessKeyId >&2; return 1 ;;`).verdict,
+            "store: cannot write to store:bucket: InvalidAccessKeyId",
+        );
+        assert.equal(check(`${upload} lsf*) ;;`).verdict, `store: cannot write to store:bucket: ${head}`);
+    });
+
+    it("says where to look when the upload times out", () => {
+        assert.equal(
+            check("*--immutable*) return 143 ;;").verdict,
+            "store: cannot write to store:bucket: rclone timed out after 60 s. Check the endpoint, the proxy, and any firewall or NetworkPolicy on the way",
+        );
+    });
+
     it("deletes nothing if retention is left to the bucket", () => {
         assert.deepEqual(check("", { RETENTION: "bucket" }), passed(true));
     });

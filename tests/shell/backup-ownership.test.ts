@@ -87,6 +87,16 @@ describe("the backup before a change", () => {
         assert.ok(!gate("failed-run uid\nfailed store: denied").succeeds("is_volume_new"));
     });
 
+    it("yields to the volume's Job instead of failing, and then follows the next attempt", () => {
+        const { status, out } = gate(NEW).run(`
+            FAILED_BEFORE=0 TRIES=1 JOB_FAILED=1 JOB_DONE=no
+            read_job() { :; }; read_results() { :; }; are_enough_ready() { echo yes; }
+            yield_to_volume_job() { echo yield; JOB_DONE=yes; }
+            finish() { echo finish; }; fail() { echo "fail $1"; exit 1; }
+            follow`);
+        assert.deepEqual([status, out], [0, ["yield", "finish"]]);
+    });
+
     it("pauses until the volume is writable, or fails if that takes too long", () => {
         const pause = (isLate: string) =>
             gate(NEW).run(`

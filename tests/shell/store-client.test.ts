@@ -98,6 +98,20 @@ describe("rclone's environment", () => {
         ]);
     });
 
+    it("is refused with a malformed proxy URL, which the message does not repeat", () => {
+        for (const url of ["http://user:pass/word@proxy:3128", "http://user:100%@proxy", "http://two words"]) {
+            const shell = proxied().has("secrets/store/proxy-url", url);
+            assert.deepEqual(
+                [shell.run("store_open").status, shell.file("verdict")],
+                [
+                    1,
+                    "store: backup.proxy, or proxy-url in the store's Secret, must have the form http://USER:PASSWORD@HOST:PORT. Percent-encode special characters in the password",
+                ],
+                url,
+            );
+        }
+    });
+
     it("ignores ETags, which are not checksums under SSE-KMS", () => {
         assert.deepEqual(variables(/CHECKSUM/), ["RCLONE_IGNORE_CHECKSUM=true"]);
     });

@@ -61,7 +61,10 @@ root_token() {
     local claims
     claims=$(printf '{"alg":"HS256","typ":"JWT"}' | base64url).$(printf '{"username":"root","revision":1e15}' | base64url)
     printf '%s.' "$claims"
-    { repeated 7 && { repeated ']' && printf '%s' "$claims"; } | binary_sha256; } | binary_sha256 | base64url
+    {
+        repeated 7
+        printf '%s%s' "$(repeated ']')" "$claims" | binary_sha256
+    } | binary_sha256 | base64url
 }
 
 # repeated CHARACTER: prints it 64 times.
@@ -88,7 +91,7 @@ reset_password() {
         step_fail login "cannot replace the root password in the backup: $(etcd_ctl_error). The password must have at most 72 bytes"
     fi
     rm "$STATE_DIR/password.json"
-    scratch_await_login || step_fail login "the backup still rejects this stack's root password: ${SCRATCH_ERROR:-$CTL_ERROR}"
+    if ! scratch_await_login; then step_fail login "the backup still rejects this stack's root password: ${SCRATCH_ERROR:-$CTL_ERROR}"; fi
 }
 
 # disarm_alarms: succeeds if there was an alarm, as in the safety backup of a rollback. The restored cluster would refuse writes.
