@@ -8,7 +8,7 @@ import { gunzipSync } from "zlib";
 
 import { Backup, Store, type Fetched } from "../support/shell/backup";
 import { Cluster, type ClusterOptions } from "../support/shell/cluster";
-import { environment } from "../support/shell/environment";
+import { environment, imageOf } from "../support/shell/environment";
 
 /** The root password cannot be rotated to one that contains a space. */
 const OPTIONS: ClusterOptions = { replicas: 2, password: "its-own-$'x", env: { VETO_SECONDS: "2" } };
@@ -130,6 +130,130 @@ describe("restoring a backup", () => {
                 cluster.etcdctl(cluster.pod(0), ["--user", "app", "--password", THEIRS.app, ...args], "");
             assert.equal(await asApp("get", "app/kept", "--print-value-only"), "yes");
             await assert.rejects(asApp("get", "other"), /permission denied/);
+        });
+    });
+});
+
+describe("restoring from a bucket that two clusters of one name share", () => {
+    const OLD_VERSION = "3.5.35";
+    let store: Store;
+    let production: Taken;
+    /** Taken later, with auth off and a root user that has another password. */
+    let staging: Taken;
+
+    interface Taken {
+        name: string;
+        /** In the form that fetch.sh takes for `backup:TIME`. */
+        time: string;
+        clusterId: string;
+        version: string;
+    }
+
+    /** Backs up a new cluster whose key `stack` has that value. */
+    async function backUp(stack: string, env: Record<string, string> = {}, ...commands: string[][]): Promise<Taken> {
+        const cluster = await Cluster.ready({ replicas: 1, env });
+        try {
+            for (const command of [["put", "stack", stack], ...commands]) {
+                await cluster.etcdctl(cluster.pod(0), command);
+            }
+            const backup = await Backup.take(cluster, store, { STACK: stack });
+            const { name } = backup;
+            return { name, time: name.split("-")[0]!, clusterId: backup.fact("cluster"), version: backup.fact("version") };
+        } finally {
+            await cluster.destroy();
+        }
+    }
+
+    /** Tests the downloaded backup in a temporary etcd, and hands it to ordinal 0. */
+    async function prepareAndPlace(cluster: Cluster, { file, verdict, restore }: Fetched): Promise<void> {
+        assert.ok(file, verdict);
+        assert.equal(await restore.run("prepare"), 0, restore.verdict);
+        await restoreInto(cluster, 0, file);
+    }
+
+    before(async () => {
+        store = await Store.start(path.join(environment().root, "store-shared"));
+        production = await backUp("production");
+        staging = await backUp("staging", { AUTH: "off" }, ["user", "add", "root:another"]);
+    });
+
+    after(() => store.stop());
+
+    for (const request of ["backup:latest", "backup:TIME"]) {
+        it(`does not guess the cluster for ${request}, and accepts a known cluster ID or a backup name`, async () => {
+            await Cluster.with({ replicas: 1 }, async (cluster) => {
+                // Only one of the clusters has a backup of that time, but the other may be the one that is meant.
+                const [wanted, matches] =
+                    request === "backup:latest" ? ["latest", [production, staging]] : [production.time, [production]];
+                const { file, verdict } = await Backup.fetch(cluster, store, wanted);
+                assert.equal(file, undefined);
+                assert.match(
+                    verdict,
+                    /^choice: the store has backups of several clusters named infra-etcd-cluster\. Choose one by setting recoverSnapshot to backup:NAME\./,
+                );
+                assert.deepEqual(
+                    verdict.match(/\S+ \(cluster \w+\)/g)?.sort(),
+                    matches.map(({ name, clusterId }) => `${name} (cluster ${clusterId})`),
+                );
+
+                // The newest backup at this time belongs to the other cluster.
+                const late = request === "backup:latest" ? "latest" : staging.time;
+                for (const [choice, clusterId] of [
+                    [late, production.clusterId],
+                    [production.name, "none"],
+                ] as const) {
+                    const fetched = await Backup.fetch(cluster, store, choice, clusterId);
+                    assert.ok(fetched.file, fetched.verdict);
+                    assert.match(fetched.fact("backup"), new RegExp(`/${production.name}, .* by stack production$`));
+                }
+            });
+        });
+    }
+
+    it("does not take the other cluster's backup when this cluster has none of that time", async () => {
+        await Cluster.with({ replicas: 1 }, async (cluster) => {
+            const { file, verdict } = await Backup.fetch(cluster, store, production.time, staging.clusterId);
+            assert.equal(file, undefined);
+            assert.match(verdict, new RegExp(`^choice: no backup matches this cluster \\(ID ${staging.clusterId}\\)`));
+        });
+    });
+
+    it("refuses a backup of a newer minor version before the download, and restores it once version is raised", async () => {
+        const { name, clusterId, version } = production;
+        await Cluster.with({ ...OPTIONS, replicas: 1, version: OLD_VERSION, image: imageOf(OLD_VERSION) }, async (cluster) => {
+            await ask(cluster, 0);
+            await cluster.createPods();
+            const refused = await Backup.fetch(cluster, store, name, "none", { WANTED_VERSION: OLD_VERSION });
+            assert.equal(
+                refused.verdict,
+                `version: ${cluster.set}/${clusterId}/${name} was taken from etcd ${version}, and etcd ${OLD_VERSION} cannot open it. Set version to ${version}, or choose an older backup`,
+            );
+            assert.ok(!fs.existsSync(refused.restore.pod.path("work/snapshot.db")));
+
+            // place.sh deletes the outdated pod, and the new pods have the new image.
+            const pod = cluster.pod(0);
+            await cluster.saysUnready(pod, /backup-word\.db does not exist/);
+            await pod.vanish();
+            pod.spec.image = environment().image;
+            await cluster.createPods();
+            const fetched = await Backup.fetch(cluster, store, name, "none", { WANTED_VERSION: version });
+            fetched.restore.pod.spec.image = environment().image;
+            await prepareAndPlace(cluster, fetched);
+            await cluster.allReady();
+            assert.equal(await cluster.etcdctl(pod, ["get", "stack", "--print-value-only"]), "production");
+        });
+    });
+
+    it("gives root the new stack's password when the backup has auth off and a root user", async () => {
+        await Cluster.with({ ...OPTIONS, replicas: 1 }, async (cluster) => {
+            await ask(cluster, 0);
+            await cluster.createPods();
+            await prepareAndPlace(cluster, await Backup.fetch(cluster, store, staging.name));
+            const pod = cluster.pod(0);
+            const outcome = await cluster.waitFor("auth", () => /auth is (on|off and there is a user 'root')/.exec(pod.said));
+            assert.equal(outcome[0], "auth is on");
+            await assertServes(cluster, "stack", "staging", "another");
+            await assert.rejects(cluster.etcdctl(pod, ["get", "stack"], ""), /user name is empty/);
         });
     });
 });

@@ -18,12 +18,14 @@ function prepare(code = "", facts: Record<string, string> = { fetched: "yes" }) 
         etcdctl() {
             case "$*" in
                 *' get '*) login ;;
+                *'user delete root') delete_root ;;
                 *'alarm disarm') disarm ;;
                 *'snapshot save'*) save ;;
             esac
         }
         login() { :; }
         old_password() { [ -e "$DATA_ROOT/request" ] || no 'authentication failed'; }
+        delete_root() { no 'etcdserver: user name is empty'; }
         disarm() { :; }
         save() { echo saves >&3; echo corrected >"$SNAPSHOT"; }
         wget() { echo resets >&3; printf '%s\\n' "$4" "$(cat "\${5#*=}")" "$6" >"$DATA_ROOT/request"; }
@@ -47,6 +49,8 @@ function failure(code: string) {
     return result.failed;
 }
 const OLD_PASSWORD = "login() { old_password; }";
+/** The backup has auth off and a root user. */
+const UNUSED_ROOT = 'delete_root() { echo "deletes root${ETCDCTL_USER:+ as $ETCDCTL_USER}" >&3; }';
 const ALARM = "disarm() { echo 'memberID:1 alarm:NOSPACE'; }";
 
 describe("preparing a backup for a restore", () => {
@@ -95,6 +99,16 @@ describe("preparing a backup for a restore", () => {
         assert.deepEqual(step("backup/prepare").run("printf '\\373\\377' | base64url").out, ["-_8"]);
     });
 
+    it("deletes the root user of a backup with auth off, so that the members can enable auth", () => {
+        assert.deepEqual(prepare(UNUSED_ROOT).result, prepared(["deletes root", "saves", "stops"], "corrected"));
+    });
+
+    it("leaves a backup with auth off as it is if it has no root user, or if this stack has auth off too", () => {
+        for (const code of ["delete_root() { no 'etcdserver: user name not found'; }", `${UNUSED_ROOT}; AUTH=off`]) {
+            assert.deepEqual(prepare(code).result, prepared(["stops"]), code);
+        }
+    });
+
     it("saves a new snapshot after it has disarmed an alarm", () => {
         assert.deepEqual(prepare(ALARM).result, prepared(["saves", "stops"], "corrected"));
     });
@@ -119,6 +133,11 @@ describe("preparing a backup for a restore", () => {
             "the new password does not work",
             "login() { no 'authentication failed'; }",
             "login: the backup still rejects this stack's root password: authentication failed",
+        ],
+        [
+            "etcd does not say whether it has deleted root",
+            "delete_root() { no 'deadline exceeded'; }",
+            "login: cannot check the root user in the backup: deadline exceeded",
         ],
         [
             "the alarms cannot be disarmed",

@@ -1,6 +1,6 @@
 #!/bin/sh
 # Starts a temporary etcd from the backup that fetch.sh downloads, which shows that the members' etcd version can run it. If the
-# backup has another root password than this stack, or an alarm, it corrects that and saves a new snapshot for place.sh.
+# backup's root user or an alarm would keep the cluster from serving, it corrects that and saves a new snapshot for place.sh.
 set -eu
 
 SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
@@ -40,6 +40,7 @@ main() {
         reset_password
         changed=yes
     fi
+    if [ "$AUTH" = on ] && delete_unused_root; then changed=yes; fi
     if disarm_alarms; then changed=yes; fi
     if [ "$changed" = yes ]; then save_snapshot; fi
     kill -9 "$RESTORED_PID"
@@ -92,6 +93,19 @@ reset_password() {
     fi
     rm "$STATE_DIR/password.json"
     if ! scratch_await_login; then step_fail login "the backup still rejects this stack's root password: ${SCRATCH_ERROR:-$CTL_ERROR}"; fi
+}
+
+# delete_unused_root: succeeds if the backup has auth off and a root user, which would block the members. They create root again
+# when they enable auth, and still check for other unknown users. With auth on, etcd refuses this anonymous request.
+delete_unused_root() {
+    if step_run_bounded 15 etcdctl --endpoints="$RESTORED_URL" --dial-timeout=5s --command-timeout=10s user delete root >/dev/null 2>"$STATE_DIR/ctl-error.$$"; then
+        log "the backup has auth off and a root user; the members will create root again with this stack's password"
+        return 0
+    fi
+    case $(etcd_ctl_error) in
+        *'user name is empty' | *'user name not found') return 1 ;;
+    esac
+    step_fail login "cannot check the root user in the backup: $(etcd_ctl_error)"
 }
 
 # disarm_alarms: succeeds if there was an alarm, as in the safety backup of a rollback. The restored cluster would refuse writes.
