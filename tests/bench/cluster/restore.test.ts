@@ -1,21 +1,28 @@
 // `npm run bench:restore` times a backup and a restore on a real cluster, beside etcd's own tools (`--size` is in MB).
-// It asserts only that the data is intact. The data is random, so it is not compressed.
+// `--size full` fills the quota of the default volume. The benchmark asserts only that the data is intact. The data is
+// random, so it is not compressed.
 import assert from "assert";
+import { randomBytes } from "crypto";
 import * as fs from "fs";
 import * as path from "path";
 
+import { quotaOf } from "../../../components/etcd-cluster/config/settings/storage";
 import { must } from "../../../tools/support/run";
 import { Bucket } from "../../support/bucket";
 import { backUp, loseAllVolumes } from "../../support/e2e/backups";
 import { hashOfData, seed } from "../../support/e2e/data";
 import { EtcdView } from "../../support/e2e/etcd";
 import { EtcdStack } from "../../support/e2e/stack";
-import { login } from "../../support/shell/client";
+import { base64, call, login } from "../../support/shell/client";
 import { waitFor } from "../../support/shell/wait";
 
-const MEGABYTES = (process.env.BENCH_MEGABYTES ?? "100,1000").split(",").map(Number);
-/** The megabytes that fit within the quota of the default volume. */
-const FITS_DEFAULT = 260;
+const SIZES = (process.env.BENCH_MEGABYTES ?? "100,1000").split(",");
+const SMALL_VOLUME = "1Gi";
+const SMALL_QUOTA = quotaOf({ storageSize: SMALL_VOLUME });
+/** The megabytes of values that surely fit that quota. The database is larger than its values, by a varying amount. */
+const FITS_SMALL = Math.floor(SMALL_QUOTA / 2e6);
+/** The share of the quota that counts as full. etcd reports a write in the size only once it has committed its batch. */
+const FULL = 0.96;
 
 async function secondsOf(work: () => Promise<unknown>): Promise<number> {
     const begun = performance.now();
@@ -23,8 +30,23 @@ async function secondsOf(work: () => Promise<unknown>): Promise<number> {
     return (performance.now() - begun) / 1000;
 }
 
-/** The seconds that etcd's own tools take to save a snapshot to the local disk, and to restore it. */
-async function plainTimes({ endpoint, password }: EtcdView): Promise<{ save: number; restore: number }> {
+/** Writes until the largest of the members' databases is almost at the quota. Returns the hash of the data. */
+async function fillQuota(view: EtcdView): Promise<string> {
+    await seed(view, FITS_SMALL);
+    const urls = (await view.pods()).map((pod) => view.urlOf(pod));
+    const members = await Promise.all(urls.map(async (url) => ({ url, token: await login(url, view.password) })));
+    const sizeOf = async ({ url, token }: (typeof members)[number]) =>
+        Number((await call(url, "maintenance/status", {}, token)).dbSize);
+    const { url, token } = members[0]!;
+    for (let count = 0; Math.max(...(await Promise.all(members.map(sizeOf)))) < FULL * SMALL_QUOTA; count++) {
+        const key = base64(`seed/rest/${String(count).padStart(6, "0")}`);
+        await call(url, "kv/put", { key, value: randomBytes(250_000).toString("base64") }, token, 60_000);
+    }
+    return hashOfData(view);
+}
+
+/** The seconds that etcd's own tools take to save a snapshot to the local disk, and to restore it; and its size. */
+async function plainTimes({ endpoint, password }: EtcdView): Promise<{ save: number; restore: number; bytes: number }> {
     const directory = fs.mkdtempSync(path.join(process.env.TEST_WORK!, "plain-"));
     const file = path.join(directory, "snapshot.db");
     const env = { ...process.env, ETCDCTL_USER: "root", ETCDCTL_PASSWORD: password };
@@ -33,21 +55,23 @@ async function plainTimes({ endpoint, password }: EtcdView): Promise<{ save: num
     const restore = await secondsOf(() =>
         must(["etcdutl", "snapshot", "restore", file, `--data-dir=${directory}/data`]),
     );
+    const bytes = fs.statSync(file).size;
     fs.rmSync(directory, { recursive: true });
-    return { save, restore };
+    return { save, restore, bytes };
 }
 
 describe("a restore from S3 after all volumes were lost", () => {
-    for (const size of MEGABYTES) {
-        const storageSize = size > FITS_DEFAULT ? "5Gi" : "1Gi";
-        it(`${size} MB on volumes of ${storageSize}`, () =>
+    for (const size of SIZES) {
+        const isFull = size === "full";
+        const storageSize = isFull || Number(size) <= FITS_SMALL ? SMALL_VOLUME : "5Gi";
+        it(`${isFull ? "a full database" : `${size} MB`} on volumes of ${storageSize}`, () =>
             Bucket.with((bucket) =>
                 EtcdStack.with({ storageSize }, async (stack) => {
                     await bucket.giveKeysTo(stack.namespace);
                     await stack.configureAll({ backup: bucket.backup });
                     await stack.upped();
                     const view = await EtcdView.of(stack);
-                    const hash = await seed(view, size);
+                    const hash = isFull ? await fillQuota(view) : await seed(view, Number(size));
                     const plain = await plainTimes(view);
                     const backup = await secondsOf(() => backUp(stack, "bench"));
                     await loseAllVolumes(stack);
@@ -61,6 +85,10 @@ describe("a restore from S3 after all volumes were lost", () => {
                     assert.equal(await hashOfData(view), hash);
                     const beside = (seconds: number, reference: number) =>
                         `${seconds.toFixed(1)} s, ${(seconds / reference).toFixed(1)} times ${reference.toFixed(1)} s`;
+                    const share = (100 * plain.bytes) / quotaOf({ storageSize });
+                    console.log(
+                        `      snapshot: ${(plain.bytes / 1e6).toFixed(0)} MB, ${share.toFixed(0)}% of the quota`,
+                    );
                     console.log(`      backup: ${beside(backup, plain.save)} of etcdctl snapshot save`);
                     console.log(
                         `      pulumi up until serving: ${beside(serving, plain.restore)} of etcdutl snapshot restore`,
