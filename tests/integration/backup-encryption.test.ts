@@ -83,8 +83,7 @@ describe("a compressed and encrypted backup", () => {
             const { file, verdict, restore } = await Backup.fetch(fresh, withKeys({ key: KEY }), "latest");
             assert.ok(file, verdict);
             assert.equal(await restore.run("prepare"), 0, restore.verdict);
-            assert.equal(restore.fact("sha256"), sha256(fs.readFileSync(file)));
-            assert.notEqual(restore.fact("sha256"), backup.fact("sha256"));
+            assert.notEqual(sha256(fs.readFileSync(file)), backup.fact("sha256"));
 
             const pod = fresh.pod(0);
             fs.copyFileSync(file, pod.path("data/backup.db.part"));

@@ -158,7 +158,12 @@ describe("restoring from a bucket that two clusters of one name share", () => {
             }
             const backup = await Backup.take(cluster, store, { STACK: stack });
             const { name } = backup;
-            return { name, time: name.split("-")[0]!, clusterId: backup.fact("cluster"), version: backup.fact("version") };
+            return {
+                name,
+                time: name.split("-")[0]!,
+                clusterId: backup.fact("cluster"),
+                version: backup.fact("version"),
+            };
         } finally {
             await cluster.destroy();
         }
@@ -220,28 +225,31 @@ describe("restoring from a bucket that two clusters of one name share", () => {
 
     it("refuses a backup of a newer minor version before the download, and restores it once version is raised", async () => {
         const { name, clusterId, version } = production;
-        await Cluster.with({ ...OPTIONS, replicas: 1, version: OLD_VERSION, image: imageOf(OLD_VERSION) }, async (cluster) => {
-            await ask(cluster, 0);
-            await cluster.createPods();
-            const refused = await Backup.fetch(cluster, store, name, "none", { WANTED_VERSION: OLD_VERSION });
-            assert.equal(
-                refused.verdict,
-                `version: ${cluster.set}/${clusterId}/${name} was taken from etcd ${version}, and etcd ${OLD_VERSION} cannot open it. Set version to ${version}, or choose an older backup`,
-            );
-            assert.ok(!fs.existsSync(refused.restore.pod.path("work/snapshot.db")));
+        await Cluster.with(
+            { ...OPTIONS, replicas: 1, version: OLD_VERSION, image: imageOf(OLD_VERSION) },
+            async (cluster) => {
+                await ask(cluster, 0);
+                await cluster.createPods();
+                const refused = await Backup.fetch(cluster, store, name, "none", { WANTED_VERSION: OLD_VERSION });
+                assert.equal(
+                    refused.verdict,
+                    `version: ${cluster.set}/${clusterId}/${name} was taken from etcd ${version}, and etcd ${OLD_VERSION} cannot open it. Set version to ${version}, or choose an older backup`,
+                );
+                assert.ok(!fs.existsSync(refused.restore.pod.path("work/snapshot.db")));
 
-            // place.sh deletes the outdated pod, and the new pods have the new image.
-            const pod = cluster.pod(0);
-            await cluster.saysUnready(pod, /backup-word\.db does not exist/);
-            await pod.vanish();
-            pod.spec.image = environment().image;
-            await cluster.createPods();
-            const fetched = await Backup.fetch(cluster, store, name, "none", { WANTED_VERSION: version });
-            fetched.restore.pod.spec.image = environment().image;
-            await prepareAndPlace(cluster, fetched);
-            await cluster.allReady();
-            assert.equal(await cluster.etcdctl(pod, ["get", "stack", "--print-value-only"]), "production");
-        });
+                // place.sh deletes the outdated pod, and the new pods have the new image.
+                const pod = cluster.pod(0);
+                await cluster.saysUnready(pod, /backup-word\.db does not exist/);
+                await pod.vanish();
+                pod.spec.image = environment().image;
+                await cluster.createPods();
+                const fetched = await Backup.fetch(cluster, store, name, "none", { WANTED_VERSION: version });
+                fetched.restore.pod.spec.image = environment().image;
+                await prepareAndPlace(cluster, fetched);
+                await cluster.allReady();
+                assert.equal(await cluster.etcdctl(pod, ["get", "stack", "--print-value-only"]), "production");
+            },
+        );
     });
 
     it("gives root the new stack's password when the backup has auth off and a root user", async () => {
@@ -250,7 +258,9 @@ describe("restoring from a bucket that two clusters of one name share", () => {
             await cluster.createPods();
             await prepareAndPlace(cluster, await Backup.fetch(cluster, store, staging.name));
             const pod = cluster.pod(0);
-            const outcome = await cluster.waitFor("auth", () => /auth is (on|off and there is a user 'root')/.exec(pod.said));
+            const outcome = await cluster.waitFor("auth", () =>
+                /auth is (on|off and there is a user 'root')/.exec(pod.said),
+            );
             assert.equal(outcome[0], "auth is on");
             await assertServes(cluster, "stack", "staging", "another");
             await assert.rejects(cluster.etcdctl(pod, ["get", "stack"], ""), /user name is empty/);

@@ -35,6 +35,7 @@ describe("fetching a backup", () => {
         assert.equal(shell.file("work/snapshot.db"), CONTENT);
         assert.deepEqual(results(shell), [
             `backup ${CHOSEN}, revision 27, 5 keys`,
+            "downloaded yes",
             `sha256 ${SAVED.sha256}`,
             "fetched yes",
         ]);
@@ -88,7 +89,7 @@ describe("fetching a backup", () => {
     it("rejects a snapshot that does not match its manifest", () => {
         assert.equal(
             failure(fetching().has(FILE, "other")),
-            `failed read-back: ${CHOSEN}.db does not match the SHA-256 in its manifest (6 bytes downloaded, 11 expected). Choose another backup`,
+            `downloaded yes\nfailed read-back: ${CHOSEN}.db does not match the SHA-256 in its manifest (6 bytes downloaded, 11 expected). Choose another backup`,
         );
     });
 });

@@ -21,6 +21,7 @@ function runPlace(code: string, facts: Record<string, string> = STARTED) {
             echo "\${2##*/}" >&3
             case \${2##*/} in
                 "$broken") printf '%s\\n' "$broken: I/O error" 'command terminated with exit code 1' >&2; return 1 ;;
+                stat) stat -c %s "$SNAPSHOT" ;;
                 sha256sum) echo ${SAVED.sha256} ;;
             esac
         }
@@ -39,7 +40,7 @@ describe("the restore Job", () => {
         const onSleep = 'if [ "$slept" = 1 ]; then facts_set prepared yes; else recovered; fi';
         assert.deepEqual(runPlace(`${clock(1, onSleep)}\nmain`, { ...STARTED, backup: "b" }), {
             status: 0,
-            out: "sleep, dd, sha256sum, mv, sleep, rm",
+            out: "sleep, dd, stat, mv, sleep, rm",
             verdict: "the recovery from backup b was completed or refused",
         });
     });
@@ -121,14 +122,15 @@ describe("the restore Job", () => {
         assert.equal(poll("old True", { confirmation: "b@a1" }), "runs");
     });
 
-    for (const [broken, round] of [
-        ["dd", "dd, rm"],
-        ["sha256sum", "dd, sha256sum, rm"],
-        ["mv", "dd, sha256sum, mv, rm"],
+    for (const [broken, round, facts] of [
+        ["dd", "dd, rm", STARTED],
+        ["stat", "dd, stat, rm", STARTED],
+        ["sha256sum", "dd, sha256sum, rm", { ...STARTED, confirmation: "b@a1" }],
+        ["mv", "dd, stat, mv, rm", STARTED],
     ] as const) {
         it(`tries three times when ${broken} fails in the member's container, and reports the error`, () => {
             assert.deepEqual(
-                runPlace(`broken=${broken}; place`),
+                runPlace(`broken=${broken}; place`, facts),
                 gaveUp(
                     `place: cannot copy the backup to the volume of set-1: ${broken}: I/O error`,
                     [round, round, round].join(", "),
@@ -144,12 +146,12 @@ describe("the restore Job", () => {
 
     it("expands the member's volume before it copies the file", () => {
         const expands = 'pvc_expand() { echo "expand $1" >&3; EXPANSION_STATUS=growing; [ "${slept:-0}" = 1 ]; }';
-        assert.equal(runPlace(`${clock(1)}\n${expands}\nplace`).out, "expand 1, sleep, expand 1, dd, sha256sum, mv");
+        assert.equal(runPlace(`${clock(1)}\n${expands}\nplace`).out, "expand 1, sleep, expand 1, dd, stat, mv");
     });
 
     it("copies the file anyway when the volume does not expand while in use", () => {
         const never = "pvc_expand() { EXPANSION_STATUS=growing; return 1; }";
-        assert.equal(runPlace(`${clock(90)}\n${never}\nplace`).out, "sleep, sleep, dd, sha256sum, mv");
+        assert.equal(runPlace(`${clock(90)}\n${never}\nplace`).out, "sleep, sleep, dd, stat, mv");
     });
 
     const fileKept = { status: 0, out: "sleep, sleep", verdict: undefined };

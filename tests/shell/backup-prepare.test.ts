@@ -2,10 +2,10 @@
 import assert from "assert";
 import { createHmac } from "crypto";
 
-import { clock, CONTENT, SAVED, sha256Of, step } from "../support/shell/backup-step";
+import { clock, CONTENT, SAVED, step } from "../support/shell/backup-step";
 
 /** A healthy backup with this stack's password, except for the stubs that `code` replaces. */
-function prepare(code = "", facts: Record<string, string> = { fetched: "yes" }) {
+function prepare(code = "", facts: Record<string, string> = { downloaded: "yes", fetched: "yes" }) {
     const shell = step("backup/prepare", { sha256: SAVED.sha256, ...facts });
     const { status, out } = shell.has("work/snapshot.db", CONTENT).has("secrets/root-password/password", 'a "b"').run(`
         ${clock(150)}
@@ -36,12 +36,13 @@ function prepare(code = "", facts: Record<string, string> = { fetched: "yes" }) 
     const result = { status, out, prepared: fact("prepared"), failed: fact("failed"), sha256: fact("sha256") };
     return { shell, fact, result };
 }
-const prepared = (out: string[], content = CONTENT) => ({
+/** A snapshot that was saved again has no known hash. */
+const prepared = (out: string[]) => ({
     status: 0,
     out,
     prepared: "yes",
     failed: undefined,
-    sha256: sha256Of(content),
+    sha256: out.includes("saves") ? "" : SAVED.sha256,
 });
 function failure(code: string) {
     const { result } = prepare(code);
@@ -64,7 +65,23 @@ describe("preparing a backup for a restore", () => {
     });
 
     it("waits for the download", () => {
-        assert.deepEqual(prepare(clock(1, "facts_set fetched yes"), {}).result, prepared(["sleep", "stops"]));
+        const { result } = prepare(clock(1, "facts_set downloaded yes; facts_set fetched yes"), {});
+        assert.deepEqual(result, prepared(["sleep", "stops"]));
+    });
+
+    it("starts etcd while fetch.sh hashes the file, and changes nothing until the hash has matched", () => {
+        const code = `${ALARM}; etcdutl() { echo restores >&3; }; ${clock(1, "facts_set fetched yes")}`;
+        assert.deepEqual(
+            prepare(code, { downloaded: "yes" }).result,
+            prepared(["restores", "sleep", "saves", "stops"]),
+        );
+    });
+
+    it("leaves the report to fetch.sh when the hash does not match, whether or not etcdutl notices", () => {
+        for (const code of ["", "etcdutl() { no 'Error: bad hash'; }"]) {
+            const { result } = prepare(`${code}${clock(1, "facts_set ended yes")}`, { downloaded: "yes" });
+            assert.deepEqual(result, { ...prepared(["sleep"]), prepared: undefined }, code);
+        }
     });
 
     it("ends without a failure when place.sh has ended", () => {
@@ -73,7 +90,7 @@ describe("preparing a backup for a restore", () => {
 
     it("replaces another root password, with a JWT that the temporary etcd's key signs", () => {
         const { shell, result } = prepare(OLD_PASSWORD);
-        assert.deepEqual(result, prepared(["resets", "saves", "stops"], "corrected"));
+        assert.deepEqual(result, prepared(["resets", "saves", "stops"]));
 
         const keyFile = `${shell.folder}/state/prepare/token-key`;
         assert.ok(
@@ -93,6 +110,7 @@ describe("preparing a backup for a restore", () => {
             "http://127.0.0.1:2379/v3/auth/user/changepw",
         ]);
         assert.equal(shell.file("state/prepare/password.json"), undefined);
+        assert.equal(shell.file("work/snapshot.db"), "corrected");
     });
 
     it("encodes the token with the alphabet for URLs", () => {
@@ -100,7 +118,7 @@ describe("preparing a backup for a restore", () => {
     });
 
     it("deletes the root user of a backup with auth off, so that the members can enable auth", () => {
-        assert.deepEqual(prepare(UNUSED_ROOT).result, prepared(["deletes root", "saves", "stops"], "corrected"));
+        assert.deepEqual(prepare(UNUSED_ROOT).result, prepared(["deletes root", "saves", "stops"]));
     });
 
     it("leaves a backup with auth off as it is if it has no root user, or if this stack has auth off too", () => {
@@ -110,7 +128,7 @@ describe("preparing a backup for a restore", () => {
     });
 
     it("saves a new snapshot after it has disarmed an alarm", () => {
-        assert.deepEqual(prepare(ALARM).result, prepared(["saves", "stops"], "corrected"));
+        assert.deepEqual(prepare(ALARM).result, prepared(["saves", "stops"]));
     });
 
     for (const [what, code, why] of [

@@ -129,27 +129,43 @@ const LOCAL_EXEC = `
     facts_set sha256 "$(sha256sum "$SNAPSHOT" | cut -c 1-64)"
     timeout() { shift 3; "$@"; }
     damaged=0
+    damage() { head -c 4; }
     kubectl() {
         echo "$*" >>"$STATE_DIR/calls"
         while [ "$1" != -- ]; do shift; done
         shift
         local applet="\${1#/toolbox/}"
         shift
-        if [ "$applet" = sh ] && [ "$(grep -c ' dd of=' "$STATE_DIR/calls")" -le "$damaged" ]; then head -c 4; else cat; fi | "$applet" "$@"
+        if [ "$applet" = sh ] && [ "$(grep -c ' dd of=' "$STATE_DIR/calls")" -le "$damaged" ]; then damage; else cat; fi | "$applet" "$@"
     }`;
 
 describe("copying a backup to a member", () => {
     const placedFile = (shell: Shell) => shell.file("data/backup-nonce.db");
 
-    it("renames the file only once the member reads back what was sent", () => {
+    it("renames the file only once all of it has arrived", () => {
         const shell = placing();
         const { status, said } = shell.run(`${LOCAL_EXEC}\nmember_runs() { :; }; damaged=2; place`);
         assert.equal(status, 0, said);
         assert.equal(placedFile(shell), "the backup");
-        assert.equal(said.match(/copy attempt \d of 3 failed: the copy has the wrong checksum/g)?.length, 2, said);
+        assert.equal(said.match(/copy attempt \d of 3 failed: the copy has the wrong size/g)?.length, 2, said);
         assert.match(shell.file("state/place/calls")!, /^--namespace=default exec -i set-1 -c etcd -- \/toolbox\/sh /);
         assert.equal(shell.file("data/backup-nonce.db.part"), undefined);
     });
+
+    for (const [what, code] of [
+        ["the manifest's hash", ""],
+        ["the hash of a snapshot that prepare.sh has replaced", "facts_set sha256 ''"],
+    ] as const) {
+        it(`compares ${what} before a rollback, because the members stop before they check the file`, () => {
+            const shell = placing();
+            const { status, said } = shell.run(`${LOCAL_EXEC}
+                ${code}
+                facts_set confirmation b@a1
+                member_runs() { :; }; damage() { tr b B; }; damaged=2; place`);
+            assert.deepEqual([status, placedFile(shell)], [0, "the backup"], said);
+            assert.equal(said.match(/failed: the copy has the wrong checksum/g)?.length, 2, said);
+        });
+    }
 
     it("leaves no file and reports the reason to pulumi up when every copy is damaged", () => {
         const shell = placing();
@@ -159,7 +175,7 @@ describe("copying a backup to a member", () => {
         assert.equal(shell.file("data/backup-nonce.db.part"), undefined);
         assert.match(
             out.at(-1)!,
-            /^event Warning Failed not restored: .*volume of set-1: the copy has the wrong checksum\. Nothing was changed/,
+            /^event Warning Failed not restored: .*volume of set-1: the copy has the wrong size\. Nothing was changed/,
         );
         assert.match(shell.file("work/verdict")!, /^place: .*Nothing was changed/);
     });

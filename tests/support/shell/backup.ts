@@ -333,7 +333,13 @@ export class Backup {
      * Runs the restore Job's first container to completion. `life` is the fact about the cluster that backup/place.sh
      * would write. The result's `file` is undefined if the fetch failed.
      */
-    static async fetch(cluster: Cluster, store: Access, wanted: string, life = "none", env: Record<string, string> = {}): Promise<Fetched> {
+    static async fetch(
+        cluster: Cluster,
+        store: Access,
+        wanted: string,
+        life = "none",
+        env: Record<string, string> = {},
+    ): Promise<Fetched> {
         const fetching = await Backup.make(cluster, store, { WANTED: wanted, ...env });
         fs.writeFileSync(fetching.pod.path("work/facts"), `life ${life}\n`);
         const code = await fetching.run("fetch");

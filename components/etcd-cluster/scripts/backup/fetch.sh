@@ -97,7 +97,7 @@ check_confirmation() {
     step_fail unconfirmed "the cluster has a quorum, so a restore would discard its writes since backup $(facts_get backup). If you want that, run 'pulumi config set confirmRollback $expected'; if not, unset recoverFrom and recoverSnapshot. See docs/disaster-recovery.md, 'Roll back to an earlier backup'"
 }
 
-# download: downloads and unpacks the snapshot, and checks it against its manifest.
+# download: downloads and unpacks the snapshot, and checks it against its manifest while prepare.sh starts an etcd from it.
 download() {
     local extension size
     extension=$(manifest_text file | grep -oE '([.]gz)?([.]enc)?$' || true)
@@ -105,6 +105,7 @@ download() {
     facts_set doing "downloading $CHOSEN (${size:-?} bytes)"
     if ! store_get_path "$CHOSEN.db$extension" "$SNAPSHOT$extension"; then step_fail store "cannot download $CHOSEN.db$extension: $STORE_ERROR"; fi
     archive_unpack "$CHOSEN.db$extension" "$extension"
+    facts_set downloaded yes
     if [ "$(sha256sum "$SNAPSHOT" | cut -c 1-64)" != "$(manifest_text sha256)" ]; then
         step_fail read-back "$CHOSEN.db$extension does not match the SHA-256 in its manifest ($(stat -c %s "$SNAPSHOT") bytes downloaded, ${size:-?} expected). Choose another backup"
     fi

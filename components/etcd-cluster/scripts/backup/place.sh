@@ -207,7 +207,7 @@ volume_is_expanded() {
     return 1
 }
 
-# place: copies the file and renames it only once its hash matches, so that the member never sees a partial file. A stream through
+# place: copies the file and renames it only once it is complete, so that the member never sees a partial file. A stream through
 # the API server can end early without an error.
 place() {
     local try
@@ -235,10 +235,27 @@ send() {
     target_exec "$SNAPSHOT" sh -c 'dd of="$1" bs=1M conv=fsync; exit' sh "$FILE.part"
 }
 
-# has_arrived: whether the file on the member's volume has the expected hash.
+# has_arrived: whether the file on the member's volume is complete. The member checks the hash at the end of the file before it
+# changes anything, so the size is enough, except for a rollback, which stops the members before that check.
 has_arrived() {
+    if [ -n "$(facts_get confirmation)" ]; then has_same_hash; else has_same_size; fi
+}
+
+# has_same_size: whether the copy is as large as SNAPSHOT; fails with KUBE_ERROR.
+has_same_size() {
+    target_exec /dev/null stat -c %s "$FILE.part" >"$STATE_DIR/there" || return 1
+    if [ "$(cat "$STATE_DIR/there")" = "$(stat -c %s "$SNAPSHOT")" ]; then return 0; fi
+    KUBE_ERROR='the copy has the wrong size'
+    return 1
+}
+
+# has_same_hash: whether the copy has the SHA-256 of SNAPSHOT, which is known unless prepare.sh has replaced the file; fails with
+# KUBE_ERROR.
+has_same_hash() {
+    local known
+    known=$(facts_get sha256)
     target_exec /dev/null sha256sum "$FILE.part" >"$STATE_DIR/there" || return 1
-    if [ "$(cut -c 1-64 "$STATE_DIR/there")" = "$(facts_get sha256)" ]; then return 0; fi
+    if [ "$(cut -c 1-64 "$STATE_DIR/there")" = "${known:-$(sha256sum "$SNAPSHOT" | cut -c 1-64)}" ]; then return 0; fi
     KUBE_ERROR='the copy has the wrong checksum'
     return 1
 }

@@ -29,10 +29,7 @@ main() {
     trap 'step_report_exit prepared' EXIT
     step_begin
     facts_set begun-prepare yes
-    until [ -n "$(facts_get fetched)" ]; do
-        if [ -n "$(facts_get ended)" ]; then return 0; fi
-        sleep 0.3
-    done
+    await_fact downloaded
     facts_set doing 'testing the backup in a temporary etcd'
     start_etcd
     if ! scratch_await_login; then
@@ -48,12 +45,22 @@ main() {
     facts_set prepared yes
 }
 
-# start_etcd: starts the temporary etcd, without a quota, and makes it accept the token of root_token.
+# await_fact FACT: waits until fetch.sh has recorded it, or exits if place.sh ends first.
+await_fact() {
+    until [ -n "$(facts_get "$1")" ]; do
+        if [ -n "$(facts_get ended)" ]; then exit 0; fi
+        sleep 0.3
+    done
+}
+
+# start_etcd: starts the temporary etcd, without a quota, and makes it accept the token of root_token. fetch.sh hashes the file
+# meanwhile. Nothing continues or is reported before that has passed, because a wrong hash explains every other failure.
 start_etcd() {
+    local started=yes
     repeated k >"$STATE_DIR/token-key"
-    if ! scratch_start --quota-backend-bytes=-1 --auth-token="jwt,sign-method=HS256,priv-key=$STATE_DIR/token-key"; then
-        step_fail restore "$SCRATCH_ERROR. Choose another backup"
-    fi
+    scratch_start --quota-backend-bytes=-1 --auth-token="jwt,sign-method=HS256,priv-key=$STATE_DIR/token-key" || started=no
+    await_fact fetched
+    if [ "$started" = no ]; then step_fail restore "$SCRATCH_ERROR. Choose another backup"; fi
 }
 
 # root_token: prints a JWT for root, which needs no password. Neither it nor its key is a secret: only the temporary etcd accepts
@@ -114,11 +121,11 @@ disarm_alarms() {
     grep -q alarm "$STATE_DIR/answer.$$"
 }
 
-# save_snapshot: replaces SNAPSHOT with the temporary etcd's data.
+# save_snapshot: replaces SNAPSHOT with the temporary etcd's data, to which the manifest's hash does not apply.
 save_snapshot() {
     rm "$SNAPSHOT"
+    facts_set sha256 ''
     query_etcd "$SAVE_SECONDS" "$RESTORED_URL" snapshot save "$SNAPSHOT" >/dev/null || step_fail restore "cannot save the corrected backup: $CTL_ERROR"
-    facts_set sha256 "$(sha256sum "$SNAPSHOT" | cut -c 1-64)"
 }
 
 main "$@"
