@@ -33,10 +33,19 @@ const DIRECTORIES: Record<Workload, string[]> = {
 export function scriptsFor(workload: Workload): Scripts {
     const files = fs
         .readdirSync(SCRIPTS_DIR, { recursive: true, encoding: "utf8" })
-        .filter((file) => file.endsWith(".sh") && DIRECTORIES[workload].includes(path.dirname(file).split("/")[0]!))
+        // Before sorting, because a backslash sorts differently from a slash.
+        .map((file) => file.replaceAll(path.sep, "/"))
+        .filter((file) => isScript(file) && DIRECTORIES[workload].includes(path.dirname(file).split("/")[0]!))
         .sort();
-    return Object.fromEntries(files.map((file) => [file, fs.readFileSync(path.join(SCRIPTS_DIR, file), "utf8")]));
+    return Object.fromEntries(files.map((file) => [file, readScript(file)]));
 }
+
+/** macOS keeps a file's attributes in `._NAME` on file systems that cannot store them. */
+const isScript = (file: string): boolean => file.endsWith(".sh") && !path.basename(file).startsWith(".");
+
+/** A copy on Windows may have CRLF line endings, which the shell cannot run. */
+const readScript = (file: string): string =>
+    fs.readFileSync(path.join(SCRIPTS_DIR, file), "utf8").replaceAll("\r\n", "\n");
 
 export const hashOf = (scripts: Scripts) =>
     createHash("sha256").update(JSON.stringify(scripts)).digest("hex").slice(0, 10);
