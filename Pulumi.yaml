@@ -1,5 +1,7 @@
 name: etcd
 description: A highly available etcd cluster on Kubernetes from a StatefulSet and readable shell scripts, without an operator.
+# Without this, Pulumi would run the `main` of package.json, which is the library.
+main: index.ts
 runtime:
   name: nodejs
   options:

@@ -3,7 +3,11 @@
 // transpiles.
 const { readFileSync } = require("fs");
 
-const OPTIONS = { jsc: { target: "es2022", parser: { syntax: "typescript" } }, module: { type: "commonjs" } };
+const OPTIONS = {
+    jsc: { target: "es2022", parser: { syntax: "typescript" } },
+    // import() must stay as it is, because @kubernetes/client-node is an ES module.
+    module: { type: "commonjs", ignoreDynamic: true },
+};
 
 if (/run-plugin/.test(process.argv[1])) {
     const { transformSync } = require("@swc/core");

@@ -44,7 +44,9 @@ function installDependencies() {
         return;
     }
     console.error("- installing the locked npm packages");
-    const { status } = spawnSync("npm", ["ci", "--no-audit", "--no-fund", "--loglevel=error"], {
+    // The CLI needs the development packages even with NODE_ENV=production. On Windows, only a shell can start npm.
+    const { status } = spawnSync("npm ci --include=dev --no-audit --no-fund --loglevel=error", {
+        shell: true,
         cwd: root,
         stdio: ["ignore", 2, 2],
     });

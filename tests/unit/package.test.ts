@@ -1,42 +1,120 @@
-// components/ is published as a package, so it must declare its dependencies in the versions that the tests use.
+// Three package.json files describe what users install: the root's is the npm package, that of components/ is the Pulumi
+// package for other languages, and that of stacks/ is the root program. Each must name the versions that the tests use.
 import assert from "assert";
+import { spawnSync } from "child_process";
 import * as fs from "fs";
 import { isBuiltin } from "module";
 import * as path from "path";
 
-const ROOT = path.join(__dirname, "../..");
+import { parse } from "yaml";
+
+import { CHECKOUT } from "../../tools/support/paths";
+import { sourceFiles } from "../../tools/test-runner/source-files";
+
+type Versions = Record<string, string>;
 
 interface Manifest {
+    name: string;
     version: string;
-    dependencies: Record<string, string>;
-    devDependencies?: Record<string, string>;
+    workspaces?: string[];
+    dependencies: Versions;
+    peerDependencies?: Versions;
+    devDependencies?: Versions;
 }
-const manifest = (directory: string) =>
-    JSON.parse(fs.readFileSync(path.join(ROOT, directory, "package.json"), "utf8")) as Manifest;
 
-describe("the component's package", () => {
-    const [own, root] = [manifest("components"), manifest(".")];
+interface Lockfile {
+    packages: Record<string, { version: string; integrity?: string; dev?: boolean; dependencies?: Versions }>;
+}
 
-    it("uses the same versions as the project", () => {
-        const all = { ...root.devDependencies, ...root.dependencies };
-        assert.equal(own.version, root.version);
-        for (const [name, version] of Object.entries(own.dependencies)) {
-            assert.equal(version, all[name], name);
+const read = (file: string): string => fs.readFileSync(path.join(CHECKOUT, file), "utf8");
+const manifest = (directory: string): Manifest => JSON.parse(read(`${directory}/package.json`)) as Manifest;
+const locked = (directory: string): Lockfile["packages"] =>
+    (JSON.parse(read(`${directory}/package-lock.json`)) as Lockfile).packages;
+
+/** The packages that the TypeScript files in these directories load at run time. */
+function importsOf(...directories: string[]): string[] {
+    const names = directories
+        .flatMap((directory) => sourceFiles(CHECKOUT, directory))
+        .filter((file) => file.endsWith(".ts"))
+        .flatMap((file) => [...read(file).matchAll(/(?:^import (?!type )[^;]*? from |await import\()"([^."][^"]*)"/gm)])
+        .map(([, name]) => /^(@[^/]+\/)?[^/]+/.exec(name!)![0])
+        .filter((name) => !isBuiltin(name));
+    assert.ok(names.includes("@pulumi/pulumi"));
+    return [...new Set(names)];
+}
+
+const missingFrom = (declared: Versions, names: string[]): string[] => names.filter((name) => !(name in declared));
+
+describe("the packages", () => {
+    const [root, plugin, program] = [manifest("."), manifest("components"), manifest("stacks")];
+    const tested = { ...root.devDependencies, ...root.dependencies };
+
+    it("have one name and version, and pin the versions that the tests use", () => {
+        assert.deepEqual([root.name, plugin.name], ["etcd-cluster", "etcd-cluster"]);
+        for (const { name, version, dependencies } of [plugin, program]) {
+            assert.equal(version, root.version, name);
+            Object.entries(dependencies).forEach(([each, pin]) => assert.equal(pin, tested[each], `${name}: ${each}`));
         }
         const example = manifest("examples/typescript").dependencies["etcd-cluster"];
-        assert.equal(path.basename(example!), `etcd-cluster-${own.version}.tgz`);
+        assert.equal(path.basename(example!), `etcd-cluster-${root.version}.tgz`);
     });
 
-    it("declares every package that it imports at run time", () => {
-        const files = fs.readdirSync(path.join(ROOT, "components"), { recursive: true, encoding: "utf8" });
-        const imported = files
-            .filter((name) => name.endsWith(".ts") && !name.startsWith("node_modules"))
-            .map((name) => fs.readFileSync(path.join(ROOT, "components", name), "utf8"))
-            .flatMap((text) => [...text.matchAll(/^import (?!type )[^;]*? from "([^."][^"]*)";$/gm)])
-            .map(([, name]) => /^(@[^/]+\/)?[^/]+/.exec(name!)![0])
-            .filter((name) => !isBuiltin(name));
-        assert.ok(imported.includes("@pulumi/kubernetes"));
-        const missing = [...new Set(imported)].filter((name) => !(name in own.dependencies));
-        assert.deepEqual(missing, []);
+    describe("the npm package", () => {
+        it("declares every package that the component and the policy pack import", () => {
+            const declared = { ...root.dependencies, ...root.peerDependencies };
+            assert.deepEqual(missingFrom(declared, importsOf("components", "stacks/policy")), []);
+        });
+
+        it("takes Pulumi's SDKs from the user's project, from the tested version on", () => {
+            const sdks = Object.entries(tested).filter(([name]) => name.startsWith("@pulumi/"));
+            assert.deepEqual(root.peerDependencies, Object.fromEntries(sdks.map(([name, pin]) => [name, `^${pin}`])));
+        });
+
+        it("is not built by npm ci in a checkout", () => {
+            // The build would start Node.js again, so with this preload every attempt to build fails.
+            const script = path.join(CHECKOUT, "tools/codegen/package/prepare.mjs");
+            const preload = "data:text/javascript,process.execPath='/no/such/node'";
+            const statusIn = (project: string): number | null =>
+                spawnSync(process.execPath, ["--import", preload, script], {
+                    env: { npm_config_local_prefix: project },
+                }).status;
+            assert.equal(statusIn(CHECKOUT), 0);
+            assert.equal(statusIn(path.join(CHECKOUT, "examples/typescript")), 1);
+        });
+    });
+
+    describe("the Pulumi package", () => {
+        it("declares every package that the component imports", () => {
+            assert.deepEqual(missingFrom(plugin.dependencies, importsOf("components")), []);
+        });
+
+        it("is no workspace, because Pulumi would install the whole repository's dependencies", () => {
+            assert.deepEqual(root.workspaces, ["stacks"]);
+        });
+
+        it("locks its dependencies to the files that the tests use", () => {
+            const { "": own, ...packages } = locked("components");
+            assert.deepEqual(own!.dependencies, plugin.dependencies);
+            const known = new Set(Object.values(locked(".")).map(({ integrity }) => integrity));
+            assert.deepEqual(
+                Object.keys(packages).filter((name) => !known.has(packages[name]!.integrity)),
+                [],
+            );
+        });
+    });
+
+    describe("the root program", () => {
+        it("has its imports and its compiler after npm ci --omit=dev", () => {
+            const packages = locked(".");
+            const needed = [...importsOf("index.ts", "components", "stacks"), "@swc/core", "ts-node", "typescript"];
+            assert.deepEqual(
+                needed.filter((name) => packages[`node_modules/${name}`]!.dev),
+                [],
+            );
+        });
+
+        it("starts at index.ts, not at the library's entry point", () => {
+            assert.equal((parse(read("Pulumi.yaml")) as { main: string }).main, "index.ts");
+        });
     });
 });

@@ -15,6 +15,7 @@ import { systemTools } from "../toolchain/packages";
 import { patroniEnvironment } from "../toolchain/patroni";
 import { ADOPTED_ETCD, OTHER_ETCDS } from "../toolchain/pins";
 import { otherEtcd } from "../toolchain/recipes";
+import { userProjects } from "../toolchain/user-projects";
 import { installing, withTools } from "./environment";
 import { functionTests, mocha, scriptTests, testsOf } from "./mocha";
 import { TestCluster } from "./test-cluster";
@@ -243,8 +244,10 @@ export const drills = onOneNode(
 );
 
 export const examples: Tier = {
-    ...onOneNode("examples", ["pulumi-yaml"], async () => ({ env: { TEST_EXAMPLES: await examplePrograms() } })),
-    inputs: ["examples"],
+    ...onOneNode("examples", ["pulumi-yaml"], async () => ({
+        env: { TEST_EXAMPLES: await examplePrograms(), TEST_USER_PROJECTS: await userProjects() },
+    })),
+    inputs: ["examples", "package.json"],
 };
 
 export const clients: Tier = {

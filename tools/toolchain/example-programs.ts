@@ -31,7 +31,7 @@ export async function examplePrograms(): Promise<string> {
         await must([generator!, schema, language, at(language, "sdks/etcd-cluster")]);
     }
     await step("preparing examples/typescript", async () => {
-        await npmPackage(path.join(directory, "dist"));
+        npmPackage(path.join(directory, "dist"));
         await must(["npm", "install", "--no-audit", "--no-fund", "--silent"], { cwd: at("typescript") });
     });
     await step("preparing examples/python", async () => {

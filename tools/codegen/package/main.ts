@@ -4,10 +4,9 @@ import * as path from "path";
 import { CHECKOUT } from "../../support/paths";
 import { npmPackage } from "./npm-package";
 
-npmPackage(path.join(CHECKOUT, "dist")).then(
-    (file) => console.log(path.relative(process.cwd(), file)),
-    (error: Error) => {
-        console.error(error.message);
-        process.exitCode = 1;
-    },
-);
+try {
+    console.log(path.relative(process.cwd(), npmPackage(path.join(CHECKOUT, "dist"))));
+} catch (error) {
+    console.error((error as Error).message);
+    process.exitCode = 1;
+}

@@ -1,0 +1,108 @@
+// An empty TypeScript project with the newest Pulumi SDKs installs the package, from the tarball or from a git URL.
+import assert from "assert";
+import { spawn } from "child_process";
+import { once } from "events";
+import * as fs from "fs";
+import * as path from "path";
+import { createInterface } from "readline";
+import { promisify } from "util";
+
+import { credentials } from "@grpc/grpc-js";
+import { AnalyzerClient } from "@pulumi/pulumi/proto/analyzer_grpc_pb";
+import type { AnalyzerInfo } from "@pulumi/pulumi/proto/analyzer_pb";
+import { Empty } from "google-protobuf/google/protobuf/empty_pb";
+
+import { policies } from "../../../stacks/policy/policies";
+import { must } from "../../../tools/support/run";
+import { secretOf } from "../../support/e2e/application-secret";
+import { kubectl } from "../../support/e2e/kubectl";
+import { login, put } from "../../support/shell/client";
+import { trust } from "../../support/trust";
+
+const PACKAGE = "node_modules/etcd-cluster";
+
+interface Lockfile {
+    packages: Record<string, { dependencies?: object; peerDependencies?: object }>;
+}
+
+const projectOf = (source: string): string => path.join(process.env.TEST_USER_PROJECTS!, source);
+
+/** Starts a policy pack as the language host does, which the stand-in host cannot, and returns its rules' names. */
+async function rulesOf(pack: string): Promise<string[]> {
+    const runner = require.resolve("@pulumi/pulumi/cmd/run-policy-pack", { paths: [pack] });
+    const child = spawn(process.execPath, [runner, "", pack], { cwd: pack, stdio: ["ignore", "pipe", "inherit"] });
+    try {
+        const lines = createInterface(child.stdout);
+        const [port] = (await Promise.race([once(lines, "line"), once(lines, "close")])) as [string?];
+        assert.match(port ?? "no output", /^\d+$/);
+        const client = new AnalyzerClient(`127.0.0.1:${port}`, credentials.createInsecure());
+        const info = await promisify<Empty, AnalyzerInfo>(client.getAnalyzerInfo.bind(client))(new Empty());
+        client.close();
+        return info.getPoliciesList().map((policy) => policy.getName());
+    } finally {
+        child.kill();
+    }
+}
+
+describe("the npm package", function () {
+    this.timeout(900_000);
+
+    for (const source of ["tarball", "git"]) {
+        it(`from ${source} adds no compiler and no second copy of a Pulumi SDK`, () => {
+            const lockfile = fs.readFileSync(path.join(projectOf(source), "package-lock.json"), "utf8");
+            const { packages } = JSON.parse(lockfile) as Lockfile;
+            const sdks = ["kubernetes", "policy", "pulumi", "random", "tls"].map((name) => `@pulumi/${name}`);
+            assert.deepEqual(
+                Object.keys(packages).filter((name) => /\/(@pulumi\/[^/]+|@swc\/[^/]+|ts-node|typescript)$/.test(name)),
+                // typescript is the project's own.
+                [...sdks, "typescript"].map((name) => `node_modules/${name}`),
+            );
+            const { dependencies, peerDependencies } = packages[PACKAGE]!;
+            assert.ok(!("typescript" in { ...dependencies, ...peerDependencies }));
+        });
+
+        it(`from ${source} has a policy pack that serves every rule`, async () => {
+            const pack = path.join(projectOf(source), PACKAGE, "dist/stacks/policy");
+            assert.match(fs.readFileSync(path.join(pack, "PulumiPolicy.yaml"), "utf8"), /^main: index\.js$/m);
+            assert.deepEqual((await rulesOf(pack)).sort(), policies.map(({ name }) => name).sort());
+        });
+    }
+
+    it("has the same files from both sources, including the README", () => {
+        const filesOf = (source: string): string[] =>
+            fs.readdirSync(path.join(projectOf(source), PACKAGE), { recursive: true, encoding: "utf8" }).sort();
+        assert.deepEqual(filesOf("git"), filesOf("tarball"));
+        assert.ok(filesOf("git").includes("README.md"));
+    });
+
+    it("has type declarations that need no other package", async () => {
+        await must([process.execPath, "node_modules/typescript/bin/tsc", "--noEmit"], { cwd: projectOf("git") });
+    });
+
+    it("creates a cluster from the git install, in which the tarball install changes nothing", async () => {
+        const namespace = "installation";
+        const state = fs.mkdtempSync(path.join(process.env.TEST_USER_PROJECTS!, "state-"));
+        const env = { ...process.env, PULUMI_BACKEND_URL: `file://${state}`, PULUMI_CONFIG_PASSPHRASE: "test" };
+        const pulumi = (source: string, ...args: string[]): Promise<string> =>
+            must(["pulumi", ...args, "--stack", "test", "--non-interactive"], { cwd: projectOf(source), env });
+        await kubectl("create", "namespace", namespace);
+        try {
+            await pulumi("git", "stack", "init");
+            await pulumi("git", "config", "set", "namespace", namespace);
+            await pulumi("git", "config", "set", "replicas", "1");
+            await pulumi("git", "up", "--yes", "--skip-preview");
+
+            const name = "infra-etcd-cluster";
+            const secret = await secretOf({ namespace, name }, "orders");
+            trust(`${namespace}/${name}`, secret["ca.crt"]);
+            const token = await login(secret.endpoint, secret.password, undefined, secret.username);
+            await put(secret.endpoint, "/orders/1", "paid", token);
+
+            const config = "Pulumi.test.yaml";
+            fs.copyFileSync(path.join(projectOf("git"), config), path.join(projectOf("tarball"), config));
+            await pulumi("tarball", "preview", "--expect-no-changes");
+        } finally {
+            await kubectl("delete", "namespace", namespace, "--wait=false");
+        }
+    });
+});
