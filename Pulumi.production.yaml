@@ -20,8 +20,8 @@ config:
       memory: 4Gi
     limits:
       memory: 4Gi
-  # Members are evicted last and can preempt other pods. This class always exists, but some clusters allow it only in kube-system.
-  # etcd:priorityClassName: system-cluster-critical
+  # Members are evicted last and can preempt other pods. Create the class first: see docs/production.md, 'Dedicated nodes'.
+  # etcd:priorityClassName: etcd
   # Only `pulumi up` renews generated certificates, so run it at least once a year. `tls: cert-manager` renews them automatically.
   etcd:tls: generated
   # Only these namespaces can reach the client port, provided that the network enforces NetworkPolicies.
