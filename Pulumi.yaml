@@ -12,298 +12,212 @@ runtime:
 # `npm run generate` writes this block from components/etcd-cluster/config/settings/.
 config:
   replicas:
-    type: integer
     default: 3
     description: Number of members, 1 to 9. An even number causes a warning, because it tolerates no more failures than the odd number below it. A change adds or removes one member at a time, without restarts.
   initialClusterSize:
-    type: integer
     default: 0
     description: Number of members that bootstrap the cluster together. The rest join one at a time. 0 means the smaller of 3 and replicas. A change has no effect after bootstrap.
   name:
-    type: string
     default: infra-etcd-cluster
     description: Name of the StatefulSet and prefix of all other objects; a DNS label of at most 52 characters. A change is refused.
   namespace:
-    type: string
     default: default
     description: Namespace of the cluster. It must exist. A change is refused.
   resources:
-    type: object
     default: {}
     description: Requests and limits of the etcd container (sizing). For a busy cluster, start with 4 CPUs and 4Gi. Omitted values keep their defaults. {} means requests of 100m CPU and 256Mi memory; a memory limit of the quota plus 768Mi, at least 1Gi. A change restarts one member at a time.
   affinity:
-    type: string
     default: soft
     description: "Spread members across nodes: soft (preferred), hard (one member per node) or none. A change restarts one member at a time."
   version:
-    type: string
     default: ""
     description: "etcd version: 3.5.33+, 3.6.14+ or 3.7.1+; with allowVulnerableVersion also 3.4.42+, 3.5.32+, 3.6.12+. Empty means the version in the tag of image, otherwise 3.6.16. A change restarts one member at a time; skipping a minor version is refused, and so is a minor downgrade without allowDowngrade."
   allowVulnerableVersion:
-    type: boolean
     default: false
     description: Allow a version with known vulnerabilities. Not needed to upgrade from such a version. A change has no effect by itself.
   allowDowngrade:
-    type: boolean
     default: false
     description: "Allow a downgrade by one minor version: 3.7 to 3.6, or 3.6 to 3.5. Unset it afterwards. A change has no effect by itself."
   image:
-    type: string
     default: ""
     description: Image with etcd and etcdctl on its PATH. It needs no shell. Empty means gcr.io/etcd-development/etcd:v<version>. A change restarts one member at a time.
   toolboxImage:
-    type: string
     default: ""
     description: Image with a static /bin/busybox, which runs the scripts. Empty means docker.io/library/busybox:1.37.0-musl. A change restarts one member at a time.
   kubectlImage:
-    type: string
     default: ""
     description: Image with /bin/kubectl, which the scripts use to call the API server. Empty means registry.k8s.io/kubectl:v1.34.4. A change restarts one member at a time.
   imagePullPolicy:
-    type: string
     default: IfNotPresent
     description: Always, IfNotPresent or Never, for all images. A change restarts one member at a time.
   imageRegistry:
-    type: string
     default: ""
     description: Mirror that holds the default images under their full names, such as <imageRegistry>/docker.io/library/busybox. It does not apply to images that you set. Empty means none. A change restarts one member at a time.
   etcdFlags:
-    type: object
     default: {}
     description: 'etcd flags by name. Flags that the program manages are refused. {} means etcd''s defaults, except that snapshot-count, snapshot-catchup-entries and max-wals are sized to fit the memory and the volume. A change restarts one member at a time. Example: pulumi config set --path ''etcdFlags["heartbeat-interval"]'' 500; pulumi config set --path ''etcdFlags["election-timeout"]'' 5000.'
   enableV2:
-    type: boolean
     default: false
     description: Also serve the v2 API, with the same root password. Requires etcd 3.4 or 3.5. A change restarts one member at a time.
   imagePullSecrets:
-    type: array
-    items:
-      type: string
     default: []
     description: "Pull Secrets for a private registry. [] means none. A change restarts one member at a time. Example: pulumi config set --path 'imagePullSecrets[0]' registry."
   tolerations:
-    type: array
-    items:
-      type: object
     default: []
     description: Tolerations of the pods, for example for dedicated nodes. [] means none. A change restarts one member at a time.
   nodeSelector:
-    type: object
     default: {}
     description: Labels of the nodes that the pods may run on. {} means none. A change restarts one member at a time.
   priorityClassName:
-    type: string
     default: ""
     description: PriorityClass of the pods. Empty means the Kubernetes cluster's default. A change restarts one member at a time.
   topologySpread:
-    type: string
     default: soft
     description: "Spread members across zones: soft (preferred), hard (a pod stays Pending rather than skew the spread) or none. A change restarts one member at a time."
   podLabels:
-    type: object
     default: {}
     description: Additional labels of the pods. {} means none. A change restarts one member at a time.
   podAnnotations:
-    type: object
     default: {}
     description: Annotations of the pods. They can also enable service mesh injection, which is off by default. {} means none. A change restarts one member at a time.
   commonLabels:
-    type: object
     default: {}
     description: Additional labels of all objects and pods. PVCs keep their labels. {} means none. A change restarts one member at a time.
   helperResources:
-    type: object
     default: {}
     description: Requests and limits of init containers and Jobs. Omitted values keep their defaults. {} means requests of 10m to 100m CPU and 16Mi to 64Mi memory; memory limits of 128Mi to 256Mi. A change restarts one member at a time.
   podSecurity:
-    type: string
     default: fixed
     description: "User and group of the pods: fixed (65532), or platform to let a platform such as OpenShift assign them. A change restarts one member at a time."
   pod:
-    type: object
     default: {}
     description: Partial PodSpec merged last into all pods, for sidecars, volumes, host aliases or security contexts. Fields that the scripts depend on are refused. {} means none. A change restarts one member at a time.
   preflightChecks:
-    type: boolean
     default: true
     description: Check that the namespace exists and that Kubernetes admits the pods. Turn it off if a check is wrong for your cluster. A change has no effect on the cluster.
   storageClass:
-    type: string
     default: ""
     description: StorageClass of the volumes. Empty means the Kubernetes cluster's default class, or no class with storageSelector. A change is refused.
   storageSize:
-    type: string
     default: 1Gi
     description: Size of each member's volume, at least 256Mi. The default suits a trial; 5Gi holds etcd's usual quota of 2Gi. A change expands the volumes in place, then restarts one member at a time if the quota changes; shrinking is refused.
   quotaBackendBytes:
-    type: string
     default: ""
     description: "Database size at which etcd rejects writes; at least 16Mi and less than storageSize. Empty means derived from storageSize: 256Mi for 1Gi, at most 2Gi. A change restarts one member at a time."
   autoCompaction:
-    type: string
     default: 1h
     description: "How long etcd keeps old revisions: 5m to 168h, a count such as 1000 revisions (etcd's revision compaction mode), or off. A change restarts one member at a time."
   defragmentation:
-    type: string
     default: off
     description: Cron schedule in UTC, such as 47 * * * *, for defragmenting the members that need it, or off. A change is applied in place, without restarts.
   storageSelector:
-    type: object
     default: {}
     description: 'Labels of existing PersistentVolumes that the PVCs must bind to. {} means none. A change is refused. Example: pulumi config set --path ''storageSelector["k8s.cloud/storage-type"]'' ceph-rbd.'
   clientServiceType:
-    type: string
     default: ClusterIP
     description: "Type of the client Service: ClusterIP, NodePort or LoadBalancer. A change is applied in place."
   nodePort:
-    type: integer
     default: 0
     description: Node port of the client Service, 30000 to 32767. Requires NodePort or LoadBalancer. 0 means chosen by Kubernetes. A change is applied in place.
   serviceAnnotations:
-    type: object
     default: {}
     description: Annotations of the client Service, for example to request an internal load balancer. {} means none. A change is applied in place.
   loadBalancerSourceRanges:
-    type: array
-    items:
-      type: string
     default: []
     description: CIDR ranges that may connect to the load balancers. Requires LoadBalancer. [] means any address. A change is applied in place.
   loadBalancerClass:
-    type: string
     default: ""
     description: Load balancer implementation to use. Requires LoadBalancer. Empty means the Kubernetes cluster's default. A change needs an intermediate pulumi up without a load balancer, because Kubernetes cannot change the class in place.
   memberServices:
-    type: object
     default: {}
     description: "One Service per member, for external clients that do their own load balancing. {} means none. A change is applied in place. Example: pulumi config set --path memberServices.type LoadBalancer; pulumi config set --path memberServices.host etcd-%d.example.org."
   clientNamespaces:
-    type: array
-    items:
-      type: string
     default: []
     description: "Namespaces that the NetworkPolicy allows to reach the client port. Requires ClusterIP. [] means any namespace. A change is applied in place. Example: pulumi config set --path 'clientNamespaces[0]' apps."
   monitoringNamespace:
-    type: string
     default: ""
     description: Namespace that the NetworkPolicy allows to reach the metrics port, 2381. Empty means none. A change is applied in place.
   egress:
-    type: string
     default: open
     description: open does not limit outgoing connections. restricted adds a NetworkPolicy that allows only DNS, the members and the API server. A change is applied in place.
   apiServerCidrs:
-    type: array
-    items:
-      type: string
     default: []
     description: "CIDR ranges of the Kubernetes API server; pods may reach all their TCP ports. Requires egress: restricted. [] means ports 443 and 6443 on any address. A change is applied in place."
   externalHost:
-    type: string
     default: ""
     description: Host name or IP address that external clients connect to. It goes into the certificate and the output externalEndpoint. Empty means none. A change is applied in place.
   clusterDomain:
-    type: string
     default: cluster.local
     description: DNS domain of the Kubernetes cluster. A change is refused with TLS; without TLS, it restarts one member at a time and updates the URLs in the member list.
   auth:
-    type: boolean
     default: true
     description: Whether clients must log in. See Turn authentication off. A change restarts one member at a time.
   authTokenType:
-    type: string
     default: ""
     description: "The kind of login token: simple or jwt. Empty means simple; a stack that is older than this setting keeps jwt. A change restarts one member at a time, and needs care."
   authTokenTtl:
-    type: string
     default: ""
     description: "How long a login token is valid: a simple token after its last use, and a JWT after the login. Empty means 24h for simple tokens, 10m for JWTs. A change restarts one member at a time."
   rootPassword:
-    type: string
     default: ""
     description: Root password, 8 to 72 printable ASCII characters. Set it with --secret. Empty means generated. A change is refused without previousRootPassword; with it, the password is rotated without a restart.
   previousRootPassword:
-    type: string
     default: ""
     description: The current password (the output rootPassword), during a rotation. The new password must not contain spaces. Set it with --secret, and unset it after pulumi up succeeds. Empty means none. A change has no effect by itself.
   rootPasswordSecret:
-    type: string
     default: ""
     description: An existing Secret with the root password, instead of rootPassword. Empty means none. A change is refused.
   rootPasswordSecretKey:
-    type: string
     default: password
     description: The key that holds the password in rootPasswordSecret. A change restarts one member at a time.
   initialClusterToken:
-    type: string
     default: ""
     description: Identifies the cluster's data; 1 to 64 characters of A-Z a-z 0-9 . _ -. Set it to reuse the PVCs of a destroyed stack. Empty means generated. A change is refused.
   jwtKeyGeneration:
-    type: integer
     default: 0
     description: "With authTokenType: jwt: generation of the key that signs login tokens. Raise it to rotate the key. A change restarts one member at a time."
   clients:
-    type: object
     default: {}
     description: "etcd users for applications, by name. Each gets its own permissions and Secret. {} means none. A change is applied in place, without restarts. Example: pulumi config set --path 'clients.orders.access[0].prefix' /orders/."
   tls:
-    type: string
     default: generated
     description: "Source of the certificates: generated (a private CA, renewed by pulumi up), secret (from tlsSecret), cert-manager, or off for plain HTTP. A change is refused."
   tlsSecret:
-    type: string
     default: ""
     description: "With tls: secret: an existing Secret with ca.crt, tls.crt and tls.key. Empty means none. A change is refused; members load new contents of the Secret without a restart."
   tlsIssuer:
-    type: string
     default: ""
     description: "With tls: cert-manager: the issuer, as the NAME of an Issuer, ClusterIssuer/NAME or KIND.GROUP/NAME. Empty means a private CA that cert-manager creates. A change is refused."
   tlsClientAuth:
-    type: boolean
     default: false
     description: Require client certificates signed by the CA (mTLS). The common name is the etcd user. A change restarts one member at a time.
   tlsExtraNames:
-    type: array
-    items:
-      type: string
     default: []
     description: "More host names and IP addresses for the members' certificate. [] means none. A change restarts no member; the new certificate is served within a minute or two. Example: pulumi config set --path 'tlsExtraNames[0]' etcd.example.org."
   tlsCaGenerations:
-    type: array
-    items:
-      type: integer
     default: []
     description: "With tls: generated: the CA generations. The first signs, and all are trusted. To rotate the CA, apply [1,2], [2,1] and [2] in turn. [] means [1]. A change restarts one member at a time; a step that would break trust between members is refused."
   recoverFrom:
-    type: integer
     default: -1
     description: Ordinal of the member to recover from after a lost quorum. Unset it afterwards. -1 means none. A change requests one recovery, which is refused while the cluster has a quorum.
   recoverSnapshot:
-    type: string
     default: ""
     description: With recoverFrom, restore a backup (backup:latest, backup:TIME, backup:NAME) or a snapshot file on that member's volume instead of using its data. Unset it together with recoverFrom. Empty means none. A change requests a new recovery.
   confirmRollback:
-    type: string
     default: ""
     description: Confirms that a serving cluster is rolled back to the backup that recoverSnapshot selects. pulumi up prints the value, which works once. Empty means none. A change stops client writes, takes a safety backup and restores, if the value matches.
   acceptVolumes:
-    type: string
     default: ""
     description: Any new value, such as a date. Confirms that all volumes were rolled back on purpose. Empty means none. A change starts the fenced members on their volumes, and does not affect other members.
   adopt:
-    type: boolean
     default: false
     description: Adopt a running StatefulSet of the same name, with its data. Auth stays unchanged until you unset this. A change restarts one member at a time; unsetting it enables auth.
   joinExisting:
-    type: array
-    items:
-      type: string
     default: []
     description: Client URLs of a running etcd cluster to join instead of bootstrapping. Auth stays unchanged until you unset this. [] means none. A change restarts one member at a time; the peer port is open to everyone while it is set.
   backup:
-    type: object
     default: {}
     description: "Backups on a schedule to an existing volume, s3 or gcs bucket, or azure container. A backup counts only after it was restored and compared with the members. {} means none. A change is applied in place, without restarts. Example: pulumi config set --path backup.schedule '0 * * * *'; pulumi config set --path backup.volume etcd-backups."
   monitoring:
-    type: object
     default: {}
     description: "Alerts and a dashboard for the Prometheus operator and Grafana. Requires monitoringNamespace. {} means none. A change is applied in place, without restarts. Example: pulumi config set --path monitoring.enabled true; pulumi config set --path monitoringNamespace monitoring."

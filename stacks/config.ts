@@ -1,12 +1,15 @@
 /**
- * Converts a stack's configuration to the component's arguments, by each setting's `kind`. It does not validate: a value that
+ * Converts a stack's configuration to the component's normalized arguments. It does not validate: a value that
  * cannot be converted is passed on unchanged, so that the component reports it with all other problems.
  */
 import * as pulumi from "@pulumi/pulumi";
 
 import type { EtcdClusterArgs } from "../components";
+import { normalized } from "../components/etcd-cluster/config/normalize";
+import { integer } from "../components/etcd-cluster/config/normalize/scalars";
 import { EACH_SETTING } from "../components/etcd-cluster/config/settings";
 import type { AnySetting } from "../components/etcd-cluster/config/settings/setting";
+import { warnAboutConfig } from "./config-warnings";
 
 export function clusterArgs(config = new pulumi.Config()): EtcdClusterArgs {
     const prefix = `${config.name}:`;
@@ -19,50 +22,34 @@ export function clusterArgs(config = new pulumi.Config()): EtcdClusterArgs {
     const entries = keys.map((key): [string, unknown] => {
         // Secrets are read as plain values so that they can be validated. The component marks them as secret again.
         const text = pulumi.runtime.getConfig(`${prefix}${key}`);
-        return [key, text === undefined || text === "" ? undefined : valueOf(key, text, settings.get(key))];
+        return [key, text === undefined || text === "" ? undefined : valueOf(text, settings.get(key))];
     });
-    return Object.fromEntries(entries.filter(([, value]) => value !== undefined));
+    const args = normalized(Object.fromEntries(entries.filter(([, value]) => value !== undefined)));
+    warnAboutConfig(config.name, args);
+    return args;
 }
 
 /** Undefined for the placeholders that mean "not set" in Pulumi.yaml, such as 0, {} and []. */
-function valueOf(key: string, text: string, setting?: AnySetting): unknown {
+function valueOf(text: string, setting?: AnySetting): unknown {
     switch (setting?.kind) {
-        case "integer":
-            return integer(text, setting.default === undefined ? Number(setting.unset ?? 0) : undefined);
-        case "boolean":
-            return text === "true" || text === "false" ? text === "true" : text;
+        case "integer": {
+            const value = integer(text) ?? text;
+            return setting.default === undefined && value === (setting.unset ?? 0) ? undefined : value;
+        }
         case "integers":
-            return object(text);
-        case "structure":
-            // A PodSpec has real numbers and booleans, which must keep their types.
-            return object(text, key === "pod" ? undefined : asText);
         case "texts":
         case "object":
-            return object(text, asText);
+            return structure(text);
         default:
             return text;
     }
 }
 
-function integer(text: string, unset: number | undefined): unknown {
-    const value = Number(text);
-    if (text.trim() === "" || Number.isNaN(value)) {
-        return text;
-    }
-    return value === unset ? undefined : value;
-}
-
-/**
- * `pulumi config set --path` stores values such as `4` or `true` unquoted, but Kubernetes wants strings except for
- * tolerationSeconds.
- */
-const asText = (key: string, value: unknown) =>
-    key !== "tolerationSeconds" && (typeof value === "number" || typeof value === "boolean") ? String(value) : value;
-
-function object(text: string, reviver?: typeof asText): unknown {
+/** The engine passes lists and maps as JSON. Any other text may be a single item of a list. */
+function structure(text: string): unknown {
     try {
-        const value: unknown = JSON.parse(text, reviver);
-        return typeof value === "object" && value !== null && Object.keys(value).length === 0 ? undefined : value;
+        const value = /^\s*[[{]/.test(text) ? (JSON.parse(text) as object) : text;
+        return Object.keys(value).length === 0 ? undefined : value;
     } catch {
         return text;
     }

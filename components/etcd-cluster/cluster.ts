@@ -5,6 +5,7 @@ import type { EtcdClusterArgs } from "./args";
 import { backupLocation, registerBackups, registerBackupSchedule, registerRestore } from "./backup";
 import { registerClients } from "./clients";
 import { frozenInputs } from "./config/guards/immutable";
+import { normalized } from "./config/normalize";
 import { optionsOf, resolved } from "./config/outputs";
 import { validate } from "./config/validation/validate";
 import { logWarnings } from "./config/validation/warnings";
@@ -69,6 +70,7 @@ export class EtcdCluster extends pulumi.ComponentResource {
     // Pulumi's schema inference cannot describe a pod spec, so `pod` is untyped here. ../index.ts restores its type.
     // eslint-disable-next-line @typescript-eslint/no-explicit-any
     constructor(name: string, args: EtcdClusterArgs<any> = {}, opts: pulumi.ComponentResourceOptions = {}) {
+        args = normalized(args);
         validate(args);
         const options = optionsOf(args);
         const hooks = guardHooks(name, args);

@@ -5,12 +5,47 @@ import assert from "assert";
 import * as fc from "fast-check";
 
 import type { EtcdClusterArgs } from "../../components";
+import { normalized } from "../../components/etcd-cluster/config/normalize";
 import { problemsOf } from "../../components/etcd-cluster/config/validation/validate";
 import { plausibleArgs, SEED } from "../support/unit/arbitrary-args";
+import { borderlineArgs, borderlineTimes } from "../support/unit/borderline-args";
 import { madeByControllers, registeredObjects } from "../support/registered-objects";
 import { environment } from "../support/shell/environment";
 
 const RUNS = 40;
+const BORDERLINE_RUNS = 15;
+
+interface Schema {
+    type?: string;
+    $ref?: string;
+    allOf?: Schema[];
+    items?: Schema;
+    properties?: Record<string, Schema>;
+    additionalProperties?: Schema;
+}
+
+/** For each type, a value of another type and what it means. */
+const MISTYPED: Record<string, [given: unknown, meant: unknown]> = {
+    string: [2, "2"],
+    integer: ["2", 2],
+    boolean: ["false", false],
+    "io.k8s.apimachinery.pkg.util.intstr.IntOrString": ["2", 2],
+    "io.k8s.apimachinery.pkg.api.resource.Quantity": [2, 2],
+};
+
+/** A value with every field of the schema. `side` selects from MISTYPED. */
+function everyField(schema: Schema, schemas: Record<string, Schema>, side: 0 | 1): unknown {
+    const name = (schema.allOf?.[0] ?? schema).$ref?.split("/").at(-1);
+    const of = (part: Schema): unknown => everyField(part, schemas, side);
+    if (name !== undefined) {
+        return name in MISTYPED ? MISTYPED[name]![side] : of(schemas[name]!);
+    }
+    if (schema.type === "object") {
+        const fields = schema.additionalProperties ? { any: schema.additionalProperties } : (schema.properties ?? {});
+        return Object.fromEntries(Object.entries(fields).map(([field, part]) => [field, of(part)]));
+    }
+    return schema.items ? [of(schema.items)] : MISTYPED[schema.type!]![side];
+}
 
 describe("the program's manifests", () => {
     const made = new Set<string>();
@@ -39,7 +74,7 @@ describe("the program's manifests", () => {
         // cover custom resources.
         const custom = /^(cert-manager\.io|monitoring\.coreos\.com)\//;
         const objects = registered.filter(({ apiVersion }) => !custom.test(String(apiVersion)));
-        await prepare(objects, (args.namespace as string | undefined) ?? "default");
+        await prepare(objects, (normalized(args).namespace as string | undefined) ?? "default");
         const all = [...objects, ...madeByControllers(objects)];
         const apply = ["apply", "--server-side", "--dry-run=server", "--force-conflicts", "-o", "name", "-f", "-"];
         return (await environment().api.kubectl(apply, listOf(all))).trim().split("\n");
@@ -113,5 +148,33 @@ describe("the program's manifests", () => {
         await fc.assert(property, { seed: SEED, numRuns: RUNS });
         console.log(`      ${accepted} accepted, ${refused} refused by validation`);
         assert.ok(accepted >= 0.3 * RUNS);
+    });
+
+    it("are accepted for borderline values and spellings that pass the preview", async () => {
+        // No shrinking: each step would be a dry run.
+        const property = fc.asyncProperty(borderlineArgs, async (args) => void (await dryRun(args)));
+        await fc.assert(property, { seed: SEED, numRuns: BORDERLINE_RUNS, endOnFailure: true });
+    });
+
+    it("are accepted with any schedule and time zone that pass the preview", async () => {
+        const pod = { restartPolicy: "Never", containers: [{ name: "a", image: "a" }] };
+        const cronJobs = fc.sample(borderlineTimes, { seed: SEED, numRuns: 300 }).map((times, n) => ({
+            apiVersion: "batch/v1",
+            kind: "CronJob",
+            metadata: { name: `times-${n}`, namespace: "default" },
+            spec: { ...times, jobTemplate: { spec: { template: { spec: pod } } } },
+        }));
+        const apply = ["apply", "--server-side", "--dry-run=server", "-o", "name", "-f", "-"];
+        assert.equal((await environment().api.kubectl(apply, listOf(cronJobs))).trim().split("\n").length, 300);
+    });
+
+    it("have the types of the API server's schema in every field of pod", async () => {
+        const openApi = await environment().api.kubectl(["get", "--raw", "/openapi/v3/api/v1"]);
+        const { schemas } = (JSON.parse(openApi) as { components: { schemas: Record<string, Schema> } }).components;
+        const podOf = (side: 0 | 1) => ({
+            pod: everyField(schemas["io.k8s.api.core.v1.PodSpec"]!, schemas, side) as object,
+        });
+        assert.deepStrictEqual(normalized(podOf(0)), podOf(1));
+        assert.deepStrictEqual(normalized(podOf(1)), podOf(1));
     });
 });

@@ -260,7 +260,7 @@ describe("validation", () => {
             {
                 key: "replica",
                 value: 3,
-                fix: "There is no such setting. Check the spelling in docs/configuration.md, or remove it.",
+                fix: "There is no such setting: did you mean replicas? If not, remove it.",
             },
         ]);
         // The value of a misspelled key may be a secret.

@@ -15,7 +15,7 @@ const ROOT = path.join(__dirname, "../../..");
 const read = (file: string) => fs.readFileSync(path.join(ROOT, file), "utf8");
 
 interface Key {
-    type: string;
+    type?: string;
     default: unknown;
     description: string;
 }
@@ -39,12 +39,12 @@ const DEFAULTS = Object.fromEntries(
 );
 
 describe("configuration", () => {
-    it("describes each key, with type and default", () => {
+    it("describes each key, with a default and without a type, whose errors would hide all other problems", () => {
         assert.equal(project.name, "etcd");
         const options = { packagemanager: "npm", tsconfig: "tsconfig.pulumi.json" };
         assert.deepEqual(project.runtime, { name: "nodejs", options });
         for (const [key, { type, default: value, description }] of Object.entries(project.config)) {
-            assert.ok(["string", "integer", "boolean", "object", "array"].includes(type), key);
+            assert.equal(type, undefined, key);
             assert.notEqual(value, undefined, key);
             assert.ok(description.length > 20, key);
         }
@@ -127,7 +127,7 @@ describe("configuration", () => {
             {
                 key: "replica",
                 value: "(not shown)",
-                fix: "There is no such setting. Check the spelling in docs/configuration.md, or remove it.",
+                fix: "There is no such setting: did you mean replicas? If not, remove it.",
             },
         ]);
     });

@@ -12,6 +12,21 @@ const INTRODUCTION = `# Configuration
 Set a key with \`pulumi config set KEY VALUE\`, and add \`--path\` for a field of a list or map. The [component](docs/component.md) takes
 the same keys as arguments. The preview refuses invalid values and unknown keys, all in one error, before anything is changed.
 
+Values may be spelled in these other ways, which mean the same:
+
+| Kind | Examples |
+|---|---|
+| Choices and time zones, in any case | \`nodeport\`, \`if-not-present\`, \`europe/berlin\`; \`false\` for \`off\` or \`none\` |
+| Booleans and numbers | \`yes\`, \`on\`, \`1\`, \`False\`; \`"3"\` for \`3\`, and the reverse |
+| Sizes and durations | \`5GiB\`, \`5 gi\`, \`1d\`, \`1h30m\`, \`2 hours\`. \`5GB\` is ambiguous, so it is refused |
+| Lists | \`apps\` or \`apps,web\` |
+| Hosts, URLs and bucket paths | \`Cluster.Local.\`, \`https://s3.example.org/\`, \`etcd/backups/\` |
+| Names in \`etcdFlags\` | \`--log-level\`, \`ETCD_LOG_LEVEL\` |
+
+Surrounding whitespace is ignored. Passwords, tokens, annotation values and etcd keys are never rewritten, and in \`pod\` only types are
+converted. In a stack's YAML file, quote text that looks like a number or a date: YAML reads \`0123\` as \`83\` and \`1.10\` as \`1.1\`. The
+preview warns about that, but only until \`pulumi config set\` rewrites the file with the converted value.
+
 A change "is refused" if it would delete the StatefulSet of a running cluster, break trust between members, or leave etcd and its
 Secret with different passwords. The error says what to do instead.`;
 

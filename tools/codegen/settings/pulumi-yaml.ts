@@ -6,31 +6,16 @@ import { EACH_SETTING } from "../../../components/etcd-cluster/config/settings";
 import type { AnySetting } from "../../../components/etcd-cluster/config/settings/setting";
 import { exampleCommands } from "./examples";
 
-const TYPES: Record<Exclude<AnySetting["kind"], "structure">, object> = {
-    text: { type: "string" },
-    integer: { type: "integer" },
-    boolean: { type: "boolean" },
-    integers: { type: "array", items: { type: "integer" } },
-    texts: { type: "array", items: { type: "string" } },
-    object: { type: "object" },
-};
-
-/** A structure is a list or a map, depending on its `unset` value. */
-const typeOf = ({ kind, ...setting }: AnySetting) =>
-    kind !== "structure"
-        ? TYPES[kind]
-        : Array.isArray("unset" in setting && setting.unset)
-          ? { type: "array", items: { type: "object" } }
-          : { type: "object" };
-
-/** Replaces the `config` block and keeps the rest of the file, including comments. */
+/**
+ * Replaces the `config` block and keeps the rest of the file, including comments. The keys have no `type`: Pulumi would stop at the
+ * first value of another type, before the program can convert it or report it with the other problems.
+ */
 export function pulumiYaml(text: string): Promise<string> {
     const document = parseDocument(text);
-    // Without the clones, a shared object would be written as a YAML alias.
+    // Without the clone, a shared object would be written as a YAML alias.
     const block = EACH_SETTING.map(([key, setting]) => [
         key,
         {
-            ...structuredClone(typeOf(setting)),
             default: structuredClone(valueOf(setting)),
             description: plain(descriptionOf(setting)),
         },
@@ -51,9 +36,7 @@ function valueOf({ kind, ...setting }: AnySetting): unknown {
         case "texts":
             return [];
         case "object":
-            return {};
-        case "structure":
-            return setting.unset;
+            return setting.unset ?? {};
         default:
             return "";
     }

@@ -9,14 +9,19 @@ import {
     type EtcdBackup,
     type EtcdBackupKeep,
 } from "../../args";
-import { isAnnotations, isImage, isObjectName, isOneOf, isRecord, isText, type Check } from "../validation/checks";
+import { annotations } from "../normalize/maps";
+import { fieldsOf } from "../normalize/respell";
+import { address, size } from "../normalize/scalars";
+import { schedule } from "../normalize/schedule";
+import { isAnnotations, isImage, isObjectName, isOneOf, isRecord, type Check } from "../validation/checks";
 import { CRON_SCHEDULE, isCronSchedule } from "../validation/cron";
 import { fieldProblems, type Fields } from "../validation/fields";
 import { HIDDEN, type Problem } from "../validation/problem";
 import { parseQuantity } from "../validation/quantity";
+import { isTimeZone, timeZone, zoneMeantBy } from "../validation/time-zone";
 import { AZURE, GCS, isServerUrl, oneOf, S3, s3Conflicts } from "./backup-stores";
 import { mirrored } from "./images";
-import type { PlainArgs } from "./setting";
+import { ANNOTATIONS, type PlainArgs } from "./setting";
 
 /** `backup` with its defaults applied. */
 export interface Backup extends Plain<EtcdBackup> {
@@ -63,26 +68,34 @@ const isCount =
 
 const count = (min: number) => ({ check: isCount(min), allowed: `an integer from ${min} to ${MAX_KEPT}` });
 
-/** `pulumi config` stores "0" as a number. */
 const isRequest: Check = (value) =>
-    value === 0 || value === "0" || (typeof value === "string" && (parseQuantity(value) ?? 0) >= 2 ** 20);
+    value === "0" || (typeof value === "string" && (parseQuantity(value) ?? 0) >= 2 ** 20);
+
+const KEEP_FIELDS: Fields = { last: count(1), hourly: count(0), daily: count(0), weekly: count(0) };
 
 const FIELDS: Fields = {
     schedule: {
         check: isCronSchedule,
+        spelling: schedule,
         allowed: CRON_SCHEDULE,
         required: true,
     },
-    timeZone: { check: isTimeZone, allowed: "a time zone name such as Europe/Berlin or Etc/UTC" },
+    timeZone: {
+        check: isTimeZone,
+        spelling: timeZone,
+        fix: timeZoneFix,
+        allowed: "an IANA time zone name such as Europe/Berlin or Etc/UTC",
+    },
     image: { check: isImage, allowed: `an image reference such as ${RCLONE}` },
     volume: { check: isObjectName, allowed: "the name of a PersistentVolumeClaim" },
-    s3: { check: isRecord, allowed: "an object with bucket, and region or endpoint" },
-    azure: { check: isRecord, allowed: "an object with container and account" },
-    gcs: { check: isRecord, allowed: "an object with bucket" },
+    s3: { check: isRecord, spelling: fieldsOf(S3), allowed: "an object with bucket, and region or endpoint" },
+    azure: { check: isRecord, spelling: fieldsOf(AZURE), allowed: "an object with container and account" },
+    gcs: { check: isRecord, spelling: fieldsOf(GCS), allowed: "an object with bucket" },
     serviceAccountName: { check: isObjectName, allowed: "the name of a ServiceAccount in the cluster's namespace" },
-    serviceAccountAnnotations: { check: isAnnotations, allowed: "a map of annotation names to strings" },
+    serviceAccountAnnotations: { check: isAnnotations, spelling: annotations, allowed: ANNOTATIONS },
     proxy: {
         check: isServerUrl,
+        spelling: address,
         allowed:
             "a URL such as http://proxy.example.org:3128. Put a URL with a password into the store's Secret, as proxy-url",
     },
@@ -90,12 +103,12 @@ const FIELDS: Fields = {
     encryptionKeySecret: { check: isObjectName, allowed: "the name of a Secret in the cluster's namespace" },
     retention: oneOf(EtcdBackupRetention),
     check: oneOf(EtcdBackupCheck),
-    ephemeralStorage: { check: isRequest, allowed: "a size such as 5Gi, or 0 to request none" },
-    keep: { check: isRecord, allowed: "an object with last, hourly, daily or weekly" },
+    ephemeralStorage: { check: isRequest, spelling: size, allowed: "a size such as 5Gi, or 0 to request none" },
+    keep: { check: isRecord, spelling: fieldsOf(KEEP_FIELDS), allowed: "an object with last, hourly, daily or weekly" },
     beforeChange: { check: isOneOf(Object.values(EtcdBackupBeforeChange)), allowed: "require, try or off" },
 };
 
-const KEEP_FIELDS: Fields = { last: count(1), hourly: count(0), daily: count(0), weekly: count(0) };
+export const backupSpelling = fieldsOf(FIELDS);
 
 /** Every problem in `backup`, by field. Values of unknown fields are hidden because they may be credentials. */
 export function backupProblems(value: unknown): Problem[] {
@@ -145,13 +158,7 @@ function conflicts(backup: Record<string, unknown>): Problem[] {
     return checks.filter(([found]) => found).map(([, key, fix]) => ({ key: `backup.${key}`, value: backup[key], fix }));
 }
 
-function isTimeZone(value: unknown): boolean {
-    if (!isText(/^[A-Za-z][A-Za-z0-9_+/-]*$/, 64)(value) || /^local$/i.test(String(value))) {
-        return false;
-    }
-    try {
-        return new Intl.DateTimeFormat("en", { timeZone: String(value) }) !== undefined;
-    } catch {
-        return false;
-    }
+function timeZoneFix(value: unknown): string | undefined {
+    const zone = typeof value === "string" ? zoneMeantBy(value) : undefined;
+    return zone && `Kubernetes accepts only IANA time zone names: did you mean ${zone}? If not, choose another.`;
 }

@@ -1,5 +1,6 @@
 /** Validation for the fields of `backup.s3`, `backup.azure` and `backup.gcs`. */
 import { EtcdS3Addressing, EtcdS3Encryption } from "../../args";
+import { address, withoutOuterSlashes } from "../normalize/scalars";
 import { isObjectName, isOneOf, isText } from "../validation/checks";
 import type { Fields } from "../validation/fields";
 import type { Problem } from "../validation/problem";
@@ -17,6 +18,7 @@ export const isServerUrl = isText(new RegExp(`^https?://${HOST}/?$`), 300);
 function prefixIn(what: string): Fields[string] {
     return {
         check: isText(new RegExp(`^${PATH}$`), 200),
+        spelling: withoutOuterSlashes,
         allowed: `a path in the ${what}: names of A-Z a-z 0-9 . _ - separated by single slashes`,
     };
 }
@@ -24,6 +26,7 @@ function prefixIn(what: string): Fields[string] {
 export const S3: Fields = {
     bucket: {
         check: isText(/^[A-Za-z0-9][A-Za-z0-9._-]{1,61}[A-Za-z0-9]$/),
+        spelling: withoutOuterSlashes,
         allowed: "the name of an existing bucket: 3 to 63 characters of A-Z a-z 0-9 . _ -",
         required: true,
     },
@@ -34,9 +37,10 @@ export const S3: Fields = {
     },
     endpoint: {
         check: isText(new RegExp(`^https?://${HOST}$`), 300),
+        spelling: address,
         allowed: "a URL such as https://s3.example.org:9000, without a path",
     },
-    region: { check: isText(/^[a-z0-9]([a-z0-9-]*[a-z0-9])?$/, 63), allowed: "a region such as eu-central-1" },
+    region: { check: isText(/^[a-z0-9]([a-z0-9-]*[a-z0-9])?$/i, 63), allowed: "a region such as eu-central-1" },
     prefix: prefixIn("bucket"),
     addressing: oneOf(EtcdS3Addressing),
     encryption: oneOf(EtcdS3Encryption),
@@ -50,6 +54,7 @@ export const S3: Fields = {
 export const AZURE: Fields = {
     container: {
         check: isText(/^[a-z0-9](-?[a-z0-9]){2,62}$/, 63),
+        spelling: withoutOuterSlashes,
         allowed: "the name of an existing container: 3 to 63 characters of a-z 0-9, and single dashes between them",
         required: true,
     },
@@ -64,6 +69,7 @@ export const AZURE: Fields = {
     },
     endpoint: {
         check: isText(new RegExp(`^https?://${HOST}(/${PATH})?$`), 300),
+        spelling: address,
         allowed: "the URL of the account's Blob service, such as https://ACCOUNT.blob.core.usgovcloudapi.net",
     },
     prefix: prefixIn("container"),
@@ -72,6 +78,7 @@ export const AZURE: Fields = {
 export const GCS: Fields = {
     bucket: {
         check: isText(/^[a-z0-9][a-z0-9._-]{1,220}[a-z0-9]$/),
+        spelling: withoutOuterSlashes,
         allowed: "the name of an existing bucket: 3 to 222 characters of a-z 0-9 . _ -",
         required: true,
     },
@@ -81,6 +88,7 @@ export const GCS: Fields = {
     },
     endpoint: {
         check: isText(new RegExp(`^https?://${HOST}(/${PATH})?/?$`), 300),
+        spelling: address,
         allowed: "the URL of the JSON API, such as https://storage-example.p.googleapis.com/storage/v1/",
     },
     prefix: prefixIn("bucket"),

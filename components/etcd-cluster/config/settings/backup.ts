@@ -1,6 +1,6 @@
 /** Scheduled backups. */
 import { checkedByField, NO_RESTART, type Settings } from "./setting";
-import { backupOption, backupProblems } from "./backup-options";
+import { backupOption, backupProblems, backupSpelling } from "./backup-options";
 
 const STORE = "decides which ServiceAccounts are created; its fields may be Outputs";
 
@@ -8,6 +8,7 @@ export const BACKUP = {
     backup: {
         kind: "object",
         ...checkedByField(backupProblems),
+        spelling: backupSpelling,
         allowed: "an object with schedule and one of volume, s3, azure or gcs",
         defaultText: "none",
         option: backupOption,

@@ -1,7 +1,9 @@
 /** Validation and defaults for the fields of `clients`. */
 import { EtcdClientLogin, EtcdRights } from "../../args";
 import { isUnresolved } from "../../util/unresolved";
-import { isDnsLabel, isInteger, isListOf, isOneOf, isRecord, isText } from "../validation/checks";
+import { fieldsOf, mapOf } from "../normalize/respell";
+import { exactText } from "../normalize/scalars";
+import { areDistinct, isDnsLabel, isInteger, isListOf, isOneOf, isRecord, isText } from "../validation/checks";
 import { fieldProblems, type Fields } from "../validation/fields";
 import type { Problem } from "../validation/problem";
 import type { PlainArgs } from "./setting";
@@ -81,28 +83,31 @@ function prefixEnd(prefix: string): string {
 
 const isBooleanLike = isOneOf(["true", "false"]);
 const isNumber = (value: unknown) => isInteger(1, 999_999)(typeof value === "string" ? Number(value || NaN) : value);
-const isGenerations = (value: unknown) =>
-    isListOf(isNumber, 2)(value) &&
-    (value as unknown[]).length > 0 &&
-    new Set((value as unknown[]).map(Number)).size === (value as unknown[]).length;
+const isGenerations = isListOf(isNumber, 2, (items) => items.length > 0 && areDistinct(items.map(Number)));
 
 const KEY = "1 to 512 printable ASCII characters without spaces";
 const isKey = isText(/^[!-~]+$/, 512);
 
+const GRANT: Fields = {
+    prefix: { check: isText(/^[!-~]*$/, 512), onlySpelling: exactText, allowed: `${KEY}, or empty for all keys` },
+    key: { check: isKey, onlySpelling: exactText, allowed: KEY },
+    rangeEnd: { check: isKey, onlySpelling: exactText, allowed: KEY },
+    rights: { check: isOneOf(Object.values(EtcdRights)), allowed: "read, write or readwrite" },
+};
+
 const FIELDS: Fields = {
-    access: { check: isListOf(isRecord, MAX_GRANTS), allowed: `a list of up to ${MAX_GRANTS} prefixes or keys` },
+    access: {
+        check: isListOf(isRecord, MAX_GRANTS),
+        spelling: fieldsOf(GRANT),
+        allowed: `a list of up to ${MAX_GRANTS} prefixes or keys`,
+    },
     admin: { check: (value) => typeof value === "boolean" || isBooleanLike(value), allowed: "true or false" },
     login: { check: isOneOf(Object.values(EtcdClientLogin)), allowed: "password, certificate or gateway" },
     namespace: { check: isDnsLabel, allowed: "the name of a namespace" },
     generations: { check: isGenerations, allowed: "a list of one or two different integers from 1 to 999999" },
 };
 
-const GRANT: Fields = {
-    prefix: { check: isText(/^[!-~]*$/, 512), allowed: `${KEY}, or empty for all keys` },
-    key: { check: isKey, allowed: KEY },
-    rangeEnd: { check: isKey, allowed: KEY },
-    rights: { check: isOneOf(Object.values(EtcdRights)), allowed: "read, write or readwrite" },
-};
+export const clientsSpelling = mapOf(() => ({ check: isRecord, spelling: fieldsOf(FIELDS) }));
 
 /** Every problem in `clients`, by field. */
 export function clientProblems(value: unknown): Problem[] {

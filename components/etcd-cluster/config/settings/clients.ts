@@ -1,5 +1,5 @@
 /** etcd users for applications. */
-import { clientProblems, clientsLayout, clientsOption } from "./client-options";
+import { clientProblems, clientsLayout, clientsOption, clientsSpelling } from "./client-options";
 import { checkedByField, NO_RESTART, type Settings } from "./setting";
 
 const USERS = "decides which users are created; access, admin and namespace may be Outputs";
@@ -9,6 +9,7 @@ export const CLIENTS = {
     clients: {
         kind: "object",
         ...checkedByField(clientProblems),
+        spelling: clientsSpelling,
         allowed: "an object per client name, with access, admin, login, namespace or generations",
         defaultText: "none",
         option: clientsOption,

@@ -1,5 +1,6 @@
 /** Authentication, the root password, login tokens and the cluster token. */
 import { EtcdAuthTokenType } from "../../args";
+import { duration } from "../normalize/durations";
 import {
     isBoolean,
     isInteger,
@@ -42,6 +43,7 @@ export const CREDENTIALS = {
     authTokenTtl: {
         kind: "text",
         check: (value) => secondsIn(value) >= secondsIn("10s") && secondsIn(value) <= secondsIn("365d"),
+        spelling: duration,
         allowed: "a whole number of seconds, minutes, hours or days from 10s to 365d, such as 24h",
         defaultText: `\`${DEFAULT_TOKEN_TTL.simple}\` for simple tokens, \`${DEFAULT_TOKEN_TTL.jwt}\` for JWTs`,
         description: "How long a login token is valid: a simple token after its last use, and a JWT after the login",
@@ -90,6 +92,7 @@ export const CREDENTIALS = {
     initialClusterToken: {
         kind: "text",
         check: isText(/^[A-Za-z0-9._-]{1,64}$/),
+        verbatim: true,
         allowed: "1 to 64 characters of A-Z a-z 0-9 . _ -",
         defaultText: "generated",
         description:

@@ -1,4 +1,5 @@
 /** Flags of the etcd server. */
+import { flags } from "../normalize/maps";
 import { isBoolean } from "../validation/checks";
 import { isFlags } from "../validation/etcd-flags";
 import { RESTARTS, type Settings } from "./setting";
@@ -7,6 +8,7 @@ export const ETCD = {
     etcdFlags: {
         kind: "object",
         check: isFlags,
+        spelling: flags,
         allowed: "a map of etcd flag names, without leading dashes, to strings",
         defaultText:
             "etcd's defaults, except that `snapshot-count`, `snapshot-catchup-entries` and `max-wals` are sized to fit the memory and the volume",

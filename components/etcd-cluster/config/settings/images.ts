@@ -1,4 +1,5 @@
 /** The etcd version and the container images. */
+import { address, lowerCase } from "../normalize/scalars";
 import { isBoolean, isImage, isOneOf, isRegistry } from "../validation/checks";
 import {
     isSupportedVersion,
@@ -25,6 +26,7 @@ export const IMAGES = {
     version: {
         kind: "text",
         check: (value) => typeof value === "string" && isSupportedVersion(value),
+        spelling: lowerCase,
         allowed: SUPPORTED_VERSIONS,
         defaultText: `the version in the tag of \`image\`, otherwise \`${VERSION}\``,
         option: versionOf,
@@ -87,6 +89,7 @@ export const IMAGES = {
     imageRegistry: {
         kind: "text",
         check: isRegistry,
+        spelling: address,
         allowed: "a registry host with an optional path and no tag, such as registry.example.org/mirror",
         defaultText: "none",
         description:

@@ -1,5 +1,8 @@
 /** Validation and defaults for the fields of `memberServices`. */
 import { ClientServiceType } from "../../args";
+import { annotations } from "../normalize/maps";
+import { fieldsOf } from "../normalize/respell";
+import { hostName } from "../normalize/scalars";
 import { isAnnotations, isHost, isOneOf, isRecord } from "../validation/checks";
 import { fieldProblems, type Fields } from "../validation/fields";
 import type { Problem } from "../validation/problem";
@@ -36,10 +39,13 @@ const FIELDS: Fields = {
     },
     host: {
         check: (value) => typeof value === "string" && isHost(withOrdinal(value, 0)),
+        spelling: hostName,
         allowed: "a host name or IP address, in which %d stands for the member's ordinal",
     },
-    annotations: { check: isAnnotations, allowed: ANNOTATIONS },
+    annotations: { check: isAnnotations, spelling: annotations, allowed: ANNOTATIONS },
 };
+
+export const memberServicesSpelling = fieldsOf(FIELDS);
 
 export const MEMBER_SERVICES_SHAPE = "an object with type, and optionally host and annotations";
 

@@ -1,8 +1,10 @@
 /** Member count, name, resources and placement. */
 import { EtcdAffinity } from "../../args";
 import { withDefaultResources, type Resources } from "../resources";
+import { resources } from "../normalize/maps";
 import { isDnsLabel, isInteger, isOneOf, isResources, isServiceName } from "../validation/checks";
 import { formatMi, memoryFor } from "../validation/database-quota";
+import { unknownResources } from "../validation/fields";
 import { QUANTITIES, REFUSED, RESTARTS, type PlainArgs, type Settings } from "./setting";
 import { quotaOf } from "./storage";
 
@@ -70,6 +72,8 @@ export const MEMBERS = {
     resources: {
         kind: "object",
         check: isResources,
+        spelling: resources,
+        problems: (value) => unknownResources("resources", value),
         allowed: QUANTITIES,
         defaultText: "requests of 100m CPU and 256Mi memory; a memory limit of the quota plus 768Mi, at least 1Gi",
         option: (args) => withDefaultResources(defaultResources(args), args.resources),

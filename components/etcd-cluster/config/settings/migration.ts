@@ -1,4 +1,5 @@
 /** Migration from a running cluster. */
+import { address } from "../normalize/scalars";
 import { isBoolean, isListOf, isPlainUrl } from "../validation/checks";
 import { RESTARTS, type Settings } from "./setting";
 
@@ -15,6 +16,7 @@ export const MIGRATION = {
     joinExisting: {
         kind: "texts",
         check: isListOf(isPlainUrl, 9),
+        spelling: address,
         allowed: "a list of at most 9 member URLs such as http://etcd-0.etcd-headless.old.svc.cluster.local:2379",
         defaultText: "none",
         option: ({ joinExisting = [] }) => joinExisting,

@@ -1,4 +1,7 @@
 /** Validation and defaults for the fields of `monitoring`. */
+import { labels } from "../normalize/maps";
+import { fieldsOf } from "../normalize/respell";
+import { address } from "../normalize/scalars";
 import { isLabels, isOneOf, isRecord, isText, type Check } from "../validation/checks";
 import { fieldProblems, type Fields } from "../validation/fields";
 import type { Problem } from "../validation/problem";
@@ -24,12 +27,15 @@ const isBooleanLike: Check = (value) => typeof value === "boolean" || isOneOf(["
 
 const FIELDS: Fields = {
     enabled: { check: isBooleanLike, allowed: "true or false", required: true },
-    labels: { check: isLabels, allowed: LABELS },
+    labels: { check: isLabels, spelling: labels, allowed: LABELS },
     documents: {
         check: isText(/^https?:\/\/[-\w.~:/?#[\]@!$&'()*+,;=%]+$/, 500),
+        spelling: address,
         allowed: "the URL of the directory that contains docs/, such as https://git.example.org/etcd/blob/main",
     },
 };
+
+export const monitoringSpelling = fieldsOf(FIELDS);
 
 /** Every problem in `monitoring`, by field. */
 export function monitoringProblems(value: unknown): Problem[] {

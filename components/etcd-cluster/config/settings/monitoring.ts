@@ -1,11 +1,12 @@
 /** Alerts and dashboard. */
-import { monitoringOption, monitoringProblems } from "./monitoring-options";
+import { monitoringOption, monitoringProblems, monitoringSpelling } from "./monitoring-options";
 import { checkedByField, NO_RESTART, type Settings } from "./setting";
 
 export const MONITORING = {
     monitoring: {
         kind: "object",
         ...checkedByField(monitoringProblems),
+        spelling: monitoringSpelling,
         allowed: "an object with enabled, and optionally labels and documents",
         defaultText: "none",
         option: monitoringOption,

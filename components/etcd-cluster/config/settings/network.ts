@@ -1,5 +1,7 @@
 /** Services and network policies. */
 import { ClientServiceType, Egress } from "../../args";
+import { annotations } from "../normalize/maps";
+import { hostName } from "../normalize/scalars";
 import {
     isAnnotations,
     isCidr,
@@ -11,7 +13,12 @@ import {
     isListOf,
     isOneOf,
 } from "../validation/checks";
-import { MEMBER_SERVICES_SHAPE, memberServiceProblems, memberServicesOption } from "./member-service-options";
+import {
+    MEMBER_SERVICES_SHAPE,
+    memberServiceProblems,
+    memberServicesOption,
+    memberServicesSpelling,
+} from "./member-service-options";
 import { ANNOTATIONS, checkedByField, IN_PLACE, RESTARTS, type Settings } from "./setting";
 
 export const NETWORK = {
@@ -34,6 +41,7 @@ export const NETWORK = {
     serviceAnnotations: {
         kind: "object",
         check: isAnnotations,
+        spelling: annotations,
         allowed: ANNOTATIONS,
         defaultText: "none",
         option: ({ serviceAnnotations = {} }) => serviceAnnotations,
@@ -59,11 +67,11 @@ export const NETWORK = {
         change: "needs an intermediate `pulumi up` without a load balancer, because Kubernetes cannot change the class in place",
     },
     memberServices: {
-        kind: "structure",
+        kind: "object",
         ...checkedByField(memberServiceProblems),
+        spelling: memberServicesSpelling,
         allowed: MEMBER_SERVICES_SHAPE,
         defaultText: "none",
-        unset: {},
         option: memberServicesOption,
         layout: {
             plain: { memberServices: "decides whether the Services are created; its fields may be Outputs" },
@@ -115,6 +123,7 @@ export const NETWORK = {
     externalHost: {
         kind: "text",
         check: isHost,
+        spelling: hostName,
         allowed: "a host name or an IP address",
         defaultText: "none",
         description:
@@ -124,6 +133,7 @@ export const NETWORK = {
     clusterDomain: {
         kind: "text",
         check: isDomain,
+        spelling: hostName,
         allowed: "a lower-case DNS domain such as cluster.local",
         default: "cluster.local",
         description: "DNS domain of the Kubernetes cluster",

@@ -1,7 +1,20 @@
 /** Scheduling, metadata and overrides for all pods. */
 import { EtcdAffinity, EtcdPodSecurity } from "../../args";
-import { isAnnotations, isBoolean, isLabels, isListOf, isObjectName, isOneOf, isResources } from "../validation/checks";
-import { isPod, isTolerations } from "../validation/pod-shape";
+import { annotations, labels, resources } from "../normalize/maps";
+import { podSpec } from "../normalize/pod";
+import { fieldsOf } from "../normalize/respell";
+import {
+    areDistinct,
+    isAnnotations,
+    isBoolean,
+    isLabels,
+    isListOf,
+    isObjectName,
+    isOneOf,
+    isResources,
+} from "../validation/checks";
+import { unknownResources } from "../validation/fields";
+import { isPod, isTolerations, TOLERATION, unknownPodFields, unknownTolerationFields } from "../validation/pod-shape";
 import { ANNOTATIONS, LABELS, QUANTITIES, RESTARTS, type Settings } from "./setting";
 
 const GUIDE = "docs/production.md";
@@ -9,8 +22,9 @@ const GUIDE = "docs/production.md";
 export const PODS = {
     imagePullSecrets: {
         kind: "texts",
-        check: isListOf(isObjectName, 16),
-        allowed: "a list of at most 16 Secret names",
+        // Server-side apply refuses a name that appears twice.
+        check: isListOf(isObjectName, 16, areDistinct),
+        allowed: "a list of at most 16 different Secret names",
         defaultText: "none",
         option: ({ imagePullSecrets = [] }) => imagePullSecrets,
         description: "Pull Secrets for a [private registry](docs/production.md#private-registries)",
@@ -18,8 +32,10 @@ export const PODS = {
         change: RESTARTS,
     },
     tolerations: {
-        kind: "structure",
+        kind: "object",
         check: isTolerations,
+        spelling: fieldsOf(TOLERATION),
+        problems: unknownTolerationFields,
         allowed:
             "a list of at most 32 Kubernetes tolerations, with key, operator (Exists or Equal), value, effect or tolerationSeconds",
         defaultText: "none",
@@ -31,6 +47,7 @@ export const PODS = {
     nodeSelector: {
         kind: "object",
         check: isLabels,
+        spelling: labels,
         allowed: LABELS,
         defaultText: "none",
         option: ({ nodeSelector = {} }) => nodeSelector,
@@ -56,6 +73,7 @@ export const PODS = {
     podLabels: {
         kind: "object",
         check: isLabels,
+        spelling: labels,
         allowed: LABELS,
         defaultText: "none",
         option: ({ podLabels = {} }) => podLabels,
@@ -65,6 +83,7 @@ export const PODS = {
     podAnnotations: {
         kind: "object",
         check: isAnnotations,
+        spelling: annotations,
         allowed: ANNOTATIONS,
         defaultText: "none",
         option: ({ podAnnotations = {} }) => podAnnotations,
@@ -74,6 +93,7 @@ export const PODS = {
     commonLabels: {
         kind: "object",
         check: isLabels,
+        spelling: labels,
         allowed: LABELS,
         defaultText: "none",
         option: ({ commonLabels = {} }) => commonLabels,
@@ -83,6 +103,8 @@ export const PODS = {
     helperResources: {
         kind: "object",
         check: isResources,
+        spelling: resources,
+        problems: (value) => unknownResources("helperResources", value),
         allowed: QUANTITIES,
         defaultText: "requests of 10m to 100m CPU and 16Mi to 64Mi memory; memory limits of 128Mi to 256Mi",
         option: ({ helperResources = {} }) => helperResources,
@@ -99,12 +121,13 @@ export const PODS = {
         change: RESTARTS,
     },
     pod: {
-        kind: "structure",
+        kind: "object",
         check: isPod,
+        spelling: podSpec,
+        problems: unknownPodFields,
         allowed: "a partial PodSpec",
         defaultText: "none",
         option: ({ pod = {} }) => pod,
-        unset: {},
         description: `[Partial PodSpec](${GUIDE}#pod-overrides) merged last into all pods, for sidecars, volumes, host aliases or security contexts. Fields that the scripts depend on are refused`,
         change: RESTARTS,
     },

@@ -1,6 +1,7 @@
 /** The type of an entry in the settings table, and texts that several entries share. */
 import type { EtcdClusterArgs } from "../../args";
 import type { Plain } from "../../util/unresolved";
+import type { Rule } from "../normalize/respell";
 import type { Check } from "../validation/checks";
 import type { Problem } from "../validation/problem";
 
@@ -22,8 +23,7 @@ type KindOf<V> = [V] extends [boolean]
           ? "integers"
           : [V] extends [string[]]
             ? "texts"
-            : // See valueOf in stacks/config.ts for how each is converted.
-              "object" | "structure";
+            : "object";
 
 /** For an object that may contain Outputs, although parts of it decide which resources exist. */
 interface Layout {
@@ -45,17 +45,17 @@ interface Derived {
     defaultText: string;
     /** Computes the value in `EtcdOptions`. Without it, the argument is passed through. */
     option?: (args: PlainArgs) => unknown;
-    /** The value that means "not set" in Pulumi.yaml. Needed for an integer where 0 is valid, and for a structure ([] or {}). */
+    /** The value that means "not set" in Pulumi.yaml. Needed for an integer where 0 is valid, and for a list of objects. */
     unset?: number | object;
 }
 
-interface Common<K extends Key> {
+interface Common<K extends Key> extends Rule {
     kind: KindOf<Value<K>>;
     /** Validates the value alone. An Output is validated when it resolves. */
     check: Check;
     /** Describes the valid values in the error message. */
     allowed: string;
-    /** For an object: reports problems by field instead of one problem for the whole value. */
+    /** For an object: reports problems by field instead of one problem for the whole value. It may find none. */
     problems?: (value: unknown) => Problem[];
     /** One line of Markdown for docs/configuration.md and Pulumi.yaml. Links are relative to the repository root. */
     description: string;
@@ -70,6 +70,8 @@ interface Common<K extends Key> {
     layout?: Layout;
     /** Hidden in messages and left out of `EtcdOptions`. */
     secret?: true;
+    /** Never normalized. This holds for secrets too. */
+    verbatim?: true;
 }
 
 export type Setting<K extends Key> = Common<K> & (Fixed<K> | Derived);
@@ -87,7 +89,8 @@ export const checkedByField = (problems: (value: unknown) => Problem[]) => ({
 
 /** Shared texts for `allowed`. */
 export const LABELS = "a map of label names to label values";
-export const ANNOTATIONS = "a map of annotation names to strings, without the reserved prefix etcd-cluster/";
+export const ANNOTATIONS =
+    "a map of annotation names to strings of up to 16Ki each and 255Ki in total, without the reserved prefix etcd-cluster/";
 export const QUANTITIES =
     "requests and limits, each a map of cpu, memory or ephemeral-storage to positive quantities, with a memory limit of at least 128Mi";
 

@@ -1,4 +1,8 @@
 /** Volumes and database size. */
+import { compaction } from "../normalize/durations";
+import { labels } from "../normalize/maps";
+import { orOff, size } from "../normalize/scalars";
+import { schedule } from "../normalize/schedule";
 import { isCompaction, isLabels, isObjectName, isQuota, isStorageSize } from "../validation/checks";
 import { CRON_SCHEDULE, isCronSchedule } from "../validation/cron";
 import { defaultQuota } from "../validation/database-quota";
@@ -27,6 +31,7 @@ export const STORAGE = {
     storageSize: {
         kind: "text",
         check: isStorageSize,
+        spelling: size,
         allowed: "a positive Kubernetes quantity such as 1Gi, at least 256Mi",
         default: STORAGE_SIZE,
         description:
@@ -36,6 +41,7 @@ export const STORAGE = {
     quotaBackendBytes: {
         kind: "text",
         check: isQuota,
+        spelling: size,
         allowed: "a Kubernetes quantity such as 2Gi, at least 16Mi and less than `storageSize`",
         defaultText: "derived from `storageSize`: 256Mi for 1Gi, at most 2Gi",
         option: quotaOf,
@@ -46,6 +52,7 @@ export const STORAGE = {
     autoCompaction: {
         kind: "text",
         check: isCompaction,
+        spelling: compaction,
         allowed:
             "a whole number of minutes or hours from 5m to 168h such as 1h, a number of revisions such as '1000 revisions', or off",
         default: "1h",
@@ -57,6 +64,7 @@ export const STORAGE = {
         kind: "text",
         plain: "decides whether the CronJob is created",
         check: (value) => value === "off" || isCronSchedule(value),
+        spelling: orOff(schedule),
         allowed: `${CRON_SCHEDULE}; or off`,
         default: "off",
         description:
@@ -66,6 +74,7 @@ export const STORAGE = {
     storageSelector: {
         kind: "object",
         check: isLabels,
+        spelling: labels,
         allowed: LABELS,
         defaultText: "none",
         option: ({ storageSelector = {} }) => storageSelector,

@@ -1,6 +1,7 @@
 /** TLS for clients and between members. */
 import { EtcdTls } from "../../args";
 import { parseIssuer } from "../issuer-reference";
+import { hostName, issuer } from "../normalize/scalars";
 import { isBoolean, isCaList, isCertificateName, isListOf, isOneOf, isText } from "../validation/checks";
 import { REFUSED, RESTARTS, type Settings } from "./setting";
 
@@ -33,6 +34,7 @@ export const TLS = {
     tlsIssuer: {
         kind: "text",
         check: (value) => typeof value === "string" && parseIssuer(value) !== undefined,
+        spelling: issuer,
         allowed: "the name of an Issuer, ClusterIssuer/NAME, or KIND.GROUP/NAME for an issuer in another API group",
         defaultText: "a private CA that cert-manager creates",
         description:
@@ -52,6 +54,7 @@ export const TLS = {
     tlsExtraNames: {
         kind: "texts",
         check: isListOf(isCertificateName, 100),
+        spelling: hostName,
         allowed:
             "a list of up to 100 host names or IP addresses, without scheme or port; wildcards such as *.example.org are allowed",
         defaultText: "none",

@@ -2,6 +2,8 @@
 import type { EtcdClusterArgs } from "../../args";
 import { redacted, stringsIn } from "../../util/redact";
 import { awaitValue, isOutputOrPromise, isUnresolved } from "../../util/unresolved";
+import { normalized } from "../normalize";
+import type { Key } from "../settings/setting";
 import { errorOf, HIDDEN } from "./problem";
 import { problemsOf } from "./validate";
 
@@ -15,18 +17,24 @@ export interface AwaitedArguments {
 }
 
 export async function awaitArguments(args: EtcdClusterArgs): Promise<AwaitedArguments> {
-    const secretKeys = new Set<string>();
+    const secretKeys = new Set<Key>();
     const secrets: string[] = [];
     const entries = Object.entries(args).map(async ([key, given]) => {
         const onSecret = (value: unknown) => {
-            secretKeys.add(key);
+            secretKeys.add(key as Key);
             secrets.push(...stringsIn(value));
         };
         return [key, await awaitParts(given, onSecret)];
     });
-    const values = Object.fromEntries(await Promise.all(entries)) as EtcdClusterArgs;
+    const asGiven = Object.fromEntries(await Promise.all(entries)) as EtcdClusterArgs;
+    const values = normalized(asGiven);
+    for (const key of secretKeys) {
+        // A secret is still secret in another spelling.
+        const before = stringsIn(asGiven[key]);
+        secrets.push(...stringsIn(values[key]).filter((text) => !before.includes(text)));
+    }
     const found = problemsOf(values).map((problem) =>
-        secretKeys.has(problem.key.split(/[.[]/)[0]!) ? { ...problem, value: HIDDEN } : problem,
+        secretKeys.has(problem.key.split(/[.[]/)[0] as Key) ? { ...problem, value: HIDDEN } : problem,
     );
     return { values, secrets, problems: found.length === 0 ? undefined : redacted(errorOf(found).message, secrets) };
 }

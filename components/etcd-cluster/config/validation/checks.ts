@@ -8,11 +8,17 @@ import { isOutputOrPromise } from "../../util/unresolved";
 import { MIN_QUOTA } from "./database-quota";
 import { parseQuantity } from "./quantity";
 
-export type Check = (value: unknown) => boolean;
+export interface Check {
+    (value: unknown): boolean;
+    /** The valid values, if they can be listed. normalize/ accepts other spellings of them. */
+    choices?: readonly string[];
+    /** For a list, the check of an item. normalize/ accepts a single item for the list. */
+    item?: Check;
+}
 
 const DNS_NAME = /^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$/;
 const LABEL_TEXT = /^[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$/;
-const RESOURCE_NAMES = ["cpu", "memory", "ephemeral-storage"];
+export const RESOURCE_NAMES = ["cpu", "memory", "ephemeral-storage"];
 
 /** etcd keeps two 64 MB WAL files, plus the database and a snapshot. */
 const MIN_STORAGE = 256 * 2 ** 20;
@@ -32,10 +38,8 @@ export const isText =
     (value) =>
         typeof value === "string" && value.length <= maxLength && pattern.test(value);
 
-export const isOneOf =
-    (allowed: readonly string[]): Check =>
-    (value) =>
-        typeof value === "string" && allowed.includes(value);
+export const isOneOf = (choices: readonly string[]): Check =>
+    Object.assign((value: unknown) => typeof value === "string" && choices.includes(value), { choices });
 
 export const isBoolean: Check = (value) => typeof value === "boolean";
 
@@ -44,16 +48,18 @@ export const isServiceName = (maxLength: number) => isText(/^[a-z]([-a-z0-9]*[a-
 
 export const isDnsLabel = isText(/^[a-z0-9]([-a-z0-9]*[a-z0-9])?$/, 63);
 
-export const isListOf =
-    (check: Check, maxLength: number): Check =>
-    (value) =>
-        Array.isArray(value) && value.length <= maxLength && value.every(check);
+/** `isValidList` checks the items together, once each is valid. */
+export const isListOf = (item: Check, maxLength: number, isValidList = (_: unknown[]): boolean => true): Check =>
+    Object.assign(
+        (value: unknown) =>
+            Array.isArray(value) && value.length <= maxLength && value.every(item) && isValidList(value),
+        { item },
+    );
+
+export const areDistinct = (items: unknown[]): boolean => new Set(items).size === items.length;
 
 /** Distinct CA generations. The list is short because members and clients load every CA in it. */
-export const isCaList: Check = (value) =>
-    isListOf(isInteger(1, 999_999), 3)(value) &&
-    (value as unknown[]).length > 0 &&
-    new Set(value as unknown[]).size === (value as unknown[]).length;
+export const isCaList = isListOf(isInteger(1, 999_999), 3, (items) => items.length > 0 && areDistinct(items));
 
 /** The name of a Kubernetes object, such as a StorageClass. */
 export const isObjectName = isText(DNS_NAME, 253);
@@ -112,7 +118,7 @@ const atLeast =
     };
 
 /** The smallest quantity in Kubernetes is 1n. */
-const isPositive = atLeast(1e-9);
+export const isResourceQuantity = atLeast(1e-9);
 
 /** The minimum catches a forgotten unit: "8" means eight bytes. */
 export const isStorageSize = atLeast(MIN_STORAGE);
@@ -149,9 +155,10 @@ export function secondsIn(value: unknown): number {
 /** A key of a Secret. */
 export const isSecretKey = isText(/^(?!\.\.|\.$)[-._a-zA-Z0-9]+$/, 253);
 
+export const isLabelValue: Check = (value) => value === "" || isText(LABEL_TEXT)(value);
+
 export const isLabels: Check = (value) =>
-    isRecord(value) &&
-    Object.entries(value).every(([name, text]) => isLabelName(name) && (text === "" || isText(LABEL_TEXT)(text)));
+    isRecord(value) && Object.entries(value).every(([name, text]) => isLabelName(name) && isLabelValue(text));
 
 /** Also the format of annotation names and load balancer classes. */
 export function isLabelName(name: unknown): boolean {
@@ -160,8 +167,10 @@ export function isLabelName(name: unknown): boolean {
     return isText(LABEL_TEXT)(last) && (parts.length === 0 || (parts.length === 1 && isObjectName(parts[0])));
 }
 
-/** Limit for one value. Kubernetes allows 256 KiB for all annotations of an object. */
+/** Limit for one value. */
 const MAX_ANNOTATION_LENGTH = 16_384;
+/** Kubernetes allows 256 KiB for all annotations of an object, including the program's own. */
+const MAX_ANNOTATION_BYTES = 255 * 1024;
 
 /** The program does not interpret the values, so it refuses only control characters other than tabs and line breaks. */
 export const isAnnotations: Check = (value) =>
@@ -171,14 +180,15 @@ export const isAnnotations: Check = (value) =>
             isLabelName(name) &&
             !name.startsWith("etcd-cluster/") &&
             isText(/^([^\p{Cc}\p{Cf}]|[\t\r\n])*$/u, MAX_ANNOTATION_LENGTH)(text),
-    );
+    ) &&
+    Buffer.byteLength(Object.entries(value).flat().join("")) <= MAX_ANNOTATION_BYTES;
 
 /** Requests and limits of a container. */
 export const isResources: Check = (value) =>
     isRecord(value) &&
     Object.keys(value).every((key) => key === "requests" || key === "limits") &&
-    isResourceList(value.requests, () => isPositive) &&
-    isResourceList(value.limits, (name) => (name === "memory" ? atLeast(MIN_MEMORY) : isPositive));
+    isResourceList(value.requests, () => isResourceQuantity) &&
+    isResourceList(value.limits, (name) => (name === "memory" ? atLeast(MIN_MEMORY) : isResourceQuantity));
 
 const isResourceList = (list: unknown, checkOf: (name: string) => Check) =>
     list === undefined ||

@@ -1,4 +1,5 @@
-/** Parses CronJob schedules, so that a bad one fails at preview. */
+/** Parses CronJob schedules, so that a bad one fails at preview. The syntax is that of robfig/cron, which Kubernetes uses. */
+import { millisecondsIn } from "../normalize/durations";
 
 /** For each field: minimum, maximum, and the names that stand for numbers, starting at the minimum. */
 const FIELDS: [number, number, string[]][] = [
@@ -9,7 +10,12 @@ const FIELDS: [number, number, string[]][] = [
     [0, 6, "SUN MON TUE WED THU FRI SAT".split(" ")],
 ];
 
-const MACRO = /^@(hourly|daily|midnight|weekly|monthly)$/;
+const EVERY = /^@every ((?:\d{1,4}(?:\.\d{1,3})?[smh]){1,3})$/;
+
+/** The seconds in `@every 90m`. NaN for any other schedule. */
+const fixedInterval = (schedule: string): number => Math.floor(millisecondsIn(EVERY.exec(schedule)?.[1] ?? "") / 1000);
+
+const isWildcard = (span: string): boolean => span === "*" || span === "?";
 
 /** Describes what `isCronSchedule` accepts. */
 export const CRON_SCHEDULE =
@@ -20,21 +26,25 @@ export function isCronSchedule(value: unknown): boolean {
         return false;
     }
     const fields = value.split(" ");
-    return MACRO.test(value) || (fields.length === 5 && fields.every((field, index) => isField(field, FIELDS[index]!)));
+    return (
+        Object.hasOwn(MACROS, value) ||
+        fixedInterval(value) >= 60 ||
+        (fields.length === 5 && fields.every((field, index) => isField(field, FIELDS[index]!)))
+    );
 }
 
 const isField = (field: string, range: (typeof FIELDS)[number]) =>
     field.split(",").every((part) => isPart(part, range));
 
-/** A wildcard, a number or a range such as 1-5. A wildcard or a range may have a step. */
+/** A wildcard, a number or a range such as 1-5. Each may have a step. */
 function isPart(part: string, [min, max, names]: (typeof FIELDS)[number]): boolean {
-    const [, span = "", step] = /^([^/]+)(?:\/([1-9]\d?))?$/.exec(part) ?? [];
-    if (span === "*") {
+    const [, span = ""] = /^([^/]+)(?:\/0?[1-9]\d{0,3})?$/.exec(part) ?? [];
+    if (isWildcard(span)) {
         return true;
     }
     const ends = span.split("-").map((end) => numberOf(end, min, names));
     const [low = NaN, high = low] = ends;
-    return ends.length <= 2 && low >= min && high <= max && low <= high && (step === undefined || ends.length === 2);
+    return ends.length <= 2 && low >= min && high <= max && low <= high;
 }
 
 function numberOf(text: string, min: number, names: string[]): number {
@@ -48,6 +58,8 @@ const MACROS: Record<string, string> = {
     "@midnight": "0 0 * * *",
     "@weekly": "0 0 * * 0",
     "@monthly": "0 0 1 * *",
+    "@yearly": "0 0 1 1 *",
+    "@annually": "0 0 1 1 *",
 };
 
 /** Long enough to include two leap days, even across a century year that has none. */
@@ -56,11 +68,14 @@ const DAY = 24 * 60;
 
 /** The longest interval between two runs of a valid schedule, in seconds. Ignores daylight saving time. */
 export function longestInterval(schedule: string): number {
+    if (EVERY.test(schedule)) {
+        return fixedInterval(schedule);
+    }
     const fields = (MACROS[schedule] ?? schedule).split(" ");
     const [minutes, hours, days, months, weekdays] = fields.map((field, index) => numbersOf(field, FIELDS[index]!));
     const inDay = hours!.flatMap((hour) => minutes!.map((minute) => hour * 60 + minute));
     // Cron matches the day of month or the day of week, unless one of them is a wildcard.
-    const any = fields[2]!.startsWith("*") || fields[4]!.startsWith("*");
+    const any = isWildcard(fields[2]![0]!) || isWildcard(fields[4]![0]!);
     let longest = 0;
     let last: number | undefined;
     for (let day = 0; day < DAYS; day++) {
@@ -80,11 +95,13 @@ export function longestInterval(schedule: string): number {
 /** The numbers that a field matches, in ascending order. */
 function numbersOf(field: string, [min, max, names]: (typeof FIELDS)[number]): number[] {
     const chosen = field.split(",").flatMap((part) => {
-        const [span = "", step = "1"] = part.split("/");
-        const [low = min, high = low] =
-            span === "*" ? [min, max] : span.split("-").map((end) => numberOf(end, min, names));
+        const [span = "", step] = part.split("/");
+        // 5/10 means 5-59/10.
+        const [low = min, high = step === undefined ? low : max] = isWildcard(span)
+            ? [min, max]
+            : span.split("-").map((end) => numberOf(end, min, names));
         return Array.from({ length: high - low + 1 }, (_, index) => low + index).filter(
-            (each) => (each - low) % Number(step) === 0,
+            (each) => (each - low) % Number(step ?? 1) === 0,
         );
     });
     return [...new Set(chosen)].sort((a, b) => a - b);

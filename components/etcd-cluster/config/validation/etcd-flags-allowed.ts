@@ -1,5 +1,7 @@
 /** The etcd flags that a user may set, with their valid values and the minor versions that have them. */
-import { isInteger, isOneOf, isText } from "./checks";
+import { duration, milliseconds } from "../normalize/durations";
+import type { Spelling } from "../normalize/scalars";
+import { isInteger, isOneOf, isText, type Check } from "./checks";
 
 /** Sets of minor versions (release lines). */
 const ALL = ["3.4", "3.5", "3.6", "3.7"];
@@ -11,7 +13,8 @@ const FROM_36 = ["3.6", "3.7"];
 export interface Flag {
     lines: string[];
     /** `line` is the minor version that will run with the flag. */
-    check: (value: unknown, line: string) => boolean;
+    check: ((value: unknown, line: string) => boolean) & Pick<Check, "choices">;
+    spelling?: Spelling;
     allowed: string;
 }
 
@@ -23,11 +26,19 @@ const integer = (low: number, high: number, why = ""): Kind => ({
 });
 const oneOf = (...values: string[]): Kind => ({ check: isOneOf(values), allowed: values.join(" or ") });
 const text = (pattern: RegExp, allowed: string): Kind => ({ check: isText(pattern, 2000), allowed });
+const period = (pattern: RegExp, allowed: string): Kind => ({ ...text(pattern, allowed), spelling: duration });
+const inMilliseconds = (low: number, high: number, why = ""): Kind => ({
+    ...integer(low, high, ` milliseconds${why}`),
+    spelling: milliseconds,
+});
 
 const BOOLEAN = oneOf("true", "false");
-const DURATION = text(/^((\d{1,6}(\.\d{1,3})?)(ms|s|m|h)){1,4}$/, "a duration such as 500ms, 5s or 1h30m");
+const DURATION = period(/^((\d{1,6}(\.\d{1,3})?)(ms|s|m|h)){1,4}$/, "a duration such as 500ms, 5s or 1h30m");
 /** For most durations, 0 disables a feature. With these, etcd would fail to start. */
-const POSITIVE = text(/^(?=.*[1-9])((\d{1,6}(\.\d{1,3})?)(ms|s|m|h)){1,4}$/, "a duration above 0 such as 30s or 1h30m");
+const POSITIVE = period(
+    /^(?=.*[1-9])((\d{1,6}(\.\d{1,3})?)(ms|s|m|h)){1,4}$/,
+    "a duration above 0 such as 30s or 1h30m",
+);
 /** The volume is sized for at most five WAL files. */
 const FILES = integer(1, 5, ", so that the files fit the volume");
 const ENTRIES = integer(100, 1_000_000);
@@ -119,11 +130,7 @@ export const ALLOWED_FLAGS = new Map<string, Flag>([
         "bcrypt-cost": integer(4, 12, ", because each step doubles the time of a login"),
         "cipher-suites": CIPHERS,
         cors: NAMES,
-        "election-timeout": integer(
-            100,
-            10_000,
-            " milliseconds, which is the longest that the scripts wait for a response",
-        ),
+        "election-timeout": inMilliseconds(100, 10_000, ", which is the longest that the scripts wait for a response"),
         "enable-grpc-gateway": {
             check: isOneOf(["true"]),
             allowed: "true, because the scripts set the root password through the gateway",
@@ -131,7 +138,7 @@ export const ALLOWED_FLAGS = new Map<string, Flag>([
         "grpc-keepalive-interval": DURATION,
         "grpc-keepalive-min-time": DURATION,
         "grpc-keepalive-timeout": DURATION,
-        "heartbeat-interval": integer(10, 2_000, " milliseconds"),
+        "heartbeat-interval": inMilliseconds(10, 2_000),
         "host-whitelist": HOSTS,
         "initial-election-tick-advance": BOOLEAN,
         "log-level": oneOf("debug", "info", "warn", "error"),

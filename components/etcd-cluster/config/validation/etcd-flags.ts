@@ -5,6 +5,7 @@
 import { isRecord, isText, type Check } from "./checks";
 import { ALLOWED_FLAGS, GATED, type Flag } from "./etcd-flags-allowed";
 import { RESERVED_FLAGS } from "./etcd-flags-reserved";
+import { closest, didYouMean } from "./suggestions";
 
 /** Checks only the shape of the map. `flagProblem` checks each flag. */
 export const isFlags: Check = (value) =>
@@ -18,7 +19,8 @@ export function flagProblem(name: string, value: string, version: string): strin
     const flag = ALLOWED_FLAGS.get(name);
     if (flag === undefined) {
         const reserved = RESERVED_FLAGS.find(([prefix]) => name.startsWith(prefix));
-        return reserved ? `Remove it: ${reserved[1]}.` : "etcd has no such flag. Check the name against etcd --help.";
+        const unknown = `etcd has no such flag${didYouMean(closest(name, [...ALLOWED_FLAGS.keys()]))}`;
+        return reserved ? `Remove it: ${reserved[1]}.` : `${unknown} Check the name against etcd --help.`;
     }
     const line = version.split(".").slice(0, 2).join(".");
     if (!flag.lines.includes(line)) {

@@ -57,11 +57,9 @@ function gracePeriod(value: unknown): Problem[] {
 function container(list: string, each: Plain & { name: string }, sameKind: string[], otherKind: string[]): Problem[] {
     const key = `pod.${list}.${each.name}`;
     if (otherKind.includes(each.name)) {
-        return refused(
-            key,
-            each.name,
-            "the program uses this name for a container of the other kind (init or regular)",
-        );
+        const otherList = list === "containers" ? "initContainers" : "containers";
+        const fix = `The program has this name in ${otherList}. Move it to pod.${otherList} to change that container, or choose another name.`;
+        return [{ key, value: each.name, fix }];
     }
     return sameKind.includes(each.name) ? builtInContainer(key, each) : userContainer(key, each);
 }

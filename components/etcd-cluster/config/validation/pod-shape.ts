@@ -1,6 +1,9 @@
 /** Checks the shape of `pod` and `tolerations`. The API server validates the contents of PodSpec fields. */
-import { isDnsLabel, isInteger, isLabelName, isOneOf, isRecord, isText, type Check } from "./checks";
+import { isDnsLabel, isInteger, isLabelName, isLabelValue, isListOf, isOneOf, isRecord, type Check } from "./checks";
 import { omitUndefined } from "../../util/omit-undefined";
+import type { Rule } from "../normalize/respell";
+import { unknownFields } from "./fields";
+import type { Problem } from "./problem";
 
 /** Fields of a PodSpec, as of Kubernetes 1.34. */
 const FIELDS =
@@ -21,6 +24,8 @@ export const isPod: Check = (value) =>
         ([field, part]) => isPlain(part) && (!NAMED.includes(field) || isNamedList(part)),
     );
 
+export const unknownPodFields = (value: unknown): Problem[] => unknownFields("pod", value, FIELDS);
+
 /** Every item has a unique name. */
 function isNamedList(list: unknown): boolean {
     const names = Array.isArray(list) ? list.map((each) => (isRecord(each) ? each.name : undefined)) : [undefined];
@@ -36,25 +41,27 @@ function isPlain(value: unknown, depth = 0): boolean {
     return depth < MAX_DEPTH && parts.every((part) => isPlain(part, depth + 1));
 }
 
-const TOLERATION: Record<string, Check> = {
-    key: isLabelName,
-    operator: isOneOf(["Exists", "Equal"]),
-    value: isText(/^([A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?)?$/),
-    effect: isOneOf(["NoSchedule", "PreferNoSchedule", "NoExecute"]),
-    tolerationSeconds: isInteger(-(2 ** 31), 2 ** 31 - 1),
+export const TOLERATION: Record<string, Rule> = {
+    key: { check: isLabelName },
+    operator: { check: isOneOf(["Exists", "Equal"]) },
+    value: { check: isLabelValue },
+    effect: { check: isOneOf(["NoSchedule", "PreferNoSchedule", "NoExecute"]) },
+    tolerationSeconds: { check: isInteger(-(2 ** 31), 2 ** 31 - 1) },
 };
 
 const MAX_TOLERATIONS = 32;
 
 /** The API server's rules: no key requires Exists, a value requires Equal, and tolerationSeconds requires NoExecute. */
-export const isTolerations: Check = (value) =>
-    Array.isArray(value) &&
-    value.length <= MAX_TOLERATIONS &&
-    value.every(
-        (each) =>
-            isRecord(each) &&
-            Object.entries(omitUndefined(each)).every(([field, part]) => TOLERATION[field]?.(part)) &&
-            (each.key !== undefined || each.operator === "Exists") &&
-            (each.operator !== "Exists" || (each.value ?? "") === "") &&
-            (each.tolerationSeconds === undefined || each.effect === "NoExecute"),
+const isToleration: Check = (each) =>
+    isRecord(each) &&
+    Object.entries(omitUndefined(each)).every(([field, part]) => TOLERATION[field]?.check?.(part)) &&
+    (each.key !== undefined || each.operator === "Exists") &&
+    (each.operator !== "Exists" || (each.value ?? "") === "") &&
+    (each.tolerationSeconds === undefined || each.effect === "NoExecute");
+
+export const isTolerations = isListOf(isToleration, MAX_TOLERATIONS);
+
+export const unknownTolerationFields = (value: unknown): Problem[] =>
+    (Array.isArray(value) ? value : []).flatMap((each, n) =>
+        unknownFields(`tolerations.${n}`, each, Object.keys(TOLERATION)),
     );

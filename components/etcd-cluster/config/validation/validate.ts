@@ -11,6 +11,8 @@ import { isRecord } from "./checks";
 import { conflicts } from "./conflicts";
 import { outputProblems } from "./plain-values";
 import { errorOf, HIDDEN, type Problem } from "./problem";
+import { withUnitAdvice } from "./unit-advice";
+import { unknownSetting } from "./unknown-settings";
 
 /** Throws one pulumi.RunError that lists every problem. */
 export function validate(args: EtcdClusterArgs): void {
@@ -40,13 +42,8 @@ export function problemsOf(given: EtcdClusterArgs): Problem[] {
     const valid = KEYS.filter((key) => !invalidKeys.has(key));
     const options = resolve(argsOf(valid.filter((key) => !isUnresolved(args[key]))));
     return [
-        ...unknown.map((key) => ({
-            key,
-            // The key may be a misspelled rootPassword.
-            value: typeof args[key] === "number" ? args[key] : HIDDEN,
-            fix: "There is no such setting. Check the spelling in docs/configuration.md, or remove it.",
-        })),
-        ...invalid.flatMap(({ problems }) => problems),
+        ...unknown.map((key) => unknownSetting(key, args[key])),
+        ...invalid.flatMap(({ problems }) => problems).map(withUnitAdvice),
         ...conflicts(argsOf(valid), options, invalidKeys),
     ];
 }
@@ -54,7 +51,11 @@ export function problemsOf(given: EtcdClusterArgs): Problem[] {
 function settingProblems(key: Key, setting: AnySetting, value: unknown): Problem[] {
     const { check, secret, allowed, problems } = setting;
     if (!isUnresolved(value)) {
-        return check(value) ? [] : (problems?.(value) ?? [{ key, value: secret ? HIDDEN : value, allowed }]);
+        if (check(value)) {
+            return [];
+        }
+        const byField = problems?.(value) ?? [];
+        return byField.length > 0 ? byField : [{ key, value: secret ? HIDDEN : value, allowed }];
     }
     const refused = outputProblems(key, setting, value);
     // The plain fields beside an Output are checked now, because some of them decide which resources exist.

@@ -134,15 +134,9 @@ export const STORAGE = {
             ...["", "* * * *", "* * * * * *", "60 * * * *", "0 24 * * *", "0 0 0 * *", "0 0 * 13 *", "0 0 * * 7"].map(
                 (schedule) => ({ schedule, volume: "a" }),
             ),
-            ...[
-                "5-1 * * * *",
-                "5/2 * * * *",
-                "*/0 * * * *",
-                "@reboot",
-                "@every 1h",
-                "TZ=UTC 0 * * * *",
-                "0  * * *",
-            ].map((schedule) => ({ schedule, volume: "a" })),
+            ...["5-1 * * * *", "5/ * * * *", "*/0 * * * *", "@reboot", "@every 1d", "TZ=UTC 0 * * * *", "0  * * *"].map(
+                (schedule) => ({ schedule, volume: "a" }),
+            ),
             { schedule: "@daily", volume: "a", timeZone: "Nowhere/City" },
             { schedule: "@daily", volume: "a", beforeChange: "always" },
             { schedule: "@daily", volume: "a", timeZone: "Local" },
