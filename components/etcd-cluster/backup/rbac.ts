@@ -38,17 +38,13 @@ export function backupAccess(options: EtcdOptions): Access {
     const annotations =
         options.backup?.serviceAccountAnnotations &&
         resolved(options, (plain) => plain.backup!.serviceAccountAnnotations!);
+    const supplied = options.backup?.serviceAccountName === undefined ? [] : [resolved(options, backupAccount)];
     // The gate keeps the program's own account, so a supplied one that is missing cannot hold up the members.
-    const subjects =
-        options.backup?.serviceAccountName === undefined
-            ? binding.subjects
-            : resolved(options, (plain) =>
-                  [...new Set([backup, backupAccount(plain)])].map((name) => ({
-                      kind: "ServiceAccount",
-                      name,
-                      namespace: plain.namespace,
-                  })),
-              );
+    const subjects = [backup, ...supplied].map((name) => ({
+        kind: "ServiceAccount",
+        name,
+        namespace: options.namespace,
+    }));
     const own = annotations ? { ...account, metadata: { ...metadata(options, backup), annotations } } : account;
     return { account: own, role, binding: { ...binding, subjects } };
 }

@@ -10,6 +10,7 @@ import type { Endpoints } from "../members/endpoints";
 import type { Context } from "../shared/context";
 import { clientCertificate } from "../tls/cert-manager";
 import { registerSignedCertificate, type Certificates } from "../tls/generated-certificates";
+import { isUnresolved } from "../util/unresolved";
 import { clientSecret, userListNames, userListSecret, type Login } from "./secrets";
 
 const USES = ["digital_signature", "client_auth"];
@@ -66,7 +67,10 @@ export function registerClients(
     const registerSecrets = (rollout: pulumi.Resource) => {
         const opts = { parent, dependsOn: [rollout] };
         for (const [index, { client, logins }] of clients.entries()) {
-            const namespace = resolved(options, (plain) => plain.clients[index]!.namespace ?? plain.namespace);
+            // An unknown namespace replaces the Secret, so it must not depend on the permissions without need.
+            const namespace = isUnresolved(client.namespace)
+                ? resolved(options, (plain) => plain.clients[index]!.namespace!)
+                : (client.namespace ?? options.namespace);
             const login = logins[0]!;
             const resource = `${name}-client-${client.name}`;
             const subject =

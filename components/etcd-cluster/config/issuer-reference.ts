@@ -24,7 +24,7 @@ export function parseIssuer(text: string): IssuerRef | undefined {
 }
 
 /** Whether the issuer can sign in every namespace. An unresolved Output is assumed to. */
-const isClusterScoped = (issuer: unknown) =>
+export const isClusterScoped = (issuer: unknown): boolean =>
     isUnresolved(issuer) || (typeof issuer === "string" && parseIssuer(issuer)?.kind.includes("Cluster") === true);
 
 /** A client's namespace that is an Output is assumed to be another one, since it would not be set otherwise. */

@@ -61,7 +61,8 @@ export function resolved<T>(options: EtcdOptions, build: Build<T>): T | pulumi.O
         const used = pulumi.all(outcome.read.map((key): unknown => args[key]));
         return used.apply(() => (outcome.done ? outcome.value : unknownOutput<T>()));
     });
-    return pulumi.output(later) as pulumi.Output<T>;
+    // pulumi.output(later) would merge the Outputs inside the result, so one generated value would make all of it unknown.
+    return pulumi.output(undefined).apply((): unknown => later) as pulumi.Output<T>;
 }
 
 /** Resolves when all arguments have, or are found to be unknown. Undefined if they are all plain. */

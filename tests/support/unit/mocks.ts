@@ -7,6 +7,8 @@ export interface Registered {
     type: string;
     name: string;
     inputs: Record<string, unknown>;
+    /** The inputs as the engine receives them. Unlike `inputs`, they show exactly which parts are secret or unknown. */
+    wire: Record<string, unknown>;
     options: Options;
 }
 
@@ -26,6 +28,7 @@ interface Request {
     getType(): string;
     getName(): string;
     getParent(): string;
+    getObject(): { toJavaScript(): Record<string, unknown> };
     getDependenciesList(): string[];
     getIgnorechangesList(): string[];
     getProtect(): boolean;
@@ -33,7 +36,7 @@ interface Request {
     getHooks(): { getBeforeCreateList(): string[]; getBeforeUpdateList(): string[] } | undefined;
 }
 
-const options = new Map<string, Options>();
+const requests = new Map<string, Pick<Registered, "wire" | "options">>();
 const nameOf = (urn: string) => urn.split("::").pop()!;
 
 /** What the mocked Kubernetes answers beyond the inputs, by type or by "TYPE NAME". */
@@ -41,8 +44,8 @@ export type Answers = Record<string, object>;
 
 const { registerResource } = MockMonitor.prototype;
 
-function noteOptions(request: Request): void {
-    options.set(`${request.getType()} ${request.getName()}`, {
+function noteRequest(request: Request): void {
+    const options = {
         parent: nameOf(request.getParent()),
         dependsOn: request.getDependenciesList().map(nameOf).sort(),
         ignoreChanges: request.getIgnorechangesList(),
@@ -50,7 +53,8 @@ function noteOptions(request: Request): void {
         beforeUpdate: request.getHooks()?.getBeforeUpdateList() ?? [],
         protect: request.getProtect(),
         retainOnDelete: request.getRetainondelete(),
-    });
+    };
+    requests.set(`${request.getType()} ${request.getName()}`, { options, wire: request.getObject().toJavaScript() });
 }
 
 const done = (_: unknown, callback: (error: null, response: object) => void) => callback(null, {});
@@ -58,7 +62,7 @@ const done = (_: unknown, callback: (error: null, response: object) => void) => 
 // The SDK's mocks say that they support resource hooks and lack the call; without it every registration waits for ever.
 Object.assign(MockMonitor.prototype, {
     registerResource(this: MockMonitor, request: Request, callback: never) {
-        noteOptions(request);
+        noteRequest(request);
         return registerResource.call(this, request, callback);
     },
     registerResourceHook: done,
@@ -104,7 +108,7 @@ export function mockEngine(answers: Answers = {}, preview = false, stack = "test
                 type,
                 name,
                 inputs: inputs as Record<string, unknown>,
-                options: options.get(`${type} ${name}`)!,
+                ...requests.get(`${type} ${name}`)!,
             });
             const generated = preview && !type.startsWith("pulumi:") ? {} : generatedBy(type, name, inputs);
             return {

@@ -4,6 +4,7 @@ import { redacted, stringsIn } from "../../util/redact";
 import { awaitValue, isOutputOrPromise, isUnresolved } from "../../util/unresolved";
 import { normalized } from "../normalize";
 import type { Key } from "../settings/setting";
+import { clientNamespaceProblems } from "./client-namespaces";
 import { errorOf, HIDDEN } from "./problem";
 import { problemsOf } from "./validate";
 
@@ -33,7 +34,7 @@ export async function awaitArguments(args: EtcdClusterArgs): Promise<AwaitedArgu
         const before = stringsIn(asGiven[key]);
         secrets.push(...stringsIn(values[key]).filter((text) => !before.includes(text)));
     }
-    const found = problemsOf(values).map((problem) =>
+    const found = [...problemsOf(values), ...clientNamespaceProblems(args, values)].map((problem) =>
         secretKeys.has(problem.key.split(/[.[]/)[0] as Key) ? { ...problem, value: HIDDEN } : problem,
     );
     return { values, secrets, problems: found.length === 0 ? undefined : redacted(errorOf(found).message, secrets) };
