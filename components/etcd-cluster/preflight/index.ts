@@ -2,12 +2,16 @@
  * Attaches the checks that ask the API server directly. They are resource hooks, so they run only for resources that change, and
  * never in a program's unit tests.
  */
+import { isDeepStrictEqual } from "util";
+
 import type { V1Job, V1StatefulSet } from "@kubernetes/client-node";
 import * as pulumi from "@pulumi/pulumi";
 
 import type { EtcdOptions } from "../config/options";
 import { awaitedArguments } from "../config/outputs";
+import { namesOf } from "../names";
 import { hookName } from "../util/hook-name";
+import { inProgram } from "../util/in-program";
 import { redacted } from "../util/redact";
 import { awaitValue, isUnresolved } from "../util/unresolved";
 import { checkAdmission } from "./admission";
@@ -50,25 +54,28 @@ const appended = (existing: pulumi.ResourceHookBinding = {}, added: Hooks): pulu
 /** The hooks by resource type. */
 function preflightHooks(name: string, options: EtcdOptions, connect: Connect): Record<string, Hooks> {
     const secrets = async () => (await awaitedArguments(options))?.secrets ?? [];
+    // The program may make its own workloads children of the component.
+    const isOwn = (object = "") => Object.values(namesOf(options.name)).includes(object);
     const hook = (role: string, onDryRun: boolean, run: pulumi.ResourceHookFunction) =>
-        new pulumi.ResourceHook(hookName(`${name}-${role}`), run, { onDryRun });
+        new pulumi.ResourceHook(hookName(`${name}-${role}`), inProgram(run), { onDryRun });
     const namespace = hook("namespace", true, async () => {
-        // A namespace whose name the preview does not know is being created by the program.
-        const found = await known<string>(options.namespace);
-        if (found !== undefined) {
-            await checkNamespace(connect, found, redacted(found, await secrets()));
+        // An Output probably comes from a Namespace in the same program, which a preview does not create.
+        if (pulumi.runtime.isDryRun() && isUnresolved(options.namespace)) {
+            return;
         }
+        const found = (await known<string>(options.namespace))!;
+        await checkNamespace(connect, found, redacted(found, await secrets()));
     });
     const admission = hook("admission", true, async ({ newInputs, oldInputs }) => {
         const [next, previous] = await Promise.all([newInputs, oldInputs].map(known<V1StatefulSet>));
-        if (next?.spec?.template && JSON.stringify(next.spec.template) !== JSON.stringify(previous?.spec?.template)) {
+        if (next && isOwn(next.metadata?.name) && !isDeepStrictEqual(next.spec?.template, previous?.spec?.template)) {
             await checkAdmission(connect, next, previous?.spec && previous, await secrets());
         }
     });
     const job = hook("job", false, async ({ newInputs }) => {
         const { metadata, spec } = (await known<V1Job>(newInputs)) ?? {};
-        if (metadata?.name && metadata.namespace && !spec?.suspend) {
-            void watchJob(connect, metadata.namespace, metadata.name, await secrets());
+        if (metadata && isOwn(metadata.name) && !spec?.suspend) {
+            void watchJob(connect, metadata.namespace!, metadata.name!, await secrets());
         }
     });
     return {

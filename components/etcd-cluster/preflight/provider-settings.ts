@@ -3,8 +3,6 @@ import * as os from "os";
 
 import * as pulumi from "@pulumi/pulumi";
 
-import { awaitValue, isUnresolved } from "../util/unresolved";
-
 /** The provider's settings that select a cluster. The environment supplies the rest. */
 export interface ProviderSettings {
     context?: string;
@@ -38,10 +36,13 @@ export async function providerSettingsOf(component: pulumi.Resource): Promise<Pr
 
 /** The SDK gives every resource an Output for each input, even if its class declares none. A mere reference has none. */
 async function inputsOf(provider: pulumi.ProviderResource): Promise<Values | undefined> {
-    const outputs = provider as unknown as Record<string, unknown>;
+    const outputs = provider as unknown as Record<string, { promise(withUnknowns: true): Promise<unknown> }>;
     if (outputs.kubeconfig === undefined) {
         return undefined;
     }
-    const { value } = await awaitValue(Object.fromEntries(KEYS.map((key) => [key, outputs[key]])));
-    return isUnresolved(value) ? undefined : (value as Values);
+    // A preview calls an unset input unknown too. Only the raw value tells them apart.
+    const values = await Promise.all(KEYS.map((key) => outputs[key]?.promise(true)));
+    return values.every((value) => value === undefined || typeof value === "string")
+        ? Object.fromEntries(KEYS.map((key, index) => [key, values[index]]))
+        : undefined;
 }

@@ -13,6 +13,8 @@ import { isFinalRefusal, tryRequest, type ApiServer, type Connect } from "./api-
 /** Most Jobs finish before the first poll. It also leaves time for a cause that the same `pulumi up` removes. */
 const FIRST_POLL_SECONDS = 30;
 const POLL_SECONDS = 10;
+/** A process that uses the Automation API outlives the update, and must not poll a deleted Job forever. */
+const MAX_FAILED_READS = 6;
 
 /** Whether Kubernetes has not created a pod for the Job yet. */
 export const hasNoPod = ({ status = {} }: V1Job): boolean =>
@@ -26,7 +28,7 @@ export function refusalOf(events: CoreV1Event[]): string | undefined {
     return last !== undefined && isFinalRefusal(last) ? last.replace(/^Error creating: /, "") : undefined;
 }
 
-/** Polls a Job that is about to be created, until it has finished or `pulumi up` ends. */
+/** Polls a Job that is about to be created, until it has finished, cannot be read, or the process ends. */
 export async function watchJob(
     connect: Connect,
     namespace: string,
@@ -35,8 +37,9 @@ export async function watchJob(
 ): Promise<void> {
     await pause(FIRST_POLL_SECONDS);
     const api = await connect();
-    while (api !== undefined) {
+    for (let failedReads = 0; api !== undefined && failedReads < MAX_FAILED_READS;) {
         const job = await tryRequest(api.batch.readNamespacedJob({ name, namespace }));
+        failedReads = job === undefined ? failedReads + 1 : 0;
         if (job?.status?.conditions?.length) {
             return;
         }

@@ -7,6 +7,7 @@ import * as pulumi from "@pulumi/pulumi";
 
 import type { EtcdClusterArgs } from "../../args";
 import { FORMAT_2_INPUTS } from "../../compat/format-1";
+import { inProgram } from "../../util/in-program";
 import { redacted, stringsIn } from "../../util/redact";
 import { awaitValue } from "../../util/unresolved";
 import type { EtcdOptions } from "../options";
@@ -143,7 +144,7 @@ export function refuseFrozenChanges(
 ): pulumi.ResourceHook {
     return new pulumi.ResourceHook(
         hookName(`${name}-frozen`),
-        async ({ urn, oldInputs, newInputs, oldOutputs }) => {
+        inProgram(async ({ urn, oldInputs, newInputs, oldOutputs }) => {
             const secrets: string[] = [];
             const before = await unwrap(oldInputs ?? {}, {}, secrets);
             found(before);
@@ -187,7 +188,7 @@ export function refuseFrozenChanges(
             if (warning !== undefined) {
                 void pulumi.log.warn(redacted(warning, secrets));
             }
-        },
+        }),
         { onDryRun: true },
     );
 }

@@ -1,0 +1,233 @@
+// The checks that ask the API server, called as the engine calls them: the namespace, the members' pod and the Jobs' pods.
+import assert from "assert";
+import timers from "timers/promises";
+
+import type { V1Pod } from "@kubernetes/client-node";
+import * as k8s from "@pulumi/kubernetes";
+import * as pulumi from "@pulumi/pulumi";
+
+import { EtcdCluster, type EtcdClusterArgs } from "../../../components";
+import { apiServerOf } from "../../../components/etcd-cluster/preflight/api-server";
+import { watchJob } from "../../../components/etcd-cluster/preflight/refused-job";
+import { unknownOutput } from "../../../components/etcd-cluster/util/unresolved";
+import { SCOPES_REFUSAL } from "../../support/admission-texts";
+import { waitFor } from "../../support/shell/wait";
+import { ApiServerStub, failure, type Answer } from "../../support/unit/api-server";
+import { mockEngine, settled, warningsDuring } from "../../support/unit/mocks";
+
+const NAME = "infra-etcd-cluster";
+const MISSING = failure(404, "NotFound");
+const CRITICAL = { priorityClassName: "system-cluster-critical" };
+
+type Inputs = Record<string, unknown>;
+
+interface Setup {
+    preview?: boolean;
+    /** Changes to the explicit provider's settings, or "default" for the default provider. */
+    provider?: k8s.ProviderArgs | "default";
+}
+
+describe("the preflight checks", () => {
+    const server = new ApiServerStub();
+    const lines = () => server.requests.map(({ line }) => line);
+    const { setTimeout } = timers;
+    let waitedSeconds = 0;
+
+    before(() => server.start());
+    after(() => server.stop());
+    beforeEach(() => {
+        server.requests = [];
+        waitedSeconds = 0;
+        Object.assign(timers, { setTimeout: async (ms: number) => void (waitedSeconds += ms / 1000) });
+    });
+    afterEach(() => {
+        Object.assign(timers, { setTimeout });
+        pulumi.runtime.setAllConfig({});
+    });
+
+    /** Registers a cluster. Returns the inputs of its resource of that kind, and a function that runs the resource's check. */
+    async function register(kind: string, args: EtcdClusterArgs, { preview, provider }: Setup = {}) {
+        const registered = mockEngine({}, preview);
+        const { kubeconfig } = server;
+        const context = provider === "default" ? "stub" : "nowhere";
+        pulumi.runtime.setAllConfig({ "kubernetes:kubeconfig": kubeconfig, "kubernetes:context": context });
+        const settings = { kubeconfig: pulumi.secret(kubeconfig), context: "stub" };
+        const providers = provider === "default" ? [] : [new k8s.Provider("explicit", { ...settings, ...provider })];
+        let hooks!: pulumi.ResourceHookBinding;
+        // A parent's transformations run last, so they see the final options.
+        const note: pulumi.ResourceTransformation = ({ type, opts }) =>
+            void (type.endsWith(`:${kind}`) && (hooks = opts.hooks!));
+        const parent = new pulumi.ComponentResource("test:index:Parent", "parent", {}, { transformations: [note] });
+        new EtcdCluster("etcd", { tls: "off", initialClusterToken: "token", ...args }, { parent, providers });
+        await settled();
+        const { inputs } = registered.find(({ type }) => type.endsWith(`:${kind}`))!;
+        const run = async (oldInputs?: Inputs, newInputs = inputs) => {
+            const hook = (oldInputs ? hooks.beforeUpdate : hooks.beforeCreate)!.at(-1) as pulumi.ResourceHook;
+            await hook.callback({ newInputs, oldInputs } as pulumi.ResourceHookArgs);
+        };
+        return { inputs, run };
+    }
+
+    describe("of the namespace", () => {
+        const check = async (args: EtcdClusterArgs = {}, setup?: Setup) =>
+            (await register("EtcdCluster", { namespace: "apps", ...args }, setup)).run();
+
+        beforeEach(() => void (server.answer = () => MISSING));
+
+        for (const provider of [undefined, "default"] as const) {
+            it(`fail pulumi up and warn in a preview, with the ${provider ?? "explicit"} provider`, async () => {
+                await assert.rejects(check({}, { provider }), {
+                    message:
+                        /^refused, nothing was created: namespace apps does not exist\. .*\n {2}kubectl create namespace apps\n/,
+                });
+                assert.deepEqual([waitedSeconds, ...new Set(lines())], [10, "GET /api/v1/namespaces/apps"]);
+                const warnings = await warningsDuring(() => check({}, { provider, preview: true }));
+                assert.match(warnings.join(), /^namespace apps does not exist\. Unless this program creates it/);
+            });
+        }
+
+        it("pass if it appears meanwhile, or if the user may not read it", async () => {
+            server.answer = () => (server.requests.length < 3 ? MISSING : {});
+            await check();
+            assert.equal(waitedSeconds, 2);
+            server.answer = () => failure(403, "Forbidden");
+            await check();
+            assert.equal(waitedSeconds, 2);
+        });
+
+        it("take an Output for a namespace of the program in a preview, and keep a secret name out of the error", async () => {
+            await check({ namespace: pulumi.output("apps") }, { preview: true });
+            assert.deepEqual(lines(), []);
+            await assert.rejects(check({ namespace: pulumi.secret("apps") }), ({ message }: Error) => {
+                assert.match(message, /namespace \[secret\] does not exist/);
+                return !message.includes("apps");
+            });
+        });
+
+        it("ask nothing if they are off, or if the provider's cluster is not known", async () => {
+            await check({ preflightChecks: false });
+            await check({ preflightChecks: pulumi.output(false) });
+            await check({}, { provider: { renderYamlToDirectory: "rendered" } });
+            await check({}, { provider: { cluster: "another" } });
+            await check({}, { provider: { context: "nowhere" } });
+            await check({}, { provider: { context: unknownOutput() }, preview: true });
+            assert.deepEqual(lines(), []);
+        });
+    });
+
+    describe("of the members' pod", () => {
+        const EXISTS = failure(409, "AlreadyExists", `pods "${NAME}-0" already exists`);
+        const refusesCritical =
+            (message: string): Answer =>
+            ({ body }) =>
+                (body as V1Pod).spec!.priorityClassName ? failure(403, "Forbidden", message) : EXISTS;
+
+        async function update(args: EtcdClusterArgs, setup?: Setup): Promise<void> {
+            const { inputs: previous } = await register("StatefulSet", {}, setup);
+            await (await register("StatefulSet", args, setup)).run(previous);
+        }
+
+        beforeEach(() => void (server.answer = refusesCritical(SCOPES_REFUSAL)));
+
+        it("refuse a template whose pods Kubernetes would not create, using only dry runs", async () => {
+            await assert.rejects(update(CRITICAL), ({ message }: Error) =>
+                message.startsWith(
+                    `refused, the members were not changed: Kubernetes would not create their new pods: ${SCOPES_REFUSAL}.`,
+                ),
+            );
+            assert.deepEqual([...new Set(lines())], ["POST /api/v1/namespaces/default/pods?dryRun=All"]);
+            const { metadata, spec } = server.requests[0]!.body as V1Pod;
+            assert.deepEqual([metadata!.name, metadata!.ownerReferences![0]!.name], [`${NAME}-0`, NAME]);
+            const volumes = spec!.volumes!.map(({ name }) => name);
+            spec!.containers[0]!.volumeMounts!.forEach(({ name }) => assert.ok(volumes.includes(name), name));
+        });
+
+        it("keep a secret out of the error", async () => {
+            server.answer = refusesCritical("pods is forbidden: no PriorityClass with name hush was found");
+            const { inputs: previous } = await register("StatefulSet", {});
+            const { inputs } = await register("StatefulSet", { priorityClassName: "hush" });
+            const { run } = await register("StatefulSet", { priorityClassName: pulumi.secret("hush") });
+            await assert.rejects(run(previous, { ...inputs, spec: pulumi.secret(inputs.spec) }), /name \[secret\] was/);
+        });
+
+        it("only warn in a preview, for a new StatefulSet, and if the current pods are refused too", async () => {
+            const warnings = await warningsDuring(async () => {
+                const { inputs: previous } = await register("StatefulSet", {});
+                const { inputs } = await register("StatefulSet", CRITICAL);
+                await (await register("StatefulSet", CRITICAL, { preview: true })).run(previous, inputs);
+                await (await register("StatefulSet", CRITICAL)).run();
+                server.answer = () => failure(403, "Forbidden", SCOPES_REFUSAL);
+                await update(CRITICAL);
+            });
+            assert.equal(warnings.length, 3);
+            warnings.forEach((text) => assert.ok(text.includes(`dry run of the members' pod: ${SCOPES_REFUSAL}`)));
+        });
+
+        it("pass if the refusal is temporary, concerns the user, or ends within 10 s", async () => {
+            const warnings = await warningsDuring(async () => {
+                server.answer = (request) => (waitedSeconds < 4 ? refusesCritical(SCOPES_REFUSAL)(request) : EXISTS);
+                await update(CRITICAL);
+                for (const why of ["exceeded quota: q", 'User "me" cannot create resource "pods"']) {
+                    server.answer = refusesCritical(`pods is forbidden: ${why}`);
+                    await update(CRITICAL);
+                }
+            });
+            assert.deepEqual([waitedSeconds, warnings], [4, []]);
+        });
+
+        it("ask nothing if the template is unchanged or unknown, or belongs to the program's own StatefulSet", async () => {
+            await update({ clientServiceType: "NodePort" });
+            const { inputs, run } = await register("StatefulSet", CRITICAL);
+            await run(undefined, { ...inputs, spec: unknownOutput() });
+            await run(undefined, { ...inputs, metadata: { name: "application", namespace: "default" } });
+            assert.deepEqual(lines(), []);
+        });
+    });
+
+    describe("of a Job", () => {
+        const JOB = `/apis/batch/v1/namespaces/default/jobs/${NAME}-rollout`;
+        const job = (status: object) => ({
+            metadata: { name: `${NAME}-rollout`, namespace: "default", uid: "u1" },
+            status,
+        });
+        const events = (why: string) => ({ items: [{ reason: "FailedCreate", message: `Error creating: ${why}` }] });
+        const connect = () => apiServerOf({ kubeconfig: server.kubeconfig, context: "stub" });
+        const { error } = pulumi.log;
+        let errors: string[];
+
+        beforeEach(() => {
+            errors = [];
+            Object.assign(pulumi.log, { error: async (text: string) => void errors.push(text) });
+        });
+        afterEach(() => void Object.assign(pulumi.log, { error }));
+
+        it("fail the Job with the reason if its pod is refused, and ignore a suspended Job", async () => {
+            server.answer = ({ line }) => (line.includes("/events") ? events(SCOPES_REFUSAL) : job({}));
+            const { inputs, run } = await register("Job", {});
+            await run(undefined, { ...inputs, spec: { suspend: true } });
+            await run();
+            await waitFor("the error", async () => errors.length > 0, { limit: 60, interval: 20 });
+            assert.deepEqual(lines(), [
+                `GET ${JOB}`,
+                "GET /api/v1/namespaces/default/events?fieldSelector=involvedObject.uid=u1,type=Warning",
+                `PATCH ${JOB}`,
+            ]);
+            assert.deepEqual(server.requests[2]!.body, [{ op: "add", path: "/spec/activeDeadlineSeconds", value: 1 }]);
+            assert.ok(errors[0]!.includes(`the pod of the Job ${NAME}-rollout: ${SCOPES_REFUSAL}.`), errors[0]);
+        });
+
+        it("leave it alone through a temporary refusal, until it has finished", async () => {
+            const states = [{}, { active: 1 }, { conditions: [{ type: "Complete", status: "True" }] }];
+            server.answer = ({ line }) =>
+                line.includes("/events") ? events("pods is forbidden: exceeded quota: q") : job(states.shift()!);
+            await watchJob(connect, "default", `${NAME}-rollout`);
+            assert.deepEqual([states, errors, lines().filter((line) => !line.startsWith("GET"))], [[], [], []]);
+        });
+
+        it("stop polling a Job that stays unreadable", async () => {
+            server.answer = () => (server.requests.length > 20 ? job({ conditions: [{}] }) : MISSING);
+            await watchJob(connect, "default", `${NAME}-rollout`);
+            assert.deepEqual([lines().length, errors], [6, []]);
+        });
+    });
+});
