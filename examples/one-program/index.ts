@@ -11,8 +11,8 @@ const provider = new k8s.Provider("kubernetes", { context: config.require("conte
 
 const namespace = new k8s.core.v1.Namespace("etcd", { metadata: { name: config.get("namespace") } }, { provider });
 
-// Stands for your cloud's bucket resource. Like a bucket's name, its output is unknown in the first preview.
-const bucket = new pulumi.Stash("bucket", { input: config.require("bucket") }).output as pulumi.Output<string>;
+// If your program also creates the bucket, use the output with its name here.
+const bucket = pulumi.output(config.require("bucket"));
 
 const keys = new k8s.core.v1.Secret(
     "backup-keys",
@@ -31,6 +31,7 @@ const etcd = new EtcdCluster(
     {
         namespace: namespace.metadata.name,
         replicas: config.getNumber("replicas"),
+        // Unknown in the first preview, so it is validated during `pulumi up`.
         commonLabels: { "example.org/namespace-uid": namespace.metadata.uid },
         clients: { orders: { access: [{ prefix: pulumi.interpolate`/${namespace.metadata.name}/orders/` }] } },
         backup: {

@@ -229,9 +229,12 @@ function onOneNode(name: string, tools: string[] = [], more?: () => Promise<Extr
 export const journey = onCluster("journey", { nodes: 3, tools: STORE });
 export const upgrade = onCluster("upgrade", { nodes: 3 });
 export const availability = onCluster("availability", { nodes: 3 });
-export const cluster = onOneNode("cluster", ["kube-network-policies", ...STORE], async () => ({
-    env: { TEST_PROMETHEUS_OPERATOR: await prometheusOperatorDefinitions() },
-}));
+export const cluster: Tier = {
+    ...onOneNode("cluster", ["kube-network-policies", ...STORE], async () => ({
+        env: { TEST_PROMETHEUS_OPERATOR: await prometheusOperatorDefinitions() },
+    })),
+    inputs: ["examples/one-program"],
+};
 export const plugins = onOneNode("plugins");
 
 export const drills = onOneNode(

@@ -58,7 +58,11 @@ function objects(namespace: string): object[] {
         "limits.memory": "16Gi",
         pods: "12",
     };
+    // Like GKE, the local cluster admits a system priority class only with such a quota.
+    const scope = { scopeName: "PriorityClass", operator: "In", values: ["system-cluster-critical"] };
+    const critical = { hard: { pods: hard.pods }, scopeSelector: { matchExpressions: [scope] } };
     return [
+        { apiVersion: "v1", kind: "ResourceQuota", metadata: { name: "critical", namespace }, spec: critical },
         { apiVersion: "v1", kind: "ResourceQuota", metadata: { name: "strict", namespace }, spec: { hard } },
         ...policy(`${namespace}-labels`, namespace, LABELLED, [
             [`has(object.metadata.labels) && 'example.org/cost-center' in object.metadata.labels`, "no cost center"],

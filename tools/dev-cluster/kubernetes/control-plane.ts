@@ -8,6 +8,33 @@ import { NODE_ADDRESS, SERVICE_SUBNET } from "./network";
 import { kubeconfigOf } from "./pki";
 import { waitUntil } from "./wait";
 
+/** As on GKE, a pod with a system priority class needs a ResourceQuota for that class in its namespace. */
+const ADMISSION = {
+    apiVersion: "apiserver.config.k8s.io/v1",
+    kind: "AdmissionConfiguration",
+    plugins: [
+        {
+            name: "ResourceQuota",
+            configuration: {
+                apiVersion: "apiserver.config.k8s.io/v1",
+                kind: "ResourceQuotaConfiguration",
+                limitedResources: [
+                    {
+                        resource: "pods",
+                        matchScopes: [
+                            {
+                                scopeName: "PriorityClass",
+                                operator: "In",
+                                values: ["system-node-critical", "system-cluster-critical"],
+                            },
+                        ],
+                    },
+                ],
+            },
+        },
+    ],
+};
+
 export async function startControlPlane(context: Context): Promise<void> {
     const { home } = context;
     const pki = (file: string) => path.join(home, "pki", file);
@@ -16,6 +43,8 @@ export async function startControlPlane(context: Context): Promise<void> {
     // This is a development cluster, so it may lose its last writes if the machine crashes.
     const store = ["--data-dir", path.join(home, "etcd"), "--unsafe-no-fsync"];
     startDaemon(context, "etcd", [...store, "--listen-client-urls", etcd, "--advertise-client-urls", etcd]);
+    const admission = path.join(home, "admission.json");
+    fs.writeFileSync(admission, JSON.stringify(ADMISSION));
     startDaemon(context, "kube-apiserver", [
         `--etcd-servers=${etcd}`,
         `--advertise-address=${NODE_ADDRESS}`,
@@ -32,6 +61,7 @@ export async function startControlPlane(context: Context): Promise<void> {
         `--service-account-signing-key-file=${pki("service-account.key")}`,
         "--authorization-mode=Node,RBAC",
         "--enable-admission-plugins=NodeRestriction",
+        `--admission-control-config-file=${admission}`,
         "--allow-privileged",
     ]);
     linkKubectl(context);
