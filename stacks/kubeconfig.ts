@@ -54,8 +54,14 @@ function kubeconfigs({ kubeconfig }: ProviderSettings, env: NodeJS.ProcessEnv): 
     if (given && /[\n{]/.test(given)) {
         return parsed(() => given, process.cwd());
     }
-    const files = given ? given.split(path.delimiter) : [path.join(env.HOME ?? os.homedir(), ".kube/config")];
+    const files = given ? given.split(path.delimiter) : [defaultKubeconfig(env)];
     return files.flatMap((file) => parsed(() => fs.readFileSync(file, "utf8"), path.dirname(file)));
+}
+
+/** On Windows, HOME may be set without being the user's profile. kubectl then uses the first that has the file. */
+function defaultKubeconfig({ HOME }: NodeJS.ProcessEnv): string {
+    const [inHome, inProfile] = [HOME ?? os.homedir(), os.homedir()].map((home) => path.join(home, ".kube/config"));
+    return process.platform === "win32" && !fs.existsSync(inHome!) ? inProfile! : inHome!;
 }
 
 /** `read` may throw, for a missing or unreadable file or a directory. */
