@@ -17,6 +17,8 @@ export function warnIfUnhealthy(cluster: Cluster): void {
         return;
     }
     const settings = providerSettings();
+    // Loading the client library takes a second, which is free while the rollout runs.
+    cluster.statefulSet.apply(() => void tryRequest(apiServerOf(settings)));
     // The version resolves when the rollout has finished or was not needed.
     pulumi.all([cluster.namespace, cluster.statefulSet, cluster.version]).apply(async ([namespace, name]) => {
         const pods = await tryRequest(membersOf(settings, namespace, name));
