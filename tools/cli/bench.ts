@@ -7,7 +7,7 @@ import { benchmark, clusterBenchmark } from "../test-runner/tiers";
 import { clientPrograms } from "../toolchain/client-programs";
 
 const IN_SANDBOX = ["backup", "defragment", "logins"];
-const ON_CLUSTER = ["sizing", "restore", "dns"];
+const ON_CLUSTER = ["sizing", "restore", "dns", "commands"];
 
 export async function bench([name = "backup"]: string[], options: { size?: string; grep?: string }): Promise<number> {
     const onCluster = ON_CLUSTER.includes(name);

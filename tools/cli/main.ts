@@ -25,7 +25,7 @@ const USAGE = `usage: npm run COMMAND [-- OPTIONS]
               --shard I/N, --jobs N, --file SUBSTRING[,SUBSTRING], --grep PATTERN, --fresh, --list
   test:TIER   one tier: unit, functions, scripts, journey, cluster, plugins, tools, drills, examples, clients, upgrade, availability
   test:SUITE  a long suite: faults, interruptions, explore, mutations
-  bench:NAME  a benchmark: backup, defragment, sizing, restore, dns; --size MB[,MB]`;
+  bench:NAME  a benchmark: backup, defragment, sizing, restore, dns, commands; --size MB[,MB]`;
 
 async function main(): Promise<number> {
     const { command, words, values } = parseCommandLine(process.argv.slice(2));
