@@ -77,6 +77,15 @@ describe("a restore from S3 after all volumes were lost", () => {
                     await loseAllVolumes(stack);
                     await stack.configure({ recoverFrom: 0, recoverSnapshot: "backup:latest" });
                     const serves = () => login(view.endpoint, view.password);
+                    // The deleted pods go on answering for a moment.
+                    const isDown = (url: string) =>
+                        login(url, view.password, 2000).then(
+                            () => false,
+                            () => true,
+                        );
+                    await waitFor("the old members to stop", async () =>
+                        (await Promise.all([view.endpoint, ...view.endpoints].map(isDown))).every(Boolean),
+                    );
                     const [serving, ready] = await Promise.all([
                         secondsOf(() => waitFor("the restored cluster", serves, { limit: 3600, interval: 500 })),
                         secondsOf(() => stack.upped()),
