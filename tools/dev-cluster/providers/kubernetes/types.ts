@@ -84,6 +84,8 @@ const TYPES: readonly ResourceType[] = [
     type("batch/v1", "Job", "jobs", JOB),
     type("networking.k8s.io/v1", "NetworkPolicy", "networkpolicies"),
     type("policy/v1", "PodDisruptionBudget", "poddisruptionbudgets"),
+    type(RBAC, "ClusterRole", "clusterroles", [], false),
+    type(RBAC, "ClusterRoleBinding", "clusterrolebindings", ["roleRef"], false),
     type(RBAC, "Role", "roles"),
     type(RBAC, "RoleBinding", "rolebindings", ["roleRef"]),
     // These exist only if cert-manager's CRDs are installed.
