@@ -29,6 +29,9 @@ config:
   affinity:
     default: soft
     description: "Spread members across nodes: soft (preferred), hard (one member per node) or none. A change restarts one member at a time."
+  restartTrigger:
+    default: ""
+    description: Any value, such as a date, to restart the members without another change. Empty means none. A change restarts one member at a time.
   version:
     default: ""
     description: "etcd version: 3.5.33+, 3.6.14+ or 3.7.1+; with allowVulnerableVersion also 3.4.42+, 3.5.32+, 3.6.12+. Empty means the version in the tag of image, otherwise 3.6.16. A change restarts one member at a time; skipping a minor version is refused, and so is a minor downgrade without allowDowngrade."
@@ -82,7 +85,7 @@ config:
     description: Annotations of the pods. They can also enable service mesh injection, which is off by default. {} means none. A change restarts one member at a time.
   commonLabels:
     default: {}
-    description: Additional labels of all objects and pods. PVCs keep their labels. {} means none. A change restarts one member at a time.
+    description: Additional labels of all objects and pods. PVCs get pvcLabels instead. {} means none. A change restarts one member at a time.
   helperResources:
     default: {}
     description: Requests and limits of init containers and Jobs. Omitted values keep their defaults. {} means requests of 10m to 100m CPU and 16Mi to 64Mi memory; memory limits of 128Mi to 256Mi. A change restarts one member at a time.
@@ -97,10 +100,10 @@ config:
     description: Check that the namespace exists and that Kubernetes admits the pods. Turn it off if a check is wrong for your cluster. A change has no effect on the cluster.
   storageClass:
     default: ""
-    description: StorageClass of the volumes. Empty means the Kubernetes cluster's default class, or no class with storageSelector. A change is refused.
+    description: StorageClass of the volumes. Empty means the Kubernetes cluster's default class, or no class with storageSelector. A change moves the members to new volumes, after a confirmation.
   storageSize:
     default: 1Gi
-    description: Size of each member's volume, at least 256Mi. The default suits a trial; 5Gi holds etcd's usual quota of 2Gi. A change expands the volumes in place, then restarts one member at a time if the quota changes; shrinking is refused.
+    description: Size of each member's volume, at least 256Mi. The default suits a trial; 5Gi holds etcd's usual quota of 2Gi. A change expands the volumes in place, then restarts one member at a time if the quota changes; shrinking needs confirmStorageMigration.
   quotaBackendBytes:
     default: ""
     description: "Database size at which etcd rejects writes; at least 16Mi and less than storageSize. Empty means derived from storageSize: 256Mi for 1Gi, at most 2Gi. A change restarts one member at a time."
@@ -112,7 +115,19 @@ config:
     description: Cron schedule in UTC, such as 47 * * * *, for defragmenting the members that need it, or off. A change is applied in place, without restarts.
   storageSelector:
     default: {}
-    description: 'Labels of existing PersistentVolumes that the PVCs must bind to. {} means none. A change is refused. Example: pulumi config set --path ''storageSelector["k8s.cloud/storage-type"]'' ceph-rbd.'
+    description: 'Labels of existing PersistentVolumes that the PVCs must bind to. {} means none. A change moves the members to new volumes, after a confirmation. Example: pulumi config set --path ''storageSelector["k8s.cloud/storage-type"]'' ceph-rbd.'
+  confirmStorageMigration:
+    default: ""
+    description: Confirms that the members give up their volumes for ones with the current storage settings. The preview prints the value. Unset it afterwards. Empty means none. A change replaces one member's volume at a time.
+  pvcLabels:
+    default: {}
+    description: Additional labels of the members' PVCs. A PVC that replaces a lost one gets them with the next rollout. {} means none. A change is applied in place, without restarts.
+  pvcAnnotations:
+    default: {}
+    description: Annotations of the members' PVCs, applied like pvcLabels after the volumes were provisioned. {} means none. A change is applied in place, without restarts.
+  deletePvcsOnDestroy:
+    default: false
+    description: Delete the PVCs and their data when the StatefulSet is deleted. A change is applied in place, without restarts.
   clientServiceType:
     default: ClusterIP
     description: "Type of the client Service: ClusterIP, NodePort or LoadBalancer. A change is applied in place."
@@ -166,7 +181,7 @@ config:
     description: The current password (the output rootPassword), during a rotation. The new password must not contain spaces. Set it with --secret, and unset it after pulumi up succeeds. Empty means none. A change has no effect by itself.
   rootPasswordSecret:
     default: ""
-    description: An existing Secret with the root password, instead of rootPassword. Empty means none. A change is refused.
+    description: An existing Secret with the root password, instead of rootPassword. Empty means none. A change restarts one member at a time, and must keep the password.
   rootPasswordSecretKey:
     default: password
     description: The key that holds the password in rootPasswordSecret. A change restarts one member at a time.
@@ -181,13 +196,13 @@ config:
     description: "etcd users for applications, by name. Each gets its own permissions and Secret. {} means none. A change is applied in place, without restarts. Example: pulumi config set --path 'clients.orders.access[0].prefix' /orders/."
   tls:
     default: generated
-    description: "Source of the certificates: generated (a private CA, renewed by pulumi up), secret (from tlsSecret), cert-manager, or off for plain HTTP. A change is refused."
+    description: "Source of the certificates: generated (a private CA, renewed by pulumi up), secret (from tlsSecret), cert-manager, or off for plain HTTP. A change needs tlsMigration."
   tlsSecret:
     default: ""
-    description: "With tls: secret: an existing Secret with ca.crt, tls.crt and tls.key. Empty means none. A change is refused; members load new contents of the Secret without a restart."
+    description: "With tls: secret: an existing Secret with ca.crt, tls.crt and tls.key. Empty means none. A change needs tlsMigration."
   tlsIssuer:
     default: ""
-    description: "With tls: cert-manager: the issuer, as the NAME of an Issuer, ClusterIssuer/NAME or KIND.GROUP/NAME. Empty means a private CA that cert-manager creates. A change is refused."
+    description: "With tls: cert-manager: the issuer, as the NAME of an Issuer, ClusterIssuer/NAME or KIND.GROUP/NAME. Empty means a private CA that cert-manager creates. A change needs tlsMigration."
   tlsClientAuth:
     default: false
     description: Require client certificates signed by the CA (mTLS). The common name is the etcd user. A change restarts one member at a time.
@@ -196,7 +211,10 @@ config:
     description: "More host names and IP addresses for the members' certificate. [] means none. A change restarts no member; the new certificate is served within a minute or two. Example: pulumi config set --path 'tlsExtraNames[0]' etcd.example.org."
   tlsCaGenerations:
     default: []
-    description: "With tls: generated: the CA generations. The first signs, and all are trusted. To rotate the CA, apply [1,2], [2,1] and [2] in turn. [] means [1]. A change restarts one member at a time; a step that would break trust between members is refused."
+    description: "With tls: generated: the CA generations. The first signs, and all are trusted. To rotate the CA, apply [1,2], [2,1] and [2] in turn. With cert-manager: one number, which only a TLS migration changes. [] means [1]. A change restarts one member at a time; a step that would break trust between members is refused."
+  tlsMigration:
+    default: {}
+    description: "The stage and the previous settings while you turn TLS on or change its source. {} means none. A change restarts one member at a time; skipping a stage is refused. Example: pulumi config set --path tlsMigration.stage prepare; pulumi config set --path tlsMigration.from off."
   recoverFrom:
     default: -1
     description: Ordinal of the member to recover from after a lost quorum. Unset it afterwards. -1 means none. A change requests one recovery, which is refused while the cluster has a quorum.

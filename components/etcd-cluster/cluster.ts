@@ -20,7 +20,9 @@ import { registerRollout } from "./rollout";
 import { guardHooks } from "./shared/hooks";
 import { withProtection } from "./shared/protection";
 import { rootPasswordSecretName } from "./shared/secret";
+import { registerStorageMigration } from "./storage";
 import { registerGeneratedCertificates } from "./tls/generated-certificates";
+import { registerSecretCheck } from "./tls/secret-check";
 
 /**
  * The type token differs from the package name, etcd-cluster. An alias could move a stack to a new token, but the stack
@@ -88,7 +90,17 @@ export class EtcdCluster extends pulumi.ComponentResource {
         const prerequisites = registerPrerequisites(context, values, hooks.history(this));
         const endpoints = registerEndpoints(context, prerequisites.resources);
         const backups = registerBackups(context, token, prerequisites.resources);
-        const statefulSet = registerStatefulSet(context, values, prerequisites, backups.gate);
+        const ready = [...prerequisites.resources, ...backups.gate];
+        const secretCheck = registerSecretCheck(context, prerequisites.resources);
+        const storageCheck = registerStorageMigration(context, token, prerequisites.request, [
+            ...ready,
+            ...secretCheck,
+        ]);
+        const statefulSet = registerStatefulSet(context, values, prerequisites, [
+            ...backups.gate,
+            ...secretCheck,
+            ...storageCheck,
+        ]);
         const restore = registerRestore(context, token, recovery, [statefulSet, ...backups.prerequisites]);
         const clients = registerClients(context, endpoints, certificates);
         const rollout = registerRollout(context, values, prerequisites, statefulSet, clients, restore);

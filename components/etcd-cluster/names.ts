@@ -2,6 +2,7 @@
  * Names, labels, ports and addresses, shared by manifests, outputs and tests. They are plain strings on purpose: a
  * resource that referred to another through an Output would be replaced together with it.
  */
+import { createHash } from "crypto";
 
 export const CLIENT_PORT = 2379;
 export const PEER_PORT = 2380;
@@ -55,6 +56,10 @@ export interface Names {
     ca: string;
     /** The self-signed Issuer that issues the CA certificate. */
     selfSigned: string;
+    /** The Job that checks the new storage before a migration, its ServiceAccount and its Role. */
+    storageCheck: string;
+    /** The Job that checks the new certificate's Secret before a TLS migration. */
+    tlsCheck: string;
 }
 
 /** The names of the Kubernetes objects of the cluster called `name`. */
@@ -85,6 +90,8 @@ export function namesOf(name: string): Names {
         defragmentation: `${name}-defrag`,
         ca: `${name}-ca`,
         selfSigned: `${name}-self-signed`,
+        storageCheck: `${name}-storage`,
+        tlsCheck: `${name}-tls-check`,
     };
 }
 
@@ -100,6 +107,10 @@ export function jwtKeyName(name: string, generation: number): string {
 export function scriptsName(name: string, hash: string): string {
     return `${name}-scripts-${hash}`;
 }
+
+/** Name of the PVC that tests the target of a storage migration, and of the Job that writes to it. */
+export const testVolumeName = (name: string, target: string) =>
+    `${name}-test-${createHash("sha256").update(target).digest("hex").slice(0, 5)}`;
 
 /** Name of a CA. Generation 1 has no suffix, because existing stacks use that name. */
 export function caName(name: string, generation: number): string {
@@ -149,10 +160,6 @@ export function defragmentationLabelsOf(name: string): Record<string, string> {
 /** DNS name of a member's pod. It is stable across restarts. */
 export function memberHost(name: string, ordinal: number, namespace: string, clusterDomain: string): string {
     return `${name}-${ordinal}.${name}.${namespace}.svc.${clusterDomain}`;
-}
-
-export function schemeOf(tls: string): "http" | "https" {
-    return tls === "off" ? "http" : "https";
 }
 
 export function memberUrl(

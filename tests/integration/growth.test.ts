@@ -4,7 +4,6 @@ import assert from "assert";
 
 import { pvcVerbsFor } from "../../components/etcd-cluster/shared/rbac";
 import { memberAccess } from "../../components/etcd-cluster/members/rbac";
-import { rolloutAccess } from "../../components/etcd-cluster/rollout/rbac";
 import { Cluster } from "../support/shell/cluster";
 import { environment } from "../support/shell/environment";
 import type { FakePod } from "../support/shell/pod";
@@ -63,11 +62,8 @@ describe("volume expansion", () => {
         }
         // What `pulumi up` with a larger storageSize does.
         await cluster.kubectl("annotate", "statefulset", cluster.set, "etcd-cluster/storage-size=5Gi");
-        for (const { role } of [memberAccess, rolloutAccess].map((of) =>
-            of(cluster.componentOptions, pvcVerbsFor("5Gi")),
-        )) {
-            await apply({ apiVersion: "rbac.authorization.k8s.io/v1", kind: "Role", ...role });
-        }
+        const { role } = memberAccess(cluster.componentOptions, pvcVerbsFor("5Gi"));
+        await apply({ apiVersion: "rbac.authorization.k8s.io/v1", kind: "Role", ...role });
     });
 
     after(async () => {

@@ -117,6 +117,20 @@ describe("the backup before a change", () => {
         }
     });
 
+    it("is awaited before a storage migration, unless the cluster is new", () => {
+        const env = { STORAGE_MIGRATION: "1Gi@fast" };
+        const { verdict, said } = gate({}, env, [{}, verified]);
+        assert.match(said, /taking a backup first because the members will move to volumes of 1Gi@fast/);
+        assert.equal(verdict, "backup b.db is verified; the change can proceed");
+        assert.equal(gate({ replicas: 0 }, env).verdict, "this change needs no backup");
+    });
+
+    it("blocks a storage migration without a quorum, because the volumes would be replaced once it returns", () => {
+        const polls = [{}, failing(1, "no-source: none serves"), failing(2, "no-source: none serves")];
+        assert.equal(gate({ image: "etcd:old" }, {}, polls).status, 0);
+        assert.equal(gate({}, { STORAGE_MIGRATION: "1Gi@fast" }, polls).status, 1);
+    });
+
     it("blocks the change with a reason and a remedy after two failures, or only warns with `try`", () => {
         const polls = [{}, failing(1, "upload: full"), failing(2, "upload: full")];
         const blocked = gate({ replicas: 5 }, {}, polls);

@@ -72,7 +72,8 @@ describe("the rollout's health check", () => {
         new Shell(ROLLOUT)
             .has("state/pods", pods.join("\n"))
             .run(
-                `etcd_serves() { :; }
+                `REVISION=new
+                etcd_serves() { :; }
                 etcd_ask_others() { :; }
                 cause_text() { echo "reason $1"; }
                 ${code}
@@ -103,6 +104,13 @@ describe("the rollout's health check", () => {
         assert.equal(problems([voter(0), voter(1), learner(2)]), notVoter);
         assert.equal(problems([voter(0), voter(1), voter(2).replace("started", "unstarted")]), notVoter);
         assert.equal(problems([voter(0), voter(1)]), notVoter);
+    });
+
+    it("reports a restarted member whose peer URL still has the old scheme", () => {
+        assert.equal(problems(three, "SCHEME=https"), "set-0 has not changed its peer URL to https yet;");
+        const switched = [voter(0).replaceAll("http:", "https:"), voter(1), voter(2)];
+        assert.equal(problems(switched, "SCHEME=https"), "");
+        assert.equal(problems(switched), "set-0 has not changed its peer URL to http yet;");
     });
 
     it("reports a surplus member that has not left", () => {

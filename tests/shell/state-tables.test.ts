@@ -43,6 +43,7 @@ function filesIn(directory: string, code: string): string[] {
                 .replace(/\.\$\$$/, ".PID")
                 .replace(/^last-.*/, "last-NAME")
                 .replace(/^unready-.*/, "unready-UID")
+                .replace(/^released-.*/, "released-ORDINAL")
                 .replace(/^emitted-.*/, "emitted-REASON"),
         ),
     );
@@ -133,7 +134,7 @@ describe("the names that outlive a release", () => {
             writtenKeys,
             `initialClusterSize formation member-N formed root epoch-N repair downgrade storage-N v2-N
             recovery-begun recovered recovered-members recovery-refused recovery-hold
-            rolled-out logins logins-recovered rollback empty-N`,
+            rolled-out logins logins-recovered rollback empty-N storage-migration retained-volumes pvc-metadata`,
         );
     });
 

@@ -57,6 +57,9 @@ const textOf = (name: string) => fs.readFileSync(path.join(SCRIPTS, name), "utf8
 const modules = files.filter((name) => !isEntryPoint(textOf(name)));
 const entryPoints = files.filter((name) => !modules.includes(name));
 
+/** Their pods lack the variables that lib/env.sh requires. */
+const WITHOUT_ENVIRONMENT = ["migration/check-secret.sh", "migration/test-volume.sh"];
+
 describe("the modules", () => {
     const owners = new Map(
         modules.flatMap((file) => functionsOf(textOf(file)).map(({ name }) => [name, file] as const)),
@@ -99,7 +102,7 @@ describe("the modules", () => {
 
     it("are sourced by every entry point that reaches them, and by no other", () => {
         for (const entryPoint of entryPoints) {
-            const needed = new Set([entryPoint, "lib/env.sh"]);
+            const needed = new Set([entryPoint, ...(WITHOUT_ENVIRONMENT.includes(entryPoint) ? [] : ["lib/env.sh"])]);
             // The loop also visits the modules that it adds.
             for (const file of needed) {
                 calledBy(file).forEach((next) => needed.add(next));

@@ -45,6 +45,7 @@ describe("EtcdCluster", () => {
             "kubernetes:rbac.authorization.k8s.io/v1:Role etcd-rollout",
             "kubernetes:rbac.authorization.k8s.io/v1:RoleBinding etcd",
             "kubernetes:rbac.authorization.k8s.io/v1:RoleBinding etcd-rollout",
+            "pulumi:index:Stash etcd-storage-migration",
             "pulumi:index:Stash etcd-storage-size",
             "pulumi:index:Stash etcd-token-type",
             "random:index/randomPassword:RandomPassword etcd-jwt-key",
@@ -198,6 +199,7 @@ describe("EtcdCluster", () => {
             "etcd-recovery",
             ...access,
             `etcd-scripts-${hashOf(scriptsFor("rollout"))}`,
+            "etcd-storage-migration",
             "etcd-storage-size",
         ]);
     });
@@ -299,7 +301,7 @@ describe("EtcdCluster's arguments", () => {
         const [cluster, registered] = await registerCluster({ replicas: 5 }, {}, true);
         assert.equal(await isKnown(cluster.rootPassword), false);
         assert.equal(await isKnown(cluster.initialClusterToken), false);
-        assert.equal(registered.length, 30);
+        assert.equal(registered.length, 31);
         assert.equal((await valueOf(cluster.endpoints)).length, 5);
     });
 });

@@ -48,7 +48,8 @@ async function storedNames(args: EtcdClusterArgs) {
         labelKeys: keysOf("labels"),
         annotationKeys: keysOf("annotations"),
         environmentVariables: sortedSet(variables.map(({ name }) => name)),
-        rolloutHash: variables.find(({ name }) => name === "OCCASION")!.value,
+        // The storage check has this variable too, but the mocks give it no value.
+        rolloutHash: variables.find(({ name, value }) => name === "OCCASION" && value)!.value,
         alerts: sortedSet(findAll<string>(inputs, "alert")),
     };
 }

@@ -1,7 +1,7 @@
 // Scheduled backups.
 import type * as pulumi from "@pulumi/pulumi";
 
-/** Whether a scale-down or a change of the etcd image waits for a verified backup. */
+/** Whether a scale-down, a storage migration or a change of the etcd image waits for a verified backup. */
 export const EtcdBackupBeforeChange = {
     /** If the backup fails, `pulumi up` fails without changing the cluster. */
     Require: "require",
@@ -90,8 +90,8 @@ export interface EtcdBackup {
      */
     ephemeralStorage?: pulumi.Input<string>;
     /**
-     * Whether `pulumi up` takes and verifies a backup before a scale-down or a change of the etcd image. Other changes, a cluster
-     * without a quorum, and `kubectl scale` never wait for a backup. Defaults to `require`.
+     * Whether `pulumi up` takes and verifies a backup before a scale-down, a storage migration or a change of the etcd image.
+     * Other changes, an image change without a quorum, and `kubectl scale` never wait for a backup. Defaults to `require`.
      * It cannot be an Output, because it decides whether the Jobs for that backup are created.
      */
     beforeChange?: EtcdBackupBeforeChange;

@@ -48,7 +48,7 @@ export interface CredentialArgs {
      * `rootPassword`. The stack never reads the Secret, so the output `rootPassword` is undefined. To rotate, write the new
      * password, without spaces, to the key `rootPasswordSecretKey` and the old one to `previous`. Members apply it within a minute or two, without
      * `pulumi up`.
-     * Changing it is refused.
+     * Changing it restarts one member at a time. The new Secret, or `rootPassword`, must hold the current password.
      * @default none: the component creates a Secret
      */
     rootPasswordSecret?: pulumi.Input<string>;

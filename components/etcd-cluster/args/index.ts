@@ -35,7 +35,7 @@ export { type EtcdResources, EtcdAffinity } from "./members";
 export { type EtcdMonitoring } from "./monitoring";
 export { ClientServiceType, Egress, type EtcdMemberServices } from "./network";
 export { EtcdPodSecurity, type EtcdPod } from "./pods";
-export { EtcdTls } from "./tls";
+export { EtcdTls, EtcdTlsStage, type EtcdTlsMigration } from "./tls";
 
 /**
  * Arguments of {@link EtcdCluster}. Invalid values are refused at preview, all in one error. Any value may be an Output,

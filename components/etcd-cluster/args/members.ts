@@ -61,4 +61,10 @@ export interface MemberArgs {
      * @default "soft"
      */
     affinity?: pulumi.Input<EtcdAffinity>;
+    /**
+     * Any value, such as a date. It replaces `kubectl rollout restart`, which has no effect on this StatefulSet.
+     * Changing it restarts one member at a time. So does unsetting it.
+     * @default none
+     */
+    restartTrigger?: pulumi.Input<string>;
 }

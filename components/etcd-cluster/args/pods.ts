@@ -61,8 +61,8 @@ export interface PodArgs<Pod> {
      */
     podAnnotations?: pulumi.Input<Record<string, pulumi.Input<string>>>;
     /**
-     * Additional labels of all objects and pods. `app` and `k8s-app` are reserved. PVCs and an existing cluster-state ConfigMap
-     * keep their labels.
+     * Additional labels of all objects and pods. `app` and `k8s-app` are reserved. An existing cluster-state ConfigMap keeps its
+     * labels, and PVCs get `pvcLabels` instead.
      * Changing it restarts one member at a time.
      * @default none
      */

@@ -4,7 +4,7 @@ import type * as pulumi from "@pulumi/pulumi";
 export interface StorageArgs {
     /**
      * StorageClass of the volumes.
-     * Changing it is refused.
+     * Changing it moves one member at a time to a new volume, and needs `confirmStorageMigration`.
      * @default the Kubernetes cluster's default class
      */
     storageClass?: pulumi.Input<string>;
@@ -12,7 +12,7 @@ export interface StorageArgs {
      * Size of each member's volume, a Kubernetes quantity of at least 256Mi. It determines the default `quotaBackendBytes`: 256Mi
      * for 1Gi, and 2Gi from 4608Mi up. The default suits a trial; use 5Gi if the data will grow.
      * Changing it expands the volumes in place if the StorageClass allows that, then restarts one member at a time if the quota
-     * changes. Shrinking is refused.
+     * changes. Shrinking needs `confirmStorageMigration`.
      * @default "1Gi"
      */
     storageSize?: pulumi.Input<string>;
@@ -47,8 +47,35 @@ export interface StorageArgs {
     defragmentation?: string;
     /**
      * Labels of existing PersistentVolumes that the PVCs must bind to, such as `{"k8s.cloud/storage-type": "ceph-rbd"}`.
-     * Changing it is refused.
+     * Changing it moves one member at a time to a new volume, and needs `confirmStorageMigration`.
      * @default none
      */
     storageSelector?: pulumi.Input<Record<string, pulumi.Input<string>>>;
+    /**
+     * Confirms that the members give up their volumes and move to ones with the current `storageClass`, `storageSelector` and
+     * `storageSize`. The preview prints the value. Unset it afterwards.
+     * Changing it recreates the StatefulSet without stopping its pods, and replaces one member's volume at a time.
+     * It cannot be an Output, because it decides whether the migration's Jobs are created.
+     * @default none
+     */
+    confirmStorageMigration?: string;
+    /**
+     * Additional labels of the members' PVCs. `app` and `k8s-app` are reserved. A PVC that replaces a lost one gets them with the
+     * next rollout.
+     * Changing it restarts no members.
+     * @default none
+     */
+    pvcLabels?: pulumi.Input<Record<string, pulumi.Input<string>>>;
+    /**
+     * Annotations of the members' PVCs, applied like `pvcLabels`. The volumes exist by then, so a provisioner does not see them.
+     * Changing it restarts no members.
+     * @default none
+     */
+    pvcAnnotations?: pulumi.Input<Record<string, pulumi.Input<string>>>;
+    /**
+     * Delete the PVCs, and so the data, together with the StatefulSet: by `pulumi destroy`, but also by `kubectl delete`.
+     * Changing it restarts no members.
+     * @default false
+     */
+    deletePvcsOnDestroy?: pulumi.Input<boolean>;
 }

@@ -1,7 +1,7 @@
 /**
  * The backup before a change uses two Jobs, which Pulumi creates before it updates the StatefulSet. The before-change
  * Job takes the backup and starts suspended. Pulumi waits for the gate Job (scripts/backup/gate.sh), which compares the
- * change with the StatefulSet and resumes the backup if members will leave or get another image.
+ * change with the StatefulSet and resumes the backup if members will leave, or get another image or new volumes.
  *
  * With this design no pod needs permission to create Jobs, which would expose every Secret in the namespace. A change
  * that needs no backup does not pull the backup images either.
@@ -21,6 +21,7 @@ import { labelled, metadata, NOT_AWAITED } from "../shared/metadata";
 import { jobEnvironment, scriptEnvironment, SMALL } from "../shared/pod";
 import type { Scripts } from "../shared/scripts";
 import { podVolumes, scriptMounts } from "../shared/volumes";
+import { migrationVariables } from "../storage/jobs";
 
 /** A backstop for the gate, whose own timeouts are shorter. */
 const DEADLINE_SECONDS = 4200;
@@ -35,7 +36,9 @@ export function beforeChangeJob(
     initialClusterToken: pulumi.Input<string>,
 ): k8s.batch.v1.JobArgs {
     // The reason is part of the pod template, so each change gets a new Job. It is stored in backup manifests.
-    const reason = `before a change to ${options.replicas} of ${options.version}`;
+    const volumes =
+        options.confirmStorageMigration === undefined ? "" : ` on volumes of ${options.confirmStorageMigration}`;
+    const reason = `before a change to ${options.replicas} of ${options.version}${volumes}`;
     const template = backupPod(options, backup, scripts, initialClusterToken, reason);
     return suspendedJob(options, namesOf(options.name).beforeChange, template);
 }
@@ -89,6 +92,7 @@ export function backupGate(
                             { name: "BEFORE_CHANGE", value: backup.beforeChange },
                             { name: "WANTED_REPLICAS", value: String(options.replicas) },
                             { name: "WANTED_IMAGE", value: options.image },
+                            ...migrationVariables(options),
                         ],
                         // kubectl needs about 50 MB.
                         resources: withDefaultResources(SMALL, options.helperResources),

@@ -10,6 +10,7 @@ import type { Endpoints } from "../members/endpoints";
 import type { Context } from "../shared/context";
 import { clientCertificate } from "../tls/cert-manager";
 import { registerSignedCertificate, type Certificates } from "../tls/generated-certificates";
+import { sourcesWith } from "../tls/sources";
 import { isUnresolved } from "../util/unresolved";
 import { clientSecret, userListNames, userListSecret, type Login } from "./secrets";
 
@@ -86,8 +87,9 @@ export function registerClients(
                 );
             const content = { ...login, endpoint, endpoints, ca: certificates?.ca, ...signed };
             new k8s.core.v1.Secret(resource, clientSecret(options, client, namespace, content), opts);
-            if (isIssuedTo(options, client)) {
-                const certificate = clientCertificate(options, client, namespace, login.user);
+            const [issuing] = sourcesWith("cert-manager", options);
+            if (issuing && isIssuedTo(issuing, client)) {
+                const certificate = clientCertificate(issuing, client, namespace, login.user);
                 new k8s.apiextensions.CustomResource(`${resource}-tls`, certificate, opts);
             }
         }

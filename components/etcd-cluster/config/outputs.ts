@@ -65,6 +65,13 @@ export function resolved<T>(options: EtcdOptions, build: Build<T>): T | pulumi.O
     return pulumi.output(undefined).apply((): unknown => later) as pulumi.Output<T>;
 }
 
+/** The options with some values replaced. Inside `resolved`, a computation may see the original ones. */
+export function overridden(options: EtcdOptions, values: Partial<EtcdOptions>): EtcdOptions {
+    const result = Object.create(options, Object.getOwnPropertyDescriptors(values)) as EtcdOptions;
+    sources.set(result, sources.get(options) ?? { args: {} });
+    return result;
+}
+
 /** Resolves when all arguments have, or are found to be unknown. Undefined if they are all plain. */
 export const awaitedArguments = (options: EtcdOptions): Promise<AwaitedArguments> | undefined =>
     sources.get(options)?.awaited;

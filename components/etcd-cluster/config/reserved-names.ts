@@ -16,6 +16,9 @@ export const RESERVED_CONTAINERS = [
     "own-volume",
     "list-backups",
     "defragment",
+    "check-storage",
+    "test-volume",
+    "check-secret",
 ];
 export const RESERVED_INIT_CONTAINERS = ["toolbox", "kubectl", "ownership", "save", "copy", "verify"];
 
@@ -23,6 +26,8 @@ export const RESERVED_VOLUMES = [
     ...[PVC_TEMPLATE, "toolbox", "state", "scripts", "root-password", "jwt-key", "tls"],
     // The rollout's list of users to create.
     "clients",
+    // Migrations.
+    ...["other-tls", "test-volume"],
     // Backup pods.
     ...["work", "store", "backup", "backup-key", "results", "account"],
 ];
@@ -32,7 +37,7 @@ export const PRIVATE_VOLUMES = [PVC_TEMPLATE, "toolbox", "state", "jwt-key"];
 /** The mount paths of those volumes, and the directory of etcd's binaries. */
 export const RESERVED_PATHS = [
     ...["/toolbox", "/state", "/scripts", "/secrets", "/var/run/etcd", "/usr/local/bin"],
-    ...["/work", "/backup", "/results"],
+    ...["/work", "/backup", "/results", "/test-volume"],
 ];
 
 export const RESERVED_PORTS = [CLIENT_PORT, PEER_PORT, METRICS_PORT];

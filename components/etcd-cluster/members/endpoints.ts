@@ -6,7 +6,8 @@ import type { ClientServiceType } from "../args";
 import type { EtcdOptions } from "../config/options";
 import { resolved } from "../config/outputs";
 import { withOrdinal } from "../config/settings/member-service-options";
-import { CLIENT_PORT, clusterUrl, memberUrl, schemeOf } from "../names";
+import { CLIENT_PORT, clusterUrl, memberUrl } from "../names";
+import { schemeOf } from "../config/tls-sources";
 import type { Context } from "../shared/context";
 import { clientService, memberService } from "./services";
 
@@ -25,7 +26,7 @@ export function registerEndpoints(
 ): Endpoints {
     const opts = { parent, dependsOn: prerequisites };
     const client = new k8s.core.v1.Service(`${name}-client`, clientService(options), opts);
-    const scheme = schemeOf(options.tls);
+    const scheme = schemeOf(options);
     const ordinals = Array.from({ length: options.replicas }, (_, ordinal) => ordinal);
     const domain = pulumi.all([options.namespace, options.clusterDomain]);
     return {
@@ -74,12 +75,12 @@ const asOutput = (url: unknown) => pulumi.output(url as pulumi.Output<string | u
 const urlHost = (host: string) => (host.includes(":") && !host.startsWith("[") ? `[${host}]` : host);
 
 function urlOf(
-    { tls }: EtcdOptions,
+    options: EtcdOptions,
     type: ClientServiceType,
     service: k8s.core.v1.Service,
     externalHost: string | undefined,
 ): pulumi.Output<string | undefined> {
-    const scheme = schemeOf(tls);
+    const scheme = schemeOf(options);
     switch (type) {
         case "ClusterIP":
             return pulumi.output(undefined);

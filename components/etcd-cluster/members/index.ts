@@ -9,6 +9,7 @@ import type { Context } from "../shared/context";
 import type { History } from "../shared/hooks";
 import { pvcVerbsFor, registerAccess } from "../shared/rbac";
 import { registerScripts, scriptsFor } from "../shared/scripts";
+import { registerVolumes, type Volumes } from "../storage/template";
 import { registerMemberCertificate } from "../tls";
 import type { Certificates } from "../tls/generated-certificates";
 import { registerClusterState } from "./cluster-state";
@@ -21,7 +22,6 @@ import { requestConfigMap } from "./request";
 import { jwtKeySecret, rootPasswordSecret } from "./secrets";
 import { headlessService } from "./services";
 import { podTemplate, statefulSet } from "./stateful-set";
-import { registerVolumeSize, type VolumeSize } from "./volume-size";
 
 /** The values that Pulumi generates and keeps in the stack's state. */
 export interface GeneratedValues {
@@ -36,10 +36,8 @@ export interface Prerequisites {
     /** Everything that must exist before a pod starts, and outlive it. */
     resources: pulumi.Input<pulumi.Resource>[];
     request: k8s.core.v1.ConfigMap;
-    volumeSize: VolumeSize;
+    volumes: Volumes;
     tokenType: pulumi.Output<EtcdAuthTokenType>;
-    /** What the members and the rollout may do with the PVCs. */
-    pvcVerbs: pulumi.Output<string[]>;
 }
 
 /**
@@ -54,14 +52,15 @@ export function registerPrerequisites(
     const { name, options, parent } = context;
     const opts = { parent };
     const previousInputs = history.then((found) => found.previousInputs);
-    const volumeSize = registerVolumeSize(context, previousInputs);
-    const pvcVerbs = volumeSize.resizedTo.apply(pvcVerbsFor);
+    const volumes = registerVolumes(context, previousInputs);
+    const pvcVerbs = volumes.resizedTo.apply(pvcVerbsFor);
     const request = new k8s.core.v1.ConfigMap(`${name}-recovery`, requestConfigMap(options, recovery), opts);
     const jwtKey = jwtKeySecret(options, credentials.jwtKey);
     const resources = [
         new k8s.core.v1.Service(`${name}-headless`, headlessService(options), opts),
         ...registerRootPasswordSecret(context, credentials),
         registerScripts(context, "member"),
+        ...((options.confirmStorageMigration ?? options.tlsMigration) ? [registerScripts(context, "migration")] : []),
         new k8s.core.v1.Secret(jwtKeyName(name, options.jwtKeyGeneration), jwtKey, opts),
         ...registerMemberCertificate(context, certificates),
         registerClusterState(context, previousInputs),
@@ -70,24 +69,26 @@ export function registerPrerequisites(
         ...registerNetworkPolicies(context),
         new k8s.policy.v1.PodDisruptionBudget(name, disruptionBudget(options), opts),
     ];
-    return { resources, request, volumeSize, pvcVerbs, tokenType: registerTokenType(context, history) };
+    return { resources, request, volumes, tokenType: registerTokenType(context, history) };
 }
 
-/** The StatefulSet is created after its prerequisites and deleted before them. It changes only after `backupGate`. */
+/** The StatefulSet is created after its prerequisites and deleted before them. It changes only after `gates`. */
 export function registerStatefulSet(
     { name, options, parent }: Context,
     { credentials, certificates }: GeneratedValues,
-    { resources, volumeSize, tokenType }: Prerequisites,
-    backupGate: pulumi.Resource[],
+    { resources, volumes, tokenType }: Prerequisites,
+    gates: pulumi.Input<pulumi.Resource>[],
 ): k8s.apps.v1.StatefulSet {
     const template = resolved(options, (plain) =>
         podTemplate(plain, scriptsFor("member"), credentials.initialClusterToken, certificates?.ca, tokenType),
     );
-    return new k8s.apps.v1.StatefulSet(name, statefulSet(options, template, volumeSize), {
+    return new k8s.apps.v1.StatefulSet(name, statefulSet(options, template, volumes), {
         parent,
         // `--target` skips the guards. A replacement then fails on the name conflict instead of deleting the pods.
         deleteBeforeReplace: false,
-        dependsOn: [...resources, ...backupGate],
+        // In a storage migration, one of the gates has already deleted it without its pods.
+        ...(options.confirmStorageMigration !== undefined && { deleteBeforeReplace: true, protect: false }),
+        dependsOn: [...resources, ...gates],
     });
 }
 

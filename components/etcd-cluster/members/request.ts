@@ -28,6 +28,10 @@ export function requestConfigMap(options: EtcdOptions, request?: pulumi.Output<s
                 [BOOTSTRAP_SIZE]: resolved(options, ({ initialClusterSize }) => String(initialClusterSize)),
                 // Members that run a newer minor version downgrade their data to this one.
                 [ETCD_MINOR]: resolved(options, ({ version }) => version.split(".").slice(0, 2).join(".")),
+                // No pod reads this one; see storageCheckJob.
+                ...(options.confirmStorageMigration && {
+                    "etcd-cluster/storage-migration": options.confirmStorageMigration,
+                }),
                 ...(request && { [RECOVER_FROM]: request }),
                 ...(options.acceptVolumes !== undefined && { [ACCEPT_VOLUMES]: options.acceptVolumes }),
             },

@@ -7,7 +7,8 @@ import { createHash } from "crypto";
 
 import { labelsOf, namesOf } from "../names";
 import type { EtcdOptions } from "../config/options";
-import type { VolumeSize } from "./volume-size";
+import { resolved } from "../config/outputs";
+import type { Volumes } from "../storage/template";
 import { ownershipContainers } from "./adoption";
 import type { EtcdAuthTokenType } from "../args";
 import { etcdContainer } from "./etcd-container";
@@ -24,7 +25,7 @@ const STORAGE_SIZE = "etcd-cluster/storage-size";
 export function statefulSet(
     options: EtcdOptions,
     template: pulumi.Input<k8s.types.input.core.v1.PodTemplateSpec>,
-    size?: VolumeSize,
+    volumes?: Volumes,
 ): k8s.apps.v1.StatefulSetArgs {
     const names = namesOf(options.name);
     return {
@@ -36,7 +37,7 @@ export function statefulSet(
                 // Do not wait for the pods here: they may need the rollout in order to become Ready.
                 "pulumi.com/waitFor": "jsonpath={.status.observedGeneration}",
                 // Kept outside the pod template, so that a resize restarts no member.
-                ...(size && { [STORAGE_SIZE]: size.resizedTo as pulumi.Output<string> }),
+                ...(volumes && { [STORAGE_SIZE]: volumes.resizedTo as pulumi.Output<string> }),
             },
         },
         spec: {
@@ -47,12 +48,16 @@ export function statefulSet(
             podManagementPolicy: "Parallel",
             // The rollout Job replaces the pods, not the controller.
             updateStrategy: { type: "OnDelete" },
-            persistentVolumeClaimRetentionPolicy: { whenDeleted: "Retain", whenScaled: "Retain" },
+            persistentVolumeClaimRetentionPolicy: { whenDeleted: resolved(options, whenDeleted), whenScaled: "Retain" },
             template,
-            volumeClaimTemplates: [pvcTemplate(options, size?.template)],
+            volumeClaimTemplates: [volumes?.template ?? pvcTemplate(options)],
         },
     };
 }
+
+/** A storage migration is the only time at which Pulumi may replace the StatefulSet, and that must not delete a PVC. */
+const whenDeleted = ({ deletePvcsOnDestroy, confirmStorageMigration }: EtcdOptions): string =>
+    deletePvcsOnDestroy && confirmStorageMigration === undefined ? "Delete" : "Retain";
 
 export function podTemplate(
     options: EtcdOptions,
@@ -64,8 +69,11 @@ export function podTemplate(
     const affinity = affinityOf(options);
     // etcd rereads its certificate at every handshake, but reads the CAs only at startup, so new CAs need a restart.
     const caAnnotation = ca && { "etcd-cluster/ca": ca.apply((pem) => createHash("sha256").update(pem).digest("hex")) };
+    const restartAnnotation = options.restartTrigger !== undefined && {
+        "etcd-cluster/restart-trigger": options.restartTrigger,
+    };
     return withPodSettings(options, "member", "etcd", {
-        metadata: { labels: labelsOf(options.name), annotations: caAnnotation },
+        metadata: { labels: labelsOf(options.name), annotations: { ...caAnnotation, ...restartAnnotation } },
         spec: {
             serviceAccountName: namesOf(options.name).serviceAccount,
             automountServiceAccountToken: true,

@@ -10,7 +10,7 @@ import type { Context } from "../shared/context";
 import { registerAccess } from "../shared/rbac";
 import { registerScripts, scriptsFor } from "../shared/scripts";
 import { workload } from "../shared/workload";
-import { rolloutJob, type Trigger } from "./job";
+import { pvcMetadata, rolloutJob, type Trigger } from "./job";
 import { rolloutAccess } from "./rbac";
 import { runningVersion } from "./running-version";
 
@@ -24,24 +24,25 @@ export interface Rollout {
 export function registerRollout(
     context: Context,
     { credentials, recovery }: GeneratedValues,
-    { request, volumeSize, pvcVerbs }: Prerequisites,
+    { request, volumes }: Prerequisites,
     statefulSet: k8s.apps.v1.StatefulSet,
     { userList, logins }: Clients,
     dependsOn: pulumi.Resource[],
 ): Rollout {
     const { name, options, parent } = context;
     // The keys and their order are hashed. Changing either reruns the rollout of every existing stack.
-    const trigger = ({ acceptVolumes, clients }: EtcdOptions): Trigger => ({
+    const trigger = (plain: EtcdOptions): Trigger => ({
         generation: statefulSet.metadata.generation,
         request: request.metadata.resourceVersion,
         recovery,
-        acceptVolumes,
-        storageSize: volumeSize.resizedTo,
+        acceptVolumes: plain.acceptVolumes,
+        storageSize: volumes.resizedTo,
         rotation: credentials.rotation,
-        clients,
+        clients: plain.clients,
+        pvcMetadata: pvcMetadata(plain),
     });
     const scripts = registerScripts(context, "rollout");
-    const access = registerAccess(`${name}-rollout`, rolloutAccess(options, pvcVerbs), parent);
+    const access = registerAccess(`${name}-rollout`, rolloutAccess(options), parent);
     const job = new k8s.batch.v1.Job(
         `${name}-rollout`,
         workload(options, namesOf(options.name).rollout, (plain) =>

@@ -15,6 +15,7 @@ import { withDefaultResources } from "../config/resources";
 import type { Client } from "../config/settings/client-options";
 import { MAX_REPLICAS } from "../config/settings/members";
 import { AWAITED, ONE_TRY } from "../shared/awaited-job";
+import { migrationVariables } from "../storage/jobs";
 import { certificateObjects } from "../tls/cert-manager";
 import { jobPod, scriptContainer } from "../shared/job-pod";
 import { labelled, metadata } from "../shared/metadata";
@@ -48,6 +49,7 @@ export interface Trigger {
     storageSize?: pulumi.Output<string | undefined>;
     clients?: Client[];
     rotation?: pulumi.Output<string>;
+    pvcMetadata?: string;
 }
 
 export function rolloutJob(
@@ -65,6 +67,8 @@ export function rolloutJob(
         { name: "MOST_REPLICAS", value: String(MAX_REPLICAS) },
         ...certificateVariables(options),
         ...loginVariables(options, logins),
+        ...migrationVariables(options),
+        ...(trigger.pvcMetadata === undefined ? [] : [{ name: "PVC_METADATA", value: trigger.pvcMetadata }]),
     ];
     const occasions = [
         { name: "OCCASION", value: pulumi.output(trigger).apply(hash) },
@@ -102,7 +106,7 @@ export function rolloutJob(
                     }),
                 ],
                 volumes: [
-                    ...podVolumes(options, scripts, rootLoginMounts(options), options.tls === "cert-manager"),
+                    ...podVolumes(options, scripts, rootLoginMounts(options), awaitsCertificate(options)),
                     ...userList.volumes,
                 ],
             }),
@@ -115,10 +119,22 @@ export function rolloutJob(
  * can report why one was not issued.
  */
 function certificateVariables(options: EtcdOptions): k8s.types.input.core.v1.EnvVar[] {
-    if (options.tls !== "cert-manager") {
+    if (!awaitsCertificate(options)) {
         return [];
     }
     return [{ name: "CERTIFICATES", value: certificateObjects(options).join(" ") }];
+}
+
+/** In a migration, Pulumi waits for the certificate instead, before the StatefulSet changes. */
+const awaitsCertificate = ({ tls, tlsMigration }: EtcdOptions): boolean =>
+    tls === "cert-manager" && tlsMigration === undefined;
+
+/** The PVCs' labels and annotations as scripts/rollout/metadata.sh expects them. Undefined if there are none. */
+export function pvcMetadata({ pvcLabels, pvcAnnotations }: EtcdOptions): string | undefined {
+    const fields = `"labels":${JSON.stringify(pvcLabels)},"annotations":${JSON.stringify(pvcAnnotations)},`;
+    return Object.keys({ ...pvcLabels, ...pvcAnnotations }).length === 0
+        ? undefined
+        : Buffer.from(fields).toString("base64");
 }
 
 /** Identifies the desired users and permissions without their passwords; see scripts/rollout/logins.sh. */

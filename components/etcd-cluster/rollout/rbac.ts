@@ -1,25 +1,16 @@
-import type * as pulumi from "@pulumi/pulumi";
-
 import { CERT_MANAGER_GROUP } from "../config/issuer-reference";
 import type { EtcdOptions } from "../config/options";
 import { namesOf } from "../names";
-import {
-    access,
-    allPodNames,
-    allPvcNames,
-    pvcVerbsFor,
-    desiredStateRules,
-    type Access,
-    type Rules,
-} from "../shared/rbac";
+import { access, allPodNames, allPvcNames, desiredStateRules, type Access, type Rules } from "../shared/rbac";
+import { migrationRules } from "../storage/rbac";
 import { certificateObjects } from "../tls/cert-manager";
 
 /**
- * The rollout may evict and delete the members' pods, by name, and patch its own Job in order to fail it. It records
+ * The rollout may evict and delete the members' pods, by name, patch their PVCs, and patch its own Job in order to fail it. It records
  * what it has applied in the cluster-state ConfigMap. It reads events to learn why a pod is stuck, and writes events to report progress. Events cannot be restricted by name,
  * because their names are not known in advance.
  */
-export function rolloutAccess(options: EtcdOptions, pvcVerbs: pulumi.Input<string[]> = pvcVerbsFor(undefined)): Access {
+export function rolloutAccess(options: EtcdOptions): Access {
     const { clusterState, rollout } = namesOf(options.name);
     const resourceNames = allPodNames(options);
     return access(options, rollout, [
@@ -31,11 +22,12 @@ export function rolloutAccess(options: EtcdOptions, pvcVerbs: pulumi.Input<strin
             apiGroups: [""],
             resources: ["persistentvolumeclaims"],
             resourceNames: allPvcNames(options),
-            verbs: pvcVerbs,
+            verbs: ["get", "patch"],
         },
         { apiGroups: [""], resources: ["events"], verbs: ["list", "create", "update"] },
         { apiGroups: ["batch"], resources: ["jobs"], resourceNames: [rollout], verbs: ["get", "patch"] },
         ...certificateRules(options),
+        ...migrationRules(options),
     ]);
 }
 

@@ -6,7 +6,8 @@ import { namesOf } from "../names";
 import type { EtcdOptions } from "../config/options";
 import { withDefaultResources } from "../config/resources";
 import { PASSWORD_KEY } from "../config/settings/credentials";
-import { TLS_DIR } from "./volumes";
+import { schemeOf } from "../config/tls-sources";
+import { OTHER_TLS_DIR, TLS_DIR } from "./volumes";
 
 type Container = k8s.types.input.core.v1.Container;
 
@@ -92,12 +93,28 @@ export function scriptEnvironment(
         { name: "PATH", value: "/toolbox:/usr/local/bin:/usr/local/sbin:/usr/bin:/usr/sbin:/bin:/sbin" },
         { name: "HOME", value: "/state" },
         ...(options.tls === "off" ? [] : [{ name: "TLS_DIR", value: TLS_DIR }]),
+        ...tlsMigrationVariables(options),
         ...(options.tlsClientAuth ? [{ name: "TLS_CLIENT_AUTH", value: "yes" }] : []),
         ...(options.auth ? [] : [{ name: "AUTH", value: "off" }]),
         ...(passwordKey === PASSWORD_KEY ? [] : [{ name: "PASSWORD_KEY", value: passwordKey }]),
         ...(options.adopt ? [{ name: "ADOPT", value: "yes" }] : []),
         ...(options.joinExisting.length > 0 ? [{ name: "JOIN_EXISTING", value: options.joinExisting.join(" ") }] : []),
     ];
+}
+
+/** A migration from `off` keeps HTTP beside HTTPS. Any other one trusts a second CA. */
+function tlsMigrationVariables(options: EtcdOptions): k8s.types.input.core.v1.EnvVar[] {
+    switch (options.tlsMigration?.from) {
+        case undefined:
+            return [];
+        case "off":
+            return [
+                { name: "PLAIN_CLIENTS", value: "yes" },
+                { name: "URL_SCHEME", value: schemeOf(options) },
+            ];
+        default:
+            return [{ name: "TLS_OTHER_DIR", value: OTHER_TLS_DIR }];
+    }
 }
 
 /**

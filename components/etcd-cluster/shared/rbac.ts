@@ -51,7 +51,7 @@ export const allPodNames = ({ name }: EtcdOptions) =>
 
 export const allPvcNames = (options: EtcdOptions) => allPodNames(options).map((pod) => `${PVC_TEMPLATE}-${pod}`);
 
-/** The members and the rollout may patch PVCs only if `storageSize` was raised. */
+/** The members may patch PVCs only if `storageSize` was raised. */
 export const pvcVerbsFor = (resizedTo: unknown) => (resizedTo === undefined ? ["get"] : ["get", "patch"]);
 
 export function registerAccess(

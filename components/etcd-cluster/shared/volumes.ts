@@ -5,6 +5,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import { PVC_TEMPLATE, jwtKeyName, labelsOf, tlsName } from "../names";
 import type { EtcdOptions } from "../config/options";
 import { resolved } from "../config/outputs";
+import { certificateSources, type TlsSource } from "../config/tls-sources";
 import { scriptsVolume, type Scripts } from "./scripts";
 import { rootPasswordSecretName } from "./secret";
 
@@ -15,7 +16,17 @@ type Mounts = k8s.types.input.core.v1.VolumeMount[];
 
 /** Where the scripts find certificates. */
 export const TLS_DIR = "/secrets/tls";
-const TLS_MOUNTS: Mounts = [{ name: "tls", mountPath: TLS_DIR, readOnly: true }];
+export const OTHER_TLS_DIR = "/secrets/other-tls";
+
+/** One mount for each of `certificateSources`. */
+const TLS_MOUNTS: Mounts = [
+    { name: "tls", mountPath: TLS_DIR, readOnly: true },
+    { name: "other-tls", mountPath: OTHER_TLS_DIR, readOnly: true },
+];
+
+/** The name of the Secret with the certificate of this source. */
+export const tlsSecretOf = (name: string, { tlsSecret, tlsCaGenerations }: TlsSource): string =>
+    tlsSecret ?? tlsName(name, tlsCaGenerations);
 
 /** The mounts of every container that runs a script. */
 export const scriptMounts: Mounts = [
@@ -28,7 +39,7 @@ export const scriptMounts: Mounts = [
 export const rootLoginMounts = (options: EtcdOptions): Mounts => [
     ...scriptMounts,
     { name: "root-password", mountPath: "/secrets/root-password", readOnly: true },
-    ...(options.tls === "off" ? [] : TLS_MOUNTS),
+    ...TLS_MOUNTS.slice(0, certificateSources(options).length),
 ];
 
 /** A member's data volume. */
@@ -65,19 +76,19 @@ export function podVolumes(
             name: "jwt-key",
             secret: { secretName: jwtKeyName(options.name, options.jwtKeyGeneration), defaultMode: SECRET_MODE },
         },
-        {
-            name: "tls",
+        ...certificateSources(options).map((source, index) => ({
+            name: TLS_MOUNTS[index]!.name,
             secret: {
-                secretName: options.tlsSecret ?? tlsName(options.name, options.tlsCaGenerations),
+                secretName: tlsSecretOf(options.name, source),
                 defaultMode: SECRET_MODE,
                 ...(certificateOptional && { optional: true }),
             },
-        },
+        })),
     ];
     return volumes.filter((volume) => mounts.some(({ name }) => name === volume.name));
 }
 
-/** The PVC template. Kubernetes rejects any change to it; members/volume-size.ts explains how volumes grow. */
+/** The PVC template. Kubernetes rejects any change to it; storage/template.ts explains how volumes change. */
 export function pvcTemplate(
     options: EtcdOptions,
     size: pulumi.Input<string> = options.storageSize,

@@ -96,13 +96,15 @@ function certificate(options: EtcdOptions, secretName: string, request: Request)
 
 export function memberCertificate(options: EtcdOptions): CertManagerObject {
     const { dns, addresses } = certificateNames(options);
-    return certificate(options, tlsName(options.name, options.tlsCaGenerations), {
+    const manifest = certificate(options, tlsName(options.name, options.tlsCaGenerations), {
         // etcd treats the common name as a user name. No user has this one.
         commonName: options.name,
         dnsNames: dns,
         ipAddresses: addresses,
         usages: ["digital signature", "server auth", "client auth"],
     });
+    // Running members must not get a pod template whose Secret may never exist.
+    return options.tlsMigration ? { ...manifest, metadata: { ...manifest.metadata, annotations: AWAITED } } : manifest;
 }
 
 /** Only the Ready condition shows whether the issuer accepted the request. Some issuers require a DNS name. */

@@ -9,6 +9,7 @@ import * as tls from "@pulumi/tls";
 import { caName } from "../names";
 import type { EtcdOptions } from "../config/options";
 import type { Context } from "../shared/context";
+import { sourcesWith } from "./sources";
 import { certificateNames } from "./subject-alternative-names";
 
 export interface Certificates {
@@ -86,9 +87,11 @@ export function registerSignedCertificate(
     return { certificate, key, expiry };
 }
 
-/** Returns undefined unless `tls` is "generated". */
-export function registerGeneratedCertificates({ name, options, parent }: Context): Certificates | undefined {
-    if (options.tls !== "generated") {
+/** Returns undefined unless `tls`, or the mode that it migrates from, is "generated". */
+export function registerGeneratedCertificates(context: Context): Certificates | undefined {
+    const { name, parent } = context;
+    const [options] = sourcesWith("generated", context.options);
+    if (options === undefined) {
         return undefined;
     }
     const opts = { parent };

@@ -141,8 +141,8 @@ describe("TLS with cert-manager", () => {
                 assert.equal(await pods(), before);
 
                 for (const [settings, refusal] of [
-                    [{ tls: "generated" }, /tls cannot be changed from "cert-manager" to "generated"/],
-                    [{ tls: "cert-manager", tlsIssuer: "mine" }, /tlsIssuer cannot be changed .* to "mine"/],
+                    [{ tls: "generated" }, /tls cannot be changed from cert-manager to generated in one step/],
+                    [{ tls: "cert-manager", tlsIssuer: "mine" }, /tls cannot be changed .*\/mine\) in one step/],
                 ] as const) {
                     await stack.configure(settings);
                     const refused = await stack.preview();

@@ -35,13 +35,13 @@ describe("engine behaviour", () => {
             const reasons = [
                 /name cannot be changed from "infra-etcd-cluster" to "other"/,
                 new RegExp(`namespace cannot be changed from "${stack.namespace}" to "other"`),
-                /storageSize cannot be changed from "1Gi" to "512Mi": a volume cannot shrink/,
-                /storageClass cannot be changed from the default to "other"/,
-                /storageSelector cannot be changed from .* to \{"a":"b"\}/,
+                /storageSize changes from "1Gi" to "512Mi", which needs new volumes/,
+                /storageClass changes from the default to "other"/,
+                /storageSelector changes from .* to \{"a":"b"\}/,
                 /initialClusterToken cannot be changed from the default to "other"/,
                 /version cannot be changed from 3.6.16 to 3.4.42: all members have used the newer minor/,
                 /rootPassword cannot be changed: /,
-                /tls cannot be changed from "generated" to "off": members with different TLS modes/,
+                /tls cannot be changed from generated to off in one step/,
                 /nothing was changed/,
             ];
             for (const outcome of [await stack.preview(), await stack.up()]) {

@@ -22,7 +22,7 @@ describe("a first pulumi up with a wrong immutable setting", () => {
             );
             await stack.unset("storageClass");
             await stack.configure({ clusterDomain: "misspelt.local" });
-            await refusedWith(stack, /storageClass cannot be changed/);
+            await refusedWith(stack, /storageClass changes from "misspelt"/);
 
             await stack.upStoppedAt(() =>
                 waitFor("etcd to be started", async () => /"member-1":"started /.test(await clusterState()), {

@@ -49,7 +49,7 @@ describe("volumes", () => {
                 await view.settled(1);
 
                 await stack.configure({ storageSize: "1Gi" });
-                assert.match((await stack.preview()).text, /storageSize cannot .*: a volume cannot shrink/);
+                assert.match((await stack.preview()).text, /storageSize changes .*, which needs new volumes/);
             });
         } finally {
             await kubectl("delete", "storageclass", storageClass, "--wait=false");

@@ -118,9 +118,14 @@ function withRequirements(args: PlainArgs): PlainArgs {
             tls: undefined,
             tlsSecret: undefined,
         }),
+        ...(args.confirmStorageMigration !== undefined && {
+            ...{ storageClass: undefined, storageSelector: undefined, storageSize: undefined },
+            ...{ quotaBackendBytes: undefined, replicas: undefined },
+        }),
         ...((args.adopt || (args.joinExisting ?? []).length > 0) && {
             ...{ tls: "off", tlsSecret: undefined, tlsIssuer: undefined },
             ...{ tlsClientAuth: undefined, tlsCaGenerations: undefined, egress: undefined, apiServerCidrs: undefined },
+            ...{ tlsMigration: undefined, confirmStorageMigration: undefined },
             ...{ clients: undefined, tlsExtraNames: undefined, ...(args.adopt && { joinExisting: undefined }) },
         }),
     };

@@ -42,6 +42,13 @@ export const CONFIGURATIONS = {
         monitoringNamespace: "monitoring",
     },
     "cert-manager": { tls: "cert-manager", clients: { orders: { admin: true } }, rootPasswordSecret: "mine" },
+    "storage migration": { storageClass: "fast", confirmStorageMigration: "1Gi@fast", pvcLabels: { team: "a" } },
+    "TLS migration": {
+        tls: "cert-manager",
+        tlsCaGenerations: [2],
+        tlsMigration: { stage: "prepare", from: "generated" },
+        restartTrigger: "today",
+    },
     adopt: { tls: "off", adopt: true, initialClusterToken: "token", version: "3.5.40", enableV2: true },
     join: { tls: "off", joinExisting: ["http://old-0.example:2379"], rootPassword: "old-password" },
 } satisfies Record<string, EtcdClusterArgs>;

@@ -21,6 +21,8 @@ export interface Options {
     beforeUpdate: string[];
     protect: boolean;
     retainOnDelete: boolean;
+    /** Undefined if the provider decides. */
+    deleteBeforeReplace?: boolean;
 }
 
 /** The part of the engine's protocol that is looked at. */
@@ -33,6 +35,8 @@ interface Request {
     getIgnorechangesList(): string[];
     getProtect(): boolean;
     getRetainondelete(): boolean;
+    getDeletebeforereplace(): boolean;
+    getDeletebeforereplacedefined(): boolean;
     getHooks(): { getBeforeCreateList(): string[]; getBeforeUpdateList(): string[] } | undefined;
 }
 
@@ -53,6 +57,7 @@ function noteRequest(request: Request): void {
         beforeUpdate: request.getHooks()?.getBeforeUpdateList() ?? [],
         protect: request.getProtect(),
         retainOnDelete: request.getRetainondelete(),
+        ...(request.getDeletebeforereplacedefined() && { deleteBeforeReplace: request.getDeletebeforereplace() }),
     };
     requests.set(`${request.getType()} ${request.getName()}`, { options, wire: request.getObject().toJavaScript() });
 }
@@ -98,6 +103,9 @@ function countedBy(type: string, inputs: { metadata?: object; spec?: unknown }):
     return { metadata: { ...inputs.metadata, generation: digest.readUInt32BE() } };
 }
 
+/** The storage check has succeeded; without that, the program does not register the StatefulSet. */
+const CHECKED: Answers = { "kubernetes:batch/v1:Job etcd-storage": { status: { succeeded: 1 } } };
+
 /** Starts afresh; returns the list that registrations are noted in. */
 export function mockEngine(answers: Answers = {}, preview = false, stack = "test"): Registered[] {
     const registered: Registered[] = [];
@@ -117,6 +125,7 @@ export function mockEngine(answers: Answers = {}, preview = false, stack = "test
                     ...(inputs as object),
                     ...countedBy(type, inputs),
                     ...generated,
+                    ...CHECKED[`${type} ${name}`],
                     ...answers[type],
                     ...answers[`${type} ${name}`],
                 },

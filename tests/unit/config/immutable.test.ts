@@ -17,29 +17,22 @@ import { resolve } from "../../../components/etcd-cluster/config/options";
 const FROZEN = {
     name: "etcd",
     namespace: "default",
-    storageClass: "fast",
-    storageSelector: { a: "1", b: "2" },
     rootPassword: "before-7d1",
     initialClusterToken: "token",
-    tls: "secret",
-    tlsSecret: "certificates",
-    tlsIssuer: "ClusterIssuer/ca",
     clusterDomain: "cluster.local",
 };
 
 describe("immutable inputs", () => {
-    it("are accepted when unchanged, in any label order", () => {
-        assert.deepEqual(refusals(FROZEN, { ...FROZEN, storageSelector: { b: "2", a: "1" } }), []);
-        assert.deepEqual(refusals({}, { storageClass: undefined }), []);
+    it("are accepted when unchanged", () => {
+        assert.deepEqual(refusals({}, { initialClusterToken: undefined }), []);
         assert.deepEqual(refusals(FROZEN, { ...FROZEN, replicas: 5 }), []);
     });
 
     for (const key of Object.keys(FROZEN)) {
         it(`refuse a change of ${key} to another value, to the default, and from the default`, () => {
-            const other = key === "storageSelector" ? { a: "1" } : "other";
             const rest = { ...FROZEN, [key]: undefined };
             for (const [before, after] of [
-                [FROZEN, { ...FROZEN, [key]: other }],
+                [FROZEN, { ...FROZEN, [key]: "other" }],
                 [rest, FROZEN],
                 [FROZEN, rest],
             ]) {
@@ -52,8 +45,11 @@ describe("immutable inputs", () => {
     }
 
     it("show the old and new value in the error, except for a secret", () => {
-        assert.match(refusals(FROZEN, { ...FROZEN, storageClass: "slow" })[0]!, /from "fast" to "slow"/);
-        assert.match(refusals(FROZEN, { ...FROZEN, storageClass: undefined })[0]!, /from "fast" to the default/);
+        assert.match(refusals(FROZEN, { ...FROZEN, namespace: "apps" })[0]!, /from "default" to "apps"/);
+        assert.match(
+            refusals(FROZEN, { ...FROZEN, initialClusterToken: undefined })[0]!,
+            /from "token" to the default/,
+        );
         assert.doesNotMatch(refusals(FROZEN, { ...FROZEN, rootPassword: "after-7d1" })[0]!, /7d1/);
     });
 
@@ -66,6 +62,7 @@ describe("immutable inputs", () => {
             storageSize: "1Gi",
             storageClass: undefined,
             storageSelector: {},
+            confirmStorageMigration: undefined,
             rootPassword: undefined,
             previousRootPassword: undefined,
             rootPasswordSecret: undefined,
@@ -75,7 +72,13 @@ describe("immutable inputs", () => {
             claims: "of the claim template is remembered",
             knownDowngrade: true,
         };
-        const tls = { tls: "generated", tlsSecret: undefined, tlsIssuer: undefined, clusterDomain: "cluster.local" };
+        const tls = {
+            tls: "generated",
+            tlsSecret: undefined,
+            tlsIssuer: undefined,
+            tlsMigration: undefined,
+            clusterDomain: "cluster.local",
+        };
         assert.deepEqual(frozenInputs({}, resolve({})), { ...always, ...tls });
         assert.deepEqual(frozenInputs({}, resolve({ tls: "off" })), always);
     });
@@ -83,29 +86,17 @@ describe("immutable inputs", () => {
     it("include the TLS settings and the cluster domain only when TLS is on", () => {
         assert.deepEqual(tlsInputs(resolve({ tls: "off", clusterDomain: "k8s" })), {});
         const [off, on] = [{}, tlsInputs(resolve({ clusterDomain: "k8s" }))];
-        assert.deepEqual(on, { tls: "generated", tlsSecret: undefined, tlsIssuer: undefined, clusterDomain: "k8s" });
+        assert.deepEqual(on, {
+            tls: "generated",
+            tlsSecret: undefined,
+            tlsIssuer: undefined,
+            tlsMigration: undefined,
+            clusterDomain: "k8s",
+        });
         assert.deepEqual(tlsInputs(resolve({ tlsCaGenerations: [1] })), tlsInputs(resolve({})));
         assert.deepEqual(tlsInputs(resolve({ tlsCaGenerations: [1, 2] })).tlsCaGenerations, [1, 2]);
-        const [turnedOn, ...more] = refusals(off, on);
-        assert.match(
-            turnedOn!,
-            /tls cannot be changed from "off" to "generated": .*Set tls to its previous value \(off/,
-        );
-        assert.deepEqual(more, [], "the inputs that only TLS records are not reported as changed");
-        assert.match(refusals(on, off)[0]!, /tls cannot be changed from "generated" to "off"/);
-        const issued = tlsInputs(resolve({ tls: "cert-manager", tlsIssuer: "ca", clusterDomain: "k8s" }));
-        assert.match(refusals(on, issued)[0]!, /tls cannot be changed from "generated" to "cert-manager"/);
+        assert.deepEqual([refusals(off, on), refusals(on, off)], [[], []], "the domain is not reported as changed");
         assert.match(refusals(on, { ...on, clusterDomain: "other" }).join(), /^ {2}clusterDomain cannot be changed/);
-        assert.deepEqual(
-            refusals(issued, { ...issued, tlsIssuer: "Issuer/ca" }),
-            [],
-            "another spelling of the same issuer",
-        );
-        const other = { ...issued, tlsIssuer: "ClusterIssuer/ca" };
-        assert.match(
-            refusals(issued, other).join(),
-            /^ {2}tlsIssuer cannot be changed from "ca" to "ClusterIssuer\/ca"/,
-        );
     });
 
     it("allow a new password if previousRootPassword is the current one", () => {
@@ -124,7 +115,7 @@ describe("immutable inputs", () => {
     });
 
     it("are all reported at once", () => {
-        assert.equal(refusals(FROZEN, { tls: FROZEN.tls }).length, Object.keys(FROZEN).length - 1);
+        assert.equal(refusals(FROZEN, {}).length, Object.keys(FROZEN).length);
     });
 });
 
@@ -155,9 +146,9 @@ describe("the change hooks", () => {
         const corrected = { ...typo, tlsIssuer: "company" };
         await assert.rejects(
             async () => runHook(typo, corrected, {}),
-            /tlsIssuer cannot .*\n.*If none has ever succeeded[^]*\n {4}pulumi destroy --target 'urn:etcd' --target-dependents\n/,
+            /tls cannot .*compnay[^]*If none has ever succeeded[^]*\n {4}pulumi destroy --target 'urn:etcd' --target-dependents\n/,
         );
-        await assert.rejects(async () => runHook(typo, corrected, { version: "3.6.16" }), /data\.$/);
+        await assert.rejects(async () => runHook(typo, corrected, { version: "3.6.16" }), /'tlsCaGenerations\[0\]' 2$/);
     });
 
     it("refuse invalid Output arguments", async () => {
@@ -169,7 +160,7 @@ describe("the change hooks", () => {
         await assert.rejects(async () => unresolved.callback(inputs("namespace is bad")), /^Error: namespace is bad$/);
     });
 
-    it("allow volumes to grow, and allow a smaller size only after a failed update", async () => {
+    it("allow volumes to grow, and allow an unconfirmed smaller size only after a failed update", async () => {
         const sized = (storageSize: string, claims?: string) => ({ storageSize, ...(claims && { claims }) });
         const layout = "of the claim template is remembered";
         const succeededOutputs = { version: "3.6.16" };
@@ -180,7 +171,7 @@ describe("the change hooks", () => {
         await runHook(sized("5Gi", layout), sized("1Gi", layout), {});
         await assert.rejects(
             async () => runHook(sized("5Gi", layout), sized("1Gi", layout), succeededOutputs),
-            /storageSize cannot be changed from "5Gi" to "1Gi": a volume cannot shrink/,
+            /storageSize changes from "5Gi" to "1Gi", which needs new volumes/,
         );
         await assert.rejects(
             async () => runHook(sized("1Gi"), sized("5Gi", layout), succeededOutputs),

@@ -90,6 +90,8 @@ describe("names", () => {
             rootPasswordSecret: "etcd-root-password",
             ca: "etcd-ca",
             selfSigned: "etcd-self-signed",
+            storageCheck: "etcd-storage",
+            tlsCheck: "etcd-tls-check",
             backup: "etcd-backup",
             beforeChange: "etcd-before-change",
             backupGate: "etcd-backup-gate",

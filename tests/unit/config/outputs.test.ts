@@ -19,7 +19,7 @@ import { plausibleArgs, SEED } from "../../support/unit/arbitrary-args";
 import { mockEngine, settled, warningsDuring, type Registered } from "../../support/unit/mocks";
 import { FULL_ARGUMENTS, MARK, wrapped, type Wrap } from "../../support/unit/outputs";
 
-const RUNS = 20;
+const RUNS = 10;
 const FULL = Object.entries<PlainArgs>(FULL_ARGUMENTS);
 const OUTPUTS = [
     ...["endpoint", "endpoints", "caCert", "externalEndpoint", "externalEndpoints", "rootPasswordSecret"],
@@ -76,7 +76,14 @@ const leavesOf =
             ? wrap(value, path)
             : value;
 
-describe("Outputs as arguments", () => {
+describe("Outputs as arguments", function () {
+    this.timeout(300_000);
+
+    // The SDK formats a stack trace for each of its Promises, which takes most of the time here.
+    const { stackTraceLimit } = Error;
+    before(() => void (Error.stackTraceLimit = 1));
+    after(() => void (Error.stackTraceLimit = stackTraceLimit));
+
     // As with PULUMI_ERROR_OUTPUT_STRING=true, code that turns an Output into text throws.
     const { errorOutputString } = utils as { errorOutputString?: boolean };
     before(() => void Object.assign(utils, { errorOutputString: true }));

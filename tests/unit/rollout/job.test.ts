@@ -70,7 +70,7 @@ describe("the rollout Job", () => {
                 apiGroups: [""],
                 resources: ["persistentvolumeclaims"],
                 resourceNames: pods.map((name) => `datadir-${name}`),
-                verbs: ["get"],
+                verbs: ["get", "patch"],
             },
             { apiGroups: [""], resources: ["events"], verbs: ["list", "create", "update"] },
             {

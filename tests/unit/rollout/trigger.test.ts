@@ -51,7 +51,10 @@ describe("a new rollout", () => {
             };
         };
         const [before, after] = [await of("1Gi", "1Gi"), await of("5Gi", "1Gi")];
-        assert.deepEqual([before.template, before.desired, before.verbs], ["1Gi", undefined, ["get", "get"]]);
+        assert.deepEqual(
+            [before.template, before.desired, before.verbs.sort()],
+            ["1Gi", undefined, ["get", "get,patch"]],
+        );
         assert.deepEqual([after.template, after.desired, after.verbs], ["1Gi", "5Gi", ["get,patch", "get,patch"]]);
         assert.notEqual(after.trigger, before.trigger);
     });

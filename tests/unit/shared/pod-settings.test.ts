@@ -43,6 +43,14 @@ const EVERY_POD: EtcdClusterArgs = {
 /** An adopted member has an extra init container. */
 const ADOPTED: EtcdClusterArgs = { adopt: true, tls: "off", version: "3.5.33" };
 
+/** Enables the Jobs that run before a migration. */
+const MIGRATING: EtcdClusterArgs = {
+    confirmStorageMigration: "1Gi",
+    tls: "secret",
+    tlsSecret: "mine",
+    tlsMigration: { stage: "prepare", from: "generated" },
+};
+
 /** Every registered pod template, from any kind of workload. */
 async function templates(args: EtcdClusterArgs = {}): Promise<{ members: any; jobs: any[]; all: any[] }> {
     const templateOf = ({ spec, template }: any) => template ?? spec?.template ?? spec?.jobTemplate?.spec.template;
@@ -356,6 +364,7 @@ describe("the pod settings", () => {
             ...(await templates(EVERY_POD)).all,
             ...(await templates({ backup: IN_BUCKET })).jobs.slice(1),
             (await templates(ADOPTED)).members,
+            ...(await templates(MIGRATING)).all,
         ];
         const every = (of: (spec: any) => string[]) => new Set(all.flatMap(({ spec }) => of(spec)));
         assert.deepEqual([...every((spec) => names(spec.containers))].sort(), [...RESERVED_CONTAINERS].sort());

@@ -13,6 +13,7 @@ const ALL_WORKLOADS: EtcdClusterArgs = {
     defragmentation: "@hourly",
     recoverFrom: 0,
     recoverSnapshot: "backup:latest",
+    confirmStorageMigration: "1Gi",
 };
 
 /** The resources with a pod template, by the workload whose scripts they run. */
@@ -21,6 +22,7 @@ const RESOURCES: Record<Workload, string[]> = {
     rollout: ["etcd-rollout"],
     backup: ["etcd-backup", "etcd-backup-gate", "etcd-backup-metrics", "etcd-before-change", "etcd-restore"],
     defrag: ["etcd-defrag"],
+    migration: ["etcd-storage"],
 };
 
 const configMapOf = (workload: Workload) => `etcd-scripts-${hashOf(scriptsFor(workload))}`;
@@ -56,6 +58,7 @@ describe("the scripts ConfigMaps", () => {
             [{}, ["member", "rollout"]],
             [{ backup: BACKUP }, ["member", "rollout", "backup"]],
             [{ defragmentation: "@hourly" }, ["member", "rollout", "defrag"]],
+            [{ tlsMigration: { stage: "prepare", from: "off" } }, ["member", "rollout", "migration"]],
         ];
         for (const [args, workloads] of cases) {
             const names = (await register(args)).map(({ name }) => name).filter((name) => name.includes("-scripts-"));
@@ -79,12 +82,12 @@ describe("the scripts ConfigMaps", () => {
         }
     });
 
-    const { member, rollout, backup, defrag } = RESOURCES;
+    const { member, rollout, backup, defrag, migration } = RESOURCES;
     const edits: [what: string, script: string, changed: string[]][] = [
         ["a rollout script", "rollout/rollout.sh", rollout],
         ["a backup script", "backup/save.sh", backup],
         ["a defragmentation script", "defrag/defragment.sh", defrag],
-        ["a script that the Jobs share", "job/event.sh", [...rollout, ...backup, ...defrag]],
+        ["a script that the Jobs share", "job/event.sh", [...rollout, ...backup, ...defrag, ...migration]],
     ];
 
     async function changedBy(script: string): Promise<string[]> {

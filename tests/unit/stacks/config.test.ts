@@ -134,8 +134,8 @@ describe("configuration", () => {
 
     it("reports malformed text as a problem of its own key", () => {
         const never = ["$(id)", "a\nb", "a'b", "é", "x".repeat(300), '{"a', "[]", " ", "\u0000"];
-        // A password may contain any printable character.
-        const valid = ["rootPassword"];
+        // These may contain any printable character.
+        const valid = ["rootPassword", "restartTrigger"];
         for (const key of KEYS) {
             for (const text of never) {
                 const problems = problemsOf(configured({ [key]: text })).map((problem) => problem.key);

@@ -42,7 +42,7 @@ Read an output with \`pulumi stack output NAME\`.
 | \`externalEndpoint\` | With \`NodePort\`, \`https://<externalHost>:<port>\` or only the port. With \`LoadBalancer\`, its URL. Otherwise empty |
 | \`externalEndpoints\` | The same for each member, with \`memberServices\` |
 | \`rootPassword\` | The root password; add \`--show-secrets\`. Empty if you set \`rootPasswordSecret\` |
-| \`rootPasswordSecret\` | Name of the Secret that holds the root password in the key \`password\` |
+| \`rootPasswordSecret\` | Name of the Secret that holds the root password, in the key that \`rootPasswordSecretKey\` names |
 | \`initialClusterToken\` | Identifies the cluster's data. Save it with the password if the PVCs may outlive the stack |
 | \`backups\` | Location of the [backups](docs/backups.md). Empty without \`backup\` |
 | \`statefulSet\`, \`namespace\` | Name and namespace of the StatefulSet, for \`kubectl\` |`;

@@ -15,19 +15,24 @@ import { awaitedArguments, resolved } from "../outputs";
 import { EACH_SETTING } from "../settings";
 import type { Key } from "../settings/setting";
 import { FIRST_CA } from "../settings/tls";
-import { parseIssuer } from "../issuer-reference";
 import { caRefusals } from "./ca-rotation";
 import { cleanupInstructions } from "./failed-first-update";
 import { hookName } from "../../util/hook-name";
 import { rotationRefusals } from "./password-rotation";
+import { moveRefusals, movesPassword, moveWarning } from "./password-source";
+import { storageRefusals, storageWarning } from "./storage-migration";
+import { isCaRotation, tlsRefusals } from "./tls-migration";
 import { versionRefusals } from "./upgrade";
 import { sizeRefusals, sizeWarning } from "./volume-resize";
 
 /** The immutable settings. */
 const IMMUTABLE = EACH_SETTING.filter(([, { refusal }]) => refusal !== undefined);
 
-/** Recorded only with TLS. When the mode changes they seem to change too, so only the mode is reported. */
-const WITH_TLS: Key[] = ["tls", "tlsSecret", "tlsIssuer", "clusterDomain"];
+/** Recorded only with TLS. */
+const WITH_TLS: Key[] = ["tls", "tlsSecret", "tlsIssuer", "tlsMigration", "clusterDomain"];
+
+/** Recorded for the other guards in this directory. */
+const GUARDED: Key[] = ["storageClass", "storageSelector", "confirmStorageMigration", "rootPasswordSecret"];
 
 /**
  * The component's recorded inputs, which the hook compares. They are stored in state, so their names and values must not change.
@@ -43,10 +48,7 @@ export function frozenInputs(args: EtcdClusterArgs, options: EtcdOptions): Froze
     const { rootPassword, previousRootPassword } = args;
     return {
         problems: awaitedArguments(options)?.then(({ problems }) => problems),
-        ...pick(
-            options,
-            always.map(([key]) => key),
-        ),
+        ...pick(options, [...always.map(([key]) => key), ...GUARDED]),
         rootPassword: rootPassword && pulumi.secret(rootPassword),
         previousRootPassword: previousRootPassword && pulumi.secret(previousRootPassword),
         version: options.version,
@@ -70,17 +72,13 @@ const pick = (options: EtcdOptions, keys: Key[]): FrozenInputs =>
 
 /** One message for each immutable input that changed. */
 export function refusals(oldInputs: Record<string, unknown>, newInputs: Record<string, unknown>): string[] {
-    const tlsModeChanged = oldInputs.tls !== newInputs.tls;
+    const isTlsToggled = (oldInputs.tls === undefined) !== (newInputs.tls === undefined);
     return IMMUTABLE.flatMap(([key, { refusal, secret }]) => {
         const [before, after] = [canonicalJson(oldInputs[key]), canonicalJson(newInputs[key])];
-        if (
-            comparable(key, oldInputs[key]) === comparable(key, newInputs[key]) ||
-            (tlsModeChanged && key !== "tls" && WITH_TLS.includes(key))
-        ) {
+        if (before === after || (isTlsToggled && WITH_TLS.includes(key))) {
             return [];
         }
-        const absent = key === "tls" ? '"off"' : "the default";
-        const values = secret ? "" : ` from ${before ?? absent} to ${after ?? absent}`;
+        const values = secret ? "" : ` from ${before ?? "the default"} to ${after ?? "the default"}`;
         return [`  ${key} cannot be changed${values}: ${refusal}.`];
     });
 }
@@ -96,11 +94,6 @@ export function isValidRotation(
 ): boolean {
     const { previousRootPassword: previous } = newInputs;
     return previous !== undefined && previous === (known ?? oldInputs.rootPassword);
-}
-
-/** Like `canonicalJson`, but treats the two spellings of an issuer as equal. */
-function comparable(key: Key, value: unknown): string | undefined {
-    return canonicalJson(key === "tlsIssuer" && typeof value === "string" ? parseIssuer(value) : value);
 }
 
 /** JSON with sorted top-level keys, for comparison. */
@@ -153,9 +146,11 @@ export function refuseFrozenChanges(
                 { version: oldOutputs?.version, rootPassword: oldOutputs?.rootPassword },
                 {},
             );
-            const withRotation = isValidRotation(before, after, rootPassword)
-                ? { ...before, rootPassword: after.rootPassword }
-                : before;
+            const keepsPassword = after.rootPassword !== undefined && after.rootPassword === rootPassword;
+            const withRotation =
+                isValidRotation(before, after, rootPassword) || keepsPassword || movesPassword(before, after)
+                    ? { ...before, rootPassword: after.rootPassword }
+                    : before;
             // The version output is recorded only after a successful rollout.
             const succeeded = version !== undefined;
             const sizes = {
@@ -174,7 +169,11 @@ export function refuseFrozenChanges(
                     allowedDowngrade: before.allowDowngrade,
                     knownDowngrade: before.knownDowngrade,
                 }),
-                ...caRefusals({ before: before.tlsCaGenerations, succeeded, desired: after.tlsCaGenerations }),
+                ...(isCaRotation(before, after)
+                    ? caRefusals({ before: before.tlsCaGenerations, succeeded, desired: after.tlsCaGenerations })
+                    : tlsRefusals(before, after, succeeded)),
+                ...storageRefusals(before, after, succeeded),
+                ...moveRefusals(before, after, succeeded),
                 ...sizeRefusals(sizes),
             ];
             const cleanup = () => cleanupInstructions(String(before.name), String(before.namespace), urn);
@@ -184,10 +183,10 @@ export function refuseFrozenChanges(
                 const lines = [...rotation, ...refused, ...(!succeeded && refused.length > 0 ? [cleanup()] : [])];
                 throw new Error(redacted(["refused, nothing was changed:", ...lines].join("\n"), secrets));
             }
-            const warning = sizeWarning(sizes, cleanup);
-            if (warning !== undefined) {
-                void pulumi.log.warn(redacted(warning, secrets));
-            }
+            const isMigration = (before.confirmStorageMigration ?? after.confirmStorageMigration) !== undefined;
+            [isMigration ? storageWarning(before, after) : sizeWarning(sizes, cleanup), moveWarning(before, after)]
+                .filter((warning) => warning !== undefined)
+                .forEach((warning) => void pulumi.log.warn(redacted(warning, secrets)));
         }),
         { onDryRun: true },
     );

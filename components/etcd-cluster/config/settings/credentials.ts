@@ -77,9 +77,7 @@ export const CREDENTIALS = {
         defaultText: "none",
         description:
             "[An existing Secret](docs/tls-and-secrets.md#supply-your-own-root-password-secret) with the root password, instead of `rootPassword`",
-        change: REFUSED,
-        refusal:
-            "members would have different passwords during the rollout. To rotate the password, update the current Secret instead. See docs/tls-and-secrets.md, 'Supply your own root password Secret'",
+        change: `${RESTARTS}, and must [keep the password](docs/tls-and-secrets.md#move-the-root-password)`,
     },
     rootPasswordSecretKey: {
         kind: "text",

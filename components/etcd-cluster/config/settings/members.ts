@@ -2,7 +2,7 @@
 import { EtcdAffinity } from "../../args";
 import { withDefaultResources, type Resources } from "../resources";
 import { resources } from "../normalize/maps";
-import { isDnsLabel, isInteger, isOneOf, isResources, isServiceName } from "../validation/checks";
+import { isDnsLabel, isInteger, isOneOf, isResources, isServiceName, isText } from "../validation/checks";
 import { formatMi, memoryFor } from "../validation/database-quota";
 import { unknownResources } from "../validation/fields";
 import { QUANTITIES, REFUSED, RESTARTS, type PlainArgs, type Settings } from "./setting";
@@ -87,6 +87,15 @@ export const MEMBERS = {
         allowed: "soft, hard or none",
         default: EtcdAffinity.Soft,
         description: "Spread members across nodes: `soft` (preferred), `hard` (one member per node) or `none`",
+        change: RESTARTS,
+    },
+    restartTrigger: {
+        kind: "text",
+        check: isText(/^[ -~]+$/, 100),
+        allowed: "any value, such as a date: up to 100 printable ASCII characters",
+        defaultText: "none",
+        description:
+            "Any value, such as a date, to [restart the members](docs/operations.md#rolling-changes) without another change",
         change: RESTARTS,
     },
 } satisfies Partial<Settings>;

@@ -97,7 +97,7 @@ export const PODS = {
         allowed: LABELS,
         defaultText: "none",
         option: ({ commonLabels = {} }) => commonLabels,
-        description: `[Additional labels](${GUIDE}#labels-and-annotations) of all objects and pods. PVCs keep their labels`,
+        description: `[Additional labels](${GUIDE}#labels-and-annotations) of all objects and pods. PVCs get \`pvcLabels\` instead`,
         change: RESTARTS,
     },
     helperResources: {

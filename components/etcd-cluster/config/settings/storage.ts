@@ -1,13 +1,22 @@
 /** Volumes and database size. */
 import { compaction } from "../normalize/durations";
-import { labels } from "../normalize/maps";
+import { annotations, labels } from "../normalize/maps";
 import { orOff, size } from "../normalize/scalars";
 import { schedule } from "../normalize/schedule";
-import { isCompaction, isLabels, isObjectName, isQuota, isStorageSize } from "../validation/checks";
+import {
+    isAnnotations,
+    isBoolean,
+    isCompaction,
+    isLabels,
+    isObjectName,
+    isQuota,
+    isStorageSize,
+    isText,
+} from "../validation/checks";
 import { CRON_SCHEDULE, isCronSchedule } from "../validation/cron";
 import { defaultQuota } from "../validation/database-quota";
 import { parseQuantity } from "../validation/quantity";
-import { LABELS, NO_RESTART, REFUSED, RESTARTS, type PlainArgs, type Settings } from "./setting";
+import { ANNOTATIONS, LABELS, NO_RESTART, RESTARTS, type PlainArgs, type Settings } from "./setting";
 
 const STORAGE_SIZE = "1Gi";
 
@@ -15,8 +24,8 @@ const STORAGE_SIZE = "1Gi";
 export const quotaOf = ({ quotaBackendBytes, storageSize = STORAGE_SIZE }: PlainArgs): number =>
     quotaBackendBytes ? Math.floor(parseQuantity(quotaBackendBytes)!) : defaultQuota(parseQuantity(storageSize)!);
 
-const IMMUTABLE_PVC_TEMPLATE =
-    "Kubernetes cannot change the PVC template of a StatefulSet. Keep the value, or create a new stack and move the data";
+const MIGRATES =
+    "[moves the members to new volumes](docs/operations.md#change-the-storage-class), after a confirmation";
 
 export const STORAGE = {
     storageClass: {
@@ -25,8 +34,7 @@ export const STORAGE = {
         allowed: "the name of a StorageClass",
         defaultText: "the Kubernetes cluster's default class, or no class with `storageSelector`",
         description: "StorageClass of the volumes",
-        change: REFUSED,
-        refusal: IMMUTABLE_PVC_TEMPLATE,
+        change: MIGRATES,
     },
     storageSize: {
         kind: "text",
@@ -36,7 +44,7 @@ export const STORAGE = {
         default: STORAGE_SIZE,
         description:
             "Size of each member's volume, at least 256Mi. The default suits a trial; 5Gi holds etcd's usual quota of 2Gi",
-        change: "[expands the volumes](docs/operations.md#resize-volumes) in place, then restarts one member at a time if the quota changes; shrinking is refused",
+        change: "[expands the volumes](docs/operations.md#resize-volumes) in place, then restarts one member at a time if the quota changes; shrinking needs `confirmStorageMigration`",
     },
     quotaBackendBytes: {
         kind: "text",
@@ -80,7 +88,46 @@ export const STORAGE = {
         option: ({ storageSelector = {} }) => storageSelector,
         description: "Labels of existing PersistentVolumes that the PVCs must bind to",
         example: { 'storageSelector["k8s.cloud/storage-type"]': "ceph-rbd" },
-        change: REFUSED,
-        refusal: IMMUTABLE_PVC_TEMPLATE,
+        change: MIGRATES,
+    },
+    confirmStorageMigration: {
+        kind: "text",
+        plain: "decides whether the migration's Jobs are created",
+        check: isText(/^[\w.@+-]+$/, 300),
+        allowed: "SIZE@CLASS, as the preview prints it when the storage settings change",
+        defaultText: "none",
+        description:
+            "Confirms that the members [give up their volumes](docs/operations.md#change-the-storage-class) for ones with the current storage settings. The preview prints the value. Unset it afterwards",
+        change: "replaces one member's volume at a time",
+    },
+    pvcLabels: {
+        kind: "object",
+        check: isLabels,
+        spelling: labels,
+        allowed: LABELS,
+        defaultText: "none",
+        option: ({ pvcLabels = {} }) => pvcLabels,
+        description:
+            "Additional labels of the members' PVCs. A PVC that replaces a lost one gets them with the next rollout",
+        change: NO_RESTART,
+    },
+    pvcAnnotations: {
+        kind: "object",
+        check: isAnnotations,
+        spelling: annotations,
+        allowed: ANNOTATIONS,
+        defaultText: "none",
+        option: ({ pvcAnnotations = {} }) => pvcAnnotations,
+        description: "Annotations of the members' PVCs, applied like `pvcLabels` after the volumes were provisioned",
+        change: NO_RESTART,
+    },
+    deletePvcsOnDestroy: {
+        kind: "boolean",
+        check: isBoolean,
+        allowed: "true or false",
+        default: false,
+        description:
+            "[Delete the PVCs and their data](docs/operations.md#destroy-and-recreate) when the StatefulSet is deleted",
+        change: NO_RESTART,
     },
 } satisfies Partial<Settings>;

@@ -3,10 +3,13 @@ import { EtcdTls } from "../../args";
 import { parseIssuer } from "../issuer-reference";
 import { hostName, issuer } from "../normalize/scalars";
 import { isBoolean, isCaList, isCertificateName, isListOf, isOneOf, isText } from "../validation/checks";
-import { REFUSED, RESTARTS, type Settings } from "./setting";
+import { checkedByField, RESTARTS, type Settings } from "./setting";
+import { TLS_MIGRATION_SHAPE, tlsMigrationProblems, tlsMigrationSpelling } from "./tls-migration-options";
 
 /** The CA list of a cluster whose CA was never rotated. */
 export const FIRST_CA = [1];
+
+const MIGRATES = "needs `tlsMigration`";
 
 export const TLS = {
     tls: {
@@ -17,9 +20,7 @@ export const TLS = {
         default: EtcdTls.Generated,
         description:
             "[Source of the certificates](docs/tls-and-secrets.md#tls-modes): `generated` (a private CA, renewed by `pulumi up`), `secret` (from `tlsSecret`), `cert-manager`, or `off` for plain HTTP",
-        change: REFUSED,
-        refusal:
-            "members with different TLS modes or CAs cannot connect to each other, so a rolling change would lose the quorum. Set tls to its previous value (off, if the stack was created without TLS), or create a new stack and move the data",
+        change: MIGRATES,
     },
     tlsSecret: {
         kind: "text",
@@ -27,9 +28,7 @@ export const TLS = {
         allowed: "the name of a Secret",
         defaultText: "none",
         description: "With `tls: secret`: an existing Secret with `ca.crt`, `tls.crt` and `tls.key`",
-        change: "is refused; members load new contents of the Secret without a restart",
-        refusal:
-            "members could have different CAs during the rollout. Put the new certificate in the current Secret instead; members load it without a restart",
+        change: MIGRATES,
     },
     tlsIssuer: {
         kind: "text",
@@ -39,9 +38,7 @@ export const TLS = {
         defaultText: "a private CA that cert-manager creates",
         description:
             "With `tls: cert-manager`: the [issuer](docs/tls-and-secrets.md#cert-manager), as the `NAME` of an Issuer, `ClusterIssuer/NAME` or `KIND.GROUP/NAME`",
-        change: REFUSED,
-        refusal:
-            "cert-manager would replace the certificate at once, and members that trust the previous CA would reject it. Keep the issuer, or create a new stack and move the data",
+        change: MIGRATES,
     },
     tlsClientAuth: {
         kind: "boolean",
@@ -72,7 +69,19 @@ export const TLS = {
         defaultText: `\`${JSON.stringify(FIRST_CA)}\``,
         option: ({ tlsCaGenerations = FIRST_CA }) => tlsCaGenerations,
         description:
-            "With `tls: generated`: the CA generations. The first signs, and all are trusted. To [rotate the CA](docs/tls-and-secrets.md#rotate-the-ca), apply `[1,2]`, `[2,1]` and `[2]` in turn",
+            "With `tls: generated`: the CA generations. The first signs, and all are trusted. To [rotate the CA](docs/tls-and-secrets.md#rotate-the-ca), apply `[1,2]`, `[2,1]` and `[2]` in turn. With cert-manager: one number, which only a TLS migration changes",
         change: `${RESTARTS}; a step that would break trust between members is refused`,
+    },
+    tlsMigration: {
+        kind: "object",
+        plain: "decides which certificates are created",
+        ...checkedByField(tlsMigrationProblems),
+        spelling: tlsMigrationSpelling,
+        allowed: TLS_MIGRATION_SHAPE,
+        defaultText: "none",
+        description:
+            "The `stage` and the previous settings while you [turn TLS on or change its source](docs/tls-and-secrets.md#change-tls-on-a-running-cluster)",
+        example: { "tlsMigration.stage": "prepare", "tlsMigration.from": "off" },
+        change: `${RESTARTS}; skipping a stage is refused`,
     },
 } satisfies Partial<Settings>;

@@ -7,6 +7,7 @@ import { PASSWORD_KEY } from "../settings/credentials";
 import { MAX_REPLICAS } from "../settings/members";
 import { requestedBackup } from "../settings/recovery";
 import type { Key, PlainArgs } from "../settings/setting";
+import { storageMigrationConflicts, tlsMigrationConflicts } from "./migration-conflicts";
 import { podRefusals } from "./pod-refusals";
 import { HIDDEN, type Problem } from "./problem";
 import { parseQuantity } from "./quantity";
@@ -103,6 +104,20 @@ const CONFLICTS: [keys: Key[], find: ConflictCheck, whenSet?: "whenSet"][] = [
                 fix: "With allowDowngrade, the older etcd cannot verify a backup of the newer one. Run a backup first, then set this to try or off. See docs/backups.md, 'Run a backup now'.",
             },
     ],
+    [
+        [
+            "confirmStorageMigration",
+            "storageClass",
+            "storageSize",
+            "storageSelector",
+            "replicas",
+            "adopt",
+            "joinExisting",
+        ],
+        storageMigrationConflicts,
+    ],
+    [["tlsMigration", "tls", "tlsSecret", "tlsIssuer", "tlsCaGenerations"], tlsMigrationConflicts],
+    [["pvcLabels"], ({ pvcLabels }) => reservedLabels("pvcLabels", pvcLabels)],
     [["storageSize", "quotaBackendBytes"], quotaAboveVolume],
     [
         ["nodePort", "clientServiceType"],
@@ -201,10 +216,11 @@ const CONFLICTS: [keys: Key[], find: ConflictCheck, whenSet?: "whenSet"][] = [
         ["tls", "tlsCaGenerations"],
         ({ tls }, { tlsCaGenerations }) =>
             tlsCaGenerations !== undefined &&
-            tls !== "generated" && {
+            tls !== "generated" &&
+            (tls !== "cert-manager" || tlsCaGenerations.length > 1) && {
                 key: "tlsCaGenerations",
                 value: tlsCaGenerations,
-                fix: "It requires tls generated. Set that, or unset tlsCaGenerations.",
+                fix: "It requires tls generated, or cert-manager and a single number. Change tls, or unset tlsCaGenerations.",
             },
     ],
     [

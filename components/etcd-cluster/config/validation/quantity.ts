@@ -14,3 +14,11 @@ export function parseQuantity(text: string): number | undefined {
     const exponent = /^[eE]([+-]?\d+)$/.exec(suffix);
     return Number(match[1]) * (exponent ? 10 ** Number(exponent[1]) : FACTORS[suffix]!);
 }
+
+/** A size as the API server stores it: a whole number with the largest suffix of the same kind. */
+export function canonicalSize(text: string): string {
+    const bytes = parseQuantity(text)!;
+    const units = Object.entries(text.endsWith("i") ? BINARY : DECIMAL).reverse();
+    const [suffix, factor] = units.find(([, each]) => each >= 1 && bytes % each === 0) ?? [];
+    return factor === undefined || /e[+-]?\d/i.test(text) ? text : `${bytes / factor}${suffix}`;
+}

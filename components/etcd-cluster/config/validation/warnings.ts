@@ -28,6 +28,8 @@ const WARNINGS: ((options: EtcdOptions, args: PlainArgs) => string[])[] = [
     loadBalancerWarnings,
     podWarnings,
     migrationWarnings,
+    tlsMigrationWarnings,
+    storageMigrationWarnings,
     v2Warnings,
 ];
 
@@ -188,6 +190,29 @@ function migrationWarnings({ adopt, joinExisting, backup }: EtcdOptions): string
               ]
             : []),
     ];
+}
+
+function tlsMigrationWarnings({ tlsMigration, tlsClientAuth }: EtcdOptions): string[] {
+    if (tlsMigration === undefined) {
+        return [];
+    }
+    const state =
+        tlsMigration.from === "off"
+            ? `the client port accepts plain HTTP beside HTTPS. HTTP is not encrypted, and bypasses client certificates${tlsClientAuth ? " despite tlsClientAuth" : ""}`
+            : "the members trust the old and the new CA";
+    const next =
+        tlsMigration.stage === "prepare"
+            ? `${tlsMigration.from === "off" ? "Next" : "Make every client trust both. Then"} set tlsMigration.stage to switch`
+            : "Once no client needs the old settings, remove tlsMigration";
+    return [`tlsMigration is set: ${state}. ${next}, and run pulumi up.`];
+}
+
+function storageMigrationWarnings({ confirmStorageMigration }: EtcdOptions): string[] {
+    return confirmStorageMigration === undefined
+        ? []
+        : [
+              "confirmStorageMigration is set: unset it once pulumi up has succeeded. Until then a test volume exists, and the rollout may change PersistentVolumes.",
+          ];
 }
 
 /** etcd snapshots contain only v3 data. */

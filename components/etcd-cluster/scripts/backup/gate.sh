@@ -1,10 +1,10 @@
 #!/bin/sh
-# Takes a verified backup before a scale-down or a change of the etcd image. It runs as a Job that Pulumi waits for before it
-# updates the StatefulSet, and it detects those changes by reading the live StatefulSet.
+# Takes a verified backup before a scale-down, a storage migration or a change of the etcd image. It runs as a Job that Pulumi
+# waits for before it updates the StatefulSet, and it detects those changes by reading the live StatefulSet.
 #
 #   any other change, or a new cluster    succeeds at once
 #   the backup is verified                succeeds
-#   no quorum, and no scale-down          succeeds with a warning: a login needs a quorum, and the new image may be the fix
+#   no quorum, and only a new image       succeeds with a warning: a login needs a quorum, and the new image may be the fix
 #   it fails, BEFORE_CHANGE=require       fails, and so does `pulumi up`; the StatefulSet and its pods are unchanged
 #   it fails, BEFORE_CHANGE=try           succeeds with a warning
 #
@@ -79,6 +79,8 @@ backup_reason() {
         return 0
     elif [ "$WANTED_REPLICAS" -lt "$STS_REPLICAS" ]; then
         printf '%s of %s members will be removed' $((STS_REPLICAS - WANTED_REPLICAS)) "$STS_REPLICAS"
+    elif [ -n "${STORAGE_MIGRATION:-}" ]; then
+        printf 'the members will move to volumes of %s' "$STORAGE_MIGRATION"
     elif [ "$WANTED_IMAGE" != "$IMAGE" ]; then
         printf 'the members will run %s instead of %s' "$WANTED_IMAGE" "$IMAGE"
     fi
@@ -151,8 +153,8 @@ follow() {
                 yield_to_volume_job
                 continue
             fi
-            # Removing members would make a lost quorum worse.
-            if [ -z "${ROLLBACK:-}" ] && [ "$(result failed-run)" = "$BACKUP_UID" ] && [ "$WANTED_REPLICAS" -ge "$STS_REPLICAS" ]; then
+            # Removing members would make a lost quorum worse, and new volumes cannot fix it.
+            if [ -z "${ROLLBACK:-}${STORAGE_MIGRATION:-}" ] && [ "$(result failed-run)" = "$BACKUP_UID" ] && [ "$WANTED_REPLICAS" -ge "$STS_REPLICAS" ]; then
                 case "$(are_enough_ready) $(result failed)" in
                     'no no-source:'*)
                         warn "no backup was taken before this change because the cluster has no quorum: $(result failed). The change proceeds, since it may be the fix"

@@ -19,6 +19,7 @@ UPTIME=${UPTIME:-/proc/uptime}
 LISTEN_ADDRESS=${LISTEN_ADDRESS:-0.0.0.0}
 LOCAL_ADDRESS=${LOCAL_ADDRESS:-127.0.0.1}
 TLS_DIR=${TLS_DIR:-}                      # holds ca.crt, tls.crt and tls.key; empty without TLS
+TLS_OTHER_DIR=${TLS_OTHER_DIR:-}          # during a TLS migration, holds a second ca.crt to trust
 AUTH=${AUTH:-on}
 PASSWORD_KEY=${PASSWORD_KEY:-password}    # the key in the root password Secret
 MOST_REPLICAS=${MOST_REPLICAS:-9}         # must match config/settings/members.ts
@@ -30,10 +31,20 @@ ROLLBACK_ALARM='memberID:1 alarm:NOSPACE' # stops client writes during a rollbac
 DATA_DIR=$DATA_ROOT/default.etcd
 PASSWORD_FILE=$SECRETS_DIR/root-password/$PASSWORD_KEY
 ORDINAL=${POD_NAME##*-}
+TLS_CA=$TLS_DIR/ca.crt
+if [ -n "$TLS_OTHER_DIR" ] && [ -e "$TLS_OTHER_DIR/ca.crt" ]; then
+    # etcd and etcdctl take a single file.
+    TLS_CA=$STATE_DIR/trusted.crt
+    if [ ! -e "$TLS_CA" ]; then
+        BUNDLE=$(mktemp "$TLS_CA.XXXXXX")
+        awk 1 "$TLS_DIR/ca.crt" "$TLS_OTHER_DIR/ca.crt" >"$BUNDLE"
+        mv -f "$BUNDLE" "$TLS_CA"
+    fi
+fi
 if [ -n "$TLS_DIR" ]; then
     # busybox can neither verify nor present a certificate, so etcd also has a plaintext listener for this pod only.
-    SCHEME=https LOCAL_CLIENT_PORT=2378
-    export ETCDCTL_CACERT="$TLS_DIR/ca.crt" ETCDCTL_CERT="$TLS_DIR/tls.crt" ETCDCTL_KEY="$TLS_DIR/tls.key"
+    SCHEME=${URL_SCHEME:-https} LOCAL_CLIENT_PORT=2378
+    export ETCDCTL_CACERT="$TLS_CA" ETCDCTL_CERT="$TLS_DIR/tls.crt" ETCDCTL_KEY="$TLS_DIR/tls.key"
 else
     SCHEME=http LOCAL_CLIENT_PORT=$CLIENT_PORT
 fi

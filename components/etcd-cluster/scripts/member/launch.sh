@@ -29,7 +29,7 @@ launch_etcd() {
     {
         etcd --name="$POD_NAME" --data-dir="$DATA_DIR" \
             --listen-peer-urls="$SCHEME://$LISTEN_ADDRESS:$PEER_PORT" \
-            --listen-client-urls="$SCHEME://$LISTEN_ADDRESS:$CLIENT_PORT${TLS_DIR:+,$LOCAL_CLIENT_URL}" \
+            --listen-client-urls="$(launch_client_urls)" \
             --listen-metrics-urls="http://$LISTEN_ADDRESS:$METRICS_PORT" \
             --initial-advertise-peer-urls="$(pod_peer_url "$ORDINAL")" \
             --advertise-client-urls="$(pod_client_url "$ORDINAL")" \
@@ -64,13 +64,19 @@ launch_reset_state() {
     file_flush "$DATA_ROOT"
 }
 
+# launch_client_urls: prints the URLs to listen on. With PLAIN_CLIENTS, etcd tells HTTP from HTTPS on the same port.
+launch_client_urls() {
+    local address="$LISTEN_ADDRESS:$CLIENT_PORT"
+    if [ -z "$TLS_DIR" ]; then echo "http://$address"; else echo "https://$address,${PLAIN_CLIENTS:+http://$address,}$LOCAL_CLIENT_URL"; fi
+}
+
 # launch_tls_flags: prints etcd's TLS flags, if any. A peer's certificate must name the members' Service, so a client certificate
 # from the same CA is rejected. etcd rereads the files at every handshake.
 launch_tls_flags() {
     if [ -z "$TLS_DIR" ]; then return 0; fi
     printf -- '%s ' --cert-file="$TLS_DIR/tls.crt" --key-file="$TLS_DIR/tls.key" \
-        --peer-cert-file="$TLS_DIR/tls.crt" --peer-key-file="$TLS_DIR/tls.key" --peer-trusted-ca-file="$TLS_DIR/ca.crt" \
+        --peer-cert-file="$TLS_DIR/tls.crt" --peer-key-file="$TLS_DIR/tls.key" --peer-trusted-ca-file="$TLS_CA" \
         --peer-client-cert-auth --peer-cert-allowed-hostname="$SERVICE_NAME.$POD_NAMESPACE.svc"
     # The CA flag alone would make etcd require client certificates.
-    if [ "${TLS_CLIENT_AUTH:-no}" = yes ]; then printf -- '%s ' --client-cert-auth --trusted-ca-file="$TLS_DIR/ca.crt"; fi
+    if [ "${TLS_CLIENT_AUTH:-no}" = yes ]; then printf -- '%s ' --client-cert-auth --trusted-ca-file="$TLS_CA"; fi
 }

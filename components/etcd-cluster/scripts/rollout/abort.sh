@@ -12,7 +12,7 @@ abort_if_no_password() {
 # abort_if_deleted: aborts if the StatefulSet was deleted.
 abort_if_deleted() {
     case $KUBE_ERROR in
-        *'NotFound'*) abort_with "there is nothing to roll out: $KUBE_ERROR" ;;
+        *'NotFound'*) abort_with "there is nothing to roll out: $KUBE_ERROR. To recreate it, run pulumi up --refresh" ;;
     esac
 }
 
@@ -27,6 +27,12 @@ abort_if_vetoed() {
     if [ -n "$(cluster_state_get recover-from)" ] && [ "$(cluster_state_get recover-from)" = "$(cluster_state_get recovery-refused)" ]; then
         abort_with "refused to recover from ordinal $(cluster_state_get recover-from | cut -d ' ' -f 1): the cluster has a quorum, so a recovery would lose acknowledged writes, or the request predates this cluster. Nothing was changed. Run pulumi config rm recoverFrom (and recoverSnapshot), then pulumi up. If the quorum is permanently lost, repeat the request with $REPEAT_REQUEST"
     fi
+}
+
+# abort_if_migration_is_unconfirmed: aborts if a storage migration has started, and its confirmation was removed.
+abort_if_migration_is_unconfirmed() {
+    if [ -n "${STORAGE_MIGRATION:-}" ] || [ -z "$(cluster_state_get storage-migration)" ]; then return 0; fi
+    abort_with "the migration to volumes of $(cluster_state_get storage-migration) has not finished. Set confirmStorageMigration to SIZE@CLASS of the desired volumes (only SIZE if storageClass is unset), and run pulumi up again. See docs/operations.md, 'Change the storage class'."
 }
 
 # abort_if_terminal: aborts on a cause that lasts until someone intervenes.

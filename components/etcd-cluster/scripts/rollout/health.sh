@@ -44,6 +44,8 @@ health_problems() {
         entry=$(membership_by_name "$SET_NAME-$i")
         if [ "$(membership_field 2 "$entry")" != started ] || [ "$(membership_field 6 "$entry")" != false ]; then
             printf '%s-%s is not a started voter in the member list; ' "$SET_NAME" "$i"
+        elif ! pods_is_outdated "$i" && [ "$(membership_field 4 "$entry" | cut -d : -f 1)" != "$SCHEME" ]; then
+            printf '%s-%s has not changed its peer URL to %s yet; ' "$SET_NAME" "$i" "$SCHEME"
         fi
     done
     membership_own_members | while read -r i entry; do

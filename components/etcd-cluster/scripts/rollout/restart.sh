@@ -88,10 +88,10 @@ restart_unready_pod() {
     rm -f "$STATE_DIR"/unready-*
 }
 
-# restart_pick_next: prints the ordinal of the next outdated pod to restart: followers first, the leader last.
+# restart_pick_next ORDINALS...: prints which of these pods to restart next: followers first, the leader last.
 restart_pick_next() {
     local i leader=''
-    for i in $(pods_outdated); do
+    for i in "$@"; do
         if etcd_read_metrics "$(pod_metrics_url "$i")" && [ "$IS_LEADER" = 1 ]; then
             leader=$i
         else

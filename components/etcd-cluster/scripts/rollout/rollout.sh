@@ -7,6 +7,7 @@
 #                                   the new revision may fix it
 #   anything else is unhealthy      wait and report why; give up after ten minutes without progress, or sooner on a terminal
 #                                   cause, and leave the remaining pods on the old revision
+#   healthy, a volume outdated      during a storage migration, delete that PVC and restart its pod, in the order below
 #   healthy, a follower outdated    restart the one with the highest ordinal
 #   healthy, the leader outdated    restart it last; its preStop hook transfers leadership
 #   healthy, nothing outdated       reconcile the client users, turn auth off if AUTH is off, and exit
@@ -35,6 +36,7 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/job/pods.sh"
 . "$SCRIPTS_DIR/job/cause.sh"
 . "$SCRIPTS_DIR/job/terminal.sh"
+. "$SCRIPTS_DIR/job/capacity.sh"
 . "$SCRIPTS_DIR/rollout/version.sh"
 . "$SCRIPTS_DIR/rollout/health.sh"
 . "$SCRIPTS_DIR/rollout/restart.sh"
@@ -43,6 +45,8 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/rollout/wait.sh"
 . "$SCRIPTS_DIR/rollout/certificate.sh"
 . "$SCRIPTS_DIR/rollout/clients.sh"
+. "$SCRIPTS_DIR/rollout/volumes.sh"
+. "$SCRIPTS_DIR/rollout/metadata.sh"
 
 PATIENCE=${PATIENCE:-600}                 # seconds without progress before the Job fails
 VERDICT=${VERDICT:-/dev/termination-log}  # termination message, shown by `kubectl describe` and Pulumi
@@ -129,8 +133,13 @@ step() {
         wait_for_recovery
         return 1
     fi
+    abort_if_migration_is_unconfirmed
+    if ! volumes_read; then
+        log_status "waiting: $KUBE_ERROR"
+        return 1
+    fi
     # shellcheck disable=SC2046 # one word per ordinal
-    if restart_unready_pod $(pods_outdated); then return 1; fi
+    if volumes_replace_unready || restart_unready_pod $(pods_outdated); then return 1; fi
     abort_if_terminal
     why=$(health_problems)
     if [ -z "$why" ]; then why=$(health_split_brain); fi
@@ -139,12 +148,24 @@ step() {
         log_status "waiting: ${why%; }${warning:+.$warning}"
         return 1
     fi
-    ordinal=$(restart_pick_next)
+    restart_next
+}
+
+# restart_next: restarts one member of the healthy cluster, or finishes. A pod whose volume is replaced gets the newest revision too.
+restart_next() {
+    local ordinal outdated
+    outdated=$(volumes_outdated)
+    # shellcheck disable=SC2046,SC2086 # one word per ordinal
+    ordinal=$(restart_pick_next ${outdated:-$(pods_outdated)})
     if [ -z "$ordinal" ]; then
         finish
         return
     fi
-    if restart_evict "$ordinal"; then log_status "restarting $SET_NAME-$ordinal"; else log_status "waiting to restart $SET_NAME-$ordinal: $KUBE_ERROR"; fi
+    if volumes_release "$ordinal" && restart_evict "$ordinal"; then
+        log_status "restarting $SET_NAME-$ordinal${outdated:+ with a new volume}"
+    else
+        log_status "waiting to restart $SET_NAME-$ordinal: $KUBE_ERROR"
+    fi
     return 1
 }
 
@@ -165,6 +186,10 @@ finish() {
     fi
     if ! resume_writes; then
         log_status "waiting: all members run revision $REVISION, but the alarms could not be checked or disarmed: $CTL_ERROR"
+        return 1
+    fi
+    if ! volumes_finish || ! metadata_apply; then
+        log_status "waiting: all members run revision $REVISION, but their volumes could not be updated: $KUBE_ERROR"
         return 1
     fi
     cluster_state_set_if_changed rolled-out "$MEMBERS_OCCASION"

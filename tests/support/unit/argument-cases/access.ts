@@ -85,6 +85,28 @@ export const ACCESS = {
         range: [[], [0], [-1], [1.5], [1, 1], [2, 1, 2], [1, 2, 3, 4], [1_000_000], [NaN]],
         carry: (text) => [text, [text], [1, text]],
     },
+    tlsMigration: {
+        good: [
+            { stage: "prepare", from: "off" },
+            { stage: "switch", from: "secret", secret: "old" },
+            { stage: "prepare", from: "cert-manager", issuer: "ClusterIssuer/old", generation: 2 },
+        ],
+        type: ["prepare", 1, null, ["a"], { stage: 1, from: "off" }, { stage: "prepare", from: false }],
+        range: [
+            { stage: "prepare" },
+            { from: "off" },
+            { stage: "end", from: "off" },
+            { stage: "prepare", from: "off", to: "generated" },
+            { stage: "prepare", from: "cert-manager", generation: 0 },
+        ],
+        carry: (text) => [
+            text,
+            { stage: text, from: "off" },
+            { stage: "prepare", from: text },
+            { stage: "prepare", from: "secret", secret: text },
+            { stage: "prepare", from: "cert-manager", issuer: text, generation: 2 },
+        ],
+    },
     clients: {
         good: [
             {},

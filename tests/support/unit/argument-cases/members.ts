@@ -1,5 +1,5 @@
 // Valid and invalid values for the members, their images and etcd flags.
-import type { Cases } from "./cases";
+import { PRINTABLE, type Cases } from "./cases";
 
 export const MEMBERS = {
     replicas: { good: [1, 3, 9], type: ["three", "3", null, true, [3], {}], range: [0, 10, -1, 2.5, NaN, Infinity] },
@@ -111,4 +111,10 @@ export const MEMBERS = {
         carry: (text) => [text, { [text]: {} }, { requests: { [text]: "1" } }, { limits: { cpu: `1${text}` } }],
     },
     affinity: { good: ["soft", "hard", "none"], type: [true, null, {}], range: ["", "Hard"] },
+    restartTrigger: {
+        good: ["1", "2026-01-01T00:00:00Z", "x".repeat(100)],
+        type: [1, true, null, {}],
+        range: ["", "x".repeat(101)],
+        harmless: PRINTABLE,
+    },
 } satisfies Record<string, Cases>;

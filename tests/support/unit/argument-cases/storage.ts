@@ -59,6 +59,25 @@ export const STORAGE = {
         range: [{ "": "a" }, { a: "x".repeat(64) }, { a: "b-" }, { "a..b/c": "d" }, { "A/b": "c" }, { "a/b/c": "d" }],
         carry: (text) => [text, { a: text }, { [text]: "a" }, { [`a/${text}`]: "a" }, { [`${text}/a`]: "a" }],
     },
+    confirmStorageMigration: {
+        good: ["1Gi"],
+        type: [1, true, null, {}],
+        range: ["", "yes", "2Gi", "1024Mi", "1Gi@fast"],
+        carry: (text) => [text, `1Gi${text}`],
+    },
+    pvcLabels: {
+        good: [{}, { team: "db", "example.org/cost": "7" }],
+        type: ["a", 1, null, ["a"], { a: 1 }],
+        range: [{ "": "a" }, { a: "b-" }, { app: "other" }, { "k8s-app": "other" }],
+        carry: (text) => [text, { a: text }, { [text]: "a" }],
+    },
+    pvcAnnotations: {
+        good: [{}, { "example.org/backup": "daily" }, { a: '{"b": "$(HOME)"}' }],
+        type: ["a", 1, null, ["a"], { a: 1 }],
+        range: [{ "": "a" }, { "a b": "c" }, { a: "x".repeat(16_385) }],
+        carry: (text) => [text, { [text]: "a" }, { a: `\u0000${text}` }],
+    },
+    deletePvcsOnDestroy: { good: [true, false], type: [1, null, {}], range: ["yes"] },
     recoverFrom: { good: [0, 2], together: [4], type: ["0", null, true], range: [-1, 9, 1.5] },
     recoverSnapshot: {
         good: [],

@@ -14,6 +14,8 @@ address_is_reachable() {
     if [ "$REACHABLE" = yes ]; then return 0; fi
     if [ -n "$(pod_other_ordinals "${STS_REPLICAS:-5}" | text_filter_parallel address_peer_cannot_reach_us)" ]; then
         REACHED_SINCE=''
+        # After a switch to or from TLS, the peers dial a URL that this member no longer serves.
+        if [ -n "${PLAIN_CLIENTS:-}" ]; then address_update_peer_url || true; fi
         log_status "NOT READY: waiting until the other members can reach $POD_NAME by name. With a DNS cache this takes up to 30 s."
     else
         REACHED_SINCE=${REACHED_SINCE:-$(clock_now)}
@@ -34,7 +36,7 @@ address_peer_cannot_reach_us() {
         END { exit NR == 0 || active }'
 }
 
-# address_update_peer_url: once per start, updates this member's peer URL if it changed (new cluster domain, adoption). Voters
+# address_update_peer_url: once per start, updates this member's peer URL if it changed (cluster domain, adoption, TLS). Voters
 # update one at a time, lowest ordinal first, and only while every member has started.
 address_update_peer_url() {
     local mine
@@ -53,12 +55,14 @@ address_update_peer_url() {
     file_write "$STATE_DIR/url-updated" yes
 }
 
-# address_lower_ordinal_is_outdated: whether a lower ordinal still has an outdated peer URL.
+# address_lower_ordinal_is_outdated: whether a lower ordinal still has an outdated address. The scheme does not count: it changes
+# with each member's restart, in any order.
 address_lower_ordinal_is_outdated() {
-    local i id
+    local i id url
     membership_own_members >"$STATE_DIR/members.$$"
     while read -r i id; do
-        if [ "$i" -lt "$ORDINAL" ] && [ "$(membership_field 4 "$(membership_by_id "$id")")" != "$(pod_peer_url "$i")" ]; then return 0; fi
+        url=$(membership_field 4 "$(membership_by_id "$id")")
+        if [ "$i" -lt "$ORDINAL" ] && [ "$SCHEME:${url#*:}" != "$(pod_peer_url "$i")" ]; then return 0; fi
     done <"$STATE_DIR/members.$$"
     return 1
 }

@@ -1,0 +1,103 @@
+#!/bin/sh
+# The first step of a storage migration, which Pulumi waits for. It checks the new storage and the size of the databases. Then it
+# deletes the StatefulSet and leaves its pods and PVCs, because the PVC template is immutable. Pulumi creates the new StatefulSet,
+# which adopts the pods, and the rollout replaces the volumes (rollout/volumes.sh).
+#
+# Pulumi replaces the StatefulSet exactly if the annotation on its PVC template differs from STORAGE_MIGRATION. So this script
+# must not succeed while such a StatefulSet exists: Pulumi would delete it together with its pods.
+set -eu
+
+SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
+. "$SCRIPTS_DIR/lib/env.sh"
+. "$SCRIPTS_DIR/lib/text.sh"
+. "$SCRIPTS_DIR/lib/file.sh"
+. "$SCRIPTS_DIR/lib/clock.sh"
+. "$SCRIPTS_DIR/lib/log.sh"
+. "$SCRIPTS_DIR/lib/pod.sh"
+. "$SCRIPTS_DIR/lib/kube.sh"
+. "$SCRIPTS_DIR/lib/cluster-state.sh"
+. "$SCRIPTS_DIR/lib/etcd.sh"
+. "$SCRIPTS_DIR/job/event.sh"
+. "$SCRIPTS_DIR/job/observe.sh"
+. "$SCRIPTS_DIR/job/classify.sh"
+. "$SCRIPTS_DIR/job/capacity.sh"
+
+: "${STORAGE_MIGRATION:?}" "${TEST_VOLUME:?}" "${WANTED_REPLICAS:?}"
+VERDICT=${VERDICT:-/dev/termination-log}  # shown by `kubectl describe` and by Pulumi
+PATIENCE=${PATIENCE:-300}                 # seconds for the test volume, and for the API server
+FINAL_SECONDS=${FINAL_SECONDS:-30}        # seconds for a StorageClass that the same `pulumi up` creates
+
+# main: checks, and then makes way for the new StatefulSet.
+main() {
+    local why
+    trap 'exit 143' TERM INT
+    mkdir -p "$STATE_DIR"
+    await_test_volume
+    retry read_statefulset || fail "cannot read the StatefulSet: $KUBE_ERROR"
+    if [ "$WANTED_REPLICAS" -lt "$REPLICAS" ]; then
+        fail "the StatefulSet has $REPLICAS replicas, and $WANTED_REPLICAS are configured. Scale down before or after the migration"
+    fi
+    why=$(capacity_problem "$WANTED_REPLICAS")
+    if [ -n "$why" ]; then fail "$why. Delete keys and defragment, or raise storageSize or quotaBackendBytes"; fi
+    # A migration that is recorded must be able to go on.
+    kube delete statefulset "$SET_NAME" --cascade=orphan --ignore-not-found --wait=false --dry-run=server >/dev/null ||
+        fail "cannot delete the StatefulSet: $KUBE_ERROR"
+    retry cluster_state_set storage-migration "$STORAGE_MIGRATION" || fail "cannot write ConfigMap $MARKER_NAME: $KUBE_ERROR"
+    retry orphan_pods || fail "cannot delete the StatefulSet: $KUBE_ERROR"
+    log 'the new storage works, and the StatefulSet can be recreated'
+}
+
+# await_test_volume: waits until the Job TEST_VOLUME has written to the PVC of the same name.
+await_test_volume() {
+    local began why
+    began=$(clock_now)
+    until [ "$(kube get job "$TEST_VOLUME" -o 'jsonpath={.status.succeeded}')" = 1 ]; do
+        observe_events
+        why=$(observe_last_event PersistentVolumeClaim "$TEST_VOLUME" '' '' '')
+        if [ "$(classify_storage_class "$why")" = final ] && clock_elapsed "$began" "$FINAL_SECONDS"; then
+            fail "the test volume cannot be provisioned: $why"
+        fi
+        why=${why:-see kubectl -n $POD_NAMESPACE describe pod -l job-name=$TEST_VOLUME}
+        if clock_elapsed "$began" "$PATIENCE"; then fail "the test volume was not provisioned and written to within $PATIENCE s: $why"; fi
+        log_status "waiting: the test volume is not provisioned and written to yet: $why"
+        event_report_status
+        sleep 2
+    done
+}
+
+# read_statefulset: sets REPLICAS, and MIGRATED to the annotation on the PVC template. A missing StatefulSet needs no deletion.
+read_statefulset() {
+    REPLICAS=0 MIGRATED=$STORAGE_MIGRATION
+    kube get statefulset "$SET_NAME" --ignore-not-found \
+        -o 'jsonpath={.spec.replicas} {.spec.volumeClaimTemplates[0].metadata.annotations.etcd-cluster/storage-migration}' >"$STATE_DIR/answer" || return 1
+    if [ -s "$STATE_DIR/answer" ]; then read -r REPLICAS MIGRATED <"$STATE_DIR/answer" || true; fi
+}
+
+# orphan_pods: deletes an outdated StatefulSet without its pods and PVCs. Succeeds once it is gone.
+orphan_pods() {
+    read_statefulset || return 1
+    if [ "$MIGRATED" = "$STORAGE_MIGRATION" ]; then return 0; fi
+    if kube delete statefulset "$SET_NAME" --cascade=orphan --wait=false >/dev/null; then KUBE_ERROR='it is still being deleted'; fi
+    return 1
+}
+
+# retry COMMAND...: repeats the command until it succeeds, for at most PATIENCE seconds.
+retry() {
+    local began
+    began=$(clock_now)
+    until "$@"; do
+        if clock_elapsed "$began" "$PATIENCE"; then return 1; fi
+        sleep 1
+    done
+}
+
+# fail TEXT: fails the Job with this termination message.
+fail() {
+    local text="the storage migration did not start: $1. No volume was replaced. Fix the cause and run pulumi up again, or revert the settings. See docs/operations.md, 'Change the storage class'."
+    log "$text"
+    event_emit Warning Failed "$text"
+    printf '%s\n' "$text" >"$VERDICT" || true
+    exit 1
+}
+
+main "$@"

@@ -1,0 +1,119 @@
+#!/bin/sh
+# Replaces the members' volumes during a storage migration, which STORAGE_MIGRATION names. A PVC is outdated if its class, selector
+# or size differs from that of the PVC TEST_VOLUME, to which Kubernetes has applied the same defaults as to a new one. A member
+# that loses its volume joins again by itself. The old PersistentVolumes are retained until all members have moved.
+#
+# Sets: no globals
+
+STORAGE_MIGRATION=${STORAGE_MIGRATION:-}
+
+# volumes_read: writes the outdated PVCs to the file `outdated-pvcs`, highest ordinal first: ORDINAL VOLUME DELETED, where VOLUME is -
+# for an unbound PVC. A PVC that is being deleted counts too, because its pod must still be stopped.
+volumes_read() {
+    local i template names=''
+    : >"$STATE_DIR/outdated-pvcs"
+    if [ -z "$STORAGE_MIGRATION" ]; then return 0; fi
+    for i in $(pod_ordinals "$MOST_REPLICAS" | sort -rn); do names="$names datadir-$SET_NAME-$i"; done
+    template='{{range .items}}{{.metadata.name}} {{or .spec.volumeName "-"}} {{.spec.storageClassName}} {{.spec.selector}}'
+    template=$template' {{.spec.resources.requests.storage}} {{.metadata.deletionTimestamp}}{{"\n"}}{{end}}'
+    # shellcheck disable=SC2086 # one word per PVC
+    kube get persistentvolumeclaims "$TEST_VOLUME" $names --ignore-not-found -o "go-template=$template" >"$STATE_DIR/pvcs" || return 1
+    if ! grep -q "^$TEST_VOLUME " "$STATE_DIR/pvcs"; then abort_with "PersistentVolumeClaim $TEST_VOLUME is missing. Run pulumi up --refresh"; fi
+    awk '{ ordinal = $1; sub(/^.*-/, "", ordinal); volume = $2; deleted = ($NF ~ /Z$/ ? "yes" : "no"); $1 = $2 = "" }
+        NR == 1 { desired = $0 }
+        $0 != desired { print ordinal, volume, deleted }' "$STATE_DIR/pvcs" >"$STATE_DIR/outdated-pvcs"
+}
+
+# volumes_outdated: prints the desired ordinals whose PVC is outdated. A deleted PVC is lost at its pod's next stop, so while there
+# is one, no other is offered.
+volumes_outdated() {
+    awk -v count="$STS_REPLICAS" '$1 < count { ordinals[$3] = ordinals[$3] $1 "\n" }
+        END { printf "%s", (ordinals["yes"] != "" ? ordinals["yes"] : ordinals["no"]) }' "$STATE_DIR/outdated-pvcs"
+}
+
+# volumes_release ORDINAL: deletes that member's PVC if it is outdated. Kubernetes keeps it until the pod has stopped. Call it only
+# while all other members are healthy.
+volumes_release() {
+    local volume why
+    volume=$(awk -v ordinal="$1" '$1 == ordinal { print $2 }' "$STATE_DIR/outdated-pvcs")
+    if [ -z "$volume" ]; then return 0; fi
+    volumes_refuse_repeat "$1" "$volume"
+    why=$(capacity_problem "$STS_REPLICAS")
+    if [ -n "$why" ]; then
+        abort_with "gave up: $why. No further volume was replaced. Delete keys and defragment, or raise storageSize or quotaBackendBytes, and run pulumi up again."
+    fi
+    if [ "$volume" != - ]; then volumes_retain "$volume" || return 1; fi
+    log "replacing the volume $volume of $SET_NAME-$1"
+    kube delete persistentvolumeclaim "datadir-$SET_NAME-$1" --ignore-not-found --wait=false >/dev/null
+}
+
+# volumes_refuse_repeat ORDINAL VOLUME: aborts if this member's new volume is outdated too, because so would every further one be.
+volumes_refuse_repeat() {
+    local ordinal="$1"
+    file_first_line "$STATE_DIR/released-$ordinal"
+    if [ "${LINE:-$2}" != "$2" ]; then
+        abort_with "gave up: the new PVC datadir-$SET_NAME-$1 differs from $TEST_VOLUME in its class, selector or size. Has the default StorageClass changed, or does a webhook change PVCs? No further volume was replaced. Set storageClass and storageSize to what Kubernetes applies, and run pulumi up again."
+    fi
+    file_write "$STATE_DIR/released-$ordinal" "$2"
+}
+
+# volumes_retain VOLUME: keeps that PersistentVolume from being deleted with its PVC. It is recorded first, so that it is never
+# left behind.
+volumes_retain() {
+    local retained
+    kube get persistentvolume "$1" --ignore-not-found -o 'jsonpath={.spec.persistentVolumeReclaimPolicy}' >"$STATE_DIR/reclaim-policy" || return 1
+    if [ "$(cat "$STATE_DIR/reclaim-policy")" != Delete ]; then return 0; fi
+    retained=$(cluster_state_get retained-volumes)
+    case " $retained " in
+        *" $1 "*) ;;
+        *) cluster_state_set retained-volumes "${retained:+$retained }$1" || return 1 ;;
+    esac
+    volumes_set_policy "$1" Retain
+}
+
+# volumes_set_policy VOLUME POLICY: sets the reclaim policy of a PersistentVolume, if it exists.
+volumes_set_policy() {
+    if kube patch persistentvolume "$1" --type=merge -p "{\"spec\":{\"persistentVolumeReclaimPolicy\":\"$2\"}}" >/dev/null; then return 0; fi
+    case $KUBE_ERROR in
+        *'(NotFound)'*) return 0 ;;
+    esac
+    return 1
+}
+
+# volumes_replace_unready: replaces the outdated volume of a member that stays unready while all others serve. The volume may be
+# the cause, for example when a migration is reverted. Fails if there is no such member.
+volumes_replace_unready() {
+    local ordinal others
+    # shellcheck disable=SC2046 # one word per ordinal
+    ordinal=$(restart_pick_unready $(volumes_outdated))
+    if [ -z "$ordinal" ]; then return 1; fi
+    others=$(awk -v ordinal="$ordinal" '$1 != ordinal && $4 == "True" { print $1 }' "$STATE_DIR/pods")
+    # shellcheck disable=SC2086 # one word per ordinal
+    if [ "$STS_REPLICAS" -lt 3 ] || [ "$(etcd_serving $others | wc -l)" -lt $((STS_REPLICAS - 1)) ]; then return 1; fi
+    if volumes_release "$ordinal" && kube delete pod "$SET_NAME-$ordinal" --wait=false >/dev/null; then
+        log_status "replacing the volume of $SET_NAME-$ordinal, which is not Ready"
+    else
+        log_status "waiting to replace the volume of $SET_NAME-$ordinal: $KUBE_ERROR"
+    fi
+}
+
+# volumes_reclaim VOLUME: restores the reclaim policy Delete. Members can write the list of retained volumes, so the volume itself
+# must show that it belongs to this cluster.
+volumes_reclaim() {
+    kube get persistentvolume "$1" --ignore-not-found -o 'jsonpath={.spec.claimRef.namespace}/{.spec.claimRef.name}' >"$STATE_DIR/answer" || return 1
+    case $(cat "$STATE_DIR/answer") in
+        "$POD_NAMESPACE/datadir-$SET_NAME-"[0-9]) volumes_set_policy "$1" Delete ;;
+    esac
+}
+
+# volumes_finish: ends the migration once all members are healthy on new volumes. It deletes the outdated PVCs that a scale-down
+# left, which a scale-up would use again, and lets Kubernetes reclaim the old volumes.
+volumes_finish() {
+    local ordinal rest volume
+    if [ -z "$STORAGE_MIGRATION" ]; then return 0; fi
+    while read -r ordinal rest; do
+        kube delete persistentvolumeclaim "datadir-$SET_NAME-$ordinal" --ignore-not-found --wait=false >/dev/null || return 1
+    done <"$STATE_DIR/outdated-pvcs"
+    for volume in $(cluster_state_get retained-volumes); do volumes_reclaim "$volume" || return 1; done
+    cluster_state_set retained-volumes '' && cluster_state_set storage-migration ''
+}

@@ -1,0 +1,69 @@
+/**
+ * Registers a storage migration, while `confirmStorageMigration` is set. A Job checks the new storage and orphans the pods, Pulumi
+ * replaces the StatefulSet, and the rollout replaces the volumes.
+ */
+import * as k8s from "@pulumi/kubernetes";
+import * as pulumi from "@pulumi/pulumi";
+
+import { namesOf, testVolumeName } from "../names";
+import type { Context } from "../shared/context";
+import { registerAccess } from "../shared/rbac";
+import { scriptsFor } from "../shared/scripts";
+import { workload } from "../shared/workload";
+import { CHECKED, storageCheckJob, testPvc, testVolumeJob, testVolumeOf } from "./jobs";
+import { storageCheckAccess, volumeAccess } from "./rbac";
+import { recordMigration } from "./template";
+
+/** Returns what the StatefulSet must wait for. The check runs after `dependsOn`, which includes the backup and the scripts. */
+export function registerStorageMigration(
+    context: Context,
+    initialClusterToken: pulumi.Output<string>,
+    request: k8s.core.v1.ConfigMap,
+    dependsOn: pulumi.Input<pulumi.Resource>[],
+): pulumi.Input<pulumi.Resource>[] {
+    const { name, options, parent } = context;
+    const { confirmStorageMigration: target } = options;
+    if (target === undefined) {
+        return [];
+    }
+    const scripts = scriptsFor("migration");
+    const { role, binding } = volumeAccess(options);
+    const access = [
+        ...registerAccess(`${name}-storage`, storageCheckAccess(options), parent),
+        new k8s.rbac.v1.ClusterRole(`${name}-volumes`, role, { parent }),
+        new k8s.rbac.v1.ClusterRoleBinding(`${name}-volumes`, binding, { parent }),
+    ];
+    // A new name for each target, because a PVC cannot be deleted before the pod that used it.
+    const test = testVolumeName(name, target);
+    const pvc = new k8s.core.v1.PersistentVolumeClaim(test, testPvc(options), { parent });
+    const write = workload(options, testVolumeOf(options), (plain) => testVolumeJob(plain, scripts));
+    const written = new k8s.batch.v1.Job(test, write, { parent, dependsOn: [pvc, ...access, ...dependsOn] });
+    const manifest = workload(options, namesOf(options.name).storageCheck, (plain) =>
+        storageCheckJob(plain, scripts, initialClusterToken, request.metadata.resourceVersion),
+    );
+    const check = new k8s.batch.v1.Job(`${name}-storage`, manifest, { parent, dependsOn: [written, ...dependsOn] });
+    const succeeded = whenSucceeded(check, target);
+    return [
+        succeeded,
+        recordMigration(
+            context,
+            succeeded.apply((job) => [job]),
+        ),
+    ];
+}
+
+/**
+ * With `--target`, the engine may skip the Job and report an earlier result. Replacing the StatefulSet then would delete its pods.
+ * This is a dependency and not an input, because the engine replaces a resource with a Job that its inputs come from.
+ */
+const whenSucceeded = (job: k8s.batch.v1.Job, target: string): pulumi.Output<pulumi.Resource> =>
+    pulumi.runtime.isDryRun()
+        ? pulumi.output<pulumi.Resource>(job)
+        : pulumi.all([job.metadata, job.status]).apply(([metadata, status]): pulumi.Resource => {
+              if (metadata?.annotations?.[CHECKED] !== target || !status?.succeeded) {
+                  throw new pulumi.RunError(
+                      "the new storage has not been checked, so the StatefulSet was not replaced. Run pulumi up without --target.",
+                  );
+              }
+              return job;
+          });

@@ -1,0 +1,52 @@
+/** The permissions that exist only while `confirmStorageMigration` is set. */
+import type * as k8s from "@pulumi/kubernetes";
+
+import type { EtcdOptions } from "../config/options";
+import { resolved } from "../config/outputs";
+import { namesOf } from "../names";
+import { metadata } from "../shared/metadata";
+import { access, allPvcNames, type Access, type Rules } from "../shared/rbac";
+import { testVolumeOf } from "./jobs";
+
+/** The check reads the test Job, records the migration and deletes the StatefulSet. */
+export function storageCheckAccess(options: EtcdOptions): Access {
+    const { storageCheck, statefulSet, clusterState } = namesOf(options.name);
+    return access(options, storageCheck, [
+        { apiGroups: ["apps"], resources: ["statefulsets"], resourceNames: [statefulSet], verbs: ["get", "delete"] },
+        { apiGroups: [""], resources: ["configmaps"], resourceNames: [clusterState], verbs: ["get", "patch"] },
+        { apiGroups: ["batch"], resources: ["jobs"], resourceNames: [testVolumeOf(options)], verbs: ["get"] },
+        { apiGroups: [""], resources: ["events"], verbs: ["list", "create", "update"] },
+    ]);
+}
+
+/** The rollout compares the members' PVCs with the test PVC, and deletes them. */
+export function migrationRules(options: EtcdOptions): Rules {
+    const pvcs = { apiGroups: [""], resources: ["persistentvolumeclaims"] };
+    return options.confirmStorageMigration === undefined
+        ? []
+        : [
+              { ...pvcs, resourceNames: [testVolumeOf(options)], verbs: ["get"] },
+              { ...pvcs, resourceNames: allPvcNames(options), verbs: ["delete"] },
+          ];
+}
+
+/** Lets the rollout retain the old PersistentVolumes. They belong to no namespace, and their names are not known in advance. */
+export function volumeAccess(options: EtcdOptions): {
+    role: k8s.rbac.v1.ClusterRoleArgs;
+    binding: k8s.rbac.v1.ClusterRoleBindingArgs;
+} {
+    const { rollout } = namesOf(options.name);
+    const name = resolved(options, ({ namespace }) => `etcd-cluster:${namespace}:${rollout}`);
+    const clusterWide = { name, labels: metadata(options, name).labels };
+    return {
+        role: {
+            metadata: clusterWide,
+            rules: [{ apiGroups: [""], resources: ["persistentvolumes"], verbs: ["get", "patch"] }],
+        },
+        binding: {
+            metadata: clusterWide,
+            roleRef: { apiGroup: "rbac.authorization.k8s.io", kind: "ClusterRole", name },
+            subjects: [{ kind: "ServiceAccount", name: rollout, namespace: options.namespace }],
+        },
+    };
+}
