@@ -18,6 +18,8 @@ import { ROLLING } from "./cases/rolling";
 import { ROTATION } from "./cases/rotation";
 import { SCALING } from "./cases/scaling";
 import { SIZE } from "./cases/size";
+import { STORAGE_MIGRATION } from "./cases/storage-migration";
+import { TLS_MIGRATION } from "./cases/tls-migration";
 import { UPGRADES } from "./cases/upgrades";
 import { VOLUMES } from "./cases/volumes";
 
@@ -41,5 +43,7 @@ export const MATRIX: Case[] = [
     ...UPGRADES,
     ...SIZE,
     ...BACKUPS,
+    ...STORAGE_MIGRATION,
+    ...TLS_MIGRATION,
     ...NOT_RUN,
 ];

@@ -1,0 +1,104 @@
+/** TLS is turned on, and its source changed, under load. */
+import assert from "assert";
+
+import { resolve } from "../../../../components/etcd-cluster/config/options";
+import { servedTo } from "../../../support/certificates";
+import { seed } from "../../../support/e2e/data";
+import { EtcdView } from "../../../support/e2e/etcd";
+import { kubectlWith } from "../../../support/e2e/kubectl";
+import { runbook, typed } from "../../../support/runbook";
+import { call, login } from "../../../support/shell/client";
+import { TestCa } from "../../../support/shell/tls";
+import { trust } from "../../../support/trust";
+import type { Case } from "../case";
+import { firstRestart, killLeader, killRollout } from "../interrupts";
+import { podInstances } from "../pods";
+import { allUpdated, watched } from "../rollouts";
+import type { World } from "../world";
+
+async function peerSchemes({ view }: World): Promise<string[]> {
+    const answer = await call(view.endpoint, "cluster/member/list", {}, await login(view.endpoint, view.password));
+    return (answer.members as { peerURLs: string[] }[]).map(({ peerURLs }) => new URL(peerURLs.join()).protocol);
+}
+
+export const TLS_MIGRATION: Case[] = [
+    {
+        id: "81",
+        title: "TLS is turned on as the manual says",
+        injected: "tls and each stage of tlsMigration set with 200 MB of data, pulumi up",
+        settings: { replicas: 3, tls: "off" },
+        alone: true,
+        run: async (world) => {
+            const { stack } = world;
+            await seed(world.view, 180);
+            await stack.configure({ tls: "generated" });
+            assert.match((await stack.preview()).text, /in one step[^]*tlsMigration.stage prepare/);
+
+            const [begin, end] = runbook("Change TLS on a running cluster", "docs/tls-and-secrets.md");
+            const plain = world.view;
+            const first = await watched(world, () => typed(stack, begin!));
+            assert.deepEqual(await peerSchemes(world), ["https:", "https:", "https:"]);
+            assert.match((await stack.preview()).text, /bypasses client certificates/);
+
+            // The load has used HTTP until now.
+            world.view = await EtcdView.of(stack);
+            assert.match(world.view.endpoint, /^https:/);
+            const last = await watched(world, () => typed(stack, end!));
+            for (const url of plain.endpoints) {
+                await assert.rejects(login(url, plain.password));
+            }
+            assert.deepEqual([first.fewest, last.fewest], [2, 2]);
+            assert.ok(world.load.figures.gap <= 1500, `the write gap was ${world.load.figures.gap} ms`);
+            await world.kept();
+        },
+    },
+    {
+        id: "81b",
+        title: "the source of the certificates changes, with a fault in each stage",
+        injected:
+            "from generated to secret: a missing Secret; SIGKILL to pulumi; the rollout's pod killed; the leader killed",
+        settings: { replicas: 3 },
+        alone: true,
+        run: async (world) => {
+            const { stack } = world;
+            const instances = await podInstances(world);
+            await stack.configure({
+                tls: "secret",
+                tlsSecret: "mine",
+                tlsMigration: { stage: "prepare", from: "generated" },
+            });
+            assert.match((await stack.up()).text, /Secret mine does not exist/);
+            assert.deepEqual(await podInstances(world), instances);
+            await allUpdated(world);
+
+            const ca = await TestCa.make();
+            const files = await ca.issue(resolve({ namespace: stack.namespace }));
+            const secret = {
+                apiVersion: "v1",
+                kind: "Secret",
+                metadata: { name: "mine", namespace: stack.namespace },
+                stringData: files,
+            };
+            await kubectlWith(JSON.stringify(secret), "create", "-f", "-");
+            trust("the next CA", ca.pem);
+            await stack.upUntil(await firstRestart(world));
+            await stack.resumeUp();
+
+            await stack.configureAt("tlsMigration.stage", "switch");
+            const restart = await firstRestart(world);
+            const [{ ok }] = await Promise.all([stack.up(), restart().then(() => killRollout(world))]);
+            assert.ok(!ok);
+            await stack.unset("tlsMigration");
+            assert.match((await stack.preview()).text, /cannot go to the next stage yet/);
+            await stack.configure({ tlsMigration: { stage: "switch", from: "generated" } });
+            await stack.upped();
+
+            await stack.unset("tlsMigration");
+            const next = await firstRestart(world);
+            await Promise.all([stack.upped(), next().then(() => killLeader(world))]);
+            await Promise.all(world.view.endpoints.map((url) => servedTo(ca.pem, url)));
+            assert.equal(await stack.kubectl("get", "secret", `${stack.name}-tls`, "--ignore-not-found"), "");
+            await world.kept();
+        },
+    },
+];
