@@ -170,7 +170,7 @@ describe("the next healthy pod to restart", () => {
                     printf 'etcd_server_has_leader 1\\netcd_server_id{server_id="a"} 1\\netcd_server_is_leader %s\\n' "$leads"
                 }
                 ${code}
-                restart_pick_next`,
+                restart_pick_next $(pods_outdated)`,
             )
             .out.join();
     };

@@ -214,7 +214,7 @@ describe("the end of a storage migration", () => {
     });
 
     it("skips a volume that no longer exists", () => {
-        const gone = step({ ...moved, broken: "*' pv-a '*", error: "Error from server (NotFound)" });
+        const gone = step({ ...moved, broken: "patch*' pv-a '*", error: "Error from server (NotFound)" });
         assert.deepEqual(gone.changes, [CLEANUP[0], CLEANUP[2], ...ENDED]);
     });
 

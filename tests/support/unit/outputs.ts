@@ -65,7 +65,7 @@ export const FULL_ARGUMENTS = {
         tlsExtraNames: ["hush-extra.example", "192.0.2.7"],
         restartTrigger: "hush-restart",
         pvcLabels: { team: "hush-team" },
-        pvcAnnotations: { note: "hush-note" },
+        pvcAnnotations: { note: "hush-claim" },
         deletePvcsOnDestroy: true,
         authTokenType: "jwt",
         authTokenTtl: "10m",
