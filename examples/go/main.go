@@ -11,7 +11,7 @@ func program(ctx *pulumi.Context) error {
 	settings := config.New(ctx, "")
 	args := &etcd.EtcdClusterArgs{
 		Clients: map[string]etcd.EtcdClientArgs{
-			"orders": {Access: []etcd.EtcdClientAccessArgs{{Prefix: pulumi.StringRef("/orders/")}}},
+			"orders": {Access: etcd.EtcdClientAccessArray{etcd.EtcdClientAccessArgs{Prefix: pulumi.String("/orders/")}}},
 		},
 	}
 	if namespace := settings.Get("namespace"); namespace != "" {
