@@ -244,6 +244,8 @@ describe("scheduled backups", () => {
         assert.equal(hours("@monthly"), 31 * 24);
         assert.equal(hours("0 9-17 * * MON-FRI"), 64, "from Friday evening to Monday");
         assert.equal(hours("0 0 1,15 * 1"), 7 * 24, "day of month and day of week both match");
+        assert.equal(hours("0 0 */2 * 1"), 2 * 24, "a wildcard with a step is no wildcard");
+        assert.equal(hours("0 0 1,* * 1"), 7 * 24, "a list with a wildcard is one");
         assert.equal(hours("0 0 1 1 *"), 366 * 24);
         assert.equal(hours("0 0 29 2 *"), (4 * 365 + 1) * 24);
     });

@@ -62,6 +62,9 @@ const MACROS: Record<string, string> = {
     "@annually": "0 0 1 1 *",
 };
 
+/** A wildcard with a step above 1 restricts the days like a list. */
+const hasPlainWildcard = (field: string): boolean => field.split(",").some((part) => /^[*?](\/0?1)?$/.test(part));
+
 /** Long enough to include two leap days, even across a century year that has none. */
 const DAYS = 366 * 9;
 const DAY = 24 * 60;
@@ -75,7 +78,7 @@ export function longestInterval(schedule: string): number {
     const [minutes, hours, days, months, weekdays] = fields.map((field, index) => numbersOf(field, FIELDS[index]!));
     const inDay = hours!.flatMap((hour) => minutes!.map((minute) => hour * 60 + minute));
     // Cron matches the day of month or the day of week, unless one of them is a wildcard.
-    const any = isWildcard(fields[2]![0]!) || isWildcard(fields[4]![0]!);
+    const any = [fields[2]!, fields[4]!].some(hasPlainWildcard);
     let longest = 0;
     let last: number | undefined;
     for (let day = 0; day < DAYS; day++) {
