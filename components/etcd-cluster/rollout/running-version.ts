@@ -16,8 +16,14 @@ export const targetAnnotation = ({
     storageSize,
     tls,
     tlsCaGenerations,
+    tlsMigration,
 }: EtcdOptions): Record<string, string> => ({
-    [TARGET]: [version, storageSize, ...(tls === "generated" ? tlsCaGenerations : [])].join(" "),
+    [TARGET]: [
+        version,
+        storageSize,
+        ...(tls === "generated" ? tlsCaGenerations : []),
+        ...(tlsMigration ? [tlsMigration.stage] : []),
+    ].join(" "),
 });
 
 /** Undefined if the last Job rolled out other settings or did not succeed. */

@@ -5,6 +5,8 @@ import assert from "assert";
 import * as pulumi from "@pulumi/pulumi";
 
 import type { EtcdClusterArgs } from "../../../components";
+import { resolve } from "../../../components/etcd-cluster/config/options";
+import { targetAnnotation } from "../../../components/etcd-cluster/rollout/running-version";
 import { registerCluster, rolloutTrigger, variablesOf } from "../../support/unit/component";
 import { valueOf } from "../../support/unit/mocks";
 
@@ -103,5 +105,20 @@ describe("the version output", () => {
         assert.equal(await after({ status: { active: 1 } }), undefined);
         const earlier = { annotations: { "etcd-cluster/made-for": "3.5.40 1Gi 1" } };
         assert.equal(await after({ status: { succeeded: 1 }, metadata: earlier }), undefined);
+    });
+
+    it("is undefined if the rollout was for another stage of a TLS migration", async () => {
+        const stages: EtcdClusterArgs[] = [
+            { tlsMigration: { from: "off", stage: "prepare" } },
+            { tlsMigration: { from: "off", stage: "switch" } },
+            {},
+        ];
+        for (const rolledOut of stages) {
+            const job = { status: { succeeded: 1 }, metadata: { annotations: targetAnnotation(resolve(rolledOut)) } };
+            for (const desired of stages) {
+                const [cluster] = await registerCluster(desired, { "kubernetes:batch/v1:Job": job });
+                assert.equal(await valueOf(cluster.version), desired === rolledOut ? "3.6.16" : undefined);
+            }
+        }
     });
 });
