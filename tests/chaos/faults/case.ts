@@ -19,8 +19,8 @@ export interface Case {
      * Stops the clients a second before the fault, because a cluster that loses its quorum may lose its last writes.
      */
     quiet?: boolean;
-    /** The directory of the program that creates the cluster; the default is this checkout. */
-    program?: string;
+    /** The commit of the program that creates the cluster; the default is this checkout. */
+    commit?: string;
     /** Returns the reason if the case cannot run on this machine. */
     unavailable?: () => string | undefined;
     /**

@@ -1,4 +1,5 @@
 // The fault matrix. `npm run test:all` runs the core cases. `npm run test:faults` runs all cases, and resumes a stopped run.
+import { programOf } from "../../support/e2e/earlier-programs";
 import { MATRIX } from "./matrix";
 import type { Case } from "./case";
 import { Records } from "./records";
@@ -13,12 +14,12 @@ const records = new Records(whole);
 /** The cluster of the previous case, if that case passed. */
 let shared: World | undefined;
 
-async function worldOf({ settings = { replicas: 3 }, alone, program }: Case): Promise<World> {
+async function worldOf({ settings = { replicas: 3 }, alone, commit }: Case): Promise<World> {
     if (shared && !alone && JSON.stringify(shared.settings) === JSON.stringify(settings)) {
         return shared.again();
     }
     await forget();
-    return (shared = await World.make(settings, program));
+    return (shared = await World.make(settings, commit && (await programOf(commit))));
 }
 
 async function forget(): Promise<void> {

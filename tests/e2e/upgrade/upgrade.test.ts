@@ -1,27 +1,12 @@
 // A running stack of each stored format is upgraded to this checkout under load. Needs the history of the repository.
 import assert from "assert";
-import * as fs from "fs";
-import * as path from "path";
 
-import { CHECKOUT } from "../../../tools/support/paths";
-import { must } from "../../../tools/support/run";
 import { allUpdated, watched } from "../../chaos/faults/rollouts";
 import { World } from "../../chaos/faults/world";
 import { hashOfData } from "../../support/e2e/data";
+import { FORMATS, programOf } from "../../support/e2e/earlier-programs";
 import { changed } from "../../support/e2e/stack";
 import { login } from "../../support/shell/client";
-
-const FORMATS = { 1: "5cd124b", 2: "842e0cb" };
-
-/** The program of that commit, with this checkout's packages: it pins the same versions. */
-async function programOf(commit: string): Promise<string> {
-    const directory = path.join(process.env.TEST_WORK!, commit);
-    fs.mkdirSync(directory);
-    await must(["git", "archive", "--output", `${directory}.tar`, commit], { cwd: CHECKOUT });
-    await must(["tar", "-xf", `${directory}.tar`, "-C", directory]);
-    fs.symlinkSync(path.join(CHECKOUT, "node_modules"), path.join(directory, "node_modules"));
-    return directory;
-}
 
 describe("an upgrade of the program", () => {
     for (const [format, commit] of Object.entries(FORMATS)) {

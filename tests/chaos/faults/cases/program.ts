@@ -1,14 +1,10 @@
-/**
- * Upgrades a running cluster from another commit of this program (scripts, manifests and state), and downgrades it.
- * `FAULTS_FROM` is a colon-separated list of checkouts with their packages installed. A case is skipped if its commit
- * is not in the list.
- */
+/** Upgrades a running cluster from an earlier version of this program (scripts, manifests and state), and downgrades it. */
 import assert from "assert";
 import * as fs from "fs";
 import * as path from "path";
 
-import { commit } from "../../../../tools/support/commit";
 import { CHECKOUT } from "../../../../tools/support/paths";
+import { FORMATS, programOf } from "../../../support/e2e/earlier-programs";
 import { killContainer } from "../../../support/e2e/faults";
 import { waitFor } from "../../../support/shell/wait";
 import type { Case } from "../case";
@@ -16,19 +12,8 @@ import { loseDisk, nameOf, podOf, renewed } from "../pods";
 import { allUpdated, watched } from "../rollouts";
 import type { World } from "../world";
 
-/** The checkout directories, by commit. */
-const CHECKOUTS = new Map(
-    (process.env.FAULTS_FROM ?? "")
-        .split(":")
-        .filter((directory) => directory !== "")
-        .map((directory) => [commit(directory), directory]),
-);
-
-/** Two much older commits: one without recovery generations, and one that stored the scripts in pod annotations. */
-const WITHOUT_GENERATIONS = "commit a2a4989";
-const WITH_ANNOTATIONS = "commit 5cd124b";
-
-const [ANOTHER] = [...CHECKOUTS.keys()].filter((name) => name !== WITHOUT_GENERATIONS && name !== WITH_ANNOTATIONS);
+/** A commit between the two formats, without recovery generations. */
+const WITHOUT_GENERATIONS = "a2a4989";
 
 /** Deploys `program` (by default this checkout), and asserts that members restart one at a time, the leader last. */
 async function change(world: World, program?: string): Promise<void> {
@@ -91,16 +76,9 @@ async function runsOwnScripts(world: World, ordinal: number, from: string): Prom
     assert.equal(mounted.trim(), shipped.trim(), `pod ${ordinal} does not run the scripts of its revision`);
 }
 
-/** The three cases that start from the program at commit `name`. `whose` names that commit in the titles. */
-function changesFrom(ids: [string, string, string], whose: string, name = ""): Case[] {
-    const from = CHECKOUTS.get(name);
-    const shared = {
-        alone: true,
-        program: from,
-        unavailable: () => (from ? undefined : `needs FAULTS_FROM, with a checkout of ${whose}`),
-    };
-    /** The note for the report. */
-    const origin = `from ${name}`;
+/** The three cases that start from the program at `commit`. `whose` names it in the titles. */
+function changesFrom(ids: [string, string, string], whose: string, commit: string): Case[] {
+    const shared = { alone: true, commit };
     return [
         {
             ...shared,
@@ -108,13 +86,12 @@ function changesFrom(ids: [string, string, string], whose: string, name = ""): C
             title: `the program is upgraded from ${whose}, downgraded, and upgraded again`,
             injected: "pulumi up of that program, of this checkout, of that program, and of this checkout",
             run: async (world) => {
-                for (const program of [undefined, from, undefined]) {
+                for (const program of [undefined, await programOf(commit), undefined]) {
                     await change(world, program);
                     await world.kept();
                 }
                 const again = await world.stack.upped();
                 assert.equal(Object.keys(again.changes).join(), "same", again.text);
-                return origin;
             },
         },
         {
@@ -127,12 +104,11 @@ function changesFrom(ids: [string, string, string], whose: string, name = ""): C
                 const { before, rolling } = await halfWay(world);
                 const lost = await outdated(world, before);
                 await loseDisk(world, lost);
-                await runsOwnScripts(world, lost, from!);
+                await runsOwnScripts(world, lost, await programOf(commit));
                 await killContainer((await podOf(world, await world.view.leader())).containerId);
                 await rolling;
                 await allUpdated(world);
                 await renewed(world, [lost]);
-                return origin;
             },
         },
         {
@@ -151,14 +127,13 @@ function changesFrom(ids: [string, string, string], whose: string, name = ""): C
                 await world.stack.kubectl("scale", "statefulset", world.stack.name, "--replicas=3");
                 world.replicas = 3;
                 await world.kept();
-                return origin;
             },
         },
     ];
 }
 
 export const PROGRAM: Case[] = [
-    ...changesFrom(["54", "54b", "54c"], "another commit", ANOTHER),
-    ...changesFrom(["54d", "54e", "54f"], WITHOUT_GENERATIONS, WITHOUT_GENERATIONS),
-    ...changesFrom(["54g", "54h", "54i"], WITH_ANNOTATIONS, WITH_ANNOTATIONS),
+    ...changesFrom(["54", "54b", "54c"], "format 2", FORMATS[2]),
+    ...changesFrom(["54d", "54e", "54f"], "a version without recovery generations", WITHOUT_GENERATIONS),
+    ...changesFrom(["54g", "54h", "54i"], "format 1", FORMATS[1]),
 ];

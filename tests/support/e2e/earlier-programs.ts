@@ -1,0 +1,21 @@
+// Earlier versions of the program, from the Git history.
+import * as fs from "fs";
+import * as path from "path";
+
+import { CHECKOUT } from "../../../tools/support/paths";
+import { must } from "../../../tools/support/run";
+
+/** The commit of each stored format. */
+export const FORMATS = { 1: "5cd124b", 2: "842e0cb" };
+
+/** The directory with the program of that commit. It uses this checkout's packages, which have the same versions. */
+export async function programOf(commit: string): Promise<string> {
+    const directory = path.join(process.env.TEST_WORK!, commit);
+    if (!fs.existsSync(directory)) {
+        await must(["git", "archive", "--output", `${directory}.tar`, commit], { cwd: CHECKOUT });
+        fs.mkdirSync(directory);
+        await must(["tar", "-xf", `${directory}.tar`, "-C", directory]);
+        fs.symlinkSync(path.join(CHECKOUT, "node_modules"), path.join(directory, "node_modules"));
+    }
+    return directory;
+}
