@@ -19,9 +19,16 @@ const SECRET_NAME =
     /password|passwd|passphrase|(^|[-_])pass$|secret|token|credential|(api|private|access|jwt)[-_]?key/i;
 /**
  * The cluster token only identifies the data: etcd sends it in plain text, and it grants no access. The others hold the
- * type and lifetime of login tokens, and the name of a key in a Secret.
+ * type and lifetime of login tokens, and where to find a Secret or one of its keys.
  */
-const NO_SECRETS = ["INITIAL_CLUSTER_TOKEN", "ETCD_AUTH_TOKEN", "ETCD_AUTH_TOKEN_TTL", "PASSWORD_KEY"];
+const NO_SECRETS = [
+    "INITIAL_CLUSTER_TOKEN",
+    "ETCD_AUTH_TOKEN",
+    "ETCD_AUTH_TOKEN_TTL",
+    "PASSWORD_KEY",
+    "SECRET_NAME",
+    "SECRET_DIR",
+];
 
 const noPlainTextSecrets: ResourceValidationPolicy = {
     name: "no-plain-text-secrets",
@@ -37,7 +44,8 @@ const noPlainTextSecrets: ResourceValidationPolicy = {
             }
         }
         const data = type === "kubernetes:core/v1:ConfigMap" ? ((props as Properties).data ?? {}) : {};
-        for (const key of Object.keys(data).filter((each) => SECRET_NAME.test(each))) {
+        // A script's name says what it does, not what it holds.
+        for (const key of Object.keys(data).filter((each) => SECRET_NAME.test(each) && !each.endsWith(".sh"))) {
             reportViolation(`${key} is in a ConfigMap, which is widely readable; use a Secret`);
         }
     },

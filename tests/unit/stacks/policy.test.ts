@@ -100,6 +100,23 @@ describe("the policy pack", () => {
         assert.match(violations(open, { production: true }).join(), /^auth-in-production: auth is false/);
     });
 
+    it("accepts both migrations", async () => {
+        const registered = mockEngine();
+        new EtcdCluster("etcd", {
+            storageClass: "fast",
+            confirmStorageMigration: "1Gi@fast",
+        });
+        new EtcdCluster("other", {
+            name: "other",
+            tls: "secret",
+            tlsSecret: "mine",
+            tlsMigration: { from: "generated", stage: "prepare" },
+        });
+        await settled();
+        const resources = registered.map(({ type, inputs }) => ({ type, props: inputs }));
+        assert.deepEqual(violations(resources, { production: false }), []);
+    });
+
     it("checks the containers of a PodTemplate", () => {
         const template = { spec: { containers: [container({ image: "rclone:latest" })] } };
         const found = violations([{ type: "kubernetes:core/v1:PodTemplate", props: { template } }]);
