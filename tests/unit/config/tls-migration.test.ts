@@ -166,6 +166,14 @@ describe("tlsMigration", () => {
         }
     });
 
+    it("keeps tlsExtraNames for as long as the program issues one of the certificates", () => {
+        const names = { ...SECRET, tlsExtraNames: ["etcd.example.org"] };
+        for (const from of ["generated", "cert-manager"] as const) {
+            assert.deepEqual(validated(migrating({ from }, names)).tlsExtraNames, names.tlsExtraNames);
+        }
+        assert.throws(() => validated(migrating({ from: "off" }, names)), /issues no certificate/);
+    });
+
     it("warns at every preview, with the next step", () => {
         const warning = (args: Args) => warningsOf(args).find((text) => text.startsWith("tlsMigration")) ?? "";
         const [, prepare, switched, ended] = stagesOf(MIGRATIONS["off to generated"]!);

@@ -224,10 +224,10 @@ const CONFLICTS: [keys: Key[], find: ConflictCheck, whenSet?: "whenSet"][] = [
             },
     ],
     [
-        ["tls", "tlsExtraNames"],
-        ({ tls, tlsExtraNames }) =>
+        ["tls", "tlsExtraNames", "tlsMigration"],
+        ({ tls, tlsExtraNames, tlsMigration }) =>
             tlsExtraNames.length > 0 &&
-            (tls === "off" || tls === "secret") && {
+            ![tls, tlsMigration?.from].some((source) => source === "generated" || source === "cert-manager") && {
                 key: "tlsExtraNames",
                 value: tlsExtraNames,
                 fix: `With tls ${tls}, the program issues no certificate. Use generated or cert-manager, or unset tlsExtraNames.`,
