@@ -86,6 +86,12 @@ describe("EtcdCluster", () => {
         assert.deepEqual(set(registered), set(without));
     });
 
+    it("schedules defragmentation in UTC, whatever zone the control plane has", async () => {
+        const [, registered] = await registerCluster({ defragmentation: "0 3 * * *" });
+        const { schedule, timeZone } = registered.find(({ type }) => type.endsWith(":CronJob"))!.inputs.spec;
+        assert.deepEqual([schedule, timeZone], ["0 3 * * *", "Etc/UTC"]);
+    });
+
     it("adds the defragmentation resources without changing the StatefulSet", async () => {
         const [, without] = await registerCluster();
         const [, registered] = await registerCluster({ defragmentation: "@hourly" });

@@ -11,7 +11,7 @@ import { withDefaultResources } from "../config/resources";
 import { parseQuantity } from "../config/validation/quantity";
 import { jobPod, scriptContainer } from "../shared/job-pod";
 import { labelled, metadata } from "../shared/metadata";
-import { jobEnvironment, scriptEnvironment } from "../shared/pod";
+import { jobEnvironment, scriptEnvironment, WITH_KUBECTL } from "../shared/pod";
 import type { Scripts } from "../shared/scripts";
 import { podVolumes, rootLoginMounts } from "../shared/volumes";
 
@@ -19,7 +19,6 @@ import { podVolumes, rootLoginMounts } from "../shared/volumes";
 const STARTING_DEADLINE_SECONDS = 600;
 /** Longer than nine members take at worst, including the pauses between them. */
 const DEADLINE_SECONDS = 3 * 3600;
-const RESOURCES = { requests: { cpu: "10m", memory: "64Mi" }, limits: { memory: "256Mi" } };
 
 export function defragmentationCronJob(
     options: EtcdOptions,
@@ -33,6 +32,7 @@ export function defragmentationCronJob(
         metadata: { ...metadata(options, name), labels: jobLabels },
         spec: {
             schedule: options.defragmentation,
+            timeZone: "Etc/UTC",
             // A Job whose node has died never finishes. With Forbid it would block all later runs.
             concurrencyPolicy: "Replace",
             startingDeadlineSeconds: STARTING_DEADLINE_SECONDS,
@@ -56,7 +56,7 @@ export function defragmentationCronJob(
                                     { name: "VOLUME_BYTES", value: String(parseQuantity(options.storageSize)) },
                                     ...(options.autoCompaction === "off" ? [{ name: "COMPACTION", value: "off" }] : []),
                                 ],
-                                resources: withDefaultResources(RESOURCES, options.helperResources),
+                                resources: withDefaultResources(WITH_KUBECTL, options.helperResources),
                                 volumeMounts: rootLoginMounts(options),
                             }),
                         ],

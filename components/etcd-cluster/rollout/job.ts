@@ -19,12 +19,9 @@ import { migrationVariables } from "../storage/jobs";
 import { certificateObjects } from "../tls/cert-manager";
 import { jobPod, scriptContainer } from "../shared/job-pod";
 import { labelled, metadata } from "../shared/metadata";
-import { jobEnvironment, POD_UID, scriptEnvironment, SMALL } from "../shared/pod";
+import { jobEnvironment, POD_UID, scriptEnvironment, SMALL, WITH_KUBECTL } from "../shared/pod";
 import type { Scripts } from "../shared/scripts";
 import { podVolumes, rootLoginMounts, scriptMounts, SECRET_MODE } from "../shared/volumes";
-
-/** On a busy node a container gets only its CPU request. With 10m, each kubectl call outlasts its five-second timeout. */
-const RESOURCES = { requests: { cpu: "100m", memory: "64Mi" }, limits: { memory: "256Mi" } };
 
 /**
  * A backstop for rollout.sh, which gives up after ten minutes without progress. It allows more than that for each of
@@ -91,7 +88,7 @@ export function rolloutJob(
                         name: "rollout",
                         image: options.image,
                         env: [...env, ...occasions],
-                        resources: withDefaultResources(RESOURCES, options.helperResources),
+                        resources: withDefaultResources(WITH_KUBECTL, options.helperResources),
                         volumeMounts: [...rootLoginMounts(options), ...userList.mounts],
                     }),
                     // Runs in the toolbox image, so that it can fail the Job when the etcd image cannot be pulled.

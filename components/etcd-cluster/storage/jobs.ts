@@ -9,7 +9,7 @@ import { namesOf, rolloutLabelsOf, testVolumeName } from "../names";
 import { AWAITED, ONE_TRY } from "../shared/awaited-job";
 import { jobPod, scriptContainer } from "../shared/job-pod";
 import { labelled, metadata, NOT_AWAITED } from "../shared/metadata";
-import { jobEnvironment, scriptEnvironment, SMALL } from "../shared/pod";
+import { jobEnvironment, scriptEnvironment, SMALL, WITH_KUBECTL } from "../shared/pod";
 import type { Scripts } from "../shared/scripts";
 import { podVolumes, scriptMounts } from "../shared/volumes";
 import { migratedTemplate } from "./template";
@@ -96,7 +96,7 @@ export function storageCheckJob(
             { name: "WANTED_REPLICAS", value: String(options.replicas) },
             { name: "OCCASION", value: request },
         ],
-        resources: withDefaultResources(SMALL, options.helperResources),
+        resources: withDefaultResources(WITH_KUBECTL, options.helperResources),
         volumeMounts: scriptMounts,
     });
     // With the rollout's labels, the NetworkPolicy lets the pod read the members' metrics.
