@@ -7,9 +7,9 @@ config:
   etcd:affinity: hard
   # With three zones, the cluster survives the loss of any one. Pods stay Pending unless nodes have the label topology.kubernetes.io/zone.
   # etcd:topologySpread: hard
-  # Disk latency limits etcd's speed, so use local or provisioned SSDs. The class cannot be changed later.
+  # Disk latency limits etcd's speed, so use local or provisioned SSDs. Changing the class later takes a storage migration.
   # etcd:storageClass: fast-ssd
-  # Holds two copies of the database plus the WAL. Volumes can grow later, but not shrink.
+  # Holds two copies of the database plus the WAL. Volumes can grow later; shrinking takes a storage migration.
   etcd:storageSize: 5Gi
   # etcd rejects writes when the database reaches this size. 2Gi is etcd's own default.
   etcd:quotaBackendBytes: 2Gi

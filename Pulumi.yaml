@@ -88,7 +88,7 @@ config:
     description: Additional labels of all objects and pods. PVCs get pvcLabels instead. {} means none. A change restarts one member at a time.
   helperResources:
     default: {}
-    description: Requests and limits of init containers and Jobs. Omitted values keep their defaults. {} means requests of 10m to 100m CPU and 16Mi to 64Mi memory; memory limits of 128Mi to 256Mi. A change restarts one member at a time.
+    description: Requests and limits of init containers and Jobs. Omitted values keep their defaults. {} means requests of 10m to 100m CPU and 16Mi to 128Mi memory; memory limits of 128Mi to 1Gi. A change restarts one member at a time.
   podSecurity:
     default: fixed
     description: "User and group of the pods: fixed (65532), or platform to let a platform such as OpenShift assign them. A change restarts one member at a time."
@@ -103,7 +103,7 @@ config:
     description: StorageClass of the volumes. Empty means the Kubernetes cluster's default class, or no class with storageSelector. A change moves the members to new volumes, after a confirmation.
   storageSize:
     default: 1Gi
-    description: Size of each member's volume, at least 256Mi. The default suits a trial; 5Gi holds etcd's usual quota of 2Gi. A change expands the volumes in place, then restarts one member at a time if the quota changes; shrinking needs confirmStorageMigration.
+    description: Size of each member's volume, at least 256Mi. The default suits a trial; 5Gi holds etcd's usual quota of 2Gi. A change expands the volumes in place, then restarts one member at a time if the quota or a flag derived from the size changes; shrinking needs confirmStorageMigration.
   quotaBackendBytes:
     default: ""
     description: "Database size at which etcd rejects writes; at least 16Mi and less than storageSize. Empty means derived from storageSize: 256Mi for 1Gi, at most 2Gi. A change restarts one member at a time."
@@ -175,10 +175,10 @@ config:
     description: "How long a login token is valid: a simple token after its last use, and a JWT after the login. Empty means 24h for simple tokens, 10m for JWTs. A change restarts one member at a time."
   rootPassword:
     default: ""
-    description: Root password, 8 to 72 printable ASCII characters. Set it with --secret. Empty means generated. A change is refused without previousRootPassword; with it, the password is rotated without a restart.
+    description: Root password, 8 to 72 printable ASCII characters. Set it with --secret. Empty means generated. A change is refused without previousRootPassword, unless it is the current password; with it, the password is rotated without a restart.
   previousRootPassword:
     default: ""
-    description: The current password (the output rootPassword), during a rotation. The new password must not contain spaces. Set it with --secret, and unset it after pulumi up succeeds. Empty means none. A change has no effect by itself.
+    description: The current password (the output rootPassword), during a rotation. The new password must not contain spaces. Set it with --secret, and unset it after pulumi up succeeds. Empty means none. A change lets the members replace this password with rootPassword or the generated one.
   rootPasswordSecret:
     default: ""
     description: An existing Secret with the root password, instead of rootPassword. Empty means none. A change restarts one member at a time, and must keep the password.
@@ -217,7 +217,7 @@ config:
     description: "The stage and the previous settings while you turn TLS on or change its source. {} means none. A change restarts one member at a time; skipping a stage is refused. Example: pulumi config set --path tlsMigration.stage prepare; pulumi config set --path tlsMigration.from off."
   recoverFrom:
     default: -1
-    description: Ordinal of the member to recover from after a lost quorum. Unset it afterwards. -1 means none. A change requests one recovery, which is refused while the cluster has a quorum.
+    description: Ordinal of the member to recover from after a lost quorum. Unset it afterwards. -1 means none. A change requests one recovery, which is refused while the cluster has a quorum unless confirmRollback is set.
   recoverSnapshot:
     default: ""
     description: With recoverFrom, restore a backup (backup:latest, backup:TIME, backup:NAME) or a snapshot file on that member's volume instead of using its data. Unset it together with recoverFrom. Empty means none. A change requests a new recovery.

@@ -76,7 +76,7 @@ describe("a backup without a source", () => {
             source_await
             echo "found at $CLOCK"`).join();
     const WRONG = "etcdserver: authentication failed, invalid user ID or password";
-    const REFUSED = `etcd rejects the root password in Secret set-root-password (${WRONG})`;
+    const REFUSED = `etcd rejects the root password in Secret set-root-password, or the one that rootPasswordSecret names (${WRONG})`;
 
     it("waits for one until PATIENCE expires", () => {
         assert.equal(waits("unreachable", 4), "found at 4");

@@ -59,7 +59,7 @@ describe("verifying the restored etcd", () => {
         assert.deepEqual(
             runVerify("login() { no 'authentication failed'; }"),
             refused(
-                "login: the restored etcd rejects the root password in Secret set-root-password: authentication failed. If the password was rotated during this backup, the next backup will succeed",
+                "login: the restored etcd rejects the root password in Secret set-root-password, or the one that rootPasswordSecret names: authentication failed. If the password was rotated during this backup, the next backup will succeed",
             ),
         );
     });

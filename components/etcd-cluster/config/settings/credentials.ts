@@ -56,9 +56,9 @@ export const CREDENTIALS = {
         secret: true,
         defaultText: "generated",
         description: `Root password, ${PASSWORDS}. Set it with \`--secret\``,
-        change: "is refused without `previousRootPassword`; with it, the password is [rotated](docs/tls-and-secrets.md#rotate-the-root-password) without a restart",
+        change: "is refused without `previousRootPassword`, unless it is the current password; with it, the password is [rotated](docs/tls-and-secrets.md#rotate-the-root-password) without a restart",
         refusal:
-            "etcd would keep the old password while the Secret holds the new one. To rotate it, set previousRootPassword to the current password (pulumi stack output rootPassword --show-secrets). To reuse PVCs from an earlier stack, run pulumi destroy, which keeps the PVCs, and then pulumi up with their password",
+            "etcd would keep the old password while the Secret holds the new one. To rotate it, set previousRootPassword to the current password (pulumi stack output rootPassword --show-secrets). To reuse PVCs from an earlier stack, run pulumi destroy, which keeps the PVCs unless deletePvcsOnDestroy is set, and then pulumi up with their password",
     },
     previousRootPassword: {
         kind: "text",
@@ -68,7 +68,7 @@ export const CREDENTIALS = {
         defaultText: "none",
         description:
             "The current password (the output `rootPassword`), during a rotation. The new password must not contain spaces. Set it with `--secret`, and unset it after `pulumi up` succeeds",
-        change: "has no effect by itself",
+        change: "lets the members replace this password with `rootPassword` or the generated one",
     },
     rootPasswordSecret: {
         kind: "text",
@@ -97,7 +97,7 @@ export const CREDENTIALS = {
             "Identifies the cluster's data; 1 to 64 characters of A-Z a-z 0-9 . _ -. Set it to [reuse the PVCs of a destroyed stack](docs/operations.md#destroy-and-recreate)",
         change: REFUSED,
         refusal:
-            "it identifies the data on the volumes. To reuse PVCs from an earlier stack, run pulumi destroy, which keeps the PVCs, and then pulumi up with their token",
+            "it identifies the data on the volumes. To reuse PVCs from an earlier stack, run pulumi destroy, which keeps the PVCs unless deletePvcsOnDestroy is set, and then pulumi up with their token",
     },
     jwtKeyGeneration: {
         kind: "integer",

@@ -106,7 +106,7 @@ export const PODS = {
         spelling: resources,
         problems: (value) => unknownResources("helperResources", value),
         allowed: QUANTITIES,
-        defaultText: "requests of 10m to 100m CPU and 16Mi to 64Mi memory; memory limits of 128Mi to 256Mi",
+        defaultText: "requests of 10m to 100m CPU and 16Mi to 128Mi memory; memory limits of 128Mi to 1Gi",
         option: ({ helperResources = {} }) => helperResources,
         description: `[Requests and limits](${GUIDE}#resource-quotas) of init containers and Jobs. Omitted values keep their defaults`,
         change: RESTARTS,

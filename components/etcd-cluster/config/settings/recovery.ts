@@ -41,7 +41,7 @@ export const RECOVERY = {
         unset: -1,
         description:
             "Ordinal of the member to recover from after a [lost quorum](docs/disaster-recovery.md#quorum-lost). Unset it afterwards",
-        change: "requests one recovery, which is refused while the cluster has a quorum",
+        change: "requests one recovery, which is refused while the cluster has a quorum unless `confirmRollback` is set",
     },
     recoverSnapshot: {
         kind: "text",

@@ -44,7 +44,7 @@ export const STORAGE = {
         default: STORAGE_SIZE,
         description:
             "Size of each member's volume, at least 256Mi. The default suits a trial; 5Gi holds etcd's usual quota of 2Gi",
-        change: "[expands the volumes](docs/operations.md#resize-volumes) in place, then restarts one member at a time if the quota changes; shrinking needs `confirmStorageMigration`",
+        change: "[expands the volumes](docs/operations.md#resize-volumes) in place, then restarts one member at a time if the quota or a flag derived from the size changes; shrinking needs `confirmStorageMigration`",
     },
     quotaBackendBytes: {
         kind: "text",

@@ -250,7 +250,7 @@ fail() {
         warn "no backup was taken before this change: $1. The change proceeds because backup.beforeChange is $BEFORE_CHANGE"
         exit 0
     fi
-    text="no member was changed: a scale-down or a new etcd image requires a backup, and the backup failed: $1. Fix that and run pulumi up again, or proceed without a backup: pulumi config set --path backup.beforeChange try"
+    text="no member was changed: a scale-down, a storage migration or a new etcd image requires a backup, and the backup failed: $1. Fix that and run pulumi up again, or proceed without a backup: pulumi config set --path backup.beforeChange try"
     log "$text"
     event_emit Warning Failed "$text"
     suspend_job

@@ -40,7 +40,7 @@ main() {
 await_login() {
     if scratch_await_login; then return 0; fi
     if [ -n "$SCRATCH_ERROR" ]; then step_fail restore "$SCRATCH_ERROR. $NO_BACKUP"; fi
-    step_fail login "the restored etcd rejects the root password in Secret $SET_NAME-root-password: $CTL_ERROR. If the password was rotated during this backup, the next backup will succeed. $NO_BACKUP"
+    step_fail login "the restored etcd rejects the root password in Secret $SET_NAME-root-password, or the one that rootPasswordSecret names: $CTL_ERROR. If the password was rotated during this backup, the next backup will succeed. $NO_BACKUP"
 }
 
 # require_auth: checks that an anonymous read is rejected. With auth disabled, the login would succeed with any password.

@@ -20,7 +20,7 @@ source_await() {
                 sleep 2
                 continue
             fi
-            step_fail login "etcd rejects the root password in Secret $SET_NAME-root-password ($CTL_ERROR). Earlier backups are unchanged. See docs/troubleshooting.md, 'Wrong root password'"
+            step_fail login "etcd rejects the root password in Secret $SET_NAME-root-password, or the one that rootPasswordSecret names ($CTL_ERROR). Earlier backups are unchanged. See docs/troubleshooting.md, 'Wrong root password'"
         fi
         if clock_elapsed "$since" "$PATIENCE"; then
             # shellcheck disable=SC2046 # one word per ordinal
