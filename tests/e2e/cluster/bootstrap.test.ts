@@ -1,16 +1,16 @@
 // The first `pulumi up` yields one cluster of voters, with auth on and no restarts. Other tests check that at their own
 // sizes; this file covers the largest size and the cases that need existing objects.
 import assert from "assert";
-import * as fs from "fs";
 
 import { EtcdView } from "../../support/e2e/etcd";
-import { kubectl, kubectlWith } from "../../support/e2e/kubectl";
+import { kubectlWith } from "../../support/e2e/kubectl";
 import { assertReadable } from "../../support/e2e/readable";
 import { EtcdStack } from "../../support/e2e/stack";
 import { firstUp } from "../../support/e2e/first-up";
 import { call, login, put } from "../../support/shell/client";
 import { TestCa } from "../../support/shell/tls";
 import { onSharedStack } from "../../support/e2e/shared-stack";
+import { withVolumes } from "../../support/e2e/static-volumes";
 import { trust } from "../../support/trust";
 
 const HOST = "172.30.0.1";
@@ -82,31 +82,4 @@ async function secretFor({ namespace, name }: EtcdStack): Promise<string> {
     const secret = { apiVersion: "v1", kind: "Secret", metadata: { name: "own-tls", namespace }, stringData: files };
     await kubectlWith(JSON.stringify(secret), "apply", "-f", "-");
     return "own-tls";
-}
-
-/** Runs `work` with world-writable hostPath volumes. */
-async function withVolumes(names: string[], labels: Record<string, string>, work: () => Promise<void>): Promise<void> {
-    const directories = names.map(() => fs.mkdtempSync("/tmp/etcd-volume-"));
-    const items = directories.map((directory, n) => {
-        fs.chmodSync(directory, 0o777);
-        return {
-            apiVersion: "v1",
-            kind: "PersistentVolume",
-            metadata: { name: names[n]!, labels },
-            spec: {
-                capacity: { storage: "1Gi" },
-                accessModes: ["ReadWriteOnce"],
-                storageClassName: "manual",
-                persistentVolumeReclaimPolicy: "Retain",
-                hostPath: { path: directory },
-            },
-        };
-    });
-    try {
-        await kubectlWith(JSON.stringify({ apiVersion: "v1", kind: "List", items }), "apply", "-f", "-");
-        await work();
-    } finally {
-        await kubectl("delete", "persistentvolume", ...names, "--wait=false");
-        directories.forEach((directory) => fs.rmSync(directory, { recursive: true, force: true }));
-    }
 }

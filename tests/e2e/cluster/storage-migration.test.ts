@@ -1,0 +1,80 @@
+// A migration to smaller volumes that are chosen by label, and the volumes that the cluster gets afterwards. A change of the
+// class and interrupted migrations are cases 80 and 80b of the fault matrix.
+import assert from "assert";
+
+import { createBackupClaim, loseAllVolumes, ON_VOLUME, restoreLatest } from "../../support/e2e/backups";
+import { hashOfData, seed } from "../../support/e2e/data";
+import { loseDiskOf } from "../../support/e2e/disks";
+import { EtcdView } from "../../support/e2e/etcd";
+import { EtcdStack } from "../../support/e2e/stack";
+import { withVolumes } from "../../support/e2e/static-volumes";
+import { typed } from "../../support/runbook";
+import { waitFor } from "../../support/shell/wait";
+
+const LABELS = { disk: "ssd" };
+/** For three members, the test volume, a fourth member, a lost disk and a restore of three. */
+const VOLUMES = Array.from({ length: 9 }, (_, n) => `ssd-${process.pid}-${n}`);
+
+/** Asserts that the first `count` members have the new size and one of the labelled volumes. */
+async function assertMoved(stack: EtcdStack, count: number): Promise<void> {
+    for (let ordinal = 0; ordinal < count; ordinal++) {
+        const fields =
+            "jsonpath={.spec.resources.requests.storage} {.spec.selector.matchLabels.disk} {.spec.volumeName}";
+        const pvc = await stack.kubectl("get", "pvc", `datadir-${stack.name}-${ordinal}`, "-o", fields);
+        assert.match(pvc, /^900Mi ssd ssd-/);
+    }
+}
+
+async function migrate(stack: EtcdStack, view: EtcdView): Promise<void> {
+    const writer = view.writer();
+    try {
+        await stack.configure({ storageClass: "manual", storageSelector: LABELS, storageSize: "900Mi" });
+        const [confirm] = /pulumi config set .*confirmStorageMigration .*/.exec((await stack.preview()).text)!;
+        await typed(stack, `${confirm}\n`);
+        await stack.upped();
+    } finally {
+        await writer.stop();
+    }
+    assert.deepEqual(await writer.lost(view.endpoint), []);
+    await stack.unset("confirmStorageMigration");
+    await stack.upped();
+}
+
+describe("a storage migration", function () {
+    this.timeout(2_400_000);
+
+    it("takes a backup, moves to smaller volumes by label, and applies to every later volume", () =>
+        withVolumes(VOLUMES, LABELS, () =>
+            EtcdStack.with({ replicas: 3 }, async (stack) => {
+                await createBackupClaim(stack);
+                await stack.configureAll({ backup: ON_VOLUME });
+                await stack.upped();
+                const view = await EtcdView.of(stack);
+                const hash = await seed(view);
+                await migrate(stack, view);
+                await assertMoved(stack, 3);
+
+                await stack.kubectl("scale", "statefulset", stack.name, "--replicas=4");
+                await view.settled(4);
+                await assertMoved(stack, 4);
+                await stack.kubectl("scale", "statefulset", stack.name, "--replicas=3");
+                const before = await view.settled(3);
+
+                await loseDiskOf(stack, 1);
+                const isReplaced = async () => (await view.settled(3))[1]!.id !== before[1]!.id;
+                await waitFor("a new member", isReplaced, { limit: 300 });
+                await assertMoved(stack, 3);
+
+                // Only the migration has taken a backup of this data.
+                await loseAllVolumes(stack);
+                await restoreLatest(stack);
+                await view.settled(3);
+                assert.equal(await hashOfData(view), hash);
+                await assertMoved(stack, 3);
+
+                assert.ok((await stack.destroy()).ok);
+                const pods = () => stack.kubectl("get", "pods", "--selector=app=etcd", "-o", "name");
+                await waitFor("no pod", async () => (await pods()) === "", { limit: 300 });
+            }),
+        ));
+});
