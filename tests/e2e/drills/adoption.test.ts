@@ -4,13 +4,13 @@ import * as fs from "fs";
 import * as path from "path";
 
 import { IMAGES, otherTag } from "../../../tools/dev-cluster/kubernetes/images";
-import { OTHER_ETCDS } from "../../../tools/toolchain/pins";
+import { ETCD, OTHER_ETCDS } from "../../../tools/toolchain/pins";
 import { legacyManifests } from "../../support/e2e/plain-yaml";
 import { EtcdView } from "../../support/e2e/etcd";
 import { kubectlWith } from "../../support/e2e/kubectl";
 import { EtcdStack } from "../../support/e2e/stack";
 import { runbook, typedIn } from "../../support/runbook";
-import { Gap } from "../../support/shell/client";
+import { Gap, login, readPrefix } from "../../support/shell/client";
 import { sleep, waitFor } from "../../support/shell/wait";
 
 const DOCUMENT = "docs/migration.md";
@@ -125,10 +125,34 @@ async function keptAll({ client }: Old, url: string): Promise<void> {
     console.log(`      ${client.acknowledged.length} writes, longest write gap ${gap} s`);
 }
 
-describe("a plain-YAML StatefulSet", function () {
-    this.timeout(1_800_000);
+/** The end of the guide. Asserts that the writes from before and during the adoption are still there. */
+async function upgradeAndTurnOnTls({ stack, type, client }: Old, plain: EtcdView): Promise<void> {
+    await stack.unset("image");
+    await stack.unset("allowVulnerableVersion");
+    for (const version of [Object.keys(OTHER_ETCDS).find((each) => each.startsWith("3.5."))!, ETCD]) {
+        await stack.configure({ version });
+        await stack.upped();
+    }
+    await type(...runbook("Change TLS on a running cluster", "docs/tls-and-secrets.md").slice(0, 2));
+    const view = await EtcdView.of(stack);
+    await view.complete(3);
+    for (const url of view.endpoints) {
+        assert.match(url, /^https:/);
+        assert.ok((await (await fetch(`${url}/version`)).text()).includes(`"etcdserver":"${ETCD}"`));
+    }
+    await assert.rejects(login(plain.endpoint, plain.password));
+    await assert.rejects(readPrefix(view.endpoint, "before/"), /user name is empty/);
+    const there = await readPrefix(view.endpoint, "before/", await login(view.endpoint, view.password));
+    assert.deepEqual(
+        client.acknowledged.filter((key) => !there.has(key)),
+        [],
+    );
+}
 
-    it("is adopted with its data while clients write, and auth is enabled last", () =>
+describe("a plain-YAML StatefulSet", function () {
+    this.timeout(3_000_000);
+
+    it("is adopted with its data while clients write, and ends on current etcd with auth and TLS", () =>
         withOld(30379, async (old) => {
             const { stack, type } = old;
             const up = await adoptHalfway(old);
@@ -140,6 +164,7 @@ describe("a plain-YAML StatefulSet", function () {
             await type(on!);
             await assert.rejects(keysOf(view.endpoint), /user name is empty/);
             await view.complete(3);
+            await upgradeAndTurnOnTls(old, view);
         }));
 
     it("keeps every write when the adoption is rolled back halfway", () =>
