@@ -1,4 +1,8 @@
 // The fault matrix. `npm run test:all` runs the core cases. `npm run test:faults` runs all cases, and resumes a stopped run.
+import * as fs from "fs";
+import * as path from "path";
+
+import { cacheDirectory } from "../../../tools/support/paths";
 import { programOf } from "../../support/e2e/earlier-programs";
 import { MATRIX } from "./matrix";
 import type { Case } from "./case";
@@ -39,9 +43,13 @@ async function run(each: Case): Promise<void> {
         }
     } catch (error) {
         records.failed(each, error as Error);
-        const report = await shared?.stack.report();
+        const report = `${(error as Error).stack}\n${await shared?.stack.report()}`;
+        // mocha prints it only at the end, which may be hours away.
+        const file = cacheDirectory("fault-matrix", `${each.id}.txt`);
+        fs.mkdirSync(path.dirname(file), { recursive: true });
+        fs.writeFileSync(file, report);
         await forget();
-        throw new Error(`${(error as Error).stack}\n${report}`);
+        throw new Error(report);
     }
 }
 

@@ -83,7 +83,8 @@ export class Session {
                 } else if (error instanceof Error && error.message.startsWith("timed out")) {
                     void this.replaceToken();
                 }
-                if (!this.login || !isRefusedToken(error) || performance.now() >= end) {
+                // A member that is starting may hold a request for the whole timeout before it rejects the token.
+                if (!this.login || !isRefusedToken(error) || (tries > 1 && performance.now() >= end)) {
                     throw error;
                 }
                 if (tries === 1) {

@@ -1,7 +1,7 @@
 /** Pod template changes. Members restart one at a time, the leader last, and an unhealthy member blocks the rollout. */
 import assert from "assert";
 
-import { etcdOf, frozen } from "../../../support/e2e/processes";
+import { daemons, etcdOf, frozen } from "../../../support/e2e/processes";
 import { login, readPrefix } from "../../../support/shell/client";
 import { sleep, waitFor } from "../../../support/shell/wait";
 import type { Case } from "../case";
@@ -98,11 +98,31 @@ export const ROLLING: Case[] = [
     {
         id: "33b",
         title: "a rollout starts while a member waits for its disk",
-        injected: "the disk of ordinal 0 deleted, resources changed, pulumi up",
+        injected: "SIGSTOP to the volume driver, the disk of ordinal 0 deleted, resources changed, pulumi up",
         run: async (world) => {
-            await loseDisk(world, 0);
+            const { stack } = world;
+            const others = async () => (await world.view.pods()).filter(({ name }) => name !== nameOf(world, 0));
+            const job = () =>
+                stack.kubectl("get", "job", `${stack.name}-rollout`, "-o", "jsonpath={.metadata.uid} {.status.active}");
+            const [before, [earlier]] = [await others(), (await job()).split(" ")];
+            const isRunning = async () => {
+                const [uid, active] = (await job()).split(" ");
+                return uid !== earlier && active === "1";
+            };
             await change(world);
-            const { fewest } = await watched(world, () => world.stack.upped());
+            const { fewest } = await watched(world, async () => {
+                let rolling: Promise<unknown> | undefined;
+                await frozen(daemons("volume-driver"), async () => {
+                    await loseDisk(world, 0);
+                    rolling = stack.upped();
+                    await Promise.race([rolling, waitFor("the rollout", isRunning, { limit: 300, interval: 2000 })]);
+                    await sleep(30_000);
+                    const pvc = ["pvc", `datadir-${nameOf(world, 0)}`, "-o", "jsonpath={.status.phase}"];
+                    assert.equal(await stack.kubectl("get", ...pvc), "Pending");
+                    assert.deepEqual(await others(), before, "a member was restarted while another had no disk");
+                });
+                await rolling;
+            });
             assert.ok(fewest >= world.replicas - 1, `only ${fewest} pods were Ready`);
             await allUpdated(world);
         },

@@ -41,11 +41,8 @@ export const ROTATION: Case[] = [
             const outside = unexplained(failures, restarts);
             const what = JSON.stringify({ outside, restarts });
             assert.deepEqual(outside, [], `operations failed outside the restarts: ${what}`);
-            assert.deepEqual(
-                failures.filter(({ reason }) => /auth token/.test(reason)),
-                [],
-                "operations failed because of their token",
-            );
+            const refused = failures.filter(({ reason }) => /auth token/.test(reason));
+            assert.deepEqual(refused, [], `operations failed because of their token: ${JSON.stringify(refused)}`);
             assert.ok(balanced > 0 && pinned > 0, `${balanced} and ${pinned} tokens were refused`);
             return `${balanced} operations through the client Service and ${pinned} pinned to a member were retried with a new token, and none failed because of its token`;
         },
