@@ -1,4 +1,4 @@
-/** TLS is turned on, and its source changed, under load. */
+/** TLS is turned on and off, and its source changed, under load. */
 import assert from "assert";
 
 import { resolve } from "../../../../components/etcd-cluster/config/options";
@@ -98,6 +98,29 @@ export const TLS_MIGRATION: Case[] = [
             await Promise.all([stack.upped(), next().then(() => killLeader(world))]);
             await Promise.all(world.view.endpoints.map((url) => servedTo(ca.pem, url)));
             assert.equal(await stack.kubectl("get", "secret", `${stack.name}-tls`, "--ignore-not-found"), "");
+            await world.kept();
+        },
+    },
+    {
+        id: "81c",
+        title: "TLS is turned off by going back through the stages",
+        injected: "the stages switch and prepare from off, then tls off, each with pulumi up",
+        settings: { replicas: 3 },
+        alone: true,
+        run: async (world) => {
+            const { stack } = world;
+            const secure = world.view;
+            for (const stage of ["switch", "prepare"]) {
+                await stack.configure({ tlsMigration: { stage, from: "off" } });
+                assert.equal((await watched(world, () => stack.upped())).fewest, 2);
+            }
+            world.view = await EtcdView.of(stack);
+            assert.deepEqual(await peerSchemes(world), ["http:", "http:", "http:"]);
+
+            await stack.unset("tlsMigration");
+            await stack.configure({ tls: "off" });
+            assert.equal((await watched(world, () => stack.upped())).fewest, 2);
+            await assert.rejects(login(secure.endpoint, secure.password));
             await world.kept();
         },
     },
