@@ -1,6 +1,7 @@
 /** Faults during a backup. Neither a backup nor its failure may affect a member. */
 import assert from "assert";
 
+import { seed } from "../../../support/e2e/data";
 import { killContainer } from "../../../support/e2e/faults";
 import { kubectlWith } from "../../../support/e2e/kubectl";
 import { waitFor } from "../../../support/shell/wait";
@@ -69,11 +70,14 @@ export const BACKUPS: Case[] = [
         title: "the backup pod is lost halfway",
         injected: "SIGKILL to its processes during verification, then a forced pod deletion, as after a node failure",
         settings: SETTINGS,
-        run: (world) =>
-            backedUp(world, "lost", "verify", async ({ metadata, status }) => {
+        run: async (world) => {
+            // With less data, the verification is over before the pod's status shows it.
+            await seed(world.view, 150);
+            await backedUp(world, "lost", "verify", async ({ metadata, status }) => {
                 const { containerID } = status.initContainerStatuses!.find(({ name }) => name === "verify")!;
                 killContainer(containerID!.replace(/^.*:\/\//, ""));
                 await world.stack.kubectl("delete", "pod", metadata.name, "--grace-period=0", "--force");
-            }),
+            });
+        },
     },
 ];
