@@ -88,7 +88,10 @@ describe("EtcdCluster", () => {
 
     it("schedules defragmentation in UTC, whatever zone the control plane has", async () => {
         const [, registered] = await registerCluster({ defragmentation: "0 3 * * *" });
-        const { schedule, timeZone } = registered.find(({ type }) => type.endsWith(":CronJob"))!.inputs.spec;
+        const { schedule, timeZone } = registered.find(({ type }) => type.endsWith(":CronJob"))!.inputs.spec as Record<
+            string,
+            string
+        >;
         assert.deepEqual([schedule, timeZone], ["0 3 * * *", "Etc/UTC"]);
     });
 

@@ -108,7 +108,7 @@ describe("the version output", () => {
     });
 
     it("is undefined if the rollout was for another stage of a TLS migration", async () => {
-        const stages: EtcdClusterArgs[] = [
+        const stages: { tlsMigration?: { from: "off"; stage: "prepare" | "switch" } }[] = [
             { tlsMigration: { from: "off", stage: "prepare" } },
             { tlsMigration: { from: "off", stage: "switch" } },
             {},
