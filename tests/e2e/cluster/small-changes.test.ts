@@ -83,6 +83,19 @@ describe("a running cluster", () => {
         await waitFor("the new certificate", () => servedTo(ca.pem, view.endpoint));
     });
 
+    it("moves from cert-manager back to generated certificates", async () => {
+        await stack.configure({ tls: "generated" });
+        const commands = new Set((await stack.preview()).text.match(/pulumi config set .*/g));
+        await typed(stack, `${[...commands].join("\n")}\n`);
+        await stack.upped();
+        await stack.configureAt("tlsMigration.stage", "switch");
+        await stack.upped();
+        await stack.unset("tlsMigration");
+        await stack.upped();
+        const { caCert } = await stack.outputs();
+        await waitFor("the new certificate", () => servedTo(caCert as string, view.endpoint));
+    });
+
     it("loses its PVC on destroy only with deletePvcsOnDestroy, and not on a replacement", async () => {
         await stack.configure({ deletePvcsOnDestroy: "true" });
         await stack.upped();
