@@ -18,6 +18,16 @@ const breakPath = (shell: Shell, name: string) => {
     return shell;
 };
 
+describe("a new member", () => {
+    it("does not take a volume unless its identity, ordinal and namespace are recorded there", () => {
+        for (const name of ["identity", "ordinal", "namespace"]) {
+            const shell = new Shell(START);
+            const takes = shell.succeeds(`file_write() { [ "$1" != "$DATA_ROOT/${name}" ]; }; disk_record_member a`);
+            assert.deepEqual([takes, shell.file("data/member-id")], [false, undefined], name);
+        }
+    });
+});
+
 describe("a volume", () => {
     const problem = (shell: Shell, code = "") => shell.run(`${code}\nvolume_read_problem`).out.join();
 

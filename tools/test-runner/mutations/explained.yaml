@@ -56,3 +56,18 @@
 - id: member/probes/live.sh:memory_hint:1:true
   line: pid=$(pidof etcd) || return 0
   why: only saves time; without a process awk reads /proc//status, which does not exist, and prints nothing
+- id: backup/prepare.sh:save_snapshot:1:true
+  line: 'query_etcd "$SAVE_SECONDS" "$RESTORED_URL" snapshot save "$SNAPSHOT" >/dev/null || step_fail restore "cannot save the corrected backup: $CTL_ERROR"'
+  why: step_fail exits, so the list never returns a failure
+- id: backup/prepare.sh:save_snapshot:3:false
+  line: 'query_etcd "$SAVE_SECONDS" "$RESTORED_URL" snapshot save "$SNAPSHOT" >/dev/null || step_fail restore "cannot save the corrected backup: $CTL_ERROR"'
+  why: step_fail exits, so nothing reads its status
+- id: lib/env.sh:top:2:true
+  line: if [ -n "$TLS_OTHER_DIR" ] && [ -e "$TLS_OTHER_DIR/ca.crt" ]; then
+  why: matters only in an image that has a file /ca.crt, which the tests' sandbox does not have
+- id: member/launch.sh:launch_etcd:9:true
+  line: if [ ! -e "$DATA_ROOT/namespace" ]; then file_write "$DATA_ROOT/namespace" "$POD_NAMESPACE"; fi
+  why: only saves a write; fence_await_namespace stops data from another namespace before this line
+- id: member/writes.sh:alarms:3:true
+  line: list=$(sh "$SCRIPTS_DIR/etcdctl.sh" alarm list) && printf '%s\n' "$list" | sed 's/ *$//'
+  why: printf and sed write into a command substitution, and do not fail
