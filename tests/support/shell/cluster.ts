@@ -248,8 +248,10 @@ export class Cluster {
      */
     async scale(replicas: number): Promise<Result[]> {
         await this.setReplicas(replicas);
-        const surplus = this.pods.slice(replicas).filter((pod) => pod.running);
-        const hooks = await Promise.all(surplus.map((pod) => pod.delete()));
+        const surplus = this.pods.slice(replicas);
+        // A container that has just crashed runs no preStop hook, and must not come back.
+        await Promise.all(surplus.filter((pod) => pod.restarting).map((pod) => pod.vanish()));
+        const hooks = await Promise.all(surplus.filter((pod) => pod.running).map((pod) => pod.delete()));
         while (this.pods.length < replicas) {
             await this.addPod();
         }

@@ -85,6 +85,11 @@ export class FakePod {
         return this.container !== undefined;
     }
 
+    /** Whether the container has crashed and is about to be restarted. */
+    get restarting(): boolean {
+        return this.wanted && !this.running;
+    }
+
     private get grace(): number {
         return this.spec.grace ?? GRACE;
     }
@@ -327,7 +332,7 @@ export class FakePod {
         fs.appendFileSync(this.path("log"), `--- container ended: ${code ?? signal}\n`);
         if (this.wanted) {
             this.restarts += 1;
-            setTimeout(() => void (this.wanted && !this.running && this.start()), 1000);
+            setTimeout(() => void (this.restarting && this.start()), 1000);
         }
     }
 
