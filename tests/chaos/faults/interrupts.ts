@@ -1,4 +1,6 @@
 /** Ways to interrupt a `pulumi up` that is migrating the cluster. */
+import assert from "assert";
+
 import { killContainer } from "../../support/e2e/faults";
 import { waitFor } from "../../support/shell/wait";
 import { podOf } from "./pods";
@@ -15,6 +17,24 @@ export async function killLeader(world: World): Promise<void> {
     killContainer((await podOf(world, await world.view.leader())).containerId);
 }
 
-/** Kills the rollout's pod without a grace period, which fails its Job. */
-export const killRollout = ({ stack }: World) =>
-    stack.kubectl("delete", "pod", "-l", `job-name=${stack.name}-rollout`, "--grace-period=1", "--wait=false");
+/** Kills the pod of that Job without a grace period, which fails the Job. */
+export const killJob = ({ stack }: World, job: "rollout" | "storage") =>
+    stack.kubectl("delete", "pod", "-l", `job-name=${stack.name}-${job}`, "--grace-period=1", "--wait=false");
+
+/** Runs `pulumi up`, and kills the leader as the first member restarts. The update must still succeed. */
+export async function upWithLeaderKilled(world: World): Promise<void> {
+    const restart = await firstRestart(world);
+    await Promise.all([world.stack.upped(), restart().then(() => killLeader(world))]);
+}
+
+/** Runs `pulumi up`, and kills the rollout's pod as the first member restarts. The update must fail. */
+export async function upWithRolloutKilled(world: World): Promise<void> {
+    const restart = await firstRestart(world);
+    const [{ ok, text }] = await Promise.all([world.stack.up(), restart().then(() => killJob(world, "rollout"))]);
+    assert.ok(!ok, text);
+}
+
+/** Runs `pulumi up`, and kills it as the first member restarts. */
+export async function upWithPulumiKilled(world: World): Promise<void> {
+    await world.stack.upUntil(await firstRestart(world));
+}

@@ -171,8 +171,8 @@ export class EtcdStack {
     }
 
     /** Runs `up` and kills the engine when `moment` resolves. */
-    async upUntil(moment: () => Promise<unknown>): Promise<void> {
-        const engine = this.engine();
+    async upUntil(moment: () => Promise<unknown>, ...args: string[]): Promise<void> {
+        const engine = this.engine(...args);
         await moment().finally(() => engine.kill());
         await engine.ended;
     }
@@ -258,8 +258,8 @@ export class EtcdStack {
     }
 
     /** Starts `up` in the background, so that it can be killed. */
-    private engine() {
-        const args = ["up", "--yes", "--skip-preview", "--non-interactive"];
+    private engine(...more: string[]) {
+        const args = ["up", "--yes", "--skip-preview", "--non-interactive", ...more];
         const engine = spawn("pulumi", args, { cwd: this.program, env: this.env, stdio: "ignore" });
         const ended = new Promise((resolve) => engine.once("exit", resolve));
         return { ended, kill: (signal: NodeJS.Signals = "SIGKILL") => engine.kill(signal) };

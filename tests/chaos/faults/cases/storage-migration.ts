@@ -7,7 +7,7 @@ import { kubectl, kubectlWith } from "../../../support/e2e/kubectl";
 import { runbook, typed } from "../../../support/runbook";
 import { waitFor } from "../../../support/shell/wait";
 import type { Case } from "../case";
-import { firstRestart, killLeader, killRollout } from "../interrupts";
+import { firstRestart, killJob, killLeader, upWithLeaderKilled } from "../interrupts";
 import { nameOf, podInstances } from "../pods";
 import { watched } from "../rollouts";
 import type { World } from "../world";
@@ -130,7 +130,7 @@ export const STORAGE_MIGRATION: Case[] = [
             await stack.kubectl("delete", "job", `${stack.name}-storage`, "--ignore-not-found");
 
             const restart = await firstRestart(world);
-            const killed = restart().then(() => killRollout(world));
+            const killed = restart().then(() => killJob(world, "rollout"));
             await assert.rejects(stack.resumeUp(), /pulumi up failed/);
             await killed;
             await world.healed();
@@ -141,12 +141,38 @@ export const STORAGE_MIGRATION: Case[] = [
             }
             await failsHarmlessly(world, /going back is a migration too[^]*confirmStorageMigration 1Gi/);
             await stack.configure({ confirmStorageMigration: "1Gi" });
-            const next = await firstRestart(world);
-            await Promise.all([stack.upped(), next().then(() => killLeader(world))]);
+            await upWithLeaderKilled(world);
             await stack.unset("confirmStorageMigration");
             await stack.upped();
             assert.deepEqual(await classesOf(world), ["local-path", "local-path", "local-path"]);
             assert.deepEqual(await pvcs(world, ".spec.resources.requests.storage"), ["1Gi", "1Gi", "1Gi"]);
+        },
+    },
+    {
+        id: "80c",
+        title: "a storage migration is interrupted during its check, and while a member moves",
+        injected: "the check's pod and the leader killed; SIGKILL to pulumi as the first member gives up its volume",
+        settings: { replicas: 3 },
+        alone: true,
+        run: async (world) => {
+            const { stack } = world;
+            await createFastClass();
+            await stack.configure({ storageClass: "fast", confirmStorageMigration: "1Gi@fast" });
+            const checkPod = () => stack.kubectl("get", "pods", "-l", `job-name=${stack.name}-storage`, "-o", "name");
+            const interruptCheck = async () => {
+                await waitFor("the check's pod", checkPod, { limit: 300, interval: 100 });
+                await Promise.all([killJob(world, "storage"), killLeader(world)]);
+            };
+            await Promise.all([assert.rejects(stack.upped(), /pulumi up failed/), interruptCheck()]);
+            assert.deepEqual(await classesOf(world), ["local-path", "local-path", "local-path"]);
+
+            const deleteJobs = () =>
+                stack.kubectl("delete", "job", `${stack.name}-storage`, `${stack.name}-rollout`, "--ignore-not-found");
+            await deleteJobs();
+            await stack.upUntil(await firstRestart(world), "--refresh");
+            await deleteJobs();
+            await stack.resumeUp();
+            assert.deepEqual(await classesOf(world), ["fast", "fast", "fast"]);
         },
     },
 ];

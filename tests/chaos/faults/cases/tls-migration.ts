@@ -11,7 +11,7 @@ import { call, login } from "../../../support/shell/client";
 import { TestCa } from "../../../support/shell/tls";
 import { trust } from "../../../support/trust";
 import type { Case } from "../case";
-import { firstRestart, killLeader, killRollout } from "../interrupts";
+import { upWithLeaderKilled, upWithPulumiKilled, upWithRolloutKilled } from "../interrupts";
 import { podInstances } from "../pods";
 import { allUpdated, watched } from "../rollouts";
 import type { World } from "../world";
@@ -19,6 +19,16 @@ import type { World } from "../world";
 async function peerSchemes({ view }: World): Promise<string[]> {
     const answer = await call(view.endpoint, "cluster/member/list", {}, await login(view.endpoint, view.password));
     return (answer.members as { peerURLs: string[] }[]).map(({ peerURLs }) => new URL(peerURLs.join()).protocol);
+}
+
+/** Creates the Secret `mine` with a certificate from a new CA, which the clients then trust. */
+async function createOwnSecret({ stack: { namespace } }: World): Promise<TestCa> {
+    const ca = await TestCa.make();
+    const stringData = await ca.issue(resolve({ namespace }));
+    const secret = { apiVersion: "v1", kind: "Secret", metadata: { name: "mine", namespace }, stringData };
+    await kubectlWith(JSON.stringify(secret), "create", "-f", "-");
+    trust("the user's CA", ca.pem);
+    return ca;
 }
 
 export const TLS_MIGRATION: Case[] = [
@@ -71,31 +81,19 @@ export const TLS_MIGRATION: Case[] = [
             assert.deepEqual(await podInstances(world), instances);
             await allUpdated(world);
 
-            const ca = await TestCa.make();
-            const files = await ca.issue(resolve({ namespace: stack.namespace }));
-            const secret = {
-                apiVersion: "v1",
-                kind: "Secret",
-                metadata: { name: "mine", namespace: stack.namespace },
-                stringData: files,
-            };
-            await kubectlWith(JSON.stringify(secret), "create", "-f", "-");
-            trust("the next CA", ca.pem);
-            await stack.upUntil(await firstRestart(world));
+            const ca = await createOwnSecret(world);
+            await upWithPulumiKilled(world);
             await stack.resumeUp();
 
             await stack.configureAt("tlsMigration.stage", "switch");
-            const restart = await firstRestart(world);
-            const [{ ok }] = await Promise.all([stack.up(), restart().then(() => killRollout(world))]);
-            assert.ok(!ok);
+            await upWithRolloutKilled(world);
             await stack.unset("tlsMigration");
             assert.match((await stack.preview()).text, /cannot go to the next stage yet/);
             await stack.configure({ tlsMigration: { stage: "switch", from: "generated" } });
             await stack.upped();
 
             await stack.unset("tlsMigration");
-            const next = await firstRestart(world);
-            await Promise.all([stack.upped(), next().then(() => killLeader(world))]);
+            await upWithLeaderKilled(world);
             await Promise.all(world.view.endpoints.map((url) => servedTo(ca.pem, url)));
             assert.equal(await stack.kubectl("get", "secret", `${stack.name}-tls`, "--ignore-not-found"), "");
             await world.kept();
@@ -121,6 +119,50 @@ export const TLS_MIGRATION: Case[] = [
             await stack.configure({ tls: "off" });
             assert.equal((await watched(world, () => stack.upped())).fewest, 2);
             await assert.rejects(login(secure.endpoint, secure.password));
+            await world.kept();
+        },
+    },
+    {
+        // With 81b, each of the three faults strikes each of the three stages.
+        id: "81d",
+        title: "TLS is turned on with the user's Secret and then moves to generated certificates, with a fault in each stage",
+        injected: "in both migrations: SIGKILL to pulumi, the rollout's pod killed and the leader killed",
+        settings: { replicas: 3, tls: "off" },
+        alone: true,
+        run: async (world) => {
+            const { stack } = world;
+            await createOwnSecret(world);
+            await stack.configure({
+                tls: "secret",
+                tlsSecret: "mine",
+                tlsMigration: { stage: "prepare", from: "off" },
+            });
+            await upWithLeaderKilled(world);
+            await stack.configureAt("tlsMigration.stage", "switch");
+            await upWithPulumiKilled(world);
+            await stack.resumeUp();
+            world.view = await EtcdView.of(stack);
+            await stack.unset("tlsMigration");
+            await upWithRolloutKilled(world);
+            await stack.upped();
+            assert.deepEqual(await peerSchemes(world), ["https:", "https:", "https:"]);
+
+            await stack.unset("tlsSecret");
+            await stack.configure({
+                tls: "generated",
+                tlsMigration: { stage: "prepare", from: "secret", secret: "mine" },
+            });
+            await upWithRolloutKilled(world);
+            await stack.upped();
+            const bundle = ["/toolbox/cat", "/state/trusted.crt"];
+            trust("both CAs", await stack.kubectl("exec", `${stack.name}-0`, "-c", "etcd", "--", ...bundle));
+            await stack.configureAt("tlsMigration.stage", "switch");
+            await upWithLeaderKilled(world);
+            await stack.unset("tlsMigration");
+            await upWithPulumiKilled(world);
+            await stack.resumeUp();
+            const { caCert } = await stack.outputs();
+            await Promise.all(world.view.endpoints.map((url) => servedTo(caCert as string, url)));
             await world.kept();
         },
     },
