@@ -126,7 +126,10 @@ describe("the guard on TLS changes", () => {
     });
 
     it("explains how to turn TLS off, and waits for a rotation of the CA", async () => {
-        assert.match((await refusalOf({}, OFF))!, /from generated to off .* in reverse: switch, then prepare/);
+        assert.match(
+            (await refusalOf({}, OFF))!,
+            /from generated to off .* with and without TLS .* back to generated, .* in reverse: switch, then prepare/,
+        );
         const [, fromGenerated] = stagesOf(MIGRATIONS["generated to a Secret"]!);
         assert.match((await refusalOf({ tlsCaGenerations: [1, 2] }, fromGenerated))!, /Finish the rotation of the CA/);
     });
@@ -177,9 +180,15 @@ describe("tlsMigration", () => {
     it("warns at every preview, with the next step", () => {
         const warning = (args: Args) => warningsOf(args).find((text) => text.startsWith("tlsMigration")) ?? "";
         const [, prepare, switched, ended] = stagesOf(MIGRATIONS["off to generated"]!);
-        assert.match(warning(prepare), /plain HTTP .* bypasses client certificates\. Next set .*stage to switch/);
+        assert.match(
+            warning(prepare),
+            /plain HTTP .* bypasses client certificates\. After this stage has been applied, set .*stage to switch/,
+        );
         assert.match(warning({ ...switched, tlsClientAuth: true }), /despite tlsClientAuth\. .* remove tlsMigration/);
-        assert.match(warning(migrating({ from: "generated" }, SECRET)), /the old and the new CA\. Make every client/);
+        assert.match(
+            warning(migrating({ from: "generated" }, SECRET)),
+            /the old and the new CA\. After this stage has been applied, make every client/,
+        );
         assert.equal(warning(ended), "");
     });
 });

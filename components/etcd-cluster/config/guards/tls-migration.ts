@@ -87,9 +87,10 @@ function nextStep({ from, to, stage }: Position): string {
 }
 
 function firstStep(current: TlsSettings, desired: TlsSettings): string {
-    const lead = `tls cannot be changed from ${nameOf(current)} to ${nameOf(desired)} in one step: members with different CAs cannot connect to each other.`;
+    const members = [current.tls, desired.tls].includes("off") ? "with and without TLS" : "with different CAs";
+    const lead = `tls cannot be changed from ${nameOf(current)} to ${nameOf(desired)} in one step: members ${members} cannot connect to each other.`;
     if (desired.tls === "off") {
-        return `${lead} To turn TLS off, keep tls, set tlsMigration.from to off, and apply the stages in reverse: switch, then prepare. Finally set tls to off and remove tlsMigration. ${GUIDE}`;
+        return `${lead} To turn TLS off, set tls back to ${current.tls}, set tlsMigration.from to off, and apply the stages in reverse: switch, then prepare. Finally set tls to off and remove tlsMigration. ${GUIDE}`;
     }
     if (current.tlsCaGenerations.length > 1) {
         return `${lead} Finish the rotation of the CA first. ${GUIDE}`;
@@ -107,7 +108,7 @@ function firstStep(current: TlsSettings, desired: TlsSettings): string {
         .filter(([, value]) => value !== undefined)
         .map(([key, value]) => `    pulumi config set --plaintext --path ${key} ${value}`);
     return [
-        `${lead} If you meant to keep TLS as it is, restore its settings. Otherwise migrate in stages. ${GUIDE} The first is:`,
+        `${lead} If you meant to keep TLS as it is, restore its settings. Otherwise migrate in three updates. ${GUIDE} For the first, run these commands and then pulumi up:`,
         ...commands,
     ].join("\n");
 }

@@ -202,9 +202,9 @@ function tlsMigrationWarnings({ tlsMigration, tlsClientAuth }: EtcdOptions): str
             : "the members trust the old and the new CA";
     const next =
         tlsMigration.stage === "prepare"
-            ? `${tlsMigration.from === "off" ? "Next" : "Make every client trust both. Then"} set tlsMigration.stage to switch`
-            : "Once no client needs the old settings, remove tlsMigration";
-    return [`tlsMigration is set: ${state}. ${next}, and run pulumi up.`];
+            ? `After this stage has been applied, ${tlsMigration.from === "off" ? "" : "make every client trust both, "}set tlsMigration.stage to switch`
+            : "After this stage has been applied and no client needs the old settings, remove tlsMigration";
+    return [`tlsMigration is set: at the stage ${tlsMigration.stage}, ${state}. ${next}, and run pulumi up.`];
 }
 
 function storageMigrationWarnings({ confirmStorageMigration }: EtcdOptions): string[] {
