@@ -8,6 +8,7 @@ import { acceptVolumes } from "./accept-volumes";
 import { actionOf } from "./actions";
 import { loseDisk } from "./actions-disks";
 import { type Health, statusesOf, waitForHealth } from "./heal";
+import { wholeVoters } from "./manual-states";
 import { ordinals } from "./model";
 import type { World } from "./world";
 
@@ -25,13 +26,25 @@ export async function remediate(world: World): Promise<Health | undefined> {
             return health;
         }
     }
+    const health = await recover(world);
+    // A scale-up during the wait can reveal a surviving disk. That blocks a snapshot restore, and is the better source.
+    return health && holdersIn(health.statuses).length > 0 ? recover(world) : health;
+}
+
+/** The distinct ordinals that the pattern's group finds in the statuses. */
+function named(statuses: string[], pattern: RegExp): number[] {
+    return [...new Set([...statuses.join("\n").matchAll(pattern)].map(([, ordinal]) => Number(ordinal)))];
+}
+
+/** The ordinals whose data the other pods are waiting for. */
+const holdersIn = (statuses: string[]) => named(statuses, /ordinal (\d+) holds data of this cluster/g);
+
+/** Recovers from a surviving disk, or else from the snapshot. */
+async function recover(world: World): Promise<Health | undefined> {
     await bringUpHolders(world);
     const wanted = ordinals(world.kubelet.replicas);
-    const { voters } = world.history;
-    const wasRolledBack = (ordinal: number) => world.history.rolledBack.some(({ pod }) => pod === ordinal);
-    const survivor = voters.find(
-        ({ id, ordinal }) => wanted.includes(ordinal) && world.holds(ordinal, id) && !wasRolledBack(ordinal),
-    );
+    const { whole } = wholeVoters(world.history, (ordinal, id) => world.holds(ordinal, id));
+    const survivor = whole.find(({ ordinal }) => wanted.includes(ordinal));
     if (!survivor && !fs.existsSync(world.snapshot)) {
         return undefined;
     }
@@ -43,10 +56,7 @@ export async function remediate(world: World): Promise<Health | undefined> {
 
 /** Scales up to include the ordinals whose data the other pods are waiting for. */
 async function bringUpHolders(world: World): Promise<void> {
-    const told = statusesOf(world)
-        .join("\n")
-        .matchAll(/ordinal (\d+) holds data of this cluster/g);
-    const replicas = Math.max(...[...told].map(([, ordinal]) => Number(ordinal) + 1));
+    const replicas = Math.max(...holdersIn(statusesOf(world))) + 1;
     if (replicas > world.kubelet.replicas) {
         await world.cluster.setReplicas(replicas);
         world.wants(replicas);
@@ -54,15 +64,17 @@ async function bringUpHolders(world: World): Promise<void> {
 }
 
 /**
- * Deletes the PVCs of surplus ordinals that block a snapshot restore, which does not need them. Returns whether there
- * were any.
+ * Deletes the PVCs that block a snapshot restore, which does not need them: those of surplus ordinals, and those of
+ * removed members, whose etcd exits before the pod can report. Returns whether there were any.
  */
 async function deleteUnreported(world: World, { statuses }: Health): Promise<boolean> {
-    const told = statuses.join("\n").matchAll(/PersistentVolumeClaim \S+-(\d+) has no pod [^;]* or delete it/g);
-    const ordinals = new Set([...told].map(([, ordinal]) => Number(ordinal)));
-    for (const ordinal of ordinals) {
+    const surplus = named(statuses, /PersistentVolumeClaim \S+-(\d+) has no pod [^;]* or delete it/g);
+    const exiting = named(statuses, /^(\d+): etcd exited on its own/gm);
+    const removed = named(statuses, /ordinal (\d+) has not reported/g).filter((ordinal) => exiting.includes(ordinal));
+    await actionOf("lose-disk").run(world, { pods: removed });
+    for (const ordinal of surplus) {
         await loseDisk(world, ordinal);
         await world.objects.deletePvcs(ordinal);
     }
-    return ordinals.size > 0;
+    return surplus.length + removed.length > 0;
 }
