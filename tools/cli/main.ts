@@ -56,10 +56,12 @@ async function main(): Promise<number> {
     }
 }
 
-main().then(
-    (code) => process.exit(code),
-    (error: Error) => {
-        say(process.env.DEBUG ? (error.stack ?? String(error)) : `error: ${error.message}`);
-        process.exit(1);
-    },
-);
+/** Waits for buffered output first, because process.exit drops what a pipe has not taken yet. */
+function exit(code: number): void {
+    process.stdout.write("", () => process.stderr.write("", () => process.exit(code)));
+}
+
+main().then(exit, (error: Error) => {
+    say(process.env.DEBUG ? (error.stack ?? String(error)) : `error: ${error.message}`);
+    exit(1);
+});

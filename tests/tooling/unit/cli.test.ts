@@ -13,7 +13,9 @@ import { NO_KUBECTL } from "../../../tools/cli/kubectl";
 import type { Stack } from "../../../tools/cli/stack";
 import { confirmation, INSIDE, kubeconfigOf, targetOf } from "../../../tools/cli/target";
 import { loadKubeConfig, parseSettings } from "../../../tools/dev-cluster/providers/kubernetes/config";
+import { CHECKOUT } from "../../../tools/support/paths";
 import type { Outcome } from "../../../tools/support/run";
+import { allMutants } from "../../../tools/test-runner/mutations";
 
 let directory: string;
 const { KUBECONFIG } = process.env;
@@ -25,6 +27,16 @@ afterEach(() => {
     delete process.env.KUBECONFIG;
     delete process.env[INSIDE];
     Object.assign(process.env, KUBECONFIG && { KUBECONFIG });
+});
+
+describe("a command's output", () => {
+    it("reaches a slow reader completely", async function () {
+        this.timeout(120_000);
+        // The list is larger than a pipe's buffer.
+        const pipeline = '"$0" --import tsx tools/cli/main.ts mutations --list | { read -r first; sleep 1; wc -l; }';
+        const rest = execFileSync("sh", ["-c", pipeline, process.execPath], { cwd: CHECKOUT, encoding: "utf8" });
+        assert.equal(Number(rest) + 1, (await allMutants()).length);
+    });
 });
 
 describe("the command line", () => {
