@@ -227,6 +227,9 @@ config:
   acceptVolumes:
     default: ""
     description: Any new value, such as a date. Confirms that all volumes were rolled back on purpose. Empty means none. A change starts the fenced members on their volumes, and does not affect other members.
+  confirmEmptyCluster:
+    default: ""
+    description: Confirms that a stack which has lost its namespace or all its state starts again without data. pulumi up prints the value, which works once. Empty means none. A change bootstraps an empty cluster, if the value matches and all volumes are empty.
   adopt:
     default: false
     description: Adopt a running StatefulSet of the same name, with its data. Auth stays unchanged until you unset this. A change restarts one member at a time; unsetting it enables auth.

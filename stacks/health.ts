@@ -41,7 +41,7 @@ async function membersOf(settings: ProviderSettings, namespace: string, name: st
 export function healthWarning(namespace: string, name: string, pods: V1Pod[]): string | undefined {
     const members = pods.filter(({ metadata }) => !metadata?.deletionTimestamp);
     if (members.length === 0) {
-        return `etcd is down: StatefulSet ${name} has no pods. If it was scaled to 0, pulumi up --refresh starts the members again.`;
+        return `etcd is down: StatefulSet ${name} has no pods. If it was scaled to 0 or deleted, pulumi up --refresh starts the members again.`;
     }
     const unready = members.filter(
         ({ status }) => !status?.conditions?.some((each) => each.type === "Ready" && each.status === "True"),

@@ -39,6 +39,17 @@ describe("the bootstrap", () => {
         assert.equal(step(pod("member-0 started a", ...empty.slice(1))).out, STARTS);
     });
 
+    it("starts only in a cluster-state ConfigMap that Pulumi permits", () => {
+        for (const permit of ["first", "none", "first second"]) {
+            const { out, said } = step(pod("uid third", `bootstrap-in ${permit}`, ...empty));
+            assert.equal(out, "waits");
+            assert.match(said, /all volumes are empty, but this stack has had a cluster/);
+        }
+        for (const permit of ["third", "first third"]) {
+            assert.equal(step(pod("uid third", `bootstrap-in ${permit}`, ...empty)).out, STARTS);
+        }
+    });
+
     it("does not start when its own report cannot be written", () => {
         assert.equal(step(pod(...empty), "cluster_state_set() { return 1; }").out, "waits");
     });

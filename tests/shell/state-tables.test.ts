@@ -141,7 +141,7 @@ describe("the names that outlive a release", () => {
     it("include the request annotations", () => {
         assertPinned(
             annotations,
-            "etcd-cluster/size-at-formation etcd-cluster/etcd-minor etcd-cluster/recover-from etcd-cluster/accept-volumes",
+            "etcd-cluster/size-at-formation etcd-cluster/etcd-minor etcd-cluster/recover-from etcd-cluster/accept-volumes etcd-cluster/bootstrap-in",
         );
     });
 

@@ -37,4 +37,11 @@ export interface RecoveryArgs {
      * @default none
      */
     acceptVolumes?: pulumi.Input<string>;
+    /**
+     * Confirms that a stack whose volumes and cluster-state ConfigMap are gone starts again without data. Without it, `pulumi up`
+     * fails and prints the value to set. The value names the new ConfigMap, so it works only once.
+     * Changing it restarts no members.
+     * @default none
+     */
+    confirmEmptyCluster?: pulumi.Input<string>;
 }

@@ -12,6 +12,7 @@ import { registerScripts, scriptsFor } from "../shared/scripts";
 import { registerVolumes, type Volumes } from "../storage/template";
 import { registerMemberCertificate } from "../tls";
 import type { Certificates } from "../tls/generated-certificates";
+import { registerBootstrapPermit } from "./bootstrap-permit";
 import { registerClusterState } from "./cluster-state";
 import type { Credentials } from "./credentials";
 import { disruptionBudget } from "./disruption-budget";
@@ -54,7 +55,9 @@ export function registerPrerequisites(
     const previousInputs = history.then((found) => found.previousInputs);
     const volumes = registerVolumes(context, previousInputs);
     const pvcVerbs = volumes.resizedTo.apply(pvcVerbsFor);
-    const request = new k8s.core.v1.ConfigMap(`${name}-recovery`, requestConfigMap(options, recovery), opts);
+    const clusterState = registerClusterState(context, previousInputs);
+    const permit = registerBootstrapPermit(context, clusterState, history);
+    const request = new k8s.core.v1.ConfigMap(`${name}-recovery`, requestConfigMap(options, recovery, permit), opts);
     const jwtKey = jwtKeySecret(options, credentials.jwtKey);
     const resources = [
         new k8s.core.v1.Service(`${name}-headless`, headlessService(options), opts),
@@ -63,7 +66,7 @@ export function registerPrerequisites(
         ...((options.confirmStorageMigration ?? options.tlsMigration) ? [registerScripts(context, "migration")] : []),
         new k8s.core.v1.Secret(jwtKeyName(name, options.jwtKeyGeneration), jwtKey, opts),
         ...registerMemberCertificate(context, certificates),
-        registerClusterState(context, previousInputs),
+        clusterState,
         request,
         ...registerAccess(name, memberAccess(options, pvcVerbs), parent),
         ...registerNetworkPolicies(context),

@@ -1,7 +1,7 @@
 /**
- * The request ConfigMap, which Pulumi writes and the pods only read. It holds the bootstrap size, the etcd minor
- * version, and any request to recover or to accept rolled-back volumes. The pods treat a missing or forbidden ConfigMap
- * as no request. The values are annotations, because the provider replaces a ConfigMap whose data changes.
+ * The request ConfigMap, which Pulumi writes and the pods only read. It holds the bootstrap size and permit, the
+ * etcd minor version, and any request to recover or to accept rolled-back volumes. The pods treat a missing or forbidden
+ * ConfigMap as no request. The values are annotations, because the provider replaces a ConfigMap whose data changes.
  */
 import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
@@ -13,19 +13,30 @@ import { requestedBackup } from "../config/settings/recovery";
 import { namesOf } from "../names";
 import type { Context } from "../shared/context";
 import { metadata } from "../shared/metadata";
+import type { Permit } from "./bootstrap-permit";
 
 /** The scripts in scripts/lib/ read these annotations by name. */
 export const RECOVER_FROM = "etcd-cluster/recover-from";
 export const ACCEPT_VOLUMES = "etcd-cluster/accept-volumes";
 const BOOTSTRAP_SIZE = "etcd-cluster/size-at-formation";
+const BOOTSTRAP_PERMIT = "etcd-cluster/bootstrap-in";
 export const ETCD_MINOR = "etcd-cluster/etcd-minor";
 
-export function requestConfigMap(options: EtcdOptions, request?: pulumi.Output<string>): k8s.core.v1.ConfigMapArgs {
+export function requestConfigMap(
+    options: EtcdOptions,
+    request?: pulumi.Output<string>,
+    permit?: Permit,
+): k8s.core.v1.ConfigMapArgs {
     return {
         metadata: {
             ...metadata(options, namesOf(options.name).recoveryRequest),
             annotations: {
                 [BOOTSTRAP_SIZE]: resolved(options, ({ initialClusterSize }) => String(initialClusterSize)),
+                ...(permit && {
+                    [BOOTSTRAP_PERMIT]: permit.permitted as pulumi.Output<string>,
+                    // No pod reads this one. A change reruns the rollout, which reports a bootstrap that is not permitted.
+                    "etcd-cluster/cluster-state": permit.current as pulumi.Output<string>,
+                }),
                 // Members that run a newer minor version downgrade their data to this one.
                 [ETCD_MINOR]: resolved(options, ({ version }) => version.split(".").slice(0, 2).join(".")),
                 // No pod reads this one; see storageCheckJob.

@@ -5,7 +5,7 @@ const STATEFUL_SET = "kubernetes:apps/v1:StatefulSet";
 const JOB = "kubernetes:batch/v1:Job";
 
 /** The resources that last as long as the cluster: its identity, root password, token type and the size of its PVC template. */
-const PERMANENT = /-(formation|cluster-token|root-password|storage-size|token-type)$/;
+const PERMANENT = /-(formation|cluster-token|root-password|storage-size|token-type|first-state)$/;
 
 /**
  * Protects only the permanent resources, because ordinary changes replace Jobs, scripts and certificates. A Job is

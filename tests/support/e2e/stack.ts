@@ -11,6 +11,8 @@ import { feed } from "../../../tools/support/run";
 import { follow, kubectl } from "./kubectl";
 
 const CHECKOUT = path.join(__dirname, "../../..");
+/** Another directory shows that a new test fails with an earlier version of the program. */
+const PROGRAM = process.env.PROGRAM_UNDER_TEST ?? CHECKOUT;
 
 export interface Step {
     op: string;
@@ -34,7 +36,7 @@ export type Settings = Record<string, string | number | Record<string, unknown>>
 export class EtcdStack {
     private readonly directory = fs.mkdtempSync(path.join(os.tmpdir(), "etcd-stack-"));
     private env: NodeJS.ProcessEnv;
-    private program = CHECKOUT;
+    private program = PROGRAM;
 
     private constructor(
         readonly namespace: string,
@@ -56,11 +58,15 @@ export class EtcdStack {
     /** Creates a namespace that admits only restricted pods, and an empty stack for it. */
     static async create(settings: Settings = {}): Promise<EtcdStack> {
         const namespace = `etcd-${crypto.randomBytes(4).toString("hex")}`;
-        await kubectl("create", "namespace", namespace);
-        await kubectl("label", "namespace", namespace, "pod-security.kubernetes.io/enforce=restricted");
         const stack = new EtcdStack(namespace);
+        await stack.createNamespace();
         await stack.init(settings);
         return stack;
+    }
+
+    async createNamespace(): Promise<void> {
+        await kubectl("create", "namespace", this.namespace);
+        await kubectl("label", "namespace", this.namespace, "pod-security.kubernetes.io/enforce=restricted");
     }
 
     /** Another stack in the same namespace, whose cluster is called `name`. */
@@ -85,7 +91,7 @@ export class EtcdStack {
     }
 
     /** Switches to the program in that directory. The default is this checkout. */
-    programIs(directory = CHECKOUT): void {
+    programIs(directory = PROGRAM): void {
         this.program = directory;
     }
 

@@ -72,4 +72,13 @@ export const RECOVERY = {
             "Any new value, such as a date. Confirms that all volumes were [rolled back](docs/disaster-recovery.md#volume-rollback) on purpose",
         change: "starts the fenced members on their volumes, and does not affect other members",
     },
+    confirmEmptyCluster: {
+        kind: "text",
+        check: isText(/^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/, 36),
+        allowed: "the UID that pulumi up prints when it refuses to start an empty cluster",
+        defaultText: "none",
+        description:
+            "Confirms that a stack which has [lost its namespace or all its state](docs/disaster-recovery.md#the-namespace-was-deleted) starts again without data. `pulumi up` prints the value, which works once",
+        change: "bootstraps an empty cluster, if the value matches and all volumes are empty",
+    },
 } satisfies Partial<Settings>;

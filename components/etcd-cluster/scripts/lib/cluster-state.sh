@@ -33,8 +33,8 @@ cluster_state_await() {
 }
 
 # cluster_state_read: fetches both ConfigMaps for cluster_state_get. Sets KUBE_ERROR and fails if the cluster state is unreadable.
-# Besides the keys that pods wrote, it provides `version` and `announced` (the request as a pod relayed it), and from the request
-# `size-at-formation`, `etcd-minor`, `recover-from` and `accept-volumes`. A missing or forbidden request ConfigMap counts as no
+# Besides the keys that pods wrote, it provides `version`, `uid`, `announced` (the request as a pod relayed it), and the request's
+# annotations without their prefix. A missing or forbidden request ConfigMap counts as no
 # request: that happens while an upgrade of this program is reverted. Pods can write anything to the cluster state and must not be
 # able to forge a request, so reserved keys are dropped, and values are quoted to keep them on one line.
 cluster_state_read() {
@@ -51,13 +51,11 @@ cluster_state_fetch() {
         template=$template' d{{with .metadata.deletionTimestamp}}{{.}}{{end}}'
         template=$template' s{{with .metadata.annotations}}{{with index . "'$STORAGE_SIZE'"}}{{.}}{{end}}{{end}}{{"\n"}}'
         template=$template'{{else}}{{$state := eq .metadata.name "'$MARKER_NAME'"}}'
-        template=$template'{{if $state}}{{"version "}}{{.metadata.resourceVersion}}{{"\n"}}{{range $k, $v := .data}}'
-        template=$template'{{if not (eq $k "version" "announced" "recover-from" "accept-volumes" "size-at-formation" "etcd-minor" "statefulset")}}{{$k}} {{printf "%q" $v}}{{"\n"}}{{end}}{{end}}{{end}}'
-        template=$template'{{range $k, $v := .metadata.annotations}}{{if eq $k "'$RECOVER_FROM'"}}'
-        template=$template'{{if $state}}announced{{else}}recover-from{{end}} {{printf "%q" $v}}{{"\n"}}{{end}}'
-        template=$template'{{if not $state}}{{if eq $k "etcd-cluster/size-at-formation"}}size-at-formation {{$v}}{{"\n"}}{{end}}'
-        template=$template'{{if eq $k "etcd-cluster/etcd-minor"}}etcd-minor {{$v}}{{"\n"}}{{end}}'
-        template=$template'{{if eq $k "etcd-cluster/accept-volumes"}}accept-volumes {{$v}}{{"\n"}}{{end}}{{end}}{{end}}{{end}}{{end}}'
+        template=$template'{{if $state}}{{printf "version %s\nuid %s\n" .metadata.resourceVersion .metadata.uid}}{{range $k, $v := .data}}'
+        template=$template'{{if not (eq $k "version" "uid" "announced" "recover-from" "accept-volumes" "size-at-formation" "etcd-minor" "bootstrap-in" "statefulset")}}{{$k}} {{printf "%q\n" $v}}{{end}}{{end}}{{end}}'
+        template=$template'{{range $k, $v := .metadata.annotations}}{{if $state}}{{if eq $k "'$RECOVER_FROM'"}}announced {{printf "%q\n" $v}}{{end}}'
+        template=$template'{{else if eq $k "'$RECOVER_FROM'" "etcd-cluster/accept-volumes" "etcd-cluster/size-at-formation" "etcd-cluster/etcd-minor" "etcd-cluster/bootstrap-in"}}'
+        template=$template'{{slice $k 13}} {{printf "%q\n" $v}}{{end}}{{end}}{{end}}{{end}}'
     }
     kube get "configmap/$MARKER_NAME" "configmap/$REQUEST_NAME" "$@" --ignore-not-found -o "go-template=$template" >"$STATE_DIR/cluster-state.$$" || code=$?
     if [ "$code" != 0 ]; then
@@ -110,6 +108,11 @@ cluster_state_set_if_changed() {
 # cluster_state_is_initialized: whether a pod has written the initial keys; see bootstrap_init_cluster_state.
 cluster_state_is_initialized() {
     [ -n "$(cluster_state_get formed)" ] || text_is_number "$(cluster_state_get initialClusterSize)"
+}
+
+# cluster_state_may_bootstrap: whether Pulumi permits a bootstrap in this ConfigMap. An earlier version of the program sets no permit.
+cluster_state_may_bootstrap() {
+    [ -z "$(cluster_state_get bootstrap-in)" ] || cluster_state_get bootstrap-in | grep -Fq -e "$(cluster_state_get uid)"
 }
 
 # cluster_state_cluster_id: prints the ID of the bootstrapped cluster, or nothing if none is recorded.

@@ -18,7 +18,7 @@
 #      volume rolled back, join failed, or data corrupt
 #   7  no WAL, cluster state unreadable                    wait
 #   8  no WAL, a snapshot is to be restored                restore it if it is on this volume, else wait
-#   9  no WAL, never bootstrapped, all volumes empty       start `new`
+#   9  no WAL, never bootstrapped, all volumes empty       start `new`, if Pulumi permits it
 #  10  no WAL, never bootstrapped, otherwise               wait
 #  11  no WAL, a cluster exists (ours or a foreign one     wait; never bootstrap
 #      to join), no voter answers

@@ -29,6 +29,16 @@ abort_if_vetoed() {
     fi
 }
 
+# abort_if_data_is_lost: aborts if all desired volumes are empty, and the pods may not bootstrap because the stack has had a cluster.
+abort_if_data_is_lost() {
+    local i
+    if [ -n "$(cluster_state_get formed)${JOIN_EXISTING:-}" ] || cluster_state_may_bootstrap; then return 0; fi
+    for i in $(pod_ordinals "$STS_REPLICAS"); do
+        if [ "$(cluster_state_get "member-$i" | cut -d ' ' -f 1)" != empty ]; then return 0; fi
+    done
+    abort_with "refused to start an empty cluster: this stack has had a cluster, but its volumes and ConfigMap $MARKER_NAME were lost. If there are backups, restore one: pulumi config set recoverFrom 0 && pulumi config set recoverSnapshot backup:latest && pulumi up. To start without data instead: pulumi config set --plaintext confirmEmptyCluster $(cluster_state_get uid) && pulumi up. See docs/disaster-recovery.md, 'The namespace was deleted'."
+}
+
 # abort_if_migration_is_unconfirmed: aborts if a storage migration has started, and its confirmation was removed.
 abort_if_migration_is_unconfirmed() {
     if [ -n "${STORAGE_MIGRATION:-}" ] || [ -z "$(cluster_state_get storage-migration)" ]; then return 0; fi

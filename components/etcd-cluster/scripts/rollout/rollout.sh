@@ -133,6 +133,7 @@ step() {
         wait_for_recovery
         return 1
     fi
+    abort_if_data_is_lost
     abort_if_migration_is_unconfirmed
     if ! volumes_read; then
         log_status "waiting: $KUBE_ERROR"

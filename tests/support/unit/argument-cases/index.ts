@@ -68,6 +68,7 @@ export const DEFAULTS: EtcdOptions = {
     recoverSnapshot: undefined,
     confirmRollback: undefined,
     acceptVolumes: undefined,
+    confirmEmptyCluster: undefined,
     adopt: false,
     joinExisting: [],
     backup: undefined,

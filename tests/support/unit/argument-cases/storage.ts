@@ -107,6 +107,11 @@ export const STORAGE = {
         ],
         carry: (text) => [text, `${text}@1`, `${BACKUP_NAME}@1${text}`],
     },
+    confirmEmptyCluster: {
+        good: ["0b2c6f1e-8d3a-4c57-9e41-7a5d2f90c3b8"],
+        type: [3, true, {}],
+        range: ["", "yes", "0b2c6f1e"],
+    },
     acceptVolumes: {
         good: ["2026-11-27", "after.the_restore-1"],
         type: [3, null, {}],

@@ -78,6 +78,10 @@ bootstrap_when_all_empty() {
         log_status "WAITING to bootstrap a cluster of $1: ${missing%; }. No new cluster is created while data may exist. See docs/troubleshooting.md, 'Bootstrap is waiting'."
         return 1
     fi
+    if ! cluster_state_may_bootstrap; then
+        log_status "WAITING: all volumes are empty, but this stack has had a cluster, so none is bootstrapped. Restore a backup or confirm an empty cluster. See docs/disaster-recovery.md, 'The namespace was deleted'."
+        return 1
+    fi
     # A concurrent write may have reported data.
     until cluster_state_set "member-$ORDINAL" "started $2" "$(cluster_state_get version)"; do
         if ! kube_is_conflict || ! cluster_state_read || [ -n "$(cluster_state_get formed)$(cluster_state_get recovery-begun)$(report_missing "$(cluster_state_max_members)")" ]; then return 1; fi

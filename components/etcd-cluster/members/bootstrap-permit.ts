@@ -1,0 +1,41 @@
+/**
+ * Keeps a stack that has had a cluster from bootstrapping another one unasked. A new cluster-state ConfigMap beside new volumes
+ * looks like a new stack to the pods, so the stack's state remembers the UID of its first one. The pods bootstrap only in that
+ * ConfigMap, or in the one that `confirmEmptyCluster` names.
+ */
+import type * as k8s from "@pulumi/kubernetes";
+import * as pulumi from "@pulumi/pulumi";
+
+import type { Context } from "../shared/context";
+import type { History } from "../shared/hooks";
+
+export interface Permit {
+    /** The permitted UIDs, separated by spaces. Undefined if the provider reports no UID, as when it only renders YAML. */
+    permitted: pulumi.Output<string | undefined>;
+    /** The UID of the cluster-state ConfigMap. */
+    current: pulumi.Output<string | undefined>;
+}
+
+export function registerBootstrapPermit(
+    { name, options, parent }: Context,
+    clusterState: Promise<k8s.core.v1.ConfigMap>,
+    history: Promise<History>,
+): Permit {
+    const remember = <T>(role: string, input: pulumi.Input<T>): pulumi.Output<T> =>
+        new pulumi.Stash(`${name}-${role}`, { input }, { parent, ignoreChanges: ["input"] }).output as pulumi.Output<T>;
+    // A stack of an earlier format may have lost its first ConfigMap already. This is recorded separately and at once, because
+    // a new stack no longer counts as new if its first update fails before the ConfigMap exists.
+    const isFirst = remember(
+        "knows-first-state",
+        history.then(({ isNew }) => isNew),
+    );
+    const uid = pulumi.output(clusterState).apply(({ metadata }) => metadata.uid as pulumi.Output<string | undefined>);
+    const first = remember(
+        "first-state",
+        pulumi.all([isFirst, uid]).apply(([known, current]) => (known ? (current ?? "") : "none")),
+    );
+    const permitted = pulumi
+        .all([first, options.confirmEmptyCluster])
+        .apply(([original, confirmed]) => (original === "" ? undefined : [original, confirmed].join(" ").trim()));
+    return { permitted, current: uid };
+}
