@@ -40,7 +40,7 @@ export interface Names {
     backupCheck: string;
     /** The Job that makes an empty `backup.volume` writable. It stays suspended until a backup pod resumes it. */
     backupVolume: string;
-    /** The PodTemplate from which `npm run backup -- --list` creates a pod. */
+    /** The suspended Job that `npm run backup -- --list` copies. */
     backupList: string;
     /** The Job that takes a backup before a rollback. It stays suspended until the restore Job resumes it. */
     safetyBackup: string;

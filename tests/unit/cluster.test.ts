@@ -76,7 +76,7 @@ describe("EtcdCluster", () => {
                 "kubernetes:batch/v1:Job etcd-before-change",
                 "kubernetes:core/v1:ConfigMap etcd-backup",
                 `kubernetes:core/v1:ConfigMap etcd-scripts-${hashOf(scriptsFor("backup"))}`,
-                "kubernetes:core/v1:PodTemplate etcd-backup-list",
+                "kubernetes:batch/v1:Job etcd-backup-list",
                 "kubernetes:core/v1:ServiceAccount etcd-backup",
                 "kubernetes:rbac.authorization.k8s.io/v1:Role etcd-backup",
                 "kubernetes:rbac.authorization.k8s.io/v1:RoleBinding etcd-backup",

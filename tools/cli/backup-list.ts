@@ -17,6 +17,8 @@ const LIMITS = { start: 180_000, finish: 900_000, poll: 1000 };
 type Limits = typeof LIMITS;
 
 const CONTAINER = "list-backups";
+/** Kubernetes adds these to the pod template of a Job, and refuses them in another Job. */
+const CONTROLLER_LABEL = /^(batch\.kubernetes\.io\/)?(controller-uid|job-name)$/;
 const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 
 export function listBackups(choice: StackChoice): Promise<number> {
@@ -71,15 +73,26 @@ async function succeeding(call: ReturnType<Kubectl>, action: string): Promise<st
     return stdout;
 }
 
+/** The pod template of the suspended Job `name`. A stack that was last updated by an earlier version has a PodTemplate instead. */
 async function readTemplate(kubectl: Kubectl, name: string, upCommand: string): Promise<V1PodTemplate> {
-    const call = kubectl("get", "podtemplate", name, "--ignore-not-found", "--output", "json");
-    const json = await succeeding(call, `read PodTemplate ${name}`);
-    if (json.trim() === "") {
+    const read = (kind: string) => kubectl("get", kind, name, "--ignore-not-found", "--output", "json");
+    const job = await succeeding(read("job"), `read Job ${name}`);
+    if (job.trim() !== "") {
+        const { metadata, spec } = JSON.parse(job) as V1Job;
+        const { metadata: podMetadata, spec: podSpec } = spec!.template;
+        const labels = Object.entries(podMetadata?.labels ?? {}).filter(([key]) => !CONTROLLER_LABEL.test(key));
+        return {
+            metadata,
+            template: { metadata: { ...podMetadata, labels: Object.fromEntries(labels) }, spec: podSpec },
+        };
+    }
+    const { stdout: template } = await read("podtemplate");
+    if (template.trim() === "") {
         throw new Error(
-            `PodTemplate ${name} does not exist. Set backup to the store that you want to list, then run ${upCommand}. See docs/backups.md, 'Enable backups'.`,
+            `Job ${name} does not exist. Set backup to the store that you want to list, then run ${upCommand}. See docs/backups.md, 'Enable backups'.`,
         );
     }
-    return JSON.parse(json) as V1PodTemplate;
+    return JSON.parse(template) as V1PodTemplate;
 }
 
 /** The deadline and the TTL remove the Job if this process is killed. */

@@ -14,7 +14,7 @@ import { workload } from "../shared/workload";
 import { storeCheckJob } from "./check";
 import { backupCronJob } from "./cron-job";
 import { backupGate, beforeChangeJob } from "./gate";
-import { backupListTemplate } from "./list";
+import { backupListJob } from "./list";
 import { backupMetrics, backupMetricsPolicy } from "./metrics";
 import { backupAccess, restoreAccess } from "./rbac";
 import { restoreJob, safetyBackupJob } from "./restore";
@@ -46,12 +46,9 @@ type BuildWorkload<T> = (options: EtcdOptions, backup: Backup, scripts: Scripts,
 /** Returns a function that builds the manifest of a backup workload. They all have the same inputs. */
 const workloadsOf =
     (options: EtcdOptions, token: pulumi.Output<string>) =>
-    <T extends object>(name: keyof Names, build: BuildWorkload<T>, body?: "template"): T =>
-        workload(
-            options,
-            namesOf(options.name)[name],
-            (plain) => build(plain, plain.backup!, scriptsFor("backup"), token),
-            body,
+    <T extends object>(name: keyof Names, build: BuildWorkload<T>): T =>
+        workload(options, namesOf(options.name)[name], (plain) =>
+            build(plain, plain.backup!, scriptsFor("backup"), token),
         );
 
 /** Each list is empty if its resource is not needed. */
@@ -88,10 +85,7 @@ export function registerBackups(
         );
     }
     const dependsOn = [...prerequisites, ...own];
-    new k8s.core.v1.PodTemplate(`${name}-backup-list`, manifest("backupList", backupListTemplate, "template"), {
-        parent,
-        dependsOn,
-    });
+    new k8s.batch.v1.Job(`${name}-backup-list`, manifest("backupList", backupListJob), { parent, dependsOn });
     new k8s.apps.v1.Deployment(`${name}-backup-metrics`, manifest("backupMetrics", backupMetrics), {
         parent,
         dependsOn,

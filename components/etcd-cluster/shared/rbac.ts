@@ -59,9 +59,12 @@ export function registerAccess(
     { account, role, binding }: Access,
     parent: pulumi.Resource,
 ): pulumi.Resource[] {
+    const created = new k8s.rbac.v1.Role(name, role, { parent });
+    // Without the verb `bind`, Kubernetes accepts a binding only if its Role exists. An unknown value makes a preview skip the dry run.
+    const roleRef = created.id.apply(() => binding.roleRef);
     return [
         ...(account ? [new k8s.core.v1.ServiceAccount(name, account, { parent })] : []),
-        new k8s.rbac.v1.Role(name, role, { parent }),
-        new k8s.rbac.v1.RoleBinding(name, binding, { parent }),
+        created,
+        new k8s.rbac.v1.RoleBinding(name, { ...binding, roleRef }, { parent }),
     ];
 }

@@ -6,6 +6,7 @@ import * as os from "os";
 import * as path from "path";
 
 import { changed, EtcdStack } from "../../support/e2e/stack";
+import { makeClusterAdmin } from "../../support/e2e/team";
 import { ApiServer } from "../../support/shell/api";
 import { onSharedStack } from "../../support/e2e/shared-stack";
 
@@ -66,7 +67,7 @@ describe("engine behaviour", () => {
             await other.start();
             await onSharedStack(async (stack) => {
                 // The first file sets the current context.
-                const KUBECONFIG = [other.kubeconfig, process.env.TEST_KUBECONFIG].join(path.delimiter);
+                const KUBECONFIG = [other.kubeconfig, stack.kubeconfig].join(path.delimiter);
                 const switched = stack.withEnvironment({ KUBECONFIG });
                 for (const outcome of [await switched.up(), await switched.up("--refresh")]) {
                     assert.ok(outcome.ok, outcome.text);
@@ -99,6 +100,8 @@ describe("engine behaviour", () => {
 
                 await stack.unset("kubernetes:context");
                 assert.match((await switched.preview()).text, reason);
+                // An account cannot tell that a namespace in which it has no role is missing.
+                await makeClusterAdmin(stack.namespace);
                 const warned = await stack.preview();
                 assert.ok(warned.ok, warned.text);
                 assert.match(

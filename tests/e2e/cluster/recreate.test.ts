@@ -27,7 +27,7 @@ describe("destroy and recreate", () => {
                 "name",
             );
             assert.deepEqual(
-                kept.split("\n").filter((name) => !/kube-root-ca.crt|serviceaccount\/default/.test(name)),
+                kept.split("\n").filter((name) => !/kube-root-ca.crt|serviceaccount\/default|deployer/.test(name)),
                 [
                     "persistentvolumeclaim/datadir-infra-etcd-cluster-0",
                     "persistentvolumeclaim/datadir-infra-etcd-cluster-1",
@@ -89,7 +89,7 @@ async function destroyed(stack: EtcdStack): Promise<void> {
     const users = [{ name: "nobody", user: {} }];
     const current = { "current-context": "elsewhere", clusters: [cluster], contexts: [context], users };
     fs.writeFileSync(elsewhere, JSON.stringify(current));
-    const KUBECONFIG = [elsewhere, process.env.TEST_KUBECONFIG].join(path.delimiter);
+    const KUBECONFIG = [elsewhere, stack.kubeconfig].join(path.delimiter);
     const outcome = await stack.withEnvironment({ KUBECONFIG }).destroy();
     assert.ok(outcome.ok, outcome.text);
 }

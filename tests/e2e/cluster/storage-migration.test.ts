@@ -7,6 +7,7 @@ import { hashOfData, seed } from "../../support/e2e/data";
 import { loseDiskOf } from "../../support/e2e/disks";
 import { EtcdView } from "../../support/e2e/etcd";
 import { EtcdStack } from "../../support/e2e/stack";
+import { makeClusterAdmin } from "../../support/e2e/team";
 import { withVolumes } from "../../support/e2e/static-volumes";
 import { typed } from "../../support/runbook";
 import { waitFor } from "../../support/shell/wait";
@@ -28,6 +29,7 @@ async function assertMoved(stack: EtcdStack, count: number): Promise<void> {
 async function migrate(stack: EtcdStack, view: EtcdView): Promise<void> {
     const writer = view.writer();
     try {
+        await makeClusterAdmin(stack.namespace);
         await stack.configure({ storageClass: "manual", storageSelector: LABELS, storageSize: "900Mi" });
         const [confirm] = /pulumi config set .*confirmStorageMigration .*/.exec((await stack.preview()).text)!;
         await typed(stack, `${confirm}\n`);

@@ -1,4 +1,5 @@
 // The lifecycle of one cluster with real data, using the documented commands. Each step builds on the previous one.
+// Pulumi has exactly the permissions of examples/deployer-role.yaml.
 import assert from "assert";
 import * as fs from "fs";
 import * as path from "path";
@@ -51,7 +52,7 @@ describe("a cluster with 60 MB of data", function () {
 
     before(async () => {
         [stack] = await Promise.all([
-            EtcdStack.create({ clients: { orders: ORDERS, leaked: ORDERS } }),
+            EtcdStack.create({ clients: { orders: ORDERS, leaked: ORDERS } }, "etcd-deployer"),
             bucket.start(),
         ]);
         await bucket.giveKeysTo(stack.namespace);
@@ -66,6 +67,8 @@ describe("a cluster with 60 MB of data", function () {
     after(() => Promise.all([application?.stop(), stack?.remove(), bucket.remove()]));
 
     it("is created", async () => {
+        const preview = await stack.preview();
+        assert.ok(preview.ok, preview.text);
         await stack.upped();
         view = await EtcdView.of(stack);
         await view.complete(3);

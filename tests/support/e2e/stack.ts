@@ -1,5 +1,5 @@
 // Runs the real program with the real Pulumi engine on a real Kubernetes, with one stack and one namespace per test.
-// Config and state are in a temporary directory, so the checkout stays unchanged. Results are read from the engine's
+// Pulumi has permissions only in that namespace. Config and state are in a temporary directory, so the checkout stays unchanged. Results are read from the engine's
 // event log.
 import { execFile, spawn } from "child_process";
 import * as crypto from "crypto";
@@ -9,6 +9,7 @@ import * as path from "path";
 
 import { feed } from "../../../tools/support/run";
 import { follow, kubectl } from "./kubectl";
+import { createTeam, type DeployerRole } from "./team";
 
 const CHECKOUT = path.join(__dirname, "../../..");
 /** Another directory shows that a new test fails with an earlier version of the program. */
@@ -35,17 +36,21 @@ export type Settings = Record<string, string | number | Record<string, unknown>>
 
 export class EtcdStack {
     private readonly directory = fs.mkdtempSync(path.join(os.tmpdir(), "etcd-stack-"));
+    /** The deployer's kubeconfig. */
+    readonly kubeconfig = path.join(this.directory, "kubeconfig");
     private env: NodeJS.ProcessEnv;
     private program = PROGRAM;
 
     private constructor(
         readonly namespace: string,
         readonly name = "infra-etcd-cluster",
+        private readonly role: DeployerRole = "admin",
     ) {
         const state = path.join(this.directory, "state");
         fs.mkdirSync(state);
         this.env = {
             ...process.env,
+            KUBECONFIG: this.kubeconfig,
             PULUMI_BACKEND_URL: `file://${state}`,
             PULUMI_CONFIG_PASSPHRASE: "test",
             PULUMI_OPTION_CONFIG_FILE: path.join(this.directory, "Pulumi.test.yaml"),
@@ -56,22 +61,22 @@ export class EtcdStack {
     }
 
     /** Creates a namespace that admits only restricted pods, and an empty stack for it. */
-    static async create(settings: Settings = {}): Promise<EtcdStack> {
+    static async create(settings: Settings = {}, role?: DeployerRole): Promise<EtcdStack> {
         const namespace = `etcd-${crypto.randomBytes(4).toString("hex")}`;
-        const stack = new EtcdStack(namespace);
+        const stack = new EtcdStack(namespace, undefined, role);
         await stack.createNamespace();
         await stack.init(settings);
         return stack;
     }
 
-    async createNamespace(): Promise<void> {
-        await kubectl("create", "namespace", this.namespace);
-        await kubectl("label", "namespace", this.namespace, "pod-security.kubernetes.io/enforce=restricted");
+    createNamespace(): Promise<void> {
+        return createTeam(this.namespace, this.role, this.kubeconfig);
     }
 
     /** Another stack in the same namespace, whose cluster is called `name`. */
     async sibling(name: string, settings: Settings): Promise<EtcdStack> {
         const stack = new EtcdStack(this.namespace, name);
+        fs.copyFileSync(this.kubeconfig, stack.kubeconfig);
         await stack.init({ name, ...settings });
         return stack;
     }
@@ -155,12 +160,12 @@ export class EtcdStack {
         return this.operate("up", ["--yes", "--skip-preview", ...args]);
     }
 
-    refresh(): Promise<Outcome> {
-        return this.operate("refresh", ["--yes", "--skip-preview"]);
+    refresh(...args: string[]): Promise<Outcome> {
+        return this.operate("refresh", ["--yes", "--skip-preview", ...args]);
     }
 
-    destroy(): Promise<Outcome> {
-        return this.operate("destroy", ["--yes", "--skip-preview"]);
+    destroy(...args: string[]): Promise<Outcome> {
+        return this.operate("destroy", ["--yes", "--skip-preview", ...args]);
     }
 
     /** Previews a refresh or a destroy. */

@@ -57,7 +57,12 @@ describe("the table of backups", () => {
 });
 
 describe("the Job that lists the backups", () => {
-    const TEMPLATE = { metadata: { labels: { app: "etcd-backup" } }, template: { spec: { restartPolicy: "Never" } } };
+    const TEMPLATE = {
+        metadata: { labels: { app: "etcd-backup" } },
+        template: { metadata: { labels: { app: "etcd-backup" } }, spec: { restartPolicy: "Never" } },
+    };
+    const labels = { app: "etcd-backup", "job-name": "db-backup-list", "batch.kubernetes.io/controller-uid": "1" };
+    const JOB = { metadata: TEMPLATE.metadata, spec: { template: { ...TEMPLATE.template, metadata: { labels } } } };
     const ok = (output: object | string = ""): Outcome => ({
         status: 0,
         stdout: typeof output === "string" ? output : JSON.stringify(output),
@@ -72,7 +77,7 @@ describe("the Job that lists the backups", () => {
     /** `answers` are by the start of the command; the last one repeats. Asserts that a created Job is deleted last. */
     async function run(answers: Record<string, (Outcome | (() => Outcome))[]>, limit = 30_000, statefulSet = "db") {
         const script = {
-            ...{ "get podtemplate": [ok(TEMPLATE)], create: [ok()], "get pods": [pod("Succeeded")] },
+            ...{ "get job": [ok(JOB)], create: [ok()], "get pods": [pod("Succeeded")] },
             ...{ "get events": [NONE], logs: [ok("the log")], delete: [ok()], ...answers },
         };
         const calls: string[] = [];
@@ -105,11 +110,11 @@ describe("the Job that lists the backups", () => {
         return { result, said, calls, job: job! };
     }
 
-    it("runs the PodTemplate once, survives an API server outage, and returns the log", async () => {
+    it("runs a copy of the suspended Job, survives an API server outage, and returns the log", async () => {
         const pods = [NONE, pod("Pending"), error("connection refused"), pod("Running"), pod("Succeeded")];
         const { result, calls, job } = await run({ "get pods": pods });
         assert.equal(result, "the log");
-        assert.match(calls[0]!, /^get podtemplate db-backup-list /);
+        assert.match(calls[0]!, /^get job db-backup-list /);
         assert.equal(calls.at(-2), "logs the-pod --container list-backups");
         const limits = { backoffLimit: 0, activeDeadlineSeconds: 120, ttlSecondsAfterFinished: 300 };
         assert.deepEqual(job.spec, { ...limits, template: TEMPLATE.template });
@@ -119,9 +124,14 @@ describe("the Job that lists the backups", () => {
         assert.ok((await run({}, 30_000, "x".repeat(45))).job.metadata.name.length <= 63);
     });
 
-    it("is not created without the PodTemplate", async () => {
-        const { result, job } = await run({ "get podtemplate": [ok()] });
-        assert.match(result, /^error: PodTemplate db-backup-list does not exist\. Set backup .* run pulumi up/);
+    it("uses the PodTemplate of a stack that was not upgraded", async () => {
+        const { job } = await run({ "get job": [ok()], "get podtemplate": [ok(TEMPLATE)] });
+        assert.deepEqual((job.spec as { template: object }).template, TEMPLATE.template);
+    });
+
+    it("is not created without a template", async () => {
+        const { result, job } = await run({ "get job": [ok()], "get podtemplate": [error("Forbidden")] });
+        assert.match(result, /^error: Job db-backup-list does not exist\. Set backup .* run pulumi up/);
         assert.equal(job, undefined);
     });
 

@@ -29,7 +29,7 @@ const KUBECTL = `#!/bin/sh
 echo "kubectl $(cat "\${KUBECONFIG%%:*}") $*" >>"$HOME/calls"
 case $* in
     *members.sh) printf 'NAME ID ROLE VERSION DB-SIZE HEALTH\\ndb-0 a1 leader 3.6.16 1MB healthy\\n' ;;
-    *'get podtemplate'*) echo '{"template":{"spec":{}}}' ;;
+    *'get job '*'-backup-list '*) echo '{"spec":{"template":{}}}' ;;
     *'create --filename -') cat >"$HOME/job" ;;
     *job-name=db-list-*) echo '{"items":[{"metadata":{"name":"a"},"status":{"phase":"Succeeded"}}]}' ;;
     *' logs '*) cat "$HOME/log" ;;

@@ -38,7 +38,6 @@ async function stack(store: Store, args: EtcdClusterArgs = {}) {
         ...mapValues(inputs("Job"), ({ spec }) => spec.template),
         ...mapValues(inputs("Deployment"), ({ spec }) => spec.template),
         ...mapValues(inputs("CronJob"), ({ spec }) => spec.jobTemplate.spec.template),
-        ...mapValues(inputs("PodTemplate"), ({ template }) => template),
     };
     delete pods.rollout;
     return {
@@ -306,7 +305,7 @@ describe("the order of backup resources", () => {
         const { waitsFor } = await order(VOLUME);
         assert.deepEqual(waitsFor("StatefulSet", "etcd"), ["backup-gate", "backup-volume", "before-change"]);
         assert.deepEqual(waitsFor("Job", "rollout"), ["backup-volume", "restore", "safety-backup"]);
-        assert.deepEqual(waitsFor("PodTemplate", "backup-list"), ["backup-volume"]);
+        assert.deepEqual(waitsFor("Job", "backup-list"), ["backup-volume"]);
         assert.ok(waitsFor("Job", "backup-check").includes("backup-volume"));
     });
 

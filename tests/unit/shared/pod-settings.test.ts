@@ -58,7 +58,7 @@ async function templates(args: EtcdClusterArgs = {}): Promise<{ members: any; jo
     const of = (type: string) =>
         objects.filter((each) => each.type.endsWith(type)).map((each) => templateOf(each.inputs));
     const [members] = of(":StatefulSet");
-    const jobs = [...of(":Job"), ...of(":CronJob"), ...of(":Deployment"), ...of(":PodTemplate")];
+    const jobs = [...of(":Job"), ...of(":CronJob"), ...of(":Deployment")];
     assert.equal(jobs.length + 1, objects.length, "a workload of an unexpected kind");
     return { members, jobs, all: [members, ...jobs] };
 }

@@ -4,6 +4,7 @@ import assert from "assert";
 import { PROVISIONER } from "../../../../tools/dev-cluster/kubernetes/addons";
 import { hashOfData, seed } from "../../../support/e2e/data";
 import { kubectl, kubectlWith } from "../../../support/e2e/kubectl";
+import { makeClusterAdmin } from "../../../support/e2e/team";
 import { runbook, typed } from "../../../support/runbook";
 import { waitFor } from "../../../support/shell/wait";
 import type { Case } from "../case";
@@ -12,7 +13,9 @@ import { nameOf, podInstances } from "../pods";
 import { watched } from "../rollouts";
 import type { World } from "../world";
 
-function createFastClass(): Promise<string> {
+/** Creates the class `fast`, and gives the deployer the permissions that a migration needs. */
+async function prepareMigration({ stack }: World): Promise<string> {
+    await makeClusterAdmin(stack.namespace);
     const storageClass = {
         apiVersion: "storage.k8s.io/v1",
         kind: "StorageClass",
@@ -65,7 +68,7 @@ export const STORAGE_MIGRATION: Case[] = [
         alone: true,
         run: async (world) => {
             const { stack, view } = world;
-            await createFastClass();
+            await prepareMigration(world);
             // With the 20 MB of every case, which these keys overwrite.
             const hash = await seed(view, 180);
             const old = await pvcs(world, ".spec.volumeName");
@@ -100,7 +103,7 @@ export const STORAGE_MIGRATION: Case[] = [
         alone: true,
         run: async (world) => {
             const { stack } = world;
-            await createFastClass();
+            await prepareMigration(world);
             await stack.configure({ storageClass: "missing", confirmStorageMigration: "1Gi@missing" });
             await failsHarmlessly(world, /test volume cannot be provisioned.*"missing" not found/);
             await failsHarmlessly(
@@ -156,7 +159,7 @@ export const STORAGE_MIGRATION: Case[] = [
         alone: true,
         run: async (world) => {
             const { stack } = world;
-            await createFastClass();
+            await prepareMigration(world);
             await stack.configure({ storageClass: "fast", confirmStorageMigration: "1Gi@fast" });
             const checkPod = () => stack.kubectl("get", "pods", "-l", `job-name=${stack.name}-storage`, "-o", "name");
             const interruptCheck = async () => {

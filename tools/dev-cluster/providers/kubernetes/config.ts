@@ -116,10 +116,11 @@ function select(config: KubeConfig, settings: Settings): void {
     }
 }
 
-/** Returns the API server URL for these settings, or undefined if it cannot be determined. */
-export function serverOf(settings: Settings): string | undefined {
+/** Returns the selected cluster entry of the `kubeconfig` setting, without its name. Undefined if there is none. */
+export function storedClusterOf(settings: Settings): object | undefined {
     try {
-        return loadKubeConfig(settings).getCurrentCluster()?.server;
+        const cluster = settings.kubeconfig === undefined ? null : loadKubeConfig(settings).getCurrentCluster();
+        return cluster ? { ...cluster, name: undefined } : undefined;
     } catch {
         return undefined;
     }

@@ -9,6 +9,7 @@ import { readiness } from "./ready";
 import { buildState } from "./state";
 import { findType } from "./types";
 import { waitFor, WaitError } from "./wait";
+import { requireWatchAccess } from "./watch-access";
 
 const READY_SECONDS = 600;
 
@@ -58,6 +59,7 @@ export async function awaitReady(
     if (!judge) {
         return;
     }
+    await requireWatchAccess(target);
     const seconds = timeoutSeconds(request.timeout, inputs, READY_SECONDS);
     const waiting = { urn: request.urn, log: context.log, seconds, cancelled: context.cancelled };
     const subject = {

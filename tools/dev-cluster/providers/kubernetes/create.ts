@@ -55,11 +55,14 @@ function isUnknownType(error: unknown): boolean {
 
 /**
  * Errors that a dry run can cause by itself, because earlier steps have not yet changed the object or its namespace.
+ * The official provider tolerates no other missing object, such as the Role of a RoleBinding.
  */
 function dryRunCannotTell(error: unknown): boolean {
     return (
         error instanceof ApiError &&
-        ([403, 404].includes(error.status) || error.status === 409 || /field is immutable/.test(error.message))
+        ([403, 409].includes(error.status) ||
+            isUnknownType(error) ||
+            /field is immutable|^namespaces ".*" not found$/.test(error.message))
     );
 }
 

@@ -1,11 +1,12 @@
 // A stand-in for the official Kubernetes provider, for machines that cannot download it. It copies the official
 // behavior for a few resource types, and rejects everything else with an explicit error.
+import { isDeepStrictEqual } from "node:util";
 import type { Change, Checked, Difference, Provider, Request } from "../shared/provider";
 import { serveProvider } from "../shared/serve-provider";
 import { isProperties, omit, type PlainObject, type Properties, reveal } from "../shared/values";
 import { withName } from "./annotations";
 import { type Cluster, connect } from "./cluster";
-import { configFailures, parseSettings, serverOf, type Settings } from "./config";
+import { configFailures, parseSettings, storedClusterOf, type Settings } from "./config";
 import type { Context } from "./context";
 import { create } from "./create";
 import { diff } from "./diff";
@@ -39,7 +40,8 @@ function check(request: Request, cluster: Cluster): Checked {
 }
 
 /**
- * Switching to another cluster replaces every resource. New connection settings for the same cluster replace nothing.
+ * Like the official provider, replaces every resource if anything in the selected cluster entry of a stored kubeconfig changes,
+ * unless `clusterIdentifier` stays the same.
  */
 function diffConfig(olds: Properties, news: Properties): Difference {
     const changes: Record<string, Change> = {};
@@ -61,9 +63,9 @@ function otherCluster(before: Settings, after: Settings): string[] {
     if (before.clusterIdentifier && after.clusterIdentifier) {
         return before.clusterIdentifier === after.clusterIdentifier ? [] : ["clusterIdentifier"];
     }
-    const servers = [serverOf(before), serverOf(after)];
-    const known = servers.every((server) => server !== undefined);
-    return known && servers[0] !== servers[1] ? ["kubeconfig", "context", "cluster"] : [];
+    const entries = [before, after].map(storedClusterOf);
+    const known = entries.every((entry) => entry !== undefined);
+    return known && !isDeepStrictEqual(entries[0], entries[1]) ? ["kubeconfig", "context", "cluster"] : [];
 }
 
 serveProvider((log) => {
