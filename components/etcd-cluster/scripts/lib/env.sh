@@ -10,7 +10,8 @@ set -eu
 # MARKER_NAME is the name of the cluster-state ConfigMap.
 : "${MARKER_NAME:?}" "${REQUEST_NAME:?}" "${INITIAL_CLUSTER_TOKEN:?}"
 
-# busybox wget ignores NO_PROXY, and would reach this pod's own etcd through the proxy.
+# A proxy that the platform injects is only for the backup store. busybox wget ignores NO_PROXY.
+export PLATFORM_NO_PROXY="${PLATFORM_NO_PROXY-${NO_PROXY:-${no_proxy:-}}}" NO_PROXY='*'
 unset http_proxy
 DATA_ROOT=${DATA_ROOT:-/var/run/etcd}     # the persistent volume
 STATE_DIR=${STATE_DIR:-/state}            # in memory, lives as long as the pod

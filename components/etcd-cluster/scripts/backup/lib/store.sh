@@ -45,17 +45,21 @@ store_use_identity() {
     export RCLONE_CONFIG_STORE_ENV_AUTH=true
 }
 
-# store_use_proxy: sends requests through the proxy, except those for the API server and for the node's credential services.
+# store_use_proxy: sends requests through the store's proxy, or else the platform's, except those for the API server and for the
+# node's credential services.
 store_use_proxy() {
     local url
     url=$(store_secret proxy-url) || url=${STORE_PROXY:-}
-    if [ -z "$url" ]; then return 0; fi
+    export NO_PROXY="${KUBERNETES_SERVICE_HOST:-},169.254.0.0/16,fd00:ec2::/32,metadata.google.internal"
+    if [ -z "$url" ]; then
+        NO_PROXY=$NO_PROXY,$PLATFORM_NO_PROXY
+        return
+    fi
     # rclone would take a part of a malformed URL for the host, or use no proxy at all.
     if ! printf '%s\n' "$url" | grep -Eqx "([a-z0-9]+://)?(([[:alnum:]._:~!\$&()*+,;=@-]|%[[:xdigit:]]{2})+@)?[][[:alnum:]._:-]+/?"; then
         step_fail store "backup.proxy, or proxy-url in the store's Secret, must have the form http://USER:PASSWORD@HOST:PORT. Percent-encode special characters in the password"
     fi
     export HTTPS_PROXY="$url" HTTP_PROXY="$url"
-    export NO_PROXY="${KUBERNETES_SERVICE_HOST:-},169.254.0.0/16,fd00:ec2::/32,metadata.google.internal"
 }
 
 # store_load_s3_keys: loads the access key and the optional session token.
