@@ -28,7 +28,7 @@ export function etcdContainer(
         imagePullPolicy: options.imagePullPolicy,
         command: scriptCommand("member/start.sh"),
         env: [
-            ...scriptEnvironment(options, initialClusterToken),
+            ...scriptEnvironment(options, initialClusterToken, "/scripts/bin:"),
             // Shown in the message after an OOM kill.
             {
                 name: "MEMORY_LIMIT_MIB",

@@ -1,9 +1,10 @@
-#!/bin/sh
-# Runs etcdctl as root. Usage: kubectl exec POD -c etcd -- /toolbox/sh /scripts/etcdctl.sh endpoint status --cluster -w table
+#!/toolbox/sh
+# shellcheck shell=sh
+# Runs etcdctl as root. Usage: kubectl exec POD -- etcdctl endpoint status --cluster -w table
 #
 # It takes etcdctl's arguments in every TLS mode, and passes on standard input and the exit status. By default it connects to this
 # pod's etcd. The password is passed in the environment, never in the arguments; a cluster with auth disabled ignores it. --user,
-# --password, --endpoints and the certificate options override the defaults.
+# --password, --endpoints, their variables and the certificate options override the defaults.
 set -eu
 
 SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
@@ -16,11 +17,11 @@ main() {
     if is_given cacert "$@"; then unset ETCDCTL_CACERT; fi
     if is_given cert "$@"; then unset ETCDCTL_CERT; fi
     if is_given key "$@"; then unset ETCDCTL_KEY; fi
-    if ! is_given user "$@"; then
+    if [ -z "${ETCDCTL_USER:-}" ] && ! is_given user "$@"; then
         export ETCDCTL_USER=root
         if ! is_given password "$@"; then find_password; fi
     fi
-    if ! is_given endpoints "$@"; then export ETCDCTL_ENDPOINTS="$LOCAL_CLIENT_URL"; fi
+    if ! is_given endpoints "$@"; then export ETCDCTL_ENDPOINTS="${ETCDCTL_ENDPOINTS:-$LOCAL_CLIENT_URL}"; fi
     exec etcdctl "$@"
 }
 

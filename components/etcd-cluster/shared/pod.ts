@@ -75,11 +75,12 @@ export const POD_UID = fromField("POD_UID", "metadata.uid");
 
 /**
  * The variables that scripts/lib/env.sh requires. None depends on the number of members. None starts with ETCD_,
- * because etcd would read or log it.
+ * because etcd would read or log it. `pathPrefix` is for commands that users run in the pod.
  */
 export function scriptEnvironment(
     options: EtcdOptions,
     initialClusterToken: pulumi.Input<string>,
+    pathPrefix = "",
 ): k8s.types.input.core.v1.EnvVar[] {
     const names = namesOf(options.name);
     const { rootPasswordSecretKey: passwordKey } = options;
@@ -92,7 +93,7 @@ export function scriptEnvironment(
         { name: "MARKER_NAME", value: names.clusterState },
         { name: "REQUEST_NAME", value: names.recoveryRequest },
         { name: "INITIAL_CLUSTER_TOKEN", value: initialClusterToken },
-        { name: "PATH", value: "/toolbox:/usr/local/bin:/usr/local/sbin:/usr/bin:/usr/sbin:/bin:/sbin" },
+        { name: "PATH", value: `${pathPrefix}/toolbox:/usr/local/bin:/usr/local/sbin:/usr/bin:/usr/sbin:/bin:/sbin` },
         { name: "HOME", value: "/state" },
         ...(options.tls === "off" ? [] : [{ name: "TLS_DIR", value: TLS_DIR }]),
         ...tlsMigrationVariables(options),

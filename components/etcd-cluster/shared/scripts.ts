@@ -76,7 +76,11 @@ export function scriptsVolume(options: EtcdOptions, scripts: Scripts): k8s.types
         configMap: {
             name: scriptsName(options.name, hashOf(scripts)),
             defaultMode: 0o555,
-            items: Object.keys(scripts).map((file) => ({ key: keyOf(file), path: file })),
+            items: [
+                ...Object.keys(scripts).map((file) => ({ key: keyOf(file), path: file })),
+                // Without a login, the real etcdctl calls a healthy cluster unhealthy.
+                ...("etcdctl.sh" in scripts ? [{ key: "etcdctl.sh", path: "bin/etcdctl" }] : []),
+            ],
         },
     };
 }

@@ -13,6 +13,7 @@ set -eu
 # A proxy that the platform injects is only for the backup store. busybox wget ignores NO_PROXY.
 export PLATFORM_NO_PROXY="${PLATFORM_NO_PROXY-${NO_PROXY:-${no_proxy:-}}}" NO_PROXY='*'
 unset http_proxy
+PATH=${PATH#/scripts/bin:}                # users find etcdctl.sh there under the name etcdctl
 DATA_ROOT=${DATA_ROOT:-/var/run/etcd}     # the persistent volume
 STATE_DIR=${STATE_DIR:-/state}            # in memory, lives as long as the pod
 SECRETS_DIR=${SECRETS_DIR:-/secrets}
