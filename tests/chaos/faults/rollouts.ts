@@ -1,6 +1,7 @@
 /** Observes a rollout from outside: when each pod restarted, and which client failures the restarts explain. */
 import assert from "assert";
 
+import { underBusyClient } from "../../support/e2e/busy-client";
 import { sleep } from "../../support/shell/wait";
 import { clock } from "./history";
 import { isTimeout, type Failure } from "./tally";
@@ -22,7 +23,7 @@ export interface Watched {
     restarts: Restart[];
 }
 
-/** Polls the pods until `work` finishes. */
+/** Polls the pods until `work` finishes, under a load with which restarted members need a snapshot. */
 export async function watched(world: World, work: () => Promise<unknown>): Promise<Watched> {
     const seen: Watched = { fewest: world.replicas, order: [], restarts: [] };
     const uids = new Map((await world.view.pods()).map(({ name, uid }) => [name, uid]));
@@ -54,7 +55,7 @@ export async function watched(world: World, work: () => Promise<unknown>): Promi
         }
         await look();
     })();
-    await work().finally(() => (running = false));
+    await underBusyClient(world.view, work).finally(() => (running = false));
     await watch;
     return seen;
 }

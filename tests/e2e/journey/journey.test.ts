@@ -9,6 +9,7 @@ import { Bucket } from "../../support/bucket";
 import { Worker } from "../../support/clients/worker";
 import { type ApplicationSecret, mountSecret, secretOf } from "../../support/e2e/application-secret";
 import { backUp, loseAllVolumes, restoreLatest, unsetRestore } from "../../support/e2e/backups";
+import { underBusyClient } from "../../support/e2e/busy-client";
 import { hashOfData, seed } from "../../support/e2e/data";
 import { loseDiskOf, volumeOf } from "../../support/e2e/disks";
 import { EtcdView } from "../../support/e2e/etcd";
@@ -33,7 +34,7 @@ describe("a cluster with 60 MB of data", function () {
     /** Runs `work` while clients write. No acknowledged write may be lost, and the application must keep working. */
     async function underLoad(work: () => Promise<unknown>): Promise<void> {
         const writer = new Writer(() => [view.endpoint], view.password, `w/${Date.now()}/`, "root", 100);
-        await work().finally(() => writer.stop());
+        await underBusyClient(view, work).finally(() => writer.stop());
         assert.deepEqual((await application.check()).faults, [], application.report);
         assert.ok(writer.acknowledged.size > 0);
         assert.deepEqual(await writer.lost(view.endpoint), []);

@@ -3,6 +3,7 @@ import assert from "assert";
 
 import { resolve } from "../../../../components/etcd-cluster/config/options";
 import { servedTo } from "../../../support/certificates";
+import { membersSentASnapshot } from "../../../support/e2e/busy-client";
 import { seed } from "../../../support/e2e/data";
 import { EtcdView } from "../../../support/e2e/etcd";
 import { kubectlWith } from "../../../support/e2e/kubectl";
@@ -48,6 +49,7 @@ export const TLS_MIGRATION: Case[] = [
             const plain = world.view;
             const first = await watched(world, () => typed(stack, begin!));
             assert.deepEqual(await peerSchemes(world), ["https:", "https:", "https:"]);
+            assert.ok((await membersSentASnapshot(world.view)) > 0, "the load was too light");
             assert.match((await stack.preview()).text, /bypasses client certificates/);
 
             // The load has used HTTP until now.

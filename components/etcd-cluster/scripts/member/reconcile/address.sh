@@ -2,7 +2,7 @@
 # shellcheck disable=SC2034 # other modules read these globals
 # Keeps this member's peer URL up to date, and checks that its peers can reach it by name.
 #
-# Sets: CHECKING_SINCE REACHABLE REACHED_SINCE
+# Sets: CHECKING_SINCE REACHABLE REACHED_SINCE VOTER
 
 CONFIRM_SECONDS=${CONFIRM_SECONDS:-3}     # longer than a peer's dial timeout
 REACHABLE=no CHECKING_SINCE='' REACHED_SINCE=''
@@ -14,8 +14,6 @@ address_is_reachable() {
     if [ "$REACHABLE" = yes ]; then return 0; fi
     if [ -n "$(pod_other_ordinals "${STS_REPLICAS:-5}" | text_filter_parallel address_peer_cannot_reach_us)" ]; then
         REACHED_SINCE=''
-        # After a switch to or from TLS, the peers dial a URL that this member no longer serves.
-        if [ -n "${PLAIN_CLIENTS:-}" ]; then address_update_peer_url || true; fi
         log_status "NOT READY: waiting until the other members can reach $POD_NAME by name. With a DNS cache this takes up to 30 s."
     else
         REACHED_SINCE=${REACHED_SINCE:-$(clock_now)}
@@ -37,19 +35,25 @@ address_peer_cannot_reach_us() {
 }
 
 # address_update_peer_url: once per start, updates this member's peer URL if it changed (cluster domain, adoption, TLS). Voters
-# update one at a time, lowest ordinal first, and only while every member has started.
+# update one at a time, lowest ordinal first, and only while every member has started. A member that cannot serve goes first, and
+# asks another voter: it may need a snapshot, which the leader sends to the outdated URL.
 address_update_peer_url() {
     local mine
     if [ -e "$STATE_DIR/url-updated" ]; then return 0; fi
-    etcd_read_members "$LOCAL_CLIENT_URL" || return 1
+    VOTER=$LOCAL_CLIENT_URL
+    if etcd_has_quorum; then
+        etcd_read_members "$VOTER" || return 1
+    else
+        etcd_ask_others "${STS_REPLICAS:-5}" "$(file_read "$DATA_ROOT/cluster-id")" || return 1
+    fi
     mine=$(membership_by_id "$SERVER_ID")
     if [ -z "$mine" ]; then return 1; fi
     if [ "$(membership_field 4 "$mine")" != "$(pod_peer_url "$ORDINAL")" ]; then
         # Succeed, because this can take long during an adoption.
-        if address_lower_ordinal_is_outdated; then return 0; fi
+        if [ "$VOTER" = "$LOCAL_CLIENT_URL" ] && address_lower_ordinal_is_outdated; then return 0; fi
         if address_has_unstarted_member; then return 1; fi
         log "changing the peer URL of member $SERVER_ID from $(membership_field 4 "$mine") to $(pod_peer_url "$ORDINAL")"
-        etcd_ctl "$LOCAL_CLIENT_URL" member update "$SERVER_ID" --peer-urls="$(pod_peer_url "$ORDINAL")" >/dev/null || log "member update: $CTL_ERROR"
+        etcd_ctl "$VOTER" member update "$SERVER_ID" --peer-urls="$(pod_peer_url "$ORDINAL")" >/dev/null || log "member update: $CTL_ERROR"
         return 1
     fi
     file_write "$STATE_DIR/url-updated" yes

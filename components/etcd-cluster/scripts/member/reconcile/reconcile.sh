@@ -49,6 +49,8 @@ reconcile_round() {
     if [ "$CLUSTER_STATE_SEEN" = yes ]; then publish_reconcile; fi
     if ! auth_verify; then
         epoch_reconcile
+        # An outdated peer URL may be why this member cannot serve, or why its peers cannot reach it.
+        address_update_peer_url || true
         return 1
     fi
     epoch_reconcile

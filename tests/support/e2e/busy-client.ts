@@ -1,0 +1,29 @@
+// A client that writes without a pause, so that a restarted member falls behind the raft log and needs a snapshot.
+import { login, put } from "../shell/client";
+import { sleep } from "../shell/wait";
+import type { EtcdView } from "./etcd";
+
+/** About 100 writes a second. It overwrites one key, and retries through any failure: other clients check the results. */
+export async function underBusyClient<T>(view: EtcdView, work: () => Promise<T>): Promise<T> {
+    let running = true;
+    const writing = (async () => {
+        for (let token: string | undefined; running; await sleep(5)) {
+            try {
+                token ??= await login(view.endpoint, view.password);
+                await put(view.endpoint, "busy", "x", token);
+            } catch {
+                token = undefined;
+                await sleep(200);
+            }
+        }
+    })();
+    return work().finally(() => ((running = false), writing));
+}
+
+/** How many members have received a snapshot since they started. */
+export async function membersSentASnapshot(view: EtcdView): Promise<number> {
+    const metrics = (await view.pods()).map(async ({ address }) =>
+        (await fetch(`http://${address}:2381/metrics`)).text(),
+    );
+    return (await Promise.all(metrics)).filter((text) => /^etcd_network_snapshot_receive_success/m.test(text)).length;
+}
