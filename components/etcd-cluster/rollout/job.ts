@@ -14,6 +14,7 @@ import type { EtcdOptions } from "../config/options";
 import { withDefaultResources } from "../config/resources";
 import type { Client } from "../config/settings/client-options";
 import { MAX_REPLICAS } from "../config/settings/members";
+import { confirmationOf } from "../config/storage-target";
 import { AWAITED, ONE_TRY } from "../shared/awaited-job";
 import { migrationVariables } from "../storage/jobs";
 import { certificateObjects } from "../tls/cert-manager";
@@ -65,6 +66,7 @@ export function rolloutJob(
         ...certificateVariables(options),
         ...loginVariables(options, logins),
         ...migrationVariables(options),
+        { name: "STORAGE_TARGET", value: confirmationOf(options) },
         ...(trigger.pvcMetadata === undefined ? [] : [{ name: "PVC_METADATA", value: trigger.pvcMetadata }]),
     ];
     const occasions = [

@@ -3,9 +3,13 @@
 import assert from "assert";
 
 import { PROVISIONER } from "../../../tools/dev-cluster/kubernetes/addons";
+import { hashOfData, seed } from "../../support/e2e/data";
+import { EtcdView } from "../../support/e2e/etcd";
 import { kubectl, kubectlWith } from "../../support/e2e/kubectl";
 import { changed, EtcdStack } from "../../support/e2e/stack";
 import { firstUp } from "../../support/e2e/first-up";
+import { makeClusterAdmin } from "../../support/e2e/team";
+import { typed } from "../../support/runbook";
 
 describe("volumes", () => {
     it("grow under running pods if their StorageClass allows it, and are left alone if it does not", async () => {
@@ -55,4 +59,26 @@ describe("volumes", () => {
             await kubectl("delete", "storageclass", storageClass, "--wait=false");
         }
     });
+
+    it("are replaced by larger ones if their provisioner never expands them", () =>
+        EtcdStack.with({ replicas: 3 }, async (stack) => {
+            await stack.upped();
+            const view = await EtcdView.of(stack);
+            const hash = await seed(view, 5);
+            // The local driver ignores a PVC without this annotation.
+            await stack.kubectl("annotate", "pvc", "--all", "volume.kubernetes.io/storage-provisioner-");
+            await stack.configure({ storageSize: "2Gi" });
+            const stalled = await stack.up();
+            assert.match(stalled.text, /no driver has begun to expand/);
+
+            await makeClusterAdmin(stack.namespace);
+            await typed(
+                stack,
+                /pulumi config set --plaintext confirmStorageMigration \S+ && pulumi up/.exec(stalled.text)![0],
+            );
+            const sizes = await stack.kubectl("get", "pvc", "-l", "app=etcd", "-o", "jsonpath={..capacity.storage}");
+            assert.match(sizes, /^2Gi( 2Gi)+$/);
+            await view.settled(3);
+            assert.equal(await hashOfData(view), hash);
+        }));
 });

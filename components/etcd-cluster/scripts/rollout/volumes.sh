@@ -1,7 +1,8 @@
 #!/bin/sh
 # Replaces the members' volumes during a storage migration, which STORAGE_MIGRATION names. A PVC is outdated if its class, selector
-# or size differs from that of the PVC TEST_VOLUME, to which Kubernetes has applied the same defaults as to a new one. A member
-# that loses its volume joins again by itself. The old PersistentVolumes are retained until all members have moved.
+# or size differs from that of the PVC TEST_VOLUME, to which Kubernetes has applied the same defaults as to a new one, or if its
+# volume was never expanded to that size. A member that loses its volume joins again by itself. The old PersistentVolumes are
+# retained until all members have moved.
 #
 # Sets: no globals
 
@@ -10,18 +11,21 @@ STORAGE_MIGRATION=${STORAGE_MIGRATION:-}
 # volumes_read: writes the outdated PVCs to the file `outdated-pvcs`, highest ordinal first: ORDINAL VOLUME DELETED, where VOLUME is -
 # for an unbound PVC. A PVC that is being deleted counts too, because its pod must still be stopped.
 volumes_read() {
-    local i template names=''
+    local i template small names=''
     : >"$STATE_DIR/outdated-pvcs"
     if [ -z "$STORAGE_MIGRATION" ]; then return 0; fi
     for i in $(pod_ordinals "$MOST_REPLICAS" | sort -rn); do names="$names datadir-$SET_NAME-$i"; done
     template='{{range .items}}{{.metadata.name}} {{or .spec.volumeName "-"}} {{.spec.storageClassName}} {{.spec.selector}}'
-    template=$template' {{.spec.resources.requests.storage}} {{.metadata.deletionTimestamp}}{{"\n"}}{{end}}'
+    template=$template' {{.spec.resources.requests.storage}} {{.metadata.deletionTimestamp}}{{"\n"}}'
+    template=$template'{{if .status.capacity}}{{.metadata.name}} capacity {{.status.capacity.storage}}{{"\n"}}{{end}}{{end}}'
     # shellcheck disable=SC2086 # one word per PVC
     kube get persistentvolumeclaims "$TEST_VOLUME" $names --ignore-not-found -o "go-template=$template" >"$STATE_DIR/pvcs" || return 1
     if ! grep -q "^$TEST_VOLUME " "$STATE_DIR/pvcs"; then abort_with "PersistentVolumeClaim $TEST_VOLUME is missing. Run pulumi up --refresh"; fi
-    awk '{ ordinal = $1; sub(/^.*-/, "", ordinal); volume = $2; deleted = ($NF ~ /Z$/ ? "yes" : "no"); $1 = $2 = "" }
+    small=$(grep '^[^ ]* capacity ' "$STATE_DIR/pvcs" | pvc_smaller_than 3 "$NEW_VOLUME_BYTES" | tr '\n' ' ')
+    awk -v small=" $small" '$2 == "capacity" { next }
+        { is_small = index(small, " " $1 " "); ordinal = $1; sub(/^.*-/, "", ordinal); volume = $2; deleted = ($NF ~ /Z$/ ? "yes" : "no"); $1 = $2 = "" }
         NR == 1 { desired = $0 }
-        $0 != desired { print ordinal, volume, deleted }' "$STATE_DIR/pvcs" >"$STATE_DIR/outdated-pvcs"
+        $0 != desired || is_small { print ordinal, volume, deleted }' "$STATE_DIR/pvcs" >"$STATE_DIR/outdated-pvcs"
 }
 
 # volumes_outdated: prints the desired ordinals whose PVC is outdated. A deleted PVC is lost at its pod's next stop, so while there
