@@ -79,16 +79,34 @@ config:
     description: "Spread members across zones: soft (preferred), hard (a pod stays Pending rather than skew the spread) or none. A change restarts one member at a time."
   podLabels:
     default: {}
-    description: Additional labels of the pods. {} means none. A change restarts one member at a time.
+    description: Additional labels of member and Job pods. {} means none. A change restarts one member at a time.
   podAnnotations:
     default: {}
-    description: Annotations of the pods. They can also enable service mesh injection, which is off by default. {} means none. A change restarts one member at a time.
+    description: Annotations of member and Job pods. {} means none. A change restarts one member at a time.
+  memberLabels:
+    default: {}
+    description: Labels of the member pods only, for example to join a service mesh. {} means none. A change restarts one member at a time.
+  memberAnnotations:
+    default: {}
+    description: Annotations of the member pods only. {} means none. A change restarts one member at a time.
+  memberAffinity:
+    default: {}
+    description: Kubernetes affinity of the member pods only. {} means none. A change restarts one member at a time.
+  jobLabels:
+    default: {}
+    description: Labels of all pods except the members. {} means none. A change is applied in place, without restarts.
+  jobAnnotations:
+    default: {}
+    description: Annotations of all pods except the members. {} means none. A change is applied in place, without restarts.
+  jobAffinity:
+    default: {}
+    description: Kubernetes affinity of all pods except the members. {} means none. A change is applied in place, without restarts.
   commonLabels:
     default: {}
     description: Additional labels of all objects and pods. PVCs get pvcLabels instead. {} means none. A change restarts one member at a time.
   helperResources:
     default: {}
-    description: Requests and limits of init containers and Jobs. Omitted values keep their defaults. {} means requests of 10m to 100m CPU and 16Mi to 128Mi memory; memory limits of 128Mi to 1Gi. A change restarts one member at a time.
+    description: Requests and limits of init containers and Jobs. Omitted values keep their defaults. {} means requests of 50m or 100m CPU and 64Mi or 128Mi memory; memory limits of 128Mi to 1Gi. A change restarts one member at a time.
   podSecurity:
     default: fixed
     description: "User and group of the pods: fixed (65532), or platform to let a platform such as OpenShift assign them. A change restarts one member at a time."

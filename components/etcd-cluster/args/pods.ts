@@ -55,11 +55,47 @@ export interface PodArgs<Pod> {
      */
     podLabels?: pulumi.Input<Record<string, pulumi.Input<string>>>;
     /**
-     * Annotations of member and Job pods. Service mesh injection is disabled unless you enable it here.
+     * Annotations of member and Job pods.
      * Changing it restarts one member at a time.
      * @default none
      */
     podAnnotations?: pulumi.Input<Record<string, pulumi.Input<string>>>;
+    /**
+     * Labels of the member pods only, on top of `podLabels`. Service mesh injection is disabled unless you enable it here.
+     * Changing it restarts one member at a time.
+     * @default none
+     */
+    memberLabels?: pulumi.Input<Record<string, pulumi.Input<string>>>;
+    /**
+     * Annotations of the member pods only, on top of `podAnnotations`.
+     * Changing it restarts one member at a time.
+     * @default none
+     */
+    memberAnnotations?: pulumi.Input<Record<string, pulumi.Input<string>>>;
+    /**
+     * Kubernetes affinity of the member pods only, merged into that of `affinity` and `pod`.
+     * Changing it restarts one member at a time.
+     * @default none
+     */
+    memberAffinity?: pulumi.Input<k8s.types.input.core.v1.Affinity>;
+    /**
+     * Labels of all pods except the members, on top of `podLabels`.
+     * Changing it restarts no members.
+     * @default none
+     */
+    jobLabels?: pulumi.Input<Record<string, pulumi.Input<string>>>;
+    /**
+     * Annotations of all pods except the members, on top of `podAnnotations`.
+     * Changing it restarts no members.
+     * @default none
+     */
+    jobAnnotations?: pulumi.Input<Record<string, pulumi.Input<string>>>;
+    /**
+     * Kubernetes affinity of all pods except the members, merged into that of `pod`.
+     * Changing it restarts no members.
+     * @default none
+     */
+    jobAffinity?: pulumi.Input<k8s.types.input.core.v1.Affinity>;
     /**
      * Additional labels of all objects and pods. `app` and `k8s-app` are reserved. An existing cluster-state ConfigMap keeps its
      * labels, and PVCs get `pvcLabels` instead.
@@ -71,7 +107,7 @@ export interface PodArgs<Pod> {
      * Requests and limits of init containers and Jobs. Omitted values keep their defaults, as with `resources`. Backups and
      * restores have larger defaults.
      * Changing it restarts one member at a time.
-     * @default 10m CPU and 16Mi memory with a 128Mi limit; for Jobs, 10m CPU (the rollout: 100m) and 64Mi memory with a 256Mi limit
+     * @default 50m CPU and 64Mi memory with a 128Mi limit; for most Jobs, 100m CPU and 128Mi memory with a 256Mi limit
      */
     helperResources?: pulumi.Input<EtcdResources>;
     /**

@@ -1,6 +1,6 @@
 /**
- * Applies the user's pod settings. Every pod template passes through here, so a setting applies to members and Jobs
- * alike. The `pod` overrides are applied last. Selector labels and the fields that the scripts rely on cannot be
+ * Applies the user's pod settings. Every pod template passes through here. The settings for all pods come first, then the
+ * `pod` overrides, then those for members or for Jobs only. Selector labels and the fields that the scripts rely on cannot be
  * overridden.
  */
 import type * as k8s from "@pulumi/kubernetes";
@@ -8,8 +8,10 @@ import type * as pulumi from "@pulumi/pulumi";
 
 import { labelsOf } from "../names";
 import type { EtcdOptions } from "../config/options";
+import { besideMembers } from "./job-affinity";
 import { labelled } from "./metadata";
 import { merged } from "./merge";
+import { meshOptOut } from "../config/meshes";
 import { RESERVED_CONTAINERS, RESERVED_INIT_CONTAINERS } from "../config/reserved-names";
 
 type Template = k8s.types.input.core.v1.PodTemplateSpec;
@@ -37,26 +39,37 @@ export function withPodSettings(
     template: BaseTemplate,
 ): Template {
     const { labels, annotations } = template.metadata;
-    const spec = merged(
+    const own = ownSettings(options, kind);
+    const spec = [overridesFor(options, kind, template.spec), own.spec].reduce(
+        merged,
         withScheduling(options, kind, template.spec) as never,
-        overridesFor(options, kind, template.spec),
     );
+    const userLabels = labelled(options, own.labels, component);
+    const optOut = meshOptOut({ ...userLabels, ...own.annotations });
     return {
         metadata: {
-            labels: {
-                "app.kubernetes.io/version": options.version,
-                ...meshLabels(options),
-                ...labelled(options, options.podLabels, component),
-                ...labels,
-            },
+            labels: { "app.kubernetes.io/version": options.version, ...optOut.labels, ...userLabels, ...labels },
             annotations: {
                 ...autoscalerAnnotations(template.spec),
-                ...meshAnnotations(options),
-                ...options.podAnnotations,
+                ...optOut.annotations,
+                ...own.annotations,
                 ...annotations,
             },
         },
         spec: spec as unknown as Spec,
+    };
+}
+
+/** The user's labels, annotations and affinity for this kind of pod. */
+function ownSettings(options: EtcdOptions, kind: PodKind) {
+    const [labels, annotations, affinity] =
+        kind === "member"
+            ? [options.memberLabels, options.memberAnnotations, options.memberAffinity]
+            : [options.jobLabels, options.jobAnnotations, options.jobAffinity];
+    return {
+        labels: { ...options.podLabels, ...labels },
+        annotations: { ...options.podAnnotations, ...annotations },
+        spec: Object.keys(affinity).length === 0 ? {} : { affinity },
     };
 }
 
@@ -88,8 +101,8 @@ function zoneSpread({ name, topologySpread }: EtcdOptions): Pick<Spec, "topology
  * The part of `pod` that applies to this pod. Only members get sidecars, which would keep a Job from finishing, and
  * only members need a longer grace period. An override of a built-in container applies to the pods that have it.
  */
-function overridesFor({ pod }: EtcdOptions, kind: PodKind, spec: BaseTemplate["spec"]): Record<string, unknown> {
-    const { terminationGracePeriodSeconds, containers, initContainers, ...rest } = pod;
+function overridesFor(options: EtcdOptions, kind: PodKind, spec: BaseTemplate["spec"]): Record<string, unknown> {
+    const { terminationGracePeriodSeconds, containers, initContainers, ...rest } = options.pod;
     const applicable = (list: unknown, existing: unknown, builtIn: string[], allowsExtra: boolean) =>
         (list as Named[]).filter(
             ({ name }) =>
@@ -97,6 +110,7 @@ function overridesFor({ pod }: EtcdOptions, kind: PodKind, spec: BaseTemplate["s
         );
     return {
         ...rest,
+        ...(kind === "job" && rest.affinity !== undefined && { affinity: besideMembers(options, rest.affinity) }),
         ...(containers !== undefined && {
             containers: applicable(containers, spec.containers, RESERVED_CONTAINERS, kind === "member"),
         }),
@@ -112,20 +126,3 @@ function autoscalerAnnotations({ volumes }: BaseTemplate["spec"]): Record<string
     const names = volumes.filter(({ emptyDir }) => emptyDir !== undefined).map(({ name }) => name as string);
     return { "cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes": names.join() };
 }
-
-/**
- * The pods opt out of service meshes: members have their own peer TLS and must reach each other before they are Ready,
- * and a sidecar would keep a Job from finishing. Setting any of a mesh's labels or annotations turns off the opt-out
- * for that mesh.
- */
-const ISTIO = ["sidecar.istio.io/inject", "istio.io/rev", "istio.io/dataplane-mode"];
-const LINKERD = ["linkerd.io/inject"];
-
-const userSetsAny = ({ podLabels, podAnnotations, commonLabels }: EtcdOptions, keys: string[]) =>
-    keys.some((key) => [podLabels, podAnnotations, commonLabels].some((map) => map[key] !== undefined));
-
-const meshLabels = (options: EtcdOptions): Record<string, string> =>
-    userSetsAny(options, ISTIO) ? {} : { "sidecar.istio.io/inject": "false", "istio.io/dataplane-mode": "none" };
-
-const meshAnnotations = (options: EtcdOptions): Record<string, string> =>
-    userSetsAny(options, LINKERD) ? {} : { "linkerd.io/inject": "disabled" };

@@ -5,6 +5,14 @@ import type { EtcdClusterArgs } from "../../../components";
 /** A UID from the kind of range that OpenShift assigns to a namespace. */
 export const PLATFORM_UID = 1_000_660_000;
 
+const preferring = (pool: string) => ({
+    nodeAffinity: {
+        preferredDuringSchedulingIgnoredDuringExecution: [
+            { weight: 1, preference: { matchExpressions: [{ key: "pool", operator: "In", values: [pool] }] } },
+        ],
+    },
+});
+
 export const ALL_POD_SETTINGS = {
     etcdFlags: { "heartbeat-interval": "200", "election-timeout": "2000", "log-level": "warn" },
     imagePullSecrets: ["mirror-login"],
@@ -14,6 +22,12 @@ export const ALL_POD_SETTINGS = {
     topologySpread: "soft",
     podLabels: { "example.org/team": "databases" },
     podAnnotations: { "example.org/runbook": "https://example.org/run book" },
+    memberLabels: { "example.org/kind": "member" },
+    memberAnnotations: { "example.org/kind": "member" },
+    memberAffinity: preferring("members"),
+    jobLabels: { "example.org/kind": "job" },
+    jobAnnotations: { "example.org/kind": "job" },
+    jobAffinity: preferring("jobs"),
     commonLabels: { "example.org/cost-center": "4711" },
     helperResources: { limits: { cpu: "500m" } },
     resources: { limits: { cpu: "2" } },

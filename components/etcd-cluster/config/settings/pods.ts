@@ -14,10 +14,19 @@ import {
     isResources,
 } from "../validation/checks";
 import { unknownResources } from "../validation/fields";
-import { isPod, isTolerations, TOLERATION, unknownPodFields, unknownTolerationFields } from "../validation/pod-shape";
-import { ANNOTATIONS, LABELS, QUANTITIES, RESTARTS, type Settings } from "./setting";
+import {
+    isAffinity,
+    isPod,
+    isTolerations,
+    TOLERATION,
+    unknownAffinityFields,
+    unknownPodFields,
+    unknownTolerationFields,
+} from "../validation/pod-shape";
+import { ANNOTATIONS, LABELS, NO_RESTART, QUANTITIES, RESTARTS, type Settings } from "./setting";
 
 const GUIDE = "docs/production.md";
+const AFFINITY = "a Kubernetes affinity, with nodeAffinity, podAffinity or podAntiAffinity";
 
 export const PODS = {
     imagePullSecrets: {
@@ -77,7 +86,7 @@ export const PODS = {
         allowed: LABELS,
         defaultText: "none",
         option: ({ podLabels = {} }) => podLabels,
-        description: "Additional labels of the pods",
+        description: "Additional labels of member and Job pods",
         change: RESTARTS,
     },
     podAnnotations: {
@@ -87,8 +96,70 @@ export const PODS = {
         allowed: ANNOTATIONS,
         defaultText: "none",
         option: ({ podAnnotations = {} }) => podAnnotations,
-        description: `Annotations of the pods. They can also enable [service mesh injection](${GUIDE}#service-meshes), which is off by default`,
+        description: "Annotations of member and Job pods",
         change: RESTARTS,
+    },
+    memberLabels: {
+        kind: "object",
+        check: isLabels,
+        spelling: labels,
+        allowed: LABELS,
+        defaultText: "none",
+        option: ({ memberLabels = {} }) => memberLabels,
+        description: `Labels of the [member pods only](${GUIDE}#members-and-jobs), for example to join a [service mesh](${GUIDE}#service-meshes)`,
+        change: RESTARTS,
+    },
+    memberAnnotations: {
+        kind: "object",
+        check: isAnnotations,
+        spelling: annotations,
+        allowed: ANNOTATIONS,
+        defaultText: "none",
+        option: ({ memberAnnotations = {} }) => memberAnnotations,
+        description: "Annotations of the member pods only",
+        change: RESTARTS,
+    },
+    memberAffinity: {
+        kind: "object",
+        check: isAffinity,
+        spelling: podSpec,
+        problems: (value) => unknownAffinityFields("memberAffinity", value),
+        allowed: AFFINITY,
+        defaultText: "none",
+        option: ({ memberAffinity = {} }) => memberAffinity,
+        description: "Kubernetes affinity of the member pods only",
+        change: RESTARTS,
+    },
+    jobLabels: {
+        kind: "object",
+        check: isLabels,
+        spelling: labels,
+        allowed: LABELS,
+        defaultText: "none",
+        option: ({ jobLabels = {} }) => jobLabels,
+        description: `Labels of [all pods except the members](${GUIDE}#members-and-jobs)`,
+        change: NO_RESTART,
+    },
+    jobAnnotations: {
+        kind: "object",
+        check: isAnnotations,
+        spelling: annotations,
+        allowed: ANNOTATIONS,
+        defaultText: "none",
+        option: ({ jobAnnotations = {} }) => jobAnnotations,
+        description: "Annotations of all pods except the members",
+        change: NO_RESTART,
+    },
+    jobAffinity: {
+        kind: "object",
+        check: isAffinity,
+        spelling: podSpec,
+        problems: (value) => unknownAffinityFields("jobAffinity", value),
+        allowed: AFFINITY,
+        defaultText: "none",
+        option: ({ jobAffinity = {} }) => jobAffinity,
+        description: "Kubernetes affinity of all pods except the members",
+        change: NO_RESTART,
     },
     commonLabels: {
         kind: "object",
@@ -106,7 +177,7 @@ export const PODS = {
         spelling: resources,
         problems: (value) => unknownResources("helperResources", value),
         allowed: QUANTITIES,
-        defaultText: "requests of 10m to 100m CPU and 16Mi to 128Mi memory; memory limits of 128Mi to 1Gi",
+        defaultText: "requests of 50m or 100m CPU and 64Mi or 128Mi memory; memory limits of 128Mi to 1Gi",
         option: ({ helperResources = {} }) => helperResources,
         description: `[Requests and limits](${GUIDE}#resource-quotas) of init containers and Jobs. Omitted values keep their defaults`,
         change: RESTARTS,

@@ -263,6 +263,8 @@ const CONFLICTS: [keys: Key[], find: ConflictCheck, whenSet?: "whenSet"][] = [
     [["etcdFlags", "version", "image", "tls"], flagProblems],
     [["pod"], podRefusals],
     [["podLabels"], ({ podLabels }) => reservedLabels("podLabels", podLabels)],
+    [["memberLabels"], ({ memberLabels }) => reservedLabels("memberLabels", memberLabels)],
+    [["jobLabels"], ({ jobLabels }) => reservedLabels("jobLabels", jobLabels)],
     [["commonLabels"], ({ commonLabels }) => reservedLabels("commonLabels", commonLabels)],
     [
         ["clientServiceType", "memberServices", "loadBalancerClass"],

@@ -1,4 +1,4 @@
-/** Checks the shape of `pod` and `tolerations`. The API server validates the contents of PodSpec fields. */
+/** Checks the shape of `pod`, `tolerations` and the affinities. The API server validates the contents of PodSpec fields. */
 import { isDnsLabel, isInteger, isLabelName, isLabelValue, isListOf, isOneOf, isRecord, type Check } from "./checks";
 import { omitUndefined } from "../../util/omit-undefined";
 import type { Rule } from "../normalize/respell";
@@ -25,6 +25,16 @@ export const isPod: Check = (value) =>
     );
 
 export const unknownPodFields = (value: unknown): Problem[] => unknownFields("pod", value, FIELDS);
+
+const AFFINITIES = ["nodeAffinity", "podAffinity", "podAntiAffinity"];
+
+export const isAffinity: Check = (value) =>
+    isRecord(value) &&
+    Object.entries(omitUndefined(value)).every(
+        ([field, part]) => AFFINITIES.includes(field) && isRecord(part) && isPlain(part),
+    );
+
+export const unknownAffinityFields = (key: string, value: unknown): Problem[] => unknownFields(key, value, AFFINITIES);
 
 /** Every item has a unique name. */
 function isNamedList(list: unknown): boolean {

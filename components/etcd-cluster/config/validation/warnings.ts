@@ -5,6 +5,7 @@
 import * as pulumi from "@pulumi/pulumi";
 
 import { redacted } from "../../util/redact";
+import { meshWarnings } from "../meshes";
 import type { EtcdOptions } from "../options";
 import { awaitedArguments, resolved } from "../outputs";
 import type { PlainArgs } from "../settings/setting";
@@ -27,6 +28,7 @@ const WARNINGS: ((options: EtcdOptions, args: PlainArgs) => string[])[] = [
     clientWarnings,
     loadBalancerWarnings,
     podWarnings,
+    meshWarnings,
     migrationWarnings,
     tlsMigrationWarnings,
     storageMigrationWarnings,

@@ -4,7 +4,29 @@ import type { Cases } from "./cases";
 /** Lets a user's container pass the "restricted" Pod Security level. */
 const CONFINED = { allowPrivilegeEscalation: false, capabilities: { drop: ["ALL"] } };
 
+const OWN_LABELS = {
+    good: [{}, { "sidecar.istio.io/inject": "true" }],
+    type: ["a", 1, null, ["a"], { a: 1 }],
+    range: [{ "": "a" }, { a: "b-" }, { app: "other" }, { "k8s-app": "other" }],
+};
+const OWN_ANNOTATIONS = {
+    good: [{}, { "linkerd.io/inject": "enabled" }],
+    type: ["a", 1, null, ["a"], { a: 1 }],
+    range: [{ "": "a" }, { "etcd-cluster/ca": "x" }],
+};
+const OWN_AFFINITY = {
+    good: [{}, { nodeAffinity: {} }],
+    type: ["hard", 1, null, ["a"], { nodeAffinity: "a" }],
+    range: [{ antiAffinity: {} }],
+};
+
 export const PODS = {
+    memberLabels: OWN_LABELS,
+    memberAnnotations: OWN_ANNOTATIONS,
+    memberAffinity: OWN_AFFINITY,
+    jobLabels: OWN_LABELS,
+    jobAnnotations: OWN_ANNOTATIONS,
+    jobAffinity: OWN_AFFINITY,
     imagePullSecrets: {
         good: [[], ["registry"], ["a.b", "1"]],
         type: ["registry", 1, null, {}, [1], [{ name: "a" }]],
