@@ -166,7 +166,10 @@ config:
     description: "One Service per member, for external clients that do their own load balancing. {} means none. A change is applied in place. Example: pulumi config set --path memberServices.type LoadBalancer; pulumi config set --path memberServices.host etcd-%d.example.org."
   clientNamespaces:
     default: []
-    description: "Namespaces that the NetworkPolicy allows to reach the client port. Requires ClusterIP. [] means any namespace. A change is applied in place. Example: pulumi config set --path 'clientNamespaces[0]' apps."
+    description: "Namespaces that the NetworkPolicy allows to reach the client port. Requires ClusterIP or clientCidrs. [] means any namespace. A change is applied in place. Example: pulumi config set --path 'clientNamespaces[0]' apps."
+  clientCidrs:
+    default: []
+    description: CIDR ranges that may reach the client port besides clientNamespaces, for clients on the host network or outside. [] means any address, unless clientNamespaces is set. A change is applied in place.
   monitoringNamespace:
     default: ""
     description: Namespace that the NetworkPolicy allows to reach the metrics port, 2381. Empty means none. A change is applied in place.

@@ -46,6 +46,8 @@ export interface Names {
     safetyBackup: string;
     /** The Deployment that exports the backup results as metrics. */
     backupMetrics: string;
+    /** The NetworkPolicy that lets backup pods reach a credential agent. */
+    backupIdentity: string;
     /** The restore Job, its ServiceAccount and its Role. */
     restore: string;
     /** The ConfigMap with the Grafana dashboard. */
@@ -85,6 +87,7 @@ export function namesOf(name: string): Names {
         backupList: `${name}-backup-list`,
         safetyBackup: `${name}-safety-backup`,
         backupMetrics: `${name}-backup-metrics`,
+        backupIdentity: `${name}-backup-identity`,
         restore: `${name}-restore`,
         dashboard: `${name}-dashboard`,
         defragmentation: `${name}-defrag`,

@@ -76,11 +76,18 @@ export interface NetworkArgs {
     memberServices?: EtcdMemberServices;
     /**
      * Namespaces that the NetworkPolicy allows to reach the client port, if the network enforces policies. The members and the
-     * rollout always have access. Requires Services of type ClusterIP.
+     * rollout always have access. Requires Services of type ClusterIP, or `clientCidrs`.
      * Changing it updates the NetworkPolicy in place.
      * @default any namespace
      */
     clientNamespaces?: pulumi.Input<pulumi.Input<string>[]>;
+    /**
+     * CIDR ranges that the NetworkPolicy allows to reach the client port, besides `clientNamespaces`. A client on the host
+     * network, such as a kube-apiserver, has its node's address and belongs to no namespace.
+     * Changing it updates the NetworkPolicy in place.
+     * @default any address, unless `clientNamespaces` is set
+     */
+    clientCidrs?: pulumi.Input<pulumi.Input<string>[]>;
     /**
      * Namespace that may reach the metrics port, 2381, in addition to the members.
      * Changing it updates the NetworkPolicy in place.

@@ -14,6 +14,7 @@ import { workload } from "../shared/workload";
 import { storeCheckJob } from "./check";
 import { backupCronJob } from "./cron-job";
 import { backupGate, beforeChangeJob } from "./gate";
+import { identityPolicy } from "./identity-policy";
 import { backupListJob } from "./list";
 import { backupMetrics, backupMetricsPolicy } from "./metrics";
 import { backupAccess, restoreAccess } from "./rbac";
@@ -75,6 +76,10 @@ export function registerBackups(
         ...registerAccess(`${name}-backup`, backupAccess(options), parent),
         new k8s.core.v1.ConfigMap(`${name}-backup`, backupResults(options), { parent, ...WRITTEN_BY_PODS }),
     ];
+    const identity = identityPolicy(options, backup);
+    if (identity) {
+        own.push(new k8s.networking.v1.NetworkPolicy(`${name}-backup-identity`, identity, { parent }));
+    }
     const manifest = workloadsOf(options, initialClusterToken);
     if (mayOwnVolume(options)) {
         own.push(

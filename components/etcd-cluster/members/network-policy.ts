@@ -19,7 +19,7 @@ import {
 import type { EtcdOptions } from "../config/options";
 import { resolved } from "../config/outputs";
 import { metadata } from "../shared/metadata";
-import { namespacePeers, portsOf, ingressRule } from "../shared/network-policy";
+import { addressPeers, namespacePeers, portsOf, ingressRule } from "../shared/network-policy";
 
 /** A policy may see the DNS pod's port instead of the Service's. OpenShift's DNS pods listen on 5353. */
 const DNS_PORTS = [53, 5353];
@@ -42,7 +42,7 @@ function ingressRules(
     options: EtcdOptions,
     hasBackups: boolean,
 ): k8s.types.input.networking.v1.NetworkPolicyIngressRule[] {
-    const { name, clientNamespaces, monitoringNamespace } = options;
+    const { name, clientNamespaces, clientCidrs, monitoringNamespace } = options;
     const members = [{ podSelector: { matchLabels: labelsOf(name) } }];
     const rollout = [{ podSelector: { matchLabels: rolloutLabelsOf(name) } }];
     const backups = [{ podSelector: { matchLabels: backupLabelsOf(name) } }];
@@ -55,7 +55,7 @@ function ingressRules(
         ...(hasBackups ? [ingressRule(backups, CLIENT_PORT, METRICS_PORT)] : []),
         ...(options.defragmentation === "off" ? [] : [ingressRule(defragmentation, CLIENT_PORT, METRICS_PORT)]),
         // An empty list admits clients from everywhere.
-        ingressRule(namespacePeers(clientNamespaces), CLIENT_PORT),
+        ingressRule([...namespacePeers(clientNamespaces), ...addressPeers(clientCidrs)], CLIENT_PORT),
         ...(monitoringNamespace ? [ingressRule(namespacePeers([monitoringNamespace]), METRICS_PORT)] : []),
     ];
 }
@@ -72,7 +72,7 @@ export function egressPolicy(options: EtcdOptions): k8s.networking.v1.NetworkPol
                 { ports: [...portsOf("UDP", DNS_PORTS), ...portsOf("TCP", DNS_PORTS)] },
                 resolved(options, ({ apiServerCidrs }) =>
                     apiServerCidrs.length > 0
-                        ? { to: apiServerCidrs.map((cidr) => ({ ipBlock: { cidr } })), ports: [{ protocol: "TCP" }] }
+                        ? { to: addressPeers(apiServerCidrs), ports: [{ protocol: "TCP" }] }
                         : { ports: portsOf("TCP", API_SERVER_PORTS) },
                 ),
                 {

@@ -8,6 +8,8 @@ type Peer = k8s.types.input.networking.v1.NetworkPolicyPeer;
 export const namespacePeers = (names: pulumi.Input<string>[]): Peer[] =>
     names.map((name) => ({ namespaceSelector: { matchLabels: { "kubernetes.io/metadata.name": name } } }));
 
+export const addressPeers = (cidrs: string[]): Peer[] => cidrs.map((cidr) => ({ ipBlock: { cidr } }));
+
 export const portsOf = (protocol: "TCP" | "UDP", numbers: number[]) => numbers.map((port) => ({ protocol, port }));
 
 /** A rule with an empty `from` admits every source. */

@@ -93,6 +93,7 @@ export const FULL_ARGUMENTS = {
         tlsIssuer: "ClusterIssuer/hush-issuer",
         clients: { orders: { admin: true, namespace: "hush-shop" }, patroni: { admin: true, login: "gateway" } },
         clientNamespaces: ["hush-applications"],
+        clientCidrs: ["198.51.100.0/24"],
         rootPasswordSecret: "hush-root",
         rootPasswordSecretKey: "hush-key",
         image: "hush-image.example/etcd:v3.6.16",

@@ -88,8 +88,19 @@ export const NETWORK = {
         allowed: "a list of at most 32 namespace names",
         defaultText: "any namespace",
         option: ({ clientNamespaces = [] }) => clientNamespaces,
-        description: "Namespaces that the NetworkPolicy allows to reach the client port. Requires `ClusterIP`",
+        description:
+            "Namespaces that the NetworkPolicy allows to reach the client port. Requires `ClusterIP` or `clientCidrs`",
         example: { "clientNamespaces[0]": "apps" },
+        change: IN_PLACE,
+    },
+    clientCidrs: {
+        kind: "texts",
+        check: isListOf(isCidr, 64),
+        allowed: "a list of at most 64 CIDR ranges such as 10.0.0.0/16",
+        defaultText: "any address, unless `clientNamespaces` is set",
+        option: ({ clientCidrs = [] }) => clientCidrs,
+        description:
+            "CIDR ranges that may reach the client port besides `clientNamespaces`, for clients on the host network or outside",
         change: IN_PLACE,
     },
     monitoringNamespace: {

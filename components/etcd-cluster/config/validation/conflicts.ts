@@ -130,16 +130,17 @@ const CONFLICTS: [keys: Key[], find: ConflictCheck, whenSet?: "whenSet"][] = [
             },
     ],
     [
-        ["clientNamespaces", "clientServiceType", "memberServices"],
+        ["clientNamespaces", "clientCidrs", "clientServiceType", "memberServices"],
         // External clients connect from node or load balancer addresses, which belong to no namespace.
-        ({ clientNamespaces, clientServiceType, memberServices }) => {
+        ({ clientNamespaces, clientCidrs, clientServiceType, memberServices }) => {
             const outside = [clientServiceType, memberServices?.type].find((type) => type && type !== "ClusterIP");
             return (
                 clientNamespaces.length > 0 &&
+                clientCidrs.length === 0 &&
                 outside !== undefined && {
                     key: "clientNamespaces",
                     value: clientNamespaces,
-                    fix: `It would block the external clients of a ${outside} Service. Use ClusterIP, or unset clientNamespaces.`,
+                    fix: `It would block the external clients of a ${outside} Service. Use ClusterIP, or unset clientNamespaces, or add their addresses to clientCidrs.`,
                 }
             );
         },

@@ -131,12 +131,12 @@ function certificateWarnings({
         );
 }
 
-function authWarnings({ auth, tlsClientAuth, clientNamespaces }: EtcdOptions): string[] {
+function authWarnings({ auth, tlsClientAuth, clientNamespaces, clientCidrs }: EtcdOptions): string[] {
     if (auth) {
         return [];
     }
-    const isOpen = clientNamespaces.length === 0;
-    const who = `every ${tlsClientAuth ? "certificate holder" : "client"} ${isOpen ? "that can reach the cluster" : "in clientNamespaces"}`;
+    const isOpen = clientNamespaces.length + clientCidrs.length === 0;
+    const who = `every ${tlsClientAuth ? "certificate holder" : "client"} ${isOpen ? "that can reach the cluster" : clientCidrs.length === 0 ? "in clientNamespaces" : "that the NetworkPolicy admits"}`;
     const advice = isOpen
         ? "Set clientNamespaces to the namespaces of your applications."
         : "Make sure that your network plugin enforces NetworkPolicies.";

@@ -66,6 +66,7 @@ export const DEFAULTS: EtcdOptions = {
     clientServiceType: "ClusterIP",
     nodePort: undefined,
     clientNamespaces: [],
+    clientCidrs: [],
     monitoringNamespace: undefined,
     egress: "open",
     apiServerCidrs: [],

@@ -56,6 +56,11 @@ export const NETWORK = {
         range: [[""], ["apps", "Apps"], ["a.b"], ["x".repeat(64)], Array.from({ length: 33 }, () => "a")],
         carry: (text) => [text, [text], ["apps", text]],
     },
+    clientCidrs: {
+        good: [[], ["10.0.0.0/16", "2001:db8::/64"]],
+        type: ["10.0.0.0/16", 1, null, {}, [1]],
+        range: [[""], ["10.0.0.1"], ["10.0.0.0/33"]],
+    },
     monitoringNamespace: {
         good: ["monitoring", "1"],
         type: [1, null, ["monitoring"]],
