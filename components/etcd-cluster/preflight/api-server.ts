@@ -3,45 +3,76 @@
  * permissions of the user who runs `pulumi up`. Callers must tolerate failure: a permission may be missing, or only the provider
  * may understand the kubeconfig.
  */
-import type { BatchV1Api, CoreV1Api } from "@kubernetes/client-node";
+import * as fs from "fs";
+import * as path from "path";
+
+import type { AppsV1Api, BatchV1Api, CoreV1Api, KubeConfig } from "@kubernetes/client-node";
 
 import type { ProviderSettings } from "./provider-settings";
+import { proxyFor } from "./proxy";
 
 export interface ApiServer {
     core: CoreV1Api;
+    apps: AppsV1Api;
     batch: BatchV1Api;
+    /** The namespace of the kubeconfig's context, if it names one. */
+    namespace?: string;
 }
+
+const TIMEOUT_MS = 15_000;
 
 /** Resolves to undefined if the API server is not to be asked. */
 export type Connect = () => Promise<ApiServer | undefined>;
 
 /** Rejects if the settings select no cluster. The client library takes a second to load, so it is imported on demand. */
-export async function apiServerOf({ kubeconfig, context, cluster }: ProviderSettings): Promise<ApiServer> {
-    const { BatchV1Api, CoreV1Api, KubeConfig } = await import("@kubernetes/client-node");
+export async function apiServerOf(
+    { kubeconfig = process.env.KUBECONFIG, context, cluster }: ProviderSettings,
+    timeoutMs = TIMEOUT_MS,
+): Promise<ApiServer> {
+    const { AppsV1Api, BatchV1Api, CoreV1Api, KubeConfig } = await import("@kubernetes/client-node");
     if (cluster !== undefined) {
         throw new Error("kubernetes:cluster is set, which only the provider supports");
     }
     const config = new KubeConfig();
-    // An explicit provider copies KUBECONFIG, which may list several files.
-    if (kubeconfig === undefined || kubeconfig === process.env.KUBECONFIG) {
+    if (!kubeconfig) {
         config.loadFromDefault();
     } else if (/[\n{]/.test(kubeconfig)) {
         config.loadFromString(kubeconfig);
     } else {
-        config.loadFromFile(kubeconfig);
+        for (const file of kubeconfig.split(path.delimiter).filter((each) => fs.existsSync(each))) {
+            const more = new KubeConfig();
+            more.loadFromFile(file);
+            append(config, more);
+        }
     }
     if (context !== undefined) {
         config.setCurrentContext(context);
     }
-    return { core: config.makeApiClient(CoreV1Api), batch: config.makeApiClient(BatchV1Api) };
+    config.clusters = config.clusters.map((each) => ({ ...each, proxyUrl: each.proxyUrl ?? proxyFor(each.server) }));
+    const authenticate = config.applySecurityAuthentication.bind(config);
+    // The one place that sees every request.
+    config.applySecurityAuthentication = (request) => {
+        request.setSignal(AbortSignal.timeout(timeoutMs));
+        return authenticate(request);
+    };
+    return {
+        core: config.makeApiClient(CoreV1Api),
+        apps: config.makeApiClient(AppsV1Api),
+        batch: config.makeApiClient(BatchV1Api),
+        namespace: config.getContextObject(config.currentContext)?.namespace,
+    };
 }
 
-/** The result, or undefined if the request fails or takes more than 15 s. */
-export async function tryRequest<T>(request: Promise<T>): Promise<T | undefined> {
-    let timer: NodeJS.Timeout;
-    const timeout = new Promise<undefined>((resolve) => (timer = setTimeout(resolve, 15_000, undefined)));
-    return Promise.race([request.catch(() => undefined), timeout]).finally(() => clearTimeout(timer));
+/** As in kubectl and the provider, the first file wins. The library's own merge prefers the last, and refuses repeated names. */
+function append(config: KubeConfig, more: KubeConfig): void {
+    config.clusters.push(...more.clusters);
+    config.users.push(...more.users);
+    config.contexts.push(...more.contexts);
+    config.currentContext ||= more.currentContext;
 }
+
+/** The result, or undefined if the request fails or times out. */
+export const tryRequest = <T>(request: Promise<T>): Promise<T | undefined> => request.catch(() => undefined);
 
 interface Status {
     reason?: string;
