@@ -5,9 +5,9 @@
 import type { V1Pod } from "@kubernetes/client-node";
 import * as pulumi from "@pulumi/pulumi";
 
-import { labelsOf } from "../components/etcd-cluster/names";
-import { tryRequest, apiServerOf } from "../components/etcd-cluster/preflight/api-server";
-import { providerSettings, type ProviderSettings } from "../components/etcd-cluster/preflight/provider-settings";
+import { apiServerOf, membersOf, tryRequest } from "../components/etcd-cluster/preflight/api-server";
+import { reportIgnoredRestart } from "../components/etcd-cluster/preflight/kubectl-rollout";
+import { providerSettings } from "../components/etcd-cluster/preflight/provider-settings";
 
 type Cluster = Record<"namespace" | "statefulSet" | "version", pulumi.Output<string>>;
 
@@ -21,20 +21,17 @@ export function warnIfUnhealthy(cluster: Cluster): void {
     cluster.statefulSet.apply(() => void tryRequest(apiServerOf(settings)));
     // The version resolves when the rollout has finished or was not needed.
     pulumi.all([cluster.namespace, cluster.statefulSet, cluster.version]).apply(async ([namespace, name]) => {
-        const pods = await tryRequest(membersOf(settings, namespace, name));
+        const api = await tryRequest(apiServerOf(settings));
+        if (api === undefined) {
+            return;
+        }
+        await reportIgnoredRestart(api, namespace, name, cluster);
+        const pods = await tryRequest(membersOf(api.core, namespace, name));
         const warning = pods && healthWarning(namespace, name, pods);
         if (warning !== undefined) {
             await pulumi.log.warn(warning);
         }
     });
-}
-
-async function membersOf(settings: ProviderSettings, namespace: string, name: string): Promise<V1Pod[]> {
-    const { core } = await apiServerOf(settings);
-    const labelSelector = Object.entries(labelsOf(name))
-        .map((label) => label.join("="))
-        .join();
-    return (await core.listNamespacedPod({ namespace, labelSelector })).items;
 }
 
 /** The warning for these member pods, or undefined if all are Ready. Terminating pods are ignored. */

@@ -16,7 +16,9 @@ import { registerEndpoints } from "./members/endpoints";
 import { registerRecoveryRequest } from "./members/request";
 import { registerMonitoring } from "./monitoring";
 import { withPreflight } from "./preflight";
+import { warnIfRendering } from "./preflight/provider-settings";
 import { registerRollout } from "./rollout";
+import { trackChildren } from "./shared/children";
 import { guardHooks } from "./shared/hooks";
 import { withProtection } from "./shared/protection";
 import { rootPasswordSecretName } from "./shared/secret";
@@ -76,9 +78,11 @@ export class EtcdCluster extends pulumi.ComponentResource {
         validate(args);
         const options = optionsOf(args);
         const hooks = guardHooks(name, args);
-        const guarded = withPreflight(TYPE, name, options, hooks.addTo(opts));
+        const children = trackChildren(TYPE, name);
+        const guarded = withPreflight(TYPE, name, options, children.addTo(hooks.addTo(opts)));
         super(TYPE, name, frozenInputs(args, options), withProtection(TYPE, guarded));
         logWarnings(options, this);
+        void warnIfRendering(this);
 
         const context = { name, options, parent: this };
         const credentials = registerCredentials(context, args);
@@ -108,6 +112,7 @@ export class EtcdCluster extends pulumi.ComponentResource {
         registerBackupSchedule(context, token, [rollout.job, ...backups.prerequisites]);
         registerDefragmentation(context, token, rollout.job);
         registerMonitoring(context, certificates?.expiry, rollout.job);
+        children.finish(context);
 
         this.endpoint = endpoints.endpoint;
         this.endpoints = endpoints.endpoints;

@@ -14,6 +14,11 @@ export const PVC_TEMPLATE = "datadir";
 /** Name of the container that runs etcd. */
 export const CONTAINER = "etcd";
 
+/** The annotation of a migrated PVC template. scripts/migration/check-storage.sh reads it by name. */
+export const STORAGE_MIGRATION = "etcd-cluster/storage-migration";
+/** The annotation that marks a StatefulSet's second revision of one template; see preflight/kubectl-rollout.ts. */
+export const STAMP = "etcd-cluster/stamped-generation";
+
 export interface Names {
     statefulSet: string;
     headlessService: string;

@@ -150,7 +150,7 @@ export function registerRestore(
     { name, options, parent }: Context,
     initialClusterToken: pulumi.Output<string>,
     request: pulumi.Output<string> | undefined,
-    dependsOn: pulumi.Resource[],
+    dependsOn: pulumi.Input<pulumi.Resource>[],
 ): pulumi.Resource[] {
     const { backup, recoverFrom, recoverSnapshot } = options;
     const backupName = requestedBackup(recoverSnapshot);

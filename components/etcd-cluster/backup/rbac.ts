@@ -8,6 +8,7 @@ import {
     allPodNames,
     allPvcNames,
     desiredStateRules,
+    REVISION_RULE,
     type Access,
     type Rules,
 } from "../shared/rbac";
@@ -66,6 +67,7 @@ export function restoreAccess(options: EtcdOptions, recoverFrom: number): Access
     ];
     const rules = [
         ...desiredStateRules(options),
+        REVISION_RULE,
         { apiGroups: [""], resources: ["configmaps"], resourceNames: [clusterState], verbs: ["get"] },
         { apiGroups: [""], resources: ["pods"], resourceNames: pods, verbs: ["get"] },
         { apiGroups: [""], resources: ["persistentvolumeclaims"], resourceNames: pvcs, verbs: ["get"] },

@@ -1,10 +1,11 @@
 /** Registers the members: first everything that their pods need, then the StatefulSet. */
 import * as k8s from "@pulumi/kubernetes";
-import type * as pulumi from "@pulumi/pulumi";
+import * as pulumi from "@pulumi/pulumi";
 
 import type { EtcdAuthTokenType } from "../args";
 import { resolved } from "../config/outputs";
 import { jwtKeyName } from "../names";
+import { hasMigrated } from "../preflight";
 import type { Context } from "../shared/context";
 import type { History } from "../shared/hooks";
 import { pvcVerbsFor, registerAccess } from "../shared/rbac";
@@ -81,18 +82,27 @@ export function registerStatefulSet(
     { credentials, certificates }: GeneratedValues,
     { resources, volumes, tokenType }: Prerequisites,
     gates: pulumi.Input<pulumi.Resource>[],
-): k8s.apps.v1.StatefulSet {
+): pulumi.Output<k8s.apps.v1.StatefulSet> {
     const template = resolved(options, (plain) =>
         podTemplate(plain, scriptsFor("member"), credentials.initialClusterToken, certificates?.ca, tokenType),
     );
-    return new k8s.apps.v1.StatefulSet(name, statefulSet(options, template, volumes), {
-        parent,
-        // `--target` skips the guards. A replacement then fails on the name conflict instead of deleting the pods.
-        deleteBeforeReplace: false,
-        // In a storage migration, one of the gates has already deleted it without its pods.
-        ...(options.confirmStorageMigration !== undefined && { deleteBeforeReplace: true, protect: false }),
-        dependsOn: [...resources, ...gates],
-    });
+    const register = (isMigrating: boolean): k8s.apps.v1.StatefulSet =>
+        new k8s.apps.v1.StatefulSet(name, statefulSet(options, template, volumes), {
+            parent,
+            dependsOn: [...resources, ...gates],
+            // In a storage migration, one of the gates has already deleted it without its pods. At any other time a replacement
+            // must fail on the name conflict instead of deleting them, because `--target` skips the guards.
+            deleteBeforeReplace: isMigrating,
+            // Most guides advise recreating a StatefulSet with a larger PVC template, which then stays.
+            ...(isMigrating
+                ? { protect: false }
+                : { ignoreChanges: ["spec.volumeClaimTemplates[0].spec.resources.requests.storage"] }),
+        });
+    return pulumi.output(
+        options.confirmStorageMigration === undefined
+            ? register(false)
+            : hasMigrated(options, parent).then((done) => register(!done)),
+    );
 }
 
 function registerRootPasswordSecret(

@@ -6,8 +6,9 @@
 import * as fs from "fs";
 import * as path from "path";
 
-import type { AppsV1Api, BatchV1Api, CoreV1Api, KubeConfig } from "@kubernetes/client-node";
+import type { AppsV1Api, BatchV1Api, CoreV1Api, KubeConfig, V1Pod } from "@kubernetes/client-node";
 
+import { labelsOf } from "../names";
 import type { ProviderSettings } from "./provider-settings";
 import { proxyFor } from "./proxy";
 
@@ -73,6 +74,13 @@ function append(config: KubeConfig, more: KubeConfig): void {
 
 /** The result, or undefined if the request fails or times out. */
 export const tryRequest = <T>(request: Promise<T>): Promise<T | undefined> => request.catch(() => undefined);
+
+export async function membersOf(core: CoreV1Api, namespace: string, name: string): Promise<V1Pod[]> {
+    const labelSelector = Object.entries(labelsOf(name))
+        .map((label) => label.join("="))
+        .join();
+    return (await core.listNamespacedPod({ namespace, labelSelector })).items;
+}
 
 interface Status {
     reason?: string;

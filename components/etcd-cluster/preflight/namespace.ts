@@ -36,3 +36,12 @@ export async function checkNamespace(connect: Connect, name: string, shown = nam
         `refused, nothing was created: namespace ${shown} does not exist. ${command}\nIf this program creates it, make the cluster depend on that resource.`,
     );
 }
+
+/** The cluster does not follow the provider's namespace, and cannot move later. `preferred` is that namespace, or the context's. */
+export function warnIfOtherNamespace(name: string, preferred: string | undefined): void {
+    if (name === "default" && preferred && preferred !== name) {
+        void pulumi.log.warn(
+            `etcd will be created in the namespace default, although the Kubernetes provider or its context selects ${preferred}. It cannot move later. To create it in ${preferred}: pulumi config set namespace ${preferred}`,
+        );
+    }
+}

@@ -11,7 +11,7 @@ export interface ProviderSettings {
     cluster?: string;
 }
 
-const KEYS = ["context", "kubeconfig", "cluster", "renderYamlToDirectory"] as const;
+const KEYS = ["context", "kubeconfig", "cluster", "namespace", "renderYamlToDirectory"] as const;
 type Values = Partial<Record<(typeof KEYS)[number], string>>;
 
 const selecting = ({ context, kubeconfig, cluster }: Values): ProviderSettings => ({
@@ -27,11 +27,26 @@ const configured = (): Values =>
 /** The settings of the default provider: the current stack's `kubernetes:` configuration. */
 export const providerSettings = (): ProviderSettings => selecting(configured());
 
-/** The settings of the provider that the component's children use. Undefined if they are unknown or select no cluster. */
-export async function providerSettingsOf(component: pulumi.Resource): Promise<ProviderSettings | undefined> {
+/** The settings of the provider that the component's children use. Undefined if they are unknown. */
+export async function providerValuesOf(component: pulumi.Resource): Promise<Values | undefined> {
     const provider = component.getProvider("kubernetes:core/v1:Pod");
-    const values = provider === undefined ? configured() : await inputsOf(provider);
+    return provider === undefined ? configured() : inputsOf(provider);
+}
+
+/** Those of them that select a cluster. Undefined if they are unknown or select none. */
+export async function providerSettingsOf(component: pulumi.Resource): Promise<ProviderSettings | undefined> {
+    const values = await providerValuesOf(component);
     return values === undefined || values.renderYamlToDirectory ? undefined : selecting(values);
+}
+
+/** Rendered manifests get no rollout, because Pulumi learns no generation from them and waits for no Job. */
+export async function warnIfRendering(component: pulumi.Resource): Promise<void> {
+    if ((await providerValuesOf(component))?.renderYamlToDirectory) {
+        await pulumi.log.warn(
+            "renderYamlToDirectory is not supported: applying the rendered files restarts no member after a change, and skips the backup before it and the guard against an empty cluster. Let Pulumi apply the objects.",
+            component,
+        );
+    }
 }
 
 /** The SDK gives every resource an Output for each input, even if its class declares none. A mere reference has none. */

@@ -1,11 +1,11 @@
 /** Registers the rollout Job. `pulumi up` finishes when exactly the desired members run the new template and are Ready. */
 import * as k8s from "@pulumi/kubernetes";
-import type * as pulumi from "@pulumi/pulumi";
+import * as pulumi from "@pulumi/pulumi";
 
 import type { Clients } from "../clients";
 import type { EtcdOptions } from "../config/options";
 import type { GeneratedValues, Prerequisites } from "../members";
-import { namesOf } from "../names";
+import { namesOf, STAMP } from "../names";
 import type { Context } from "../shared/context";
 import { registerAccess } from "../shared/rbac";
 import { registerScripts, scriptsFor } from "../shared/scripts";
@@ -25,14 +25,20 @@ export function registerRollout(
     context: Context,
     { credentials, recovery }: GeneratedValues,
     { request, volumes }: Prerequisites,
-    statefulSet: k8s.apps.v1.StatefulSet,
+    statefulSet: pulumi.Output<k8s.apps.v1.StatefulSet>,
     { userList, logins }: Clients,
     dependsOn: pulumi.Resource[],
 ): Rollout {
     const { name, options, parent } = context;
+    // Pulumi sees the generation that the stamp causes only after a refresh, which must not rerun the rollout.
+    const generation = statefulSet.apply(({ metadata }) =>
+        pulumi
+            .all([metadata.generation, metadata.annotations[STAMP]])
+            .apply(([current, stamped]) => (stamped === String(current) ? current - 1 : current)),
+    );
     // The keys and their order are hashed. Changing either reruns the rollout of every existing stack.
     const trigger = (plain: EtcdOptions): Trigger => ({
-        generation: statefulSet.metadata.generation,
+        generation,
         request: request.metadata.resourceVersion,
         recovery,
         acceptVolumes: plain.acceptVolumes,
@@ -50,5 +56,5 @@ export function registerRollout(
         ),
         { parent, dependsOn: [statefulSet, ...dependsOn, ...userList, scripts, ...access] },
     );
-    return { job, version: runningVersion(job, options) };
+    return { job, version: runningVersion(context, job) };
 }

@@ -1,7 +1,15 @@
 import { CERT_MANAGER_GROUP } from "../config/issuer-reference";
 import type { EtcdOptions } from "../config/options";
 import { namesOf } from "../names";
-import { access, allPodNames, allPvcNames, desiredStateRules, type Access, type Rules } from "../shared/rbac";
+import {
+    access,
+    allPodNames,
+    allPvcNames,
+    desiredStateRules,
+    REVISION_RULE,
+    type Access,
+    type Rules,
+} from "../shared/rbac";
 import { migrationRules } from "../storage/rbac";
 import { certificateObjects } from "../tls/cert-manager";
 
@@ -15,6 +23,7 @@ export function rolloutAccess(options: EtcdOptions): Access {
     const resourceNames = allPodNames(options);
     return access(options, rollout, [
         ...desiredStateRules(options),
+        REVISION_RULE,
         { apiGroups: [""], resources: ["configmaps"], resourceNames: [clusterState], verbs: ["get", "patch"] },
         { apiGroups: [""], resources: ["pods"], resourceNames, verbs: ["get", "delete"] },
         { apiGroups: [""], resources: ["pods/eviction"], resourceNames, verbs: ["create"] },

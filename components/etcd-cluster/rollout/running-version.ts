@@ -7,6 +7,8 @@ import * as pulumi from "@pulumi/pulumi";
 
 import type { EtcdOptions } from "../config/options";
 import { resolved } from "../config/outputs";
+import type { Context } from "../shared/context";
+import { isUnknownInUpdate } from "../util/unresolved";
 
 const TARGET = "etcd-cluster/made-for";
 
@@ -27,13 +29,21 @@ export const targetAnnotation = ({
 });
 
 /** Undefined if the last Job rolled out other settings or did not succeed. */
-export function runningVersion(job: k8s.batch.v1.Job, options: EtcdOptions): pulumi.Output<string> {
+export function runningVersion({ name, options, parent }: Context, job: k8s.batch.v1.Job): pulumi.Output<string> {
     const target = resolved(options, (plain) => targetAnnotation(plain)[TARGET]);
-    const inputs = pulumi.all([job.id, job.metadata, job.status, target, options.version]);
-    const version = inputs.apply(([, { annotations = {} }, status, desired, running]) => {
-        const isDone = status === undefined || (status.succeeded ?? 0) > 0;
-        return isDone && annotations[TARGET] === desired ? running : undefined;
-    });
+    // A policy may delete the finished Job, and a refresh then drops it from the state.
+    const record = new pulumi.Stash(`${name}-rolled-out`, { input: target }, { parent, dependsOn: [job] });
+    const ofJob = pulumi
+        .all([job.id, job.metadata, job.status])
+        .apply(([, { annotations = {} }, status]) =>
+            status === undefined || (status.succeeded ?? 0) > 0 ? annotations[TARGET] : undefined,
+        );
+    const rolledOut = pulumi
+        .output(isUnknownInUpdate(job.id))
+        .apply((isGone) => (isGone ? (record.input as pulumi.Output<string | undefined>) : ofJob));
+    const version = pulumi
+        .all([rolledOut, target, options.version])
+        .apply(([actual, desired, running]) => (actual === desired ? running : undefined));
     // The version is always set after a successful `pulumi up`.
     return version as pulumi.Output<string>;
 }

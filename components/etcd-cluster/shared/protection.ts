@@ -4,8 +4,8 @@ import type * as pulumi from "@pulumi/pulumi";
 const STATEFUL_SET = "kubernetes:apps/v1:StatefulSet";
 const JOB = "kubernetes:batch/v1:Job";
 
-/** The resources that last as long as the cluster: its identity, root password, token type and the size of its PVC template. */
-const PERMANENT = /-(formation|cluster-token|root-password|storage-size|token-type|first-state)$/;
+/** The resources that last as long as the cluster: its identity, root password, token type and the size of its PVC template, and the last one of children.ts. */
+const PERMANENT = /-(formation|cluster-token|root-password|storage-size|token-type|first-state|complete)$/;
 
 /**
  * Protects only the permanent resources, because ordinary changes replace Jobs, scripts and certificates. A Job is

@@ -1,6 +1,6 @@
 /** Building blocks for RBAC. Each workload defines its own least-privilege Role in its rbac.ts. */
 import * as k8s from "@pulumi/kubernetes";
-import type * as pulumi from "@pulumi/pulumi";
+import * as pulumi from "@pulumi/pulumi";
 
 import type { EtcdOptions } from "../config/options";
 import { MAX_REPLICAS } from "../config/settings/members";
@@ -45,6 +45,9 @@ export function desiredStateRules(options: EtcdOptions): Rules {
     ];
 }
 
+/** Lets scripts/job/pods.sh compare the pods' revisions, whose names are not known in advance. */
+export const REVISION_RULE = { apiGroups: ["apps"], resources: ["controllerrevisions"], verbs: ["get"] };
+
 /** Every pod name that can exist. A list that followed `replicas` would be out of step while the cluster scales. */
 export const allPodNames = ({ name }: EtcdOptions) =>
     Array.from({ length: MAX_REPLICAS }, (_, ordinal) => `${namesOf(name).statefulSet}-${ordinal}`);
@@ -61,7 +64,7 @@ export function registerAccess(
 ): pulumi.Resource[] {
     const created = new k8s.rbac.v1.Role(name, role, { parent });
     // Without the verb `bind`, Kubernetes accepts a binding only if its Role exists. An unknown value makes a preview skip the dry run.
-    const roleRef = created.id.apply(() => binding.roleRef);
+    const roleRef = created.id.apply(() => pulumi.output(binding.roleRef));
     return [
         ...(account ? [new k8s.core.v1.ServiceAccount(name, account, { parent })] : []),
         created,

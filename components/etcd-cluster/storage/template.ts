@@ -11,11 +11,9 @@ import type { EtcdOptions } from "../config/options";
 import { resolved } from "../config/outputs";
 import { confirmationOf, confirmCommand, placementOf, type StorageTarget } from "../config/storage-target";
 import { canonicalSize } from "../config/validation/quantity";
+import { STORAGE_MIGRATION } from "../names";
 import type { Context } from "../shared/context";
 import { pvcTemplate } from "../shared/volumes";
-
-/** scripts/migration/check-storage.sh reads this annotation of the template by name. */
-const MIGRATION = "etcd-cluster/storage-migration";
 
 export interface Volumes {
     template: k8s.types.input.core.v1.PersistentVolumeClaim;
@@ -66,7 +64,7 @@ function annotated(
 ): k8s.types.input.core.v1.PersistentVolumeClaim {
     const annotations = pulumi
         .output(migration)
-        .apply((value) => (value === undefined ? undefined : { [MIGRATION]: value }));
+        .apply((value) => (value === undefined ? undefined : { [STORAGE_MIGRATION]: value }));
     return {
         ...template,
         metadata: {

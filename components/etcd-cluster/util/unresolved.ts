@@ -35,6 +35,10 @@ export async function awaitValue(value: unknown): Promise<{ value: unknown; secr
     return { value: known ? await new Promise((resolve) => output.apply(resolve)) : output, secret: await isSecret };
 }
 
+/** Outside a preview, an output is unknown only if the engine has skipped its resource. */
+export const isUnknownInUpdate = async (output: pulumi.Output<unknown>): Promise<boolean> =>
+    !pulumi.runtime.isDryRun() && pulumi.Output.isInstance((await awaitValue(output)).value);
+
 /** An Output without a value. The SDK does not declare the type of its marker. */
 export const unknownOutput = <T>(): pulumi.Output<T> =>
     pulumi.output((pulumi as unknown as { unknown: unknown }).unknown) as pulumi.Output<T>;

@@ -107,6 +107,18 @@ describe("a program that uses the component", () => {
         });
     });
 
+    it("keeps a protected cluster whole in pulumi destroy --exclude-protected", async () => {
+        await kubectl("create", "namespace", namespace);
+        const args = { namespace, replicas: 1, defragmentation: "@yearly", clients: { orders: { admin: true } } };
+        stack = await TestStack.create(() => void new EtcdCluster("etcd", args, { protect: true }));
+        await upped(stack);
+        const objects = () => inNamespace("get", "service,secret,configmap,cronjob,role,statefulset", "-o", "name");
+        const before = await objects();
+        const destroyed = await stack.destroy({ excludeProtected: true });
+        assert.ok(destroyed.ok, shown(destroyed));
+        assert.equal(await objects(), before);
+    });
+
     it("gets one error if its namespace does not exist", async () => {
         stack = await create({});
         const preview = await stack.preview();

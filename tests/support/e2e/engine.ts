@@ -182,9 +182,9 @@ export class TestStack {
         });
     }
 
-    destroy(): Promise<Outcome> {
+    destroy(options: { excludeProtected?: boolean } = {}): Promise<Outcome> {
         return this.record(async (onEvent) => {
-            await this.stack.destroy({ onEvent });
+            await this.stack.destroy({ onEvent, ...options });
             return {};
         });
     }

@@ -39,10 +39,6 @@ export async function createTeam(namespace: string, role: DeployerRole, file: st
     fs.writeFileSync(file, JSON.stringify(config), { mode: 0o600 });
 }
 
-/** For `clients` in another namespace: makes the account of `namespace` an admin of `other` too. */
-export const shareNamespace = (namespace: string, other: string) =>
-    apply(other, binding("RoleBinding", namespace, "ClusterRole", "admin"));
-
 /** For a storage migration, which creates a ClusterRole. */
 export const makeClusterAdmin = (namespace: string) =>
     apply(namespace, binding("ClusterRoleBinding", namespace, "ClusterRole", "cluster-admin"));

@@ -31,6 +31,39 @@ pods_read() {
     # shellcheck disable=SC2086 # one word per pod
     kube get pods $names --ignore-not-found --no-headers -o "custom-columns=$columns" >"$STATE_DIR/rows" || return 1
     awk '{ sub(/^.*-/, "", $1); print $1, $2, $3, ($5 == "<none>" ? $4 : "Going"), ($6 == "<none>" ? "no" : "yes") }' "$STATE_DIR/rows" >"$STATE_DIR/pods"
+    pods_merge_equal_revisions
+}
+
+# pods_merge_equal_revisions: gives pods the newest revision in the pods file if theirs has the same template.
+pods_merge_equal_revisions() {
+    local revision
+    # shellcheck disable=SC2013 # one word per revision
+    for revision in $(awk -v newest="$REVISION" '$3 != newest && !seen[$3]++ { print $3 }' "$STATE_DIR/pods"); do
+        pods_read_template "$revision" && pods_read_template "$REVISION" || return 1
+        if [ -s "$STATE_DIR/template-$revision" ] && cmp -s "$STATE_DIR/template-$revision" "$STATE_DIR/template-$REVISION"; then
+            sed -i "s/ $revision / $REVISION /" "$STATE_DIR/pods"
+        fi
+    done
+}
+
+# pods_read_template REVISION: caches that revision's pod template, without the marks of kubectl rollout and Reloader; see
+# preflight/kubectl-rollout.ts. The file is empty if the revision is gone, or if the Role of an earlier version forbids it.
+pods_read_template() {
+    local template revision="$1"
+    if [ -e "$STATE_DIR/template-$revision" ]; then return 0; fi
+    # shellcheck disable=SC2016 # the $ signs belong to the template
+    {
+        template='{{with .data.spec.template}}{{printf "%#v%#v" .metadata.labels .spec}}{{range $k, $v := .metadata.annotations}}'
+        template=$template'{{if not (eq $k "kubectl.kubernetes.io/restartedAt" "reloader.stakater.com/last-reloaded-from" "etcd-cluster/stamped-generation")}}'
+        template=$template'{{printf "%q%q" $k $v}}{{end}}{{end}}{{end}}'
+    }
+    if ! kube get controllerrevision "$revision" --ignore-not-found -o "go-template=$template" >"$STATE_DIR/answer"; then
+        case $KUBE_ERROR in
+            *'(Forbidden)'*) ;;
+            *) return 1 ;;
+        esac
+    fi
+    sed 's/, map[^{]*{}{"name":"STAKATER_[^}]*}//g' "$STATE_DIR/answer" >"$STATE_DIR/template-$revision"
 }
 
 # pods_field ORDINAL N: prints field N of the pod's line, or nothing if the pod does not exist.
