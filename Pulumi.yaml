@@ -25,7 +25,7 @@ config:
     description: Namespace of the cluster. It must exist. A change is refused.
   resources:
     default: {}
-    description: Requests and limits of the etcd container (sizing). For a busy cluster, start with 4 CPUs and 4Gi. Omitted values keep their defaults. {} means requests of 100m CPU and 256Mi memory; a memory limit of the quota plus 768Mi, at least 1Gi. A change restarts one member at a time.
+    description: Requests and limits of the etcd container (sizing). For a busy cluster, start with 4 CPUs and 4Gi. Omitted values keep their defaults. {} means requests of 100m CPU and 256Mi memory; a memory limit of 3.5 times the quota plus 128Mi, at least 1Gi. A change restarts one member at a time.
   affinity:
     default: soft
     description: "Spread members across nodes: soft (preferred), hard (one member per node) or none. A change restarts one member at a time."
@@ -59,6 +59,9 @@ config:
   etcdFlags:
     default: {}
     description: 'etcd flags by name. Flags that the program manages are refused. {} means etcd''s defaults, except that snapshot-count, snapshot-catchup-entries and max-wals are sized to fit the memory and the volume. A change restarts one member at a time. Example: pulumi config set --path ''etcdFlags["heartbeat-interval"]'' 500; pulumi config set --path ''etcdFlags["election-timeout"]'' 5000.'
+  maxRequestSize:
+    default: ""
+    description: Size of the largest put or transaction. If your values are small, set 64Ki for faster writes and restarts. Empty means etcd's 1.5 MiB. A change restarts one member at a time.
   enableV2:
     default: false
     description: Also serve the v2 API, with the same root password. Requires etcd 3.4 or 3.5. A change restarts one member at a time.

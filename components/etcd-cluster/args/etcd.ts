@@ -12,6 +12,14 @@ export interface EtcdServerArgs {
      */
     etcdFlags?: pulumi.Input<Record<string, pulumi.Input<string>>>;
     /**
+     * Size of the largest write that etcd accepts, such as a put or a whole transaction (`--max-request-bytes`): a Kubernetes
+     * quantity from 64Ki to 10Mi. The raft log is sized for entries this large, so if your values are small, set `64Ki`: writes
+     * are faster, and a restarted member catches up from the log instead of receiving the whole database.
+     * Changing it restarts one member at a time.
+     * @default etcd's 1.5 MiB
+     */
+    maxRequestSize?: pulumi.Input<string>;
+    /**
      * Also serve the v2 API, for legacy clients (docs/migration.md, 'The v2 API'). It has separate keys and users, the same root
      * password, and no anonymous access. Only etcd 3.4 and 3.5 have it, and 3.6 does not start if v2 data exists. Backups do not
      * include v2 data.

@@ -5,6 +5,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { EtcdOptions } from "../config/options";
 import { withDefaultResources, type Resources } from "../config/resources";
 import type { Backup } from "../config/settings/backup-options";
+import { goMemoryLimit } from "../config/sizing";
 import { backupLabelsOf, namesOf } from "../names";
 import { jobPod, scriptContainer } from "../shared/job-pod";
 import { rootLoginMounts, scriptMounts, SECRET_MODE } from "../shared/volumes";
@@ -86,7 +87,7 @@ export function etcdContainer(options: EtcdOptions, script: string, name: string
     return scriptContainer(options, script, {
         name,
         image: options.image,
-        env,
+        env: [...env, { name: "GOMEMLIMIT", value: goMemoryLimit(options) }],
         // The requests are adjustable because a LimitRange may cap the ratio of limit to request.
         resources: withDefaultResources(
             { requests: REQUESTS, limits: options.resources.limits },

@@ -4,7 +4,7 @@
  * All sizes are in bytes.
  */
 import type { EtcdOptions } from "./options";
-import { formatMi, memoryFor, volumeSizeFor } from "./validation/database-quota";
+import { formatMi, memoryFor, memoryForTinyKeys, volumeSizeFor } from "./validation/database-quota";
 import { parseQuantity } from "./validation/quantity";
 
 const MEBI = 2 ** 20;
@@ -18,16 +18,27 @@ const MIN_ENTRIES = 100;
 const LOG_SHARE = 0.4;
 const HEAP_SHARE = 0.75;
 
-export type Sized = Pick<EtcdOptions, "version" | "etcdFlags" | "resources" | "storageSize" | "quotaBackendBytes">;
+export type Sized = Pick<
+    EtcdOptions,
+    "version" | "etcdFlags" | "maxRequestSize" | "resources" | "storageSize" | "quotaBackendBytes"
+>;
 
 const memoryLimit = ({ resources }: Sized): number => parseQuantity(resources.limits.memory!)!;
-const entryBytes = ({ etcdFlags }: Sized): number =>
-    Number(etcdFlags["max-request-bytes"] ?? ETCD_DEFAULTS.requestBytes);
+const entryBytes = ({ etcdFlags, maxRequestSize }: Sized): number =>
+    maxRequestSize === undefined
+        ? Number(etcdFlags["max-request-bytes"] ?? ETCD_DEFAULTS.requestBytes)
+        : Math.floor(parseQuantity(maxRequestSize)!);
 const minorOf = ({ version }: Sized): string => /\d+\.\d+/.exec(version)![0];
 
-/** How many entries fit in memory. A restart reads all since the last snapshot, so this bounds snapshot-count too. */
-const entriesInMemory = (options: Sized): number =>
-    Math.floor((LOG_SHARE * memoryLimit(options)) / entryBytes(options));
+/**
+ * How many entries fit in memory. A restart reads all since the last snapshot, so this bounds snapshot-count too. The part of the
+ * limit that is meant for a large key index does not count, or other workloads would need nodes that can supply it.
+ */
+function entriesInMemory(options: Sized): number {
+    const [limit, ordinary] = [memoryLimit(options), memoryFor(options.quotaBackendBytes)];
+    const forIndex = memoryForTinyKeys(options.quotaBackendBytes) - ordinary;
+    return Math.floor((LOG_SHARE * Math.min(limit, Math.max(ordinary, limit - forIndex))) / entryBytes(options));
+}
 
 /**
  * How many entries fit on the volume after file system overhead, two copies of the database, and the WAL files being written and preallocated.
@@ -68,6 +79,7 @@ export function sizedFlags(options: Sized): Record<string, string> {
         ...(catchUp && { [catchUp]: String(Math.min(catchUpEntries, ETCD_DEFAULTS.catchUpEntries)) }),
         // etcd keeps the files that it needs anyway; its default of five would hold 320 MB for good.
         "max-wals": "2",
+        ...(options.maxRequestSize !== undefined && { "max-request-bytes": String(entryBytes(options)) }),
         ...options.etcdFlags,
     };
 }
@@ -92,7 +104,7 @@ export function sizingWarnings(options: Sized): string[] {
     for (const [flag, max, outcome] of limits) {
         if (flag !== undefined && Number(etcdFlags[flag]) > max) {
             warnings.push(
-                `etcdFlags.${flag} is ${etcdFlags[flag]}: with large values, that many raft entries ${outcome} before the quota stops writes. Set it to at most ${max}, unset it, or lower max-request-bytes. See docs/production.md, 'Sizing'.`,
+                `etcdFlags.${flag} is ${etcdFlags[flag]}: with large values, that many raft entries ${outcome} before the quota stops writes. Set it to at most ${max}, unset it, or lower maxRequestSize. See docs/production.md, 'Sizing'.`,
             );
         }
     }

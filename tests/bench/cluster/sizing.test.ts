@@ -6,6 +6,7 @@ import * as path from "path";
 
 import { resolve } from "../../../components/etcd-cluster/config/options";
 import { must } from "../../../tools/support/run";
+import { backUp, createBackupClaim, ON_VOLUME } from "../../support/e2e/backups";
 import { seed } from "../../support/e2e/data";
 import { volumeOf } from "../../support/e2e/disks";
 import { EtcdView } from "../../support/e2e/etcd";
@@ -22,12 +23,20 @@ async function start(stack: EtcdStack) {
     const view = await EtcdView.of(stack);
     const ca = path.join(process.env.TEST_WORK!, "ca.crt");
     fs.writeFileSync(ca, String((await stack.outputs()).caCert));
-    const put = (options: Record<string, string | number | boolean>, urls = view.endpoints) =>
-        must([
-            ...["benchmark", `--endpoints=${urls.join()}`, `--cacert=${ca}`, `--user=root:${view.password}`, "put"],
-            ...Object.entries(options).map(([name, value]) => `--${name}=${value}`),
-        ]);
-    return { view, put };
+    const load =
+        (command: string) =>
+        (options: Record<string, string | number | boolean>, urls = view.endpoints) =>
+            must([
+                ...[
+                    "benchmark",
+                    `--endpoints=${urls.join()}`,
+                    `--cacert=${ca}`,
+                    `--user=root:${view.password}`,
+                    command,
+                ],
+                ...Object.entries(options).map(([name, value]) => `--${name}=${value}`),
+            ]);
+    return { view, put: load("put"), putInTransactions: load("txn-put") };
 }
 
 const metricsOf = async ({ address }: { address: string }) => (await fetch(`http://${address}:2381/metrics`)).text();
@@ -85,16 +94,43 @@ describe("with default settings", () => {
                 assert.deepEqual(await observed(`${total} keys at full speed`, stack, view, fill), ["NOSPACE"]);
             }));
     }
+
+    it("a full quota of 8-byte values survives a restart and a backup", () =>
+        EtcdStack.with({ backup: ON_VOLUME }, async (stack) => {
+            await createBackupClaim(stack);
+            const { view, putInTransactions } = await start(stack);
+            // No key takes less than 64 bytes of the database.
+            const keys = resolve({}).quotaBackendBytes / 64;
+            const load = { "key-size": 8, "val-size": 8, "txn-ops": 128, "key-space-size": keys, conns: 3, clients: 6 };
+            const fill = () => putInTransactions({ ...load, total: keys / 128 });
+            assert.deepEqual(await observed("8-byte values in transactions", stack, view, fill), ["NOSPACE"]);
+            const count = async () =>
+                metric(await metricsOf((await view.pods())[2]!), "etcd_debugging_mvcc_keys_total");
+            const stored = await count();
+            console.log(`      ${stored} keys`);
+
+            await stack.kubectl("delete", "pod", `${stack.name}-2`);
+            await view.settled(3);
+            assert.equal(await count(), stored);
+            assert.equal((await view.pods())[2]!.restarts, 0);
+            await observed("a backup", stack, view, () => backUp(stack, "full"));
+            assert.equal(await stack.kubectl("get", "job", "full", "-o", "jsonpath={.status.failed}"), "");
+        }));
 });
 
 describe("the cost of the derived flags", () => {
     const ETCD_DEFAULTS = { "snapshot-count": "10000", "snapshot-catchup-entries": "5000", "max-wals": "5" };
+    const SETTINGS: Record<string, Settings> = {
+        "etcd's defaults": { etcdFlags: ETCD_DEFAULTS },
+        "the default": {},
+        "maxRequestSize 64Ki": { maxRequestSize: "64Ki" },
+    };
+    const ROUNDS = 7;
     const small = { "val-size": 256, conns: 3, clients: 100, "key-space-size": 1000 };
+    type Cluster = Awaited<ReturnType<typeof start>>;
 
-    async function measure(stack: EtcdStack) {
-        const { view, put } = await start(stack);
-        const writes = Number(/Requests\/sec:\s+([\d.]+)/.exec(await put({ ...small, total: 40_000 }))![1]);
-        await seed(view, 150);
+    async function catchUp({ view, put }: Cluster): Promise<string> {
+        await seed(view, 150, 50_000);
         const [pods, leader] = [await view.pods(), await view.leader()];
         const follower = pods[(leader + 1) % 3]!;
         // A container that is frozen and then killed keeps its address, and loses what was on its way to it.
@@ -108,22 +144,35 @@ describe("the cost of the derived flags", () => {
             metric(await metricsOf(pod), "etcd_server_proposals_applied_total");
         const target = await applied(pods[leader]!);
         await waitFor("the follower to catch up", async () => (await applied(follower)) >= target);
-        const seconds = (performance.now() - begun) / 1000;
         const whole = metric(await metricsOf(follower), "etcd_network_snapshot_receive_success") > 0;
-        console.log(
-            `      ${Math.round(writes)} writes/s; catch-up ${seconds.toFixed(1)} s, from ${whole ? "a snapshot" : "the log"}`,
-        );
-        return { writes, seconds };
+        return `${((performance.now() - begun) / 1000).toFixed(1)} s, from ${whole ? "a snapshot" : "the log"}`;
     }
 
     it("for values of 256 bytes, and for a member of a 150 MB cluster that missed 2,000 writes", async () => {
-        const results: { writes: number; seconds: number }[] = [];
-        for (const settings of [{ etcdFlags: ETCD_DEFAULTS }, {}] as Settings[]) {
-            await EtcdStack.with(settings, async (stack) => void results.push(await measure(stack)));
+        const stacks = await Promise.all(Object.values(SETTINGS).map((settings) => EtcdStack.create(settings)));
+        try {
+            const clusters: Cluster[] = [];
+            for (const stack of stacks) {
+                clusters.push(await start(stack));
+            }
+            // The clusters take turns, so that the machine's noise affects all alike.
+            const rates = clusters.map((): number[] => []);
+            for (let round = 0; round < ROUNDS; round++) {
+                for (const [index, { put }] of clusters.entries()) {
+                    rates[index]!.push(
+                        Number(/Requests\/sec:\s+([\d.]+)/.exec(await put({ ...small, total: 20_000 }))![1]),
+                    );
+                }
+            }
+            for (const [index, name] of Object.keys(SETTINGS).entries()) {
+                const ratios = rates[index]!.map((rate, round) => rate / rates[0]![round]!).sort((a, b) => a - b);
+                const [least, median, most] = [0, (ROUNDS - 1) / 2, ROUNDS - 1].map((at) => ratios[at]!.toFixed(2));
+                console.log(
+                    `      ${name}: writes ${median} (${least} to ${most}); catch-up ${await catchUp(clusters[index]!)}`,
+                );
+            }
+        } finally {
+            await Promise.all(stacks.map((stack) => stack.remove()));
         }
-        const ratio = (figure: "writes" | "seconds") => (results[1]![figure] / results[0]![figure]).toFixed(2);
-        console.log(
-            `      derived flags against etcd's defaults: writes ${ratio("writes")}, catch-up time ${ratio("seconds")}`,
-        );
     });
 });

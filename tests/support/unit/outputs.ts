@@ -53,6 +53,7 @@ export const FULL_ARGUMENTS = {
         storageSelector: { disk: "hush-disk" },
         quotaBackendBytes: "2Gi",
         autoCompaction: "2h",
+        maxRequestSize: "64Ki",
         clientServiceType: "LoadBalancer",
         nodePort: 30379,
         serviceAnnotations: { balancer: "hush-balancer" },

@@ -1,8 +1,15 @@
 /** Flags of the etcd server. */
 import { flags } from "../normalize/maps";
-import { isBoolean } from "../validation/checks";
+import { size } from "../normalize/scalars";
+import { isBoolean, type Check } from "../validation/checks";
 import { isFlags } from "../validation/etcd-flags";
+import { parseQuantity } from "../validation/quantity";
 import { RESTARTS, type Settings } from "./setting";
+
+const isRequestSize: Check = (value) => {
+    const bytes = (typeof value === "string" && parseQuantity(value)) || 0;
+    return bytes >= 64 * 2 ** 10 && bytes <= 10 * 2 ** 20;
+};
 
 export const ETCD = {
     etcdFlags: {
@@ -15,6 +22,16 @@ export const ETCD = {
         option: ({ etcdFlags = {} }) => etcdFlags,
         description: "[etcd flags](docs/production.md#etcd-flags) by name. Flags that the program manages are refused",
         example: { 'etcdFlags["heartbeat-interval"]': "500", 'etcdFlags["election-timeout"]': "5000" },
+        change: RESTARTS,
+    },
+    maxRequestSize: {
+        kind: "text",
+        check: isRequestSize,
+        spelling: size,
+        allowed: "a Kubernetes quantity from 64Ki to 10Mi",
+        defaultText: "etcd's 1.5 MiB",
+        description:
+            "Size of the largest put or transaction. If your [values are small](docs/production.md#small-values), set `64Ki` for faster writes and restarts",
         change: RESTARTS,
     },
     enableV2: {

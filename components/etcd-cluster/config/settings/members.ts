@@ -3,7 +3,7 @@ import { EtcdAffinity } from "../../args";
 import { withDefaultResources, type Resources } from "../resources";
 import { resources } from "../normalize/maps";
 import { isDnsLabel, isInteger, isOneOf, isResources, isServiceName, isText } from "../validation/checks";
-import { formatMi, memoryFor } from "../validation/database-quota";
+import { formatMi, memoryForTinyKeys } from "../validation/database-quota";
 import { unknownResources } from "../validation/fields";
 import { QUANTITIES, REFUSED, RESTARTS, type PlainArgs, type Settings } from "./setting";
 import { quotaOf } from "./storage";
@@ -21,7 +21,7 @@ const NAME_LIMIT = 52;
 
 /** The requests fit a laptop. The limit follows the quota, and is never below 1Gi. */
 function defaultResources(args: PlainArgs): Resources {
-    const needed = memoryFor(quotaOf(args));
+    const needed = memoryForTinyKeys(quotaOf(args));
     return {
         requests: { cpu: "100m", memory: "256Mi" },
         limits: { memory: needed > 2 ** 30 ? formatMi(needed) : "1Gi" },
@@ -75,7 +75,8 @@ export const MEMBERS = {
         spelling: resources,
         problems: (value) => unknownResources("resources", value),
         allowed: QUANTITIES,
-        defaultText: "requests of 100m CPU and 256Mi memory; a memory limit of the quota plus 768Mi, at least 1Gi",
+        defaultText:
+            "requests of 100m CPU and 256Mi memory; a memory limit of 3.5 times the quota plus 128Mi, at least 1Gi",
         option: (args) => withDefaultResources(defaultResources(args), args.resources),
         description:
             "Requests and limits of the etcd container ([sizing](docs/production.md#sizing)). For a busy cluster, start with 4 CPUs and 4Gi. Omitted values keep their defaults",

@@ -262,6 +262,16 @@ const CONFLICTS: [keys: Key[], find: ConflictCheck, whenSet?: "whenSet"][] = [
     [["resources"], ({ resources }) => requestsAboveLimits("resources", resources)],
     [["helperResources"], (_, { helperResources = {} }) => requestsAboveLimits("helperResources", helperResources)],
     [["etcdFlags", "version", "image", "tls"], flagProblems],
+    [
+        ["maxRequestSize", "etcdFlags"],
+        ({ maxRequestSize, etcdFlags }) =>
+            maxRequestSize !== undefined &&
+            "max-request-bytes" in etcdFlags && {
+                key: "maxRequestSize",
+                value: maxRequestSize,
+                fix: "etcdFlags.max-request-bytes sets the same limit. Remove that flag.",
+            },
+    ],
     [["pod"], podRefusals],
     [["podLabels"], ({ podLabels }) => reservedLabels("podLabels", podLabels)],
     [["memberLabels"], ({ memberLabels }) => reservedLabels("memberLabels", memberLabels)],

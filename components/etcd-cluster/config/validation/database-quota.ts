@@ -26,8 +26,15 @@ export function defaultQuota(storage: number): number {
     return Math.floor(Math.min(ETCD_DEFAULT_QUOTA, Math.max((storage - OVERHEAD) / 2, storage / 4)));
 }
 
-/** The memory limit that holds a full database: etcd maps all of it, and needs the rest for the raft log and the key index. */
+/** The memory limit that holds a database full of ordinary values: etcd maps all of it, and needs the rest for the raft log and the key index. */
 export const memoryFor = (quota: number): number => Math.ceil(quota / MEBI + 768) * MEBI;
+
+/**
+ * The memory limit that holds a database full of the smallest keys too. Each takes 70 bytes of the quota and 160 bytes in the key
+ * index, which must stay below GOMEMLIMIT.
+ */
+export const memoryForTinyKeys = (quota: number): number =>
+    Math.max(memoryFor(quota), Math.ceil((3.5 * quota) / MEBI + 128) * MEBI);
 
 /** Formats a size for messages. Round down for a maximum and up for a minimum. */
 export const formatMi = (bytes: number, round = Math.floor) => `${round(bytes / MEBI)}Mi`;

@@ -26,6 +26,7 @@ export const DEFAULTS: EtcdOptions = {
     imagePullPolicy: "IfNotPresent",
     imageRegistry: undefined,
     etcdFlags: {},
+    maxRequestSize: undefined,
     enableV2: false,
     imagePullSecrets: [],
     tolerations: [],

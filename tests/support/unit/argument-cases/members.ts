@@ -21,6 +21,11 @@ export const MEMBERS = {
     },
     allowVulnerableVersion: { good: [false, true], type: ["true", 1, null], range: [""] },
     allowDowngrade: { good: [false, true], type: ["true", 1, null], range: [""] },
+    maxRequestSize: {
+        good: ["64Ki", "1.5Mi", "10Mi"],
+        type: [65536, true, null, {}],
+        range: ["", "64", "63Ki", "11Mi", "small"],
+    },
     enableV2: { good: [false], type: ["true", 1, null], range: [""] },
     image: {
         good: [
