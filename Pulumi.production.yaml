@@ -14,6 +14,7 @@ config:
   # etcd rejects writes when the database reaches this size. 2Gi is etcd's own default.
   etcd:quotaBackendBytes: 2Gi
   # A starting point from etcd's documentation. There is no CPU limit, because throttling delays heartbeats and causes elections.
+  # 4Gi holds about 15 million keys or revisions.
   etcd:resources:
     requests:
       cpu: "4"
@@ -36,6 +37,10 @@ config:
   #     bucket: BUCKET
   #     region: eu-central-1
   #     secret: etcd-store
+  # Returns unused database pages to the volumes. Choose a minute without a backup.
+  etcd:defragmentation: "47 * * * *"
+  # If no put or transaction is larger than this, writes and restarts are faster: see docs/production.md, 'Small values'.
+  # etcd:maxRequestSize: 64Ki
   # Alerts and a dashboard. Needs the Prometheus operator.
   etcd:monitoring:
     enabled: true

@@ -29,8 +29,3 @@ export interface Case {
      */
     run(world: World): Promise<string | void>;
 }
-
-/** A case that cannot run on this machine or with this version of the project. The report still lists it. */
-export function notRun(id: string, title: string, reason: string): Case {
-    return { id, title, injected: "—", unavailable: () => reason, run: async () => {} };
-}

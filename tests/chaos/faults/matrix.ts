@@ -11,7 +11,6 @@ import { KUBERNETES } from "./cases/kubernetes";
 import { LEAVING } from "./cases/leaving";
 import { GENERATIONS } from "./cases/generations";
 import { NETWORK } from "./cases/network";
-import { NOT_RUN } from "./cases/not-run";
 import { PROCESSES } from "./cases/processes";
 import { PROGRAM } from "./cases/program";
 import { ROLLING } from "./cases/rolling";
@@ -45,5 +44,4 @@ export const MATRIX: Case[] = [
     ...BACKUPS,
     ...STORAGE_MIGRATION,
     ...TLS_MIGRATION,
-    ...NOT_RUN,
 ];

@@ -23,7 +23,8 @@ describe("an upgrade of the program", () => {
                     await world.kept();
                 });
                 assert.equal(await hashOfData(view), hash);
-                assert.match(await login(view.endpoint, view.password), /^eyJ/, "the stack must keep its JWTs");
+                const isJwt = (await login(view.endpoint, view.password)).startsWith("eyJ");
+                assert.equal(isJwt, format !== "3", "the stack must keep its token type");
                 assert.deepEqual(changed(await stack.upped()), {});
             } catch (error) {
                 throw new Error(`${(error as Error).stack}\n${await stack.report()}`);

@@ -4,7 +4,7 @@ import * as fs from "fs";
 import * as os from "os";
 import * as path from "path";
 
-import { notRun, type Case } from "../../chaos/faults/case";
+import type { Case } from "../../chaos/faults/case";
 import { MATRIX } from "../../chaos/faults/matrix";
 import { Records } from "../../chaos/faults/records";
 import { describeFindings } from "../../chaos/faults/report";
@@ -57,11 +57,14 @@ describe("the records of the fault matrix", () => {
         new Records(true, file).passed(second, FINDINGS);
         const records = new Records(true, file);
         records.failed(first, new Error("lost\nmore"));
-        assert.deepEqual(records.summary([first, second, third, notRun("x", "clock skew", "no such kernel")]), [
-            "4 cases: 1 passed, 1 failed, 2 not run; 7 operations checked",
-            `case ${first.id} failed: lost`,
-            "case x cannot run: no such kernel",
-        ]);
+        assert.deepEqual(
+            records.summary([first, second, third, { ...first, id: "x", unavailable: () => "no such kernel" }]),
+            [
+                "4 cases: 1 passed, 1 failed, 2 not run; 7 operations checked",
+                `case ${first.id} failed: lost`,
+                "case x cannot run: no such kernel",
+            ],
+        );
     });
 
     it("print the write gap of a case, unless its clients were stopped", () => {

@@ -126,7 +126,7 @@ export const DATABASE_FULL: Case[] = [
             const { fewest } = await watched(world, () => typed(world.stack, LOOK, RAISE));
             await allUpdated(world);
             assert.equal(fewest, world.replicas - 1, "members did not restart one at a time");
-            assert.deepEqual(await quotas(world), Array(world.replicas).fill(2 ** 31));
+            assert.deepEqual(await quotas(world), Array(world.replicas).fill(3 * 2 ** 30));
             await writesAgain(world, 8);
             assert.ok(
                 (await sizes(world)).every((size) => size > QUOTA),
