@@ -22,6 +22,11 @@ describe("etcdctl.sh", () => {
     const LOCAL = "DIAL_TIMEOUT=10s ENDPOINTS=http://127.0.0.1:2379";
     const ROOT = "PASSWORD=secret USER=root";
 
+    it("keeps a user and endpoints from the environment", () => {
+        const given = { ETCDCTL_USER: "me:mine", ETCDCTL_ENDPOINTS: "other" };
+        assert.equal(runs("get a", given), "DIAL_TIMEOUT=10s ENDPOINTS=other USER=me:mine get a");
+    });
+
     it("logs in as root at the pod's own etcd", () => {
         assert.equal(runs("member list"), `${LOCAL} ${ROOT} member list`);
         const [files, own] = ["CACERT=/tls/ca.crt CERT=/tls/tls.crt", "ENDPOINTS=http://127.0.0.1:2378"];

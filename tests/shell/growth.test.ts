@@ -122,3 +122,26 @@ describe("PVC expansion", () => {
         assert.equal(joins(0, "pvc_expand() { :; }"), "joins");
     });
 });
+
+describe("an expansion that does not finish", () => {
+    /** The rollout's termination message after polls at these times. */
+    function verdictAfter(seconds: number[], conditions = "", status = "the volume of set-0 is being expanded to 5Gi") {
+        const shell = new Shell(["rollout/rollout"]).with({ STORAGE_TARGET: "5Gi@local-path" });
+        shell.run(`cluster_state_read || true; event_emit() { :; }; logins_warning() { :; }
+            pvc_expand() { EXPANSION_STATUS='${status}'; false; }
+            kube() { echo conditions${conditions}; }
+            clock_read() { NOW=$now; }
+            for now in ${seconds.join(" ")}; do wait_for_volumes || true; done`);
+        return shell.file("state/verdict");
+    }
+
+    it("ends the rollout with the migration's confirmation if no driver has begun it", () => {
+        assert.match(verdictAfter([1000, 1091])!, /no driver has begun .* confirmStorageMigration 5Gi@local-path /);
+    });
+
+    it("is awaited at first, while a driver works on it, and while the sizes are unknown", () => {
+        assert.equal(verdictAfter([1000, 1080]), undefined);
+        assert.equal(verdictAfter([1000, 1500], "Resizing"), undefined);
+        assert.equal(verdictAfter([1000, 1500], "", "cannot read the PVC sizes"), undefined);
+    });
+});

@@ -104,8 +104,8 @@ describe("a reconcile round", () => {
         }
         assert.equal(
             round("auth_verify() { return 1; }"),
-            "disk_record_member_id recovery_finish publish_bootstrapped publish_reconcile epoch_reconcile again leaderless 0",
-            "a member that cannot log in still publishes its epoch",
+            "disk_record_member_id recovery_finish publish_bootstrapped publish_reconcile epoch_reconcile address_update_peer_url again leaderless 0",
+            "a member that cannot log in still publishes its epoch, and corrects its peer URL",
         );
     });
 
@@ -390,6 +390,7 @@ describe("an outdated peer URL", () => {
     const update = (list: string[], code = "", ordinal = 1) => {
         const { out } = new Shell(START, ordinal).run(
             `etcd_read_members() { :; }
+            etcd_has_quorum() { :; }
             etcd_ctl() { echo "$3 $4" >&3; }
             ${code}
             if address_update_peer_url 3>&1; then echo done; else echo again; fi`,
@@ -409,6 +410,13 @@ describe("an outdated peer URL", () => {
         assert.equal(update(three, "etcd_read_members() { return 1; }"), "again");
         const done = new Shell(START, 1).has("state/url-updated");
         assert.equal(done.succeeds("etcd_read_members() { return 1; }; address_update_peer_url"), true);
+    });
+
+    it("is updated at once, through another voter, by a member that cannot serve", () => {
+        const behind = `etcd_has_quorum() { false; }; etcd_read_members() { false; }
+            etcd_ask_others() { VOTER=other; }; etcd_ctl() { echo "$1 $3 $4" >&3; }`;
+        assert.equal(update([old(0), old(1), voter(2)], behind), "other update a1 again");
+        assert.equal(update([old(0), old(1), voter(2)], `${behind}; etcd_ask_others() { false; }`), "again");
     });
 });
 

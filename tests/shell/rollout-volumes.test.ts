@@ -5,7 +5,7 @@ import { Shell } from "../support/shell/functions";
 import { at } from "../support/shell/stubs";
 
 const ROLLOUT = ["rollout/rollout"];
-const MIGRATION = { STORAGE_MIGRATION: "1Gi@fast", TEST_VOLUME: "set-test" };
+const MIGRATION = { STORAGE_MIGRATION: "1Gi@fast", TEST_VOLUME: "set-test", NEW_VOLUME_BYTES: "1073741824" };
 
 /** A PVC's class, selector, size and deletion timestamp, as kubectl prints them. */
 const NEW = "fast <no value> 1Gi <no value>";
@@ -90,6 +90,11 @@ describe("a storage migration in a healthy cluster", () => {
         for (const pvc of [OLD, ...others, DELETED.replace("slow", "fast")]) {
             assert.deepEqual(step({ pvcs: [NEW, pvc, NEW] }).changes, [...release(1), "evict 1"], pvc);
         }
+    });
+
+    it("replaces a volume that was never expanded to its request", () => {
+        const capacities = `printf 'datadir-set-2 capacity 2Gi\\ndatadir-set-1 capacity 512Mi\\n' >>"$STATE_DIR/../pvcs"`;
+        assert.deepEqual(step({ pvcs: [NEW, NEW, NEW], code: capacities }).changes, [...release(1), "evict 1"]);
     });
 
     it("gives up no second volume while a PVC is being deleted, even if that is the leader's", () => {

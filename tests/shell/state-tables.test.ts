@@ -44,6 +44,7 @@ function filesIn(directory: string, code: string): string[] {
                 .replace(/^last-.*/, "last-NAME")
                 .replace(/^unready-.*/, "unready-UID")
                 .replace(/^released-.*/, "released-ORDINAL")
+                .replace(/^template-.*/, "template-REVISION")
                 .replace(/^emitted-.*/, "emitted-REASON"),
         ),
     );

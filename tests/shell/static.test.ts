@@ -139,7 +139,8 @@ describe("script text", () => {
         });
 
         it(`${name} has a header comment`, () => {
-            assert.match(text, /^#!\/bin\/sh\n# \S/);
+            // Only etcdctl.sh is executed directly, in an image without /bin/sh.
+            assert.match(text, name === "etcdctl.sh" ? /^#!\/toolbox\/sh\n# \S/ : /^#!\/bin\/sh\n# \S/);
         });
 
         it(`${name} documents every function`, () => {

@@ -76,11 +76,20 @@ describe("rclone's environment", () => {
             .run("store_open; env")
             .out.filter((line) => pattern.test(line))
             .sort();
-    const PROXY = /^\w+_PROXY=/;
+    const PROXY = /^HTTPS?_PROXY=/;
     const proxied = () => step("backup/copy").with({ STORE_PROXY: "http://setting", KUBERNETES_SERVICE_HOST: "api" });
 
     it("has no proxy by default", () => {
         assert.deepEqual(variables(PROXY), []);
+    });
+
+    it("keeps the platform's proxy and its exceptions, although everything else bypasses that proxy", () => {
+        const injected = () => step("backup/copy").with({ HTTPS_PROXY: "http://platform", no_proxy: ".svc" });
+        assert.deepEqual(injected().run('echo "$NO_PROXY"').out, ["*"]);
+        assert.match(
+            variables(/^(HTTPS|NO)_PROXY=/, injected()).join(" "),
+            /^HTTPS_PROXY=http:..platform NO_PROXY=[^*]*,\.svc$/,
+        );
     });
 
     it("has the proxy, which requests for the API server and for credentials bypass", () => {

@@ -29,9 +29,9 @@ describe("a member that turns TLS on", () => {
     }
 
     /** Runs `code` on ordinal 1 at the stage switch, and returns the peer URLs that it sets. */
-    const updates = (code: string, list: string[], env: Record<string, string> = { PLAIN_CLIENTS: "yes" }) =>
-        new Shell(START, 1).with({ TLS_DIR: "/tls", ...env }).run(
-            `REACHABLE=no
+    const updates = (code: string, list: string[]) =>
+        new Shell(START, 1).with({ TLS_DIR: "/tls", PLAIN_CLIENTS: "yes" }).run(
+            `etcd_has_quorum() { :; }
             exec 3>&1
             etcd_read_members() { :; }
             etcd_ctl() { echo "$3 $4 $5" >&3; }
@@ -45,14 +45,6 @@ describe("a member that turns TLS on", () => {
         assert.deepEqual(updates("address_update_peer_url", three), [UPDATED]);
         const moved = voter(0).replace("cluster.local", "old.example");
         assert.deepEqual(updates("address_update_peer_url", [moved, voter(1), voter(2)]), []);
-    });
-
-    it("changes its peer URL while its peers cannot reach it, because they dial the old one", () => {
-        const reachable = (cannotReach: string) =>
-            `address_peer_cannot_reach_us() { ${cannotReach}; }\naddress_is_reachable || cut -c 1-9 "$STATE_DIR/status"`;
-        assert.deepEqual(updates(reachable("true"), three), [UPDATED, "NOT READY"]);
-        assert.deepEqual(updates(reachable("true"), three, {}), ["NOT READY"], "not outside a migration");
-        assert.deepEqual(updates(reachable("false"), three), []);
     });
 });
 

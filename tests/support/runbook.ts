@@ -28,7 +28,7 @@ export function runbook(title: string, file = "docs/operations.md"): string[] {
  * confirms `pulumi up`.
  */
 const BEFORE = `kubectl() { command kubectl --kubeconfig "$TEST_KUBECONFIG" "$@"; }
-pulumi() { command pulumi --cwd "${CHECKOUT}" "$@"; }
+pulumi() { command pulumi --cwd "${process.env.PROGRAM_UNDER_TEST ?? CHECKOUT}" "$@"; }
 `;
 
 /** Runs commands in a shell in the checkout, and returns their output. Throws if one fails. */

@@ -6,7 +6,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { EtcdCluster, type EtcdClusterArgs } from "../../components";
 import { hashOf, scriptsFor } from "../../components/etcd-cluster/shared/scripts";
 import { registerCluster } from "../support/unit/component";
-import { mockEngine, valueOf, warningsDuring, type Registered } from "../support/unit/mocks";
+import { mockEngine, valueOf, warningsDuring, type Answers, type Registered } from "../support/unit/mocks";
 
 /** Sorts the keys of an object at every level. */
 const sorted = (value: unknown): unknown =>
@@ -45,6 +45,10 @@ describe("EtcdCluster", () => {
             "kubernetes:rbac.authorization.k8s.io/v1:Role etcd-rollout",
             "kubernetes:rbac.authorization.k8s.io/v1:RoleBinding etcd",
             "kubernetes:rbac.authorization.k8s.io/v1:RoleBinding etcd-rollout",
+            "pulumi:index:Stash etcd-complete",
+            "pulumi:index:Stash etcd-first-state",
+            "pulumi:index:Stash etcd-knows-first-state",
+            "pulumi:index:Stash etcd-rolled-out",
             "pulumi:index:Stash etcd-storage-migration",
             "pulumi:index:Stash etcd-storage-size",
             "pulumi:index:Stash etcd-token-type",
@@ -72,11 +76,11 @@ describe("EtcdCluster", () => {
                 "kubernetes:batch/v1:CronJob etcd-backup",
                 "kubernetes:batch/v1:Job etcd-backup-check",
                 "kubernetes:batch/v1:Job etcd-backup-gate",
+                "kubernetes:batch/v1:Job etcd-backup-list",
                 "kubernetes:batch/v1:Job etcd-backup-volume",
                 "kubernetes:batch/v1:Job etcd-before-change",
                 "kubernetes:core/v1:ConfigMap etcd-backup",
                 `kubernetes:core/v1:ConfigMap etcd-scripts-${hashOf(scriptsFor("backup"))}`,
-                "kubernetes:batch/v1:Job etcd-backup-list",
                 "kubernetes:core/v1:ServiceAccount etcd-backup",
                 "kubernetes:rbac.authorization.k8s.io/v1:Role etcd-backup",
                 "kubernetes:rbac.authorization.k8s.io/v1:RoleBinding etcd-backup",
@@ -116,7 +120,10 @@ describe("EtcdCluster", () => {
         const [, registered] = await registerCluster({ ...monitored, backup });
         assert.equal(registered.length, without.length + 4);
         assert.deepEqual(
-            added(registered).map(({ type, name, options: { dependsOn } }) => [`${type} ${name}`, dependsOn]),
+            added(registered).map(({ type, name, options: { dependsOn } }) => [
+                `${type} ${name}`,
+                dependsOn.filter((each) => each !== "etcd-formation"),
+            ]),
             [
                 ["kubernetes:core/v1:ConfigMap etcd-dashboard", ["etcd-rollout"]],
                 ["kubernetes:monitoring.coreos.com/v1:PodMonitor etcd-members", ["etcd-dashboard"]],
@@ -129,6 +136,29 @@ describe("EtcdCluster", () => {
         assert.deepEqual(set(registered), set(without));
         const off = { ...monitored, monitoring: { enabled: false } };
         assert.deepEqual(added((await registerCluster(off))[1]), []);
+    });
+
+    it("creates every object after the cluster-state ConfigMap, and one last resource after every object", async () => {
+        const [, registered] = await registerCluster({ backup: { schedule: "@daily", volume: "claim" } });
+        const last = registered.find(({ name }) => name === "etcd-complete")!;
+        for (const { name, options } of registered.filter(({ type }) => type.startsWith("kubernetes:"))) {
+            assert.ok(name === "etcd-formation" || options.dependsOn.includes("etcd-formation"), name);
+            assert.ok(last.options.dependsOn.includes(name), name);
+        }
+    });
+
+    it("permits a bootstrap only in its first cluster-state ConfigMap, or in a confirmed one", async () => {
+        const permit = async (args: EtcdClusterArgs, answers: Answers) => {
+            const state = { "kubernetes:core/v1:ConfigMap etcd-formation": { metadata: { uid: "current" } } };
+            const [, registered] = await registerCluster({ tls: "off", ...args }, { ...state, ...answers });
+            const { metadata } = registered.find(({ name }) => name === "etcd-recovery")!.inputs;
+            return (metadata as { annotations: Record<string, string> }).annotations["etcd-cluster/bootstrap-in"];
+        };
+        assert.equal(await permit({}, { "pulumi:index:Stash etcd-knows-first-state": { output: true } }), "current");
+        assert.equal(await permit({}, { "pulumi:index:Stash etcd-knows-first-state": { output: false } }), "none");
+        const confirmEmptyCluster = "0b2c6f1e-8d3a-4c57-9e41-7a5d2f90c3b8";
+        const recreated = { "pulumi:index:Stash etcd-first-state": { output: "first" } };
+        assert.equal(await permit({ confirmEmptyCluster }, recreated), `first ${confirmEmptyCluster}`);
     });
 
     it("records the immutable settings as its own inputs", async () => {
@@ -157,6 +187,9 @@ describe("EtcdCluster", () => {
             "RandomPassword etcd-root-password",
             "RandomString etcd-cluster-token",
             "Secret etcd-root-password",
+            "Stash etcd-complete",
+            "Stash etcd-first-state",
+            "Stash etcd-knows-first-state",
             "Stash etcd-storage-size",
             "Stash etcd-token-type",
             "StatefulSet etcd",
@@ -205,6 +238,7 @@ describe("EtcdCluster", () => {
         assert.deepEqual(rollout, [
             "etcd",
             "etcd-cluster-token",
+            "etcd-formation",
             "etcd-recovery",
             ...access,
             `etcd-scripts-${hashOf(scriptsFor("rollout"))}`,
@@ -310,7 +344,7 @@ describe("EtcdCluster's arguments", () => {
         const [cluster, registered] = await registerCluster({ replicas: 5 }, {}, true);
         assert.equal(await isKnown(cluster.rootPassword), false);
         assert.equal(await isKnown(cluster.initialClusterToken), false);
-        assert.equal(registered.length, 31);
+        assert.equal(registered.length, 35);
         assert.equal((await valueOf(cluster.endpoints)).length, 5);
     });
 });

@@ -21,7 +21,7 @@ export async function refuseSecondClusterState(connect: Connect, next: V1ConfigM
             [
                 `refused, no object was changed: Pulumi would create the ConfigMap ${next.metadata!.name}, which exists. If the kubeconfig was edited, the provider takes it for another cluster and would replace every object. Put the previous kubeconfig back, and run:`,
                 "  pulumi config set kubernetes:clusterIdentifier ANY-NAME && pulumi up",
-                "After that you can edit it. With an explicit provider, set its argument clusterIdentifier. For other causes, see docs/troubleshooting.md, 'Interrupted or failed pulumi up'.",
+                "After that you can edit it. With an explicit provider, set its argument clusterIdentifier. If you skipped the preview, the default provider is recorded already: keep the new kubeconfig and run pulumi up again. For other causes, see docs/troubleshooting.md, 'Interrupted or failed pulumi up'.",
             ].join("\n"),
         );
     }

@@ -26,7 +26,8 @@ export function registerVolumes(context: Context, previousInputs: Promise<Record
     const { storageSize, confirmStorageMigration } = options;
     const firstSize = previousInputs.then((previous) => {
         const input = format1PvcTemplateSize(previous) ?? storageSize;
-        return new pulumi.Stash(`${name}-storage-size`, { input }, { parent }).output as pulumi.Output<string>;
+        return new pulumi.Stash(`${name}-storage-size`, { input }, { parent, ignoreChanges: ["input"] })
+            .output as pulumi.Output<string>;
     });
     if (confirmStorageMigration !== undefined) {
         return {

@@ -14,6 +14,11 @@ function assertFails({ ok, text }: Outcome, reason: RegExp): void {
     assert.match(text, reason);
 }
 
+async function assertNoChanges(stack: EtcdStack): Promise<void> {
+    const outcome = await stack.upped("--refresh");
+    assert.deepEqual(changed(outcome), {}, JSON.stringify(outcome.steps.filter(({ op }) => !/same|refresh/.test(op))));
+}
+
 const podsOf = (stack: EtcdStack) =>
     stack.kubectl("get", "pods", "-l", "app=etcd", "-o", "jsonpath={.items[*].metadata.uid}");
 
@@ -56,7 +61,7 @@ describe("everyday commands", () => {
             // The previous revision mounts a Secret that this update deletes.
             await stack.configure({ jwtKeyGeneration: 1 });
             await stack.upped();
-            assert.deepEqual(changed(await stack.upped("--refresh")), {});
+            await assertNoChanges(stack);
             await stack.kubectl("rollout", "undo", `statefulset/${stack.name}`);
             const pods = await podsOf(stack);
             await stack.upped("--refresh");
@@ -114,7 +119,7 @@ describe("everyday commands", () => {
             await stack.configure({ storageSize: "1100Mi" });
             await stack.upped("--refresh");
             await view.settled(1);
-            assert.deepEqual(changed(await stack.upped("--refresh")), {});
+            await assertNoChanges(stack);
         }),
     );
 
@@ -151,12 +156,16 @@ describe("everyday commands", () => {
 
             await stack.configureSecret("kubernetes:kubeconfig", edited);
             assertFails(await stack.preview(), /pulumi config set kubernetes:clusterIdentifier/);
-            assertFails(await stack.up(), /no object was changed/);
-
             await stack.configureSecret("kubernetes:kubeconfig", original);
             await stack.configure({ "kubernetes:clusterIdentifier": "local" });
             await stack.upped();
             await stack.configureSecret("kubernetes:kubeconfig", edited);
+            assert.deepEqual(changed(await stack.upped()), {});
+
+            // Without a preview, the engine records the new provider before the guard runs.
+            await stack.unset("kubernetes:clusterIdentifier");
+            await stack.configureSecret("kubernetes:kubeconfig", original);
+            assertFails(await stack.up(), /no object was changed[^]*keep the new kubeconfig/);
             assert.deepEqual(changed(await stack.upped()), {});
             assert.equal(await objects(), before);
         }));

@@ -112,6 +112,7 @@ export const FULL_ARGUMENTS = {
         tls: "secret",
         tlsSecret: "hush-certificates",
         auth: false,
+        confirmEmptyCluster: "0b2c6f1e-8d3a-4c57-9e41-7a5d2f90c3b8",
         clientServiceType: "NodePort",
         backup: { schedule: "@daily", volume: "hush-volume", ephemeralStorage: "2Gi" },
     },

@@ -128,11 +128,14 @@ describe("the Roles of backup pods", () => {
         assert.deepEqual((await stack(KEYS)).patches("restore"), [...always, ...more].sort());
     });
 
-    it("give no access to Secrets, and name every object except events", async () => {
+    it("give no access to Secrets, and name every object except events and revisions", async () => {
         const roles = (await stack(VOLUME)).inputs("Role");
         for (const { resources, resourceNames } of [...roles.backup.rules, ...roles.restore.rules]) {
             assert.ok(!resources.includes("secrets"));
-            assert.ok(resources.join() === "events" || resourceNames?.length > 0, resources.join());
+            assert.ok(
+                /^(events|controllerrevisions)$/.test(resources.join()) || resourceNames?.length > 0,
+                resources.join(),
+            );
         }
     });
 });

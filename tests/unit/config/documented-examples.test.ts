@@ -29,6 +29,8 @@ const PLACEHOLDERS: Record<string, string> = {
     " CONTAINER": " backups",
     " ACCOUNT": " acme",
     " CLAIM": " backups",
+    "namespace NAMESPACE": "namespace apps",
+    "confirmEmptyCluster UID": "confirmEmptyCluster 0b2c6f1e-8d3a-4c57-9e41-7a5d2f90c3b8",
     " SIZE": " 2Gi",
     $OLD: "old",
     "[$i]": "[0]",

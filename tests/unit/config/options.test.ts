@@ -97,6 +97,7 @@ describe("names", () => {
             backupGate: "etcd-backup-gate",
             backupCheck: "etcd-backup-check",
             backupVolume: "etcd-backup-volume",
+            backupIdentity: "etcd-backup-identity",
             backupList: "etcd-backup-list",
             safetyBackup: "etcd-safety-backup",
             backupMetrics: "etcd-backup-metrics",

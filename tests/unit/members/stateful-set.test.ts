@@ -101,6 +101,7 @@ describe("the StatefulSet", () => {
         assert.equal(immutable, true);
         const { configMap } = podOf().volumes.find(({ name }: { name: string }) => name === "scripts");
         assert.deepEqual([configMap.name, configMap.defaultMode], [metadata.name, 0o555]);
+        assert.deepEqual(configMap.items.pop(), { key: "etcdctl.sh", path: "bin/etcdctl" });
         assert.deepEqual(configMap.items.map(({ path }: any) => path).sort(), files.sort());
         for (const { key, path: file } of configMap.items) {
             assert.equal(data[key], fs.readFileSync(path.join(SCRIPTS, file), "utf8"));
@@ -139,7 +140,7 @@ describe("the StatefulSet", () => {
                 ["MARKER_NAME", "infra-etcd-cluster-formation"],
                 ["REQUEST_NAME", "infra-etcd-cluster-recovery"],
                 ["INITIAL_CLUSTER_TOKEN", "token"],
-                ["PATH", "/toolbox:/usr/local/bin:/usr/local/sbin:/usr/bin:/usr/sbin:/bin:/sbin"],
+                ["PATH", "/scripts/bin:/toolbox:/usr/local/bin:/usr/local/sbin:/usr/bin:/usr/sbin:/bin:/sbin"],
                 ["HOME", "/state"],
                 ["TLS_DIR", "/secrets/tls"],
                 ["MEMORY_LIMIT_MIB", "limits.memory"],

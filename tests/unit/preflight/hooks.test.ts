@@ -86,6 +86,19 @@ describe("the preflight checks", () => {
             });
         }
 
+        it("warn if the cluster goes to default although the provider selects another one", async () => {
+            server.answer = () => ({});
+            const warnings = (namespace: string) =>
+                warningsDuring(() => check({ namespace }, { preview: true, provider: { namespace: "apps" } }));
+            assert.match((await warnings("default")).join(), /selects apps\..* pulumi config set namespace apps$/);
+            assert.deepEqual(await warnings("data"), []);
+        });
+
+        it("warn that rendering to a directory is not supported", async () => {
+            const warnings = await warningsDuring(() => check({}, { provider: { renderYamlToDirectory: "rendered" } }));
+            assert.match(warnings.join(), /^renderYamlToDirectory is not supported/);
+        });
+
         it("pass if it appears meanwhile, or if the user may not read it", async () => {
             server.answer = () => (server.requests.length < 3 ? MISSING : {});
             await check();
@@ -209,7 +222,7 @@ describe("the preflight checks", () => {
             await waitFor("the error", async () => errors.length > 0, { limit: 60, interval: 20 });
             assert.deepEqual(lines(), [
                 `GET ${JOB}`,
-                "GET /api/v1/namespaces/default/events?fieldSelector=involvedObject.uid=u1,type=Warning",
+                "GET /api/v1/namespaces/default/events?fieldSelector=involvedObject.uid=u1",
                 `PATCH ${JOB}`,
             ]);
             assert.deepEqual(server.requests[2]!.body, [{ op: "add", path: "/spec/activeDeadlineSeconds", value: 1 }]);
@@ -217,11 +230,30 @@ describe("the preflight checks", () => {
         });
 
         it("leave it alone through a temporary refusal, until it has finished", async () => {
-            const states = [{}, { active: 1 }, { conditions: [{ type: "Complete", status: "True" }] }];
+            const states = [{}, { active: 1, ready: 1 }, { conditions: [{ type: "Complete", status: "True" }] }];
             server.answer = ({ line }) =>
                 line.includes("/events") ? events("pods is forbidden: exceeded quota: q") : job(states.shift()!);
             await watchJob(connect, "default", `${NAME}-rollout`);
             assert.deepEqual([states, errors, lines().filter((line) => !line.startsWith("GET"))], [[], [], []]);
+        });
+
+        it("fail a Job whose pod finds no node, unless an autoscaler is adding one", async () => {
+            const conditions = [{ type: "PodScheduled", reason: "Unschedulable", message: "0/3 nodes are available." }];
+            const pod = { metadata: { namespace: "default", uid: "p1" }, status: { phase: "Pending", conditions } };
+            const watch = async (...reasons: string[]) => {
+                [errors, waitedSeconds] = [[], 0];
+                const items = reasons.map((reason, second) => ({ reason, lastTimestamp: new Date(second * 1000) }));
+                const status = () => (waitedSeconds > 600 ? { conditions: [{}] } : { active: 1 });
+                server.answer = ({ line }) =>
+                    line.includes("/pods") ? { items: [pod] } : line.includes("/events") ? { items } : job(status());
+                await watchJob(connect, "default", `${NAME}-rollout`);
+                return errors.join();
+            };
+            assert.match(await watch("FailedScheduling"), /cannot be scheduled: 0\/3 nodes are available\./);
+            assert.equal(waitedSeconds, 70);
+            assert.equal(await watch("TriggeredScaleUp", "FailedScheduling"), "");
+            assert.equal(await watch("Nominated"), "");
+            assert.match(await watch("TriggeredScaleUp", "NotTriggerScaleUp"), /cannot be scheduled/);
         });
 
         it("stop polling a Job that stays unreadable", async () => {

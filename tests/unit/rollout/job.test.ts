@@ -58,6 +58,7 @@ describe("the rollout Job", () => {
                 resourceNames: ["infra-etcd-cluster-recovery"],
                 verbs: ["get"],
             },
+            { apiGroups: ["apps"], resources: ["controllerrevisions"], verbs: ["get"] },
             {
                 apiGroups: [""],
                 resources: ["configmaps"],

@@ -137,7 +137,7 @@ describe("the pod settings", () => {
         assert.equal(members.spec.terminationGracePeriodSeconds, 200);
         for (const { spec } of jobs) {
             assert.notEqual(spec.terminationGracePeriodSeconds, 200, "a Job has the members' grace period");
-            assert.doesNotMatch(JSON.stringify(spec), /GOMEMLIMIT/);
+            assert.doesNotMatch(JSON.stringify(spec), /900MiB/);
         }
     });
 
@@ -343,13 +343,13 @@ describe("the pod settings", () => {
             [
                 "toolbox,kubectl,etcd",
                 "toolbox,kubectl,own-volume",
+                "toolbox,kubectl,list-backups",
                 "toolbox,kubectl,save,copy,verify,publish",
                 "toolbox,kubectl,gate",
                 "toolbox,kubectl,rollout,watch",
                 "toolbox,kubectl,check-store",
                 "toolbox,kubectl,save,copy,verify,publish",
                 "toolbox,serve",
-                "toolbox,kubectl,list-backups",
             ],
         );
         for (const each of all.flatMap(({ spec }) => containersOf(spec))) {

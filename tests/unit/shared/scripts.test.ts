@@ -75,7 +75,7 @@ describe("the scripts ConfigMaps", () => {
                 const { spec } = templateOf(registered, name);
                 const volume = spec.volumes.find((each: any) => each.name === "scripts").configMap;
                 assert.equal(volume.name, (configMap.inputs.metadata as any).name, name);
-                for (const [, script] of JSON.stringify(spec).matchAll(/"\/scripts\/([^"]+)"/g)) {
+                for (const [, script] of JSON.stringify(spec).matchAll(/"\/scripts\/([^":]+)"/g)) {
                     assert.ok(script! in scriptsFor(workload), `${name} does not mount ${script}`);
                 }
             }

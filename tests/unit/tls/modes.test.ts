@@ -98,7 +98,10 @@ describe("tls: cert-manager", () => {
     it("requests a CA and a certificate in order, and creates no TLS Secret itself", async () => {
         const [cluster, registered] = await registerCluster({ tls: "cert-manager", name: "db", namespace: "data" });
         const issued = registered.filter(({ type }) => ISSUED.test(type));
-        const chain = issued.map(({ type, name, options }) => [`${type.split(":").pop()} ${name}`, options.dependsOn]);
+        const chain = issued.map(({ type, name, options }) => [
+            `${type.split(":").pop()} ${name}`,
+            options.dependsOn.filter((each) => each !== "etcd-formation"),
+        ]);
         assert.deepEqual(chain, [
             ["Issuer etcd-self-signed", []],
             ["Certificate etcd-ca", ["etcd-self-signed"]],
@@ -128,7 +131,7 @@ describe("tls: cert-manager", () => {
         const [, registered] = await registerCluster({ tls: "cert-manager", tlsIssuer: "ClusterIssuer/company" });
         const [certificate, ...others] = registered.filter(({ type }) => ISSUED.test(type));
         assert.deepEqual(others, []);
-        assert.deepEqual([certificate!.name, certificate!.options.dependsOn], ["etcd-tls", []]);
+        assert.deepEqual([certificate!.name, certificate!.options.dependsOn], ["etcd-tls", ["etcd-formation"]]);
         const { issuerRef } = certificate!.inputs["spec"] as { issuerRef: object };
         assert.deepEqual(issuerRef, { name: "company", kind: "ClusterIssuer", group: "cert-manager.io" });
         const component = registered.find(({ type }) => type === "etcd:index:EtcdCluster")!.inputs;
