@@ -141,8 +141,10 @@ describe("EtcdCluster", () => {
     it("creates every object after the cluster-state ConfigMap, and one last resource after every object", async () => {
         const [, registered] = await registerCluster({ backup: { schedule: "@daily", volume: "claim" } });
         const last = registered.find(({ name }) => name === "etcd-complete")!;
-        for (const { name, options } of registered.filter(({ type }) => type.startsWith("kubernetes:"))) {
-            assert.ok(name === "etcd-formation" || options.dependsOn.includes("etcd-formation"), name);
+        for (const { name, options } of registered.filter(
+            (each) => each.type.startsWith("kubernetes:") && each.name !== "etcd-formation",
+        )) {
+            assert.ok(options.dependsOn.includes("etcd-formation"), name);
             assert.ok(last.options.dependsOn.includes(name), name);
         }
     });

@@ -5,7 +5,7 @@ import * as https from "https";
 import type { AddressInfo } from "net";
 import { json } from "stream/consumers";
 
-import type { V1Job, V1PodSpec } from "@kubernetes/client-node";
+import type { KubernetesObject, V1Job, V1PodSpec } from "@kubernetes/client-node";
 
 import { parseQuantity } from "../../../components/etcd-cluster/config/validation/quantity";
 import { TestCa } from "../shell/tls";
@@ -38,12 +38,12 @@ const POD_SPECS: Record<string, string> = {
 };
 
 /** The JSON patch for an object. */
-function mutation(object: any): object[] {
-    const path = POD_SPECS[object.kind]!;
-    const spec: V1PodSpec = path
+function mutation(object: KubernetesObject): object[] {
+    const path = POD_SPECS[object.kind!]!;
+    const spec = path
         .split("/")
         .slice(1)
-        .reduce((part, key) => part[key], object);
+        .reduce<object>((part, key) => Reflect.get(part, key), object) as V1PodSpec;
     for (const container of [...(spec.initContainers ?? []), ...spec.containers]) {
         const requests = container.resources?.requests ?? {};
         for (const [name, minimum] of Object.entries(MINIMUM_REQUESTS)) {
@@ -58,7 +58,7 @@ function mutation(object: any): object[] {
             ];
         }
     }
-    if (object.kind === "Pod" && object.metadata.labels?.[MESH_LABEL] === "true") {
+    if (object.kind === "Pod" && object.metadata?.labels?.[MESH_LABEL] === "true") {
         const { image, securityContext } = spec.initContainers![0]!;
         const command = ["/bin/sh", "-c", "trap exit TERM; while :; do sleep 1; done"];
         spec.containers.push({ name: SIDECAR, image, securityContext, command });
@@ -71,7 +71,9 @@ async function startWebhook(namespace: string): Promise<() => Promise<void>> {
     const files = await ca.sign({ commonName: "webhook", dnsNames: [], ipAddresses: ["127.0.0.1"] });
     let calls = 0;
     const server = https.createServer({ cert: files["tls.crt"], key: files["tls.key"] }, async (incoming, response) => {
-        const { request, ...envelope } = (await json(incoming)) as any;
+        const { request, ...envelope } = (await json(incoming)) as {
+            request: { uid: string; object: KubernetesObject };
+        };
         const patch = Buffer.from(JSON.stringify(mutation(request.object))).toString("base64");
         calls++;
         response.setHeader("Content-Type", "application/json");
