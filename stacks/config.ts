@@ -5,10 +5,10 @@
 import * as pulumi from "@pulumi/pulumi";
 
 import type { EtcdClusterArgs } from "../components";
-import { normalized } from "../components/etcd-cluster/config/normalize";
-import { integer } from "../components/etcd-cluster/config/normalize/scalars";
-import { EACH_SETTING } from "../components/etcd-cluster/config/settings";
-import type { AnySetting } from "../components/etcd-cluster/config/settings/setting";
+import { normalized } from "../components/etcd-cluster/validation/normalize";
+import { integer } from "../components/etcd-cluster/config/spelling/scalars";
+import { EACH_SETTING } from "../components/etcd-cluster/features";
+import type { AnySetting } from "../components/etcd-cluster/config/setting";
 import { warnAboutConfig } from "./config-warnings";
 
 export function clusterArgs(config = new pulumi.Config()): EtcdClusterArgs {

@@ -6,12 +6,12 @@ import * as fs from "fs";
 import * as os from "os";
 import * as path from "path";
 
-import { flagVariables } from "../../components/etcd-cluster/members/etcd-flags";
+import { flagVariables } from "../../components/etcd-cluster/server/variables";
 import {
     flagConflicts,
     flagProblem,
     ALLOWED_FLAG_VERSIONS,
-} from "../../components/etcd-cluster/config/validation/etcd-flags";
+} from "../../components/etcd-cluster/server/flag-checks";
 import { waitFor } from "../support/shell/wait";
 
 const [, VERSION] = /etcd Version: (\S+)/.exec(execFileSync("etcd", ["--version"], { encoding: "utf8" }))!;

@@ -6,13 +6,13 @@ import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 
 import type { EtcdOptions } from "../config/options";
-import type { Backup } from "../config/settings/backup-options";
+import type { Backup } from "./fields";
 import { backupLabelsOf, namesOf } from "../names";
-import { AWAITED, ONE_TRY } from "../shared/awaited-job";
+import { AWAITED, ONE_TRY } from "../pods/jobs";
 import { labelled, metadata } from "../shared/metadata";
-import { jobEnvironment, POD_UID, scriptEnvironment } from "../shared/pod";
+import { jobEnvironment, POD_UID, scriptEnvironment } from "../pods/pod";
 import type { Scripts } from "../shared/scripts";
-import { podVolumes, scriptMounts } from "../shared/volumes";
+import { podVolumes, scriptMounts } from "../pods/volumes";
 import { backupAccount, storeContainer, storePod } from "./store-pod";
 
 /** Ends the wait for a pod that cannot start because its image, volume or ServiceAccount is missing. */

@@ -8,12 +8,12 @@ import * as pulumi from "@pulumi/pulumi";
 
 import { backupLabelsOf, namesOf } from "../names";
 import type { EtcdOptions } from "../config/options";
-import type { Backup } from "../config/settings/backup-options";
+import type { Backup } from "./fields";
 import { backupAccount, etcdContainer, storeContainer, storePod, withWorkSpace } from "./store-pod";
 import { labelled, metadata } from "../shared/metadata";
-import { jobEnvironment, POD_UID, scriptEnvironment } from "../shared/pod";
+import { jobEnvironment, POD_UID, scriptEnvironment } from "../pods/pod";
 import type { Scripts } from "../shared/scripts";
-import { podVolumes, rootLoginMounts } from "../shared/volumes";
+import { podVolumes, rootLoginMounts } from "../pods/volumes";
 
 type Container = k8s.types.input.core.v1.Container;
 type Variables = k8s.types.input.core.v1.EnvVar[];

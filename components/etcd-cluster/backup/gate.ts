@@ -11,16 +11,16 @@ import type * as pulumi from "@pulumi/pulumi";
 
 import { backupLabelsOf, namesOf } from "../names";
 import type { EtcdOptions } from "../config/options";
-import { withDefaultResources } from "../config/resources";
-import type { Backup } from "../config/settings/backup-options";
-import { AWAITED, ONE_TRY } from "../shared/awaited-job";
+import { withDefaultResources } from "../pods/resources";
+import type { Backup } from "./fields";
+import { AWAITED, ONE_TRY } from "../pods/jobs";
 import { backupPod } from "./cron-job";
 import { volumeJobVariables } from "./store-pod";
-import { jobPod, scriptContainer } from "../shared/job-pod";
+import { jobPod, scriptContainer } from "../pods/job-pod";
 import { labelled, metadata, NOT_AWAITED } from "../shared/metadata";
-import { jobEnvironment, scriptEnvironment, SMALL } from "../shared/pod";
+import { jobEnvironment, scriptEnvironment, SMALL } from "../pods/pod";
 import type { Scripts } from "../shared/scripts";
-import { podVolumes, scriptMounts } from "../shared/volumes";
+import { podVolumes, scriptMounts } from "../pods/volumes";
 import { migrationVariables } from "../storage/jobs";
 
 /** A backstop for the gate, whose own timeouts are shorter. */

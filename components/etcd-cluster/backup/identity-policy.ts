@@ -2,7 +2,7 @@
 import type * as k8s from "@pulumi/kubernetes";
 
 import type { EtcdOptions } from "../config/options";
-import type { Backup } from "../config/settings/backup-options";
+import type { Backup } from "./fields";
 import { backupLabelsOf, namesOf } from "../names";
 import { metadata } from "../shared/metadata";
 import { addressPeers, portsOf } from "../shared/network-policy";

@@ -3,8 +3,8 @@ import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 
 import type { EtcdOptions } from "../config/options";
-import type { Backup } from "../config/settings/backup-options";
-import { requestedBackup } from "../config/settings/recovery";
+import type { Backup } from "./fields";
+import { requestedBackup } from "../recovery/settings";
 import { namesOf, type Names } from "../names";
 import type { Context } from "../shared/context";
 import { WRITTEN_BY_PODS } from "../shared/metadata";

@@ -7,11 +7,11 @@ import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 
 import type { EtcdOptions } from "../config/options";
-import type { Backup } from "../config/settings/backup-options";
+import type { Backup } from "./fields";
 import { namesOf } from "../names";
-import { scriptEnvironment } from "../shared/pod";
+import { scriptEnvironment } from "../pods/pod";
 import type { Scripts } from "../shared/scripts";
-import { podVolumes, scriptMounts } from "../shared/volumes";
+import { podVolumes, scriptMounts } from "../pods/volumes";
 import { suspendedJob } from "./gate";
 import { backupAccount, storeContainer, storePod } from "./store-pod";
 

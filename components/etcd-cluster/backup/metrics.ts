@@ -7,15 +7,15 @@ import type * as pulumi from "@pulumi/pulumi";
 
 import { backupMetricsLabelsOf, METRICS_PORT, namesOf } from "../names";
 import type { EtcdOptions } from "../config/options";
-import { withDefaultResources } from "../config/resources";
-import type { Backup } from "../config/settings/backup-options";
-import { longestInterval } from "../config/validation/cron";
+import { withDefaultResources } from "../pods/resources";
+import type { Backup } from "./fields";
+import { longestInterval } from "../config/cron";
 import { labelled, metadata, NOT_AWAITED } from "../shared/metadata";
 import { namespacePeers, ingressRule } from "../shared/network-policy";
-import { RESTRICTED, initContainers, podSecurity, scriptCommand, scriptEnvironment, SMALL } from "../shared/pod";
+import { RESTRICTED, initContainers, podSecurity, scriptCommand, scriptEnvironment, SMALL } from "../pods/pod";
 import type { Scripts } from "../shared/scripts";
-import { withPodSettings } from "../shared/pod-settings";
-import { podVolumes, scriptMounts } from "../shared/volumes";
+import { withPodSettings } from "../pods/templates";
+import { podVolumes, scriptMounts } from "../pods/volumes";
 import { hasIdentity } from "./store";
 
 const RESULTS: k8s.types.input.core.v1.VolumeMount = { name: "results", mountPath: "/results", readOnly: true };

@@ -8,17 +8,17 @@ import type * as pulumi from "@pulumi/pulumi";
 
 import { backupLabelsOf, namesOf } from "../names";
 import type { EtcdOptions } from "../config/options";
-import { withDefaultResources } from "../config/resources";
-import type { Backup } from "../config/settings/backup-options";
-import { AWAITED, ONE_TRY } from "../shared/awaited-job";
+import { withDefaultResources } from "../pods/resources";
+import type { Backup } from "./fields";
+import { AWAITED, ONE_TRY } from "../pods/jobs";
 import { backupPod } from "./cron-job";
 import { suspendedJob } from "./gate";
 import { etcdContainer, restoreAccount, storeContainer, storePod, withWorkSpace, WORK } from "./store-pod";
-import { scriptContainer } from "../shared/job-pod";
+import { scriptContainer } from "../pods/job-pod";
 import { labelled, metadata } from "../shared/metadata";
-import { jobEnvironment, POD_UID, scriptEnvironment, SMALL } from "../shared/pod";
+import { jobEnvironment, POD_UID, scriptEnvironment, SMALL } from "../pods/pod";
 import type { Scripts } from "../shared/scripts";
-import { podVolumes, rootLoginMounts, scriptMounts } from "../shared/volumes";
+import { podVolumes, rootLoginMounts, scriptMounts } from "../pods/volumes";
 
 /** A backstop for the scripts' timeouts: 20 minutes to download, 20 to copy, and 10 for the member's pod to start. */
 const DEADLINE_SECONDS = 3600;

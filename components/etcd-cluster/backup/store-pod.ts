@@ -3,12 +3,12 @@ import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 
 import type { EtcdOptions } from "../config/options";
-import { withDefaultResources, type Resources } from "../config/resources";
-import type { Backup } from "../config/settings/backup-options";
-import { goMemoryLimit } from "../config/sizing";
+import { withDefaultResources, type Resources } from "../pods/resources";
+import type { Backup } from "./fields";
+import { goMemoryLimit } from "../server/sizing";
 import { backupLabelsOf, namesOf } from "../names";
-import { jobPod, scriptContainer } from "../shared/job-pod";
-import { rootLoginMounts, scriptMounts, SECRET_MODE } from "../shared/volumes";
+import { jobPod, scriptContainer } from "../pods/job-pod";
+import { rootLoginMounts, scriptMounts, SECRET_MODE } from "../pods/volumes";
 import { hasIdentity, storeEnvironment, storeSecret, VOLUME_DIR } from "./store";
 
 type Container = k8s.types.input.core.v1.Container;

@@ -6,13 +6,13 @@ import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 
 import type { EtcdOptions } from "../config/options";
-import { withDefaultResources } from "../config/resources";
-import type { Backup } from "../config/settings/backup-options";
+import { withDefaultResources } from "../pods/resources";
+import type { Backup } from "./fields";
 import { backupLabelsOf, namesOf } from "../names";
-import { jobPod, scriptContainer } from "../shared/job-pod";
-import { jobEnvironment, scriptEnvironment, SMALL } from "../shared/pod";
+import { jobPod, scriptContainer } from "../pods/job-pod";
+import { jobEnvironment, scriptEnvironment, SMALL } from "../pods/pod";
 import type { Scripts } from "../shared/scripts";
-import { podVolumes, scriptMounts } from "../shared/volumes";
+import { podVolumes, scriptMounts } from "../pods/volumes";
 import { suspendedJob } from "./gate";
 import { backupAccount, backupVolume } from "./store-pod";
 

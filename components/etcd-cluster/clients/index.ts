@@ -3,10 +3,10 @@ import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 import * as random from "@pulumi/random";
 
-import { isIssuedTo } from "../config/issuer-reference";
+import { isIssuedTo } from "../tls/issuer-reference";
 import { resolved } from "../config/outputs";
-import type { Client } from "../config/settings/client-options";
-import type { Endpoints } from "../members/endpoints";
+import type { Client } from "./fields";
+import type { Endpoints } from "../network/endpoints";
 import type { Context } from "../shared/context";
 import { clientCertificate } from "../tls/cert-manager";
 import { registerSignedCertificate, type Certificates } from "../tls/generated-certificates";

@@ -6,7 +6,7 @@ import { createHash } from "crypto";
 import { clientSecretName, userListSecretName } from "../names";
 import type { EtcdOptions } from "../config/options";
 import { resolved } from "../config/outputs";
-import type { Client } from "../config/settings/client-options";
+import type { Client } from "./fields";
 import { metadata } from "../shared/metadata";
 import { secret } from "../shared/secret";
 

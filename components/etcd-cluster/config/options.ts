@@ -1,8 +1,8 @@
 /** The arguments with all defaults applied. Manifests are built from these options. */
 import type { EtcdClusterArgs } from "../args";
 import type { Plain } from "../util/unresolved";
-import { EACH_SETTING, type SettingsTable } from "./settings";
-import type { AnySetting, Key, PlainArgs } from "./settings/setting";
+import { EACH_SETTING, type SettingsTable } from "../features";
+import type { AnySetting, Key, PlainArgs } from "./setting";
 
 type Known = Key & keyof SettingsTable;
 

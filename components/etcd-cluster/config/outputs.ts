@@ -8,9 +8,9 @@ import * as pulumi from "@pulumi/pulumi";
 import type { EtcdClusterArgs } from "../args";
 import { isUnresolved, unknownOutput } from "../util/unresolved";
 import { optionOf, OPTIONS, resolve, type EtcdOptions } from "./options";
-import { KEYS } from "./settings";
-import type { Key, PlainArgs } from "./settings/setting";
-import { awaitArguments, type AwaitedArguments } from "./validation/awaited";
+import { KEYS } from "../features";
+import type { Key, PlainArgs } from "./setting";
+import { awaitArguments, type AwaitedArguments } from "../validation/awaited";
 
 interface Source {
     args: EtcdClusterArgs;

@@ -7,13 +7,13 @@ import type * as pulumi from "@pulumi/pulumi";
 
 import { defragmentationLabelsOf, namesOf } from "../names";
 import type { EtcdOptions } from "../config/options";
-import { withDefaultResources } from "../config/resources";
-import { parseQuantity } from "../config/validation/quantity";
-import { jobPod, scriptContainer } from "../shared/job-pod";
+import { withDefaultResources } from "../pods/resources";
+import { parseQuantity } from "../config/quantity";
+import { jobPod, scriptContainer } from "../pods/job-pod";
 import { labelled, metadata } from "../shared/metadata";
-import { jobEnvironment, scriptEnvironment, WITH_KUBECTL } from "../shared/pod";
+import { jobEnvironment, scriptEnvironment, WITH_KUBECTL } from "../pods/pod";
 import type { Scripts } from "../shared/scripts";
-import { podVolumes, rootLoginMounts } from "../shared/volumes";
+import { podVolumes, rootLoginMounts } from "../pods/volumes";
 
 /** A run that is later than this is skipped. The next run does the same work. */
 const STARTING_DEADLINE_SECONDS = 600;

@@ -7,7 +7,7 @@ import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 
 import type { Context } from "../shared/context";
-import type { History } from "../shared/hooks";
+import type { History } from "../shared/history";
 
 export interface Permit {
     /** The permitted UIDs, separated by spaces. Undefined if the provider reports no UID, as when it only renders YAML. */

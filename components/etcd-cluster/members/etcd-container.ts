@@ -5,12 +5,12 @@ import type * as pulumi from "@pulumi/pulumi";
 import type { EtcdAuthTokenType } from "../args";
 import { CLIENT_PORT, CONTAINER, METRICS_PORT, PEER_PORT } from "../names";
 import type { EtcdOptions } from "../config/options";
-import { goMemoryLimit, sizedFlags } from "../config/sizing";
-import { revisionsIn } from "../config/validation/checks";
-import { etcdVariables } from "./corruption-checks";
-import { NEW_TOKEN_TYPE, tokenVariables } from "./login-tokens";
-import { RESTRICTED, scriptCommand, scriptEnvironment } from "../shared/pod";
-import { etcdMounts } from "../shared/volumes";
+import { goMemoryLimit, sizedFlags } from "../server/sizing";
+import { revisionsIn } from "../config/checks";
+import { etcdVariables } from "../server/corruption-checks";
+import { NEW_TOKEN_TYPE, tokenVariables } from "../credentials/login-tokens";
+import { RESTRICTED, scriptCommand, scriptEnvironment } from "../pods/pod";
+import { etcdMounts } from "../pods/volumes";
 
 /**
  * A member is ready when the scripts have verified a login and etcd's /readyz passes. Liveness never needs a quorum,

@@ -7,7 +7,7 @@ import { resolved } from "../config/outputs";
 import { jwtKeyName } from "../names";
 import { hasMigrated } from "../preflight";
 import type { Context } from "../shared/context";
-import type { History } from "../shared/hooks";
+import type { History } from "../shared/history";
 import { pvcVerbsFor, registerAccess } from "../shared/rbac";
 import { registerScripts, scriptsFor } from "../shared/scripts";
 import { registerVolumes, type Volumes } from "../storage/template";
@@ -15,14 +15,14 @@ import { registerMemberCertificate } from "../tls";
 import type { Certificates } from "../tls/generated-certificates";
 import { registerBootstrapPermit } from "./bootstrap-permit";
 import { registerClusterState } from "./cluster-state";
-import type { Credentials } from "./credentials";
+import type { Credentials } from "../credentials";
 import { disruptionBudget } from "./disruption-budget";
-import { registerTokenType } from "./login-tokens";
-import { egressPolicy, networkPolicy } from "./network-policy";
+import { registerTokenType } from "../credentials/login-tokens";
+import { egressPolicy, networkPolicy } from "../network/policies";
 import { memberAccess } from "./rbac";
 import { requestConfigMap } from "./request";
-import { jwtKeySecret, rootPasswordSecret } from "./secrets";
-import { headlessService } from "./services";
+import { jwtKeySecret, rootPasswordSecret } from "../credentials/secrets";
+import { headlessService } from "../network/services";
 import { podTemplate, statefulSet } from "./stateful-set";
 
 /** The values that Pulumi generates and keeps in the stack's state. */

@@ -9,7 +9,7 @@ import * as random from "@pulumi/random";
 
 import type { EtcdOptions } from "../config/options";
 import { resolved } from "../config/outputs";
-import { requestedBackup } from "../config/settings/recovery";
+import { requestedBackup } from "../recovery/settings";
 import { namesOf } from "../names";
 import type { Context } from "../shared/context";
 import { metadata } from "../shared/metadata";

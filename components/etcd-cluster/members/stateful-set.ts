@@ -9,15 +9,15 @@ import { labelsOf, namesOf } from "../names";
 import type { EtcdOptions } from "../config/options";
 import { resolved } from "../config/outputs";
 import type { Volumes } from "../storage/template";
-import { ownershipContainers } from "./adoption";
+import { ownershipContainers } from "../adoption/ownership";
 import type { EtcdAuthTokenType } from "../args";
 import { etcdContainer } from "./etcd-container";
 import { metadata } from "../shared/metadata";
-import { GRACE_SECONDS } from "../config/reserved-names";
-import { initContainers, podSecurity } from "../shared/pod";
+import { GRACE_SECONDS } from "../pods/reserved-names";
+import { initContainers, podSecurity } from "../pods/pod";
 import type { Scripts } from "../shared/scripts";
-import { withPodSettings } from "../shared/pod-settings";
-import { etcdMounts, podVolumes, pvcTemplate } from "../shared/volumes";
+import { withPodSettings } from "../pods/templates";
+import { etcdMounts, podVolumes, pvcTemplate } from "../pods/volumes";
 
 /** The desired volume size after a resize. The scripts in scripts/lib/ read this annotation by name. */
 const STORAGE_SIZE = "etcd-cluster/storage-size";

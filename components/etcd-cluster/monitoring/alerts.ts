@@ -8,8 +8,8 @@
 import { certificateObjects } from "../tls/cert-manager";
 import type { EtcdOptions } from "../config/options";
 import { PVC_TEMPLATE, namesOf } from "../names";
-import { longestInterval } from "../config/validation/cron";
-import { parseQuantity } from "../config/validation/quantity";
+import { longestInterval } from "../config/cron";
+import { parseQuantity } from "../config/quantity";
 
 export interface Alert {
     /** Alerts that share a name differ in severity, so Alertmanager's usual inhibit rule mutes the warning. */

@@ -1,7 +1,7 @@
 /** A platform that raises the requests in a pod template makes Pulumi see a change in every update, and rerun the Jobs. */
 import type { V1Job, V1StatefulSet } from "@kubernetes/client-node";
 
-import { parseQuantity } from "../config/validation/quantity";
+import { parseQuantity } from "../config/quantity";
 import { CONTAINER } from "../names";
 
 type Workload = V1Job | V1StatefulSet;

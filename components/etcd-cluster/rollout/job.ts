@@ -11,18 +11,18 @@ import type { Logins } from "../clients";
 import { targetAnnotation } from "./running-version";
 import { namesOf, rolloutLabelsOf } from "../names";
 import type { EtcdOptions } from "../config/options";
-import { withDefaultResources } from "../config/resources";
-import type { Client } from "../config/settings/client-options";
-import { MAX_REPLICAS } from "../config/settings/members";
-import { confirmationOf } from "../config/storage-target";
-import { AWAITED, ONE_TRY } from "../shared/awaited-job";
+import { withDefaultResources } from "../pods/resources";
+import type { Client } from "../clients/fields";
+import { MAX_REPLICAS } from "../members/settings";
+import { confirmationOf } from "../storage/target";
+import { AWAITED, ONE_TRY } from "../pods/jobs";
 import { migrationVariables } from "../storage/jobs";
 import { certificateObjects } from "../tls/cert-manager";
-import { jobPod, scriptContainer } from "../shared/job-pod";
+import { jobPod, scriptContainer } from "../pods/job-pod";
 import { labelled, metadata } from "../shared/metadata";
-import { jobEnvironment, POD_UID, scriptEnvironment, SMALL, WITH_KUBECTL } from "../shared/pod";
+import { jobEnvironment, POD_UID, scriptEnvironment, SMALL, WITH_KUBECTL } from "../pods/pod";
 import type { Scripts } from "../shared/scripts";
-import { podVolumes, rootLoginMounts, scriptMounts, SECRET_MODE } from "../shared/volumes";
+import { podVolumes, rootLoginMounts, scriptMounts, SECRET_MODE } from "../pods/volumes";
 
 /**
  * A backstop for rollout.sh, which gives up after ten minutes without progress. It allows more than that for each of

@@ -1,4 +1,4 @@
-import { CERT_MANAGER_GROUP } from "../config/issuer-reference";
+import { CERT_MANAGER_GROUP } from "../tls/issuer-reference";
 import type { EtcdOptions } from "../config/options";
 import { namesOf } from "../names";
 import {

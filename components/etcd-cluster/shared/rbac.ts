@@ -3,7 +3,7 @@ import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 
 import type { EtcdOptions } from "../config/options";
-import { MAX_REPLICAS } from "../config/settings/members";
+import { MAX_REPLICAS } from "../members/settings";
 import { PVC_TEMPLATE, namesOf } from "../names";
 import { metadata } from "./metadata";
 

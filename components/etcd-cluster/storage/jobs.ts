@@ -3,15 +3,15 @@ import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 
 import type { EtcdOptions } from "../config/options";
-import { withDefaultResources } from "../config/resources";
-import { parseQuantity } from "../config/validation/quantity";
+import { withDefaultResources } from "../pods/resources";
+import { parseQuantity } from "../config/quantity";
 import { namesOf, rolloutLabelsOf, testVolumeName } from "../names";
-import { AWAITED, ONE_TRY } from "../shared/awaited-job";
-import { jobPod, scriptContainer } from "../shared/job-pod";
+import { AWAITED, ONE_TRY } from "../pods/jobs";
+import { jobPod, scriptContainer } from "../pods/job-pod";
 import { labelled, metadata, NOT_AWAITED } from "../shared/metadata";
-import { jobEnvironment, scriptEnvironment, SMALL, WITH_KUBECTL } from "../shared/pod";
+import { jobEnvironment, scriptEnvironment, SMALL, WITH_KUBECTL } from "../pods/pod";
 import type { Scripts } from "../shared/scripts";
-import { podVolumes, scriptMounts } from "../shared/volumes";
+import { podVolumes, scriptMounts } from "../pods/volumes";
 import { migratedTemplate } from "./template";
 
 const TEST_MOUNT = { name: "test-volume", mountPath: "/test-volume" };

@@ -9,11 +9,11 @@ import * as pulumi from "@pulumi/pulumi";
 import { format1PvcTemplateSize, type RecordedInputs } from "../compat/format-1";
 import type { EtcdOptions } from "../config/options";
 import { resolved } from "../config/outputs";
-import { confirmationOf, confirmCommand, placementOf, type StorageTarget } from "../config/storage-target";
-import { canonicalSize } from "../config/validation/quantity";
+import { confirmationOf, confirmCommand, placementOf, type StorageTarget } from "./target";
+import { canonicalSize } from "../config/quantity";
 import { STORAGE_MIGRATION } from "../names";
 import type { Context } from "../shared/context";
-import { pvcTemplate } from "../shared/volumes";
+import { pvcTemplate } from "../pods/volumes";
 
 export interface Volumes {
     template: k8s.types.input.core.v1.PersistentVolumeClaim;

@@ -8,8 +8,8 @@ import * as pulumi from "@pulumi/pulumi";
 import { derive } from "../util/unresolved";
 import { clientCertificateName, namesOf, tlsName } from "../names";
 import type { EtcdOptions } from "../config/options";
-import type { Client } from "../config/settings/client-options";
-import { CERT_MANAGER_GROUP, parseIssuer, type IssuerRef } from "../config/issuer-reference";
+import type { Client } from "../clients/fields";
+import { CERT_MANAGER_GROUP, parseIssuer, type IssuerRef } from "./issuer-reference";
 import { certificateNames } from "./subject-alternative-names";
 import { metadata } from "../shared/metadata";
 

@@ -3,15 +3,15 @@ import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 
 import type { EtcdOptions } from "../config/options";
-import { withDefaultResources } from "../config/resources";
+import { withDefaultResources } from "../pods/resources";
 import { namesOf, rolloutLabelsOf } from "../names";
-import { AWAITED, ONE_TRY } from "../shared/awaited-job";
+import { AWAITED, ONE_TRY } from "../pods/jobs";
 import type { Context } from "../shared/context";
-import { jobPod, scriptContainer } from "../shared/job-pod";
+import { jobPod, scriptContainer } from "../pods/job-pod";
 import { labelled, metadata } from "../shared/metadata";
-import { SMALL } from "../shared/pod";
+import { SMALL } from "../pods/pod";
 import { scriptsFor } from "../shared/scripts";
-import { podVolumes, scriptMounts, SECRET_MODE, tlsSecretOf, TLS_DIR } from "../shared/volumes";
+import { podVolumes, scriptMounts, SECRET_MODE, tlsSecretOf, TLS_DIR } from "../pods/volumes";
 import { workload } from "../shared/workload";
 
 const MOUNT = { name: "tls", mountPath: TLS_DIR, readOnly: true };

@@ -2,7 +2,7 @@
 import type { EtcdTls } from "../args";
 import type { EtcdOptions } from "../config/options";
 import { overridden } from "../config/outputs";
-import { certificateSources } from "../config/tls-sources";
+import { certificateSources } from "../shared/tls-sources";
 
 /** The options of each source that has this mode, the active one first. */
 export const sourcesWith = (mode: EtcdTls, options: EtcdOptions): EtcdOptions[] =>

@@ -8,8 +8,8 @@ import { isIP } from "net";
 import { memberServiceName, namesOf } from "../names";
 import type { EtcdOptions } from "../config/options";
 import { resolved } from "../config/outputs";
-import { hostsOfMembers } from "../config/settings/member-service-options";
-import { MAX_REPLICAS } from "../config/settings/members";
+import { hostsOfMembers } from "../network/member-services";
+import { MAX_REPLICAS } from "../members/settings";
 
 export interface CertificateNames {
     dns: pulumi.Input<string[]>;

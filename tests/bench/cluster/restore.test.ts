@@ -6,7 +6,7 @@ import { randomBytes } from "crypto";
 import * as fs from "fs";
 import * as path from "path";
 
-import { quotaOf } from "../../../components/etcd-cluster/config/settings/storage";
+import { quotaOf } from "../../../components/etcd-cluster/storage/settings";
 import { must } from "../../../tools/support/run";
 import { Bucket } from "../../support/bucket";
 import { backUp, loseAllVolumes } from "../../support/e2e/backups";

@@ -15,7 +15,7 @@ import {
     selfSignedIssuer,
 } from "../../../components/etcd-cluster/tls/cert-manager";
 import { optionsOf } from "../../../components/etcd-cluster/config/outputs";
-import { problemsOf } from "../../../components/etcd-cluster/config/validation/validate";
+import { problemsOf } from "../../../components/etcd-cluster/validation/validate";
 import { plausibleArgs, SEED } from "../../support/unit/arbitrary-args";
 import { installDefinitions, SimulatedCertManager, removeDefinitions } from "../../support/e2e/cert-manager";
 import { servedTo } from "../../support/certificates";

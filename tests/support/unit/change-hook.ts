@@ -2,7 +2,7 @@
 import type * as pulumi from "@pulumi/pulumi";
 
 import type { EtcdClusterArgs } from "../../../components";
-import { frozenInputs, refuseFrozenChanges } from "../../../components/etcd-cluster/config/guards/immutable";
+import { frozenInputs, refuseFrozenChanges } from "../../../components/etcd-cluster/validation/changes";
 import { warningsDuring } from "./mocks";
 import { validated } from "./validation";
 

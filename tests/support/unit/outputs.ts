@@ -1,6 +1,6 @@
 // Turns parts of plain arguments into Outputs, and has arguments that together use every setting that accepts one.
-import { EACH_SETTING } from "../../../components/etcd-cluster/config/settings";
-import type { PlainArgs } from "../../../components/etcd-cluster/config/settings/setting";
+import { EACH_SETTING } from "../../../components/etcd-cluster/features";
+import type { PlainArgs } from "../../../components/etcd-cluster/config/setting";
 import { ALL_POD_SETTINGS } from "./all-pod-settings";
 import { CONFIGURATIONS, ROLLBACK } from "./configurations";
 

@@ -4,8 +4,8 @@ import * as pulumi from "@pulumi/pulumi";
 import type { EtcdClusterArgs } from "../../../components";
 import type { EtcdOptions } from "../../../components/etcd-cluster/config/options";
 import { optionsOf } from "../../../components/etcd-cluster/config/outputs";
-import { validate } from "../../../components/etcd-cluster/config/validation/validate";
-import { logWarnings } from "../../../components/etcd-cluster/config/validation/warnings";
+import { validate } from "../../../components/etcd-cluster/validation/validate";
+import { logWarnings } from "../../../components/etcd-cluster/validation/warnings";
 
 /** The options for these arguments. Throws if they are invalid. */
 export function validated(args: EtcdClusterArgs): EtcdOptions {

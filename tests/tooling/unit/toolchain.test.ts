@@ -11,7 +11,7 @@ import * as path from "path";
 import {
     isSupportedVersion,
     versionOfImage,
-} from "../../../components/etcd-cluster/config/validation/supported-versions";
+} from "../../../components/etcd-cluster/images/supported-versions";
 import { IMAGES, otherTag } from "../../../tools/dev-cluster/kubernetes/images";
 import { identityOf, withLock } from "../../../tools/support/lock";
 import { hashOfSource } from "../../../tools/toolchain/checkout";

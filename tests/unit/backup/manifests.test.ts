@@ -7,13 +7,13 @@ import { backupCronJob } from "../../../components/etcd-cluster/backup/cron-job"
 import { storeEnvironment } from "../../../components/etcd-cluster/backup/store";
 import { backupGate, beforeChangeJob } from "../../../components/etcd-cluster/backup/gate";
 import { backupAccess, restoreAccess } from "../../../components/etcd-cluster/backup/rbac";
-import { networkPolicy } from "../../../components/etcd-cluster/members/network-policy";
+import { networkPolicy } from "../../../components/etcd-cluster/network/policies";
 import { restoreJob } from "../../../components/etcd-cluster/backup/restore";
 import { hashOf, scriptsFor } from "../../../components/etcd-cluster/shared/scripts";
 import { podTemplate } from "../../../components/etcd-cluster/members/stateful-set";
 import { optionsOf } from "../../../components/etcd-cluster/config/outputs";
-import { longestInterval } from "../../../components/etcd-cluster/config/validation/cron";
-import { problemsOf } from "../../../components/etcd-cluster/config/validation/validate";
+import { longestInterval } from "../../../components/etcd-cluster/config/cron";
+import { problemsOf } from "../../../components/etcd-cluster/validation/validate";
 import type { Plain } from "../../../components/etcd-cluster/util/unresolved";
 import { validated } from "../../support/unit/validation";
 

@@ -11,12 +11,12 @@ import { rolloutAccess } from "../../../components/etcd-cluster/rollout/rbac";
 import { caCertificate, caIssuer, memberCertificate } from "../../../components/etcd-cluster/tls/cert-manager";
 import { disruptionBudget } from "../../../components/etcd-cluster/members/disruption-budget";
 import { clusterStateConfigMap } from "../../../components/etcd-cluster/members/cluster-state";
-import { egressPolicy, networkPolicy } from "../../../components/etcd-cluster/members/network-policy";
+import { egressPolicy, networkPolicy } from "../../../components/etcd-cluster/network/policies";
 import { rolloutJob } from "../../../components/etcd-cluster/rollout/job";
 import { scriptsFor } from "../../../components/etcd-cluster/shared/scripts";
-import { clientService, headlessService } from "../../../components/etcd-cluster/members/services";
+import { clientService, headlessService } from "../../../components/etcd-cluster/network/services";
 import { podTemplate, statefulSet } from "../../../components/etcd-cluster/members/stateful-set";
-import { KEYS } from "../../../components/etcd-cluster/config/settings";
+import { KEYS } from "../../../components/etcd-cluster/features";
 import { arbitraryArgs, SEED } from "../../support/unit/arbitrary-args";
 import { validated, warningsOf } from "../../support/unit/validation";
 

@@ -3,7 +3,7 @@ import assert from "assert";
 
 import * as fc from "fast-check";
 
-import { caRefusals } from "../../../components/etcd-cluster/config/guards/ca-rotation";
+import { caRefusals } from "../../../components/etcd-cluster/tls/ca-rotation-guard";
 
 /** All members run the list `before`. */
 const succeeded = (before: number[] | undefined, desired: number[] | undefined) =>

@@ -10,8 +10,8 @@ import {
     refuseFrozenChanges,
     refuseProblems,
     isValidRotation,
-} from "../../../components/etcd-cluster/config/guards/immutable";
-import { sizeWarning } from "../../../components/etcd-cluster/config/guards/volume-resize";
+} from "../../../components/etcd-cluster/validation/changes";
+import { sizeWarning } from "../../../components/etcd-cluster/storage/volume-resize";
 import { resolve } from "../../../components/etcd-cluster/config/options";
 
 const FROZEN = {

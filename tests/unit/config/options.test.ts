@@ -6,12 +6,12 @@ import * as path from "path";
 import { EtcdRights } from "../../../components/etcd-cluster/args";
 import { caName, clusterUrl, labelsOf, memberUrl, namesOf, tlsName } from "../../../components/etcd-cluster/names";
 import { resolve } from "../../../components/etcd-cluster/config/options";
-import { parseQuantity } from "../../../components/etcd-cluster/config/validation/quantity";
+import { parseQuantity } from "../../../components/etcd-cluster/config/quantity";
 import {
     isSafeVersion,
     isSupportedVersion,
     versionOfImage,
-} from "../../../components/etcd-cluster/config/validation/supported-versions";
+} from "../../../components/etcd-cluster/images/supported-versions";
 import { DEFAULTS } from "../../support/unit/argument-cases";
 
 describe("options", () => {

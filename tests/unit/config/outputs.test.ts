@@ -9,10 +9,10 @@ import utils = require("@pulumi/pulumi/utils");
 import * as fc from "fast-check";
 
 import { EtcdCluster, type EtcdClusterArgs } from "../../../components";
-import { EACH_SETTING } from "../../../components/etcd-cluster/config/settings";
-import type { PlainArgs } from "../../../components/etcd-cluster/config/settings/setting";
-import { awaitArguments } from "../../../components/etcd-cluster/config/validation/awaited";
-import { problemsOf } from "../../../components/etcd-cluster/config/validation/validate";
+import { EACH_SETTING } from "../../../components/etcd-cluster/features";
+import type { PlainArgs } from "../../../components/etcd-cluster/config/setting";
+import { awaitArguments } from "../../../components/etcd-cluster/validation/awaited";
+import { problemsOf } from "../../../components/etcd-cluster/validation/validate";
 import { stringsIn } from "../../../components/etcd-cluster/util/redact";
 import { awaitValue, unknownOutput } from "../../../components/etcd-cluster/util/unresolved";
 import { plausibleArgs, SEED } from "../../support/unit/arbitrary-args";

@@ -4,7 +4,7 @@ import assert from "assert";
 import * as fs from "fs";
 import * as path from "path";
 
-import { EACH_SETTING, KEYS } from "../../../components/etcd-cluster/config/settings";
+import { EACH_SETTING, KEYS } from "../../../components/etcd-cluster/features";
 
 interface Property {
     description?: string;

@@ -2,8 +2,8 @@ import assert from "assert";
 
 import type { EtcdClusterArgs } from "../../../components";
 import { optionsOf } from "../../../components/etcd-cluster/config/outputs";
-import { goMemoryLimit, sizedFlags, sizingWarnings } from "../../../components/etcd-cluster/config/sizing";
-import { flagProblem } from "../../../components/etcd-cluster/config/validation/etcd-flags";
+import { goMemoryLimit, sizedFlags, sizingWarnings } from "../../../components/etcd-cluster/server/sizing";
+import { flagProblem } from "../../../components/etcd-cluster/server/flag-checks";
 
 /** Memory limit, GOMEMLIMIT, snapshot-count, catch-up entries. */
 function sized(args: EtcdClusterArgs): string {

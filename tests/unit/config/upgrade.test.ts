@@ -1,7 +1,7 @@
 // The guard on changes of version.
 import assert from "assert";
 
-import { versionRefusals, type Versions } from "../../../components/etcd-cluster/config/guards/upgrade";
+import { versionRefusals, type Versions } from "../../../components/etcd-cluster/images/guards";
 
 const from = (running: string, desired: string): Versions => ({ running, attempted: running, desired });
 /** The last `pulumi up`, to that version, failed. */

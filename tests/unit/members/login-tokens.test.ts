@@ -4,10 +4,10 @@ import assert from "assert";
 import * as pulumi from "@pulumi/pulumi";
 
 import type { EtcdAuthTokenType, EtcdClusterArgs } from "../../../components";
-import { frozenInputs } from "../../../components/etcd-cluster/config/guards/immutable";
+import { frozenInputs } from "../../../components/etcd-cluster/validation/changes";
 import { optionsOf } from "../../../components/etcd-cluster/config/outputs";
-import { registerTokenType, tokenVariables } from "../../../components/etcd-cluster/members/login-tokens";
-import { guardHooks } from "../../../components/etcd-cluster/shared/hooks";
+import { registerTokenType, tokenVariables } from "../../../components/etcd-cluster/credentials/login-tokens";
+import { guardHooks } from "../../../components/etcd-cluster/shared/history";
 import { scriptsFor } from "../../../components/etcd-cluster/shared/scripts";
 import { registerCluster, variablesOf } from "../../support/unit/component";
 import { mockEngine, settled, valueOf, warningsDuring } from "../../support/unit/mocks";

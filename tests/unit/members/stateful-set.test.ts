@@ -6,7 +6,7 @@ import * as path from "path";
 
 import type { EtcdClusterArgs } from "../../../components";
 import { optionsOf } from "../../../components/etcd-cluster/config/outputs";
-import { problemsOf } from "../../../components/etcd-cluster/config/validation/validate";
+import { problemsOf } from "../../../components/etcd-cluster/validation/validate";
 import { rolloutJob } from "../../../components/etcd-cluster/rollout/job";
 import { hashOf, scriptsConfigMap, scriptsFor } from "../../../components/etcd-cluster/shared/scripts";
 import { assertSelects, containerOf, LABELS, podOf, statefulSetOf } from "../../support/unit/manifests";

@@ -12,8 +12,8 @@ import {
     RESERVED_PATHS,
     RESERVED_PORTS,
     RESERVED_VOLUMES,
-} from "../../../components/etcd-cluster/config/reserved-names";
-import { problemsOf } from "../../../components/etcd-cluster/config/validation/validate";
+} from "../../../components/etcd-cluster/pods/reserved-names";
+import { problemsOf } from "../../../components/etcd-cluster/validation/validate";
 import { ALL_POD_SETTINGS, PLATFORM_UID } from "../../support/unit/all-pod-settings";
 import { ROLLBACK } from "../../support/unit/configurations";
 import { mockEngine, settled, type Registered } from "../../support/unit/mocks";

@@ -7,8 +7,8 @@ import * as pulumi from "@pulumi/pulumi";
 import { parse } from "yaml";
 
 import { resolve } from "../../../components/etcd-cluster/config/options";
-import { EACH_SETTING, KEYS } from "../../../components/etcd-cluster/config/settings";
-import { problemsOf } from "../../../components/etcd-cluster/config/validation/validate";
+import { EACH_SETTING, KEYS } from "../../../components/etcd-cluster/features";
+import { problemsOf } from "../../../components/etcd-cluster/validation/validate";
 import { clusterArgs } from "../../../stacks/config";
 
 const ROOT = path.join(__dirname, "../../..");

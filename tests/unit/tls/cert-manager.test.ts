@@ -12,7 +12,7 @@ import {
     selfSignedIssuer,
 } from "../../../components/etcd-cluster/tls/cert-manager";
 import { optionsOf } from "../../../components/etcd-cluster/config/outputs";
-import { parseIssuer } from "../../../components/etcd-cluster/config/issuer-reference";
+import { parseIssuer } from "../../../components/etcd-cluster/tls/issuer-reference";
 import { certificateNames } from "../../../components/etcd-cluster/tls/subject-alternative-names";
 import { valueOf } from "../../support/unit/mocks";
 

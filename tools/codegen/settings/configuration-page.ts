@@ -1,8 +1,8 @@
 /** Generates docs/configuration.md from the settings table. */
 import * as path from "path";
 
-import { TOPICS } from "../../../components/etcd-cluster/config/settings";
-import type { AnySetting } from "../../../components/etcd-cluster/config/settings/setting";
+import { TOPICS } from "../../../components/etcd-cluster/features";
+import type { AnySetting } from "../../../components/etcd-cluster/config/setting";
 import { exampleCommands } from "./examples";
 
 const INTRODUCTION = `# Configuration

@@ -1,0 +1,31 @@
+/** Scheduled backups. */
+import { checkedByField, NO_RESTART, type Settings } from "../config/setting";
+import { backupOption, backupProblems, backupSpelling } from "./fields";
+
+const STORE = "decides which ServiceAccounts are created; its fields may be Outputs";
+
+export const BACKUP = {
+    backup: {
+        kind: "object",
+        ...checkedByField(backupProblems),
+        spelling: backupSpelling,
+        allowed: "an object with schedule and one of volume, s3, azure or gcs",
+        defaultText: "none",
+        option: backupOption,
+        layout: {
+            plain: {
+                backup: "decides whether the backup objects are created; its fields may be Outputs",
+                "backup.s3": STORE,
+                "backup.azure": STORE,
+                "backup.gcs": STORE,
+                "backup.check": "decides whether the Job that tests the store is created",
+                "backup.beforeChange": "decides whether the Jobs for that backup are created",
+            },
+            option: ({ backup }) => backupOption({ backup: backup && { ...backup, keep: undefined } }),
+        },
+        description:
+            "[Backups](docs/backups.md) on a `schedule` to an existing `volume`, `s3` or `gcs` bucket, or `azure` container. A backup counts only after it was restored and compared with the members",
+        example: { "backup.schedule": "0 * * * *", "backup.volume": "etcd-backups" },
+        change: NO_RESTART,
+    },
+} satisfies Partial<Settings>;

@@ -1,0 +1,161 @@
+/** Validation and defaults for the fields of `clients`. */
+import { EtcdClientLogin, EtcdRights } from "../args";
+import { isUnresolved } from "../util/unresolved";
+import { fieldsOf, mapOf } from "../config/spelling/respell";
+import { exactText } from "../config/spelling/scalars";
+import { areDistinct, isDnsLabel, isInteger, isListOf, isOneOf, isRecord, isText } from "../config/checks";
+import { fieldProblems, type Fields } from "../config/fields";
+import type { Problem } from "../config/problem";
+import type { PlainArgs } from "../config/setting";
+
+/**
+ * A permission on one key, or on the range from `key` up to but excluding `end`. As in etcd, a zero byte in both means all keys.
+ */
+export interface Grant {
+    rights: EtcdRights;
+    key: string;
+    end?: string;
+}
+
+/**
+ * An entry of `clients` with its defaults applied. Its JSON is hashed into a Secret name, so property names and order must not
+ * change.
+ */
+export interface Client {
+    name: string;
+    login: EtcdClientLogin;
+    namespace?: string;
+    generations: number[];
+    /** Full access, including user management. */
+    admin: boolean;
+    grants: Grant[];
+}
+
+const ALL_KEYS = "\0";
+const SHAPE = "an object per client name, with access, admin, login, namespace or generations";
+const MAX_GRANTS = 50;
+
+export function clientsOption({ clients = {} }: Pick<PlainArgs, "clients">): Client[] {
+    return Object.entries(clients).map(([name, { login, namespace, generations = [1], admin, access = [] }]) => ({
+        name,
+        login: login ?? EtcdClientLogin.Password,
+        ...(namespace !== undefined && { namespace }),
+        // Values in a `pulumi config` object arrive as strings.
+        generations: generations.map(Number),
+        admin: String(admin) === "true",
+        grants: mergeGrants(
+            access.map(({ rights = EtcdRights.ReadWrite, prefix, key = "", rangeEnd }) => ({
+                rights,
+                ...(prefix === undefined
+                    ? { key, ...(rangeEnd !== undefined && { end: rangeEnd }) }
+                    : { key: prefix || ALL_KEYS, end: prefixEnd(prefix) }),
+            })),
+        ),
+    }));
+}
+
+/** The clients without their permissions, which may be Outputs. */
+export function clientsLayout({ clients = {} }: Pick<PlainArgs, "clients">): Client[] {
+    const entries = Object.entries(clients).map(([name, { login, namespace, generations }]) => [
+        name,
+        { login, namespace, generations },
+    ]);
+    return clientsOption({ clients: Object.fromEntries(entries) as PlainArgs["clients"] });
+}
+
+/** etcd stores one permission per range, so a read grant and a write grant on the same range become one readwrite grant. */
+function mergeGrants(grants: Grant[]): Grant[] {
+    const ranges = new Map<string, Grant>();
+    for (const grant of grants) {
+        const range = JSON.stringify([grant.key, grant.end]);
+        const { rights = grant.rights } = ranges.get(range) ?? {};
+        ranges.set(range, rights === grant.rights ? grant : { ...grant, rights: EtcdRights.ReadWrite });
+    }
+    return [...ranges.values()];
+}
+
+/** The first key that sorts after every key with this prefix. */
+function prefixEnd(prefix: string): string {
+    return prefix === ""
+        ? ALL_KEYS
+        : prefix.slice(0, -1) + String.fromCharCode(prefix.charCodeAt(prefix.length - 1) + 1);
+}
+
+const isBooleanLike = isOneOf(["true", "false"]);
+const isNumber = (value: unknown) => isInteger(1, 999_999)(typeof value === "string" ? Number(value || NaN) : value);
+const isGenerations = isListOf(isNumber, 2, (items) => items.length > 0 && areDistinct(items.map(Number)));
+
+const KEY = "1 to 512 printable ASCII characters without spaces";
+const isKey = isText(/^[!-~]+$/, 512);
+
+const GRANT: Fields = {
+    prefix: { check: isText(/^[!-~]*$/, 512), onlySpelling: exactText, allowed: `${KEY}, or empty for all keys` },
+    key: { check: isKey, onlySpelling: exactText, allowed: KEY },
+    rangeEnd: { check: isKey, onlySpelling: exactText, allowed: KEY },
+    rights: { check: isOneOf(Object.values(EtcdRights)), allowed: "read, write or readwrite" },
+};
+
+const FIELDS: Fields = {
+    access: {
+        check: isListOf(isRecord, MAX_GRANTS),
+        spelling: fieldsOf(GRANT),
+        allowed: `a list of up to ${MAX_GRANTS} prefixes or keys`,
+    },
+    admin: { check: (value) => typeof value === "boolean" || isBooleanLike(value), allowed: "true or false" },
+    login: { check: isOneOf(Object.values(EtcdClientLogin)), allowed: "password, certificate or gateway" },
+    namespace: { check: isDnsLabel, allowed: "the name of a namespace" },
+    generations: { check: isGenerations, allowed: "a list of one or two different integers from 1 to 999999" },
+};
+
+export const clientsSpelling = mapOf(() => ({ check: isRecord, spelling: fieldsOf(FIELDS) }));
+
+/** Every problem in `clients`, by field. */
+export function clientProblems(value: unknown): Problem[] {
+    if (!isRecord(value)) {
+        return [{ key: "clients", value, allowed: SHAPE }];
+    }
+    return Object.entries(value).flatMap(([name, client]) => {
+        const key = `clients.${name}`;
+        if (name === "root" || !isText(/^[a-z]([-a-z0-9]*[a-z0-9])?$/, 40)(name)) {
+            return [
+                {
+                    key,
+                    value: name,
+                    allowed: "a name other than root, of up to 40 characters of a-z 0-9 -, starting with a letter",
+                },
+            ];
+        }
+        return isRecord(client) ? problemsOf(key, client) : [{ key, value: client, allowed: SHAPE }];
+    });
+}
+
+function problemsOf(key: string, client: Record<string, unknown>): Problem[] {
+    const found = fieldProblems(key, client, FIELDS);
+    const access = isListOf(isRecord, MAX_GRANTS)(client.access) ? (client.access as Record<string, unknown>[]) : [];
+    const grants = access.flatMap((grant, n) => {
+        const where = `${key}.access[${n}]`;
+        if (isUnresolved(grant)) {
+            return [];
+        }
+        const [byPrefix, byKey] = [grant.prefix !== undefined, grant.key !== undefined];
+        return [
+            ...fieldProblems(where, grant, GRANT),
+            ...(byPrefix === byKey ? [{ key: where, value: grant, fix: "Set exactly one of prefix and key." }] : []),
+            ...(grant.rangeEnd !== undefined && !(String(grant.rangeEnd) > String(grant.key ?? "\x7f"))
+                ? [
+                      {
+                          key: `${where}.rangeEnd`,
+                          value: grant.rangeEnd,
+                          fix: "Set key too, and make rangeEnd sort after it.",
+                      },
+                  ]
+                : []),
+        ];
+    });
+    const isAdmin = client.admin === true || client.admin === "true";
+    const noPermissions =
+        client.access === undefined && !isAdmin
+            ? [{ key, value: client, fix: "The client has no permissions. Set access or admin." }]
+            : [];
+    return [...found, ...grants, ...noPermissions];
+}

@@ -1,0 +1,111 @@
+/** Parses CronJob schedules, so that a bad one fails at preview. The syntax is that of robfig/cron, which Kubernetes uses. */
+import { millisecondsIn } from "./spelling/durations";
+
+/** For each field: minimum, maximum, and the names that stand for numbers, starting at the minimum. */
+const FIELDS: [number, number, string[]][] = [
+    [0, 59, []],
+    [0, 23, []],
+    [1, 31, []],
+    [1, 12, "JAN FEB MAR APR MAY JUN JUL AUG SEP OCT NOV DEC".split(" ")],
+    [0, 6, "SUN MON TUE WED THU FRI SAT".split(" ")],
+];
+
+const EVERY = /^@every ((?:\d{1,4}(?:\.\d{1,3})?[smh]){1,3})$/;
+
+/** The seconds in `@every 90m`. NaN for any other schedule. */
+const fixedInterval = (schedule: string): number => Math.floor(millisecondsIn(EVERY.exec(schedule)?.[1] ?? "") / 1000);
+
+const isWildcard = (span: string): boolean => span === "*" || span === "?";
+
+/** Describes what `isCronSchedule` accepts. */
+export const CRON_SCHEDULE =
+    "a cron schedule of five fields (minute, hour, day of month, month, day of week) such as 0 * * * *, or @hourly, @daily, @weekly or @monthly";
+
+export function isCronSchedule(value: unknown): boolean {
+    if (typeof value !== "string" || value.length > 200) {
+        return false;
+    }
+    const fields = value.split(" ");
+    return (
+        Object.hasOwn(MACROS, value) ||
+        fixedInterval(value) >= 60 ||
+        (fields.length === 5 && fields.every((field, index) => isField(field, FIELDS[index]!)))
+    );
+}
+
+const isField = (field: string, range: (typeof FIELDS)[number]) =>
+    field.split(",").every((part) => isPart(part, range));
+
+/** A wildcard, a number or a range such as 1-5. Each may have a step. */
+function isPart(part: string, [min, max, names]: (typeof FIELDS)[number]): boolean {
+    const [, span = ""] = /^([^/]+)(?:\/0?[1-9]\d{0,3})?$/.exec(part) ?? [];
+    if (isWildcard(span)) {
+        return true;
+    }
+    const ends = span.split("-").map((end) => numberOf(end, min, names));
+    const [low = NaN, high = low] = ends;
+    return ends.length <= 2 && low >= min && high <= max && low <= high;
+}
+
+function numberOf(text: string, min: number, names: string[]): number {
+    const index = names.indexOf(text.toUpperCase());
+    return index >= 0 ? index + min : /^\d{1,2}$/.test(text) ? Number(text) : NaN;
+}
+
+const MACROS: Record<string, string> = {
+    "@hourly": "0 * * * *",
+    "@daily": "0 0 * * *",
+    "@midnight": "0 0 * * *",
+    "@weekly": "0 0 * * 0",
+    "@monthly": "0 0 1 * *",
+    "@yearly": "0 0 1 1 *",
+    "@annually": "0 0 1 1 *",
+};
+
+/** A wildcard with a step above 1 restricts the days like a list. */
+const hasPlainWildcard = (field: string): boolean => field.split(",").some((part) => /^[*?](\/0?1)?$/.test(part));
+
+/** Long enough to include two leap days, even across a century year that has none. */
+const DAYS = 366 * 9;
+const DAY = 24 * 60;
+
+/** The longest interval between two runs of a valid schedule, in seconds. Ignores daylight saving time. */
+export function longestInterval(schedule: string): number {
+    if (EVERY.test(schedule)) {
+        return fixedInterval(schedule);
+    }
+    const fields = (MACROS[schedule] ?? schedule).split(" ");
+    const [minutes, hours, days, months, weekdays] = fields.map((field, index) => numbersOf(field, FIELDS[index]!));
+    const inDay = hours!.flatMap((hour) => minutes!.map((minute) => hour * 60 + minute));
+    // Cron matches the day of month or the day of week, unless one of them is a wildcard.
+    const any = [fields[2]!, fields[4]!].some(hasPlainWildcard);
+    let longest = 0;
+    let last: number | undefined;
+    for (let day = 0; day < DAYS; day++) {
+        const date = new Date(Date.UTC(2024, 0, 1 + day));
+        const matches = [days!.includes(date.getUTCDate()), weekdays!.includes(date.getUTCDay())];
+        if (months!.includes(date.getUTCMonth() + 1) && (any ? matches.every(Boolean) : matches.some(Boolean))) {
+            for (const minute of inDay) {
+                const moment = day * DAY + minute;
+                longest = Math.max(longest, moment - (last ?? moment));
+                last = moment;
+            }
+        }
+    }
+    return longest * 60;
+}
+
+/** The numbers that a field matches, in ascending order. */
+function numbersOf(field: string, [min, max, names]: (typeof FIELDS)[number]): number[] {
+    const chosen = field.split(",").flatMap((part) => {
+        const [span = "", step] = part.split("/");
+        // 5/10 means 5-59/10.
+        const [low = min, high = step === undefined ? low : max] = isWildcard(span)
+            ? [min, max]
+            : span.split("-").map((end) => numberOf(end, min, names));
+        return Array.from({ length: high - low + 1 }, (_, index) => low + index).filter(
+            (each) => (each - low) % Number(step ?? 1) === 0,
+        );
+    });
+    return [...new Set(chosen)].sort((a, b) => a - b);
+}

@@ -1,0 +1,102 @@
+/** Member count, name, resources and placement. */
+import { EtcdAffinity } from "../args";
+import { withDefaultResources, type Resources } from "../pods/resources";
+import { resources } from "../config/spelling/maps";
+import { isDnsLabel, isInteger, isOneOf, isResources, isServiceName, isText } from "../config/checks";
+import { formatMi, memoryForTinyKeys } from "../storage/database-quota";
+import { unknownResources } from "../config/fields";
+import { QUANTITIES, REFUSED, RESTARTS, type PlainArgs, type Settings } from "../config/setting";
+import { quotaOf } from "../storage/settings";
+
+/** etcd recommends at most seven members. Nine leaves room for replacing some. */
+export const MAX_REPLICAS = 9;
+
+const REPLICAS = 3;
+
+/** Three members reach a quorum quickly at bootstrap, and the rest join afterwards. */
+const INITIAL_CLUSTER_SIZE = 3;
+
+/** The longest name that leaves room for `<name>-<ordinal>`, `<name>-client` and the revision label. */
+const NAME_LIMIT = 52;
+
+/** The requests fit a laptop. The limit follows the quota, and is never below 1Gi. */
+function defaultResources(args: PlainArgs): Resources {
+    const needed = memoryForTinyKeys(quotaOf(args));
+    return {
+        requests: { cpu: "100m", memory: "256Mi" },
+        limits: { memory: needed > 2 ** 30 ? formatMi(needed) : "1Gi" },
+    };
+}
+
+export const MEMBERS = {
+    replicas: {
+        kind: "integer",
+        plain: "decides how many Services memberServices creates",
+        check: isInteger(1, MAX_REPLICAS),
+        allowed: `an integer from 1 to ${MAX_REPLICAS}`,
+        default: REPLICAS,
+        description: `Number of members, 1 to ${MAX_REPLICAS}. An even number causes a warning, because it tolerates no more failures than the odd number below it`,
+        change: "adds or removes one member at a time, without restarts",
+    },
+    initialClusterSize: {
+        kind: "integer",
+        check: isInteger(1, MAX_REPLICAS),
+        allowed: `an integer from 1 to ${MAX_REPLICAS}`,
+        defaultText: `the smaller of ${INITIAL_CLUSTER_SIZE} and \`replicas\``,
+        // The key stays in the configuration after bootstrap, so it must not block a scale-down.
+        option: ({ initialClusterSize = INITIAL_CLUSTER_SIZE, replicas = REPLICAS }) =>
+            Math.min(initialClusterSize, replicas),
+        description: "Number of members that bootstrap the cluster together. The rest join one at a time",
+        change: "has no effect after bootstrap",
+    },
+    name: {
+        kind: "text",
+        plain: "names every object",
+        check: isServiceName(NAME_LIMIT),
+        allowed: `a DNS label of at most ${NAME_LIMIT} characters of a-z 0-9 -, starting with a letter and not ending with -`,
+        default: "infra-etcd-cluster",
+        description: `Name of the StatefulSet and prefix of all other objects; a DNS label of at most ${NAME_LIMIT} characters`,
+        change: REFUSED,
+        refusal:
+            "it is the name of the StatefulSet and its PVCs. Keep the name, or create a new stack and move the data",
+    },
+    namespace: {
+        kind: "text",
+        check: isDnsLabel,
+        allowed: "a DNS label of at most 63 characters of a-z 0-9 -, not starting or ending with -",
+        default: "default",
+        description: "Namespace of the cluster. It must exist",
+        change: REFUSED,
+        refusal: "PVCs cannot move between namespaces. Keep the namespace, or create a new stack and move the data",
+    },
+    resources: {
+        kind: "object",
+        check: isResources,
+        spelling: resources,
+        problems: (value) => unknownResources("resources", value),
+        allowed: QUANTITIES,
+        defaultText:
+            "requests of 100m CPU and 256Mi memory; a memory limit of 3.5 times the quota plus 128Mi, at least 1Gi",
+        option: (args) => withDefaultResources(defaultResources(args), args.resources),
+        description:
+            "Requests and limits of the etcd container ([sizing](docs/production.md#sizing)). For a busy cluster, start with 4 CPUs and 4Gi. Omitted values keep their defaults",
+        change: RESTARTS,
+    },
+    affinity: {
+        kind: "text",
+        check: isOneOf(Object.values(EtcdAffinity)),
+        allowed: "soft, hard or none",
+        default: EtcdAffinity.Soft,
+        description: "Spread members across nodes: `soft` (preferred), `hard` (one member per node) or `none`",
+        change: RESTARTS,
+    },
+    restartTrigger: {
+        kind: "text",
+        check: isText(/^[ -~]+$/, 100),
+        allowed: "any value, such as a date: up to 100 printable ASCII characters",
+        defaultText: "none",
+        description:
+            "Any value, such as a date, to [restart the members](docs/operations.md#rolling-changes) without another change",
+        change: RESTARTS,
+    },
+} satisfies Partial<Settings>;

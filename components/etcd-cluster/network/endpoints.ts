@@ -1,0 +1,99 @@
+/** Registers the Services that clients connect to, and computes their URLs. */
+import * as k8s from "@pulumi/kubernetes";
+import * as pulumi from "@pulumi/pulumi";
+
+import type { ClientServiceType } from "../args";
+import type { EtcdOptions } from "../config/options";
+import { resolved } from "../config/outputs";
+import { withOrdinal } from "./member-services";
+import { CLIENT_PORT, clusterUrl, memberUrl } from "../names";
+import { schemeOf } from "../shared/tls-sources";
+import type { Context } from "../shared/context";
+import { clientService, memberService } from "./services";
+
+/** The component's outputs of the same names. */
+export interface Endpoints {
+    endpoint: pulumi.Output<string>;
+    endpoints: pulumi.Output<string[]>;
+    externalEndpoint: pulumi.Output<string | undefined>;
+    externalEndpoints: pulumi.Output<string[]>;
+}
+
+/** The Services wait for the pods' prerequisites, so that no load balancer is paid for if the pods cannot start. */
+export function registerEndpoints(
+    { name, options, parent }: Context,
+    prerequisites: pulumi.Input<pulumi.Resource>[],
+): Endpoints {
+    const opts = { parent, dependsOn: prerequisites };
+    const client = new k8s.core.v1.Service(`${name}-client`, clientService(options), opts);
+    const scheme = schemeOf(options);
+    const ordinals = Array.from({ length: options.replicas }, (_, ordinal) => ordinal);
+    const domain = pulumi.all([options.namespace, options.clusterDomain]);
+    return {
+        endpoint: domain.apply((parts) => clusterUrl(scheme, options.name, ...parts)),
+        endpoints: domain.apply((parts) =>
+            ordinals.map((ordinal) => memberUrl(scheme, options.name, ordinal, ...parts)),
+        ),
+        externalEndpoint: asOutput(
+            resolved(options, (plain) => urlOf(plain, plain.clientServiceType, client, plain.externalHost)),
+        ),
+        externalEndpoints: registerMemberServices(name, options, opts),
+    };
+}
+
+/** Returns the URLs by ordinal. ClusterIP Services have none: the gateway in front of them has its own address. */
+function registerMemberServices(
+    name: string,
+    options: EtcdOptions,
+    opts: pulumi.CustomResourceOptions,
+): pulumi.Output<string[]> {
+    if (options.memberServices === undefined) {
+        return pulumi.output([]);
+    }
+    const urls = Array.from({ length: options.replicas }, (_, ordinal) => {
+        const service = new k8s.core.v1.Service(`${name}-member-${ordinal}`, memberService(options, ordinal), opts);
+        return asOutput(resolved(options, (plain) => memberServiceUrl(plain, service, ordinal)));
+    });
+    return pulumi.all(urls).apply((all) => all.filter((url) => url !== undefined));
+}
+
+function memberServiceUrl(
+    options: EtcdOptions,
+    service: k8s.core.v1.Service,
+    ordinal: number,
+): pulumi.Output<string | undefined> {
+    const { type, host } = options.memberServices!;
+    // A node serves the ports of every Service, but a load balancer at `externalHost` serves only the client Service.
+    const defaultHost = type === "NodePort" ? options.externalHost : undefined;
+    return urlOf(options, type, service, host === undefined ? defaultHost : withOrdinal(host, ordinal));
+}
+
+/** The engine flattens nested Outputs, but their types do not say so. */
+const asOutput = (url: unknown) => pulumi.output(url as pulumi.Output<string | undefined>);
+
+/** An IPv6 address needs brackets in a URL. */
+const urlHost = (host: string) => (host.includes(":") && !host.startsWith("[") ? `[${host}]` : host);
+
+function urlOf(
+    options: EtcdOptions,
+    type: ClientServiceType,
+    service: k8s.core.v1.Service,
+    externalHost: string | undefined,
+): pulumi.Output<string | undefined> {
+    const scheme = schemeOf(options);
+    switch (type) {
+        case "ClusterIP":
+            return pulumi.output(undefined);
+        case "NodePort":
+            return service.spec.ports.apply((ports) => {
+                const port = ports?.[0]?.nodePort;
+                return port && externalHost ? `${scheme}://${urlHost(externalHost)}:${port}` : port?.toString();
+            });
+        case "LoadBalancer":
+            return service.status.apply((status) => {
+                const ingress = status?.loadBalancer?.ingress?.[0];
+                const host = externalHost ?? ingress?.hostname ?? ingress?.ip;
+                return host && `${scheme}://${urlHost(host)}:${CLIENT_PORT}`;
+            });
+    }
+}

@@ -1,0 +1,87 @@
+/** The Services: a headless one for member DNS names, one for clients, and optionally one per member. */
+import type * as k8s from "@pulumi/kubernetes";
+
+import type { ClientServiceType } from "../args";
+import { CLIENT_PORT, labelsOf, memberServiceName, namesOf, PEER_PORT } from "../names";
+import type { EtcdOptions } from "../config/options";
+import { resolved } from "../config/outputs";
+import { withOrdinal, type MemberServices } from "./member-services";
+import { metadata } from "../shared/metadata";
+
+/** Publishes unready addresses, because members must find each other before any of them is Ready. */
+export function headlessService(options: EtcdOptions): k8s.core.v1.ServiceArgs {
+    return {
+        metadata: metadata(options, namesOf(options.name).headlessService),
+        spec: {
+            clusterIP: "None",
+            publishNotReadyAddresses: true,
+            selector: labelsOf(options.name),
+            ports: [
+                { name: "client", port: CLIENT_PORT, targetPort: "client" },
+                { name: "peer", port: PEER_PORT, targetPort: "peer" },
+            ],
+        },
+    };
+}
+
+/**
+ * By default the provider waits up to ten minutes for pods behind a Service. That would keep `pulumi up` running long
+ * after the rollout has reported why there are none, so it waits only for a load balancer's address.
+ */
+const awaitAnnotations = (type: ClientServiceType): Record<string, string> =>
+    type === "LoadBalancer"
+        ? { "pulumi.com/waitFor": "jsonpath={.status.loadBalancer.ingress}" }
+        : { "pulumi.com/skipAwait": "true" };
+
+const clientPort = (nodePort?: number) => ({
+    name: "client",
+    port: CLIENT_PORT,
+    targetPort: "client",
+    ...(nodePort !== undefined && { nodePort }),
+});
+
+/** Balances over the Ready members: voters that are in sync and have verified that auth is enabled. */
+export function clientService(options: EtcdOptions): k8s.core.v1.ServiceArgs {
+    return {
+        metadata: {
+            ...metadata(options, namesOf(options.name).clientService),
+            annotations: resolved(options, ({ clientServiceType, serviceAnnotations }) => ({
+                ...awaitAnnotations(clientServiceType),
+                ...serviceAnnotations,
+            })),
+        },
+        spec: resolved(options, (plain) => ({
+            ...typeSettings(plain, plain.clientServiceType),
+            selector: labelsOf(plain.name),
+            ports: [clientPort(plain.nodePort)],
+        })),
+    };
+}
+
+/** Exposes one member while it is Ready. Otherwise a client-side balancer picks another member. */
+export function memberService(options: EtcdOptions, ordinal: number): k8s.core.v1.ServiceArgs {
+    return {
+        metadata: {
+            ...metadata(options, memberServiceName(options.name, ordinal)),
+            annotations: resolved(options, ({ memberServices }) => memberAnnotations(memberServices!, ordinal)),
+        },
+        spec: resolved(options, (plain) => ({
+            ...typeSettings(plain, plain.memberServices!.type),
+            selector: { ...labelsOf(plain.name), "statefulset.kubernetes.io/pod-name": `${plain.name}-${ordinal}` },
+            ports: [clientPort()],
+        })),
+    };
+}
+
+function memberAnnotations({ type, annotations }: MemberServices, ordinal: number): Record<string, string> {
+    const perMember = Object.entries(annotations).map(([name, text]) => [name, withOrdinal(text, ordinal)] as const);
+    return { ...awaitAnnotations(type), ...Object.fromEntries(perMember) };
+}
+
+function typeSettings({ loadBalancerClass, loadBalancerSourceRanges }: EtcdOptions, type: ClientServiceType) {
+    return {
+        type,
+        ...(type === "LoadBalancer" && loadBalancerClass !== undefined && { loadBalancerClass }),
+        ...(type === "LoadBalancer" && loadBalancerSourceRanges.length > 0 && { loadBalancerSourceRanges }),
+    };
+}

@@ -1,0 +1,155 @@
+/** Services and network policies. */
+import { ClientServiceType, Egress } from "../args";
+import { annotations } from "../config/spelling/maps";
+import { hostName } from "../config/spelling/scalars";
+import {
+    isAnnotations,
+    isCidr,
+    isDnsLabel,
+    isDomain,
+    isHost,
+    isInteger,
+    isLabelName,
+    isListOf,
+    isOneOf,
+} from "../config/checks";
+import {
+    MEMBER_SERVICES_SHAPE,
+    memberServiceProblems,
+    memberServicesOption,
+    memberServicesSpelling,
+} from "./member-services";
+import { ANNOTATIONS, checkedByField, IN_PLACE, RESTARTS, type Settings } from "../config/setting";
+
+export const NETWORK = {
+    clientServiceType: {
+        kind: "text",
+        check: isOneOf(Object.values(ClientServiceType)),
+        allowed: "ClusterIP, NodePort or LoadBalancer",
+        default: ClientServiceType.ClusterIP,
+        description: "Type of the client Service: `ClusterIP`, `NodePort` or `LoadBalancer`",
+        change: IN_PLACE,
+    },
+    nodePort: {
+        kind: "integer",
+        check: isInteger(30000, 32767),
+        allowed: "an integer from 30000 to 32767",
+        defaultText: "chosen by Kubernetes",
+        description: "Node port of the client Service, 30000 to 32767. Requires `NodePort` or `LoadBalancer`",
+        change: IN_PLACE,
+    },
+    serviceAnnotations: {
+        kind: "object",
+        check: isAnnotations,
+        spelling: annotations,
+        allowed: ANNOTATIONS,
+        defaultText: "none",
+        option: ({ serviceAnnotations = {} }) => serviceAnnotations,
+        description:
+            "Annotations of the client Service, for example to request an [internal load balancer](docs/production.md#internal-load-balancers)",
+        change: IN_PLACE,
+    },
+    loadBalancerSourceRanges: {
+        kind: "texts",
+        check: isListOf(isCidr, 64),
+        allowed: "a list of at most 64 CIDR ranges such as 10.0.0.0/8",
+        defaultText: "any address",
+        option: ({ loadBalancerSourceRanges = [] }) => loadBalancerSourceRanges,
+        description: "CIDR ranges that may connect to the load balancers. Requires `LoadBalancer`",
+        change: IN_PLACE,
+    },
+    loadBalancerClass: {
+        kind: "text",
+        check: isLabelName,
+        allowed: "a load balancer class such as service.k8s.aws/nlb",
+        defaultText: "the Kubernetes cluster's default",
+        description: "Load balancer implementation to use. Requires `LoadBalancer`",
+        change: "needs an intermediate `pulumi up` without a load balancer, because Kubernetes cannot change the class in place",
+    },
+    memberServices: {
+        kind: "object",
+        ...checkedByField(memberServiceProblems),
+        spelling: memberServicesSpelling,
+        allowed: MEMBER_SERVICES_SHAPE,
+        defaultText: "none",
+        option: memberServicesOption,
+        layout: {
+            plain: { memberServices: "decides whether the Services are created; its fields may be Outputs" },
+            option: memberServicesOption,
+        },
+        description:
+            "[One Service per member](docs/clients.md#clients-outside-the-kubernetes-cluster), for external clients that do their own load balancing",
+        example: { "memberServices.type": "LoadBalancer", "memberServices.host": "etcd-%d.example.org" },
+        change: IN_PLACE,
+    },
+    clientNamespaces: {
+        kind: "texts",
+        check: isListOf(isDnsLabel, 32),
+        allowed: "a list of at most 32 namespace names",
+        defaultText: "any namespace",
+        option: ({ clientNamespaces = [] }) => clientNamespaces,
+        description:
+            "Namespaces that the NetworkPolicy allows to reach the client port. Requires `ClusterIP` or `clientCidrs`",
+        example: { "clientNamespaces[0]": "apps" },
+        change: IN_PLACE,
+    },
+    clientCidrs: {
+        kind: "texts",
+        check: isListOf(isCidr, 64),
+        allowed: "a list of at most 64 CIDR ranges such as 10.0.0.0/16",
+        defaultText: "any address, unless `clientNamespaces` is set",
+        option: ({ clientCidrs = [] }) => clientCidrs,
+        description:
+            "CIDR ranges that may reach the client port besides `clientNamespaces`, for clients on the host network or outside",
+        change: IN_PLACE,
+    },
+    monitoringNamespace: {
+        kind: "text",
+        check: isDnsLabel,
+        allowed: "the name of a namespace",
+        defaultText: "none",
+        description: "Namespace that the NetworkPolicy allows to reach the metrics port, 2381",
+        change: IN_PLACE,
+    },
+    egress: {
+        kind: "text",
+        plain: "decides whether the egress policy is created",
+        check: isOneOf(Object.values(Egress)),
+        allowed: "open or restricted",
+        default: Egress.Open,
+        description:
+            "`open` does not limit outgoing connections. `restricted` adds a NetworkPolicy that allows only [DNS, the members and the API server](docs/production.md#default-deny-namespaces)",
+        change: IN_PLACE,
+    },
+    apiServerCidrs: {
+        kind: "texts",
+        check: isListOf(isCidr, 64),
+        allowed: "a list of at most 64 CIDR ranges such as 192.0.2.10/32",
+        defaultText: "ports 443 and 6443 on any address",
+        option: ({ apiServerCidrs = [] }) => apiServerCidrs,
+        description:
+            "CIDR ranges of the Kubernetes API server; pods may reach all their TCP ports. Requires `egress: restricted`",
+        change: IN_PLACE,
+    },
+    externalHost: {
+        kind: "text",
+        check: isHost,
+        spelling: hostName,
+        allowed: "a host name or an IP address",
+        defaultText: "none",
+        description:
+            "Host name or IP address that external clients connect to. It goes into the certificate and the output `externalEndpoint`",
+        change: IN_PLACE,
+    },
+    clusterDomain: {
+        kind: "text",
+        check: isDomain,
+        spelling: hostName,
+        allowed: "a lower-case DNS domain such as cluster.local",
+        default: "cluster.local",
+        description: "DNS domain of the Kubernetes cluster",
+        change: `is refused with TLS; without TLS, it ${RESTARTS} and updates the URLs in the member list`,
+        refusal:
+            "the member certificate is issued for names in this domain, so the members could not verify each other. Keep the domain, or create a new stack and move the data",
+    },
+} satisfies Partial<Settings>;

@@ -1,0 +1,132 @@
+/** What all pods share: the toolbox with a shell, the security context, and the environment of the scripts. */
+import type * as k8s from "@pulumi/kubernetes";
+import type * as pulumi from "@pulumi/pulumi";
+
+import { namesOf } from "../names";
+import type { EtcdOptions } from "../config/options";
+import { withDefaultResources } from "./resources";
+import { PASSWORD_KEY } from "../credentials/settings";
+import { schemeOf } from "../shared/tls-sources";
+import { OTHER_TLS_DIR, TLS_DIR } from "./volumes";
+
+type Container = k8s.types.input.core.v1.Container;
+
+/** A UID that owns nothing else. It is also the group of the volumes. */
+export const USER = 65532;
+
+/** A platform that assigns UIDs, such as OpenShift, rejects a pod that asks for one outside its range. */
+export function podSecurity({ podSecurity: mode }: EtcdOptions): k8s.types.input.core.v1.PodSecurityContext {
+    return {
+        runAsNonRoot: true,
+        ...(mode === "fixed" && { runAsUser: USER, runAsGroup: USER, fsGroup: USER }),
+        fsGroupChangePolicy: "OnRootMismatch",
+        seccompProfile: { type: "RuntimeDefault" },
+    };
+}
+
+export const RESTRICTED: k8s.types.input.core.v1.SecurityContext = {
+    allowPrivilegeEscalation: false,
+    capabilities: { drop: ["ALL"] },
+    readOnlyRootFilesystem: true,
+};
+
+const TOOLBOX = { name: "toolbox", mountPath: "/toolbox" };
+/** For a container that does little work. GKE Autopilot would raise less, and Pulumi would see a change in every update. */
+export const SMALL = { requests: { cpu: "50m", memory: "64Mi" }, limits: { memory: "128Mi" } };
+/** For a script that calls kubectl. On a busy node a container gets only its CPU request, and with 10m each call times out. */
+export const WITH_KUBECTL = { requests: { cpu: "100m", memory: "128Mi" }, limits: { memory: "256Mi" } };
+
+/** The command that runs a script with the toolbox's shell. */
+export const scriptCommand = (script: string) => ["/toolbox/sh", `/scripts/${script}`];
+
+/** The official etcd images have no shell, so init containers copy a static busybox and kubectl into /toolbox. */
+export function initContainers(options: EtcdOptions): Container[] {
+    const shared = {
+        imagePullPolicy: options.imagePullPolicy,
+        securityContext: RESTRICTED,
+        volumeMounts: [TOOLBOX],
+        resources: withDefaultResources(SMALL, options.helperResources),
+    };
+    const install = "/bin/busybox cp /bin/busybox /toolbox/busybox && /toolbox/busybox --install /toolbox";
+    return [
+        {
+            name: "toolbox",
+            image: options.toolboxImage,
+            command: ["/bin/busybox", "sh", "-c", install],
+            ...shared,
+        },
+        {
+            name: "kubectl",
+            image: options.kubectlImage,
+            command: ["/toolbox/busybox", "cp", "/bin/kubectl", "/toolbox/kubectl"],
+            ...shared,
+        },
+    ];
+}
+
+/** An environment variable from the downward API. */
+const fromField = (name: string, fieldPath: string): k8s.types.input.core.v1.EnvVar => ({
+    name,
+    valueFrom: { fieldRef: { apiVersion: "v1", fieldPath } },
+});
+
+/** Distinguishes a pod from earlier pods of the same name. */
+export const POD_UID = fromField("POD_UID", "metadata.uid");
+
+/**
+ * The variables that scripts/lib/env.sh requires. None depends on the number of members. None starts with ETCD_,
+ * because etcd would read or log it. `pathPrefix` is for commands that users run in the pod.
+ */
+export function scriptEnvironment(
+    options: EtcdOptions,
+    initialClusterToken: pulumi.Input<string>,
+    pathPrefix = "",
+): k8s.types.input.core.v1.EnvVar[] {
+    const names = namesOf(options.name);
+    const { rootPasswordSecretKey: passwordKey } = options;
+    return [
+        fromField("POD_NAME", "metadata.name"),
+        fromField("POD_NAMESPACE", "metadata.namespace"),
+        { name: "SET_NAME", value: names.statefulSet },
+        { name: "SERVICE_NAME", value: names.headlessService },
+        { name: "CLUSTER_DOMAIN", value: options.clusterDomain },
+        { name: "MARKER_NAME", value: names.clusterState },
+        { name: "REQUEST_NAME", value: names.recoveryRequest },
+        { name: "INITIAL_CLUSTER_TOKEN", value: initialClusterToken },
+        { name: "PATH", value: `${pathPrefix}/toolbox:/usr/local/bin:/usr/local/sbin:/usr/bin:/usr/sbin:/bin:/sbin` },
+        { name: "HOME", value: "/state" },
+        ...(options.tls === "off" ? [] : [{ name: "TLS_DIR", value: TLS_DIR }]),
+        ...tlsMigrationVariables(options),
+        ...(options.tlsClientAuth ? [{ name: "TLS_CLIENT_AUTH", value: "yes" }] : []),
+        ...(options.auth ? [] : [{ name: "AUTH", value: "off" }]),
+        ...(passwordKey === PASSWORD_KEY ? [] : [{ name: "PASSWORD_KEY", value: passwordKey }]),
+        ...(options.adopt ? [{ name: "ADOPT", value: "yes" }] : []),
+        ...(options.joinExisting.length > 0 ? [{ name: "JOIN_EXISTING", value: options.joinExisting.join(" ") }] : []),
+    ];
+}
+
+/** A migration from `off` keeps HTTP beside HTTPS. Any other one trusts a second CA. */
+function tlsMigrationVariables(options: EtcdOptions): k8s.types.input.core.v1.EnvVar[] {
+    switch (options.tlsMigration?.from) {
+        case undefined:
+            return [];
+        case "off":
+            return [
+                { name: "PLAIN_CLIENTS", value: "yes" },
+                { name: "URL_SCHEME", value: schemeOf(options) },
+            ];
+        default:
+            return [{ name: "TLS_OTHER_DIR", value: OTHER_TLS_DIR }];
+    }
+}
+
+/**
+ * The variables that scripts/job/event.sh requires to identify the pod's Job. Kubernetes sets these legacy labels
+ * alongside the `batch.kubernetes.io/` ones.
+ */
+export function jobEnvironment(): k8s.types.input.core.v1.EnvVar[] {
+    return [
+        fromField("JOB_NAME", "metadata.labels['job-name']"),
+        fromField("JOB_UID", "metadata.labels['controller-uid']"),
+    ];
+}

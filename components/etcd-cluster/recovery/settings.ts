@@ -1,0 +1,84 @@
+/** Requests to recover from a lost quorum or a volume rollback. */
+import { isInteger, isText } from "../config/checks";
+import { MAX_REPLICAS } from "../members/settings";
+import type { Settings } from "../config/setting";
+
+/** With this prefix, `recoverSnapshot` names a backup in the store instead of a file. */
+const FROM_BACKUP = "backup:";
+/** A backup's name consists of its time, its revision and the UID of the pod that took it. */
+const BACKUP_NAME = /^\d{8}T\d{6}Z-\d+-[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}(\.json|\.db(\.gz)?(\.enc)?)?$/;
+const UTC = /^(\d{4})-([01]\d)-([0-3]\d)T([0-2]\d):([0-5]\d)(?::([0-5]\d))?Z$/;
+
+/** A backup's name and the ID of the cluster whose data it replaces; see scripts/backup/fetch.sh. */
+const isConfirmation = (value: unknown): boolean =>
+    typeof value === "string" && /@[0-9a-f]{1,16}$/.test(value) && BACKUP_NAME.test(value.replace(/@[^@]*$/, ""));
+
+const isFileName = isText(/^[A-Za-z0-9][A-Za-z0-9._-]*$/, 128);
+
+/**
+ * The backup that `recoverSnapshot` selects, in the form that scripts/backup/fetch.sh expects: `latest`, a compact UTC time, or a
+ * backup name without its extension. Undefined for a file name or an invalid value.
+ */
+export function requestedBackup(recoverSnapshot: string | undefined): string | undefined {
+    if (!recoverSnapshot?.startsWith(FROM_BACKUP)) {
+        return undefined;
+    }
+    const selector = recoverSnapshot.slice(FROM_BACKUP.length);
+    const [, year, month, day, hour, minute, second = "00"] = UTC.exec(selector) ?? [];
+    if (year !== undefined) {
+        return `${year}${month}${day}T${hour}${minute}${second}Z`;
+    }
+    return selector === "latest" || BACKUP_NAME.test(selector) ? selector.replace(/\..*$/, "") : undefined;
+}
+
+export const RECOVERY = {
+    recoverFrom: {
+        kind: "integer",
+        plain: "decides whether the restore Job is created",
+        check: isInteger(0, MAX_REPLICAS - 1),
+        allowed: "an ordinal from 0 to `replicas` - 1",
+        defaultText: "none",
+        unset: -1,
+        description:
+            "Ordinal of the member to recover from after a [lost quorum](docs/disaster-recovery.md#quorum-lost). Unset it afterwards",
+        change: "requests one recovery, which is refused while the cluster has a quorum unless `confirmRollback` is set",
+    },
+    recoverSnapshot: {
+        kind: "text",
+        plain: "decides whether the restore Job is created",
+        check: (value) => isFileName(value) || (typeof value === "string" && requestedBackup(value) !== undefined),
+        allowed:
+            "backup:latest, backup:NAME, backup:TIME in UTC such as backup:2026-11-27T03:00:00Z, or the name of a file in the volume's root directory (1 to 128 characters of A-Z a-z 0-9 . _ -)",
+        defaultText: "none",
+        description:
+            "With `recoverFrom`, restore a [backup](docs/disaster-recovery.md#restore-a-backup) (`backup:latest`, `backup:TIME`, `backup:NAME`) or a [snapshot file](docs/disaster-recovery.md#restore-a-snapshot-file) on that member's volume instead of using its data. Unset it together with `recoverFrom`",
+        change: "requests a new recovery",
+    },
+    confirmRollback: {
+        kind: "text",
+        check: isConfirmation,
+        allowed: "BACKUP-NAME@CLUSTER-ID, as pulumi up prints it when a restore is requested on a serving cluster",
+        defaultText: "none",
+        description:
+            "Confirms that a serving cluster is [rolled back](docs/disaster-recovery.md#roll-back-to-an-earlier-backup) to the backup that `recoverSnapshot` selects. `pulumi up` prints the value, which works once",
+        change: "stops client writes, takes a safety backup and restores, if the value matches",
+    },
+    acceptVolumes: {
+        kind: "text",
+        check: isText(/^[A-Za-z0-9][A-Za-z0-9._-]*$/, 64),
+        allowed: "any value not used before, such as a date: 1 to 64 characters of A-Z a-z 0-9 . _ -",
+        defaultText: "none",
+        description:
+            "Any new value, such as a date. Confirms that all volumes were [rolled back](docs/disaster-recovery.md#volume-rollback) on purpose",
+        change: "starts the fenced members on their volumes, and does not affect other members",
+    },
+    confirmEmptyCluster: {
+        kind: "text",
+        check: isText(/^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/, 36),
+        allowed: "the UID that pulumi up prints when it refuses to start an empty cluster",
+        defaultText: "none",
+        description:
+            "Confirms that a stack which has [lost its namespace or all its state](docs/disaster-recovery.md#the-namespace-was-deleted) starts again without data. `pulumi up` prints the value, which works once",
+        change: "bootstraps an empty cluster, if the value matches and all volumes are empty",
+    },
+} satisfies Partial<Settings>;

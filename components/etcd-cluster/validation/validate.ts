@@ -1,0 +1,63 @@
+/**
+ * Validates the arguments before any resource is registered. One error lists every problem with its key, value and fix, so that
+ * users do not find them one preview at a time.
+ */
+import type { EtcdClusterArgs } from "../args";
+import { isUnresolved } from "../util/unresolved";
+import { resolve } from "../config/options";
+import { EACH_SETTING, KEYS } from "../features";
+import type { AnySetting, Key, PlainArgs } from "../config/setting";
+import { isRecord } from "../config/checks";
+import { conflicts } from "./conflicts";
+import { outputProblems } from "./plain-values";
+import { errorOf, HIDDEN, type Problem } from "../config/problem";
+import { withUnitAdvice } from "./unit-advice";
+import { unknownSetting } from "./unknown-settings";
+
+/** Throws one pulumi.RunError that lists every problem. */
+export function validate(args: EtcdClusterArgs): void {
+    const problems = problemsOf(args);
+    if (problems.length > 0) {
+        throw errorOf(problems);
+    }
+}
+
+/**
+ * Unknown arguments first, then invalid values, then conflicts. Empty if the arguments are valid. Whatever depends on the value of
+ * an Output is left to awaited.ts.
+ */
+export function problemsOf(given: EtcdClusterArgs): Problem[] {
+    const args: unknown = given;
+    if (!isRecord(args)) {
+        return [{ key: "args", value: args, allowed: "an object" }];
+    }
+    const known = new Set<string>(KEYS);
+    const unknown = Object.keys(args).filter((key) => !known.has(key));
+    // An omitted argument takes its default, which is valid.
+    const invalid = EACH_SETTING.filter(([key]) => args[key] !== undefined)
+        .map(([key, setting]) => ({ key, problems: settingProblems(key, setting, args[key]) }))
+        .filter(({ problems }) => problems.length > 0);
+    const invalidKeys = new Set(invalid.map(({ key }) => key));
+    const argsOf = (keys: Key[]) => Object.fromEntries(keys.map((key) => [key, args[key]])) as PlainArgs;
+    const valid = KEYS.filter((key) => !invalidKeys.has(key));
+    const options = resolve(argsOf(valid.filter((key) => !isUnresolved(args[key]))));
+    return [
+        ...unknown.map((key) => unknownSetting(key, args[key])),
+        ...invalid.flatMap(({ problems }) => problems).map(withUnitAdvice),
+        ...conflicts(argsOf(valid), options, invalidKeys),
+    ];
+}
+
+function settingProblems(key: Key, setting: AnySetting, value: unknown): Problem[] {
+    const { check, secret, allowed, problems } = setting;
+    if (!isUnresolved(value)) {
+        if (check(value)) {
+            return [];
+        }
+        const byField = problems?.(value) ?? [];
+        return byField.length > 0 ? byField : [{ key, value: secret ? HIDDEN : value, allowed }];
+    }
+    const refused = outputProblems(key, setting, value);
+    // The plain fields beside an Output are checked now, because some of them decide which resources exist.
+    return refused.length > 0 ? refused : (problems?.(value) ?? []).filter((each) => !isUnresolved(each.value));
+}
