@@ -9,7 +9,7 @@ runtime:
     # Skips the type check, which would take half of a preview's time. Editors and `npm test` run it.
     tsconfig: tsconfig.pulumi.json
 # Invalid values are refused at preview, all in one error. "", 0, {} and [] mean "not set" where that is the default.
-# `npm run generate` writes this block from components/etcd-cluster/config/settings/.
+# `npm run generate` writes this block from the settings that components/etcd-cluster/features.ts lists.
 config:
   replicas:
     default: 3
@@ -131,9 +131,6 @@ config:
   autoCompaction:
     default: 1h
     description: "How long etcd keeps old revisions: 5m to 168h, a count such as 1000 revisions (etcd's revision compaction mode), or off. A change restarts one member at a time."
-  defragmentation:
-    default: off
-    description: Cron schedule in UTC, such as 47 * * * *, for defragmenting the members that need it, or off. A change is applied in place, without restarts.
   storageSelector:
     default: {}
     description: 'Labels of existing PersistentVolumes that the PVCs must bind to. {} means none. A change moves the members to new volumes, after a confirmation. Example: pulumi config set --path ''storageSelector["k8s.cloud/storage-type"]'' ceph-rbd.'
@@ -149,6 +146,9 @@ config:
   deletePvcsOnDestroy:
     default: false
     description: Delete the PVCs and their data when the StatefulSet is deleted. A change is applied in place, without restarts.
+  defragmentation:
+    default: off
+    description: Cron schedule in UTC, such as 47 * * * *, for defragmenting the members that need it, or off. A change is applied in place, without restarts.
   clientServiceType:
     default: ClusterIP
     description: "Type of the client Service: ClusterIP, NodePort or LoadBalancer. A change is applied in place."

@@ -1,41 +1,35 @@
-/**
- * The public arguments of EtcdCluster, one file per topic. config/settings/ has the defaults and checks for the same arguments, in the
- * same order.
- */
+/** The public arguments of EtcdCluster. Each feature declares its own in args.ts, beside their defaults and checks in settings.ts. */
+import type { AdoptionArgs } from "./adoption/args";
 import type { BackupArgs } from "./backup/args";
 import type { ClientArgs } from "./clients/args";
 import type { CredentialArgs } from "./credentials/args";
-import type { EtcdServerArgs } from "./server/args";
+import type { DefragmentationArgs } from "./defrag/args";
 import type { ImageArgs } from "./images/args";
 import type { MemberArgs } from "./members/args";
-import type { MigrationArgs } from "./adoption/args";
 import type { MonitoringArgs } from "./monitoring/args";
 import type { NetworkArgs } from "./network/args";
 import type { EtcdPod, PodArgs } from "./pods/args";
+import type { PreflightArgs } from "./preflight/args";
 import type { RecoveryArgs } from "./recovery/args";
+import type { EtcdServerArgs } from "./server/args";
 import type { StorageArgs } from "./storage/args";
 import type { TlsArgs } from "./tls/args";
 
-export {
-    EtcdBackupBeforeChange,
-    EtcdBackupCheck,
-    EtcdBackupCompression,
-    EtcdBackupRetention,
-    type EtcdBackup,
-    EtcdS3Addressing,
-    EtcdS3Encryption,
-    type EtcdBackupS3,
-    type EtcdBackupAzure,
-    type EtcdBackupGcs,
-    type EtcdBackupKeep,
-} from "./backup/args";
-export { EtcdClientLogin, EtcdRights, type EtcdClientAccess, type EtcdClient } from "./clients/args";
-export { EtcdAuthTokenType } from "./credentials/args";
-export { type EtcdResources, EtcdAffinity } from "./members/args";
-export { type EtcdMonitoring } from "./monitoring/args";
-export { ClientServiceType, Egress, type EtcdMemberServices } from "./network/args";
-export { EtcdPodSecurity, type EtcdPod } from "./pods/args";
-export { EtcdTls, EtcdTlsStage, type EtcdTlsMigration } from "./tls/args";
+export * from "./adoption/args";
+export * from "./backup/args";
+export * from "./clients/args";
+export * from "./credentials/args";
+export * from "./defrag/args";
+export * from "./images/args";
+export * from "./members/args";
+export * from "./monitoring/args";
+export * from "./network/args";
+export * from "./pods/args";
+export * from "./preflight/args";
+export * from "./recovery/args";
+export * from "./server/args";
+export * from "./storage/args";
+export * from "./tls/args";
 
 /**
  * Arguments of {@link EtcdCluster}. Invalid values are refused at preview, all in one error. Any value may be an Output,
@@ -53,12 +47,14 @@ export interface EtcdClusterArgs<Pod = EtcdPod>
         ImageArgs,
         EtcdServerArgs,
         PodArgs<Pod>,
+        PreflightArgs,
         StorageArgs,
+        DefragmentationArgs,
         NetworkArgs,
         CredentialArgs,
         ClientArgs,
         TlsArgs,
         RecoveryArgs,
-        MigrationArgs,
+        AdoptionArgs,
         BackupArgs,
         MonitoringArgs {}

@@ -4,27 +4,32 @@ import * as pulumi from "@pulumi/pulumi";
 import type { EtcdClusterArgs } from "./args";
 import { backupLocation, registerBackups, registerBackupSchedule, registerRestore } from "./backup";
 import { registerClients } from "./clients";
-import { frozenInputs } from "./validation/changes";
-import { normalized } from "./validation/normalize";
-import { optionsOf, resolved } from "./config/outputs";
-import { validate } from "./validation/validate";
-import { logWarnings } from "./validation/warnings";
+import { input, resolved } from "./config/options";
+import { registerCredentials } from "./credentials";
 import { registerDefragmentation } from "./defrag";
 import { registerPrerequisites, registerStatefulSet } from "./members";
-import { registerCredentials } from "./credentials";
-import { registerEndpoints } from "./network/endpoints";
-import { registerRecoveryRequest } from "./members/request";
 import { registerMonitoring } from "./monitoring";
-import { withPreflight } from "./preflight";
+import { registerEndpoints } from "./network/endpoints";
+import { preflight } from "./preflight";
 import { warnIfRendering } from "./preflight/provider-settings";
+import { registerRecoveryRequest } from "./recovery/request";
 import { registerRollout } from "./rollout";
 import { trackChildren } from "./shared/children";
-import { guardHooks } from "./shared/history";
-import { withProtection } from "./shared/protection";
+import type { Context } from "./shared/context";
+import { extended } from "./shared/extension";
+import { watchHistory } from "./shared/history";
+import { PROTECTION } from "./shared/protection";
 import { rootPasswordSecretName } from "./shared/secret";
 import { registerStorageMigration } from "./storage";
 import { registerGeneratedCertificates } from "./tls/generated-certificates";
 import { registerSecretCheck } from "./tls/secret-check";
+import { isUnresolved } from "./util/unresolved";
+import { awaitArguments, checkedArguments } from "./validation/awaited";
+import { changeGuards, frozenInputs } from "./validation/changes";
+import { normalized } from "./validation/normalize";
+import { optionsFrom } from "./validation/options";
+import { validate } from "./validation/validate";
+import { logWarnings } from "./validation/warnings";
 
 /**
  * The type token differs from the package name, etcd-cluster. An alias could move a stack to a new token, but the stack
@@ -76,42 +81,53 @@ export class EtcdCluster extends pulumi.ComponentResource {
     constructor(name: string, args: EtcdClusterArgs<any> = {}, opts: pulumi.ComponentResourceOptions = {}) {
         args = normalized(args);
         validate(args);
-        const options = optionsOf(args);
-        const hooks = guardHooks(name, args);
-        const children = trackChildren(TYPE, name);
-        const guarded = withPreflight(TYPE, name, options, children.addTo(hooks.addTo(opts)));
-        super(TYPE, name, frozenInputs(args, options), withProtection(TYPE, guarded));
-        logWarnings(options, this);
+        const awaited = awaitArguments(args);
+        const checked = checkedArguments(args, awaited);
+        const options = optionsFrom(args, checked);
+        const history = watchHistory(name);
+        const children = trackChildren(name);
+        const extensions = [changeGuards(name, args), history, children, preflight(name, () => context), PROTECTION];
+        const problems = isUnresolved(args) ? awaited.then((found) => found.problems) : undefined;
+        super(TYPE, name, frozenInputs(args, options, problems), extended(TYPE, opts, extensions));
+        const secrets = awaited.then((found) => found.secrets);
+        const context: Context = { name, options, parent: this, history: history.of(this), secrets };
+        logWarnings(context, checked);
         void warnIfRendering(this);
 
-        const context = { name, options, parent: this };
         const credentials = registerCredentials(context, args);
         const token = credentials.initialClusterToken;
         const recovery = registerRecoveryRequest(context);
         const certificates = registerGeneratedCertificates(context);
-        const values = { credentials, recovery, certificates };
+        const generated = { credentials, recovery, certificates };
 
-        const prerequisites = registerPrerequisites(context, values, hooks.history(this));
-        const endpoints = registerEndpoints(context, prerequisites.resources);
-        const backups = registerBackups(context, token, prerequisites.resources);
-        const ready = [...prerequisites.resources, ...backups.gate];
-        const secretCheck = registerSecretCheck(context, prerequisites.resources);
-        const storageCheck = registerStorageMigration(context, token, prerequisites.request, [
-            ...ready,
-            ...secretCheck,
-        ]);
-        const statefulSet = registerStatefulSet(context, values, prerequisites, [
-            ...backups.gate,
-            ...secretCheck,
-            ...storageCheck,
-        ]);
-        const restore = registerRestore(context, token, recovery, [statefulSet, ...backups.prerequisites]);
+        // The stages are described in shared/context.ts.
+        const { prepared, ...members } = registerPrerequisites(context, generated);
+        const endpoints = registerEndpoints(context, { prepared });
         const clients = registerClients(context, endpoints, certificates);
-        const rollout = registerRollout(context, values, prerequisites, statefulSet, clients, restore);
-        clients.registerSecrets(rollout.job);
-        registerBackupSchedule(context, token, [rollout.job, ...backups.prerequisites]);
-        registerDefragmentation(context, token, rollout.job);
-        registerMonitoring(context, certificates?.expiry, rollout.job);
+        const { backupPrepared, backedUp } = registerBackups(context, token, { prepared });
+        const secretChecked = registerSecretCheck(context, { prepared });
+        const storageChecked = registerStorageMigration(context, token, members.request, {
+            prepared,
+            backedUp,
+            secretChecked,
+        });
+        const statefulSet = registerStatefulSet(context, generated, members, {
+            prepared,
+            backedUp,
+            secretChecked,
+            storageChecked,
+        });
+        const applied = [statefulSet];
+        const restored = registerRestore(context, token, recovery, { applied, backupPrepared });
+        const { rolledOut, version } = registerRollout(
+            context,
+            { ...generated, ...members, statefulSet, clients },
+            { applied, restored },
+        );
+        clients.registerSecrets({ rolledOut });
+        registerBackupSchedule(context, token, { rolledOut, backupPrepared });
+        registerDefragmentation(context, token, { rolledOut });
+        registerMonitoring(context, certificates?.expiry, { rolledOut });
         children.finish(context);
 
         this.endpoint = endpoints.endpoint;
@@ -122,10 +138,10 @@ export class EtcdCluster extends pulumi.ComponentResource {
         this.rootPasswordSecret = pulumi.output(rootPasswordSecretName(options));
         this.rootPassword = pulumi.output(credentials.rootPassword);
         this.initialClusterToken = token;
-        this.version = rollout.version;
-        this.backups = pulumi.output(resolved(options, backupLocation));
+        this.version = version;
+        this.backups = pulumi.output(options.layout.backup && resolved(options, ["backup"], backupLocation));
         this.statefulSet = statefulSet.metadata.name;
-        this.namespace = pulumi.output(options.namespace);
+        this.namespace = pulumi.output(input(options, "namespace"));
         this.registerOutputs({
             endpoint: this.endpoint,
             endpoints: this.endpoints,

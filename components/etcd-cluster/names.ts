@@ -199,3 +199,11 @@ export const clientCertificateName = (name: string, client: string) => `${client
 
 /** Name of the Secret that lists the etcd users for the rollout to create. */
 export const userListSecretName = (name: string, hash: string) => `${name}-clients-${hash}`;
+
+/** etcd recommends at most seven members. Nine leaves room for replacing some. */
+export const MAX_REPLICAS = 9;
+
+/** The key of the root password in its Secret. */
+export const PASSWORD_KEY = "password";
+
+export const DEFAULT_NAMESPACE = "default";

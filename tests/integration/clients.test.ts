@@ -7,12 +7,12 @@ import * as pulumi from "@pulumi/pulumi";
 
 import type { EtcdClient } from "../../components";
 import { userListSecret } from "../../components/etcd-cluster/clients/secrets";
-import { optionsOf } from "../../components/etcd-cluster/config/outputs";
 import { valueOf } from "../support/unit/mocks";
 import { base64, call, login, put, readPrefix } from "../support/shell/client";
 import { Cluster } from "../support/shell/cluster";
 import type { FakePod } from "../support/shell/pod";
 import { PodObjects } from "../support/shell/pod-objects";
+import { optionsOf } from "../support/unit/options";
 
 const PASSWORD = "password-of-an-application";
 

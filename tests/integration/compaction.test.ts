@@ -2,7 +2,7 @@
 import assert from "assert";
 
 import { etcdContainer } from "../../components/etcd-cluster/members/etcd-container";
-import { resolve } from "../../components/etcd-cluster/config/options";
+import { resolve } from "../../components/etcd-cluster/validation/options";
 import { base64, call, decode, login, put, type KeyValue } from "../support/shell/client";
 import { Cluster } from "../support/shell/cluster";
 import type { FakePod } from "../support/shell/pod";

@@ -3,8 +3,7 @@
 import assert from "assert";
 import { execFileSync } from "child_process";
 
-import { etcdVariables } from "../../components/etcd-cluster/server/corruption-checks";
-import { flagVariables } from "../../components/etcd-cluster/server/variables";
+import { etcdVariables, flagVariables } from "../../components/etcd-cluster/server/corruption-checks";
 import { ETCD } from "../../tools/toolchain/pins";
 import { runbook } from "../support/runbook";
 import { login, put, readPrefix } from "../support/shell/client";

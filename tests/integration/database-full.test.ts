@@ -3,7 +3,7 @@
 import assert from "assert";
 
 import { etcdContainer } from "../../components/etcd-cluster/members/etcd-container";
-import { resolve } from "../../components/etcd-cluster/config/options";
+import { resolve } from "../../components/etcd-cluster/validation/options";
 import { runbook } from "../support/runbook";
 import { login, put, readPrefix } from "../support/shell/client";
 import { Cluster } from "../support/shell/cluster";

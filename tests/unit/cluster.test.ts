@@ -205,7 +205,7 @@ describe("EtcdCluster", () => {
         const of = (type: string) => registered.filter((each) => each.type.endsWith(type)).map((each) => each.options);
         const [component] = of("EtcdCluster");
         assert.match(component!.beforeCreate.join(), /^etcd-new(-\d+)?,etcd-namespace(-\d+)?$/);
-        assert.match(component!.beforeUpdate.join(), /^etcd-frozen(-\d+)?$/);
+        assert.match(component!.beforeUpdate.join(), /^etcd-frozen(-\d+)?,etcd-history(-\d+)?$/);
         // A second cluster can have the same name under a parent of another type.
         const [, again] = await registerCluster();
         const other = again.find(({ type }) => type.endsWith("EtcdCluster"))!.options;
@@ -324,7 +324,7 @@ describe("EtcdCluster's arguments", () => {
         assert.equal((set.inputs.metadata as { name: string }).name, "infra-etcd-cluster");
         const { options } = shown.find(({ type }) => type === "etcd:index:EtcdCluster")!;
         assert.match(options.beforeCreate.join(), /^etcd-problems(-\d+)?,etcd-new(-\d+)?,etcd-namespace(-\d+)?$/);
-        assert.match(options.beforeUpdate.join(), /^etcd-problems(-\d+)?,etcd-frozen(-\d+)?$/);
+        assert.match(options.beforeUpdate.join(), /^etcd-problems(-\d+)?,etcd-frozen(-\d+)?,etcd-history(-\d+)?$/);
         assert.equal((set.inputs.spec as { replicas: number }).replicas, 3);
     });
 

@@ -6,9 +6,9 @@ import * as path from "path";
 
 import { parse } from "yaml";
 
-import { resolve } from "../../components/etcd-cluster/config/options";
 import { isCronSchedule } from "../../components/etcd-cluster/config/cron";
 import { prometheusRule } from "../../components/etcd-cluster/monitoring/prometheus";
+import { resolve } from "../../components/etcd-cluster/validation/options";
 import { CHECKOUT } from "../../tools/support/paths";
 import { sourceFiles } from "../../tools/test-runner/source-files";
 

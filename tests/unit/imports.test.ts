@@ -4,7 +4,9 @@ import * as fs from "fs";
 import * as path from "path";
 
 const ROOT = path.join(__dirname, "../../components/etcd-cluster");
-const FEATURES = ["members", "rollout", "tls", "clients", "backup", "defrag", "monitoring"];
+/** These list the features. The types of the arguments and options come from them, so any file may import their types. */
+const LISTS = ["args.ts", "features.ts"];
+const MACHINERY = ["config", "shared", "compat", "util"];
 
 type Edge = [from: string, to: string];
 
@@ -50,6 +52,9 @@ const topLevel = (file: string) => file.split(path.sep)[0]!;
 describe("the component's imports", () => {
     const imports = readImports({ withTypes: true });
 
+    const atRunTime = readImports({ withTypes: false });
+    const layered = [...atRunTime, ...imports.filter(([, to]) => !LISTS.includes(to))];
+
     it("are checked by a search that finds a cycle", () => {
         assert.ok(imports.some(([from, to]) => from === "cluster.ts" && topLevel(to) === "members"));
         assert.deepEqual(
@@ -63,20 +68,19 @@ describe("the component's imports", () => {
     });
 
     it("have no cycle between files at run time", () => {
-        assert.equal(findCycle(readImports({ withTypes: false }))?.join(" -> "), undefined);
+        assert.equal(findCycle(atRunTime)?.join(" -> "), undefined);
     });
 
     it("have no cycle between directories, not even for types", () => {
-        const edges = imports.map(([from, to]): Edge => [topLevel(from), topLevel(to)]);
+        const edges = layered.map(([from, to]): Edge => [topLevel(from), topLevel(to)]);
         assert.equal(findCycle(edges.filter(([from, to]) => from !== to))?.join(" -> "), undefined);
     });
 
-    for (const directory of ["config", "args", "shared", "compat", "util"]) {
-        it(`never lead from ${directory}/ to a feature`, () => {
-            const found = imports.filter(
-                ([from, to]) => topLevel(from) === directory && FEATURES.includes(topLevel(to)),
-            );
-            assert.deepEqual(found, []);
-        });
-    }
+    it("never lead from the machinery to a feature", () => {
+        const allowed = [...MACHINERY, "names.ts"];
+        const found = layered.filter(
+            ([from, to]) => MACHINERY.includes(topLevel(from)) && !allowed.includes(topLevel(to)),
+        );
+        assert.deepEqual(found, []);
+    });
 });

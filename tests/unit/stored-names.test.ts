@@ -49,7 +49,7 @@ async function storedNames(args: EtcdClusterArgs) {
         annotationKeys: keysOf("annotations"),
         environmentVariables: sortedSet(variables.map(({ name }) => name)),
         // The storage check has this variable too, but the mocks give it no value.
-        rolloutHash: variables.find(({ name, value }) => name === "OCCASION" && value)!.value,
+        rolloutHash: variables.find(({ name, value }) => name === "TRIGGER" && value)!.value,
         alerts: sortedSet(findAll<string>(inputs, "alert")),
     };
 }
@@ -64,6 +64,6 @@ describe("stored names", () => {
 
     it("include the hook that validates unresolved arguments", async () => {
         const { hooks } = await storedNames({ namespace: Promise.resolve("apps") });
-        assert.deepEqual(hooks, ["etcd-problems", "etcd-frozen"]);
+        assert.deepEqual(hooks, ["etcd-problems", "etcd-frozen", "etcd-history"]);
     });
 });

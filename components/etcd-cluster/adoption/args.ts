@@ -1,7 +1,7 @@
 // Migration from an existing cluster.
 import type * as pulumi from "@pulumi/pulumi";
 
-export interface MigrationArgs {
+export interface AdoptionArgs {
     /**
      * Adopt a running StatefulSet of the same name, with its data (docs/migration.md, 'From plain YAML'). It must run etcd 3.3 or
      * later without TLS. If auth is off, it stays off until you unset this, so clients keep working without a password. Requires

@@ -5,12 +5,14 @@
  */
 import type * as k8s from "@pulumi/kubernetes";
 
-import type { EtcdOptions } from "../config/options";
-import { withDefaultResources } from "../pods/resources";
+import type { Options } from "../config/options";
 import { RESTRICTED, SMALL, USER } from "../pods/pod";
+import { withDefaultResources } from "../pods/resources";
 import { DATA } from "../pods/volumes";
 
-export function ownershipContainers(options: EtcdOptions): k8s.types.input.core.v1.Container[] {
+export function ownershipContainers(
+    options: Options<"adopt" | "toolboxImage" | "imagePullPolicy" | "helperResources">,
+): k8s.types.input.core.v1.Container[] {
     if (!options.adopt || options.podSecurity !== "fixed") {
         return [];
     }

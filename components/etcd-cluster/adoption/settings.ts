@@ -1,13 +1,17 @@
 /** Migration from a running cluster. */
+import { isHost, isListOf, type Check } from "../config/checks";
+import { BOOLEAN, RESTARTS, type Settings } from "../config/setting";
 import { address } from "../config/spelling/scalars";
-import { isBoolean, isListOf, isPlainUrl } from "../config/checks";
-import { RESTARTS, type Settings } from "../config/setting";
 
-export const MIGRATION = {
+/** The URL of a member without TLS. */
+const isPlainUrl: Check = (value) => {
+    const [, host, port] = (typeof value === "string" && /^http:\/\/([^/]+):([1-9]\d{0,4})$/.exec(value)) || [];
+    return isHost(host) && Number(port) < 65_536;
+};
+
+export const ADOPTION = {
     adopt: {
-        kind: "boolean",
-        check: isBoolean,
-        allowed: "true or false",
+        ...BOOLEAN,
         default: false,
         description:
             "[Adopt a running StatefulSet](docs/migration.md#adopt-the-statefulset) of the same name, with its data. Auth stays unchanged until you unset this",
@@ -19,7 +23,7 @@ export const MIGRATION = {
         spelling: address,
         allowed: "a list of at most 9 member URLs such as http://etcd-0.etcd-headless.old.svc.cluster.local:2379",
         defaultText: "none",
-        option: ({ joinExisting = [] }) => joinExisting,
+        fallback: [],
         description:
             "Client URLs of a running etcd cluster to [join instead of bootstrapping](docs/migration.md#migrate-without-downtime). Auth stays unchanged until you unset this",
         change: `${RESTARTS}; the peer port is open to everyone while it is set`,

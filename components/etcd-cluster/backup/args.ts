@@ -41,9 +41,9 @@ export type EtcdBackupCheck = (typeof EtcdBackupCheck)[keyof typeof EtcdBackupCh
 
 /** Scheduled backups. `schedule` and exactly one destination are required. */
 export interface EtcdBackup {
-    /** Cron schedule; `0 * * * *` is hourly. If all volumes are lost, so are the writes since the last backup. */
+    /** Cron schedule; `0 * * * *` or `@hourly` is hourly. If all volumes are lost, so are the writes since the last backup. */
     schedule: pulumi.Input<string>;
-    /** Time zone of the schedule. Defaults to `Etc/UTC`. */
+    /** Time zone of the schedule; names and retention always use UTC. Defaults to `Etc/UTC`. */
     timeZone?: pulumi.Input<string>;
     /** Store backups on this existing PVC in the cluster's namespace. */
     volume?: pulumi.Input<string>;
@@ -68,19 +68,19 @@ export interface EtcdBackup {
     serviceAccountAnnotations?: pulumi.Input<Record<string, pulumi.Input<string>>>;
     /** URL of an HTTP proxy for the store, such as `http://proxy.example.org:3128`. */
     proxy?: pulumi.Input<string>;
-    /** Defaults to `gzip`. */
+    /** Defaults to `gzip`. Above 64 MiB, a snapshot whose samples do not shrink by a fifth is stored as it is. */
     compression?: pulumi.Input<EtcdBackupCompression>;
     /**
      * Name of a Secret whose entry `key` encrypts the snapshots before they are uploaded. Its other entries are previous keys,
      * which only decrypt. Keep a copy of the keys outside the cluster: no backup can be restored without its key.
      */
     encryptionKeySecret?: pulumi.Input<string>;
-    /** Defaults to `job`. */
+    /** What deletes old backups: the backup Job, or the lifecycle rules of the bucket. Defaults to `job`. */
     retention?: pulumi.Input<EtcdBackupRetention>;
     /** How many backups to keep. Only verified backups count. */
     keep?: pulumi.Input<EtcdBackupKeep>;
     /**
-     * Defaults to `require`.
+     * Whether `pulumi up` tests the store when these settings change. Defaults to `require`.
      * It cannot be an Output, because it decides whether the Job that tests the store is created.
      */
     check?: EtcdBackupCheck;

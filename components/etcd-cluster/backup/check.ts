@@ -5,42 +5,28 @@
 import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 
-import type { EtcdOptions } from "../config/options";
-import type { Backup } from "./fields";
-import { backupLabelsOf, namesOf } from "../names";
-import { AWAITED, ONE_TRY } from "../pods/jobs";
-import { labelled, metadata } from "../shared/metadata";
+import type { Options } from "../config/options";
+import { namesOf } from "../names";
+import { JOB_KEYS } from "../pods/job-pod";
+import { awaitedJob } from "../pods/jobs";
 import { jobEnvironment, POD_UID, scriptEnvironment } from "../pods/pod";
-import type { Scripts } from "../shared/scripts";
-import { podVolumes, scriptMounts } from "../pods/volumes";
-import { backupAccount, storeContainer, storePod } from "./store-pod";
+import { backupAccount, storeContainer, storePod, withBackup } from "./store-pod";
 
 /** Ends the wait for a pod that cannot start because its image, volume or ServiceAccount is missing. */
 const DEADLINE_SECONDS = 300;
 
-export function storeCheckJob(
-    options: EtcdOptions,
-    backup: Backup,
-    scripts: Scripts,
-    initialClusterToken: pulumi.Input<string>,
-): k8s.batch.v1.JobArgs {
-    // No script reads this. The cloud identity is not part of a pod, and a change to it must repeat the check.
-    const identity = { name: "CHECKED_IDENTITY", value: JSON.stringify(backup.serviceAccountAnnotations ?? {}) };
-    const env = [...scriptEnvironment(options, initialClusterToken), POD_UID, ...jobEnvironment(), identity];
-    return {
-        metadata: {
-            ...metadata(options, namesOf(options.name).backupCheck),
-            labels: labelled(options, backupLabelsOf(options.name), "backup"),
-            annotations: { ...AWAITED, "pulumi.com/timeoutSeconds": String(DEADLINE_SECONDS) },
-        },
-        spec: {
-            ...ONE_TRY,
-            activeDeadlineSeconds: DEADLINE_SECONDS,
-            template: storePod(options, backup, "backup", {
-                serviceAccountName: backupAccount(options),
-                containers: [storeContainer(options, backup, "backup/check.sh", "check-store", env)],
-                volumes: podVolumes(options, scripts, scriptMounts),
-            }),
-        },
-    };
+export function storeCheckJob(options: Options, token: pulumi.Input<string>): k8s.batch.v1.JobArgs {
+    const pod = withBackup(options, JOB_KEYS, (plain) => {
+        // No script reads this. The cloud identity is not part of a pod, and a change to it must repeat the check.
+        const identity = {
+            name: "CHECKED_IDENTITY",
+            value: JSON.stringify(plain.backup.serviceAccountAnnotations ?? {}),
+        };
+        const env = [...scriptEnvironment(plain, token), POD_UID, ...jobEnvironment(), identity];
+        return storePod(plain, "backup", {
+            serviceAccountName: backupAccount(plain),
+            containers: [storeContainer(plain, "backup/check.sh", "check-store", env)],
+        });
+    });
+    return awaitedJob(options, "backup", namesOf(options.name).backupCheck, pod, { deadlineSeconds: DEADLINE_SECONDS });
 }

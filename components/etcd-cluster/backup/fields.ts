@@ -1,6 +1,19 @@
 /** Validation and defaults for the fields of `backup`. */
+import type * as pulumi from "@pulumi/pulumi";
+
+import type { EtcdClusterArgs } from "../args";
+import { isImage, isInteger, isObjectName, isOneOf, isRecord, type Check } from "../config/checks";
+import { CRON_SCHEDULE, isCronSchedule } from "../config/cron";
+import { fieldConflicts, fieldProblems, nested, oneOf, type Fields } from "../config/fields";
+import { HIDDEN, type Problem } from "../config/problem";
+import { parseQuantity } from "../config/quantity";
+import { ANNOTATIONS, objectSetting } from "../config/setting";
+import { fieldsOf } from "../config/spelling/respell";
+import { address, size } from "../config/spelling/scalars";
+import { schedule } from "../config/spelling/schedule";
+import { mirrored } from "../images/settings";
 import { omitUndefined } from "../util/omit-undefined";
-import { isUnresolved, type Plain } from "../util/unresolved";
+import { derive, isUnresolved, type Plain } from "../util/unresolved";
 import {
     EtcdBackupBeforeChange,
     EtcdBackupCheck,
@@ -8,72 +21,56 @@ import {
     EtcdBackupRetention,
     type EtcdBackup,
     type EtcdBackupKeep,
-} from "../args";
-import { annotations } from "../config/spelling/maps";
-import { fieldsOf } from "../config/spelling/respell";
-import { address, size } from "../config/spelling/scalars";
-import { schedule } from "../config/spelling/schedule";
-import { isAnnotations, isImage, isObjectName, isOneOf, isRecord, type Check } from "../config/checks";
-import { CRON_SCHEDULE, isCronSchedule } from "../config/cron";
-import { fieldProblems, type Fields } from "../config/fields";
-import { HIDDEN, type Problem } from "../config/problem";
-import { parseQuantity } from "../config/quantity";
+} from "./args";
+import { hasIdentity } from "./store";
+import { AZURE, GCS, isServerUrl, S3, s3Conflicts } from "./store-fields";
 import { isTimeZone, timeZone, zoneMeantBy } from "./time-zone";
-import { AZURE, GCS, isServerUrl, oneOf, S3, s3Conflicts } from "./store-fields";
-import { mirrored } from "../images/settings";
-import { ANNOTATIONS, type PlainArgs } from "../config/setting";
-
-/** `backup` with its defaults applied. */
-export interface Backup extends Plain<EtcdBackup> {
-    timeZone: string;
-    image: string;
-    keep: Required<Plain<EtcdBackupKeep>>;
-    beforeChange: EtcdBackupBeforeChange;
-    compression: EtcdBackupCompression;
-    retention: EtcdBackupRetention;
-    check: EtcdBackupCheck;
-}
 
 /** The rclone version that the tests use. */
 const RCLONE = "docker.io/rclone/rclone:1.76.0";
-const TIME_ZONE = "Etc/UTC";
-const KEEP: Backup["keep"] = { last: 6, hourly: 24, daily: 7, weekly: 4 };
+const STORES = ["volume", "s3", "azure", "gcs"] as const;
+const KEEP = { last: 6, hourly: 24, daily: 7, weekly: 4 };
+const DEFAULTS = {
+    timeZone: "Etc/UTC",
+    beforeChange: EtcdBackupBeforeChange.Require as EtcdBackupBeforeChange,
+    compression: EtcdBackupCompression.Gzip as EtcdBackupCompression,
+    retention: EtcdBackupRetention.Job as EtcdBackupRetention,
+    check: EtcdBackupCheck.Require as EtcdBackupCheck,
+};
 /** Limit per retention period. Listing thousands of backups is slow and adds little. */
 const MAX_KEPT = 1000;
 
-export function backupOption(args: Pick<PlainArgs, "backup" | "imageRegistry">): Backup | undefined {
-    const { backup } = args;
-    if (backup === undefined) {
-        return undefined;
-    }
-    // Values in a `pulumi config` object arrive as strings.
-    const keep = Object.entries(omitUndefined(backup.keep ?? {})).map(([span, count]) => [span, Number(count)]);
-    const defaults = {
-        timeZone: TIME_ZONE,
-        image: mirrored(args, RCLONE),
-        beforeChange: EtcdBackupBeforeChange.Require,
-        compression: EtcdBackupCompression.Gzip,
-        retention: EtcdBackupRetention.Job,
-        check: EtcdBackupCheck.Require,
-    };
-    return { ...defaults, ...omitUndefined(backup), keep: { ...KEEP, ...Object.fromEntries(keep) } };
-}
+/** `backup` with its defaults applied. */
+export type Backup = Plain<EtcdBackup> & typeof DEFAULTS & { image: string; keep: typeof KEEP };
 
-const isCount =
-    (min: number): Check =>
-    (value) => {
-        const count = typeof value === "string" && /^\d{1,4}$/.test(value) ? Number(value) : value;
-        return typeof count === "number" && Number.isInteger(count) && count >= min && count <= MAX_KEPT;
+export const backupOption = (args: EtcdClusterArgs): Backup | pulumi.Output<Backup> | undefined =>
+    args.backup &&
+    derive({ given: args.backup, image: mirrored(args, RCLONE) }, ({ given, image }) => ({
+        ...DEFAULTS,
+        image,
+        ...omitUndefined(given),
+        keep: { ...KEEP, ...omitUndefined(given.keep ?? {}) },
+    }));
+
+/** What decides which backup objects exist. */
+export const backupLayout = ({ backup }: EtcdClusterArgs) =>
+    backup && {
+        store: STORES.find((store) => backup[store] !== undefined),
+        check: backup.check ?? DEFAULTS.check,
+        beforeChange: backup.beforeChange ?? DEFAULTS.beforeChange,
+        hasIdentity: hasIdentity(backup),
+        hasOwnAccount: backup.serviceAccountName !== undefined,
+        hasAccountAnnotations: backup.serviceAccountAnnotations !== undefined,
     };
 
-const count = (min: number) => ({ check: isCount(min), allowed: `an integer from ${min} to ${MAX_KEPT}` });
+const count = (min: number) => ({ check: isInteger(min, MAX_KEPT), allowed: `an integer from ${min} to ${MAX_KEPT}` });
 
 const isRequest: Check = (value) =>
     value === "0" || (typeof value === "string" && (parseQuantity(value) ?? 0) >= 2 ** 20);
 
-const KEEP_FIELDS: Fields = { last: count(1), hourly: count(0), daily: count(0), weekly: count(0) };
+const KEEP_FIELDS: Fields<EtcdBackupKeep> = { last: count(1), hourly: count(0), daily: count(0), weekly: count(0) };
 
-const FIELDS: Fields = {
+const FIELDS: Fields<EtcdBackup> = {
     schedule: {
         check: isCronSchedule,
         spelling: schedule,
@@ -88,11 +85,11 @@ const FIELDS: Fields = {
     },
     image: { check: isImage, allowed: `an image reference such as ${RCLONE}` },
     volume: { check: isObjectName, allowed: "the name of a PersistentVolumeClaim" },
-    s3: { check: isRecord, spelling: fieldsOf(S3), allowed: "an object with bucket, and region or endpoint" },
-    azure: { check: isRecord, spelling: fieldsOf(AZURE), allowed: "an object with container and account" },
-    gcs: { check: isRecord, spelling: fieldsOf(GCS), allowed: "an object with bucket" },
+    s3: nested("an object with bucket, and region or endpoint", S3),
+    azure: nested("an object with container and account", AZURE),
+    gcs: nested("an object with bucket", GCS),
     serviceAccountName: { check: isObjectName, allowed: "the name of a ServiceAccount in the cluster's namespace" },
-    serviceAccountAnnotations: { check: isAnnotations, spelling: annotations, allowed: ANNOTATIONS },
+    serviceAccountAnnotations: ANNOTATIONS,
     proxy: {
         check: isServerUrl,
         spelling: address,
@@ -104,31 +101,24 @@ const FIELDS: Fields = {
     retention: oneOf(EtcdBackupRetention),
     check: oneOf(EtcdBackupCheck),
     ephemeralStorage: { check: isRequest, spelling: size, allowed: "a size such as 5Gi, or 0 to request none" },
-    keep: { check: isRecord, spelling: fieldsOf(KEEP_FIELDS), allowed: "an object with last, hourly, daily or weekly" },
+    keep: nested("an object with last, hourly, daily or weekly", KEEP_FIELDS),
     beforeChange: { check: isOneOf(Object.values(EtcdBackupBeforeChange)), allowed: "require, try or off" },
 };
 
-export const backupSpelling = fieldsOf(FIELDS);
+export const BACKUP_SETTING = objectSetting(
+    "backup",
+    "an object with schedule and one of volume, s3, azure or gcs",
+    fieldsOf(FIELDS),
+    problemsOf,
+);
 
-/** Every problem in `backup`, by field. Values of unknown fields are hidden because they may be credentials. */
-export function backupProblems(value: unknown): Problem[] {
-    if (!isRecord(value)) {
-        return [{ key: "backup", value, allowed: "an object with schedule and one of volume, s3, azure or gcs" }];
-    }
-    const problems = (path: string, object: Record<string, unknown>, fields: Fields) =>
-        fieldProblems(path, object, fields, " Store credentials belong in the Secret.").map(withoutSecrets);
-    const nestedProblems = (key: string, fields: Fields) =>
-        isRecord(value[key]) ? problems(`backup.${key}`, value[key], fields) : [];
-    const destinations = ["volume", "s3", "azure", "gcs"].filter((key) => value[key] !== undefined);
+function problemsOf(value: Record<string, unknown>): Problem[] {
+    const stores = STORES.filter((key) => value[key] !== undefined);
     return [
-        ...problems("backup", value, FIELDS),
-        ...nestedProblems("s3", S3),
-        ...nestedProblems("azure", AZURE),
-        ...nestedProblems("gcs", GCS),
-        ...nestedProblems("keep", KEEP_FIELDS),
-        ...(destinations.length === 1
+        ...fieldProblems("backup", value, FIELDS, " Store credentials belong in the Secret.").map(withoutSecrets),
+        ...(stores.length === 1
             ? []
-            : [{ key: "backup", value: destinations, allowed: "exactly one destination: volume, s3, azure or gcs" }]),
+            : [{ key: "backup", value: stores, allowed: "exactly one destination: volume, s3, azure or gcs" }]),
         ...(isRecord(value.s3) && !isUnresolved(value.s3.encryption) ? s3Conflicts(value.s3) : []),
         ...conflicts(value),
     ];
@@ -142,11 +132,10 @@ function withoutSecrets(problem: Problem): Problem {
     return mayBeSecret && !isUnresolved(value) ? { ...problem, value: HIDDEN } : problem;
 }
 
-/** Fields that are valid alone but conflict with each other. */
 function conflicts(backup: Record<string, unknown>): Problem[] {
     const isSet = (key: string): boolean => backup[key] !== undefined;
     const isLeftToBucket = backup.retention === EtcdBackupRetention.Bucket;
-    const checks: [conflicts: boolean, key: string, fix: string][] = [
+    return fieldConflicts("backup", backup, [
         [
             isSet("serviceAccountName") && isSet("serviceAccountAnnotations"),
             "serviceAccountAnnotations",
@@ -154,8 +143,7 @@ function conflicts(backup: Record<string, unknown>): Problem[] {
         ],
         [isLeftToBucket && isSet("keep"), "keep", "It has no effect with backup.retention bucket. Unset one of them."],
         [isLeftToBucket && isSet("volume"), "retention", "Nothing would delete the backups on a volume. Unset it."],
-    ];
-    return checks.filter(([found]) => found).map(([, key, fix]) => ({ key: `backup.${key}`, value: backup[key], fix }));
+    ]);
 }
 
 function timeZoneFix(value: unknown): string | undefined {

@@ -1,12 +1,10 @@
 /** With `egress: restricted`, lets the backup pods reach the agent on their node that hands out cloud credentials. */
 import type * as k8s from "@pulumi/kubernetes";
 
-import type { EtcdOptions } from "../config/options";
-import type { Backup } from "./fields";
+import type { Options } from "../config/options";
 import { backupLabelsOf, namesOf } from "../names";
 import { metadata } from "../shared/metadata";
 import { addressPeers, portsOf } from "../shared/network-policy";
-import { hasIdentity } from "./store";
 
 const EKS_POD_IDENTITY = [{ to: addressPeers(["169.254.170.23/32", "fd00:ec2::23/128"]), ports: portsOf("TCP", [80]) }];
 
@@ -17,9 +15,10 @@ const GKE_METADATA_SERVER = [
 ];
 
 /** Undefined if none is needed. Azure's workload identity uses no agent. */
-export function identityPolicy(options: EtcdOptions, backup: Backup): k8s.networking.v1.NetworkPolicyArgs | undefined {
-    const egress = backup.gcs ? GKE_METADATA_SERVER : backup.s3 && EKS_POD_IDENTITY;
-    if (options.egress !== "restricted" || !hasIdentity(backup) || !egress) {
+export function identityPolicy(options: Options): k8s.networking.v1.NetworkPolicyArgs | undefined {
+    const { store, hasIdentity } = options.layout.backup!;
+    const egress = store === "gcs" ? GKE_METADATA_SERVER : store === "s3" && EKS_POD_IDENTITY;
+    if (options.egress !== "restricted" || !hasIdentity || !egress) {
         return undefined;
     }
     return {

@@ -2,15 +2,12 @@
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 
-import type { EtcdOptions } from "../config/options";
-import type { Backup } from "./fields";
+import { isSet, type Options } from "../config/options";
 import { requestedBackup } from "../recovery/settings";
-import { namesOf, type Names } from "../names";
-import type { Context } from "../shared/context";
+import { allOf, type After, type Context, type Stage } from "../shared/context";
 import { WRITTEN_BY_PODS } from "../shared/metadata";
 import { registerAccess } from "../shared/rbac";
-import { registerScripts, scriptsFor, type Scripts } from "../shared/scripts";
-import { workload } from "../shared/workload";
+import { registerScripts } from "../shared/scripts";
 import { storeCheckJob } from "./check";
 import { backupCronJob } from "./cron-job";
 import { backupGate, beforeChangeJob } from "./gate";
@@ -24,7 +21,7 @@ import { mayOwnVolume } from "./store-pod";
 import { backupVolumeJob } from "./volume-job";
 
 /** The `backups` output, for people to read. Inside that location, each cluster has a directory named after its ID. */
-export function backupLocation({ name, backup }: EtcdOptions): string | undefined {
+export function backupLocation({ name, backup }: Options<"backup">): string | undefined {
     if (!backup) {
         return undefined;
     }
@@ -42,140 +39,93 @@ export function backupLocation({ name, backup }: EtcdOptions): string | undefine
         : `PersistentVolumeClaim ${volume}, folder ${name}`;
 }
 
-type BuildWorkload<T> = (options: EtcdOptions, backup: Backup, scripts: Scripts, token: pulumi.Input<string>) => T;
-
-/** Returns a function that builds the manifest of a backup workload. They all have the same inputs. */
-const workloadsOf =
-    (options: EtcdOptions, token: pulumi.Output<string>) =>
-    <T extends object>(name: keyof Names, build: BuildWorkload<T>): T =>
-        workload(options, namesOf(options.name)[name], (plain) =>
-            build(plain, plain.backup!, scriptsFor("backup"), token),
-        );
-
-/** Each list is empty if its resource is not needed. */
-export interface Backups {
-    /** What every backup pod needs: the scripts, the permissions and the results ConfigMap. */
-    prerequisites: pulumi.Resource[];
-    /** The Job that must finish before the StatefulSet changes. */
-    gate: pulumi.Resource[];
-}
-
-/** `prerequisites` include the Secrets that the pods mount. */
 export function registerBackups(
     context: Context,
-    initialClusterToken: pulumi.Output<string>,
-    prerequisites: pulumi.Input<pulumi.Resource>[],
-): Backups {
+    token: pulumi.Output<string>,
+    after: After<"prepared">,
+): { backupPrepared: Stage; backedUp: Stage } {
     const { name, options, parent } = context;
-    const { backup } = options;
-    if (!backup) {
-        return { prerequisites: [], gate: [] };
+    if (!options.layout.backup) {
+        return { backupPrepared: [], backedUp: [] };
     }
-    const own = [
+    const backupPrepared = [
         registerScripts(context, "backup"),
         ...registerAccess(`${name}-backup`, backupAccess(options), parent),
         new k8s.core.v1.ConfigMap(`${name}-backup`, backupResults(options), { parent, ...WRITTEN_BY_PODS }),
     ];
-    const identity = identityPolicy(options, backup);
+    const identity = identityPolicy(options);
     if (identity) {
-        own.push(new k8s.networking.v1.NetworkPolicy(`${name}-backup-identity`, identity, { parent }));
+        backupPrepared.push(new k8s.networking.v1.NetworkPolicy(`${name}-backup-identity`, identity, { parent }));
     }
-    const manifest = workloadsOf(options, initialClusterToken);
     if (mayOwnVolume(options)) {
-        own.push(
-            new k8s.batch.v1.Job(`${name}-backup-volume`, manifest("backupVolume", backupVolumeJob), {
-                parent,
-                dependsOn: [...own],
-            }),
+        backupPrepared.push(
+            registerJob(context, "backup-volume", backupVolumeJob(options, token), [...backupPrepared]),
         );
     }
-    const dependsOn = [...prerequisites, ...own];
-    new k8s.batch.v1.Job(`${name}-backup-list`, manifest("backupList", backupListJob), { parent, dependsOn });
-    new k8s.apps.v1.Deployment(`${name}-backup-metrics`, manifest("backupMetrics", backupMetrics), {
-        parent,
-        dependsOn,
-    });
-    if (options.monitoringNamespace !== undefined) {
-        const policy = backupMetricsPolicy(options, options.monitoringNamespace);
-        new k8s.networking.v1.NetworkPolicy(`${name}-backup-metrics`, policy, { parent });
+    const dependsOn = allOf({ ...after, backupPrepared });
+    registerJob(context, "backup-list", backupListJob(options, token), dependsOn);
+    new k8s.apps.v1.Deployment(`${name}-backup-metrics`, backupMetrics(options, token), { parent, dependsOn });
+    if (isSet(options, "monitoringNamespace")) {
+        new k8s.networking.v1.NetworkPolicy(`${name}-backup-metrics`, backupMetricsPolicy(options), { parent });
     }
-    if (backup.beforeChange === "off") {
-        return { prerequisites: own, gate: [] };
+    if (options.layout.backup.beforeChange === "off") {
+        return { backupPrepared, backedUp: [] };
     }
-    const job = new k8s.batch.v1.Job(`${name}-before-change`, manifest("beforeChange", beforeChangeJob), {
-        parent,
-        dependsOn,
-    });
-    const gate = new k8s.batch.v1.Job(`${name}-backup-gate`, manifest("backupGate", backupGate), {
-        parent,
-        dependsOn: [...dependsOn, job],
-    });
-    return { prerequisites: own, gate: [gate] };
+    const backup = registerJob(context, "before-change", beforeChangeJob(options, token), dependsOn);
+    return {
+        backupPrepared,
+        backedUp: [registerJob(context, "backup-gate", backupGate(options, token), [...dependsOn, backup])],
+    };
 }
 
 /**
- * Registers the check of the store and then the CronJob. `dependsOn` includes the rollout, so a store that is down cannot
+ * Registers the check of the store and then the CronJob. They follow the rollout, so a store that is down cannot
  * hold up the members. The CronJob keeps its old settings until the new etcd image and the new store have both worked.
  */
 export function registerBackupSchedule(
-    { name, options, parent }: Context,
-    initialClusterToken: pulumi.Output<string>,
-    dependsOn: pulumi.Resource[],
+    context: Context,
+    token: pulumi.Output<string>,
+    after: After<"rolledOut" | "backupPrepared">,
 ): void {
-    const { backup } = options;
-    if (!backup) {
+    const { name, options, parent } = context;
+    if (!options.layout.backup) {
         return;
     }
-    const manifest = workloadsOf(options, initialClusterToken);
     const check =
-        backup.check === "off"
+        options.layout.backup.check === "off"
             ? []
-            : [
-                  new k8s.batch.v1.Job(`${name}-backup-check`, manifest("backupCheck", storeCheckJob), {
-                      parent,
-                      dependsOn,
-                  }),
-              ];
-    new k8s.batch.v1.CronJob(`${name}-backup`, manifest("backup", backupCronJob), {
+            : [registerJob(context, "backup-check", storeCheckJob(options, token), allOf(after))];
+    new k8s.batch.v1.CronJob(`${name}-backup`, backupCronJob(options, token), {
         parent,
-        dependsOn: [...dependsOn, ...check],
+        dependsOn: [...allOf(after), ...check],
     });
 }
 
-/**
- * Registers the restore Job while `recoverSnapshot` names a backup. The rollout must wait for it, or it would fail
- * because there is nothing to recover from yet.
- */
+/** Registers the restore Job while `recoverSnapshot` names a backup. Without it, the rollout would find nothing to recover from. */
 export function registerRestore(
-    { name, options, parent }: Context,
-    initialClusterToken: pulumi.Output<string>,
+    context: Context,
+    token: pulumi.Output<string>,
     request: pulumi.Output<string> | undefined,
-    dependsOn: pulumi.Input<pulumi.Resource>[],
-): pulumi.Resource[] {
-    const { backup, recoverFrom, recoverSnapshot } = options;
+    after: After<"applied" | "backupPrepared">,
+): Stage {
+    const { name, options, parent } = context;
+    const { layout, recoverFrom, recoverSnapshot } = options;
     const backupName = requestedBackup(recoverSnapshot);
-    if (!backup || recoverFrom === undefined || !request || backupName === undefined) {
+    if (!layout.backup || recoverFrom === undefined || !request || backupName === undefined) {
         return [];
     }
-    const access = registerAccess(`${name}-restore`, restoreAccess(options, recoverFrom), parent);
-    const manifest = workloadsOf(options, initialClusterToken);
-    const safetyBackup =
-        options.confirmRollback === undefined
-            ? []
-            : [
-                  new k8s.batch.v1.Job(`${name}-safety-backup`, manifest("safetyBackup", safetyBackupJob), {
-                      parent,
-                      dependsOn,
-                  }),
-              ];
+    const own = registerAccess(`${name}-restore`, restoreAccess(options, recoverFrom), parent);
+    if (isSet(options, "confirmRollback")) {
+        own.push(registerJob(context, "safety-backup", safetyBackupJob(options, token), allOf(after)));
+    }
     return [
-        new k8s.batch.v1.Job(
-            `${name}-restore`,
-            manifest("restore", (...inputs) => restoreJob(...inputs, { backupName, request })),
-            {
-                parent,
-                dependsOn: [...dependsOn, ...access, ...safetyBackup],
-            },
-        ),
+        registerJob(context, "restore", restoreJob(options, token, { backupName, request }), [...allOf(after), ...own]),
     ];
 }
+
+const registerJob = (
+    { name, parent }: Context,
+    role: string,
+    job: k8s.batch.v1.JobArgs,
+    dependsOn: Stage,
+): pulumi.Resource => new k8s.batch.v1.Job(`${name}-${role}`, job, { parent, dependsOn });

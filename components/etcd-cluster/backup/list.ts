@@ -6,27 +6,20 @@
 import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 
-import type { EtcdOptions } from "../config/options";
-import type { Backup } from "./fields";
+import type { Options } from "../config/options";
 import { namesOf } from "../names";
+import { JOB_KEYS } from "../pods/job-pod";
+import { backgroundJob } from "../pods/jobs";
 import { scriptEnvironment } from "../pods/pod";
-import type { Scripts } from "../shared/scripts";
-import { podVolumes, scriptMounts } from "../pods/volumes";
-import { suspendedJob } from "./gate";
-import { backupAccount, storeContainer, storePod } from "./store-pod";
+import { backupAccount, storeContainer, storePod, withBackup } from "./store-pod";
 
-export function backupListJob(
-    options: EtcdOptions,
-    backup: Backup,
-    scripts: Scripts,
-    initialClusterToken: pulumi.Input<string>,
-): k8s.batch.v1.JobArgs {
-    const env = scriptEnvironment(options, initialClusterToken);
-    const template = storePod(options, backup, "backup", {
-        serviceAccountName: backupAccount(options),
-        automountServiceAccountToken: false,
-        containers: [storeContainer(options, backup, "backup/list.sh", "list-backups", env)],
-        volumes: podVolumes(options, scripts, scriptMounts),
-    });
-    return suspendedJob(options, namesOf(options.name).backupList, template);
+export function backupListJob(options: Options, token: pulumi.Input<string>): k8s.batch.v1.JobArgs {
+    const pod = withBackup(options, JOB_KEYS, (plain) =>
+        storePod(plain, "backup", {
+            serviceAccountName: backupAccount(plain),
+            automountServiceAccountToken: false,
+            containers: [storeContainer(plain, "backup/list.sh", "list-backups", scriptEnvironment(plain, token))],
+        }),
+    );
+    return backgroundJob(options, "backup", namesOf(options.name).backupList, pod, "suspended");
 }

@@ -1,6 +1,5 @@
-import type { EtcdOptions } from "../config/options";
-import { resolved } from "../config/outputs";
-import { PVC_TEMPLATE, namesOf } from "../names";
+import { input, isSet, type Options } from "../config/options";
+import { namesOf, PVC_TEMPLATE } from "../names";
 import { metadata } from "../shared/metadata";
 import {
     access,
@@ -12,8 +11,7 @@ import {
     type Access,
     type Rules,
 } from "../shared/rbac";
-import { hasIdentity } from "./store";
-import { backupAccount, mayOwnVolume, restoreAccount } from "./store-pod";
+import { backupAccount, mayOwnVolume, withBackup } from "./store-pod";
 
 const patching = (jobs: string[]): Rules =>
     jobs.length === 0
@@ -24,27 +22,27 @@ const patching = (jobs: string[]): Rules =>
  * Backup pods read the StatefulSet, which their events refer to, and write their results to one ConfigMap. They
  * may also patch the Jobs that they resume. A patch cannot change what a Job's pods run.
  */
-export function backupAccess(options: EtcdOptions): Access {
+export function backupAccess(options: Options): Access {
     const { statefulSet, backup, beforeChange, backupVolume } = namesOf(options.name);
     const rules = [
         { apiGroups: ["apps"], resources: ["statefulsets"], resourceNames: [statefulSet], verbs: ["get"] },
         { apiGroups: [""], resources: ["configmaps"], resourceNames: [backup], verbs: ["get", "patch"] },
         { apiGroups: [""], resources: ["events"], verbs: ["list", "create", "update"] },
         ...patching([
-            ...(options.backup?.beforeChange === "off" ? [] : [beforeChange]),
+            ...(options.layout.backup?.beforeChange === "off" ? [] : [beforeChange]),
             ...(mayOwnVolume(options) ? [backupVolume] : []),
         ]),
     ];
     const { account, role, binding } = access(options, backup, rules);
     const annotations =
-        options.backup?.serviceAccountAnnotations &&
-        resolved(options, (plain) => plain.backup!.serviceAccountAnnotations!);
-    const supplied = options.backup?.serviceAccountName === undefined ? [] : [resolved(options, backupAccount)];
+        options.layout.backup?.hasAccountAnnotations &&
+        withBackup(options, [], (plain) => plain.backup.serviceAccountAnnotations!);
+    const supplied = options.layout.backup?.hasOwnAccount ? [withBackup(options, [], backupAccount)] : [];
     // The gate keeps the program's own account, so a supplied one that is missing cannot hold up the members.
     const subjects = [backup, ...supplied].map((name) => ({
         kind: "ServiceAccount",
         name,
-        namespace: options.namespace,
+        namespace: input(options, "namespace"),
     }));
     const own = annotations ? { ...account, metadata: { ...metadata(options, backup), annotations } } : account;
     return { account: own, role, binding: { ...binding, subjects } };
@@ -56,7 +54,7 @@ export function backupAccess(options: EtcdOptions): Access {
  * It may end its own Job. For a confirmed rollback it may also resume the safety backup and tell the
  * members to stop. The Role exists only while a restore is requested.
  */
-export function restoreAccess(options: EtcdOptions, recoverFrom: number): Access {
+export function restoreAccess(options: Options, recoverFrom: number): Access {
     const { statefulSet, clusterState, restore, backup, safetyBackup } = namesOf(options.name);
     const target = [`${statefulSet}-${recoverFrom}`];
     const pods = allPodNames(options);
@@ -82,9 +80,9 @@ export function restoreAccess(options: EtcdOptions, recoverFrom: number): Access
             verbs: ["patch"],
         },
         ...patching([restore]),
-        ...(options.confirmRollback === undefined ? [] : rollback),
+        ...(isSet(options, "confirmRollback") ? rollback : []),
     ];
-    return options.backup && hasIdentity(options.backup)
-        ? accessFor(resolved(options, restoreAccount), options, restore, rules)
+    return options.layout.backup?.hasIdentity
+        ? accessFor(withBackup(options, [], backupAccount), options, restore, rules)
         : access(options, restore, rules);
 }

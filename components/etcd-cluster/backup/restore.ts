@@ -6,19 +6,27 @@
 import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 
-import { backupLabelsOf, namesOf } from "../names";
-import type { EtcdOptions } from "../config/options";
-import { withDefaultResources } from "../pods/resources";
-import type { Backup } from "./fields";
-import { AWAITED, ONE_TRY } from "../pods/jobs";
-import { backupPod } from "./cron-job";
-import { suspendedJob } from "./gate";
-import { etcdContainer, restoreAccount, storeContainer, storePod, withWorkSpace, WORK } from "./store-pod";
+import { input, isSet, type Options } from "../config/options";
+import { namesOf } from "../names";
 import { scriptContainer } from "../pods/job-pod";
-import { labelled, metadata } from "../shared/metadata";
+import { awaitedJob, backgroundJob } from "../pods/jobs";
 import { jobEnvironment, POD_UID, scriptEnvironment, SMALL } from "../pods/pod";
-import type { Scripts } from "../shared/scripts";
-import { podVolumes, rootLoginMounts, scriptMounts } from "../pods/volumes";
+import { withDefaultResources } from "../pods/resources";
+import { scriptMounts } from "../pods/volumes";
+import { derive } from "../util/unresolved";
+import { backupPod } from "./cron-job";
+import { hasIdentity } from "./store";
+import {
+    backupAccount,
+    etcdImageContainer,
+    RESTORING_KEYS,
+    storeContainer,
+    storePod,
+    withBackup,
+    withWorkSpace,
+    WORK,
+    type RestoringOptions,
+} from "./store-pod";
 
 /** A backstop for the scripts' timeouts: 20 minutes to download, 20 to copy, and 10 for the member's pod to start. */
 const DEADLINE_SECONDS = 3600;
@@ -26,83 +34,77 @@ const DEADLINE_SECONDS = 3600;
 const TOKEN_MOUNT = { name: "account", mountPath: "/var/run/secrets/kubernetes.io/serviceaccount", readOnly: true };
 
 /** `backupName` selects the backup. `request` is the recovery request, "ORDINAL NONCE FILE". */
-export function restoreJob(
-    options: EtcdOptions,
-    backup: Backup,
-    scripts: Scripts,
-    initialClusterToken: pulumi.Input<string>,
-    { backupName, request }: { backupName: string; request: pulumi.Input<string> },
-): k8s.batch.v1.JobArgs {
+interface Restore {
+    backupName: string;
+    request: pulumi.Input<string>;
+}
+
+export function restoreJob(options: Options, token: pulumi.Input<string>, restore: Restore): k8s.batch.v1.JobArgs {
+    const pod = withBackup(options, RESTORING_KEYS, (plain) => restorePod(plain, token, restore));
+    const deadlineSeconds = DEADLINE_SECONDS * (isSet(options, "confirmRollback") ? 2 : 1);
+    return awaitedJob(options, "restore", namesOf(options.name).restore, pod, { deadlineSeconds });
+}
+
+function restorePod(
+    options: RestoringOptions,
+    token: pulumi.Input<string>,
+    { backupName, request }: Restore,
+): k8s.types.input.core.v1.PodTemplateSpec {
     const names = namesOf(options.name);
-    const env = [...scriptEnvironment(options, initialClusterToken), POD_UID];
-    const fetch = storeContainer(options, backup, "backup/fetch.sh", "fetch", [
+    const env = [...scriptEnvironment(options, token), POD_UID];
+    const fetch = storeContainer(options, "backup/fetch.sh", "fetch", [
         ...env,
-        { name: "WANTED", value: backupName },
-        { name: "WANTED_VERSION", value: options.version },
+        { name: "BACKUP_SELECTOR", value: backupName },
+        { name: "DESIRED_VERSION", value: options.version },
     ]);
-    const { confirmRollback } = options;
+    const confirmation = input(options, "confirmRollback");
     const rollback = [
-        { name: "CONFIRMATION", value: confirmRollback },
+        { name: "CONFIRMATION", value: confirmation },
         { name: "SAFETY_JOB", value: names.safetyBackup },
         { name: "SAFETY_RESULTS", value: names.backup },
     ];
     const place = scriptContainer(options, "backup/place.sh", {
         name: "place",
-        image: options.toolboxImage,
-        env: [...env, ...jobEnvironment(), { name: "RECOVERY", value: request }, ...(confirmRollback ? rollback : [])],
+        env: [...env, ...jobEnvironment(), { name: "RECOVERY", value: request }, ...(confirmation ? rollback : [])],
         resources: withDefaultResources({ ...SMALL, limits: { memory: "256Mi" } }, options.helperResources),
         volumeMounts: [...scriptMounts, WORK, TOKEN_MOUNT],
     });
-    const deadline = DEADLINE_SECONDS * (confirmRollback ? 2 : 1);
-    return {
-        metadata: {
-            ...metadata(options, names.restore),
-            labels: labelled(options, backupLabelsOf(options.name), "restore"),
-            annotations: { ...AWAITED, "pulumi.com/timeoutSeconds": String(deadline) },
-        },
-        spec: {
-            ...ONE_TRY,
-            activeDeadlineSeconds: deadline,
-            template: storePod(options, backup, "restore", {
-                serviceAccountName: restoreAccount(options),
-                // Only `place` gets a token.
-                automountServiceAccountToken: false,
-                containers: [
-                    withWorkSpace(options, backup, fetch),
-                    etcdContainer(options, "backup/prepare.sh", "prepare-backup", env),
-                    place,
-                ],
-                volumes: [...podVolumes(options, scripts, rootLoginMounts(options)), tokenVolume()],
-            }),
-        },
-    };
+    return storePod(options, "restore", {
+        // A cloud identity belongs to one ServiceAccount, so a restore then runs as the backups do.
+        serviceAccountName: hasIdentity(options.backup) ? backupAccount(options) : names.restore,
+        // Only `place` gets a token.
+        automountServiceAccountToken: false,
+        containers: [
+            withWorkSpace(options, fetch),
+            etcdImageContainer(options, "backup/prepare.sh", "prepare-backup", env),
+            place,
+        ],
+        volumes: [tokenVolume()],
+    });
 }
 
 /** The backup of the data that a rollback replaces. It deletes nothing, because retention might delete the rollback's target. */
-export function safetyBackupJob(
-    options: EtcdOptions,
-    backup: Backup,
-    scripts: Scripts,
-    initialClusterToken: pulumi.Input<string>,
-): k8s.batch.v1.JobArgs {
+export function safetyBackupJob(options: Options, token: pulumi.Input<string>): k8s.batch.v1.JobArgs {
     const names = namesOf(options.name);
-    // The reason is part of the pod template, so each confirmation gets a new Job.
-    const reason = `before a rollback to ${options.confirmRollback}`;
-    const template = backupPod(options, { ...backup, retention: "bucket" }, scripts, initialClusterToken, reason);
-    if (backup.volume === undefined) {
-        return suspendedJob(options, names.safetyBackup, template);
-    }
-    // The restore pod has mounted the volume, which may attach to only one node.
+    const pod = withBackup(options, [...RESTORING_KEYS, "confirmRollback"], (plain) => {
+        // The reason is part of the pod template, so each confirmation gets a new Job.
+        const reason = `before a rollback to ${plain.confirmRollback}`;
+        const template = backupPod({ ...plain, backup: { ...plain.backup, retention: "bucket" } }, token, reason);
+        // The restore pod has mounted the volume, which may attach to only one node.
+        return plain.backup.volume === undefined ? template : besideJob(names.restore, template);
+    });
+    return backgroundJob(options, "backup", names.safetyBackup, pod, "suspended");
+}
+
+function besideJob(
+    job: string,
+    template: k8s.types.input.core.v1.PodTemplateSpec,
+): k8s.types.input.core.v1.PodTemplateSpec {
     const spec = template.spec as k8s.types.input.core.v1.PodSpec;
-    const restorePod = {
-        labelSelector: { matchLabels: { "job-name": names.restore } },
-        topologyKey: "kubernetes.io/hostname",
-    };
-    const affinity = {
-        ...spec.affinity,
-        podAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [restorePod] },
-    };
-    return suspendedJob(options, names.safetyBackup, { ...template, spec: { ...spec, affinity } });
+    const term = { labelSelector: { matchLabels: { "job-name": job } }, topologyKey: "kubernetes.io/hostname" };
+    const podAffinity = { requiredDuringSchedulingIgnoredDuringExecution: [term] };
+    const affinity = derive(spec.affinity, (others) => ({ ...others, podAffinity }));
+    return { ...template, spec: { ...spec, affinity } };
 }
 
 /** The ServiceAccount volume that Kubernetes would otherwise mount into every container. */

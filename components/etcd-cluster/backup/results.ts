@@ -4,10 +4,10 @@
  */
 import type * as k8s from "@pulumi/kubernetes";
 
+import type { Options } from "../config/options";
 import { namesOf } from "../names";
-import type { EtcdOptions } from "../config/options";
 import { metadata } from "../shared/metadata";
 
-export function backupResults(options: EtcdOptions): k8s.core.v1.ConfigMapArgs {
+export function backupResults(options: Options): k8s.core.v1.ConfigMapArgs {
     return { metadata: metadata(options, namesOf(options.name).backup) };
 }

@@ -1,16 +1,12 @@
 /** Scheduled backups. */
-import { checkedByField, NO_RESTART, type Settings } from "../config/setting";
-import { backupOption, backupProblems, backupSpelling } from "./fields";
+import { NO_RESTART, type Settings } from "../config/setting";
+import { BACKUP_SETTING, backupLayout, backupOption } from "./fields";
 
 const STORE = "decides which ServiceAccounts are created; its fields may be Outputs";
 
 export const BACKUP = {
     backup: {
-        kind: "object",
-        ...checkedByField(backupProblems),
-        spelling: backupSpelling,
-        allowed: "an object with schedule and one of volume, s3, azure or gcs",
-        defaultText: "none",
+        ...BACKUP_SETTING,
         option: backupOption,
         layout: {
             plain: {
@@ -21,7 +17,7 @@ export const BACKUP = {
                 "backup.check": "decides whether the Job that tests the store is created",
                 "backup.beforeChange": "decides whether the Jobs for that backup are created",
             },
-            option: ({ backup }) => backupOption({ backup: backup && { ...backup, keep: undefined } }),
+            facts: backupLayout,
         },
         description:
             "[Backups](docs/backups.md) on a `schedule` to an existing `volume`, `s3` or `gcs` bucket, or `azure` container. A backup counts only after it was restored and compared with the members",

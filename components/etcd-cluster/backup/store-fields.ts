@@ -1,14 +1,15 @@
 /** Validation for the fields of `backup.s3`, `backup.azure` and `backup.gcs`. */
-import { EtcdS3Addressing, EtcdS3Encryption } from "../args";
-import { address, withoutOuterSlashes } from "../config/spelling/scalars";
-import { isObjectName, isOneOf, isText } from "../config/checks";
-import type { Fields } from "../config/fields";
+import { isObjectName, isText } from "../config/checks";
+import { fieldConflicts, oneOf, type Fields } from "../config/fields";
 import type { Problem } from "../config/problem";
-
-export function oneOf(choices: Record<string, string>): Fields[string] {
-    const all = Object.values(choices);
-    return { check: isOneOf(all), allowed: all.join(", ") };
-}
+import { address, withoutOuterSlashes } from "../config/spelling/scalars";
+import {
+    EtcdS3Addressing,
+    EtcdS3Encryption,
+    type EtcdBackupAzure,
+    type EtcdBackupGcs,
+    type EtcdBackupS3,
+} from "./args";
 
 const HOST = "([A-Za-z0-9]([-A-Za-z0-9.]*[A-Za-z0-9])?|\\[[0-9a-fA-F:]+\\])(:\\d{1,5})?";
 const PATH = "[A-Za-z0-9_][A-Za-z0-9._-]*(/[A-Za-z0-9_][A-Za-z0-9._-]*)*";
@@ -23,7 +24,7 @@ function prefixIn(what: string): Fields[string] {
     };
 }
 
-export const S3: Fields = {
+export const S3: Fields<EtcdBackupS3> = {
     bucket: {
         check: isText(/^[A-Za-z0-9][A-Za-z0-9._-]{1,61}[A-Za-z0-9]$/),
         spelling: withoutOuterSlashes,
@@ -51,7 +52,7 @@ export const S3: Fields = {
     },
 };
 
-export const AZURE: Fields = {
+export const AZURE: Fields<EtcdBackupAzure> = {
     container: {
         check: isText(/^[a-z0-9](-?[a-z0-9]){2,62}$/, 63),
         spelling: withoutOuterSlashes,
@@ -75,7 +76,7 @@ export const AZURE: Fields = {
     prefix: prefixIn("container"),
 };
 
-export const GCS: Fields = {
+export const GCS: Fields<EtcdBackupGcs> = {
     bucket: {
         check: isText(/^[a-z0-9][a-z0-9._-]{1,220}[a-z0-9]$/),
         spelling: withoutOuterSlashes,
@@ -94,29 +95,23 @@ export const GCS: Fields = {
     prefix: prefixIn("bucket"),
 };
 
-/** Fields that are valid alone but conflict with each other. */
-export function s3Conflicts({ endpoint, region, addressing, encryption, kmsKey }: Record<string, unknown>): Problem[] {
-    const checks: [conflicts: boolean, key: string, value: unknown, fix: string][] = [
+export function s3Conflicts(s3: Record<string, unknown>): Problem[] {
+    const { endpoint, region, addressing, encryption, kmsKey } = s3;
+    return fieldConflicts("backup.s3", s3, [
         [
             endpoint === undefined && region === undefined,
             "region",
-            region,
             "Set it to an AWS region such as eu-central-1, or set backup.s3.endpoint.",
         ],
         [
             endpoint === undefined && addressing === EtcdS3Addressing.Path,
             "addressing",
-            addressing,
             "AWS uses virtual-host addressing. Unset addressing, or set backup.s3.endpoint.",
         ],
         [
             kmsKey !== undefined && encryption !== EtcdS3Encryption.KMS,
             "kmsKey",
-            kmsKey,
             "It requires backup.s3.encryption aws:kms. Set that, or unset kmsKey.",
         ],
-    ];
-    return checks
-        .filter(([conflicts]) => conflicts)
-        .map(([, key, value, fix]) => ({ key: `backup.s3.${key}`, value, fix }));
+    ]);
 }

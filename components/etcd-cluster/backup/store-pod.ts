@@ -2,13 +2,13 @@
 import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 
-import type { EtcdOptions } from "../config/options";
+import { resolved, type OptionKey, type Options, type OptionsIn } from "../config/options";
+import { namesOf } from "../names";
+import { JOB_KEYS, jobPod, scriptContainer, volumesOf, type JobPod, type JobRole } from "../pods/job-pod";
 import { withDefaultResources, type Resources } from "../pods/resources";
-import type { Backup } from "./fields";
-import { goMemoryLimit } from "../server/sizing";
-import { backupLabelsOf, namesOf } from "../names";
-import { jobPod, scriptContainer } from "../pods/job-pod";
 import { rootLoginMounts, scriptMounts, SECRET_MODE } from "../pods/volumes";
+import { goMemoryLimit } from "../server/sizing";
+import type { Backup } from "./fields";
 import { hasIdentity, storeEnvironment, storeSecret, VOLUME_DIR } from "./store";
 
 type Container = k8s.types.input.core.v1.Container;
@@ -26,19 +26,29 @@ const REQUESTS = { cpu: "50m", memory: "128Mi" };
 /** Beside two copies of the database: a temporary etcd's WAL files, and the tools. */
 const EXTRA_WORK_MIB = 256;
 
-export const backupAccount = ({ name, backup }: EtcdOptions): string =>
+/** A pod that restores a snapshot has the image and memory of a member. */
+export const RESTORING_KEYS = [...JOB_KEYS, "image", "resources", "quotaBackendBytes"] as const;
+
+type WithBackup<Keys extends readonly OptionKey[]> = OptionsIn<Keys> & { backup: Backup };
+export type StoreOptions = WithBackup<typeof JOB_KEYS>;
+export type RestoringOptions = WithBackup<typeof RESTORING_KEYS>;
+
+/** `resolved`, for the objects that exist only if `backup` is set. */
+export const withBackup = <K extends OptionKey, T>(
+    options: Options,
+    keys: readonly K[],
+    build: (options: WithBackup<NoInfer<K>[]>) => T,
+): T | pulumi.Output<T> => resolved(options, [...keys, "backup"], (plain) => build(plain as WithBackup<K[]>));
+
+export const backupAccount = ({ name, backup }: Options<"backup">): string =>
     backup?.serviceAccountName ?? namesOf(name).backup;
 
-/** A cloud identity belongs to one ServiceAccount, so a restore then runs as the backups do. */
-export const restoreAccount = (options: EtcdOptions): string =>
-    options.backup && hasIdentity(options.backup) ? backupAccount(options) : namesOf(options.name).restore;
-
 /** Whether the program can hand an empty `backup.volume` to the pods' group. A platform that assigns groups does so itself. */
-export const mayOwnVolume = ({ backup, podSecurity: mode }: EtcdOptions): boolean =>
-    backup?.volume !== undefined && mode === "fixed";
+export const mayOwnVolume = ({ layout, podSecurity: mode }: Options): boolean =>
+    layout.backup?.store === "volume" && mode === "fixed";
 
 /** Names the Job that does so (volume-job.ts). */
-export const volumeJobVariables = (options: EtcdOptions): Variables =>
+export const volumeJobVariables = (options: Options): Variables =>
     mayOwnVolume(options) ? [{ name: "VOLUME_JOB", value: namesOf(options.name).backupVolume }] : [];
 
 export const backupVolume = (claimName: string): { mount: Mount; volume: Volume } => ({
@@ -66,13 +76,8 @@ function storeVolumes(backup: Backup): { mount: Mount; volume: Volume }[] {
 }
 
 /** A container that runs `script` in the rclone image. */
-export function storeContainer(
-    options: EtcdOptions,
-    backup: Backup,
-    script: string,
-    name: string,
-    env: Variables,
-): Container {
+export function storeContainer(options: StoreOptions, script: string, name: string, env: Variables): Container {
+    const { backup } = options;
     return scriptContainer(options, script, {
         name,
         image: backup.image,
@@ -83,7 +88,7 @@ export function storeContainer(
 }
 
 /** A container that runs `script` in the etcd image, with the root password and as much memory as a member. */
-export function etcdContainer(options: EtcdOptions, script: string, name: string, env: Variables): Container {
+export function etcdImageContainer(options: RestoringOptions, script: string, name: string, env: Variables): Container {
     return scriptContainer(options, script, {
         name,
         image: options.image,
@@ -98,9 +103,9 @@ export function etcdContainer(options: EtcdOptions, script: string, name: string
 }
 
 /** Lets `container` request the ephemeral storage for the pod's work directory. */
-export function withWorkSpace(options: EtcdOptions, backup: Backup, container: Container): Container {
+export function withWorkSpace(options: RestoringOptions, container: Container): Container {
     const needed = `${Math.ceil((2 * options.quotaBackendBytes) / 2 ** 20) + EXTRA_WORK_MIB}Mi`;
-    const size = String(backup.ephemeralStorage ?? needed);
+    const size = String(options.backup.ephemeralStorage ?? needed);
     if (size === "0") {
         return container;
     }
@@ -117,23 +122,17 @@ export function withWorkSpace(options: EtcdOptions, backup: Backup, container: C
  * `fsGroup` would change the group of every file on `backup.volume`, so only volume-job.ts sets it. Without that
  * group, the Secrets' files must be readable by every user of the pod.
  */
-export function storePod(
-    options: EtcdOptions,
-    backup: Backup,
-    component: string,
-    spec: Parameters<typeof jobPod>[3],
-): k8s.types.input.core.v1.PodTemplateSpec {
-    const labels = {
-        ...backupLabelsOf(options.name),
-        ...(backup.azure && hasIdentity(backup) && { "azure.workload.identity/use": "true" }),
-    };
-    const volumes = [...spec.volumes, ...storeVolumes(backup).map(({ volume }) => volume)];
+export function storePod(options: StoreOptions, role: JobRole, pod: JobPod): k8s.types.input.core.v1.PodTemplateSpec {
+    const { backup } = options;
+    const labels: Record<string, string> =
+        backup.azure && hasIdentity(backup) ? { "azure.workload.identity/use": "true" } : {};
+    const volumes = [...volumesOf(options, role, pod), ...storeVolumes(backup).map(({ volume }) => volume)];
     if (!mayOwnVolume(options)) {
-        return jobPod(options, component, labels, { ...spec, volumes });
+        return jobPod(options, role, { ...pod, volumes }, labels);
     }
     const readable = (volume: Volume): Volume =>
         volume.secret ? { ...volume, secret: { ...volume.secret, defaultMode: 0o444 } } : volume;
-    return withoutFsGroup(jobPod(options, component, labels, { ...spec, volumes: volumes.map(readable) }));
+    return withoutFsGroup(jobPod(options, role, { ...pod, volumes: volumes.map(readable) }, labels));
 }
 
 /** An `fsGroup` from `pod.securityContext` becomes a supplemental group, so the pod can still use a volume of that group. */

@@ -4,14 +4,8 @@
  */
 import type * as k8s from "@pulumi/kubernetes";
 
-import {
-    EtcdS3Addressing,
-    type EtcdBackup,
-    type EtcdBackupAzure,
-    type EtcdBackupGcs,
-    type EtcdBackupS3,
-} from "../args";
 import type { Plain } from "../util/unresolved";
+import { EtcdS3Addressing, type EtcdBackup, type EtcdBackupAzure, type EtcdBackupGcs, type EtcdBackupS3 } from "./args";
 
 type Variables = k8s.types.input.core.v1.EnvVar[];
 type Store = Omit<Plain<EtcdBackup>, "schedule">;
@@ -24,10 +18,10 @@ export const VOLUME_DIR = "/backup";
 export const storeSecret = ({ s3, azure, gcs }: Store): string | undefined => (s3 ?? azure ?? gcs)?.secret;
 
 /** Whether the pods may log in to the cloud as their ServiceAccount. Keys in the Secret take precedence. */
-export const hasIdentity = (store: Store): boolean =>
+export const hasIdentity = (store: Omit<EtcdBackup, "schedule">): boolean =>
     store.serviceAccountName !== undefined ||
     store.serviceAccountAnnotations !== undefined ||
-    (store.volume === undefined && storeSecret(store) === undefined);
+    (store.volume === undefined && (store.s3 ?? store.azure ?? store.gcs)?.secret === undefined);
 
 export function storeEnvironment(store: Store): Variables {
     const usesIdentity = hasIdentity(store);

@@ -5,39 +5,31 @@
 import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 
-import type { EtcdOptions } from "../config/options";
-import { withDefaultResources } from "../pods/resources";
-import type { Backup } from "./fields";
-import { backupLabelsOf, namesOf } from "../names";
-import { jobPod, scriptContainer } from "../pods/job-pod";
-import { jobEnvironment, scriptEnvironment, SMALL } from "../pods/pod";
-import type { Scripts } from "../shared/scripts";
-import { podVolumes, scriptMounts } from "../pods/volumes";
-import { suspendedJob } from "./gate";
-import { backupAccount, backupVolume } from "./store-pod";
+import type { Options } from "../config/options";
+import { namesOf } from "../names";
+import { JOB_KEYS, jobPod, scriptContainer } from "../pods/job-pod";
+import { backgroundJob } from "../pods/jobs";
+import { jobEnvironment, scriptEnvironment } from "../pods/pod";
+import { scriptMounts } from "../pods/volumes";
+import { backupAccount, backupVolume, withBackup } from "./store-pod";
 
-export function backupVolumeJob(
-    options: EtcdOptions,
-    backup: Backup,
-    scripts: Scripts,
-    initialClusterToken: pulumi.Input<string>,
-): k8s.batch.v1.JobArgs {
-    const { mount, volume } = backupVolume(backup.volume!);
-    const container = scriptContainer(options, "backup/own-volume.sh", {
-        name: "own-volume",
-        image: options.toolboxImage,
-        env: [
-            ...scriptEnvironment(options, initialClusterToken),
-            ...jobEnvironment(),
-            { name: "DESTINATION", value: mount.mountPath },
-        ],
-        resources: withDefaultResources(SMALL, options.helperResources),
-        volumeMounts: [...scriptMounts, mount],
+export function backupVolumeJob(options: Options, token: pulumi.Input<string>): k8s.batch.v1.JobArgs {
+    const pod = withBackup(options, JOB_KEYS, (plain) => {
+        const { mount, volume } = backupVolume(plain.backup.volume!);
+        const container = scriptContainer(plain, "backup/own-volume.sh", {
+            name: "own-volume",
+            env: [
+                ...scriptEnvironment(plain, token),
+                ...jobEnvironment(),
+                { name: "DESTINATION", value: mount.mountPath },
+            ],
+            volumeMounts: [...scriptMounts, mount],
+        });
+        return jobPod(plain, "backup", {
+            serviceAccountName: backupAccount(plain),
+            containers: [container],
+            volumes: [volume],
+        });
     });
-    const template = jobPod(options, "backup", backupLabelsOf(options.name), {
-        serviceAccountName: backupAccount(options),
-        containers: [container],
-        volumes: [...podVolumes(options, scripts, scriptMounts), volume],
-    });
-    return suspendedJob(options, namesOf(options.name).backupVolume, template);
+    return backgroundJob(options, "backup", namesOf(options.name).backupVolume, pod, "suspended");
 }

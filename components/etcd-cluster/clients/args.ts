@@ -38,7 +38,7 @@ export interface EtcdClient {
     /** Grants full access, including user and member management. Defaults to `false`. */
     admin?: pulumi.Input<boolean>;
     /**
-     * Defaults to `password`.
+     * How the application logs in. Defaults to `password`.
      * It cannot be an Output, because it decides whether a password is generated.
      */
     login?: EtcdClientLogin;

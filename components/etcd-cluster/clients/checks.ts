@@ -1,18 +1,25 @@
-/** Verifies an assumption of `isIssuedTo`: a client whose namespace is an Output is not in the cluster's namespace. */
-import type { EtcdClusterArgs } from "../args";
-import { isUnresolved } from "../util/unresolved";
-import { isClusterScoped } from "../tls/issuer-reference";
-import { SETTINGS } from "../features";
-import type { Problem } from "../config/problem";
+import { conflict, warning, type FeatureCheck } from "../config/findings";
+import { isIssuedTo } from "./issuance";
 
-/** One problem for each client that would lack its Certificate. `values` are the resolved `args`. */
-export function clientNamespaceProblems(args: EtcdClusterArgs, values: EtcdClusterArgs): Problem[] {
-    if (args.tls !== "cert-manager" || isClusterScoped(args.tlsIssuer)) {
-        return [];
-    }
-    const own = values.namespace ?? SETTINGS.namespace.default;
-    const fix = "That is the cluster's namespace, but as an Output it gets the client no Certificate. Remove it.";
-    return Object.entries(args.clients ?? {})
-        .filter(([name, { namespace }]) => isUnresolved(namespace) && values.clients![name]!.namespace === own)
-        .map(([name]) => ({ key: `clients.${name}.namespace`, value: own, fix }));
-}
+export const CLIENT_CHECKS: FeatureCheck[] = [
+    conflict(["clients", "tls", "tlsClientAuth"], ({ clients, tls, tlsClientAuth }) =>
+        clients
+            .filter(({ login }) => login === "certificate" && (tls === "off" || !tlsClientAuth))
+            .map(({ name }) => ({
+                key: `clients.${name}.login`,
+                value: "certificate",
+                fix: "Certificate login requires TLS and tlsClientAuth. Enable both, or use password.",
+            })),
+    ),
+    warning(
+        ["clients", "tlsClientAuth", "tlsIssuer", "namespace"],
+        (options) =>
+            options.tls === "cert-manager" &&
+            options.tlsClientAuth &&
+            options.clients.map(
+                (client) =>
+                    !isIssuedTo(options, client) &&
+                    `clients.${client.name} gets no certificate, so it cannot connect: an Issuer signs only in its own namespace, and the client is in ${client.namespace}. Set tlsIssuer to a ClusterIssuer, or issue the client a certificate from the same CA yourself.`,
+            ),
+    ),
+];

@@ -1,12 +1,13 @@
 /** Validation and defaults for the fields of `clients`. */
-import { EtcdClientLogin, EtcdRights } from "../args";
-import { isUnresolved } from "../util/unresolved";
-import { fieldsOf, mapOf } from "../config/spelling/respell";
-import { exactText } from "../config/spelling/scalars";
+import type { EtcdClusterArgs } from "../args";
 import { areDistinct, isDnsLabel, isInteger, isListOf, isOneOf, isRecord, isText } from "../config/checks";
 import { fieldProblems, type Fields } from "../config/fields";
 import type { Problem } from "../config/problem";
-import type { PlainArgs } from "../config/setting";
+import { BOOLEAN, objectSetting, type PlainArgs } from "../config/setting";
+import { fieldsOf, mapOf } from "../config/spelling/respell";
+import { exactText } from "../config/spelling/scalars";
+import { isUnresolved } from "../util/unresolved";
+import { EtcdClientLogin, EtcdRights, type EtcdClient, type EtcdClientAccess } from "./args";
 
 /**
  * A permission on one key, or on the range from `key` up to but excluding `end`. As in etcd, a zero byte in both means all keys.
@@ -35,14 +36,13 @@ const ALL_KEYS = "\0";
 const SHAPE = "an object per client name, with access, admin, login, namespace or generations";
 const MAX_GRANTS = 50;
 
-export function clientsOption({ clients = {} }: Pick<PlainArgs, "clients">): Client[] {
+export function withClientDefaults(clients: PlainArgs["clients"] = {}): Client[] {
     return Object.entries(clients).map(([name, { login, namespace, generations = [1], admin, access = [] }]) => ({
         name,
         login: login ?? EtcdClientLogin.Password,
         ...(namespace !== undefined && { namespace }),
-        // Values in a `pulumi config` object arrive as strings.
-        generations: generations.map(Number),
-        admin: String(admin) === "true",
+        generations,
+        admin: admin === true,
         grants: mergeGrants(
             access.map(({ rights = EtcdRights.ReadWrite, prefix, key = "", rangeEnd }) => ({
                 rights,
@@ -54,14 +54,16 @@ export function clientsOption({ clients = {} }: Pick<PlainArgs, "clients">): Cli
     }));
 }
 
-/** The clients without their permissions, which may be Outputs. */
-export function clientsLayout({ clients = {} }: Pick<PlainArgs, "clients">): Client[] {
-    const entries = Object.entries(clients).map(([name, { login, namespace, generations }]) => [
+/** A client without its permissions, which may be Outputs. */
+export type ClientLayout = Pick<Client, "name" | "login" | "generations"> & Pick<EtcdClient, "namespace">;
+
+export const clientsLayout = ({ clients = {} }: EtcdClusterArgs): ClientLayout[] =>
+    Object.entries(clients).map(([name, { login = EtcdClientLogin.Password, namespace, generations = [1] }]) => ({
         name,
-        { login, namespace, generations },
-    ]);
-    return clientsOption({ clients: Object.fromEntries(entries) as PlainArgs["clients"] });
-}
+        login,
+        namespace,
+        generations,
+    }));
 
 /** etcd stores one permission per range, so a read grant and a write grant on the same range become one readwrite grant. */
 function mergeGrants(grants: Grant[]): Grant[] {
@@ -81,39 +83,38 @@ function prefixEnd(prefix: string): string {
         : prefix.slice(0, -1) + String.fromCharCode(prefix.charCodeAt(prefix.length - 1) + 1);
 }
 
-const isBooleanLike = isOneOf(["true", "false"]);
-const isNumber = (value: unknown) => isInteger(1, 999_999)(typeof value === "string" ? Number(value || NaN) : value);
-const isGenerations = isListOf(isNumber, 2, (items) => items.length > 0 && areDistinct(items.map(Number)));
+const isGenerations = isListOf(isInteger(1, 999_999), 2, (items) => items.length > 0 && areDistinct(items));
 
 const KEY = "1 to 512 printable ASCII characters without spaces";
 const isKey = isText(/^[!-~]+$/, 512);
 
-const GRANT: Fields = {
+const GRANT: Fields<EtcdClientAccess> = {
     prefix: { check: isText(/^[!-~]*$/, 512), onlySpelling: exactText, allowed: `${KEY}, or empty for all keys` },
     key: { check: isKey, onlySpelling: exactText, allowed: KEY },
     rangeEnd: { check: isKey, onlySpelling: exactText, allowed: KEY },
     rights: { check: isOneOf(Object.values(EtcdRights)), allowed: "read, write or readwrite" },
 };
 
-const FIELDS: Fields = {
+const FIELDS: Fields<EtcdClient> = {
     access: {
         check: isListOf(isRecord, MAX_GRANTS),
         spelling: fieldsOf(GRANT),
         allowed: `a list of up to ${MAX_GRANTS} prefixes or keys`,
     },
-    admin: { check: (value) => typeof value === "boolean" || isBooleanLike(value), allowed: "true or false" },
+    admin: BOOLEAN,
     login: { check: isOneOf(Object.values(EtcdClientLogin)), allowed: "password, certificate or gateway" },
     namespace: { check: isDnsLabel, allowed: "the name of a namespace" },
     generations: { check: isGenerations, allowed: "a list of one or two different integers from 1 to 999999" },
 };
 
-export const clientsSpelling = mapOf(() => ({ check: isRecord, spelling: fieldsOf(FIELDS) }));
+export const CLIENTS_SETTING = objectSetting(
+    "clients",
+    SHAPE,
+    mapOf(() => ({ check: isRecord, spelling: fieldsOf(FIELDS) })),
+    clientProblems,
+);
 
-/** Every problem in `clients`, by field. */
-export function clientProblems(value: unknown): Problem[] {
-    if (!isRecord(value)) {
-        return [{ key: "clients", value, allowed: SHAPE }];
-    }
+function clientProblems(value: Record<string, unknown>): Problem[] {
     return Object.entries(value).flatMap(([name, client]) => {
         const key = `clients.${name}`;
         if (name === "root" || !isText(/^[a-z]([-a-z0-9]*[a-z0-9])?$/, 40)(name)) {
@@ -152,7 +153,7 @@ function problemsOf(key: string, client: Record<string, unknown>): Problem[] {
                 : []),
         ];
     });
-    const isAdmin = client.admin === true || client.admin === "true";
+    const isAdmin = client.admin === true;
     const noPermissions =
         client.access === undefined && !isAdmin
             ? [{ key, value: client, fix: "The client has no permissions. Set access or admin." }]

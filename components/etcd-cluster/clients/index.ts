@@ -3,21 +3,21 @@ import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 import * as random from "@pulumi/random";
 
-import { isIssuedTo } from "../tls/issuer-reference";
-import { resolved } from "../config/outputs";
-import type { Client } from "./fields";
+import { input, resolved } from "../config/options";
 import type { Endpoints } from "../network/endpoints";
-import type { Context } from "../shared/context";
+import { allOf, type After, type Context } from "../shared/context";
+import { certificateSources } from "../shared/tls-sources";
 import { clientCertificate } from "../tls/cert-manager";
 import { registerSignedCertificate, type Certificates } from "../tls/generated-certificates";
-import { sourcesWith } from "../tls/sources";
 import { isUnresolved } from "../util/unresolved";
+import type { ClientLayout } from "./fields";
+import { isIssuedTo } from "./issuance";
 import { clientSecret, userListNames, userListSecret, type Login } from "./secrets";
 
 const USES = ["digital_signature", "client_auth"];
 
 /** One generation of a client. User names get a random suffix, so a deleted user's credentials never work again. */
-function registerLogin(name: string, client: Client, generation: number, parent: pulumi.Resource): Login {
+function registerLogin(name: string, client: ClientLayout, generation: number, parent: pulumi.Resource): Login {
     const resource = `${name}-client-${client.name}-${generation}`;
     // etcd cannot add a password to a passwordless user, so that change needs a new user.
     const keepers = { login: client.login === "certificate" ? "certificate" : "password" };
@@ -41,8 +41,8 @@ export interface Clients {
     /** The Secret that lists the users for the rollout to create. Empty without `clients`. */
     userList: pulumi.Resource[];
     logins?: Logins;
-    /** Registers the applications' Secrets, which are created after `rollout` has created the users. */
-    registerSecrets: (rollout: pulumi.Resource) => void;
+    /** Registers the applications' Secrets, whose users the rollout creates. */
+    registerSecrets: (after: After<"rolledOut">) => void;
 }
 
 /** `certificates` is set with `tls: generated`. */
@@ -51,10 +51,10 @@ export function registerClients(
     { endpoint, endpoints }: Endpoints,
     certificates: Certificates | undefined,
 ): Clients {
-    if (options.clients.length === 0) {
+    if (options.layout.clients.length === 0) {
         return { userList: [], registerSecrets: () => {} };
     }
-    const clients = options.clients.map((client) => ({
+    const clients = options.layout.clients.map((client) => ({
         client,
         logins: client.generations.map((generation) => registerLogin(name, client, generation, parent)),
     }));
@@ -65,13 +65,13 @@ export function registerClients(
         clients.map(({ logins }) => logins),
     );
     const userList = new k8s.core.v1.Secret(resourceName, list, { parent });
-    const registerSecrets = (rollout: pulumi.Resource) => {
-        const opts = { parent, dependsOn: [rollout] };
+    const registerSecrets = (after: After<"rolledOut">) => {
+        const opts = { parent, dependsOn: allOf(after) };
         for (const [index, { client, logins }] of clients.entries()) {
             // An unknown namespace replaces the Secret, so it must not depend on the permissions without need.
             const namespace = isUnresolved(client.namespace)
-                ? resolved(options, (plain) => plain.clients[index]!.namespace!)
-                : (client.namespace ?? options.namespace);
+                ? resolved(options, ["clients"], (plain) => plain.clients[index]!.namespace!)
+                : (client.namespace ?? input(options, "namespace"));
             const login = logins[0]!;
             const resource = `${name}-client-${client.name}`;
             const subject =
@@ -87,7 +87,7 @@ export function registerClients(
                 );
             const content = { ...login, endpoint, endpoints, ca: certificates?.ca, ...signed };
             new k8s.core.v1.Secret(resource, clientSecret(options, client, namespace, content), opts);
-            const [issuing] = sourcesWith("cert-manager", options);
+            const [issuing] = certificateSources(options, "cert-manager");
             if (issuing && isIssuedTo(issuing, client)) {
                 const certificate = clientCertificate(issuing, client, namespace, login.user);
                 new k8s.apiextensions.CustomResource(`${resource}-tls`, certificate, opts);

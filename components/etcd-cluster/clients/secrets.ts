@@ -3,12 +3,11 @@ import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { createHash } from "crypto";
 
+import { resolved, type Options } from "../config/options";
 import { clientSecretName, userListSecretName } from "../names";
-import type { EtcdOptions } from "../config/options";
-import { resolved } from "../config/outputs";
-import type { Client } from "./fields";
 import { metadata } from "../shared/metadata";
 import { secret } from "../shared/secret";
+import type { Client, ClientLayout } from "./fields";
 
 /** The key in the Secret, and the file name in the rollout's pod. */
 const LIST = "list";
@@ -26,9 +25,11 @@ export interface Login {
  */
 export function userListNames(
     component: string,
-    options: EtcdOptions,
+    options: Options,
 ): { resourceName: string; secretName: pulumi.Input<string> } {
-    const hash = resolved(options, ({ clients }) => createHash("sha256").update(JSON.stringify(clients)).digest("hex"));
+    const hash = resolved(options, ["clients"], ({ clients }) =>
+        createHash("sha256").update(JSON.stringify(clients)).digest("hex"),
+    );
     if (typeof hash === "string") {
         const named = (prefix: string) => userListSecretName(prefix, hash.slice(0, HASH_LENGTH));
         return { resourceName: named(component), secretName: named(options.name) };
@@ -52,12 +53,12 @@ const HASH_LENGTH = 11;
  *     grant NAME RIGHTS KEY END|-
  */
 export function userListSecret(
-    options: EtcdOptions,
+    options: Options,
     name: pulumi.Input<string>,
     loginsByClient: Login[][],
 ): k8s.core.v1.SecretArgs {
     const text = pulumi
-        .all([resolved(options, ({ clients }) => clients), loginsByClient])
+        .all([resolved(options, ["clients"], ({ clients }) => clients), loginsByClient])
         .apply(([clients, logins]) => {
             const lines = clients.flatMap((client, index) => logins[index]!.flatMap((login) => linesOf(client, login)));
             return `${lines.join("\n")}\n`;
@@ -75,8 +76,8 @@ const base64 = (text?: string) => (text === undefined ? undefined : Buffer.from(
 
 /** The Secret that an application mounts. Its certificate keys follow the Kubernetes and cert-manager convention. */
 export function clientSecret(
-    options: EtcdOptions,
-    client: Client,
+    options: Options,
+    client: ClientLayout,
     namespace: pulumi.Input<string>,
     content: Login & {
         endpoint: pulumi.Output<string>;

@@ -1,18 +1,15 @@
 /** etcd users for applications. */
-import { clientProblems, clientsLayout, clientsOption, clientsSpelling } from "./fields";
-import { checkedByField, NO_RESTART, type Settings } from "../config/setting";
+import { NO_RESTART, type Settings } from "../config/setting";
+import { derive } from "../util/unresolved";
+import { CLIENTS_SETTING, clientsLayout, withClientDefaults } from "./fields";
 
 const USERS = "decides which users are created; access, admin and namespace may be Outputs";
 const GENERATIONS = "decides which users are generated";
 
 export const CLIENTS = {
     clients: {
-        kind: "object",
-        ...checkedByField(clientProblems),
-        spelling: clientsSpelling,
-        allowed: "an object per client name, with access, admin, login, namespace or generations",
-        defaultText: "none",
-        option: clientsOption,
+        ...CLIENTS_SETTING,
+        option: ({ clients }) => derive(clients, withClientDefaults),
         layout: {
             plain: {
                 clients: USERS,
@@ -21,7 +18,7 @@ export const CLIENTS = {
                 "clients.*.generations": GENERATIONS,
                 "clients.*.generations.*": GENERATIONS,
             },
-            option: clientsLayout,
+            facts: clientsLayout,
         },
         description:
             "[etcd users for applications](docs/clients.md), by name. Each gets its own permissions and Secret",

@@ -9,8 +9,7 @@
  */
 import type * as pulumi from "@pulumi/pulumi";
 
-/** The component's inputs as the previous `pulumi up` recorded them. */
-export type RecordedInputs = Record<string, unknown>;
+import type { Recorded } from "../config/guard";
 
 export const CLUSTER_STATE_LAYOUT = "without data of Pulumi";
 export const SIZE_LAYOUT = "of the claim template is remembered";
@@ -25,7 +24,7 @@ export const FORMAT_2_INPUTS = { marker: CLUSTER_STATE_LAYOUT, claims: SIZE_LAYO
  * and the provider would then see a difference. The empty path means the whole object to the provider and nothing to the engine, which
  * warns about it once. If this `pulumi up` is interrupted before it reaches the ConfigMap, the next one fails until the stack is refreshed.
  */
-export function format1ClusterStateOptions(previous: RecordedInputs | undefined): pulumi.CustomResourceOptions {
+export function format1ClusterStateOptions(previous: Recorded | undefined): pulumi.CustomResourceOptions {
     return previous !== undefined && previous.marker !== CLUSTER_STATE_LAYOUT
         ? { ignoreChanges: ["", "metadata"] }
         : {};
@@ -35,7 +34,8 @@ export function format1ClusterStateOptions(previous: RecordedInputs | undefined)
  * The size of an existing PVC template. A format 1 stack has no Stash that remembers the size, so the Stash starts from
  * the previous `storageSize`. A Stash that already exists keeps its first value. Undefined for a new stack.
  */
-export const format1PvcTemplateSize = (previous: RecordedInputs | undefined): unknown => previous?.storageSize;
+export const format1PvcTemplateSize = (previous: Recorded | undefined): string | undefined =>
+    previous?.storageSize as string | undefined;
 
 /** Why a format 1 stack cannot resize its volumes yet; undefined for format 2. `layout` is the recorded `claims` input. */
 export function format1ResizeRefusal(layout: unknown, from: unknown, to: unknown): string | undefined {

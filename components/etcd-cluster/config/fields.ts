@@ -1,18 +1,43 @@
 /** Validates an object argument field by field, and reports each problem under the field's full path. */
 import { isOutputOrPromise } from "../util/unresolved";
-import type { Rule } from "./spelling/respell";
-import { isRecord, RESOURCE_NAMES } from "./checks";
+import { isOneOf, isRecord } from "./checks";
 import { HIDDEN, type Problem } from "./problem";
+import { fieldsOf, type Rule } from "./spelling/respell";
 import { closest, didYouMean } from "./suggestions";
 
 interface Field extends Rule {
     allowed: string;
     required?: true;
+    fields?: Fields;
     /** A better message than `allowed` for some invalid values. */
     fix?: (value: unknown) => string | undefined;
 }
 
-export type Fields = Record<string, Field>;
+/** With the type of the object, a field without an entry is a type error. */
+export type Fields<T = Record<string, unknown>> = Record<keyof T, Field>;
+
+export const oneOf = (choices: Record<string, string>): Field => ({
+    check: isOneOf(Object.values(choices)),
+    allowed: Object.values(choices).join(", "),
+});
+
+/** A field that has fields of its own. */
+export const nested = (allowed: string, fields: Fields): Field => ({
+    check: isRecord,
+    spelling: fieldsOf(fields),
+    allowed,
+    fields,
+});
+
+/** A problem for each rule that applies: fields that are valid alone but conflict with each other. */
+export const fieldConflicts = (
+    path: string,
+    value: Record<string, unknown>,
+    rules: [applies: boolean, field: string, fix: string][],
+): Problem[] =>
+    rules
+        .filter(([applies]) => applies)
+        .map(([, field, fix]) => ({ key: `${path}.${field}`, value: value[field], fix }));
 
 /** Outputs pass. `hint` is appended to the error for an unknown field. */
 export function fieldProblems(path: string, value: Record<string, unknown>, fields: Fields, hint = ""): Problem[] {
@@ -29,6 +54,9 @@ export function fieldProblems(path: string, value: Record<string, unknown>, fiel
                 ...(fix === undefined ? { allowed: field.allowed } : { fix }),
             };
         }),
+        ...Object.entries(fields).flatMap(([key, { fields: inner }]) =>
+            inner && isRecord(value[key]) ? fieldProblems(`${path}.${key}`, value[key], inner, hint) : [],
+        ),
     ];
 }
 
@@ -46,13 +74,4 @@ export function unknownFields(path: string, value: unknown, names: string[], hin
             value: HIDDEN,
             fix: `There is no such key${didYouMean(closest(key, names))} ${accepted}${hint}`,
         }));
-}
-
-/** The unknown fields in requests and limits. */
-export function unknownResources(path: string, value: unknown): Problem[] {
-    const lists = ["requests", "limits"];
-    return [
-        ...unknownFields(path, value, lists),
-        ...lists.flatMap((list) => unknownFields(`${path}.${list}`, isRecord(value) && value[list], RESOURCE_NAMES)),
-    ];
 }

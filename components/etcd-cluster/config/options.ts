@@ -1,31 +1,62 @@
-/** The arguments with all defaults applied. Manifests are built from these options. */
-import type { EtcdClusterArgs } from "../args";
-import type { Plain } from "../util/unresolved";
-import { EACH_SETTING, type SettingsTable } from "../features";
-import type { AnySetting, Key, PlainArgs } from "./setting";
-
-type Known = Key & keyof SettingsTable;
-
-type Option<K extends Known> = SettingsTable[K] extends { option: (args: PlainArgs) => infer Value }
-    ? Value
-    : SettingsTable[K] extends { defaultText: string }
-      ? Plain<EtcdClusterArgs[K]>
-      : NonNullable<Plain<EtcdClusterArgs[K]>>;
-
 /**
- * Excludes secrets. An option is undefined only if it has no default or Kubernetes chooses it.
- *
- * The types are those of the resolved values. Unless its setting is `plain`, an option may still be an Output, so compute with it
- * only inside `resolved` (outputs.ts). It is safe to pass it to a resource, and to test whether it is set.
+ * Options are the arguments with their defaults applied. Most of them may be Outputs, so their type does not show them: the only
+ * ways to reach one are the functions here. A part of a manifest is then unknown, secret or dependent on another resource
+ * only if an option that it names is. That matters: the engine replaces a resource whose immutable field is unknown.
  */
-export type EtcdOptions = { [K in Known as SettingsTable[K] extends { secret: true } ? never : K]: Option<K> };
+import type * as pulumi from "@pulumi/pulumi";
 
-/** The settings that have an option. */
-export const OPTIONS = EACH_SETTING.filter(([, { secret }]) => !secret);
+import type { EtcdClusterArgs } from "../args";
+import type { SettingsTable } from "../features";
+import { derive, type Plain } from "../util/unresolved";
+import type { Key, PlainArgs } from "./setting";
 
-export const optionOf = (key: Key, setting: AnySetting, args: PlainArgs): unknown =>
-    setting.default === undefined && setting.option ? setting.option(args) : (args[key] ?? setting.default);
+type KeysWith<Trait> = { [K in Key]: SettingsTable[K] extends Trait ? K : never }[Key];
 
-/** Applies the defaults. The arguments must be valid. */
-export const resolve = (args: PlainArgs): EtcdOptions =>
-    Object.fromEntries(OPTIONS.map(([key, setting]) => [key, optionOf(key, setting, args)])) as EtcdOptions;
+type Option<K extends Key> = SettingsTable[K] extends { option: (args: EtcdClusterArgs) => infer Value }
+    ? Plain<Value>
+    : SettingsTable[K] extends { default: unknown } | { fallback: unknown }
+      ? NonNullable<PlainArgs[K]>
+      : PlainArgs[K];
+
+/** Secrets have no option. */
+export type OptionKey = Exclude<Key, KeysWith<{ secret: true }>>;
+
+/** What is known at once about the objects that may contain Outputs. */
+type Layouts = {
+    [K in KeysWith<{ layout: object }>]: SettingsTable[K] extends { layout: { facts: (args: never) => infer Facts } }
+        ? Facts
+        : never;
+};
+
+/** The options that cannot be Outputs, and those named in `K`, which have been resolved. */
+export type Options<K extends OptionKey = never> = { [P in KeysWith<{ plain: string }> | K]: Option<P> } & {
+    layout: Layouts;
+};
+
+/** `Options` for a list of keys. */
+export type OptionsIn<Keys extends readonly OptionKey[]> = Options<Keys[number]>;
+
+/** All options, as they are if no argument is an Output. */
+export type EtcdOptions = Options<OptionKey>;
+
+/** An option as it is, to pass it on to a resource. Validation refuses an Output that yields undefined. */
+export const input = <K extends OptionKey>(
+    options: Options,
+    key: K,
+): Option<K> | pulumi.Output<NonNullable<Option<K>>> => (options as Record<string, unknown>)[key] as Option<K>;
+
+/** Whether an option without a default is set. An Output counts as set. */
+export const isSet = (options: Options, key: OptionKey): boolean => input(options, key) !== undefined;
+
+/** Calls `build` once the options in `keys` have their values. The result is an Output only if one of them is. */
+export function resolved<K extends OptionKey, T>(
+    options: Options,
+    keys: readonly K[],
+    build: (options: Options<NoInfer<K>>) => T,
+): T | pulumi.Output<T> {
+    return derive(inputsOf(options, keys), (values) => build({ ...options, ...values } as Options<K>));
+}
+
+/** Several of them, by key. */
+export const inputsOf = (options: Options, keys: readonly OptionKey[]): Record<string, unknown> =>
+    Object.fromEntries(keys.map((key) => [key, input(options, key)]));

@@ -1,9 +1,11 @@
-/** The type of an entry in the settings table, and texts that several entries share. */
+/** The type of an entry in a feature's settings table, and parts that several entries share. */
 import type { EtcdClusterArgs } from "../args";
 import type { Plain } from "../util/unresolved";
-import type { Rule } from "./spelling/respell";
-import type { Check } from "./checks";
+import { isAnnotations, isBoolean, isLabels, isRecord, type Check } from "./checks";
 import type { Problem } from "./problem";
+import { annotations, labels } from "./spelling/maps";
+import type { Rule } from "./spelling/respell";
+import type { Spelling } from "./spelling/scalars";
 
 export type Key = keyof EtcdClusterArgs;
 
@@ -29,8 +31,8 @@ type KindOf<V> = [V] extends [boolean]
 interface Layout {
     /** The paths that cannot be Outputs, each with a reason like that of `plain`. `*` stands for any field or item. */
     plain: Record<string, string>;
-    /** The option while Outputs are unresolved. It must not compute with them, and may leave their fields out. */
-    option: (args: PlainArgs) => unknown;
+    /** Computes `options.layout.KEY` from those paths, and from which fields are set. */
+    facts: (args: EtcdClusterArgs) => unknown;
 }
 
 /** A constant default, which Pulumi.yaml declares too. */
@@ -43,8 +45,8 @@ interface Derived {
     default?: undefined;
     /** Describes the default in Markdown. */
     defaultText: string;
-    /** Computes the value in `EtcdOptions`. Without it, the argument is passed through. */
-    option?: (args: PlainArgs) => unknown;
+    /** Computes the option, with `derive` for an argument that may be an Output. Without it, the argument is passed through. */
+    option?: (args: EtcdClusterArgs) => unknown;
     /** The value that means "not set" in Pulumi.yaml. Needed for an integer where 0 is valid, and for a list of objects. */
     unset?: number | object;
 }
@@ -63,12 +65,14 @@ interface Common<K extends Key> extends Rule {
     example?: Record<string, string>;
     /** Completes the sentence "A change ...". */
     change: string;
-    /** Makes the setting immutable (see guards/immutable.ts), and says why and what to do instead. */
+    /** Makes the setting immutable (see validation/changes.ts), and says why and what to do instead. */
     refusal?: string;
+    /** The option of an omitted argument, if Pulumi.yaml cannot declare it as `default`. */
+    fallback?: Value<K>;
     /** Refuses Outputs, and completes the sentence "It must be a plain value, because it ...". */
     plain?: string;
     layout?: Layout;
-    /** Hidden in messages and left out of `EtcdOptions`. */
+    /** Hidden in messages and left out of the options. */
     secret?: true;
     /** Never normalized. This holds for secrets too. */
     verbatim?: true;
@@ -81,18 +85,29 @@ export type Settings = { [K in Key]-?: Setting<K> };
 
 export type AnySetting = Settings[Key];
 
-/** `check` and `problems` for an object that is validated field by field. */
-export const checkedByField = (problems: (value: unknown) => Problem[]) => ({
-    check: (value: unknown) => problems(value).length === 0,
-    problems,
-});
+export const BOOLEAN = { kind: "boolean", check: isBoolean, allowed: "true or false" } as const;
 
-/** Shared texts for `allowed`. */
-export const LABELS = "a map of label names to label values";
-export const ANNOTATIONS =
-    "a map of annotation names to strings of up to 16Ki each and 255Ki in total, without the reserved prefix etcd-cluster/";
-export const QUANTITIES =
-    "requests and limits, each a map of cpu, memory or ephemeral-storage to positive quantities, with a memory limit of at least 128Mi";
+const MAP = { kind: "object", defaultText: "none", fallback: {} } as const;
+export const LABELS = { ...MAP, check: isLabels, spelling: labels, allowed: "a map of label names to label values" };
+export const ANNOTATIONS = {
+    ...MAP,
+    check: isAnnotations,
+    spelling: annotations,
+    allowed:
+        "a map of annotation names to strings of up to 16Ki each and 255Ki in total, without the reserved prefix etcd-cluster/",
+};
+
+/** An object that is validated field by field. `find` gets only objects. */
+export function objectSetting(
+    key: Key,
+    allowed: string,
+    spelling: Spelling,
+    find: (value: Record<string, unknown>) => Problem[],
+) {
+    const problems = (value: unknown): Problem[] => (isRecord(value) ? find(value) : [{ key, value, allowed }]);
+    const check: Check = (value) => problems(value).length === 0;
+    return { kind: "object", allowed, spelling, check, problems, defaultText: "none" } as const;
+}
 
 /** Shared texts for `change`. */
 export const RESTARTS = "restarts one member at a time";

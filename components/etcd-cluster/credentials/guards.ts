@@ -2,18 +2,20 @@
  * Guards a move of the root password between the generated one, `rootPassword` and `rootPasswordSecret`. A move must keep the
  * password: running members watch only their own Secret, so none would apply a rotation that starts in another.
  */
-import { namesOf } from "../names";
+import * as pulumi from "@pulumi/pulumi";
 
-/** The component's recorded inputs. */
-type Inputs = Record<string, unknown>;
+import type { Guard, Recorded } from "../config/guard";
+import { inputsOf } from "../config/options";
+import { namesOf } from "../names";
+import { isValidRotation } from "./password-rotation";
 
 const GUIDE = "See docs/tls-and-secrets.md, 'Move the root password'.";
 
-export const movesPassword = (before: Inputs, after: Inputs): boolean =>
+const movesPassword = (before: Recorded, after: Recorded): boolean =>
     before.rootPasswordSecret !== after.rootPasswordSecret;
 
 /** One message if the move is refused, otherwise none. After a failed update, a generated password may still be in the state. */
-export function moveRefusals(before: Inputs, after: Inputs, succeeded: boolean): string[] {
+function moveRefusals(before: Recorded, after: Recorded, succeeded: boolean): string[] {
     if (!movesPassword(before, after)) {
         return [];
     }
@@ -36,7 +38,24 @@ export function moveRefusals(before: Inputs, after: Inputs, succeeded: boolean):
 }
 
 /** The program cannot read the user's Secret, so only the rollout finds out whether the password is right. */
-export const moveWarning = (before: Inputs, after: Inputs): string | undefined =>
+const moveWarning = (before: Recorded, after: Recorded): string | undefined =>
     movesPassword(before, after)
         ? `the root password moves to ${after.rootPasswordSecret === undefined ? "rootPassword" : `Secret ${String(after.rootPasswordSecret)}`}, which must hold the current password. If it does not, the rollout restarts no member and fails. ${GUIDE}`
         : undefined;
+
+export const PASSWORD_GUARD: Guard = {
+    record: (options, { rootPassword, previousRootPassword }) => ({
+        rootPassword: rootPassword && pulumi.secret(rootPassword),
+        previousRootPassword: previousRootPassword && pulumi.secret(previousRootPassword),
+        // login-tokens.ts warns about a change of the token type.
+        ...inputsOf(options, ["rootPasswordSecret", "authTokenType"]),
+    }),
+    permits: ({ before, after, outputs }) => {
+        const keepsPassword = after.rootPassword !== undefined && after.rootPassword === outputs.rootPassword;
+        return keepsPassword || movesPassword(before, after) || isValidRotation(before, after, outputs.rootPassword)
+            ? ["rootPassword"]
+            : [];
+    },
+    refusals: ({ before, after, succeeded }) => moveRefusals(before, after, succeeded),
+    warnings: ({ before, after }) => [moveWarning(before, after)],
+};

@@ -8,8 +8,10 @@ import * as random from "@pulumi/random";
 import { createHmac } from "crypto";
 
 import type { EtcdClusterArgs } from "../args";
+import { input } from "../config/options";
 import { jwtKeyName } from "../names";
 import type { Context } from "../shared/context";
+import { PERMANENT } from "../shared/protection";
 
 export interface Credentials {
     /** Undefined if the user supplies the password in `rootPasswordSecret`. */
@@ -28,15 +30,17 @@ const GENERATOR_INPUTS = ["length", "special", "overrideSpecial", "lower", "uppe
 export function registerCredentials({ name, options, parent }: Context, args: EtcdClusterArgs): Credentials {
     const { jwtKeyGeneration } = options;
     const opts = { parent, ignoreChanges: GENERATOR_INPUTS };
+    const permanent = { ...opts, ...PERMANENT };
     const jwtKey = new random.RandomPassword(jwtKeyName(name, jwtKeyGeneration), { length: 64, special: false }, opts)
         .result;
-    const rootPassword = rootPasswordOf(name, args, opts);
+    const rootPassword = rootPasswordOf(name, args, permanent);
     const { previousRootPassword } = args;
     const previous = previousRootPassword === undefined ? undefined : pulumi.secret(previousRootPassword);
     warnIfUnchanged(name, previous, rootPassword, parent);
-    const initialClusterToken = options.initialClusterToken
-        ? pulumi.output(options.initialClusterToken)
-        : new random.RandomString(`${name}-cluster-token`, { length: 32, special: false }, opts).result;
+    const givenToken = input(options, "initialClusterToken");
+    const initialClusterToken = givenToken
+        ? pulumi.output(givenToken)
+        : new random.RandomString(`${name}-cluster-token`, { length: 32, special: false }, permanent).result;
     return {
         rootPassword: rootPassword && pulumi.secret(rootPassword),
         previousRootPassword: previous,

@@ -5,33 +5,29 @@
 import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 
-import { EtcdAuthTokenType } from "../args";
-import type { EtcdOptions } from "../config/options";
-import { resolved } from "../config/outputs";
-import { DEFAULT_TOKEN_TTL } from "./settings";
 import { secondsIn } from "../config/checks";
-import type { Context } from "../shared/context";
-import type { History } from "../shared/history";
+import { input, resolved, type Options } from "../config/options";
 import { JWT_KEY_FILE } from "../pods/volumes";
+import type { Context } from "../shared/context";
+import { remember } from "../shared/remember";
 import { derive } from "../util/unresolved";
+import { EtcdAuthTokenType } from "./args";
+import { DEFAULT_TOKEN_TTL } from "./settings";
 
 /** The default of a new stack. docs/clients.md gives the reasons. */
 export const NEW_TOKEN_TYPE = EtcdAuthTokenType.Simple;
 
-export function registerTokenType(
-    { name, options, parent }: Context,
-    history: Promise<History>,
-): pulumi.Output<EtcdAuthTokenType> {
+export function registerTokenType(context: Context): pulumi.Output<EtcdAuthTokenType> {
+    const { options, parent, history } = context;
     const type = history.then(({ isNew, previousInputs }) => {
         // Members that join another cluster must have its token type, and the Bitnami chart uses JWTs.
-        const input = isNew
-            ? resolved(options, ({ joinExisting }) =>
+        const first = isNew
+            ? resolved(options, ["joinExisting"], ({ joinExisting }) =>
                   joinExisting.length === 0 ? NEW_TOKEN_TYPE : EtcdAuthTokenType.Jwt,
               )
             : EtcdAuthTokenType.Jwt;
-        const stash = new pulumi.Stash(`${name}-token-type`, { input }, { parent, ignoreChanges: ["input"] });
         return pulumi
-            .all([stash.output as pulumi.Output<EtcdAuthTokenType>, options.authTokenType])
+            .all([remember(context, "token-type", first), input(options, "authTokenType")])
             .apply(([fallback, chosen]) => {
                 const desired = chosen ?? fallback;
                 if (previousInputs && (previousInputs.authTokenType ?? fallback) !== desired) {
@@ -49,7 +45,7 @@ const changeWarning = (type: EtcdAuthTokenType): string =>
 
 /** etcd reads the lifetime of a JWT from the first variable, and that of a simple token from the second. */
 export function tokenVariables(
-    { authTokenTtl }: EtcdOptions,
+    { authTokenTtl }: Options<"authTokenTtl">,
     tokenType: pulumi.Input<EtcdAuthTokenType>,
 ): k8s.types.input.core.v1.EnvVar[] {
     const variable = (name: string, valueOf: (type: EtcdAuthTokenType, seconds: number) => string) => ({

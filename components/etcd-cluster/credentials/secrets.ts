@@ -1,16 +1,19 @@
 /** The Secrets with the root password and the key that signs auth tokens. Each key becomes a file in the pods. */
-import type * as k8s from "@pulumi/kubernetes";
+import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 
-import type { EtcdOptions } from "../config/options";
-import { PASSWORD_KEY, PREVIOUS_KEY } from "./settings";
-import { jwtKeyName, namesOf } from "../names";
+import type { Options } from "../config/options";
+import { jwtKeyName, namesOf, PASSWORD_KEY } from "../names";
+import type { Context } from "../shared/context";
+import { PERMANENT } from "../shared/protection";
 import { secret } from "../shared/secret";
+import type { Credentials } from ".";
+import { PREVIOUS_KEY } from "./settings";
 
 const JWT_KEY = "jwt-key";
 
 export function rootPasswordSecret(
-    options: EtcdOptions,
+    options: Options,
     password: pulumi.Input<string>,
     previous?: pulumi.Input<string>,
 ): k8s.core.v1.SecretArgs {
@@ -20,6 +23,17 @@ export function rootPasswordSecret(
     });
 }
 
-export function jwtKeySecret(options: EtcdOptions, key: pulumi.Input<string>): k8s.core.v1.SecretArgs {
+export function jwtKeySecret(options: Options, key: pulumi.Input<string>): k8s.core.v1.SecretArgs {
     return secret(options, jwtKeyName(options.name, options.jwtKeyGeneration), { [JWT_KEY]: key });
+}
+
+export function registerRootPasswordSecret(
+    { name, options, parent }: Context,
+    { rootPassword, previousRootPassword }: Credentials,
+): pulumi.Resource[] {
+    if (!rootPassword) {
+        return [];
+    }
+    const secret = rootPasswordSecret(options, rootPassword, previousRootPassword);
+    return [new k8s.core.v1.Secret(`${name}-root-password`, secret, { parent, ...PERMANENT })];
 }

@@ -1,32 +1,27 @@
 /** Authentication, the root password, login tokens and the cluster token. */
-import { EtcdAuthTokenType } from "../args";
+import { isInteger, isObjectName, isOneOf, isText, secondsIn } from "../config/checks";
+import { BOOLEAN, REFUSED, RESTARTS, type Settings } from "../config/setting";
 import { duration } from "../config/spelling/durations";
-import {
-    isBoolean,
-    isInteger,
-    isObjectName,
-    isOneOf,
-    isPassword,
-    isSecretKey,
-    isText,
-    secondsIn,
-} from "../config/checks";
-import { REFUSED, RESTARTS, type Settings } from "../config/setting";
+import { PASSWORD_KEY } from "../names";
+import { EtcdAuthTokenType } from "./args";
 
 /** etcd's limit. An existing password may be longer, because older versions ignored the excess. */
 const PASSWORDS = "8 to 72 printable ASCII characters";
 
-export const PASSWORD_KEY = "password";
 /** Holds the old password during a rotation. */
 export const PREVIOUS_KEY = "previous";
 
 export const DEFAULT_TOKEN_TTL: Record<EtcdAuthTokenType, string> = { simple: "24h", jwt: "10m" };
 
+/** Shell metacharacters are safe here because the password is passed in a file. */
+const isPassword = isText(/^[\x20-\x7e]{8,72}$/);
+
+/** A key of a Secret. */
+const isSecretKey = isText(/^(?!\.\.|\.$)[-._a-zA-Z0-9]+$/, 253);
+
 export const CREDENTIALS = {
     auth: {
-        kind: "boolean",
-        check: isBoolean,
-        allowed: "true or false",
+        ...BOOLEAN,
         default: true,
         description:
             "Whether clients must log in. See [Turn authentication off](docs/clients.md#turn-authentication-off)",

@@ -4,6 +4,8 @@
  * restarted.
  */
 import { format1DowngradeRefusal } from "../compat/format-1";
+import type { Guard } from "../config/guard";
+import { input, resolved } from "../config/options";
 
 /** Versions from the component's inputs and outputs. Older stacks did not record them. */
 export interface Versions {
@@ -66,3 +68,19 @@ function minorIndex(version: unknown): number | undefined {
     const match = typeof version === "string" ? /^v?(\d+)\.(\d+)\./.exec(version) : null;
     return match ? Number(match[1]) * 1000 + Number(match[2]) : undefined;
 }
+
+export const VERSION_GUARD: Guard = {
+    record: (options) => ({
+        version: input(options, "version"),
+        allowDowngrade: resolved(options, ["allowDowngrade"], ({ allowDowngrade }) => allowDowngrade || undefined),
+    }),
+    refusals: ({ before, after, outputs }) =>
+        versionRefusals({
+            running: outputs.version,
+            attempted: before.version,
+            desired: after.version,
+            allowDowngrade: after.allowDowngrade,
+            allowedDowngrade: before.allowDowngrade,
+            knownDowngrade: before.knownDowngrade,
+        }),
+};

@@ -1,13 +1,12 @@
 /** The etcd version and the container images. */
+import type * as pulumi from "@pulumi/pulumi";
+
+import type { EtcdClusterArgs } from "../args";
+import { isImage, isOneOf, type Check } from "../config/checks";
+import { BOOLEAN, RESTARTS, type Settings } from "../config/setting";
 import { address, lowerCase } from "../config/spelling/scalars";
-import { isBoolean, isImage, isOneOf, isRegistry } from "../config/checks";
-import {
-    isSupportedVersion,
-    SUPPORTED_VERSIONS_SHORT,
-    SUPPORTED_VERSIONS,
-    versionOfImage,
-} from "./supported-versions";
-import { RESTARTS, type PlainArgs, type Settings } from "../config/setting";
+import { derive } from "../util/unresolved";
+import { isSupportedVersion, SUPPORTED_VERSIONS, SUPPORTED_VERSIONS_SHORT, versionOfImage } from "./supported-versions";
 
 /** The defaults are the versions that the tests use. */
 const VERSION = "3.6.16";
@@ -16,11 +15,22 @@ const TOOLBOX = "docker.io/library/busybox:1.37.0-musl";
 const KUBECTL = "registry.k8s.io/kubectl:v1.34.4";
 
 /** Prefixes a default image with `imageRegistry`. Not applied to images that the user sets. */
-export const mirrored = ({ imageRegistry }: Pick<PlainArgs, "imageRegistry">, image: string) =>
-    imageRegistry === undefined ? image : `${imageRegistry}/${image}`;
+export const mirrored = ({ imageRegistry }: EtcdClusterArgs, image: pulumi.Input<string>): pulumi.Input<string> =>
+    derive({ imageRegistry, image }, (plain) =>
+        plain.imageRegistry === undefined ? plain.image : `${plain.imageRegistry}/${plain.image}`,
+    );
 
-const versionOf = (args: PlainArgs): string =>
-    (args.version ?? (args.image === undefined ? undefined : versionOfImage(args.image)) ?? VERSION).replace(/^v/, "");
+const versionOf = ({ version, image }: EtcdClusterArgs): pulumi.Input<string> =>
+    version === undefined
+        ? derive(image, (given) => (given && versionOfImage(given)) ?? VERSION)
+        : derive(version, (given) => given.replace(/^v/, ""));
+
+/** A registry host with an optional path and no tag. */
+const isRegistry: Check = (value) =>
+    typeof value === "string" &&
+    value.length <= 200 &&
+    isImage(value) &&
+    !/@|:[^:/]*[A-Za-z_.-][^/]*$|\/[^/]*:/.test(value);
 
 export const IMAGES = {
     version: {
@@ -34,18 +44,14 @@ export const IMAGES = {
         change: `${RESTARTS}; skipping a minor version is refused, and so is a minor downgrade without \`allowDowngrade\``,
     },
     allowVulnerableVersion: {
-        kind: "boolean",
-        check: isBoolean,
-        allowed: "true or false",
+        ...BOOLEAN,
         default: false,
         description:
             "Allow a `version` with [known vulnerabilities](SECURITY.md#etcd-versions-with-known-vulnerabilities). Not needed to upgrade from such a version",
         change: "has no effect by itself",
     },
     allowDowngrade: {
-        kind: "boolean",
-        check: isBoolean,
-        allowed: "true or false",
+        ...BOOLEAN,
         default: false,
         description:
             "Allow a [downgrade by one minor version](docs/operations.md#downgrade-etcd): 3.7 to 3.6, or 3.6 to 3.5. Unset it afterwards",
@@ -56,7 +62,12 @@ export const IMAGES = {
         check: isImage,
         allowed: `an image reference such as ${REPOSITORY}:v${VERSION}`,
         defaultText: `\`${REPOSITORY}:v<version>\``,
-        option: (args) => args.image ?? mirrored(args, `${REPOSITORY}:v${versionOf(args)}`),
+        option: (args) =>
+            args.image ??
+            mirrored(
+                args,
+                derive(versionOf(args), (version) => `${REPOSITORY}:v${version}`),
+            ),
         description: "Image with `etcd` and `etcdctl` on its PATH. It needs no shell",
         change: RESTARTS,
     },

@@ -6,8 +6,9 @@
 import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 
+import { input } from "../config/options";
 import type { Context } from "../shared/context";
-import type { History } from "../shared/history";
+import { remember } from "../shared/remember";
 
 export interface Permit {
     /** The permitted UIDs, separated by spaces. Undefined if the provider reports no UID, as when it only renders YAML. */
@@ -16,26 +17,22 @@ export interface Permit {
     current: pulumi.Output<string | undefined>;
 }
 
-export function registerBootstrapPermit(
-    { name, options, parent }: Context,
-    clusterState: Promise<k8s.core.v1.ConfigMap>,
-    history: Promise<History>,
-): Permit {
-    const remember = <T>(role: string, input: pulumi.Input<T>): pulumi.Output<T> =>
-        new pulumi.Stash(`${name}-${role}`, { input }, { parent, ignoreChanges: ["input"] }).output as pulumi.Output<T>;
+export function registerBootstrapPermit(context: Context, clusterState: Promise<k8s.core.v1.ConfigMap>): Permit {
     // A stack of an earlier format may have lost its first ConfigMap already. This is recorded separately and at once, because
     // a new stack no longer counts as new if its first update fails before the ConfigMap exists.
     const isFirst = remember(
+        context,
         "knows-first-state",
-        history.then(({ isNew }) => isNew),
+        context.history.then(({ isNew }) => isNew),
     );
     const uid = pulumi.output(clusterState).apply(({ metadata }) => metadata.uid as pulumi.Output<string | undefined>);
     const first = remember(
+        context,
         "first-state",
         pulumi.all([isFirst, uid]).apply(([known, current]) => (known ? (current ?? "") : "none")),
     );
     const permitted = pulumi
-        .all([first, options.confirmEmptyCluster])
+        .all([first, input(context.options, "confirmEmptyCluster")])
         .apply(([original, confirmed]) => (original === "" ? undefined : [original, confirmed].join(" ").trim()));
     return { permitted, current: uid };
 }

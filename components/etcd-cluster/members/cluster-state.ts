@@ -5,22 +5,28 @@
  */
 import * as k8s from "@pulumi/kubernetes";
 
-import { format1ClusterStateOptions, type RecordedInputs } from "../compat/format-1";
-import type { EtcdOptions } from "../config/options";
+import { format1ClusterStateOptions } from "../compat/format-1";
+import type { Options } from "../config/options";
 import { namesOf } from "../names";
 import type { Context } from "../shared/context";
 import { metadata, WRITTEN_BY_PODS } from "../shared/metadata";
+import { PERMANENT } from "../shared/protection";
 
-export function clusterStateConfigMap(options: EtcdOptions): k8s.core.v1.ConfigMapArgs {
+export function clusterStateConfigMap(options: Options): k8s.core.v1.ConfigMapArgs {
     return { metadata: metadata(options, namesOf(options.name).clusterState) };
 }
 
-export function registerClusterState(
-    { name, options, parent }: Context,
-    previousInputs: Promise<RecordedInputs | undefined>,
-): Promise<k8s.core.v1.ConfigMap> {
-    return previousInputs.then((previous) => {
-        const opts = { parent, ...WRITTEN_BY_PODS, ...format1ClusterStateOptions(previous) };
-        return new k8s.core.v1.ConfigMap(`${name}-formation`, clusterStateConfigMap(options), opts);
-    });
+export async function registerClusterState({
+    name,
+    options,
+    parent,
+    history,
+}: Context): Promise<k8s.core.v1.ConfigMap> {
+    const opts = {
+        parent,
+        ...PERMANENT,
+        ...WRITTEN_BY_PODS,
+        ...format1ClusterStateOptions((await history).previousInputs),
+    };
+    return new k8s.core.v1.ConfigMap(namesOf(name).clusterState, clusterStateConfigMap(options), opts);
 }

@@ -5,11 +5,11 @@
  */
 import type * as k8s from "@pulumi/kubernetes";
 
+import type { Options } from "../config/options";
 import { labelsOf, namesOf } from "../names";
-import type { EtcdOptions } from "../config/options";
 import { metadata } from "../shared/metadata";
 
-export function disruptionBudget(options: EtcdOptions): k8s.policy.v1.PodDisruptionBudgetArgs {
+export function disruptionBudget(options: Options): k8s.policy.v1.PodDisruptionBudgetArgs {
     const budget = options.replicas === 1 ? { maxUnavailable: 1 } : { minAvailable: "51%" };
     return {
         metadata: metadata(options, namesOf(options.name).disruptionBudget),

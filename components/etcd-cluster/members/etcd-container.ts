@@ -2,15 +2,15 @@
 import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 
-import type { EtcdAuthTokenType } from "../args";
+import type { OptionsIn } from "../config/options";
+import type { EtcdAuthTokenType } from "../credentials/args";
+import { NEW_TOKEN_TYPE } from "../credentials/login-tokens";
 import { CLIENT_PORT, CONTAINER, METRICS_PORT, PEER_PORT } from "../names";
-import type { EtcdOptions } from "../config/options";
-import { goMemoryLimit, sizedFlags } from "../server/sizing";
-import { revisionsIn } from "../config/checks";
-import { etcdVariables } from "../server/corruption-checks";
-import { NEW_TOKEN_TYPE, tokenVariables } from "../credentials/login-tokens";
-import { RESTRICTED, scriptCommand, scriptEnvironment } from "../pods/pod";
+import { RESTRICTED, SCRIPT_KEYS, scriptCommand, scriptEnvironment } from "../pods/pod";
 import { etcdMounts } from "../pods/volumes";
+import { SERVER_KEYS, serverVariables } from "../server/variables";
+
+export const CONTAINER_KEYS = [...SCRIPT_KEYS, ...SERVER_KEYS, "image", "imagePullPolicy"] as const;
 
 /**
  * A member is ready when the scripts have verified a login and etcd's /readyz passes. Liveness never needs a quorum,
@@ -18,7 +18,7 @@ import { etcdMounts } from "../pods/volumes";
  * the container.
  */
 export function etcdContainer(
-    options: EtcdOptions,
+    options: OptionsIn<typeof CONTAINER_KEYS>,
     initialClusterToken: pulumi.Input<string>,
     tokenType: pulumi.Input<EtcdAuthTokenType> = NEW_TOKEN_TYPE,
 ): k8s.types.input.core.v1.Container {
@@ -34,13 +34,7 @@ export function etcdContainer(
                 name: "MEMORY_LIMIT_MIB",
                 valueFrom: { resourceFieldRef: { resource: "limits.memory", divisor: "1Mi" } },
             },
-            // etcd reads each ETCD_ variable as the flag of the same name.
-            { name: "ETCD_QUOTA_BACKEND_BYTES", value: String(options.quotaBackendBytes) },
-            ...compaction(options),
-            ...tokenVariables(options, tokenType),
-            ...(options.enableV2 ? [{ name: "ETCD_ENABLE_V2", value: "true" }] : []),
-            ...etcdVariables({ version: options.version, etcdFlags: sizedFlags(options) }),
-            { name: "GOMEMLIMIT", value: goMemoryLimit(options) },
+            ...serverVariables(options, tokenType),
         ],
         ports: [
             { name: "client", containerPort: CLIENT_PORT },
@@ -74,15 +68,4 @@ export function etcdContainer(
             terminationGracePeriodSeconds: 60,
         },
     };
-}
-
-/** Without these variables, etcd keeps every revision forever. */
-function compaction({ autoCompaction }: EtcdOptions): k8s.types.input.core.v1.EnvVar[] {
-    const revisions = revisionsIn(autoCompaction);
-    return autoCompaction === "off"
-        ? []
-        : [
-              { name: "ETCD_AUTO_COMPACTION_MODE", value: revisions ? "revision" : "periodic" },
-              { name: "ETCD_AUTO_COMPACTION_RETENTION", value: revisions ?? autoCompaction },
-          ];
 }

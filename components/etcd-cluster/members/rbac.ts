@@ -1,11 +1,11 @@
 import type * as pulumi from "@pulumi/pulumi";
 
-import type { EtcdOptions } from "../config/options";
+import type { Options } from "../config/options";
 import { namesOf } from "../names";
-import { access, allPvcNames, pvcVerbsFor, desiredStateRules, type Access } from "../shared/rbac";
+import { access, allPvcNames, desiredStateRules, pvcVerbsFor, type Access } from "../shared/rbac";
 
 /** Members read the desired state and their PVCs, and write to the cluster-state ConfigMap. */
-export function memberAccess(options: EtcdOptions, pvcVerbs: pulumi.Input<string[]> = pvcVerbsFor(undefined)): Access {
+export function memberAccess(options: Options, pvcVerbs: pulumi.Input<string[]> = pvcVerbsFor(undefined)): Access {
     const { clusterState, serviceAccount } = namesOf(options.name);
     return access(options, serviceAccount, [
         ...desiredStateRules(options),

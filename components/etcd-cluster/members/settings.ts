@@ -1,15 +1,12 @@
 /** Member count, name, resources and placement. */
-import { EtcdAffinity } from "../args";
-import { withDefaultResources, type Resources } from "../pods/resources";
-import { resources } from "../config/spelling/maps";
-import { isDnsLabel, isInteger, isOneOf, isResources, isServiceName, isText } from "../config/checks";
+import { isDnsLabel, isInteger, isOneOf, isServiceName, isText } from "../config/checks";
+import { REFUSED, RESTARTS, type Settings } from "../config/setting";
+import { DEFAULT_NAMESPACE, MAX_REPLICAS } from "../names";
+import { EtcdAffinity } from "../pods/args";
+import { resourcesSetting, withDefaultResources, type Resources } from "../pods/resources";
 import { formatMi, memoryForTinyKeys } from "../storage/database-quota";
-import { unknownResources } from "../config/fields";
-import { QUANTITIES, REFUSED, RESTARTS, type PlainArgs, type Settings } from "../config/setting";
 import { quotaOf } from "../storage/settings";
-
-/** etcd recommends at most seven members. Nine leaves room for replacing some. */
-export const MAX_REPLICAS = 9;
+import { derive } from "../util/unresolved";
 
 const REPLICAS = 3;
 
@@ -20,8 +17,8 @@ const INITIAL_CLUSTER_SIZE = 3;
 const NAME_LIMIT = 52;
 
 /** The requests fit a laptop. The limit follows the quota, and is never below 1Gi. */
-function defaultResources(args: PlainArgs): Resources {
-    const needed = memoryForTinyKeys(quotaOf(args));
+function defaultResources(quota: number): Resources {
+    const needed = memoryForTinyKeys(quota);
     return {
         requests: { cpu: "100m", memory: "256Mi" },
         limits: { memory: needed > 2 ** 30 ? formatMi(needed) : "1Gi" },
@@ -45,7 +42,7 @@ export const MEMBERS = {
         defaultText: `the smaller of ${INITIAL_CLUSTER_SIZE} and \`replicas\``,
         // The key stays in the configuration after bootstrap, so it must not block a scale-down.
         option: ({ initialClusterSize = INITIAL_CLUSTER_SIZE, replicas = REPLICAS }) =>
-            Math.min(initialClusterSize, replicas),
+            derive(initialClusterSize, (size) => Math.min(size, replicas)),
         description: "Number of members that bootstrap the cluster together. The rest join one at a time",
         change: "has no effect after bootstrap",
     },
@@ -64,20 +61,19 @@ export const MEMBERS = {
         kind: "text",
         check: isDnsLabel,
         allowed: "a DNS label of at most 63 characters of a-z 0-9 -, not starting or ending with -",
-        default: "default",
+        default: DEFAULT_NAMESPACE,
         description: "Namespace of the cluster. It must exist",
         change: REFUSED,
         refusal: "PVCs cannot move between namespaces. Keep the namespace, or create a new stack and move the data",
     },
     resources: {
-        kind: "object",
-        check: isResources,
-        spelling: resources,
-        problems: (value) => unknownResources("resources", value),
-        allowed: QUANTITIES,
+        ...resourcesSetting("resources"),
         defaultText:
             "requests of 100m CPU and 256Mi memory; a memory limit of 3.5 times the quota plus 128Mi, at least 1Gi",
-        option: (args) => withDefaultResources(defaultResources(args), args.resources),
+        option: (args) =>
+            derive({ quota: quotaOf(args), given: args.resources }, ({ quota, given }) =>
+                withDefaultResources(defaultResources(quota), given),
+            ),
         description:
             "Requests and limits of the etcd container ([sizing](docs/production.md#sizing)). For a busy cluster, start with 4 CPUs and 4Gi. Omitted values keep their defaults",
         change: RESTARTS,

@@ -2,28 +2,27 @@
  * The StatefulSet. Its pod template holds neither the replica count nor the member list, so scaling restarts no pod.
  */
 import type * as k8s from "@pulumi/kubernetes";
-import * as pulumi from "@pulumi/pulumi";
+import type * as pulumi from "@pulumi/pulumi";
 import { createHash } from "crypto";
 
-import { labelsOf, namesOf } from "../names";
-import type { EtcdOptions } from "../config/options";
-import { resolved } from "../config/outputs";
-import type { Volumes } from "../storage/template";
 import { ownershipContainers } from "../adoption/ownership";
-import type { EtcdAuthTokenType } from "../args";
-import { etcdContainer } from "./etcd-container";
-import { metadata } from "../shared/metadata";
-import { GRACE_SECONDS } from "../pods/reserved-names";
+import { resolved, type Options, type OptionsIn } from "../config/options";
+import type { EtcdAuthTokenType } from "../credentials/args";
+import { labelsOf, namesOf } from "../names";
 import { initContainers, podSecurity } from "../pods/pod";
+import { GRACE_SECONDS } from "../pods/reserved-names";
+import { MEMBER_POD_KEYS, memberTemplate } from "../pods/templates";
+import { etcdMounts, podVolumes } from "../pods/volumes";
+import { metadata } from "../shared/metadata";
 import type { Scripts } from "../shared/scripts";
-import { withPodSettings } from "../pods/templates";
-import { etcdMounts, podVolumes, pvcTemplate } from "../pods/volumes";
+import { pvcTemplate, type Volumes } from "../storage/template";
+import { CONTAINER_KEYS, etcdContainer } from "./etcd-container";
 
 /** The desired volume size after a resize. The scripts in scripts/lib/ read this annotation by name. */
 const STORAGE_SIZE = "etcd-cluster/storage-size";
 
 export function statefulSet(
-    options: EtcdOptions,
+    options: Options,
     template: pulumi.Input<k8s.types.input.core.v1.PodTemplateSpec>,
     volumes?: Volumes,
 ): k8s.apps.v1.StatefulSetArgs {
@@ -48,7 +47,10 @@ export function statefulSet(
             podManagementPolicy: "Parallel",
             // The rollout Job replaces the pods, not the controller.
             updateStrategy: { type: "OnDelete" },
-            persistentVolumeClaimRetentionPolicy: { whenDeleted: resolved(options, whenDeleted), whenScaled: "Retain" },
+            persistentVolumeClaimRetentionPolicy: {
+                whenDeleted: resolved(options, ["deletePvcsOnDestroy"], whenDeleted),
+                whenScaled: "Retain",
+            },
             template,
             volumeClaimTemplates: [volumes?.template ?? pvcTemplate(options)],
         },
@@ -56,11 +58,13 @@ export function statefulSet(
 }
 
 /** A storage migration is the only time at which Pulumi may replace the StatefulSet, and that must not delete a PVC. */
-const whenDeleted = ({ deletePvcsOnDestroy, confirmStorageMigration }: EtcdOptions): string =>
+const whenDeleted = ({ deletePvcsOnDestroy, confirmStorageMigration }: Options<"deletePvcsOnDestroy">): string =>
     deletePvcsOnDestroy && confirmStorageMigration === undefined ? "Delete" : "Retain";
 
+export const TEMPLATE_KEYS = [...MEMBER_POD_KEYS, ...CONTAINER_KEYS, "affinity", "restartTrigger"] as const;
+
 export function podTemplate(
-    options: EtcdOptions,
+    options: OptionsIn<typeof TEMPLATE_KEYS>,
     scripts: Scripts,
     initialClusterToken: pulumi.Input<string>,
     ca?: pulumi.Output<string>,
@@ -72,7 +76,7 @@ export function podTemplate(
     const restartAnnotation = options.restartTrigger !== undefined && {
         "etcd-cluster/restart-trigger": options.restartTrigger,
     };
-    return withPodSettings(options, "member", "etcd", {
+    return memberTemplate(options, {
         metadata: { labels: labelsOf(options.name), annotations: { ...caAnnotation, ...restartAnnotation } },
         spec: {
             serviceAccountName: namesOf(options.name).serviceAccount,
@@ -89,7 +93,7 @@ export function podTemplate(
 }
 
 /** Spreads the members over nodes, as strictly as `affinity` asks. */
-function affinityOf(options: EtcdOptions): k8s.types.input.core.v1.Affinity | undefined {
+function affinityOf(options: Options<"affinity">): k8s.types.input.core.v1.Affinity | undefined {
     const term = { labelSelector: { matchLabels: labelsOf(options.name) }, topologyKey: "kubernetes.io/hostname" };
     switch (options.affinity) {
         case "soft":

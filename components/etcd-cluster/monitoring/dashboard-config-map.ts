@@ -1,9 +1,8 @@
 /** The ConfigMap from which Grafana's sidecar loads the dashboard. */
 import type * as k8s from "@pulumi/kubernetes";
 
+import { resolved, type Options } from "../config/options";
 import { namesOf } from "../names";
-import type { EtcdOptions } from "../config/options";
-import { resolved } from "../config/outputs";
 import { metadata, objectLabels } from "../shared/metadata";
 import { memberMatchers } from "./prometheus";
 
@@ -14,12 +13,12 @@ const builder = () => require("./dashboard") as typeof import("./dashboard");
 /** The label that the sidecar in Grafana's Helm charts watches by default. */
 const SIDECAR_LABEL = { grafana_dashboard: "1" };
 
-export function dashboardConfigMap(options: EtcdOptions): k8s.core.v1.ConfigMapArgs {
+export function dashboardConfigMap(options: Options): k8s.core.v1.ConfigMapArgs {
     const { name } = options;
-    const labels = resolved(options, (plain) => ({ ...objectLabels(plain), ...SIDECAR_LABEL }));
+    const labels = resolved(options, ["commonLabels"], (plain) => ({ ...objectLabels(plain), ...SIDECAR_LABEL }));
     return {
         metadata: { ...metadata(options, namesOf(name).dashboard), labels },
-        data: resolved(options, ({ namespace }) => ({
+        data: resolved(options, ["namespace"], ({ namespace }) => ({
             // The sidecar puts the files of all namespaces into one directory. Neither name can contain "_", so this
             // file name is unique.
             [`etcd-${namespace}_${name}.json`]: JSON.stringify(

@@ -2,10 +2,10 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 
-import { hookName } from "../util/hook-name";
+import { allOf, type After, type Context } from "../shared/context";
+import { hookName } from "../util/hooks";
 import { dashboardConfigMap } from "./dashboard-config-map";
 import { backupPodMonitor, podMonitor, prometheusRule } from "./prometheus";
-import type { Context } from "../shared/context";
 
 /**
  * The objects form a chain after the rollout. Without the Prometheus operator, the user therefore gets a running etcd
@@ -14,20 +14,20 @@ import type { Context } from "../shared/context";
 export function registerMonitoring(
     { name, options, parent }: Context,
     certificateExpiry: pulumi.Input<string> | undefined,
-    rollout: pulumi.Resource,
+    after: After<"rolledOut">,
 ): void {
-    if (!options.monitoring) {
+    if (!options.layout.monitoring) {
         return;
     }
     const hooks = { onError: [explainMissingOperator(name)] };
     const objects: Record<string, k8s.apiextensions.CustomResourceArgs> = {
         members: podMonitor(options),
         alerts: prometheusRule(options, certificateExpiry),
-        ...(options.backup && { backups: backupPodMonitor(options) }),
+        ...(options.layout.backup && { backups: backupPodMonitor(options) }),
     };
     let previous: pulumi.Resource = new k8s.core.v1.ConfigMap(`${name}-dashboard`, dashboardConfigMap(options), {
         parent,
-        dependsOn: rollout,
+        dependsOn: allOf(after),
     });
     for (const [role, object] of Object.entries(objects)) {
         const opts = { parent, hooks, dependsOn: previous };

@@ -5,12 +5,12 @@ import type { IPodMonitor } from "@kubernetes-models/prometheus-operator/monitor
 import type { IPrometheusRule } from "@kubernetes-models/prometheus-operator/monitoring.coreos.com/v1/PrometheusRule";
 import type * as pulumi from "@pulumi/pulumi";
 
-import { derive } from "../util/unresolved";
+import { resolved, type Options, type OptionsIn } from "../config/options";
 import { backupMetricsLabelsOf, labelsOf, namesOf } from "../names";
-import type { EtcdOptions } from "../config/options";
-import { alerts, type Alert } from "./alerts";
-import { resolved } from "../config/outputs";
 import { metadata, objectLabels } from "../shared/metadata";
+import { derive } from "../util/unresolved";
+import type { Alert } from "./alert";
+import { alerts } from "./alerts";
 
 /** A Prometheus operator object whose spec may be unresolved. */
 interface OperatorObject<T extends { apiVersion: string; kind: string; spec: unknown }> {
@@ -23,13 +23,16 @@ interface OperatorObject<T extends { apiVersion: string; kind: string; spec: unk
 /** The name of the metrics port in member and backup-metrics pods. */
 const PORT = "metrics";
 
-const monitoringMetadata = (options: EtcdOptions, name: string) => ({
+const monitoringMetadata = (options: Options, name: string) => ({
     ...metadata(options, name),
-    labels: resolved(options, (plain) => ({ ...plain.monitoring?.labels, ...objectLabels(plain) })),
+    labels: resolved(options, ["monitoring", "commonLabels"], (plain) => ({
+        ...plain.monitoring?.labels,
+        ...objectLabels(plain),
+    })),
 });
 
 /** Scrapes every member. A Service would omit the unready ones, which matter most. */
-export function podMonitor(options: EtcdOptions): OperatorObject<IPodMonitor> {
+export function podMonitor(options: Options): OperatorObject<IPodMonitor> {
     return {
         apiVersion: "monitoring.coreos.com/v1",
         kind: "PodMonitor",
@@ -44,7 +47,7 @@ export function podMonitor(options: EtcdOptions): OperatorObject<IPodMonitor> {
 }
 
 /** Scrapes the backup results. */
-export function backupPodMonitor(options: EtcdOptions): OperatorObject<IPodMonitor> {
+export function backupPodMonitor(options: Options): OperatorObject<IPodMonitor> {
     return {
         apiVersion: "monitoring.coreos.com/v1",
         kind: "PodMonitor",
@@ -63,7 +66,7 @@ export const memberMatchers = (name: string, namespace: string) => `namespace="$
 
 /** `certificateExpiry` is set with `tls: generated`, in RFC 3339 format. */
 export function prometheusRule(
-    options: EtcdOptions,
+    options: Options,
     certificateExpiry?: pulumi.Input<string>,
 ): OperatorObject<IPrometheusRule> {
     return {
@@ -71,12 +74,14 @@ export function prometheusRule(
         kind: "PrometheusRule",
         metadata: monitoringMetadata(options, options.name),
         spec: derive(certificateExpiry, (expiry) =>
-            resolved(options, (plain) => ruleGroups(plain, expiry)),
+            resolved(options, RULE_KEYS, (plain) => ruleGroups(plain, expiry)),
         ) as pulumi.Input<IPrometheusRule["spec"]>,
     };
 }
 
-function ruleGroups(options: EtcdOptions, certificateExpiry?: string): IPrometheusRule["spec"] {
+const RULE_KEYS = ["namespace", "monitoring", "resources"] as const;
+
+function ruleGroups(options: OptionsIn<typeof RULE_KEYS>, certificateExpiry?: string): IPrometheusRule["spec"] {
     const { name, namespace, monitoring } = options;
     const seconds = certificateExpiry === undefined ? undefined : Math.floor(Date.parse(certificateExpiry) / 1000);
     const all = alerts(options, memberMatchers(name, namespace), namespace, seconds);

@@ -1,21 +1,43 @@
 /** Alerts and dashboard. */
-import { monitoringOption, monitoringProblems, monitoringSpelling } from "./fields";
-import { checkedByField, NO_RESTART, type Settings } from "../config/setting";
+import { isText } from "../config/checks";
+import { fieldProblems, type Fields } from "../config/fields";
+import { BOOLEAN, LABELS, NO_RESTART, objectSetting, type Settings } from "../config/setting";
+import { fieldsOf } from "../config/spelling/respell";
+import { address } from "../config/spelling/scalars";
+import { derive, type Plain } from "../util/unresolved";
+import type { EtcdMonitoring } from "./args";
+
+const FIELDS: Fields<EtcdMonitoring> = {
+    enabled: { ...BOOLEAN, required: true },
+    labels: LABELS,
+    documents: {
+        check: isText(/^https?:\/\/[-\w.~:/?#[\]@!$&'()*+,;=%]+$/, 500),
+        spelling: address,
+        allowed: "the URL of the directory that contains docs/, such as https://git.example.org/etcd/blob/main",
+    },
+};
+
+/** The links in alerts are appended to `documents`, so it is empty or ends with a slash. */
+const withDefaults = ({ labels = {}, documents = "" }: Plain<EtcdMonitoring>) => ({
+    labels,
+    documents: documents.replace(/([^/])$/, "$1/"),
+});
 
 export const MONITORING = {
     monitoring: {
-        kind: "object",
-        ...checkedByField(monitoringProblems),
-        spelling: monitoringSpelling,
-        allowed: "an object with enabled, and optionally labels and documents",
-        defaultText: "none",
-        option: monitoringOption,
+        ...objectSetting(
+            "monitoring",
+            "an object with enabled, and optionally labels and documents",
+            fieldsOf(FIELDS),
+            (value) => fieldProblems("monitoring", value, FIELDS),
+        ),
+        option: ({ monitoring }) => derive(monitoring, (given) => (given?.enabled ? withDefaults(given) : undefined)),
         layout: {
             plain: {
                 monitoring: "decides whether the monitoring objects are created; labels and documents may be Outputs",
                 "monitoring.enabled": "decides whether the monitoring objects are created",
             },
-            option: ({ monitoring }) => monitoringOption({ monitoring: { enabled: monitoring!.enabled } }),
+            facts: ({ monitoring }) => monitoring?.enabled === true,
         },
         description:
             "[Alerts and a dashboard](docs/monitoring.md) for the Prometheus operator and Grafana. Requires `monitoringNamespace`",

@@ -2,13 +2,13 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 
-import type { ClientServiceType } from "../args";
-import type { EtcdOptions } from "../config/options";
-import { resolved } from "../config/outputs";
-import { withOrdinal } from "./member-services";
+import { input, resolved, type Options } from "../config/options";
 import { CLIENT_PORT, clusterUrl, memberUrl } from "../names";
+import { allOf, type After, type Context } from "../shared/context";
 import { schemeOf } from "../shared/tls-sources";
-import type { Context } from "../shared/context";
+import { derive } from "../util/unresolved";
+import type { ClientServiceType } from "./args";
+import { withOrdinal } from "./member-services";
 import { clientService, memberService } from "./services";
 
 /** The component's outputs of the same names. */
@@ -20,22 +20,21 @@ export interface Endpoints {
 }
 
 /** The Services wait for the pods' prerequisites, so that no load balancer is paid for if the pods cannot start. */
-export function registerEndpoints(
-    { name, options, parent }: Context,
-    prerequisites: pulumi.Input<pulumi.Resource>[],
-): Endpoints {
-    const opts = { parent, dependsOn: prerequisites };
+export function registerEndpoints({ name, options, parent }: Context, after: After<"prepared">): Endpoints {
+    const opts = { parent, dependsOn: allOf(after) };
     const client = new k8s.core.v1.Service(`${name}-client`, clientService(options), opts);
     const scheme = schemeOf(options);
     const ordinals = Array.from({ length: options.replicas }, (_, ordinal) => ordinal);
-    const domain = pulumi.all([options.namespace, options.clusterDomain]);
+    const domain = pulumi.all([input(options, "namespace"), input(options, "clusterDomain")]);
     return {
         endpoint: domain.apply((parts) => clusterUrl(scheme, options.name, ...parts)),
         endpoints: domain.apply((parts) =>
             ordinals.map((ordinal) => memberUrl(scheme, options.name, ordinal, ...parts)),
         ),
         externalEndpoint: asOutput(
-            resolved(options, (plain) => urlOf(plain, plain.clientServiceType, client, plain.externalHost)),
+            resolved(options, ["clientServiceType", "externalHost"], (plain) =>
+                urlOf(plain, plain.clientServiceType, client, plain.externalHost),
+            ),
         ),
         externalEndpoints: registerMemberServices(name, options, opts),
     };
@@ -44,28 +43,32 @@ export function registerEndpoints(
 /** Returns the URLs by ordinal. ClusterIP Services have none: the gateway in front of them has its own address. */
 function registerMemberServices(
     name: string,
-    options: EtcdOptions,
+    options: Options,
     opts: pulumi.CustomResourceOptions,
 ): pulumi.Output<string[]> {
-    if (options.memberServices === undefined) {
+    if (!options.layout.memberServices) {
         return pulumi.output([]);
     }
     const urls = Array.from({ length: options.replicas }, (_, ordinal) => {
         const service = new k8s.core.v1.Service(`${name}-member-${ordinal}`, memberService(options, ordinal), opts);
-        return asOutput(resolved(options, (plain) => memberServiceUrl(plain, service, ordinal)));
+        return asOutput(resolved(options, ["memberServices"], (plain) => memberServiceUrl(plain, service, ordinal)));
     });
     return pulumi.all(urls).apply((all) => all.filter((url) => url !== undefined));
 }
 
 function memberServiceUrl(
-    options: EtcdOptions,
+    options: Options<"memberServices">,
     service: k8s.core.v1.Service,
     ordinal: number,
 ): pulumi.Output<string | undefined> {
     const { type, host } = options.memberServices!;
     // A node serves the ports of every Service, but a load balancer at `externalHost` serves only the client Service.
-    const defaultHost = type === "NodePort" ? options.externalHost : undefined;
-    return urlOf(options, type, service, host === undefined ? defaultHost : withOrdinal(host, ordinal));
+    const defaultHost = type === "NodePort" ? input(options, "externalHost") : undefined;
+    return asOutput(
+        derive(host === undefined ? defaultHost : withOrdinal(host, ordinal), (name) =>
+            urlOf(options, type, service, name),
+        ),
+    );
 }
 
 /** The engine flattens nested Outputs, but their types do not say so. */
@@ -75,7 +78,7 @@ const asOutput = (url: unknown) => pulumi.output(url as pulumi.Output<string | u
 const urlHost = (host: string) => (host.includes(":") && !host.startsWith("[") ? `[${host}]` : host);
 
 function urlOf(
-    options: EtcdOptions,
+    options: Options,
     type: ClientServiceType,
     service: k8s.core.v1.Service,
     externalHost: string | undefined,

@@ -1,23 +1,13 @@
-/** Validation and defaults for the fields of `memberServices`. */
-import { ClientServiceType } from "../args";
-import { annotations } from "../config/spelling/maps";
-import { fieldsOf } from "../config/spelling/respell";
-import { hostName } from "../config/spelling/scalars";
-import { isAnnotations, isHost, isOneOf, isRecord } from "../config/checks";
+/** The fields of `memberServices`. */
+import { isHost, isOneOf } from "../config/checks";
 import { fieldProblems, type Fields } from "../config/fields";
 import type { Problem } from "../config/problem";
-import { MAX_REPLICAS } from "../members/settings";
-import { ANNOTATIONS, type PlainArgs } from "../config/setting";
-
-/** `memberServices` with its defaults applied. */
-export interface MemberServices {
-    type: ClientServiceType;
-    host?: string;
-    annotations: Record<string, string>;
-}
-
-export const memberServicesOption = ({ memberServices }: Pick<PlainArgs, "memberServices">) =>
-    memberServices && { ...memberServices, annotations: memberServices.annotations ?? {} };
+import { ANNOTATIONS, objectSetting } from "../config/setting";
+import { fieldsOf } from "../config/spelling/respell";
+import { hostName } from "../config/spelling/scalars";
+import { MAX_REPLICAS } from "../names";
+import type { Plain } from "../util/unresolved";
+import { ClientServiceType, type EtcdMemberServices } from "./args";
 
 const ORDINAL = "%d";
 
@@ -25,13 +15,13 @@ const ORDINAL = "%d";
 export const withOrdinal = (text: string, ordinal: number) => text.replaceAll(ORDINAL, String(ordinal));
 
 /** The external hosts of all possible members, not only the current ones, so that scaling does not change the certificate. */
-export function hostsOfMembers(services: MemberServices | undefined): string[] {
+export function hostsOfMembers(services: Plain<EtcdMemberServices> | undefined): string[] {
     const { host } = services ?? {};
     const ordinals = Array.from({ length: MAX_REPLICAS }, (_, ordinal) => ordinal);
     return host === undefined ? [] : [...new Set(ordinals.map((ordinal) => withOrdinal(host, ordinal)))];
 }
 
-const FIELDS: Fields = {
+const FIELDS: Fields<EtcdMemberServices> = {
     type: {
         check: isOneOf(Object.values(ClientServiceType)),
         allowed: "ClusterIP, NodePort or LoadBalancer",
@@ -42,18 +32,10 @@ const FIELDS: Fields = {
         spelling: hostName,
         allowed: "a host name or IP address, in which %d stands for the member's ordinal",
     },
-    annotations: { check: isAnnotations, spelling: annotations, allowed: ANNOTATIONS },
+    annotations: ANNOTATIONS,
 };
 
-export const memberServicesSpelling = fieldsOf(FIELDS);
-
-export const MEMBER_SERVICES_SHAPE = "an object with type, and optionally host and annotations";
-
-/** Every problem in `memberServices`, by field. */
-export function memberServiceProblems(value: unknown): Problem[] {
-    if (!isRecord(value)) {
-        return [{ key: "memberServices", value, allowed: MEMBER_SERVICES_SHAPE }];
-    }
+function problemsOf(value: Record<string, unknown>): Problem[] {
     const { type, host } = value;
     const isSharedHost =
         typeof type === "string" &&
@@ -65,3 +47,10 @@ export function memberServiceProblems(value: unknown): Problem[] {
     const problems = fieldProblems("memberServices", value, FIELDS);
     return problems.length === 0 && isSharedHost ? [{ key: "memberServices.host", value: host, fix }] : problems;
 }
+
+export const MEMBER_SERVICES = objectSetting(
+    "memberServices",
+    "an object with type, and optionally host and annotations",
+    fieldsOf(FIELDS),
+    problemsOf,
+);

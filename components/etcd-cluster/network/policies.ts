@@ -3,8 +3,10 @@
  * from each other, from the Jobs, and from clients in all or selected namespaces. Probes run inside the pod and are not
  * affected. Egress has a separate, optional policy, because DNS and the API server differ between clusters.
  */
-import type * as k8s from "@pulumi/kubernetes";
+import * as k8s from "@pulumi/kubernetes";
+import type * as pulumi from "@pulumi/pulumi";
 
+import { resolved, type Options, type OptionsIn } from "../config/options";
 import {
     backupLabelsOf,
     CLIENT_PORT,
@@ -16,31 +18,31 @@ import {
     podLabelsOf,
     rolloutLabelsOf,
 } from "../names";
-import type { EtcdOptions } from "../config/options";
-import { resolved } from "../config/outputs";
+import type { Context } from "../shared/context";
 import { metadata } from "../shared/metadata";
-import { addressPeers, namespacePeers, portsOf, ingressRule } from "../shared/network-policy";
+import { addressPeers, ingressRule, namespacePeers, portsOf } from "../shared/network-policy";
 
 /** A policy may see the DNS pod's port instead of the Service's. OpenShift's DNS pods listen on 5353. */
 const DNS_PORTS = [53, 5353];
 /** The API server is usually not a pod. Its Service and many clouds use port 443; the server itself uses 6443. */
 const API_SERVER_PORTS = [443, 6443];
 
-export function networkPolicy(options: EtcdOptions): k8s.networking.v1.NetworkPolicyArgs {
-    const { name, backup } = options;
+export function networkPolicy(options: Options): k8s.networking.v1.NetworkPolicyArgs {
+    const { name } = options;
     return {
         metadata: metadata(options, namesOf(name).networkPolicy),
         spec: {
             podSelector: { matchLabels: labelsOf(name) },
             policyTypes: ["Ingress"],
-            ingress: resolved(options, (plain) => ingressRules(plain, backup !== undefined)),
+            ingress: resolved(options, INGRESS_KEYS, ingressRules),
         },
     };
 }
 
+const INGRESS_KEYS = ["clientNamespaces", "clientCidrs", "monitoringNamespace", "joinExisting"] as const;
+
 function ingressRules(
-    options: EtcdOptions,
-    hasBackups: boolean,
+    options: OptionsIn<typeof INGRESS_KEYS>,
 ): k8s.types.input.networking.v1.NetworkPolicyIngressRule[] {
     const { name, clientNamespaces, clientCidrs, monitoringNamespace } = options;
     const members = [{ podSelector: { matchLabels: labelsOf(name) } }];
@@ -52,7 +54,7 @@ function ingressRules(
         ingressRule(rollout, CLIENT_PORT, METRICS_PORT),
         // The members of the cluster that is being joined can run anywhere.
         ...(options.joinExisting.length > 0 ? [ingressRule([], PEER_PORT)] : []),
-        ...(hasBackups ? [ingressRule(backups, CLIENT_PORT, METRICS_PORT)] : []),
+        ...(options.layout.backup ? [ingressRule(backups, CLIENT_PORT, METRICS_PORT)] : []),
         ...(options.defragmentation === "off" ? [] : [ingressRule(defragmentation, CLIENT_PORT, METRICS_PORT)]),
         // An empty list admits clients from everywhere.
         ingressRule([...namespacePeers(clientNamespaces), ...addressPeers(clientCidrs)], CLIENT_PORT),
@@ -61,7 +63,7 @@ function ingressRules(
 }
 
 /** The policy for `egress: restricted`. DNS is allowed by port, because its location differs between clusters. */
-export function egressPolicy(options: EtcdOptions): k8s.networking.v1.NetworkPolicyArgs {
+export function egressPolicy(options: Options): k8s.networking.v1.NetworkPolicyArgs {
     const { name } = options;
     return {
         metadata: metadata(options, namesOf(name).egressPolicy),
@@ -70,7 +72,7 @@ export function egressPolicy(options: EtcdOptions): k8s.networking.v1.NetworkPol
             policyTypes: ["Egress"],
             egress: [
                 { ports: [...portsOf("UDP", DNS_PORTS), ...portsOf("TCP", DNS_PORTS)] },
-                resolved(options, ({ apiServerCidrs }) =>
+                resolved(options, ["apiServerCidrs"], ({ apiServerCidrs }) =>
                     apiServerCidrs.length > 0
                         ? { to: addressPeers(apiServerCidrs), ports: [{ protocol: "TCP" }] }
                         : { ports: portsOf("TCP", API_SERVER_PORTS) },
@@ -82,4 +84,12 @@ export function egressPolicy(options: EtcdOptions): k8s.networking.v1.NetworkPol
             ],
         },
     };
+}
+
+export function registerNetworkPolicies({ name, options, parent }: Context): pulumi.Resource[] {
+    const policies = [new k8s.networking.v1.NetworkPolicy(name, networkPolicy(options), { parent })];
+    if (options.egress === "restricted") {
+        policies.push(new k8s.networking.v1.NetworkPolicy(`${name}-egress`, egressPolicy(options), { parent }));
+    }
+    return policies;
 }

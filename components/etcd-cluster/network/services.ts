@@ -1,15 +1,15 @@
 /** The Services: a headless one for member DNS names, one for clients, and optionally one per member. */
 import type * as k8s from "@pulumi/kubernetes";
 
-import type { ClientServiceType } from "../args";
+import { resolved, type Options, type OptionsIn } from "../config/options";
 import { CLIENT_PORT, labelsOf, memberServiceName, namesOf, PEER_PORT } from "../names";
-import type { EtcdOptions } from "../config/options";
-import { resolved } from "../config/outputs";
-import { withOrdinal, type MemberServices } from "./member-services";
 import { metadata } from "../shared/metadata";
+import type { Plain } from "../util/unresolved";
+import type { ClientServiceType, EtcdMemberServices } from "./args";
+import { withOrdinal } from "./member-services";
 
 /** Publishes unready addresses, because members must find each other before any of them is Ready. */
-export function headlessService(options: EtcdOptions): k8s.core.v1.ServiceArgs {
+export function headlessService(options: Options): k8s.core.v1.ServiceArgs {
     return {
         metadata: metadata(options, namesOf(options.name).headlessService),
         spec: {
@@ -41,16 +41,20 @@ const clientPort = (nodePort?: number) => ({
 });
 
 /** Balances over the Ready members: voters that are in sync and have verified that auth is enabled. */
-export function clientService(options: EtcdOptions): k8s.core.v1.ServiceArgs {
+export function clientService(options: Options): k8s.core.v1.ServiceArgs {
     return {
         metadata: {
             ...metadata(options, namesOf(options.name).clientService),
-            annotations: resolved(options, ({ clientServiceType, serviceAnnotations }) => ({
-                ...awaitAnnotations(clientServiceType),
-                ...serviceAnnotations,
-            })),
+            annotations: resolved(
+                options,
+                ["clientServiceType", "serviceAnnotations"],
+                ({ clientServiceType, serviceAnnotations }) => ({
+                    ...awaitAnnotations(clientServiceType),
+                    ...serviceAnnotations,
+                }),
+            ),
         },
-        spec: resolved(options, (plain) => ({
+        spec: resolved(options, [...TYPE_KEYS, "clientServiceType", "nodePort"], (plain) => ({
             ...typeSettings(plain, plain.clientServiceType),
             selector: labelsOf(plain.name),
             ports: [clientPort(plain.nodePort)],
@@ -59,13 +63,15 @@ export function clientService(options: EtcdOptions): k8s.core.v1.ServiceArgs {
 }
 
 /** Exposes one member while it is Ready. Otherwise a client-side balancer picks another member. */
-export function memberService(options: EtcdOptions, ordinal: number): k8s.core.v1.ServiceArgs {
+export function memberService(options: Options, ordinal: number): k8s.core.v1.ServiceArgs {
     return {
         metadata: {
             ...metadata(options, memberServiceName(options.name, ordinal)),
-            annotations: resolved(options, ({ memberServices }) => memberAnnotations(memberServices!, ordinal)),
+            annotations: resolved(options, ["memberServices"], ({ memberServices }) =>
+                memberAnnotations(memberServices!, ordinal),
+            ),
         },
-        spec: resolved(options, (plain) => ({
+        spec: resolved(options, [...TYPE_KEYS, "memberServices"], (plain) => ({
             ...typeSettings(plain, plain.memberServices!.type),
             selector: { ...labelsOf(plain.name), "statefulset.kubernetes.io/pod-name": `${plain.name}-${ordinal}` },
             ports: [clientPort()],
@@ -73,12 +79,20 @@ export function memberService(options: EtcdOptions, ordinal: number): k8s.core.v
     };
 }
 
-function memberAnnotations({ type, annotations }: MemberServices, ordinal: number): Record<string, string> {
+function memberAnnotations(
+    { type, annotations = {} }: Plain<EtcdMemberServices>,
+    ordinal: number,
+): Record<string, string> {
     const perMember = Object.entries(annotations).map(([name, text]) => [name, withOrdinal(text, ordinal)] as const);
     return { ...awaitAnnotations(type), ...Object.fromEntries(perMember) };
 }
 
-function typeSettings({ loadBalancerClass, loadBalancerSourceRanges }: EtcdOptions, type: ClientServiceType) {
+const TYPE_KEYS = ["loadBalancerClass", "loadBalancerSourceRanges"] as const;
+
+function typeSettings(
+    { loadBalancerClass, loadBalancerSourceRanges }: OptionsIn<typeof TYPE_KEYS>,
+    type: ClientServiceType,
+) {
     return {
         type,
         ...(type === "LoadBalancer" && loadBalancerClass !== undefined && { loadBalancerClass }),

@@ -1,25 +1,18 @@
 /** Services and network policies. */
-import { ClientServiceType, Egress } from "../args";
-import { annotations } from "../config/spelling/maps";
+import { isIP } from "net";
+
+import { isDnsLabel, isDomain, isHost, isInteger, isLabelName, isListOf, isOneOf, type Check } from "../config/checks";
+import { ANNOTATIONS, IN_PLACE, RESTARTS, type Settings } from "../config/setting";
 import { hostName } from "../config/spelling/scalars";
-import {
-    isAnnotations,
-    isCidr,
-    isDnsLabel,
-    isDomain,
-    isHost,
-    isInteger,
-    isLabelName,
-    isListOf,
-    isOneOf,
-} from "../config/checks";
-import {
-    MEMBER_SERVICES_SHAPE,
-    memberServiceProblems,
-    memberServicesOption,
-    memberServicesSpelling,
-} from "./member-services";
-import { ANNOTATIONS, checkedByField, IN_PLACE, RESTARTS, type Settings } from "../config/setting";
+import { ClientServiceType, Egress } from "./args";
+import { MEMBER_SERVICES } from "./member-services";
+
+/** An IPv4 or IPv6 range. */
+const isCidr: Check = (value) => {
+    const [, address = "", bits] = (typeof value === "string" && /^([0-9a-fA-F.:]+)\/(\d{1,3})$/.exec(value)) || [];
+    const max = { 0: -1, 4: 32, 6: 128 }[isIP(address)]!;
+    return String(Number(bits)) === bits && Number(bits) <= max;
+};
 
 export const NETWORK = {
     clientServiceType: {
@@ -39,12 +32,7 @@ export const NETWORK = {
         change: IN_PLACE,
     },
     serviceAnnotations: {
-        kind: "object",
-        check: isAnnotations,
-        spelling: annotations,
-        allowed: ANNOTATIONS,
-        defaultText: "none",
-        option: ({ serviceAnnotations = {} }) => serviceAnnotations,
+        ...ANNOTATIONS,
         description:
             "Annotations of the client Service, for example to request an [internal load balancer](docs/production.md#internal-load-balancers)",
         change: IN_PLACE,
@@ -54,7 +42,7 @@ export const NETWORK = {
         check: isListOf(isCidr, 64),
         allowed: "a list of at most 64 CIDR ranges such as 10.0.0.0/8",
         defaultText: "any address",
-        option: ({ loadBalancerSourceRanges = [] }) => loadBalancerSourceRanges,
+        fallback: [],
         description: "CIDR ranges that may connect to the load balancers. Requires `LoadBalancer`",
         change: IN_PLACE,
     },
@@ -67,15 +55,10 @@ export const NETWORK = {
         change: "needs an intermediate `pulumi up` without a load balancer, because Kubernetes cannot change the class in place",
     },
     memberServices: {
-        kind: "object",
-        ...checkedByField(memberServiceProblems),
-        spelling: memberServicesSpelling,
-        allowed: MEMBER_SERVICES_SHAPE,
-        defaultText: "none",
-        option: memberServicesOption,
+        ...MEMBER_SERVICES,
         layout: {
             plain: { memberServices: "decides whether the Services are created; its fields may be Outputs" },
-            option: memberServicesOption,
+            facts: ({ memberServices }) => memberServices !== undefined,
         },
         description:
             "[One Service per member](docs/clients.md#clients-outside-the-kubernetes-cluster), for external clients that do their own load balancing",
@@ -87,7 +70,7 @@ export const NETWORK = {
         check: isListOf(isDnsLabel, 32),
         allowed: "a list of at most 32 namespace names",
         defaultText: "any namespace",
-        option: ({ clientNamespaces = [] }) => clientNamespaces,
+        fallback: [],
         description:
             "Namespaces that the NetworkPolicy allows to reach the client port. Requires `ClusterIP` or `clientCidrs`",
         example: { "clientNamespaces[0]": "apps" },
@@ -98,7 +81,7 @@ export const NETWORK = {
         check: isListOf(isCidr, 64),
         allowed: "a list of at most 64 CIDR ranges such as 10.0.0.0/16",
         defaultText: "any address, unless `clientNamespaces` is set",
-        option: ({ clientCidrs = [] }) => clientCidrs,
+        fallback: [],
         description:
             "CIDR ranges that may reach the client port besides `clientNamespaces`, for clients on the host network or outside",
         change: IN_PLACE,
@@ -126,7 +109,7 @@ export const NETWORK = {
         check: isListOf(isCidr, 64),
         allowed: "a list of at most 64 CIDR ranges such as 192.0.2.10/32",
         defaultText: "ports 443 and 6443 on any address",
-        option: ({ apiServerCidrs = [] }) => apiServerCidrs,
+        fallback: [],
         description:
             "CIDR ranges of the Kubernetes API server; pods may reach all their TCP ports. Requires `egress: restricted`",
         change: IN_PLACE,

@@ -2,7 +2,24 @@
 import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 
-import type { EtcdAffinity, EtcdResources } from "../members/args";
+/** Requests and limits of a container, as Kubernetes quantities. Omitted values keep their defaults. */
+export interface EtcdResources {
+    /** What the scheduler reserves, e.g. `{ cpu: "4", memory: "4Gi" }`. */
+    requests?: pulumi.Input<Record<string, pulumi.Input<string>>>;
+    /** What the kernel enforces. Avoid a CPU limit: throttling delays etcd's heartbeats. */
+    limits?: pulumi.Input<Record<string, pulumi.Input<string>>>;
+}
+
+/** How members are spread across nodes or zones. As with the other enums, the plain strings work too. */
+export const EtcdAffinity = {
+    /** Spread them if possible. */
+    Soft: "soft",
+    /** Always spread them. A pod that cannot be placed stays Pending. */
+    Hard: "hard",
+    /** Leave placement to the scheduler. */
+    None: "none",
+} as const;
+export type EtcdAffinity = (typeof EtcdAffinity)[keyof typeof EtcdAffinity];
 
 /** Who chooses the user that the pods run as. */
 export const EtcdPodSecurity = {
@@ -127,11 +144,4 @@ export interface PodArgs<Pod> {
      * @default none
      */
     pod?: pulumi.Input<Pod>;
-    /**
-     * Whether the program asks the API server, with the provider's kubeconfig, if the namespace exists and if the pods will be
-     * admitted. Turn it off if a check is wrong for your cluster.
-     * Changing it restarts no members.
-     * @default true
-     */
-    preflightChecks?: pulumi.Input<boolean>;
 }

@@ -1,12 +1,26 @@
-/** The part of `pod.affinity` that the Jobs inherit. */
+/** The affinity of the Jobs: `jobAffinity`, and the part of `pod.affinity` that they inherit. */
 import type { V1Affinity, V1LabelSelector } from "@kubernetes/client-node";
 
-import type { EtcdOptions } from "../config/options";
+import { resolved, type Options } from "../config/options";
 import { labelsOf } from "../names";
 import { labelled } from "../shared/metadata";
+import { merged } from "./merge";
+
+export function affinityOfJobs(options: Options<"pod" | "jobAffinity">): unknown {
+    const { pod, jobAffinity } = options;
+    if (pod.affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution === undefined) {
+        return Object.keys(jobAffinity).length === 0 ? pod.affinity : merged({ ...pod.affinity }, { ...jobAffinity });
+    }
+    return resolved(options, ["commonLabels", "podLabels", "memberLabels"], (plain) =>
+        merged({ ...besideMembers(plain, pod.affinity!) }, { ...jobAffinity }),
+    );
+}
 
 /** Drops required anti-affinity to the members. It is meant to spread them, and leaves a Job no node if each has a member. */
-export function besideMembers(options: EtcdOptions, affinity: V1Affinity): V1Affinity {
+function besideMembers(
+    options: Options<"commonLabels" | "podLabels" | "memberLabels">,
+    affinity: V1Affinity,
+): V1Affinity {
     const { requiredDuringSchedulingIgnoredDuringExecution: required, ...preferred } = affinity.podAntiAffinity ?? {};
     if (!Array.isArray(required)) {
         return affinity;

@@ -1,42 +1,80 @@
 /** The pod template that all Jobs share. A Job runs a script once, with only the permissions that the script needs. */
 import type * as k8s from "@pulumi/kubernetes";
 
-import type { EtcdOptions } from "../config/options";
-import { RESTRICTED, initContainers, podSecurity, scriptCommand } from "./pod";
-import { withPodSettings, type BaseTemplate } from "./templates";
+import type { OptionKey, Options } from "../config/options";
+import { backupLabelsOf, defragmentationLabelsOf, rolloutLabelsOf } from "../names";
+import { scriptsFor } from "../shared/scripts";
+import { initContainers, podSecurity, RESTRICTED, SCRIPT_KEYS, scriptCommand, SMALL } from "./pod";
+import { withDefaultResources } from "./resources";
+import { JOB_POD_KEYS, jobTemplate, type JobPodOptions } from "./templates";
+import { podVolumes, scriptMounts } from "./volumes";
 
 type Container = k8s.types.input.core.v1.Container;
+type Volume = k8s.types.input.core.v1.Volume;
 
-/**
- * `component` is the value of the component label. The init containers in `spec` run after those that install the
- * tools.
- */
+/** The kinds of Job, by their component label. NetworkPolicies select their pods by `labels`. */
+export const JOB_ROLES = {
+    rollout: { labels: rolloutLabelsOf, scripts: "rollout" },
+    // With the rollout's labels, a pod may read the members' metrics.
+    migration: { labels: rolloutLabelsOf, scripts: "migration" },
+    backup: { labels: backupLabelsOf, scripts: "backup" },
+    restore: { labels: backupLabelsOf, scripts: "backup" },
+    defragmentation: { labels: defragmentationLabelsOf, scripts: "defrag" },
+} as const;
+export type JobRole = keyof typeof JOB_ROLES;
+
+/** What a Job's pod reads if it has `scriptEnvironment`. */
+export const JOB_KEYS = [...JOB_POD_KEYS, ...SCRIPT_KEYS] as const;
+export type JobOptions<K extends OptionKey = never> = Options<(typeof JOB_KEYS)[number] | K>;
+
+export interface JobPod extends Omit<k8s.types.input.core.v1.PodSpec, "containers" | "initContainers" | "volumes"> {
+    serviceAccountName: string;
+    /** They run after those that install the tools. */
+    initContainers?: Container[];
+    containers: Container[];
+    /** The program's volumes need not be listed. One that is listed here replaces that of the same name. */
+    volumes?: Volume[];
+}
+
+/** The program's volumes that the containers mount, and then the pod's own. */
+export function volumesOf(options: Options, role: JobRole, pod: JobPod, certificateOptional = false): Volume[] {
+    const { initContainers = [], containers, volumes = [] } = pod;
+    const mounts = [...initContainers, ...containers]
+        .flatMap(({ volumeMounts }) => volumeMounts as k8s.types.input.core.v1.VolumeMount[])
+        .filter(({ name }) => !volumes.some((volume) => volume.name === name));
+    return [...podVolumes(options, scriptsFor(JOB_ROLES[role].scripts), mounts, certificateOptional), ...volumes];
+}
+
 export function jobPod(
-    options: EtcdOptions,
-    component: string,
-    labels: Record<string, string>,
-    spec: BaseTemplate["spec"] & { serviceAccountName: string; initContainers?: Container[] },
+    options: JobPodOptions,
+    role: JobRole,
+    pod: JobPod,
+    labels: Record<string, string> = {},
 ): k8s.types.input.core.v1.PodTemplateSpec {
-    return withPodSettings(options, "job", component, {
-        metadata: { labels },
+    return jobTemplate(options, role, {
+        metadata: { labels: { ...JOB_ROLES[role].labels(options.name), ...labels } },
         spec: {
             restartPolicy: "Never",
             automountServiceAccountToken: true,
             enableServiceLinks: false,
             securityContext: podSecurity(options),
-            ...spec,
-            initContainers: [...initContainers(options), ...(spec.initContainers ?? [])],
+            ...pod,
+            initContainers: [...initContainers(options), ...(pod.initContainers ?? [])],
+            volumes: volumesOf(options, role, pod),
         },
     });
 }
 
-/** A container that runs one script. If it fails, `kubectl describe` shows the end of its log. */
-export function scriptContainer(options: EtcdOptions, script: string, container: Container): Container {
+/** A container that runs one script, by default a small one in the toolbox. If it fails, `kubectl describe` shows the end of its log. */
+export function scriptContainer(options: JobPodOptions, script: string, container: Container): Container {
     return {
+        image: options.toolboxImage,
         imagePullPolicy: options.imagePullPolicy,
         command: scriptCommand(script),
+        resources: withDefaultResources(SMALL, options.helperResources),
         securityContext: RESTRICTED,
         terminationMessagePolicy: "FallbackToLogsOnError",
+        volumeMounts: scriptMounts,
         ...container,
     };
 }

@@ -2,7 +2,7 @@
  * The pods opt out of service meshes: members have their own peer TLS and must reach each other before they are Ready, and a
  * sidecar would keep a Job from finishing. Setting any of a mesh's labels or annotations turns off the opt-out for that mesh.
  */
-import type { EtcdOptions } from "../config/options";
+import type { Options } from "../config/options";
 
 type Metadata = Record<string, string>;
 
@@ -19,7 +19,12 @@ export function meshOptOut(given: Metadata): { labels: Metadata; annotations: Me
 }
 
 /** A warning for each setting that asks for a sidecar in the Jobs too. Native sidecars work, so it is no error. */
-export function meshWarnings({ podLabels, podAnnotations, jobLabels, jobAnnotations }: EtcdOptions): string[] {
+export function meshWarnings({
+    podLabels,
+    podAnnotations,
+    jobLabels,
+    jobAnnotations,
+}: Options<"podLabels" | "podAnnotations" | "jobLabels" | "jobAnnotations">): string[] {
     const overridden = { ...jobLabels, ...jobAnnotations };
     return Object.entries({ Labels: podLabels, Annotations: podAnnotations }).flatMap(([kind, given]) =>
         ["sidecar.istio.io/inject", "linkerd.io/inject"]

@@ -1,27 +1,27 @@
 /** Refuses pod overrides that would break the scripts or that belong in another setting. */
+import { isInteger, isRecord } from "../config/checks";
+import type { Options } from "../config/options";
+import { HIDDEN, type Problem } from "../config/problem";
+import {
+    ALLOWED_CONTAINER_FIELDS,
+    ALLOWED_VARIABLE,
+    RESERVED_CONTAINER_FIELDS,
+    RESERVED_POD_FIELDS,
+} from "./reserved-fields";
 import {
     GRACE_SECONDS,
+    PRIVATE_VOLUMES,
     RESERVED_CONTAINERS,
     RESERVED_INIT_CONTAINERS,
     RESERVED_PATHS,
     RESERVED_PORTS,
     RESERVED_VOLUMES,
-    PRIVATE_VOLUMES,
 } from "./reserved-names";
-import type { EtcdOptions } from "../config/options";
-import { isInteger, isRecord } from "../config/checks";
-import {
-    RESERVED_CONTAINER_FIELDS,
-    ALLOWED_CONTAINER_FIELDS,
-    ALLOWED_VARIABLE,
-    RESERVED_POD_FIELDS,
-} from "./reserved-fields";
-import { HIDDEN, type Problem } from "../config/problem";
 
 type Plain = Record<string, unknown>;
 
 /** Every refused override. `pod` must already have a valid shape. */
-export function podRefusals({ pod }: EtcdOptions): Problem[] {
+export function podRefusals({ pod }: Options<"pod">): Problem[] {
     const parts = pod as Plain;
     return [
         ...Object.entries(RESERVED_POD_FIELDS).flatMap(([field, reason]) =>

@@ -1,7 +1,7 @@
 /** Converts values in `pod` to the types of a PodSpec, where the API server would refuse the given type. Nothing else changes. */
 import { isRecord } from "../config/checks";
-import { BOOLEANS, INTEGERS, STRING_MAPS, STRINGS } from "./field-types";
 import { boolean, exactText, integer, type Spelling } from "../config/spelling/scalars";
+import { BOOLEANS, INTEGERS, STRING_MAPS, STRINGS } from "./field-types";
 
 /** `pulumi config` keeps a file mode such as 0644 as a string. */
 const podInteger = (value: unknown, field: string): unknown =>

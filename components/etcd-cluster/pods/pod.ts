@@ -2,11 +2,10 @@
 import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 
-import { namesOf } from "../names";
-import type { EtcdOptions } from "../config/options";
-import { withDefaultResources } from "./resources";
-import { PASSWORD_KEY } from "../credentials/settings";
+import type { Options, OptionsIn } from "../config/options";
+import { namesOf, PASSWORD_KEY } from "../names";
 import { schemeOf } from "../shared/tls-sources";
+import { withDefaultResources } from "./resources";
 import { OTHER_TLS_DIR, TLS_DIR } from "./volumes";
 
 type Container = k8s.types.input.core.v1.Container;
@@ -15,7 +14,7 @@ type Container = k8s.types.input.core.v1.Container;
 export const USER = 65532;
 
 /** A platform that assigns UIDs, such as OpenShift, rejects a pod that asks for one outside its range. */
-export function podSecurity({ podSecurity: mode }: EtcdOptions): k8s.types.input.core.v1.PodSecurityContext {
+export function podSecurity({ podSecurity: mode }: Options): k8s.types.input.core.v1.PodSecurityContext {
     return {
         runAsNonRoot: true,
         ...(mode === "fixed" && { runAsUser: USER, runAsGroup: USER, fsGroup: USER }),
@@ -40,7 +39,9 @@ export const WITH_KUBECTL = { requests: { cpu: "100m", memory: "128Mi" }, limits
 export const scriptCommand = (script: string) => ["/toolbox/sh", `/scripts/${script}`];
 
 /** The official etcd images have no shell, so init containers copy a static busybox and kubectl into /toolbox. */
-export function initContainers(options: EtcdOptions): Container[] {
+export function initContainers(
+    options: Options<"imagePullPolicy" | "helperResources" | "toolboxImage" | "kubectlImage">,
+): Container[] {
     const shared = {
         imagePullPolicy: options.imagePullPolicy,
         securityContext: RESTRICTED,
@@ -73,12 +74,21 @@ const fromField = (name: string, fieldPath: string): k8s.types.input.core.v1.Env
 /** Distinguishes a pod from earlier pods of the same name. */
 export const POD_UID = fromField("POD_UID", "metadata.uid");
 
+export const SCRIPT_KEYS = [
+    "clusterDomain",
+    "rootPasswordSecretKey",
+    "tlsClientAuth",
+    "auth",
+    "adopt",
+    "joinExisting",
+] as const;
+
 /**
  * The variables that scripts/lib/env.sh requires. None depends on the number of members. None starts with ETCD_,
  * because etcd would read or log it. `pathPrefix` is for commands that users run in the pod.
  */
 export function scriptEnvironment(
-    options: EtcdOptions,
+    options: OptionsIn<typeof SCRIPT_KEYS>,
     initialClusterToken: pulumi.Input<string>,
     pathPrefix = "",
 ): k8s.types.input.core.v1.EnvVar[] {
@@ -90,7 +100,7 @@ export function scriptEnvironment(
         { name: "SET_NAME", value: names.statefulSet },
         { name: "SERVICE_NAME", value: names.headlessService },
         { name: "CLUSTER_DOMAIN", value: options.clusterDomain },
-        { name: "MARKER_NAME", value: names.clusterState },
+        { name: "CLUSTER_STATE_NAME", value: names.clusterState },
         { name: "REQUEST_NAME", value: names.recoveryRequest },
         { name: "INITIAL_CLUSTER_TOKEN", value: initialClusterToken },
         { name: "PATH", value: `${pathPrefix}/toolbox:/usr/local/bin:/usr/local/sbin:/usr/bin:/usr/sbin:/bin:/sbin` },
@@ -106,7 +116,7 @@ export function scriptEnvironment(
 }
 
 /** A migration from `off` keeps HTTP beside HTTPS. Any other one trusts a second CA. */
-function tlsMigrationVariables(options: EtcdOptions): k8s.types.input.core.v1.EnvVar[] {
+function tlsMigrationVariables(options: Options): k8s.types.input.core.v1.EnvVar[] {
     switch (options.tlsMigration?.from) {
         case undefined:
             return [];

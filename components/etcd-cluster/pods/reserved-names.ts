@@ -1,5 +1,5 @@
 /** Names, paths and ports that pod overrides must not take. A test compares these lists with the rendered pods. */
-import { PVC_TEMPLATE, CLIENT_PORT, CONTAINER, METRICS_PORT, PEER_PORT } from "../names";
+import { CLIENT_PORT, CONTAINER, METRICS_PORT, PEER_PORT, PVC_TEMPLATE } from "../names";
 
 /** The containers that run the scripts, in member pods and Jobs. */
 export const RESERVED_CONTAINERS = [

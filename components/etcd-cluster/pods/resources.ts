@@ -1,7 +1,14 @@
-/** Merges a user's requests and limits with the defaults. */
-import type { EtcdResources } from "../args";
-import type { Plain } from "../util/unresolved";
+/** Requests and limits: their validation, and how they merge with the defaults. */
+import { atLeast, isRecord, type Check } from "../config/checks";
+import { unknownFields } from "../config/fields";
+import type { Findings } from "../config/findings";
+import type { Problem } from "../config/problem";
 import { parseQuantity } from "../config/quantity";
+import type { Key } from "../config/setting";
+import { fieldsOf, mapOf, type Rule } from "../config/spelling/respell";
+import { cpus, size } from "../config/spelling/scalars";
+import type { Plain } from "../util/unresolved";
+import type { EtcdResources } from "./args";
 
 export type Resources = Plain<EtcdResources>;
 type List = Record<string, string>;
@@ -29,3 +36,57 @@ function bounded(defaults: List = {}, others: List = {}, choose: (a: number, b: 
 }
 
 const amount = (quantity: string) => parseQuantity(quantity)!;
+
+const RESOURCE_NAMES = ["cpu", "memory", "ephemeral-storage"];
+
+/** With less, etcd and the scripts' kubectl are OOM-killed at startup. */
+const MIN_MEMORY = 128 * 2 ** 20;
+
+/** The smallest quantity in Kubernetes is 1n. */
+const isResourceQuantity = atLeast(1e-9);
+
+/** Requests and limits of a container. */
+const isResources: Check = (value) =>
+    isRecord(value) &&
+    Object.keys(value).every((key) => key === "requests" || key === "limits") &&
+    isResourceList(value.requests, () => isResourceQuantity) &&
+    isResourceList(value.limits, (name) => (name === "memory" ? atLeast(MIN_MEMORY) : isResourceQuantity));
+
+const isResourceList = (list: unknown, checkOf: (name: string) => Check) =>
+    list === undefined ||
+    (isRecord(list) &&
+        Object.entries(list).every(([name, quantity]) => RESOURCE_NAMES.includes(name) && checkOf(name)(quantity)));
+
+const quantities: Rule = {
+    check: isRecord,
+    spelling: mapOf((name) => ({ check: isResourceQuantity, spelling: name === "cpu" ? cpus : size })),
+};
+
+/** The unknown fields in requests and limits. */
+function unknownResources(path: string, value: unknown): Problem[] {
+    const lists = ["requests", "limits"];
+    return [
+        ...unknownFields(path, value, lists),
+        ...lists.flatMap((list) => unknownFields(`${path}.${list}`, isRecord(value) && value[list], RESOURCE_NAMES)),
+    ];
+}
+
+/** The part of a setting that takes requests and limits. */
+export const resourcesSetting = (key: Key) =>
+    ({
+        kind: "object",
+        check: isResources,
+        spelling: fieldsOf({ requests: quantities, limits: quantities }),
+        problems: (value: unknown) => unknownResources(key, value),
+        allowed:
+            "requests and limits, each a map of cpu, memory or ephemeral-storage to positive quantities, with a memory limit of at least 128Mi",
+    }) as const;
+
+/** Kubernetes would refuse a request above its limit only when it creates the first pod. */
+export function requestsAboveLimits(key: Key, { requests = {}, limits = {} }: Resources): Findings {
+    return Object.entries(requests).map(([name, request]) => {
+        const limit = limits[name];
+        const isAbove = limit !== undefined && parseQuantity(request)! > parseQuantity(limit)!;
+        return isAbove && { key: `${key}.requests.${name}`, value: request, allowed: `at most the limit, ${limit}` };
+    });
+}

@@ -1,19 +1,10 @@
 /** Scheduling, metadata and overrides for all pods. */
-import { EtcdAffinity, EtcdPodSecurity } from "../args";
-import { annotations, labels, resources } from "../config/spelling/maps";
-import { podSpec } from "./override-spelling";
+import { areDistinct, isListOf, isObjectName, isOneOf } from "../config/checks";
+import { ANNOTATIONS, LABELS, NO_RESTART, RESTARTS, type Key, type Settings } from "../config/setting";
 import { fieldsOf } from "../config/spelling/respell";
-import {
-    areDistinct,
-    isAnnotations,
-    isBoolean,
-    isLabels,
-    isListOf,
-    isObjectName,
-    isOneOf,
-    isResources,
-} from "../config/checks";
-import { unknownResources } from "../config/fields";
+import { EtcdAffinity, EtcdPodSecurity } from "./args";
+import { podSpec } from "./override-spelling";
+import { resourcesSetting } from "./resources";
 import {
     isAffinity,
     isPod,
@@ -23,10 +14,18 @@ import {
     unknownPodFields,
     unknownTolerationFields,
 } from "./shape";
-import { ANNOTATIONS, LABELS, NO_RESTART, QUANTITIES, RESTARTS, type Settings } from "../config/setting";
 
 const GUIDE = "docs/production.md";
-const AFFINITY = "a Kubernetes affinity, with nodeAffinity, podAffinity or podAntiAffinity";
+const affinitySetting = (key: Key) =>
+    ({
+        kind: "object",
+        check: isAffinity,
+        spelling: podSpec,
+        problems: (value: unknown) => unknownAffinityFields(key, value),
+        allowed: "a Kubernetes affinity, with nodeAffinity, podAffinity or podAntiAffinity",
+        defaultText: "none",
+        fallback: {},
+    }) as const;
 
 export const PODS = {
     imagePullSecrets: {
@@ -35,7 +34,7 @@ export const PODS = {
         check: isListOf(isObjectName, 16, areDistinct),
         allowed: "a list of at most 16 different Secret names",
         defaultText: "none",
-        option: ({ imagePullSecrets = [] }) => imagePullSecrets,
+        fallback: [],
         description: "Pull Secrets for a [private registry](docs/production.md#private-registries)",
         example: { "imagePullSecrets[0]": "registry" },
         change: RESTARTS,
@@ -48,18 +47,13 @@ export const PODS = {
         allowed:
             "a list of at most 32 Kubernetes tolerations, with key, operator (Exists or Equal), value, effect or tolerationSeconds",
         defaultText: "none",
-        option: ({ tolerations = [] }) => tolerations,
+        fallback: [],
         unset: [],
         description: `Tolerations of the pods, for example for [dedicated nodes](${GUIDE}#dedicated-nodes)`,
         change: RESTARTS,
     },
     nodeSelector: {
-        kind: "object",
-        check: isLabels,
-        spelling: labels,
-        allowed: LABELS,
-        defaultText: "none",
-        option: ({ nodeSelector = {} }) => nodeSelector,
+        ...LABELS,
         description: `Labels of the [nodes](${GUIDE}#dedicated-nodes) that the pods may run on`,
         change: RESTARTS,
     },
@@ -80,105 +74,54 @@ export const PODS = {
         change: RESTARTS,
     },
     podLabels: {
-        kind: "object",
-        check: isLabels,
-        spelling: labels,
-        allowed: LABELS,
-        defaultText: "none",
-        option: ({ podLabels = {} }) => podLabels,
+        ...LABELS,
         description: "Additional labels of member and Job pods",
         change: RESTARTS,
     },
     podAnnotations: {
-        kind: "object",
-        check: isAnnotations,
-        spelling: annotations,
-        allowed: ANNOTATIONS,
-        defaultText: "none",
-        option: ({ podAnnotations = {} }) => podAnnotations,
+        ...ANNOTATIONS,
         description: "Annotations of member and Job pods",
         change: RESTARTS,
     },
     memberLabels: {
-        kind: "object",
-        check: isLabels,
-        spelling: labels,
-        allowed: LABELS,
-        defaultText: "none",
-        option: ({ memberLabels = {} }) => memberLabels,
+        ...LABELS,
         description: `Labels of the [member pods only](${GUIDE}#members-and-jobs), for example to join a [service mesh](${GUIDE}#service-meshes)`,
         change: RESTARTS,
     },
     memberAnnotations: {
-        kind: "object",
-        check: isAnnotations,
-        spelling: annotations,
-        allowed: ANNOTATIONS,
-        defaultText: "none",
-        option: ({ memberAnnotations = {} }) => memberAnnotations,
+        ...ANNOTATIONS,
         description: "Annotations of the member pods only",
         change: RESTARTS,
     },
     memberAffinity: {
-        kind: "object",
-        check: isAffinity,
-        spelling: podSpec,
-        problems: (value) => unknownAffinityFields("memberAffinity", value),
-        allowed: AFFINITY,
-        defaultText: "none",
-        option: ({ memberAffinity = {} }) => memberAffinity,
+        ...affinitySetting("memberAffinity"),
         description: "Kubernetes affinity of the member pods only",
         change: RESTARTS,
     },
     jobLabels: {
-        kind: "object",
-        check: isLabels,
-        spelling: labels,
-        allowed: LABELS,
-        defaultText: "none",
-        option: ({ jobLabels = {} }) => jobLabels,
+        ...LABELS,
         description: `Labels of [all pods except the members](${GUIDE}#members-and-jobs)`,
         change: NO_RESTART,
     },
     jobAnnotations: {
-        kind: "object",
-        check: isAnnotations,
-        spelling: annotations,
-        allowed: ANNOTATIONS,
-        defaultText: "none",
-        option: ({ jobAnnotations = {} }) => jobAnnotations,
+        ...ANNOTATIONS,
         description: "Annotations of all pods except the members",
         change: NO_RESTART,
     },
     jobAffinity: {
-        kind: "object",
-        check: isAffinity,
-        spelling: podSpec,
-        problems: (value) => unknownAffinityFields("jobAffinity", value),
-        allowed: AFFINITY,
-        defaultText: "none",
-        option: ({ jobAffinity = {} }) => jobAffinity,
+        ...affinitySetting("jobAffinity"),
         description: "Kubernetes affinity of all pods except the members",
         change: NO_RESTART,
     },
     commonLabels: {
-        kind: "object",
-        check: isLabels,
-        spelling: labels,
-        allowed: LABELS,
-        defaultText: "none",
-        option: ({ commonLabels = {} }) => commonLabels,
+        ...LABELS,
         description: `[Additional labels](${GUIDE}#labels-and-annotations) of all objects and pods. PVCs get \`pvcLabels\` instead`,
         change: RESTARTS,
     },
     helperResources: {
-        kind: "object",
-        check: isResources,
-        spelling: resources,
-        problems: (value) => unknownResources("helperResources", value),
-        allowed: QUANTITIES,
+        ...resourcesSetting("helperResources"),
         defaultText: "requests of 50m or 100m CPU and 64Mi or 128Mi memory; memory limits of 128Mi to 1Gi",
-        option: ({ helperResources = {} }) => helperResources,
+        fallback: {},
         description: `[Requests and limits](${GUIDE}#resource-quotas) of init containers and Jobs. Omitted values keep their defaults`,
         change: RESTARTS,
     },
@@ -198,17 +141,8 @@ export const PODS = {
         problems: unknownPodFields,
         allowed: "a partial PodSpec",
         defaultText: "none",
-        option: ({ pod = {} }) => pod,
+        fallback: {},
         description: `[Partial PodSpec](${GUIDE}#pod-overrides) merged last into all pods, for sidecars, volumes, host aliases or security contexts. Fields that the scripts depend on are refused`,
         change: RESTARTS,
-    },
-    preflightChecks: {
-        kind: "boolean",
-        check: isBoolean,
-        allowed: "true or false",
-        default: true,
-        description:
-            "Check that the namespace exists and that Kubernetes [admits the pods](docs/troubleshooting.md#kubernetes-refuses-a-pod). Turn it off if a check is wrong for your cluster",
-        change: "has no effect on the cluster",
     },
 } satisfies Partial<Settings>;

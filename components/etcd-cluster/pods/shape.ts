@@ -1,9 +1,18 @@
 /** Checks the shape of `pod`, `tolerations` and the affinities. The API server validates the contents of PodSpec fields. */
-import { isDnsLabel, isInteger, isLabelName, isLabelValue, isListOf, isOneOf, isRecord, type Check } from "../config/checks";
-import { omitUndefined } from "../util/omit-undefined";
-import type { Rule } from "../config/spelling/respell";
+import {
+    isDnsLabel,
+    isInteger,
+    isLabelName,
+    isLabelValue,
+    isListOf,
+    isOneOf,
+    isRecord,
+    type Check,
+} from "../config/checks";
 import { unknownFields } from "../config/fields";
 import type { Problem } from "../config/problem";
+import type { Rule } from "../config/spelling/respell";
+import { omitUndefined } from "../util/omit-undefined";
 
 /** Fields of a PodSpec, as of Kubernetes 1.34. */
 const FIELDS =

@@ -6,10 +6,10 @@
 import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 
+import type { Options, OptionsIn } from "../config/options";
 import { labelsOf } from "../names";
-import type { EtcdOptions } from "../config/options";
-import { besideMembers } from "./job-affinity";
 import { labelled } from "../shared/metadata";
+import { affinityOfJobs } from "./job-affinity";
 import { merged } from "./merge";
 import { meshOptOut } from "./meshes";
 import { RESERVED_CONTAINERS, RESERVED_INIT_CONTAINERS } from "./reserved-names";
@@ -28,53 +28,80 @@ export interface BaseTemplate {
 
 type Named = { name: string };
 
-/** A member runs indefinitely. A Job finishes when its last container exits. */
-export type PodKind = "member" | "job";
+const POD_KEYS = [
+    ...(["version", "commonLabels", "podLabels", "podAnnotations", "pod"] as const),
+    ...(["imagePullSecrets", "tolerations", "nodeSelector", "priorityClassName"] as const),
+    ...(["imagePullPolicy", "toolboxImage", "kubectlImage", "helperResources"] as const),
+];
+type PodOptions = OptionsIn<typeof POD_KEYS>;
 
-/** `component` is the value of the `app.kubernetes.io/component` label. */
-export function withPodSettings(
-    options: EtcdOptions,
-    kind: PodKind,
-    component: string,
-    template: BaseTemplate,
-): Template {
-    const { labels, annotations } = template.metadata;
-    const own = ownSettings(options, kind);
-    const spec = [overridesFor(options, kind, template.spec), own.spec].reduce(
-        merged,
-        withScheduling(options, kind, template.spec) as never,
-    );
-    const userLabels = labelled(options, own.labels, component);
-    const optOut = meshOptOut({ ...userLabels, ...own.annotations });
-    return {
-        metadata: {
-            labels: { "app.kubernetes.io/version": options.version, ...optOut.labels, ...userLabels, ...labels },
-            annotations: {
-                ...autoscalerAnnotations(template.spec),
-                ...optOut.annotations,
-                ...own.annotations,
-                ...annotations,
-            },
-        },
-        spec: spec as unknown as Spec,
-    };
+export const MEMBER_POD_KEYS = [
+    ...POD_KEYS,
+    "memberLabels",
+    "memberAnnotations",
+    "memberAffinity",
+    "topologySpread",
+] as const;
+
+export const JOB_POD_KEYS = [...POD_KEYS, "jobLabels", "jobAnnotations", "jobAffinity"] as const;
+export type JobPodOptions = OptionsIn<typeof JOB_POD_KEYS>;
+
+export function memberTemplate(options: OptionsIn<typeof MEMBER_POD_KEYS>, { metadata, spec }: BaseTemplate): Template {
+    const { memberLabels: labels, memberAnnotations: annotations, memberAffinity: affinity, pod } = options;
+    const spread = { ...spec, ...(options.topologySpread !== "none" && zoneSpread(options)) };
+    return withPodSettings(options, "etcd", { metadata, spec: spread }, { labels, annotations, affinity, pod });
 }
 
-/** The user's labels, annotations and affinity for this kind of pod. */
-function ownSettings(options: EtcdOptions, kind: PodKind) {
-    const [labels, annotations, affinity] =
-        kind === "member"
-            ? [options.memberLabels, options.memberAnnotations, options.memberAffinity]
-            : [options.jobLabels, options.jobAnnotations, options.jobAffinity];
+/** Only members get sidecars, which would keep a Job from finishing, and only members need a longer grace period. */
+export function jobTemplate(options: JobPodOptions, component: string, template: BaseTemplate): Template {
+    const { jobLabels: labels, jobAnnotations: annotations } = options;
+    const pod = {
+        ...options.pod,
+        terminationGracePeriodSeconds: undefined,
+        containers: options.pod.containers?.filter(({ name }) => RESERVED_CONTAINERS.includes(name)),
+        affinity: affinityOfJobs(options),
+    };
+    return withPodSettings(options, component, template, { labels, annotations, affinity: {}, pod });
+}
+
+/** The user's settings for one kind of pod. */
+interface OwnSettings {
+    labels: Record<string, string>;
+    annotations: Record<string, string>;
+    affinity: object;
+    pod: { containers?: Named[]; initContainers?: Named[] };
+}
+
+/** `component` is the value of the `app.kubernetes.io/component` label. */
+function withPodSettings(
+    options: PodOptions,
+    component: string,
+    { metadata, spec }: BaseTemplate,
+    own: OwnSettings,
+): Template {
+    const overrides = [
+        applicableTo(spec, own.pod),
+        Object.keys(own.affinity).length === 0 ? {} : { affinity: own.affinity },
+    ];
+    const labels = labelled(options, { ...options.podLabels, ...own.labels }, component);
+    const annotations = { ...options.podAnnotations, ...own.annotations };
+    const optOut = meshOptOut({ ...labels, ...annotations });
     return {
-        labels: { ...options.podLabels, ...labels },
-        annotations: { ...options.podAnnotations, ...annotations },
-        spec: Object.keys(affinity).length === 0 ? {} : { affinity },
+        metadata: {
+            labels: { "app.kubernetes.io/version": options.version, ...optOut.labels, ...labels, ...metadata.labels },
+            annotations: {
+                ...autoscalerAnnotations(spec),
+                ...optOut.annotations,
+                ...annotations,
+                ...metadata.annotations,
+            },
+        },
+        spec: overrides.reduce(merged, withScheduling(options, spec) as never) as unknown as Spec,
     };
 }
 
 /** Adds the scheduling settings and image pull secrets. */
-function withScheduling(options: EtcdOptions, kind: PodKind, spec: Spec): Spec {
+function withScheduling(options: PodOptions, spec: Spec): Spec {
     const { imagePullSecrets, tolerations, nodeSelector, priorityClassName } = options;
     return {
         ...spec,
@@ -82,7 +109,6 @@ function withScheduling(options: EtcdOptions, kind: PodKind, spec: Spec): Spec {
         ...(tolerations.length > 0 && { tolerations }),
         ...(Object.keys(nodeSelector).length > 0 && { nodeSelector }),
         ...(priorityClassName !== undefined && { priorityClassName }),
-        ...(kind === "member" && options.topologySpread !== "none" && zoneSpread(options)),
     };
 }
 
@@ -90,34 +116,21 @@ function withScheduling(options: EtcdOptions, kind: PodKind, spec: Spec): Spec {
  * Spreads the members over zones. If the nodes have no zone label, "soft" has no effect and "hard" leaves the pods
  * Pending.
  */
-function zoneSpread({ name, topologySpread }: EtcdOptions): Pick<Spec, "topologySpreadConstraints"> {
+function zoneSpread({ name, topologySpread }: Options<"topologySpread">): Pick<Spec, "topologySpreadConstraints"> {
     const whenUnsatisfiable = topologySpread === "hard" ? "DoNotSchedule" : "ScheduleAnyway";
     const labelSelector = { matchLabels: labelsOf(name) };
     const topologyKey = "topology.kubernetes.io/zone";
     return { topologySpreadConstraints: [{ maxSkew: 1, topologyKey, whenUnsatisfiable, labelSelector }] };
 }
 
-/**
- * The part of `pod` that applies to this pod. Only members get sidecars, which would keep a Job from finishing, and
- * only members need a longer grace period. An override of a built-in container applies to the pods that have it.
- */
-function overridesFor(options: EtcdOptions, kind: PodKind, spec: BaseTemplate["spec"]): Record<string, unknown> {
-    const { terminationGracePeriodSeconds, containers, initContainers, ...rest } = options.pod;
-    const applicable = (list: unknown, existing: unknown, builtIn: string[], allowsExtra: boolean) =>
-        (list as Named[]).filter(
-            ({ name }) =>
-                (existing as Named[]).some((each) => each.name === name) || (allowsExtra && !builtIn.includes(name)),
-        );
+/** An override of a built-in container applies only to the pods that have it. */
+function applicableTo(spec: BaseTemplate["spec"], pod: OwnSettings["pod"]): Record<string, unknown> {
+    const applicable = (list: Named[] | undefined, existing: unknown, builtIn: string[]) =>
+        list?.filter(({ name }) => !builtIn.includes(name) || (existing as Named[]).some((each) => each.name === name));
     return {
-        ...rest,
-        ...(kind === "job" && rest.affinity !== undefined && { affinity: besideMembers(options, rest.affinity) }),
-        ...(containers !== undefined && {
-            containers: applicable(containers, spec.containers, RESERVED_CONTAINERS, kind === "member"),
-        }),
-        ...(initContainers !== undefined && {
-            initContainers: applicable(initContainers, spec.initContainers, RESERVED_INIT_CONTAINERS, true),
-        }),
-        ...(kind === "member" && terminationGracePeriodSeconds !== undefined && { terminationGracePeriodSeconds }),
+        ...pod,
+        containers: applicable(pod.containers, spec.containers, RESERVED_CONTAINERS),
+        initContainers: applicable(pod.initContainers, spec.initContainers, RESERVED_INIT_CONTAINERS),
     };
 }
 

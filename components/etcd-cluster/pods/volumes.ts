@@ -1,13 +1,12 @@
-/** The pods' volumes and mounts, and the members' PVC template. */
+/** The pods' volumes and mounts. */
 import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 
-import { PVC_TEMPLATE, jwtKeyName, labelsOf, tlsName } from "../names";
-import type { EtcdOptions } from "../config/options";
-import { resolved } from "../config/outputs";
-import { certificateSources, type TlsSource } from "../shared/tls-sources";
+import { input, type Options } from "../config/options";
+import { jwtKeyName, PVC_TEMPLATE, tlsName } from "../names";
 import { scriptsVolume, type Scripts } from "../shared/scripts";
 import { rootPasswordSecretName } from "../shared/secret";
+import { certificateSources } from "../shared/tls-sources";
 
 /** Only the pod's group can read the files. */
 export const SECRET_MODE = 0o440;
@@ -25,8 +24,8 @@ const TLS_MOUNTS: Mounts = [
 ];
 
 /** The name of the Secret with the certificate of this source. */
-export const tlsSecretOf = (name: string, { tlsSecret, tlsCaGenerations }: TlsSource): string =>
-    tlsSecret ?? tlsName(name, tlsCaGenerations);
+export const tlsSecretOf = (source: Options): pulumi.Input<string> =>
+    input(source, "tlsSecret") ?? tlsName(source.name, source.tlsCaGenerations);
 
 /** The mounts of every container that runs a script. */
 export const scriptMounts: Mounts = [
@@ -36,7 +35,7 @@ export const scriptMounts: Mounts = [
 ];
 
 /** The mounts of a container that logs in to etcd as root. */
-export const rootLoginMounts = (options: EtcdOptions): Mounts => [
+export const rootLoginMounts = (options: Options): Mounts => [
     ...scriptMounts,
     { name: "root-password", mountPath: "/secrets/root-password", readOnly: true },
     ...TLS_MOUNTS.slice(0, certificateSources(options).length),
@@ -45,10 +44,10 @@ export const rootLoginMounts = (options: EtcdOptions): Mounts => [
 /** A member's data volume. */
 export const DATA = { name: PVC_TEMPLATE, mountPath: "/var/run/etcd" };
 
-/** The key that signs JWTs; see members/secrets.ts. */
+/** The key that signs JWTs; see credentials/secrets.ts. */
 export const JWT_KEY_FILE = "/secrets/jwt-key/jwt-key";
 
-export const etcdMounts = (options: EtcdOptions): Mounts => [
+export const etcdMounts = (options: Options): Mounts => [
     DATA,
     ...rootLoginMounts(options),
     { name: "jwt-key", mountPath: "/secrets/jwt-key", readOnly: true },
@@ -59,7 +58,7 @@ export const etcdMounts = (options: EtcdOptions): Mounts => [
  * does not exist yet.
  */
 export function podVolumes(
-    options: EtcdOptions,
+    options: Options,
     scripts: Scripts,
     mounts: Mounts,
     certificateOptional = false,
@@ -79,37 +78,11 @@ export function podVolumes(
         ...certificateSources(options).map((source, index) => ({
             name: TLS_MOUNTS[index]!.name,
             secret: {
-                secretName: tlsSecretOf(options.name, source),
+                secretName: tlsSecretOf(source),
                 defaultMode: SECRET_MODE,
                 ...(certificateOptional && { optional: true }),
             },
         })),
     ];
     return volumes.filter((volume) => mounts.some(({ name }) => name === volume.name));
-}
-
-/** The PVC template. Kubernetes rejects any change to it; storage/template.ts explains how volumes change. */
-export function pvcTemplate(
-    options: EtcdOptions,
-    size: pulumi.Input<string> = options.storageSize,
-): k8s.types.input.core.v1.PersistentVolumeClaim {
-    return {
-        apiVersion: "v1",
-        kind: "PersistentVolumeClaim",
-        metadata: { name: PVC_TEMPLATE, labels: labelsOf(options.name) },
-        spec: resolved(options, (plain) => pvcSpec(plain, size)),
-    };
-}
-
-function pvcSpec(options: EtcdOptions, size: pulumi.Input<string>): k8s.types.input.core.v1.PersistentVolumeClaimSpec {
-    const hasSelector = Object.keys(options.storageSelector).length > 0;
-    // Dynamic provisioning ignores PVCs with a selector, and pre-created volumes usually have no class. Without an
-    // explicit empty class, the PVC would get the default class and never bind.
-    const storageClass = options.storageClass ?? (hasSelector ? "" : undefined);
-    return {
-        accessModes: ["ReadWriteOnce"],
-        ...(storageClass !== undefined && { storageClassName: storageClass }),
-        ...(hasSelector && { selector: { matchLabels: options.storageSelector } }),
-        resources: { requests: { storage: size } },
-    };
 }

@@ -2,10 +2,9 @@
  * Tests a new pod template with a dry run before the StatefulSet gets it. Kubernetes checks admission only when it creates a pod.
  * With a refused template the members would keep running, but none that is evicted could return.
  */
-import { setTimeout as sleep } from "timers/promises";
-
 import type { V1Pod, V1StatefulSet } from "@kubernetes/client-node";
 import * as pulumi from "@pulumi/pulumi";
+import { setTimeout as sleep } from "timers/promises";
 
 import { PVC_TEMPLATE } from "../names";
 import { redacted } from "../util/redact";

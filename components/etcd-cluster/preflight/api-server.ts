@@ -3,10 +3,9 @@
  * permissions of the user who runs `pulumi up`. Callers must tolerate failure: a permission may be missing, or only the provider
  * may understand the kubeconfig.
  */
+import type { AppsV1Api, BatchV1Api, CoreV1Api, KubeConfig, V1Pod } from "@kubernetes/client-node";
 import * as fs from "fs";
 import * as path from "path";
-
-import type { AppsV1Api, BatchV1Api, CoreV1Api, KubeConfig, V1Pod } from "@kubernetes/client-node";
 
 import { labelsOf } from "../names";
 import type { ProviderSettings } from "./provider-settings";

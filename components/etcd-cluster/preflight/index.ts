@@ -2,16 +2,15 @@
  * Attaches the checks that ask the API server directly. They are resource hooks, so they run only for resources that change, and
  * never in a program's unit tests.
  */
-import { isDeepStrictEqual } from "util";
-
 import type { V1ConfigMap, V1Job, V1StatefulSet } from "@kubernetes/client-node";
 import * as pulumi from "@pulumi/pulumi";
+import { isDeepStrictEqual } from "util";
 
-import type { EtcdOptions } from "../config/options";
-import { awaitedArguments } from "../config/outputs";
-import { namesOf } from "../names";
-import { hookName } from "../util/hook-name";
-import { inProgram } from "../util/in-program";
+import { input, type Options } from "../config/options";
+import { namesOf, type Names } from "../names";
+import type { Context } from "../shared/context";
+import { withHooks, type Extension, type Hooks } from "../shared/extension";
+import { resourceHook } from "../util/hooks";
 import { redacted } from "../util/redact";
 import { awaitValue, isUnresolved } from "../util/unresolved";
 import { checkAdmission } from "./admission";
@@ -23,29 +22,9 @@ import { raisedRequestsWarning } from "./raised-requests";
 import { watchJob } from "./refused-job";
 import { isMigratedTo, refuseDeletedJob, refuseSecondClusterState, refuseSecondStatefulSet } from "./replacement";
 
-/** Returns the component's options with the checks added after the existing hooks. */
-export function withPreflight(
-    type: string,
-    name: string,
-    options: EtcdOptions,
-    opts: pulumi.ComponentResourceOptions,
-): pulumi.ComponentResourceOptions {
-    let component: pulumi.Resource;
-    const hooks = preflightHooks(name, options, () => component);
-    const attach: pulumi.ResourceTransformation = (args) => {
-        if (args.type === type) {
-            component = args.resource;
-        }
-        const added =
-            hooks[args.type === type ? "component" : args.name === `${name}-formation` ? "clusterState" : args.type];
-        return added && { props: args.props, opts: { ...args.opts, hooks: appended(args.opts.hooks, added) } };
-    };
-    return { ...opts, transformations: [...(opts.transformations ?? []), attach] };
-}
-
 /** Whether the live StatefulSet already has the volumes that `confirmStorageMigration` names. No hook runs early enough to ask that. */
-export async function hasMigrated(options: EtcdOptions, component: pulumi.Resource): Promise<boolean> {
-    const namespace = await known<string>(options.namespace);
+export async function hasMigrated(options: Options, component: pulumi.Resource): Promise<boolean> {
+    const namespace = await known<string>(input(options, "namespace"));
     // A program's unit tests have no engine, and must not reach a cluster.
     if (namespace === undefined || pulumi.runtime.getEngine() === undefined) {
         return false;
@@ -54,27 +33,19 @@ export async function hasMigrated(options: EtcdOptions, component: pulumi.Resour
     return isMigratedTo(() => connectFor(options, component), set, options.confirmStorageMigration);
 }
 
-async function connectFor(options: EtcdOptions, component: pulumi.Resource): ReturnType<Connect> {
-    const settings = (await known(options.preflightChecks)) ? await providerSettingsOf(component) : undefined;
+async function connectFor(options: Options, component: pulumi.Resource): ReturnType<Connect> {
+    const settings = (await known(input(options, "preflightChecks"))) ? await providerSettingsOf(component) : undefined;
     return settings && tryRequest(apiServerOf(settings));
 }
 
-type Hooks = Partial<Record<"beforeCreate" | "beforeUpdate" | "afterCreate" | "afterUpdate", pulumi.ResourceHook[]>>;
-
-const appended = (existing: pulumi.ResourceHookBinding = {}, added: Hooks): pulumi.ResourceHookBinding => ({
-    ...existing,
-    ...Object.fromEntries(
-        Object.entries(added).map(([when, hooks]) => [when, [...(existing[when as keyof Hooks] ?? []), ...hooks]]),
-    ),
-});
-
-/** The hooks by resource type. */
-function preflightHooks(name: string, options: EtcdOptions, component: () => pulumi.Resource): Record<string, Hooks> {
-    const connect: Connect = () => connectFor(options, component());
-    const secrets = async () => (await awaitedArguments(options))?.secrets ?? [];
-    const names = namesOf(options.name);
+/** `context` is available once the component has been constructed, which is before any hook runs. */
+export function preflight(name: string, context: () => Context): Extension {
+    const connect: Connect = () => connectFor(context().options, context().parent);
+    const names = (): Names => namesOf(context().options.name);
+    // A new stack may adopt existing objects.
+    const isNew = async (): Promise<boolean> => (await context().history).isNew;
     const hook = (role: string, onDryRun: boolean, run: pulumi.ResourceHookFunction) =>
-        new pulumi.ResourceHook(hookName(`${name}-${role}`), inProgram(run), { onDryRun });
+        resourceHook(`${name}-${role}`, run, onDryRun);
     /** A hook that gets the known inputs of the component's own objects. The program may make others its children. */
     const onOwn = <T extends V1ConfigMap | V1Job | V1StatefulSet>(
         role: string,
@@ -83,42 +54,43 @@ function preflightHooks(name: string, options: EtcdOptions, component: () => pul
     ) =>
         hook(role, onDryRun, async (args) => {
             const next = await known<T>(args.newInputs);
-            if (next && Object.values(names).includes(next.metadata?.name)) {
+            if (next && Object.values(names()).includes(next.metadata?.name)) {
                 await run(next, args);
             }
         });
     const reportRestart = async ({ metadata }: V1Job | V1StatefulSet) => {
         const api = await connect();
-        await (api && reportIgnoredRestart(api, metadata!.namespace!, names.statefulSet, component()));
+        await (api && reportIgnoredRestart(api, metadata!.namespace!, names().statefulSet, context().parent));
     };
 
-    // A new stack may adopt existing objects.
-    let isNew = false;
     const namespace = hook("namespace", true, async () => {
-        isNew = true;
+        const given = input(context().options, "namespace");
         // An Output probably comes from a Namespace in the same program, which a preview does not create.
-        if (pulumi.runtime.isDryRun() && isUnresolved(options.namespace)) {
+        if (pulumi.runtime.isDryRun() && isUnresolved(given)) {
             return;
         }
-        const found = (await known<string>(options.namespace))!;
-        warnIfOtherNamespace(found, (await providerValuesOf(component()))?.namespace || (await connect())?.namespace);
-        await checkNamespace(connect, found, redacted(found, await secrets()));
+        const found = (await known<string>(given))!;
+        warnIfOtherNamespace(
+            found,
+            (await providerValuesOf(context().parent))?.namespace || (await connect())?.namespace,
+        );
+        await checkNamespace(connect, found, redacted(found, await context().secrets));
     });
     const clusterState = onOwn<V1ConfigMap>(
         "cluster-state",
         true,
-        async (next) => isNew || refuseSecondClusterState(connect, next),
+        async (next) => (await isNew()) || refuseSecondClusterState(connect, next),
     );
     const admission = onOwn<V1StatefulSet>("admission", true, async (next, { oldInputs }) => {
         const previous = await known<V1StatefulSet>(oldInputs);
         if (!isDeepStrictEqual(next.spec?.template, previous?.spec?.template)) {
-            await checkAdmission(connect, next, previous?.spec && previous, await secrets());
+            await checkAdmission(connect, next, previous?.spec && previous, await context().secrets);
         }
     });
     const replacement = onOwn<V1StatefulSet>(
         "replacement",
         true,
-        async (next) => isNew || refuseSecondStatefulSet(connect, next),
+        async (next) => (await isNew()) || refuseSecondStatefulSet(connect, next),
     );
     const restart = onOwn<V1StatefulSet>("restart", false, async (next, { oldInputs }) => {
         // A new template restarts the members anyway.
@@ -128,24 +100,22 @@ function preflightHooks(name: string, options: EtcdOptions, component: () => pul
     });
     const stamp = onOwn<V1StatefulSet>("stamp", false, async (next, { oldInputs }) => {
         const api = (await hasTemplateOf(oldInputs, next)) ? undefined : await connect();
-        await (api && tryRequest(stampRevision(api, next.metadata!.namespace!, names.statefulSet)));
+        await (api && tryRequest(stampRevision(api, next.metadata!.namespace!, names().statefulSet)));
     });
     const job = onOwn<V1Job>("job", false, async ({ metadata, spec }) => {
         if (!spec?.suspend) {
-            void watchJob(connect, metadata!.namespace!, metadata!.name!, await secrets());
+            void watchJob(connect, metadata!.namespace!, metadata!.name!, await context().secrets);
         }
     });
     const deletedJob = onOwn<V1Job>("deleted-job", true, (next) => refuseDeletedJob(connect, next));
     const afterwards = onOwn<V1Job | V1StatefulSet>("afterwards", false, async (next, { newOutputs }) => {
         const warning = raisedRequestsWarning(next, (await known<V1Job>(newOutputs)) ?? next);
         await (warning && pulumi.log.warn(warning));
-        if (next.metadata!.name === names.rollout) {
+        if (next.metadata!.name === names().rollout) {
             await reportRestart(next);
         }
     });
-    return {
-        component: { beforeCreate: [namespace] },
-        clusterState: { beforeCreate: [clusterState] },
+    const byType: Record<string, Hooks> = {
         "kubernetes:apps/v1:StatefulSet": {
             beforeCreate: [replacement, admission],
             beforeUpdate: [restart, admission],
@@ -153,6 +123,14 @@ function preflightHooks(name: string, options: EtcdOptions, component: () => pul
             afterUpdate: [stamp, afterwards],
         },
         "kubernetes:batch/v1:Job": { beforeCreate: [job], beforeUpdate: [deletedJob], afterCreate: [afterwards] },
+    };
+    return {
+        hooks: { beforeCreate: [namespace] },
+        forChild: (child) =>
+            withHooks(
+                child.opts,
+                child.name === namesOf(name).clusterState ? { beforeCreate: [clusterState] } : byType[child.type],
+            ),
     };
 }
 

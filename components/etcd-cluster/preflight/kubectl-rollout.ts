@@ -2,10 +2,9 @@
  * Makes `kubectl rollout` harmless. Both of its commands change the pod template and, under OnDelete, restart nothing.
  * scripts/job/pods.sh ignores the differences that they leave, so no later rollout restarts a member for them either.
  */
-import { setTimeout as sleep } from "timers/promises";
-
 import type { V1PodTemplateSpec, V1StatefulSet } from "@kubernetes/client-node";
 import * as pulumi from "@pulumi/pulumi";
+import { setTimeout as sleep } from "timers/promises";
 
 import { STAMP } from "../names";
 import { membersOf, tryRequest, type ApiServer } from "./api-server";

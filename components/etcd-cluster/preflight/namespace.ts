@@ -2,9 +2,8 @@
  * Detects a missing namespace. The provider would retry each object for a minute, in case the program is creating the namespace,
  * and a preview would report nothing. With this check a preview warns, and `pulumi up` stops before it creates anything.
  */
-import { setTimeout as sleep } from "timers/promises";
-
 import * as pulumi from "@pulumi/pulumi";
+import { setTimeout as sleep } from "timers/promises";
 
 import { rejectionOf, type Connect } from "./api-server";
 

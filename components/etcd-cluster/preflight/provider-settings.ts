@@ -1,7 +1,8 @@
 /** Finds out which Kubernetes cluster a provider talks to. */
+import * as pulumi from "@pulumi/pulumi";
 import * as os from "os";
 
-import * as pulumi from "@pulumi/pulumi";
+import { rawInput } from "../util/sdk-internals";
 
 /** The provider's settings that select a cluster. The environment supplies the rest. */
 export interface ProviderSettings {
@@ -49,15 +50,10 @@ export async function warnIfRendering(component: pulumi.Resource): Promise<void>
     }
 }
 
-/** The SDK gives every resource an Output for each input, even if its class declares none. A mere reference has none. */
+/** A mere reference to a provider has no inputs. */
 async function inputsOf(provider: pulumi.ProviderResource): Promise<Values | undefined> {
-    const outputs = provider as unknown as Record<string, { promise(withUnknowns: true): Promise<unknown> }>;
-    if (outputs.kubeconfig === undefined) {
-        return undefined;
-    }
-    // A preview calls an unset input unknown too. Only the raw value tells them apart.
-    const values = await Promise.all(KEYS.map((key) => outputs[key]?.promise(true)));
-    return values.every((value) => value === undefined || typeof value === "string")
+    const values = await Promise.all(KEYS.map((key) => rawInput(provider, key)));
+    return "kubeconfig" in provider && values.every((value) => value === undefined || typeof value === "string")
         ? Object.fromEntries(KEYS.map((key, index) => [key, values[index]]))
         : undefined;
 }

@@ -2,10 +2,9 @@
  * Fails an awaited Job if Kubernetes refuses to create its pod or cannot schedule it. A Job normally reports problems itself,
  * but without a running pod it cannot, and `pulumi up` would wait for half an hour.
  */
-import { setTimeout as sleep } from "timers/promises";
-
 import type { CoreV1Event, V1Job, V1Pod } from "@kubernetes/client-node";
 import * as pulumi from "@pulumi/pulumi";
+import { setTimeout as sleep } from "timers/promises";
 
 import { redacted } from "../util/redact";
 import { isFinalRefusal, tryRequest, type ApiServer, type Connect } from "./api-server";

@@ -1,7 +1,7 @@
 /** Requests to recover from a lost quorum or a volume rollback. */
 import { isInteger, isText } from "../config/checks";
-import { MAX_REPLICAS } from "../members/settings";
 import type { Settings } from "../config/setting";
+import { MAX_REPLICAS } from "../names";
 
 /** With this prefix, `recoverSnapshot` names a backup in the store instead of a file. */
 const FROM_BACKUP = "backup:";

@@ -8,21 +8,17 @@ import * as pulumi from "@pulumi/pulumi";
 import { createHash } from "crypto";
 
 import type { Logins } from "../clients";
-import { targetAnnotation } from "./running-version";
-import { namesOf, rolloutLabelsOf } from "../names";
-import type { EtcdOptions } from "../config/options";
+import { resolved, type Options, type OptionsIn } from "../config/options";
+import { MAX_REPLICAS, namesOf } from "../names";
+import { JOB_KEYS, jobPod, scriptContainer, volumesOf } from "../pods/job-pod";
+import { awaitedJob, TIMEOUT_SECONDS } from "../pods/jobs";
+import { jobEnvironment, POD_UID, scriptEnvironment, WITH_KUBECTL } from "../pods/pod";
 import { withDefaultResources } from "../pods/resources";
-import type { Client } from "../clients/fields";
-import { MAX_REPLICAS } from "../members/settings";
-import { confirmationOf } from "../storage/target";
-import { AWAITED, ONE_TRY } from "../pods/jobs";
+import { rootLoginMounts, SECRET_MODE } from "../pods/volumes";
 import { migrationVariables } from "../storage/jobs";
+import { confirmationOf, TARGET_KEYS } from "../storage/target";
 import { certificateObjects } from "../tls/cert-manager";
-import { jobPod, scriptContainer } from "../pods/job-pod";
-import { labelled, metadata } from "../shared/metadata";
-import { jobEnvironment, POD_UID, scriptEnvironment, SMALL, WITH_KUBECTL } from "../pods/pod";
-import type { Scripts } from "../shared/scripts";
-import { podVolumes, rootLoginMounts, scriptMounts, SECRET_MODE } from "../pods/volumes";
+import { targetAnnotation } from "./running-version";
 
 /**
  * A backstop for rollout.sh, which gives up after ten minutes without progress. It allows more than that for each of
@@ -30,7 +26,7 @@ import { podVolumes, rootLoginMounts, scriptMounts, SECRET_MODE } from "../pods/
  */
 const DEADLINE_SECONDS = 4 * 3600;
 
-/** A change to any of these values replaces the Job, and so runs a new rollout. */
+/** A change to any of these values, or to ROLLOUT_KEYS, replaces the Job, and so runs a new rollout. */
 export interface Trigger {
     /**
      * The StatefulSet's generation. Kubernetes increments it for every change to the spec, including new member
@@ -43,81 +39,94 @@ export interface Trigger {
      */
     request?: pulumi.Input<string>;
     recovery?: pulumi.Output<string>;
-    acceptVolumes?: string;
     storageSize?: pulumi.Output<string | undefined>;
-    clients?: Client[];
     rotation?: pulumi.Output<string>;
-    pvcMetadata?: string;
 }
 
+const ROLLOUT_KEYS = [
+    ...JOB_KEYS,
+    ...TARGET_KEYS,
+    "image",
+    "clients",
+    "acceptVolumes",
+    "pvcLabels",
+    "pvcAnnotations",
+] as const;
+type RolloutOptions = OptionsIn<typeof ROLLOUT_KEYS>;
+
 export function rolloutJob(
-    options: EtcdOptions,
-    scripts: Scripts,
-    initialClusterToken: pulumi.Input<string>,
+    options: Options,
+    token: pulumi.Input<string>,
     trigger: Trigger,
     logins?: Logins,
 ): k8s.batch.v1.JobArgs {
-    const names = namesOf(options.name);
-    const userList = userListVolume(logins);
+    const pod = resolved(options, ROLLOUT_KEYS, (plain) => rolloutPod(plain, token, trigger, logins));
+    const waiting = {
+        deadlineSeconds: DEADLINE_SECONDS,
+        timeoutSeconds: TIMEOUT_SECONDS,
+        annotations: targetAnnotation(options),
+    };
+    return awaitedJob(options, "rollout", namesOf(options.name).rollout, pod, waiting);
+}
+
+function rolloutPod(
+    options: RolloutOptions,
+    token: pulumi.Input<string>,
+    trigger: Trigger,
+    logins?: Logins,
+): k8s.types.input.core.v1.PodTemplateSpec {
+    const { generation, request, recovery, storageSize, rotation } = trigger;
+    const { acceptVolumes, clients } = options;
+    const pvcMetadata = pvcMetadataOf(options);
+    // The keys and their order are hashed. Changing either reruns the rollout of every existing stack.
+    const hashed = { generation, request, recovery, acceptVolumes, storageSize, rotation, clients, pvcMetadata };
     const env = [
-        ...scriptEnvironment(options, initialClusterToken),
+        ...scriptEnvironment(options, token),
         ...jobEnvironment(),
-        { name: "MOST_REPLICAS", value: String(MAX_REPLICAS) },
+        { name: "MAX_REPLICAS", value: String(MAX_REPLICAS) },
         ...certificateVariables(options),
         ...loginVariables(options, logins),
         ...migrationVariables(options),
         { name: "STORAGE_TARGET", value: confirmationOf(options) },
-        ...(trigger.pvcMetadata === undefined ? [] : [{ name: "PVC_METADATA", value: trigger.pvcMetadata }]),
+        ...(pvcMetadata === undefined ? [] : [{ name: "PVC_METADATA", value: pvcMetadata }]),
     ];
-    const occasions = [
-        { name: "OCCASION", value: pulumi.output(trigger).apply(hash) },
+    const triggers = [
+        { name: "TRIGGER", value: pulumi.output(hashed).apply(hash) },
         // If an earlier rollout has finished with this value, only `clients` has changed, and a quorum is enough.
-        { name: "MEMBERS_OCCASION", value: pulumi.output({ ...trigger, clients: undefined }).apply(hash) },
+        { name: "MEMBERS_TRIGGER", value: pulumi.output({ ...hashed, clients: undefined }).apply(hash) },
     ];
-    return {
-        metadata: {
-            ...metadata(options, names.rollout),
-            labels: labelled(options, rolloutLabelsOf(options.name), "rollout"),
-            annotations: { ...AWAITED, ...targetAnnotation(options) },
-        },
-        spec: {
-            ...ONE_TRY,
-            activeDeadlineSeconds: DEADLINE_SECONDS,
-            template: jobPod(options, "rollout", rolloutLabelsOf(options.name), {
-                serviceAccountName: names.rollout,
-                containers: [
-                    scriptContainer(options, "rollout/rollout.sh", {
-                        name: "rollout",
-                        image: options.image,
-                        env: [...env, ...occasions],
-                        resources: withDefaultResources(WITH_KUBECTL, options.helperResources),
-                        volumeMounts: [...rootLoginMounts(options), ...userList.mounts],
-                    }),
-                    // Runs in the toolbox image, so that it can fail the Job when the etcd image cannot be pulled.
-                    scriptContainer(options, "rollout/watch.sh", {
-                        name: "watch",
-                        image: options.toolboxImage,
-                        env: [...env, POD_UID],
-                        resources: withDefaultResources(SMALL, options.helperResources),
-                        volumeMounts: scriptMounts,
-                        // Only the rollout container reports the result.
-                        terminationMessagePolicy: undefined,
-                    }),
-                ],
-                volumes: [
-                    ...podVolumes(options, scripts, rootLoginMounts(options), awaitsCertificate(options)),
-                    ...userList.volumes,
-                ],
+    const userList = userListVolume(logins);
+    const pod = {
+        serviceAccountName: namesOf(options.name).rollout,
+        containers: [
+            scriptContainer(options, "rollout/rollout.sh", {
+                name: "rollout",
+                image: options.image,
+                env: [...env, ...triggers],
+                resources: withDefaultResources(WITH_KUBECTL, options.helperResources),
+                volumeMounts: [...rootLoginMounts(options), ...userList.mounts],
             }),
-        },
+            // Runs in the toolbox image, so that it can fail the Job when the etcd image cannot be pulled.
+            scriptContainer(options, "rollout/watch.sh", {
+                name: "watch",
+                env: [...env, POD_UID],
+                // Only the rollout container reports the result.
+                terminationMessagePolicy: undefined,
+            }),
+        ],
+        volumes: userList.volumes,
     };
+    return jobPod(options, "rollout", {
+        ...pod,
+        volumes: volumesOf(options, "rollout", pod, awaitsCertificate(options)),
+    });
 }
 
 /**
  * The cert-manager Certificates that the rollout waits for, with the members' last. Unlike the provider, the rollout
  * can report why one was not issued.
  */
-function certificateVariables(options: EtcdOptions): k8s.types.input.core.v1.EnvVar[] {
+function certificateVariables(options: Options): k8s.types.input.core.v1.EnvVar[] {
     if (!awaitsCertificate(options)) {
         return [];
     }
@@ -125,11 +134,11 @@ function certificateVariables(options: EtcdOptions): k8s.types.input.core.v1.Env
 }
 
 /** In a migration, Pulumi waits for the certificate instead, before the StatefulSet changes. */
-const awaitsCertificate = ({ tls, tlsMigration }: EtcdOptions): boolean =>
+const awaitsCertificate = ({ tls, tlsMigration }: Options): boolean =>
     tls === "cert-manager" && tlsMigration === undefined;
 
 /** The PVCs' labels and annotations as scripts/rollout/metadata.sh expects them. Undefined if there are none. */
-export function pvcMetadata({ pvcLabels, pvcAnnotations }: EtcdOptions): string | undefined {
+function pvcMetadataOf({ pvcLabels, pvcAnnotations }: RolloutOptions): string | undefined {
     const fields = `"labels":${JSON.stringify(pvcLabels)},"annotations":${JSON.stringify(pvcAnnotations)},`;
     return Object.keys({ ...pvcLabels, ...pvcAnnotations }).length === 0
         ? undefined
@@ -137,7 +146,7 @@ export function pvcMetadata({ pvcLabels, pvcAnnotations }: EtcdOptions): string 
 }
 
 /** Identifies the desired users and permissions without their passwords; see scripts/rollout/logins.sh. */
-function loginVariables({ clients }: EtcdOptions, logins?: Logins): k8s.types.input.core.v1.EnvVar[] {
+function loginVariables({ clients }: Options<"clients">, logins?: Logins): k8s.types.input.core.v1.EnvVar[] {
     const value = logins && pulumi.all(logins.users).apply((names) => [hash(clients), ...names].join(" "));
     return value === undefined ? [] : [{ name: "LOGINS", value }];
 }

@@ -1,5 +1,4 @@
-import { CERT_MANAGER_GROUP } from "../tls/issuer-reference";
-import type { EtcdOptions } from "../config/options";
+import type { Options } from "../config/options";
 import { namesOf } from "../names";
 import {
     access,
@@ -12,13 +11,14 @@ import {
 } from "../shared/rbac";
 import { migrationRules } from "../storage/rbac";
 import { certificateObjects } from "../tls/cert-manager";
+import { CERT_MANAGER_GROUP } from "../tls/issuer-reference";
 
 /**
  * The rollout may evict and delete the members' pods, by name, patch their PVCs, and patch its own Job in order to fail it. It records
  * what it has applied in the cluster-state ConfigMap. It reads events to learn why a pod is stuck, and writes events to report progress. Events cannot be restricted by name,
  * because their names are not known in advance.
  */
-export function rolloutAccess(options: EtcdOptions): Access {
+export function rolloutAccess(options: Options): Access {
     const { clusterState, rollout } = namesOf(options.name);
     const resourceNames = allPodNames(options);
     return access(options, rollout, [
@@ -41,7 +41,7 @@ export function rolloutAccess(options: EtcdOptions): Access {
 }
 
 /** Lets the rollout report why a certificate was not issued. cert-manager generates the names of its requests. */
-function certificateRules(options: EtcdOptions): Rules {
+function certificateRules(options: Options): Rules {
     if (options.tls !== "cert-manager") {
         return [];
     }

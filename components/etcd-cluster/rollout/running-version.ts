@@ -5,32 +5,30 @@
 import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 
-import type { EtcdOptions } from "../config/options";
-import { resolved } from "../config/outputs";
+import { input, resolved, type Options } from "../config/options";
 import type { Context } from "../shared/context";
 import { isUnknownInUpdate } from "../util/unresolved";
 
 const TARGET = "etcd-cluster/made-for";
 
 /** Records on the Job which settings it rolls out. The guards compare the next change with them. */
-export const targetAnnotation = ({
-    version,
-    storageSize,
-    tls,
-    tlsCaGenerations,
-    tlsMigration,
-}: EtcdOptions): Record<string, string> => ({
-    [TARGET]: [
-        version,
-        storageSize,
-        ...(tls === "generated" ? tlsCaGenerations : []),
-        ...(tlsMigration ? [tlsMigration.stage] : []),
-    ].join(" "),
+export const targetAnnotation = (options: Options): Record<typeof TARGET, pulumi.Input<string>> => ({
+    [TARGET]: resolved(
+        options,
+        ["version", "storageSize"],
+        ({ version, storageSize, tls, tlsCaGenerations, tlsMigration }) =>
+            [
+                version,
+                storageSize,
+                ...(tls === "generated" ? tlsCaGenerations : []),
+                ...(tlsMigration ? [tlsMigration.stage] : []),
+            ].join(" "),
+    ),
 });
 
 /** Undefined if the last Job rolled out other settings or did not succeed. */
 export function runningVersion({ name, options, parent }: Context, job: k8s.batch.v1.Job): pulumi.Output<string> {
-    const target = resolved(options, (plain) => targetAnnotation(plain)[TARGET]);
+    const target = targetAnnotation(options)[TARGET];
     // A policy may delete the finished Job, and a refresh then drops it from the state.
     const record = new pulumi.Stash(`${name}-rolled-out`, { input: target }, { parent, dependsOn: [job] });
     const ofJob = pulumi
@@ -42,7 +40,7 @@ export function runningVersion({ name, options, parent }: Context, job: k8s.batc
         .output(isUnknownInUpdate(job.id))
         .apply((isGone) => (isGone ? (record.input as pulumi.Output<string | undefined>) : ofJob));
     const version = pulumi
-        .all([rolledOut, target, options.version])
+        .all([rolledOut, target, input(options, "version")])
         .apply(([actual, desired, running]) => (actual === desired ? running : undefined));
     // The version is always set after a successful `pulumi up`.
     return version as pulumi.Output<string>;

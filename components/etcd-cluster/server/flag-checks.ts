@@ -3,9 +3,9 @@
  * with `etcd --help`.
  */
 import { isRecord, isText, type Check } from "../config/checks";
+import { closest, didYouMean } from "../config/suggestions";
 import { ALLOWED_FLAGS, GATED, type Flag } from "./flags-allowed";
 import { RESERVED_FLAGS } from "./flags-reserved";
-import { closest, didYouMean } from "../config/suggestions";
 
 /** Checks only the shape of the map. `flagProblem` checks each flag. */
 export const isFlags: Check = (value) =>

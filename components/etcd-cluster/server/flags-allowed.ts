@@ -1,7 +1,7 @@
 /** The etcd flags that a user may set, with their valid values and the minor versions that have them. */
+import { isInteger, isOneOf, isText, type Check } from "../config/checks";
 import { duration, milliseconds } from "../config/spelling/durations";
 import type { Spelling } from "../config/spelling/scalars";
-import { isInteger, isOneOf, isText, type Check } from "../config/checks";
 
 /** Sets of minor versions (release lines). */
 const ALL = ["3.4", "3.5", "3.6", "3.7"];

@@ -1,17 +1,17 @@
 /** Flags of the etcd server. */
-import { flags } from "../config/spelling/maps";
-import { size } from "../config/spelling/scalars";
-import { isBoolean, type Check } from "../config/checks";
-import { isFlags } from "./flag-checks";
+import type { Check } from "../config/checks";
 import { parseQuantity } from "../config/quantity";
-import { RESTARTS, type Settings } from "../config/setting";
+import { BOOLEAN, RESTARTS, type Settings } from "../config/setting";
+import { size } from "../config/spelling/scalars";
+import { isFlags } from "./flag-checks";
+import { flags } from "./flag-spelling";
 
 const isRequestSize: Check = (value) => {
     const bytes = (typeof value === "string" && parseQuantity(value)) || 0;
     return bytes >= 64 * 2 ** 10 && bytes <= 10 * 2 ** 20;
 };
 
-export const ETCD = {
+export const SERVER = {
     etcdFlags: {
         kind: "object",
         check: isFlags,
@@ -19,7 +19,7 @@ export const ETCD = {
         allowed: "a map of etcd flag names, without leading dashes, to strings",
         defaultText:
             "etcd's defaults, except that `snapshot-count`, `snapshot-catchup-entries` and `max-wals` are sized to fit the memory and the volume",
-        option: ({ etcdFlags = {} }) => etcdFlags,
+        fallback: {},
         description: "[etcd flags](docs/production.md#etcd-flags) by name. Flags that the program manages are refused",
         example: { 'etcdFlags["heartbeat-interval"]': "500", 'etcdFlags["election-timeout"]': "5000" },
         change: RESTARTS,
@@ -35,9 +35,7 @@ export const ETCD = {
         change: RESTARTS,
     },
     enableV2: {
-        kind: "boolean",
-        check: isBoolean,
-        allowed: "true or false",
+        ...BOOLEAN,
         default: false,
         description:
             "Also serve [the v2 API](docs/migration.md#the-v2-api), with the same root password. Requires etcd 3.4 or 3.5",

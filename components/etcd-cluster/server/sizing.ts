@@ -4,8 +4,8 @@
  * All sizes are in bytes.
  */
 import type { EtcdOptions } from "../config/options";
-import { formatMi, memoryFor, memoryForTinyKeys, volumeSizeFor } from "../storage/database-quota";
 import { parseQuantity } from "../config/quantity";
+import { formatMi, memoryFor, memoryForTinyKeys, volumeSizeFor } from "../storage/database-quota";
 
 const MEBI = 2 ** 20;
 
@@ -18,12 +18,18 @@ const MIN_ENTRIES = 100;
 const LOG_SHARE = 0.4;
 const HEAP_SHARE = 0.75;
 
-export type Sized = Pick<
-    EtcdOptions,
-    "version" | "etcdFlags" | "maxRequestSize" | "resources" | "storageSize" | "quotaBackendBytes"
->;
+export const SIZING_KEYS = [
+    "version",
+    "etcdFlags",
+    "maxRequestSize",
+    "resources",
+    "storageSize",
+    "quotaBackendBytes",
+] as const;
 
-const memoryLimit = ({ resources }: Sized): number => parseQuantity(resources.limits.memory!)!;
+export type Sized = Pick<EtcdOptions, (typeof SIZING_KEYS)[number]>;
+
+const memoryLimit = ({ resources }: Pick<Sized, "resources">): number => parseQuantity(resources.limits.memory!)!;
 const entryBytes = ({ etcdFlags, maxRequestSize }: Sized): number =>
     maxRequestSize === undefined
         ? Number(etcdFlags["max-request-bytes"] ?? ETCD_DEFAULTS.requestBytes)
@@ -85,7 +91,8 @@ export function sizedFlags(options: Sized): Record<string, string> {
 }
 
 /** Without it Go lets the heap grow to twice what is in use, whatever the container's limit is. */
-export const goMemoryLimit = (options: Sized): string => `${Math.floor((HEAP_SHARE * memoryLimit(options)) / MEBI)}MiB`;
+export const goMemoryLimit = (options: Pick<Sized, "resources">): string =>
+    `${Math.floor((HEAP_SHARE * memoryLimit(options)) / MEBI)}MiB`;
 
 /** One warning for each user-set value that does not fit the quota. */
 export function sizingWarnings(options: Sized): string[] {

@@ -1,50 +1,31 @@
-/** Attaches the guards in config/guards/ to the component as resource hooks. */
-import * as pulumi from "@pulumi/pulumi";
+/** What the engine knows about earlier runs. It tells that only to the component's hooks. */
+import type * as pulumi from "@pulumi/pulumi";
 
-import type { EtcdClusterArgs } from "../args";
-import type { RecordedInputs } from "../compat/format-1";
-import { refuseFrozenChanges, refuseProblems } from "../validation/changes";
-import { hookName } from "../util/hook-name";
-import { isUnresolved } from "../util/unresolved";
+import type { Recorded } from "../config/guard";
+import { resourceHook } from "../util/hooks";
+import { unwrap } from "../util/unresolved";
+import type { Extension, Hooks } from "./extension";
 
-/** What the engine knows about earlier runs. */
 export interface History {
     /** Whether this run creates the component. */
     isNew: boolean;
     /** The inputs that the previous `pulumi up` recorded. Undefined if the component is new or its inputs are unchanged. */
-    previousInputs?: RecordedInputs;
+    previousInputs?: Recorded;
 }
 
-export interface GuardHooks {
-    /** Returns the caller's options with the guards added after the caller's own hooks. */
-    addTo(opts: pulumi.ComponentResourceOptions): pulumi.ComponentResourceOptions;
-    history(component: pulumi.Resource): Promise<History>;
-}
-
-export function guardHooks(name: string, args: EtcdClusterArgs): GuardHooks {
-    // The engine shows a resource's previous inputs only to its update hooks.
-    const history: History = { isNew: false };
-    const changeGuard = refuseFrozenChanges(name, (inputs) => (history.previousInputs = inputs));
-    const creation = new pulumi.ResourceHook(hookName(`${name}-new`), () => void (history.isNew = true), {
-        onDryRun: true,
+export function watchHistory(name: string): Extension & { of(component: pulumi.Resource): Promise<History> } {
+    const hooks: Hooks = {};
+    const reported = new Promise<History>((resolve) => {
+        hooks.beforeCreate = [resourceHook(`${name}-new`, () => resolve({ isNew: true }))];
+        hooks.beforeUpdate = [
+            resourceHook(`${name}-history`, async ({ oldInputs = {} }) =>
+                resolve({ isNew: false, previousInputs: await unwrap(oldInputs) }),
+            ),
+        ];
     });
-    const validation = isUnresolved(args) ? [refuseProblems(name)] : [];
-    return {
-        addTo: (opts) => ({
-            ...opts,
-            hooks: {
-                ...opts.hooks,
-                beforeCreate: [...(opts.hooks?.beforeCreate ?? []), ...validation, creation],
-                beforeUpdate: [...(opts.hooks?.beforeUpdate ?? []), ...validation, changeGuard],
-            },
-        }),
-        history: (component) => whenRegistered(component).then(() => history),
-    };
+    // Once the component is registered, its hooks have run. An unchanged component runs none. The result is a Promise, because
+    // an Output would depend on all of the component's children.
+    const of = (component: pulumi.Resource): Promise<History> =>
+        new Promise((resolve) => component.urn.apply(() => resolve(Promise.race([reported, { isNew: false }]))));
+    return { hooks, of };
 }
-
-/**
- * Resolves once the engine has registered the component and run its hooks. It is a Promise because an Output would
- * depend on all of the component's children.
- */
-const whenRegistered = (component: pulumi.Resource) =>
-    new Promise<void>((resolve) => component.urn.apply(() => resolve()));

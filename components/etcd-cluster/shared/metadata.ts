@@ -1,8 +1,7 @@
 /** The metadata that all objects of a cluster share. */
 import type * as pulumi from "@pulumi/pulumi";
 
-import type { EtcdOptions } from "../config/options";
-import { resolved } from "../config/outputs";
+import { input, resolved, type Options } from "../config/options";
 import { labelsOf } from "../names";
 
 export interface Metadata {
@@ -12,16 +11,22 @@ export interface Metadata {
 }
 
 /** The object's name, namespace and labels, including the immutable selector labels. */
-export function metadata(options: EtcdOptions, name: pulumi.Input<string>): Metadata {
-    return { name, namespace: options.namespace, labels: resolved(options, objectLabels) };
+export function metadata(
+    options: Options,
+    name: pulumi.Input<string>,
+    selector = labelsOf(options.name),
+    component = "etcd",
+): Metadata {
+    const labels = resolved(options, ["commonLabels"], (plain) => labelled(plain, selector, component));
+    return { name, namespace: input(options, "namespace"), labels };
 }
 
-export const objectLabels = (options: EtcdOptions): Record<string, string> =>
+export const objectLabels = (options: Options<"commonLabels">): Record<string, string> =>
     labelled(options, labelsOf(options.name), "etcd");
 
 /** Adds the recommended Kubernetes labels and `commonLabels` to `labels`. No selector uses the added labels. */
 export function labelled(
-    { name, commonLabels }: EtcdOptions,
+    { name, commonLabels }: Options<"commonLabels">,
     labels: Record<string, string>,
     component: string,
 ): Record<string, string> {

@@ -2,9 +2,8 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 
-import type { EtcdOptions } from "../config/options";
-import { MAX_REPLICAS } from "../members/settings";
-import { PVC_TEMPLATE, namesOf } from "../names";
+import { input, type Options } from "../config/options";
+import { MAX_REPLICAS, namesOf, PVC_TEMPLATE } from "../names";
 import { metadata } from "./metadata";
 
 export type Rules = k8s.types.input.rbac.v1.PolicyRule[];
@@ -17,27 +16,27 @@ export interface Access {
     binding: k8s.rbac.v1.RoleBindingArgs;
 }
 
-export function access(options: EtcdOptions, name: string, rules: Rules): Required<Access> {
+export function access(options: Options, name: string, rules: Rules): Required<Access> {
     return {
         account: { metadata: metadata(options, name), automountServiceAccountToken: false },
         role: { metadata: metadata(options, name), rules },
         binding: {
             metadata: metadata(options, name),
             roleRef: { apiGroup: "rbac.authorization.k8s.io", kind: "Role", name },
-            subjects: [{ kind: "ServiceAccount", name, namespace: options.namespace }],
+            subjects: [{ kind: "ServiceAccount", name, namespace: input(options, "namespace") }],
         },
     };
 }
 
 /** The Role called `name`, bound to the existing ServiceAccount `account`. */
-export function accessFor(account: pulumi.Input<string>, options: EtcdOptions, name: string, rules: Rules): Access {
+export function accessFor(account: pulumi.Input<string>, options: Options, name: string, rules: Rules): Access {
     const { role, binding } = access(options, name, rules);
-    const subjects = [{ kind: "ServiceAccount", name: account, namespace: options.namespace }];
+    const subjects = [{ kind: "ServiceAccount", name: account, namespace: input(options, "namespace") }];
     return { role, binding: { ...binding, subjects } };
 }
 
 /** Read access to the desired state: the StatefulSet and the request ConfigMap. */
-export function desiredStateRules(options: EtcdOptions): Rules {
+export function desiredStateRules(options: Options): Rules {
     const { statefulSet, recoveryRequest } = namesOf(options.name);
     return [
         { apiGroups: ["apps"], resources: ["statefulsets"], resourceNames: [statefulSet], verbs: ["get"] },
@@ -49,10 +48,10 @@ export function desiredStateRules(options: EtcdOptions): Rules {
 export const REVISION_RULE = { apiGroups: ["apps"], resources: ["controllerrevisions"], verbs: ["get"] };
 
 /** Every pod name that can exist. A list that followed `replicas` would be out of step while the cluster scales. */
-export const allPodNames = ({ name }: EtcdOptions) =>
+export const allPodNames = ({ name }: Options) =>
     Array.from({ length: MAX_REPLICAS }, (_, ordinal) => `${namesOf(name).statefulSet}-${ordinal}`);
 
-export const allPvcNames = (options: EtcdOptions) => allPodNames(options).map((pod) => `${PVC_TEMPLATE}-${pod}`);
+export const allPvcNames = (options: Options) => allPodNames(options).map((pod) => `${PVC_TEMPLATE}-${pod}`);
 
 /** The members may patch PVCs only if `storageSize` was raised. */
 export const pvcVerbsFor = (resizedTo: unknown) => (resizedTo === undefined ? ["get"] : ["get", "patch"]);

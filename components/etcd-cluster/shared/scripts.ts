@@ -9,8 +9,8 @@ import { createHash } from "crypto";
 import * as fs from "fs";
 import * as path from "path";
 
+import type { Options } from "../config/options";
 import { scriptsName } from "../names";
-import type { EtcdOptions } from "../config/options";
 import type { Context } from "./context";
 import { metadata } from "./metadata";
 
@@ -54,7 +54,7 @@ export const hashOf = (scripts: Scripts) =>
 /** A ConfigMap key cannot contain a slash. */
 const keyOf = (file: string) => file.replaceAll("/", ".");
 
-export function scriptsConfigMap(options: EtcdOptions, scripts: Scripts): k8s.core.v1.ConfigMapArgs {
+export function scriptsConfigMap(options: Options, scripts: Scripts): k8s.core.v1.ConfigMapArgs {
     return {
         metadata: metadata(options, scriptsName(options.name, hashOf(scripts))),
         immutable: true,
@@ -70,7 +70,7 @@ export function registerScripts({ name, options, parent }: Context, workload: Wo
     });
 }
 
-export function scriptsVolume(options: EtcdOptions, scripts: Scripts): k8s.types.input.core.v1.Volume {
+export function scriptsVolume(options: Options, scripts: Scripts): k8s.types.input.core.v1.Volume {
     return {
         name: "scripts",
         configMap: {

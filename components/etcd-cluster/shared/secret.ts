@@ -2,8 +2,8 @@
 import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 
+import { input, type Options } from "../config/options";
 import { namesOf } from "../names";
-import type { EtcdOptions } from "../config/options";
 import { metadata } from "./metadata";
 
 /** Uses `data` instead of `stringData`, so that a refresh reads back exactly what was written. */
@@ -11,7 +11,7 @@ const encoded = (value: pulumi.Input<string>) =>
     pulumi.secret(value).apply((text) => Buffer.from(text).toString("base64"));
 
 export function secret(
-    options: EtcdOptions,
+    options: Options,
     name: pulumi.Input<string>,
     values: Record<string, pulumi.Input<string>>,
     type = "Opaque",
@@ -21,5 +21,5 @@ export function secret(
 }
 
 /** The name of the Secret that holds the root password: the user's own, or the one that the program creates. */
-export const rootPasswordSecretName = ({ name, rootPasswordSecret }: EtcdOptions) =>
-    rootPasswordSecret ?? namesOf(name).rootPasswordSecret;
+export const rootPasswordSecretName = (options: Options): pulumi.Input<string> =>
+    input(options, "rootPasswordSecret") ?? namesOf(options.name).rootPasswordSecret;

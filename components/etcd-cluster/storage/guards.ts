@@ -1,18 +1,18 @@
-/** Guards changes that need new volumes: another class or selector, or a smaller size. They take `confirmStorageMigration`. */
-import { confirmationOf, confirmCommand, placementOf, type StorageTarget } from "./target";
+/** Guards changes of the volumes. They grow in place; another class or selector, or a smaller size, takes `confirmStorageMigration`. */
+import { format1ResizeRefusal } from "../compat/format-1";
+import type { Change, Guard, Recorded } from "../config/guard";
+import { inputsOf } from "../config/options";
 import { parseQuantity } from "../config/quantity";
-
-/** The component's recorded inputs. */
-type Inputs = Record<string, unknown>;
+import { confirmationOf, confirmCommand, placementOf, TARGET_KEYS, type StorageTarget } from "./target";
 
 const GUIDE = "See docs/operations.md, 'Change the storage class'.";
 const PLAN =
     "pulumi up takes a backup if backups are configured, tests a new volume, and recreates the StatefulSet without stopping its pods. Then it replaces one member's volume at a time, the leader's last, and finally releases the old volumes";
 
-const targetOf = (inputs: Inputs) => inputs as unknown as StorageTarget;
+const targetOf = (inputs: Recorded) => inputs as unknown as StorageTarget;
 
 /** The changes that need new volumes. After a failed update the size may go back, because volumes that did grow do no harm. */
-function changesOf(before: Inputs, after: Inputs, succeeded: boolean): string[] {
+function changesOf(before: Recorded, after: Recorded, succeeded: boolean): string[] {
     const [from, to] = [targetOf(before), targetOf(after)];
     const shrinks = succeeded && parseQuantity(String(to.storageSize))! < parseQuantity(String(from.storageSize))!;
     const changed: Record<keyof StorageTarget, boolean> = {
@@ -29,7 +29,7 @@ function changesOf(before: Inputs, after: Inputs, succeeded: boolean): string[] 
 }
 
 /** One message if the change is refused, otherwise none. `succeeded` refers to the last `pulumi up`. */
-export function storageRefusals(before: Inputs, after: Inputs, succeeded: boolean): string[] {
+function storageRefusals(before: Recorded, after: Recorded, succeeded: boolean): string[] {
     if (after.confirmStorageMigration !== undefined) {
         const starts = before.confirmStorageMigration !== after.confirmStorageMigration;
         return starts && before.version !== after.version
@@ -55,7 +55,33 @@ export function storageRefusals(before: Inputs, after: Inputs, succeeded: boolea
 }
 
 /** Says what a newly confirmed migration does. */
-export const storageWarning = (before: Inputs, after: Inputs): string | undefined =>
+const storageWarning = (before: Recorded, after: Recorded): string | undefined =>
     after.confirmStorageMigration === undefined || after.confirmStorageMigration === before.confirmStorageMigration
         ? undefined
         : `the members move to volumes of ${String(after.confirmStorageMigration)}: ${PLAN}.`;
+
+/** False if the sizes are equal or one of them is missing. */
+function isResized({ before, after }: Change): boolean {
+    const [from, to] = [before, after].map(({ storageSize }) => parseQuantity(String(storageSize)));
+    return from !== undefined && to !== undefined && from !== to;
+}
+
+/** The last update may or may not have failed because of the size. */
+const sizeWarning = (change: Change): string | undefined =>
+    change.succeeded || !isResized(change)
+        ? undefined
+        : `storageSize was ${String(change.before.storageSize)} when pulumi up failed. Bound volumes can be expanded. If the storage refused that size, the unbound PVCs keep requesting it, because Kubernetes cannot resize them.\n${change.cleanup}`;
+
+export const STORAGE_GUARD: Guard = {
+    record: (options) => inputsOf(options, [...TARGET_KEYS, "confirmStorageMigration"]),
+    refusals: (change) => {
+        const { before, after, succeeded } = change;
+        const tooOld = isResized(change) && format1ResizeRefusal(before.claims, before.storageSize, after.storageSize);
+        return [...storageRefusals(before, after, succeeded), ...(tooOld ? [tooOld] : [])];
+    },
+    warnings: (change) => {
+        const { before, after } = change;
+        const isMigration = (before.confirmStorageMigration ?? after.confirmStorageMigration) !== undefined;
+        return [isMigration ? storageWarning(before, after) : sizeWarning(change)];
+    },
+};

@@ -5,28 +5,24 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 
-import { namesOf, testVolumeName } from "../names";
-import type { Context } from "../shared/context";
+import { testVolumeName } from "../names";
+import { allOf, type After, type Context, type Stage } from "../shared/context";
 import { registerAccess } from "../shared/rbac";
-import { scriptsFor } from "../shared/scripts";
-import { workload } from "../shared/workload";
-import { CHECKED, storageCheckJob, testPvc, testVolumeJob, testVolumeOf } from "./jobs";
+import { CHECKED, storageCheckJob, testPvc, testVolumeJob } from "./jobs";
 import { storageCheckAccess, volumeAccess } from "./rbac";
 import { recordMigration } from "./template";
 
-/** Returns what the StatefulSet must wait for. The check runs after `dependsOn`, which includes the backup and the scripts. */
 export function registerStorageMigration(
     context: Context,
     initialClusterToken: pulumi.Output<string>,
     request: k8s.core.v1.ConfigMap,
-    dependsOn: pulumi.Input<pulumi.Resource>[],
-): pulumi.Input<pulumi.Resource>[] {
+    after: After<"prepared" | "backedUp" | "secretChecked">,
+): Stage {
     const { name, options, parent } = context;
     const { confirmStorageMigration: target } = options;
     if (target === undefined) {
         return [];
     }
-    const scripts = scriptsFor("migration");
     const { role, binding } = volumeAccess(options);
     const access = [
         ...registerAccess(`${name}-storage`, storageCheckAccess(options), parent),
@@ -36,12 +32,12 @@ export function registerStorageMigration(
     // A new name for each target, because a PVC cannot be deleted before the pod that used it.
     const test = testVolumeName(name, target);
     const pvc = new k8s.core.v1.PersistentVolumeClaim(test, testPvc(options), { parent });
-    const write = workload(options, testVolumeOf(options), (plain) => testVolumeJob(plain, scripts));
-    const written = new k8s.batch.v1.Job(test, write, { parent, dependsOn: [pvc, ...access, ...dependsOn] });
-    const manifest = workload(options, namesOf(options.name).storageCheck, (plain) =>
-        storageCheckJob(plain, scripts, initialClusterToken, request.metadata.resourceVersion),
-    );
-    const check = new k8s.batch.v1.Job(`${name}-storage`, manifest, { parent, dependsOn: [written, ...dependsOn] });
+    const written = new k8s.batch.v1.Job(test, testVolumeJob(options), {
+        parent,
+        dependsOn: [pvc, ...access, ...allOf(after)],
+    });
+    const manifest = storageCheckJob(options, initialClusterToken, request.metadata.resourceVersion);
+    const check = new k8s.batch.v1.Job(`${name}-storage`, manifest, { parent, dependsOn: [written, ...allOf(after)] });
     const succeeded = whenSucceeded(check, target);
     return [
         succeeded,

@@ -2,16 +2,16 @@
 import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 
-import type { EtcdOptions } from "../config/options";
-import { withDefaultResources } from "../pods/resources";
+import { resolved, type Options } from "../config/options";
 import { parseQuantity } from "../config/quantity";
-import { namesOf, rolloutLabelsOf, testVolumeName } from "../names";
-import { AWAITED, ONE_TRY } from "../pods/jobs";
-import { jobPod, scriptContainer } from "../pods/job-pod";
-import { labelled, metadata, NOT_AWAITED } from "../shared/metadata";
-import { jobEnvironment, scriptEnvironment, SMALL, WITH_KUBECTL } from "../pods/pod";
-import type { Scripts } from "../shared/scripts";
-import { podVolumes, scriptMounts } from "../pods/volumes";
+import { namesOf, testVolumeName } from "../names";
+import { JOB_KEYS, jobPod, scriptContainer } from "../pods/job-pod";
+import { awaitedJob, backgroundJob } from "../pods/jobs";
+import { jobEnvironment, scriptEnvironment, WITH_KUBECTL } from "../pods/pod";
+import { withDefaultResources } from "../pods/resources";
+import { JOB_POD_KEYS } from "../pods/templates";
+import { scriptMounts } from "../pods/volumes";
+import { metadata } from "../shared/metadata";
 import { migratedTemplate } from "./template";
 
 const TEST_MOUNT = { name: "test-volume", mountPath: "/test-volume" };
@@ -20,23 +20,29 @@ const TEST_MOUNT = { name: "test-volume", mountPath: "/test-volume" };
 export const CHECKED = "etcd-cluster/made-for";
 
 /** The name of the test PVC and of the Job that writes to it. */
-export const testVolumeOf = ({ name, confirmStorageMigration }: EtcdOptions): string =>
+export const testVolumeOf = ({ name, confirmStorageMigration }: Options): string =>
     testVolumeName(name, confirmStorageMigration!);
 
 /** The variables that scripts/job/capacity.sh and its callers need. Empty without a migration. */
-export function migrationVariables(options: EtcdOptions): k8s.types.input.core.v1.EnvVar[] {
+export function migrationVariables(options: Options): k8s.types.input.core.v1.EnvVar[] {
     return options.confirmStorageMigration === undefined
         ? []
         : [
               { name: "STORAGE_MIGRATION", value: options.confirmStorageMigration },
               { name: "TEST_VOLUME", value: testVolumeOf(options) },
-              { name: "NEW_QUOTA_BYTES", value: String(options.quotaBackendBytes) },
-              { name: "NEW_VOLUME_BYTES", value: String(parseQuantity(options.storageSize)) },
+              {
+                  name: "NEW_QUOTA_BYTES",
+                  value: resolved(options, ["quotaBackendBytes"], (plain) => String(plain.quotaBackendBytes)),
+              },
+              {
+                  name: "NEW_VOLUME_BYTES",
+                  value: resolved(options, ["storageSize"], (plain) => String(parseQuantity(plain.storageSize))),
+              },
           ];
 }
 
 /** Pulumi does not wait for it, because only the check can report why it is not bound. */
-export function testPvc(options: EtcdOptions): k8s.core.v1.PersistentVolumeClaimArgs {
+export function testPvc(options: Options): k8s.core.v1.PersistentVolumeClaimArgs {
     return {
         metadata: { ...metadata(options, testVolumeOf(options)), annotations: { "pulumi.com/skipAwait": "true" } },
         spec: migratedTemplate(options).spec,
@@ -44,35 +50,23 @@ export function testPvc(options: EtcdOptions): k8s.core.v1.PersistentVolumeClaim
 }
 
 /** Retries until it succeeds, so that the next `pulumi up` profits from a fix. */
-export function testVolumeJob(options: EtcdOptions, scripts: Scripts): k8s.batch.v1.JobArgs {
+export function testVolumeJob(options: Options): k8s.batch.v1.JobArgs {
     const name = testVolumeOf(options);
-    const container = scriptContainer(options, "migration/test-volume.sh", {
-        name: "test-volume",
-        image: options.toolboxImage,
-        resources: withDefaultResources(SMALL, options.helperResources),
-        volumeMounts: [...scriptMounts, TEST_MOUNT],
-    });
-    const labels = rolloutLabelsOf(options.name);
-    return {
-        metadata: {
-            ...metadata(options, name),
-            labels: labelled(options, labels, "migration"),
-            annotations: NOT_AWAITED,
-        },
-        spec: {
-            backoffLimit: 1000,
-            template: jobPod(options, "migration", labels, {
-                serviceAccountName: namesOf(options.name).storageCheck,
-                automountServiceAccountToken: false,
-                restartPolicy: "OnFailure",
-                containers: [container],
-                volumes: [
-                    ...podVolumes(options, scripts, scriptMounts),
-                    { name: TEST_MOUNT.name, persistentVolumeClaim: { claimName: name } },
-                ],
-            }),
-        },
-    };
+    const pod = resolved(options, JOB_POD_KEYS, (plain) =>
+        jobPod(plain, "migration", {
+            serviceAccountName: namesOf(options.name).storageCheck,
+            automountServiceAccountToken: false,
+            restartPolicy: "OnFailure",
+            containers: [
+                scriptContainer(plain, "migration/test-volume.sh", {
+                    name: "test-volume",
+                    volumeMounts: [...scriptMounts, TEST_MOUNT],
+                }),
+            ],
+            volumes: [{ name: TEST_MOUNT.name, persistentVolumeClaim: { claimName: name } }],
+        }),
+    );
+    return backgroundJob(options, "migration", name, pod);
 }
 
 /**
@@ -80,40 +74,26 @@ export function testVolumeJob(options: EtcdOptions, scripts: Scripts): k8s.batch
  * removed and set again, even if Pulumi never got to delete the Job in between.
  */
 export function storageCheckJob(
-    options: EtcdOptions,
-    scripts: Scripts,
-    initialClusterToken: pulumi.Input<string>,
+    options: Options,
+    token: pulumi.Input<string>,
     request: pulumi.Input<string>,
 ): k8s.batch.v1.JobArgs {
     const { storageCheck: name } = namesOf(options.name);
-    const container = scriptContainer(options, "migration/check-storage.sh", {
-        name: "check-storage",
-        image: options.toolboxImage,
-        env: [
-            ...scriptEnvironment(options, initialClusterToken),
-            ...jobEnvironment(),
-            ...migrationVariables(options),
-            { name: "WANTED_REPLICAS", value: String(options.replicas) },
-            { name: "OCCASION", value: request },
-        ],
-        resources: withDefaultResources(WITH_KUBECTL, options.helperResources),
-        volumeMounts: scriptMounts,
+    const pod = resolved(options, JOB_KEYS, (plain) => {
+        const container = scriptContainer(plain, "migration/check-storage.sh", {
+            name: "check-storage",
+            env: [
+                ...scriptEnvironment(plain, token),
+                ...jobEnvironment(),
+                ...migrationVariables(plain),
+                { name: "DESIRED_REPLICAS", value: String(plain.replicas) },
+                { name: "TRIGGER", value: request },
+            ],
+            resources: withDefaultResources(WITH_KUBECTL, plain.helperResources),
+        });
+        return jobPod(plain, "migration", { serviceAccountName: name, containers: [container] });
     });
-    // With the rollout's labels, the NetworkPolicy lets the pod read the members' metrics.
-    const labels = rolloutLabelsOf(options.name);
-    return {
-        metadata: {
-            ...metadata(options, name),
-            labels: labelled(options, labels, "migration"),
-            annotations: { ...AWAITED, [CHECKED]: options.confirmStorageMigration! },
-        },
-        spec: {
-            ...ONE_TRY,
-            template: jobPod(options, "migration", labels, {
-                serviceAccountName: name,
-                containers: [container],
-                volumes: podVolumes(options, scripts, scriptMounts),
-            }),
-        },
-    };
+    return awaitedJob(options, "migration", name, pod, {
+        annotations: { [CHECKED]: options.confirmStorageMigration! },
+    });
 }

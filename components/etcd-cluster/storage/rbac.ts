@@ -1,15 +1,14 @@
 /** The permissions that exist only while `confirmStorageMigration` is set. */
 import type * as k8s from "@pulumi/kubernetes";
 
-import type { EtcdOptions } from "../config/options";
-import { resolved } from "../config/outputs";
+import { input, resolved, type Options } from "../config/options";
 import { namesOf } from "../names";
 import { metadata } from "../shared/metadata";
 import { access, allPvcNames, type Access, type Rules } from "../shared/rbac";
 import { testVolumeOf } from "./jobs";
 
 /** The check reads the test Job, records the migration and deletes the StatefulSet. */
-export function storageCheckAccess(options: EtcdOptions): Access {
+export function storageCheckAccess(options: Options): Access {
     const { storageCheck, statefulSet, clusterState } = namesOf(options.name);
     return access(options, storageCheck, [
         { apiGroups: ["apps"], resources: ["statefulsets"], resourceNames: [statefulSet], verbs: ["get", "delete"] },
@@ -20,7 +19,7 @@ export function storageCheckAccess(options: EtcdOptions): Access {
 }
 
 /** The rollout compares the members' PVCs with the test PVC, and deletes them. */
-export function migrationRules(options: EtcdOptions): Rules {
+export function migrationRules(options: Options): Rules {
     const pvcs = { apiGroups: [""], resources: ["persistentvolumeclaims"] };
     return options.confirmStorageMigration === undefined
         ? []
@@ -31,12 +30,12 @@ export function migrationRules(options: EtcdOptions): Rules {
 }
 
 /** Lets the rollout retain the old PersistentVolumes. They belong to no namespace, and their names are not known in advance. */
-export function volumeAccess(options: EtcdOptions): {
+export function volumeAccess(options: Options): {
     role: k8s.rbac.v1.ClusterRoleArgs;
     binding: k8s.rbac.v1.ClusterRoleBindingArgs;
 } {
     const { rollout } = namesOf(options.name);
-    const name = resolved(options, ({ namespace }) => `etcd-cluster:${namespace}:${rollout}`);
+    const name = resolved(options, ["namespace"], ({ namespace }) => `etcd-cluster:${namespace}:${rollout}`);
     const clusterWide = { name, labels: metadata(options, name).labels };
     return {
         role: {
@@ -46,7 +45,7 @@ export function volumeAccess(options: EtcdOptions): {
         binding: {
             metadata: clusterWide,
             roleRef: { apiGroup: "rbac.authorization.k8s.io", kind: "ClusterRole", name },
-            subjects: [{ kind: "ServiceAccount", name: rollout, namespace: options.namespace }],
+            subjects: [{ kind: "ServiceAccount", name: rollout, namespace: input(options, "namespace") }],
         },
     };
 }

@@ -1,31 +1,55 @@
 /** Volumes and database size. */
-import { compaction } from "../config/spelling/durations";
-import { annotations, labels } from "../config/spelling/maps";
-import { orOff, size } from "../config/spelling/scalars";
-import { schedule } from "../config/spelling/schedule";
-import {
-    isAnnotations,
-    isBoolean,
-    isCompaction,
-    isLabels,
-    isObjectName,
-    isQuota,
-    isStorageSize,
-    isText,
-} from "../config/checks";
-import { CRON_SCHEDULE, isCronSchedule } from "../config/cron";
-import { defaultQuota } from "./database-quota";
+import type * as pulumi from "@pulumi/pulumi";
+
+import type { EtcdClusterArgs } from "../args";
+import { atLeast, isObjectName, isText, type Check } from "../config/checks";
 import { parseQuantity } from "../config/quantity";
-import { ANNOTATIONS, LABELS, NO_RESTART, RESTARTS, type PlainArgs, type Settings } from "../config/setting";
+import { ANNOTATIONS, BOOLEAN, LABELS, NO_RESTART, RESTARTS, type Settings } from "../config/setting";
+import { duration } from "../config/spelling/durations";
+import { orOff, rewritten, size } from "../config/spelling/scalars";
+import { derive } from "../util/unresolved";
+import { defaultQuota, MIN_QUOTA } from "./database-quota";
+
+/** etcd keeps two 64 MB WAL files, plus the database and a snapshot. The minimum also catches a forgotten unit. */
+const MIN_STORAGE = 256 * 2 ** 20;
+
+/**
+ * In minutes. The minimum lets a disconnected watcher resume. The maximum exists because a leader compacts only after a full
+ * period.
+ */
+const MIN_RETENTION = 5;
+
+const MAX_RETENTION = 168 * 60;
+
+/** The count in "1000 revisions". Undefined for any other value. */
+export const revisionsIn = (value: unknown): string | undefined =>
+    typeof value === "string" ? /^([1-9]\d{0,8}) ?revisions?$/.exec(value)?.[1] : undefined;
+
+/** A retention period that Go can parse, a number of revisions, or "off". */
+const isCompaction: Check = (value) => {
+    const [, count, unit] = (typeof value === "string" && /^([1-9]\d*)([mh])$/.exec(value)) || [];
+    const minutes = Number(count) * (unit === "h" ? 60 : 1);
+    return (
+        value === "off" || revisionsIn(value) !== undefined || (minutes >= MIN_RETENTION && minutes <= MAX_RETENTION)
+    );
+};
 
 const STORAGE_SIZE = "1Gi";
 
 /** The database quota in bytes. */
-export const quotaOf = ({ quotaBackendBytes, storageSize = STORAGE_SIZE }: PlainArgs): number =>
-    quotaBackendBytes ? Math.floor(parseQuantity(quotaBackendBytes)!) : defaultQuota(parseQuantity(storageSize)!);
+export const quotaOf = ({
+    quotaBackendBytes,
+    storageSize = STORAGE_SIZE,
+}: EtcdClusterArgs): number | pulumi.Output<number> =>
+    quotaBackendBytes
+        ? derive(quotaBackendBytes, (quota) => Math.floor(parseQuantity(quota)!))
+        : derive(storageSize, (volume) => defaultQuota(parseQuantity(volume)!));
 
 const MIGRATES =
     "[moves the members to new volumes](docs/operations.md#change-the-storage-class), after a confirmation";
+
+/** A duration, a number of revisions, or off. */
+const compaction = orOff(rewritten((given) => duration(given) ?? given.toLowerCase().replace(/ +/g, " ")));
 
 export const STORAGE = {
     storageClass: {
@@ -38,7 +62,7 @@ export const STORAGE = {
     },
     storageSize: {
         kind: "text",
-        check: isStorageSize,
+        check: atLeast(MIN_STORAGE),
         spelling: size,
         allowed: "a positive Kubernetes quantity such as 1Gi, at least 256Mi",
         default: STORAGE_SIZE,
@@ -48,7 +72,7 @@ export const STORAGE = {
     },
     quotaBackendBytes: {
         kind: "text",
-        check: isQuota,
+        check: atLeast(MIN_QUOTA),
         spelling: size,
         allowed: "a Kubernetes quantity such as 2Gi, at least 16Mi and less than `storageSize`",
         defaultText: "derived from `storageSize`: 256Mi for 1Gi, at most 2Gi",
@@ -68,24 +92,8 @@ export const STORAGE = {
             "How long etcd keeps [old revisions](docs/troubleshooting.md#the-database-is-full): `5m` to `168h`, a count such as `1000 revisions` (etcd's `revision` compaction mode), or `off`",
         change: RESTARTS,
     },
-    defragmentation: {
-        kind: "text",
-        plain: "decides whether the CronJob is created",
-        check: (value) => value === "off" || isCronSchedule(value),
-        spelling: orOff(schedule),
-        allowed: `${CRON_SCHEDULE}; or off`,
-        default: "off",
-        description:
-            "Cron schedule in UTC, such as `47 * * * *`, for [defragmenting](docs/operations.md#defragmentation) the members that need it, or `off`",
-        change: NO_RESTART,
-    },
     storageSelector: {
-        kind: "object",
-        check: isLabels,
-        spelling: labels,
-        allowed: LABELS,
-        defaultText: "none",
-        option: ({ storageSelector = {} }) => storageSelector,
+        ...LABELS,
         description: "Labels of existing PersistentVolumes that the PVCs must bind to",
         example: { 'storageSelector["k8s.cloud/storage-type"]': "ceph-rbd" },
         change: MIGRATES,
@@ -101,30 +109,18 @@ export const STORAGE = {
         change: "replaces one member's volume at a time",
     },
     pvcLabels: {
-        kind: "object",
-        check: isLabels,
-        spelling: labels,
-        allowed: LABELS,
-        defaultText: "none",
-        option: ({ pvcLabels = {} }) => pvcLabels,
+        ...LABELS,
         description:
             "Additional labels of the members' PVCs. A PVC that replaces a lost one gets them with the next rollout",
         change: NO_RESTART,
     },
     pvcAnnotations: {
-        kind: "object",
-        check: isAnnotations,
-        spelling: annotations,
-        allowed: ANNOTATIONS,
-        defaultText: "none",
-        option: ({ pvcAnnotations = {} }) => pvcAnnotations,
+        ...ANNOTATIONS,
         description: "Annotations of the members' PVCs, applied like `pvcLabels` after the volumes were provisioned",
         change: NO_RESTART,
     },
     deletePvcsOnDestroy: {
-        kind: "boolean",
-        check: isBoolean,
-        allowed: "true or false",
+        ...BOOLEAN,
         default: false,
         description:
             "[Delete the PVCs and their data](docs/operations.md#destroy-and-recreate) when the StatefulSet is deleted",

@@ -1,6 +1,8 @@
 /** The storage that new volumes get, and the value of `confirmStorageMigration` that names it. */
 import { createHash } from "crypto";
 
+export const TARGET_KEYS = ["storageClass", "storageSize", "storageSelector"] as const;
+
 export interface StorageTarget {
     storageClass?: string;
     storageSize: string;

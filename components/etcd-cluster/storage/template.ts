@@ -6,14 +6,13 @@
 import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 
-import { format1PvcTemplateSize, type RecordedInputs } from "../compat/format-1";
-import type { EtcdOptions } from "../config/options";
-import { resolved } from "../config/outputs";
-import { confirmationOf, confirmCommand, placementOf, type StorageTarget } from "./target";
+import { format1PvcTemplateSize } from "../compat/format-1";
+import { input, resolved, type Options } from "../config/options";
 import { canonicalSize } from "../config/quantity";
-import { STORAGE_MIGRATION } from "../names";
+import { labelsOf, PVC_TEMPLATE, STORAGE_MIGRATION } from "../names";
 import type { Context } from "../shared/context";
-import { pvcTemplate } from "../pods/volumes";
+import { remember } from "../shared/remember";
+import { confirmationOf, confirmCommand, placementOf, TARGET_KEYS, type StorageTarget } from "./target";
 
 export interface Volumes {
     template: k8s.types.input.core.v1.PersistentVolumeClaim;
@@ -21,14 +20,13 @@ export interface Volumes {
     resizedTo: pulumi.Output<string | undefined>;
 }
 
-export function registerVolumes(context: Context, previousInputs: Promise<RecordedInputs | undefined>): Volumes {
-    const { name, options, parent } = context;
-    const { storageSize, confirmStorageMigration } = options;
-    const firstSize = previousInputs.then((previous) => {
-        const input = format1PvcTemplateSize(previous) ?? storageSize;
-        return new pulumi.Stash(`${name}-storage-size`, { input }, { parent, ignoreChanges: ["input"] })
-            .output as pulumi.Output<string>;
-    });
+export function registerVolumes(context: Context): Volumes {
+    const { options, history } = context;
+    const { confirmStorageMigration } = options;
+    const storageSize = input(options, "storageSize");
+    const firstSize = history.then(({ previousInputs }) =>
+        remember(context, "storage-size", format1PvcTemplateSize(previousInputs) ?? storageSize),
+    );
     if (confirmStorageMigration !== undefined) {
         return {
             template: annotated(migratedTemplate(options), confirmStorageMigration),
@@ -52,10 +50,10 @@ export function registerVolumes(context: Context, previousInputs: Promise<Record
 }
 
 /** With another spelling of the size, a refresh could show a difference, and Pulumi would replace the StatefulSet again. */
-export const migratedTemplate = (options: EtcdOptions): k8s.types.input.core.v1.PersistentVolumeClaim =>
+export const migratedTemplate = (options: Options): k8s.types.input.core.v1.PersistentVolumeClaim =>
     pvcTemplate(
         options,
-        resolved(options, ({ storageSize }) => canonicalSize(storageSize)),
+        resolved(options, ["storageSize"], ({ storageSize }) => canonicalSize(storageSize)),
     );
 
 /** A template that was never migrated must stay exactly as it was, without even an empty map. */
@@ -75,8 +73,8 @@ function annotated(
     };
 }
 
-const targetOf = (options: EtcdOptions) =>
-    resolved(options, ({ storageClass, storageSize, storageSelector }): StorageTarget => ({
+const targetOf = (options: Options) =>
+    resolved(options, TARGET_KEYS, ({ storageClass, storageSize, storageSelector }): StorageTarget => ({
         storageClass,
         storageSize,
         storageSelector,
@@ -108,4 +106,32 @@ function unlessReverted(last: StorageTarget, desired: StorageTarget): StorageTar
     throw new pulumi.RunError(
         `the migration to volumes of ${confirmationOf(last)} has started, so going back is a migration too. No member was changed. To confirm it:\n  ${confirmCommand(desired)}`,
     );
+}
+
+export function pvcTemplate(
+    options: Options,
+    size: pulumi.Input<string> = input(options, "storageSize"),
+): k8s.types.input.core.v1.PersistentVolumeClaim {
+    return {
+        apiVersion: "v1",
+        kind: "PersistentVolumeClaim",
+        metadata: { name: PVC_TEMPLATE, labels: labelsOf(options.name) },
+        spec: resolved(options, ["storageClass", "storageSelector"], (plain) => pvcSpec(plain, size)),
+    };
+}
+
+function pvcSpec(
+    options: Options<"storageClass" | "storageSelector">,
+    size: pulumi.Input<string>,
+): k8s.types.input.core.v1.PersistentVolumeClaimSpec {
+    const hasSelector = Object.keys(options.storageSelector).length > 0;
+    // Dynamic provisioning ignores PVCs with a selector, and pre-created volumes usually have no class. Without an
+    // explicit empty class, the PVC would get the default class and never bind.
+    const storageClass = options.storageClass ?? (hasSelector ? "" : undefined);
+    return {
+        accessModes: ["ReadWriteOnce"],
+        ...(storageClass !== undefined && { storageClassName: storageClass }),
+        ...(hasSelector && { selector: { matchLabels: options.storageSelector } }),
+        resources: { requests: { storage: size } },
+    };
 }

@@ -25,7 +25,7 @@ export type EtcdTlsStage = (typeof EtcdTlsStage)[keyof typeof EtcdTlsStage];
 
 /** The stage of a TLS migration, and the settings that it starts from. */
 export interface EtcdTlsMigration {
-    /** `prepare`, and then `switch`. */
+    /** The stage to apply: `prepare` first. */
     stage: EtcdTlsStage;
     /** The previous value of `tls`. */
     from: EtcdTls;

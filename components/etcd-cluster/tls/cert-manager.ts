@@ -5,13 +5,11 @@
  */
 import * as pulumi from "@pulumi/pulumi";
 
-import { derive } from "../util/unresolved";
+import { isSet, resolved, type Options } from "../config/options";
 import { clientCertificateName, namesOf, tlsName } from "../names";
-import type { EtcdOptions } from "../config/options";
-import type { Client } from "../clients/fields";
+import { metadata } from "../shared/metadata";
 import { CERT_MANAGER_GROUP, parseIssuer, type IssuerRef } from "./issuer-reference";
 import { certificateNames } from "./subject-alternative-names";
-import { metadata } from "../shared/metadata";
 
 /** The Kubernetes SDK has no types for these custom resources. */
 export interface CertManagerObject {
@@ -30,7 +28,7 @@ const LIFETIME = { duration: hours(YEAR), renewBefore: hours(Math.floor(YEAR / 3
 /** etcd reads every key encoding that cert-manager offers. The tests use this one. */
 const KEY = { algorithm: "ECDSA", size: 256, encoding: "PKCS8" };
 
-function object(options: EtcdOptions, kind: CertManagerObject["kind"], name: string, spec: object): CertManagerObject {
+function object(options: Options, kind: CertManagerObject["kind"], name: string, spec: object): CertManagerObject {
     return {
         apiVersion: `${CERT_MANAGER_GROUP}/v1`,
         kind,
@@ -44,11 +42,11 @@ function object(options: EtcdOptions, kind: CertManagerObject["kind"], name: str
 const issuerOf = (name: string): IssuerRef => ({ name, kind: "Issuer", group: CERT_MANAGER_GROUP });
 
 /** Issues the self-signed CA certificate. */
-export function selfSignedIssuer(options: EtcdOptions): CertManagerObject {
+export function selfSignedIssuer(options: Options): CertManagerObject {
     return object(options, "Issuer", namesOf(options.name).selfSigned, { selfSigned: {} });
 }
 
-export function caCertificate(options: EtcdOptions): CertManagerObject {
+export function caCertificate(options: Options): CertManagerObject {
     const { ca, selfSigned } = namesOf(options.name);
     return object(options, "Certificate", ca, {
         isCA: true,
@@ -63,7 +61,7 @@ export function caCertificate(options: EtcdOptions): CertManagerObject {
     });
 }
 
-export function caIssuer(options: EtcdOptions): CertManagerObject {
+export function caIssuer(options: Options): CertManagerObject {
     const { ca } = namesOf(options.name);
     return object(options, "Issuer", ca, { ca: { secretName: ca } });
 }
@@ -79,7 +77,7 @@ interface Request {
 }
 
 /** A Certificate from `tlsIssuer` or the private CA, stored in a Secret of the same name. */
-function certificate(options: EtcdOptions, secretName: string, request: Request): CertManagerObject {
+function certificate(options: Options, secretName: string, request: Request): CertManagerObject {
     return object(options, "Certificate", secretName, {
         ...request,
         secretName,
@@ -87,14 +85,13 @@ function certificate(options: EtcdOptions, secretName: string, request: Request)
         ...LIFETIME,
         // etcd rereads the certificate and key at every handshake.
         privateKey: { ...KEY, rotationPolicy: "Always" },
-        issuerRef:
-            options.tlsIssuer === undefined
-                ? issuerOf(namesOf(options.name).ca)
-                : derive(options.tlsIssuer, (text: string) => parseIssuer(text)!),
+        issuerRef: resolved(options, ["tlsIssuer"], ({ name, tlsIssuer }) =>
+            tlsIssuer === undefined ? issuerOf(namesOf(name).ca) : parseIssuer(tlsIssuer),
+        ),
     });
 }
 
-export function memberCertificate(options: EtcdOptions): CertManagerObject {
+export function memberCertificate(options: Options): CertManagerObject {
     const { dns, addresses } = certificateNames(options);
     const manifest = certificate(options, tlsName(options.name, options.tlsCaGenerations), {
         // etcd treats the common name as a user name. No user has this one.
@@ -112,8 +109,8 @@ const AWAITED = { "pulumi.com/waitFor": "condition=Ready", "pulumi.com/timeoutSe
 
 /** A certificate in the application's namespace. `user` is the application's etcd user. */
 export function clientCertificate(
-    options: EtcdOptions,
-    client: Client,
+    options: Options,
+    client: { name: string; login: string },
     namespace: pulumi.Input<string>,
     user: pulumi.Input<string>,
 ): CertManagerObject {
@@ -130,7 +127,7 @@ export function clientCertificate(
 }
 
 /** The names of the Certificates, in dependency order. */
-export function certificateObjects(options: EtcdOptions): string[] {
+export function certificateObjects(options: Options): string[] {
     const members = tlsName(options.name, options.tlsCaGenerations);
-    return options.tlsIssuer === undefined ? [namesOf(options.name).ca, members] : [members];
+    return isSet(options, "tlsIssuer") ? [members] : [namesOf(options.name).ca, members];
 }

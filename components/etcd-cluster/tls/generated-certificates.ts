@@ -1,15 +1,17 @@
 /**
  * The private CAs and the members' certificate for `tls: generated`. The first CA in `tlsCaGenerations` signs. `pulumi
  * up` renews a certificate that is close to expiry and keeps its key, so certificates stay valid when a CA certificate
- * is renewed. A new key means a new CA generation (config/guards/ca-rotation.ts).
+ * is renewed. A new key means a new CA generation (ca-rotation-guard.ts).
  */
+import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import * as tls from "@pulumi/tls";
 
-import { caName } from "../names";
-import type { EtcdOptions } from "../config/options";
+import type { Options } from "../config/options";
+import { caName, tlsName } from "../names";
 import type { Context } from "../shared/context";
-import { sourcesWith } from "./sources";
+import { secret } from "../shared/secret";
+import { certificateSources } from "../shared/tls-sources";
 import { certificateNames } from "./subject-alternative-names";
 
 export interface Certificates {
@@ -46,12 +48,7 @@ export interface Authority {
 const registerKey = (name: string, opts: pulumi.CustomResourceOptions) =>
     new tls.PrivateKey(name, { algorithm: "ECDSA", ecdsaCurve: "P256" }, opts);
 
-function registerCa(
-    name: string,
-    options: EtcdOptions,
-    generation: number,
-    opts: pulumi.CustomResourceOptions,
-): Authority {
+function registerCa(name: string, options: Options, generation: number, opts: pulumi.CustomResourceOptions): Authority {
     const { privateKeyPem } = registerKey(caName(name, generation), opts);
     const { certPem } = new tls.SelfSignedCert(
         caName(name, generation),
@@ -90,7 +87,7 @@ export function registerSignedCertificate(
 /** Returns undefined unless `tls`, or the mode that it migrates from, is "generated". */
 export function registerGeneratedCertificates(context: Context): Certificates | undefined {
     const { name, parent } = context;
-    const [options] = sourcesWith("generated", context.options);
+    const [options] = certificateSources(context.options, "generated");
     if (options === undefined) {
         return undefined;
     }
@@ -103,4 +100,10 @@ export function registerGeneratedCertificates(context: Context): Certificates | 
     const request = { subject: { commonName: options.name }, dnsNames: names.dns, ipAddresses: names.addresses };
     const bundle = pulumi.all([signer!, ...others].map(({ certPem }) => certPem)).apply((pems) => pems.join(""));
     return { ca: bundle, signer: signer!, ...registerSignedCertificate(signer!, `${name}-tls`, request, USES, opts) };
+}
+
+/** The Secret with the members' generated certificate. It has the same keys as a Secret from cert-manager. */
+export function tlsSecret(options: Options, { ca, certificate, key }: Certificates): k8s.core.v1.SecretArgs {
+    const files = { "ca.crt": ca, "tls.crt": certificate, "tls.key": key };
+    return secret(options, tlsName(options.name, options.tlsCaGenerations), files, "kubernetes.io/tls");
 }

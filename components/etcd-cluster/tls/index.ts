@@ -2,24 +2,24 @@
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 
+import { isSet } from "../config/options";
 import { tlsName } from "../names";
 import type { Context } from "../shared/context";
+import { certificateSources } from "../shared/tls-sources";
 import { caCertificate, caIssuer, memberCertificate, selfSignedIssuer, type CertManagerObject } from "./cert-manager";
-import type { Certificates } from "./generated-certificates";
-import { tlsSecret } from "./secret";
-import { sourcesWith } from "./sources";
+import { tlsSecret, type Certificates } from "./generated-certificates";
 
 /** Returns the resources that provide the Secrets that the pods mount. There is none for `tls: secret` or `tls: off`. */
 export function registerMemberCertificate(context: Context, generated: Certificates | undefined): pulumi.Resource[] {
     const { name, parent } = context;
     return [
-        ...sourcesWith("generated", context.options).map(
+        ...certificateSources(context.options, "generated").map(
             (options) =>
                 new k8s.core.v1.Secret(tlsName(name, options.tlsCaGenerations), tlsSecret(options, generated!), {
                     parent,
                 }),
         ),
-        ...sourcesWith("cert-manager", context.options).map((options) =>
+        ...certificateSources(context.options, "cert-manager").map((options) =>
             registerCertManagerObjects({ ...context, options }),
         ),
     ];
@@ -30,7 +30,7 @@ function registerCertManagerObjects({ name, options, parent }: Context): pulumi.
     const register = (resource: string, object: CertManagerObject, dependsOn: pulumi.Resource[]) =>
         new k8s.apiextensions.CustomResource(resource, object, { parent, dependsOn });
     const issuers: pulumi.Resource[] = [];
-    if (options.tlsIssuer === undefined) {
+    if (!isSet(options, "tlsIssuer")) {
         const selfSigned = register(`${name}-self-signed`, selfSignedIssuer(options), []);
         const ca = register(`${name}-ca`, caCertificate(options), [selfSigned]);
         issuers.push(register(`${name}-ca`, caIssuer(options), [ca]));

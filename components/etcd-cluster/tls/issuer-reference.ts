@@ -1,7 +1,4 @@
 /** Parses `tlsIssuer`, which is `NAME`, `KIND/NAME` or `KIND.GROUP/NAME`. */
-import { isUnresolved } from "../util/unresolved";
-import type { EtcdOptions } from "../config/options";
-import type { Client } from "../clients/fields";
 import { isDomain, isObjectName } from "../config/checks";
 
 /** The `issuerRef` of a cert-manager Certificate. */
@@ -22,15 +19,3 @@ export function parseIssuer(text: string): IssuerRef | undefined {
         group === CERT_MANAGER_GROUP ? BUILT_IN_KINDS.includes(kind) : group.includes(".") && isDomain(group);
     return isKnown && isObjectName(name) ? { name, kind, group } : undefined;
 }
-
-/** Whether the issuer can sign in every namespace. An unresolved Output is assumed to. */
-export const isClusterScoped = (issuer: unknown): boolean =>
-    isUnresolved(issuer) || (typeof issuer === "string" && parseIssuer(issuer)?.kind.includes("Cluster") === true);
-
-/** A client's namespace that is an Output is assumed to be another one, since it would not be set otherwise. */
-const mayShareNamespace = (ofCluster: unknown, ofClient: unknown) =>
-    ofClient === undefined || ofClient === ofCluster || (isUnresolved(ofCluster) && !isUnresolved(ofClient));
-
-/** Whether cert-manager can issue this client's certificate, as far as is known. An Issuer signs only in its own namespace. */
-export const isIssuedTo = ({ tls, tlsIssuer, namespace }: EtcdOptions, client: Client) =>
-    tls === "cert-manager" && (mayShareNamespace(namespace, client.namespace) || isClusterScoped(tlsIssuer));

@@ -1,14 +1,13 @@
-/** Validation of `tlsMigration`, alone and against the other TLS settings. */
-import { EtcdTls, EtcdTlsStage } from "../args";
-import { parseIssuer } from "./issuer-reference";
-import { fieldsOf } from "../config/spelling/respell";
-import { isInteger, isObjectName, isOneOf, isRecord } from "../config/checks";
-import { fieldProblems, type Fields } from "../config/fields";
+/** Validation of `tlsMigration`. */
+import { isInteger, isObjectName, isOneOf } from "../config/checks";
+import { fieldConflicts, fieldProblems, type Fields } from "../config/fields";
 import type { Problem } from "../config/problem";
+import { objectSetting } from "../config/setting";
+import { fieldsOf } from "../config/spelling/respell";
+import { EtcdTls, EtcdTlsStage, type EtcdTlsMigration } from "./args";
+import { parseIssuer } from "./issuer-reference";
 
-export const TLS_MIGRATION_SHAPE = "an object with stage and from, and optionally secret, issuer or generation";
-
-const FIELDS: Fields = {
+const FIELDS: Fields<EtcdTlsMigration> = {
     stage: { check: isOneOf(Object.values(EtcdTlsStage)), allowed: "prepare or switch", required: true },
     from: {
         check: isOneOf(Object.values(EtcdTls)),
@@ -23,13 +22,7 @@ const FIELDS: Fields = {
     generation: { check: isInteger(1, 999_999), allowed: "the number that tlsCaGenerations had" },
 };
 
-export const tlsMigrationSpelling = fieldsOf(FIELDS);
-
-/** Every problem in `tlsMigration`, by field. */
-export function tlsMigrationProblems(value: unknown): Problem[] {
-    if (!isRecord(value)) {
-        return [{ key: "tlsMigration", value, allowed: TLS_MIGRATION_SHAPE }];
-    }
+function problemsOf(value: Record<string, unknown>): Problem[] {
     const { from, secret, issuer, generation } = value;
     const checks: [conflicts: boolean, field: string, fix: string][] = [
         [
@@ -49,9 +42,12 @@ export function tlsMigrationProblems(value: unknown): Problem[] {
         ],
     ];
     const problems = fieldProblems("tlsMigration", value, FIELDS);
-    return problems.length > 0
-        ? problems
-        : checks
-              .filter(([conflicts]) => conflicts)
-              .map(([, field, fix]) => ({ key: `tlsMigration.${field}`, value: value[field], fix }));
+    return problems.length > 0 ? problems : fieldConflicts("tlsMigration", value, checks);
 }
+
+export const TLS_MIGRATION = objectSetting(
+    "tlsMigration",
+    "an object with stage and from, and optionally secret, issuer or generation",
+    fieldsOf(FIELDS),
+    problemsOf,
+);

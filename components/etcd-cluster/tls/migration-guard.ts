@@ -2,19 +2,19 @@
  * Guards changes of the certificates' source. During a rollout some members run the old settings and some the new ones, so each
  * must accept what the other presents. That allows one step at a time, forward or back: prepare, switch, and the end.
  */
-import type { EtcdTlsStage } from "../args";
+import type { Recorded } from "../config/guard";
+import type { EtcdOptions } from "../config/options";
+import { FIRST_CA, tlsSourcesOf } from "../shared/tls-sources";
+import type { EtcdTlsStage } from "./args";
 import { parseIssuer } from "./issuer-reference";
-import { FIRST_CA } from "./settings";
-import { tlsSourcesOf, type TlsSettings, type TlsSource } from "../shared/tls-sources";
 
-/** The component's recorded inputs. */
-type Inputs = Record<string, unknown>;
+type TlsSource = Pick<EtcdOptions, "tls" | "tlsSecret" | "tlsIssuer" | "tlsCaGenerations" | "tlsMigration">;
 
 const GUIDE = "See docs/tls-and-secrets.md, 'Change TLS on a running cluster'.";
 
 /** Defaults are not recorded. */
-const settingsOf = (inputs: Inputs) =>
-    ({ ...inputs, tls: inputs.tls ?? "off", tlsCaGenerations: inputs.tlsCaGenerations ?? FIRST_CA }) as TlsSettings;
+const settingsOf = (inputs: Recorded) =>
+    ({ ...inputs, tls: inputs.tls ?? "off", tlsCaGenerations: inputs.tlsCaGenerations ?? FIRST_CA }) as TlsSource;
 
 function nameOf({ tls, tlsSecret, tlsIssuer, tlsCaGenerations }: TlsSource): string {
     const issuer = tlsIssuer === undefined ? undefined : parseIssuer(tlsIssuer);
@@ -33,8 +33,8 @@ interface Position {
     stage?: EtcdTlsStage;
 }
 
-function positionOf(settings: TlsSettings): Position {
-    const { active, other = active } = tlsSourcesOf(settings);
+function positionOf(settings: TlsSource): Position {
+    const [active, other = active] = tlsSourcesOf(settings);
     const stage = settings.tlsMigration?.stage;
     const [from, to] = stage === "prepare" ? [active, other] : [other, active];
     return { from: nameOf(from), to: nameOf(to), stage };
@@ -52,12 +52,8 @@ function follows(previous: Position, next: Position): boolean {
     }
 }
 
-/** Whether both updates only use generated CAs, whose rotation ca-rotation.ts guards. */
-export const isCaRotation = (before: Inputs, after: Inputs): boolean =>
-    [before, after].every(({ tls, tlsMigration }) => tls === "generated" && tlsMigration === undefined);
-
 /** One message if the change is refused, otherwise none. `succeeded` refers to the last `pulumi up`. */
-export function tlsRefusals(before: Inputs, after: Inputs, succeeded: boolean): string[] {
+export function tlsRefusals(before: Recorded, after: Recorded, succeeded: boolean): string[] {
     const [current, desired] = [settingsOf(before), settingsOf(after)];
     const [from, to] = [positionOf(current), positionOf(desired)];
     const isSame = from.from === to.from && from.to === to.to && from.stage === to.stage;
@@ -86,7 +82,7 @@ function nextStep({ from, to, stage }: Position): string {
     return `TLS is at the stage ${stage} of a migration from ${from} to ${to}, and no stage can be skipped. Keep both sources as they are. To go back, ${back}. ${GUIDE} The next stage is:\n    ${command}`;
 }
 
-function firstStep(current: TlsSettings, desired: TlsSettings): string {
+function firstStep(current: TlsSource, desired: TlsSource): string {
     const members = [current.tls, desired.tls].includes("off") ? "with and without TLS" : "with different CAs";
     const lead = `tls cannot be changed from ${nameOf(current)} to ${nameOf(desired)} in one step: members ${members} cannot connect to each other.`;
     if (desired.tls === "off") {

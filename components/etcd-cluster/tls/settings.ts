@@ -1,13 +1,23 @@
 /** TLS for clients and between members. */
-import { EtcdTls } from "../args";
+import { areDistinct, isHost, isInteger, isListOf, isOneOf, isText, type Check } from "../config/checks";
+import { BOOLEAN, RESTARTS, type Settings } from "../config/setting";
+import { choice, hostName, rewritten } from "../config/spelling/scalars";
+import { FIRST_CA } from "../shared/tls-sources";
+import { derive } from "../util/unresolved";
+import { EtcdTls } from "./args";
 import { parseIssuer } from "./issuer-reference";
-import { hostName, issuer } from "../config/spelling/scalars";
-import { isBoolean, isCaList, isCertificateName, isListOf, isOneOf, isText } from "../config/checks";
-import { checkedByField, RESTARTS, type Settings } from "../config/setting";
-import { TLS_MIGRATION_SHAPE, tlsMigrationProblems, tlsMigrationSpelling } from "./migration-fields";
+import { TLS_MIGRATION } from "./migration-fields";
 
-/** The CA list of a cluster whose CA was never rotated. */
-export const FIRST_CA = [1];
+/** Distinct CA generations. The list is short because members and clients load every CA in it. */
+const isCaList = isListOf(isInteger(1, 999_999), 3, (items) => items.length > 0 && areDistinct(items));
+
+/** A host, or a wildcard for the hosts of a domain. */
+const isCertificateName: Check = (value) => typeof value === "string" && isHost(value.replace(/^\*\./, "wildcard."));
+
+/** The kind in `tlsIssuer`. */
+const issuer = rewritten((given) =>
+    given.replace(/^[^/]+(?=\/)/, (kind) => String(choice(["Issuer", "ClusterIssuer"])(kind) ?? kind)),
+);
 
 const MIGRATES = "needs `tlsMigration`";
 
@@ -41,9 +51,7 @@ export const TLS = {
         change: MIGRATES,
     },
     tlsClientAuth: {
-        kind: "boolean",
-        check: isBoolean,
-        allowed: "true or false",
+        ...BOOLEAN,
         default: false,
         description: "Require client certificates signed by the CA (mTLS). The common name is the etcd user",
         change: RESTARTS,
@@ -55,7 +63,7 @@ export const TLS = {
         allowed:
             "a list of up to 100 host names or IP addresses, without scheme or port; wildcards such as *.example.org are allowed",
         defaultText: "none",
-        option: ({ tlsExtraNames = [] }) => tlsExtraNames.map((name) => name.toLowerCase()),
+        option: ({ tlsExtraNames = [] }) => derive(tlsExtraNames, (names) => names.map((name) => name.toLowerCase())),
         description:
             "More [host names and IP addresses](docs/tls-and-secrets.md#certificate-names) for the members' certificate",
         example: { "tlsExtraNames[0]": "etcd.example.org" },
@@ -67,18 +75,14 @@ export const TLS = {
         check: isCaList,
         allowed: "a list of 1 to 3 different integers from 1 to 999999",
         defaultText: `\`${JSON.stringify(FIRST_CA)}\``,
-        option: ({ tlsCaGenerations = FIRST_CA }) => tlsCaGenerations,
+        fallback: FIRST_CA,
         description:
             "With `tls: generated`: the CA generations. The first signs, and all are trusted. To [rotate the CA](docs/tls-and-secrets.md#rotate-the-ca), apply `[1,2]`, `[2,1]` and `[2]` in turn. With cert-manager: one number, which only a TLS migration changes",
         change: `${RESTARTS}; a step that would break trust between members is refused`,
     },
     tlsMigration: {
-        kind: "object",
+        ...TLS_MIGRATION,
         plain: "decides which certificates are created",
-        ...checkedByField(tlsMigrationProblems),
-        spelling: tlsMigrationSpelling,
-        allowed: TLS_MIGRATION_SHAPE,
-        defaultText: "none",
         description:
             "The `stage` and the previous settings while you [turn TLS on or change its source](docs/tls-and-secrets.md#change-tls-on-a-running-cluster)",
         example: { "tlsMigration.stage": "prepare", "tlsMigration.from": "off" },

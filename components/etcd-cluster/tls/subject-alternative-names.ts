@@ -5,11 +5,9 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { isIP } from "net";
 
-import { memberServiceName, namesOf } from "../names";
-import type { EtcdOptions } from "../config/options";
-import { resolved } from "../config/outputs";
+import { isSet, resolved, type Options, type OptionsIn } from "../config/options";
+import { MAX_REPLICAS, memberServiceName, namesOf } from "../names";
 import { hostsOfMembers } from "../network/member-services";
-import { MAX_REPLICAS } from "../members/settings";
 
 export interface CertificateNames {
     dns: pulumi.Input<string[]>;
@@ -21,24 +19,26 @@ export interface CertificateNames {
  * Service's name distinguishes a peer from a client (scripts/member/start.sh), and resolves to all pod addresses, which
  * etcd compares with a peer's source address.
  */
-export function certificateNames(options: EtcdOptions): CertificateNames {
+export function certificateNames(options: Options): CertificateNames {
     return {
-        dns: resolved(options, (plain) =>
+        dns: resolved(options, [...HOST_KEYS, "namespace", "clusterDomain"], (plain) =>
             unique([
                 ...dnsNames(plain),
                 // An issuer may allow only certain names, and would then refuse to renew the certificate.
-                ...(options.tlsIssuer === undefined ? otherClusterNames(plain) : []),
+                ...(isSet(options, "tlsIssuer") ? [] : otherClusterNames(plain)),
                 ...externalHosts(plain).filter((host) => !isIP(host)),
             ]),
         ),
-        addresses: resolved(options, (plain) =>
+        addresses: resolved(options, HOST_KEYS, (plain) =>
             unique(["127.0.0.1", "::1", ...externalHosts(plain).filter((host) => isIP(host))]),
         ),
     };
 }
 
+const HOST_KEYS = ["externalHost", "memberServices", "tlsExtraNames"] as const;
+
 /** The hosts that the user named, without the brackets around an IPv6 address. */
-function externalHosts({ externalHost, memberServices, tlsExtraNames }: EtcdOptions): string[] {
+function externalHosts({ externalHost, memberServices, tlsExtraNames }: OptionsIn<typeof HOST_KEYS>): string[] {
     const hosts = [
         ...(externalHost === undefined ? [] : [externalHost]),
         ...hostsOfMembers(memberServices),
@@ -49,7 +49,7 @@ function externalHosts({ externalHost, memberServices, tlsExtraNames }: EtcdOpti
 
 const unique = (names: string[]): string[] => [...new Set(names)];
 
-function dnsNames({ name, namespace, clusterDomain }: EtcdOptions): string[] {
+function dnsNames({ name, namespace, clusterDomain }: Options<"namespace" | "clusterDomain">): string[] {
     const { headlessService, clientService } = namesOf(name);
     const short = `${namespace}.svc`;
     const full = `${short}.${clusterDomain}`;
@@ -67,7 +67,12 @@ function dnsNames({ name, namespace, clusterDomain }: EtcdOptions): string[] {
 }
 
 /** The remaining names that cluster DNS resolves to a member. */
-function otherClusterNames({ name, namespace, clusterDomain, memberServices }: EtcdOptions): string[] {
+function otherClusterNames({
+    name,
+    namespace,
+    clusterDomain,
+    memberServices,
+}: Options<"namespace" | "clusterDomain" | "memberServices">): string[] {
     const { headlessService } = namesOf(name);
     const ordinals = Array.from({ length: MAX_REPLICAS }, (_, ordinal) => ordinal);
     const suffixes = ["", `.${namespace}`, `.${namespace}.svc`, `.${namespace}.svc.${clusterDomain}`];

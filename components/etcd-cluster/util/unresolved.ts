@@ -1,6 +1,9 @@
 /** Helpers for unresolved values: Outputs and Promises, whose content is known only while the engine runs. */
 import * as pulumi from "@pulumi/pulumi";
 
+import { stringsIn } from "./redact";
+import { isKnown } from "./sdk-internals";
+
 /** The type without Outputs and Promises, at any depth. */
 export type Plain<T> = T extends pulumi.OutputInstance<unknown> | Promise<unknown>
     ? never
@@ -24,21 +27,36 @@ export function isUnresolved(value: unknown, seen = new Set<unknown>()): boolean
 }
 
 /** Applies `compute` to the input. The result is an Output only if the input is unresolved. */
-export const derive = <T, U>(input: pulumi.Input<T>, compute: (value: T) => U): pulumi.Input<U> =>
-    isUnresolved(input) ? pulumi.output(input).apply((value) => compute(value as T)) : compute(input as T);
+export const derive = <T, U>(input: T, compute: (value: pulumi.Unwrap<T>) => U): U | pulumi.Output<U> =>
+    isUnresolved(input) ? pulumi.output(input).apply(compute) : compute(input as pulumi.Unwrap<T>);
 
 /** Waits for a value. Returns an Output if the value is unknown, as it can be during a preview. */
 export async function awaitValue(value: unknown): Promise<{ value: unknown; secret: boolean }> {
     const output: pulumi.Output<unknown> = pulumi.output(value);
-    const { isKnown, isSecret } = output as unknown as Record<"isKnown" | "isSecret", Promise<boolean>>;
-    const known = await isKnown;
-    return { value: known ? await new Promise((resolve) => output.apply(resolve)) : output, secret: await isSecret };
+    const found = (await isKnown(output)) ? await new Promise((resolve) => output.apply(resolve)) : output;
+    return { value: found, secret: await pulumi.isSecret(output) };
 }
 
 /** Outside a preview, an output is unknown only if the engine has skipped its resource. */
 export const isUnknownInUpdate = async (output: pulumi.Output<unknown>): Promise<boolean> =>
     !pulumi.runtime.isDryRun() && pulumi.Output.isInstance((await awaitValue(output)).value);
 
-/** An Output without a value. The SDK does not declare the type of its marker. */
-export const unknownOutput = <T>(): pulumi.Output<T> =>
-    pulumi.output((pulumi as unknown as { unknown: unknown }).unknown) as pulumi.Output<T>;
+/**
+ * Resolves Outputs, including secrets, for comparison only. A value that the preview does not know is taken from `fallback`; the
+ * update compares it again. The strings in secrets are added to `secrets`.
+ */
+export async function unwrap(
+    inputs: Record<string, unknown>,
+    fallback: Record<string, unknown> = {},
+    secrets: string[] = [],
+): Promise<Record<string, unknown>> {
+    const entries = Object.entries(inputs).map(async ([key, value]): Promise<[string, unknown]> => {
+        const { value: found, secret } = await awaitValue(value);
+        const known = pulumi.Output.isInstance(found) ? fallback[key] : found;
+        if (secret) {
+            secrets.push(...stringsIn(known));
+        }
+        return [key, known];
+    });
+    return Object.fromEntries(await Promise.all(entries));
+}

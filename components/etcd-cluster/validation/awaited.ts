@@ -1,11 +1,15 @@
 /** Waits for the Outputs in the arguments, and validates again. A preview checks the values that it knows; `pulumi up` checks all. */
+import * as pulumi from "@pulumi/pulumi";
+
 import type { EtcdClusterArgs } from "../args";
+import { clientNamespaceProblems } from "../clients/issuance";
+import { errorOf, HIDDEN } from "../config/problem";
+import type { Key } from "../config/setting";
+import { KEYS } from "../features";
 import { redacted, stringsIn } from "../util/redact";
+import { unknownOutput } from "../util/sdk-internals";
 import { awaitValue, isOutputOrPromise, isUnresolved } from "../util/unresolved";
 import { normalized } from "./normalize";
-import type { Key } from "../config/setting";
-import { clientNamespaceProblems } from "../clients/checks";
-import { errorOf, HIDDEN } from "../config/problem";
 import { problemsOf } from "./validate";
 
 export interface AwaitedArguments {
@@ -57,4 +61,15 @@ async function awaitParts(given: unknown, onSecret: (value: unknown) => void): P
     return Array.isArray(given)
         ? parts
         : Object.fromEntries(Object.keys(given as object).map((key, n) => [key, parts[n]]));
+}
+
+/** The arguments, in which each unresolved one yields its validated spelling. It stays as secret and as dependent as it was. */
+export function checkedArguments(args: EtcdClusterArgs, awaited: Promise<AwaitedArguments>): EtcdClusterArgs {
+    const checked = (key: Key): unknown =>
+        pulumi.all([args[key] as unknown]).apply(async () => {
+            const { values, problems } = await awaited;
+            // The component's hook reports the problems and stops the program.
+            return problems === undefined ? values[key] : unknownOutput();
+        });
+    return Object.fromEntries(KEYS.map((key) => [key, isUnresolved(args[key]) ? checked(key) : args[key]]));
 }

@@ -3,7 +3,7 @@
  * that case from a failed update of a cluster with data, so the commands check the Kubernetes cluster and stop at any sign of
  * data. They delete the PVCs too, because the next attempt has a different cluster token.
  */
-import { PVC_TEMPLATE, labelsOf, namesOf } from "../names";
+import { labelsOf, namesOf, PVC_TEMPLATE } from "../names";
 
 /** Checks the cluster-state ConfigMap and every PVC. scripts/member/bootstrap/report.sh writes the reports. */
 const EMPTY_CHECK = [

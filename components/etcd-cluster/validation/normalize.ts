@@ -3,9 +3,9 @@
  * so it can run again once the Outputs have resolved. It never fails: what it cannot read is left for validation to report.
  */
 import type { EtcdClusterArgs } from "../args";
-import { SETTINGS } from "../features";
 import type { Key } from "../config/setting";
 import { mapOf } from "../config/spelling/respell";
+import { SETTINGS } from "../features";
 
 const settings = mapOf((key) => {
     const setting = Object.hasOwn(SETTINGS, key) ? SETTINGS[key as Key] : undefined;

@@ -1,9 +1,9 @@
 /** Reports an argument that is not a setting, and names the setting that the user probably meant. */
-import { KEYS } from "../features";
-import type { Key } from "../config/setting";
-import { ALLOWED_FLAGS } from "../server/flags-allowed";
 import { HIDDEN, type Problem } from "../config/problem";
+import type { Key } from "../config/setting";
 import { closest, didYouMean } from "../config/suggestions";
+import { KEYS } from "../features";
+import { ALLOWED_FLAGS } from "../server/flags-allowed";
 
 /** What Bitnami's chart, other Helm charts, Kubernetes and etcd call our settings. */
 const OTHER_NAMES: Partial<Record<Key, string[]>> = {

@@ -3,14 +3,15 @@
  * users do not find them one preview at a time.
  */
 import type { EtcdClusterArgs } from "../args";
-import { isUnresolved } from "../util/unresolved";
-import { resolve } from "../config/options";
-import { EACH_SETTING, KEYS } from "../features";
-import type { AnySetting, Key, PlainArgs } from "../config/setting";
 import { isRecord } from "../config/checks";
-import { conflicts } from "./conflicts";
-import { outputProblems } from "./plain-values";
+import { findingsOf } from "../config/findings";
+import { input, type OptionKey } from "../config/options";
 import { errorOf, HIDDEN, type Problem } from "../config/problem";
+import type { AnySetting, Key, PlainArgs } from "../config/setting";
+import { CHECKS, EACH_SETTING, KEYS } from "../features";
+import { isUnresolved } from "../util/unresolved";
+import { resolve } from "./options";
+import { outputProblems } from "./plain-values";
 import { withUnitAdvice } from "./unit-advice";
 import { unknownSetting } from "./unknown-settings";
 
@@ -38,14 +39,26 @@ export function problemsOf(given: EtcdClusterArgs): Problem[] {
         .map(([key, setting]) => ({ key, problems: settingProblems(key, setting, args[key]) }))
         .filter(({ problems }) => problems.length > 0);
     const invalidKeys = new Set(invalid.map(({ key }) => key));
-    const argsOf = (keys: Key[]) => Object.fromEntries(keys.map((key) => [key, args[key]])) as PlainArgs;
-    const valid = KEYS.filter((key) => !invalidKeys.has(key));
-    const options = resolve(argsOf(valid.filter((key) => !isUnresolved(args[key]))));
     return [
         ...unknown.map((key) => unknownSetting(key, args[key])),
         ...invalid.flatMap(({ problems }) => problems).map(withUnitAdvice),
-        ...conflicts(argsOf(valid), options, invalidKeys),
+        ...conflicts(given, invalidKeys),
     ];
+}
+
+function conflicts(given: EtcdClusterArgs, invalid: Set<Key>): Problem[] {
+    const argsOf = (keys: Key[]) => Object.fromEntries(keys.map((key) => [key, given[key]])) as PlainArgs;
+    const valid = KEYS.filter((key) => !invalid.has(key));
+    const known = valid.filter((key) => !isUnresolved(given[key]));
+    const [args, options] = [argsOf(valid), resolve(argsOf(known))];
+    const usable = { conflict: known, presence: valid, warning: [] as Key[] };
+    return CHECKS.filter(({ kind, keys }) => keys.every((key) => usable[kind].includes(key))).flatMap((check) => {
+        const key = check.keys[0]!;
+        const value = args[key] ?? input(options, key as OptionKey);
+        return findingsOf(check, options, args).map((found) =>
+            typeof found === "string" ? { key, value, fix: found } : found,
+        );
+    });
 }
 
 function settingProblems(key: Key, setting: AnySetting, value: unknown): Problem[] {

@@ -3,7 +3,7 @@ import assert from "assert";
 import * as fs from "fs";
 import * as path from "path";
 
-import { resolve } from "../../../components/etcd-cluster/config/options";
+import { resolve } from "../../../components/etcd-cluster/validation/options";
 import { CHECKOUT } from "../../../tools/support/paths";
 import { kubectl } from "../../support/e2e/kubectl";
 import { EtcdStack } from "../../support/e2e/stack";

@@ -6,7 +6,7 @@ import { randomBytes } from "crypto";
 import * as fs from "fs";
 import * as path from "path";
 
-import { quotaOf } from "../../../components/etcd-cluster/storage/settings";
+import { resolve } from "../../../components/etcd-cluster/validation/options";
 import { must } from "../../../tools/support/run";
 import { Bucket } from "../../support/bucket";
 import { backUp, loseAllVolumes } from "../../support/e2e/backups";
@@ -18,7 +18,7 @@ import { waitFor } from "../../support/shell/wait";
 
 const SIZES = (process.env.BENCH_MEGABYTES ?? "100,1000").split(",");
 const SMALL_VOLUME = "1Gi";
-const SMALL_QUOTA = quotaOf({ storageSize: SMALL_VOLUME });
+const SMALL_QUOTA = resolve({ storageSize: SMALL_VOLUME }).quotaBackendBytes;
 /** The megabytes of values that surely fit that quota. The database is larger than its values, by a varying amount. */
 const FITS_SMALL = Math.floor(SMALL_QUOTA / 2e6);
 /** The share of the quota that counts as full. etcd reports a write in the size only once it has committed its batch. */
@@ -94,7 +94,7 @@ describe("a restore from S3 after all volumes were lost", () => {
                     assert.equal(await hashOfData(view), hash);
                     const beside = (seconds: number, reference: number) =>
                         `${seconds.toFixed(1)} s, ${(seconds / reference).toFixed(1)} times ${reference.toFixed(1)} s`;
-                    const share = (100 * plain.bytes) / quotaOf({ storageSize });
+                    const share = (100 * plain.bytes) / resolve({ storageSize }).quotaBackendBytes;
                     console.log(
                         `      snapshot: ${(plain.bytes / 1e6).toFixed(0)} MB, ${share.toFixed(0)}% of the quota`,
                     );

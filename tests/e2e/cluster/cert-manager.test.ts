@@ -14,7 +14,6 @@ import {
     memberCertificate,
     selfSignedIssuer,
 } from "../../../components/etcd-cluster/tls/cert-manager";
-import { optionsOf } from "../../../components/etcd-cluster/config/outputs";
 import { problemsOf } from "../../../components/etcd-cluster/validation/validate";
 import { plausibleArgs, SEED } from "../../support/unit/arbitrary-args";
 import { installDefinitions, SimulatedCertManager, removeDefinitions } from "../../support/e2e/cert-manager";
@@ -24,6 +23,7 @@ import { changed, EtcdStack, type Outcome } from "../../support/e2e/stack";
 import { etcdctlWith, healthy, tableOf, writable } from "../../support/e2e/members-table";
 import { TestCa } from "../../support/shell/tls";
 import { waitFor } from "../../support/shell/wait";
+import { optionsOf } from "../../support/unit/options";
 
 const NAME = "infra-etcd-cluster";
 

@@ -16,6 +16,7 @@ import { policies } from "../../../stacks/policy/policies";
 import { must } from "../../../tools/support/run";
 import { secretOf } from "../../support/e2e/application-secret";
 import { kubectl } from "../../support/e2e/kubectl";
+import { assertSdkInternalsWork } from "../../support/sdk-internals";
 import { login, put } from "../../support/shell/client";
 import { trust } from "../../support/trust";
 
@@ -46,6 +47,8 @@ async function rulesOf(pack: string): Promise<string[]> {
 
 describe("the npm package", function () {
     this.timeout(900_000);
+
+    it("finds the undeclared parts that it uses in the newest SDK", () => assertSdkInternalsWork(projectOf("tarball")));
 
     for (const source of ["tarball", "git"]) {
         it(`from ${source} adds no compiler and no second copy of a Pulumi SDK`, () => {

@@ -6,11 +6,12 @@ import * as path from "path";
 import { promisify } from "util";
 
 import type { EtcdAuthTokenType } from "../../../components";
+import type { EtcdOptions } from "../../../components/etcd-cluster/config/options";
 import { NEW_TOKEN_TYPE, tokenVariables } from "../../../components/etcd-cluster/credentials/login-tokens";
-import { scriptEnvironment } from "../../../components/etcd-cluster/pods/pod";
 import { ACCEPT_VOLUMES, ETCD_MINOR, RECOVER_FROM } from "../../../components/etcd-cluster/members/request";
 import { namesOf } from "../../../components/etcd-cluster/names";
-import { resolve, type EtcdOptions } from "../../../components/etcd-cluster/config/options";
+import { scriptEnvironment } from "../../../components/etcd-cluster/pods/pod";
+import { resolve } from "../../../components/etcd-cluster/validation/options";
 import { Writer } from "./client";
 import { environment } from "./environment";
 import type { DnsServer } from "./dns";

@@ -2,7 +2,8 @@
 import type * as pulumi from "@pulumi/pulumi";
 
 import type { EtcdClusterArgs } from "../../../components";
-import { frozenInputs, refuseFrozenChanges } from "../../../components/etcd-cluster/validation/changes";
+import type { Recorded } from "../../../components/etcd-cluster/config/guard";
+import { frozenInputs, refusals, refuseFrozenChanges } from "../../../components/etcd-cluster/validation/changes";
 import { warningsDuring } from "./mocks";
 import { validated } from "./validation";
 
@@ -27,3 +28,7 @@ export async function verdictOn(before: EtcdClusterArgs, after: EtcdClusterArgs,
         return { refusal: (error as Error).message, warnings: [] };
     }
 }
+
+/** The refusals of immutable settings, for recorded inputs. */
+export const immutableRefusals = (before: Recorded, after: Recorded): string[] =>
+    refusals({ before, after, succeeded: true, outputs: {}, cleanup: "" });

@@ -21,7 +21,7 @@ export const rolloutTrigger = async (args: EtcdClusterArgs) => {
     const given = { rootPassword: "given password", initialClusterToken: "given" };
     const [, registered] = await registerCluster({ ...given, ...args });
     const { inputs } = registered.find(({ type }) => type === "kubernetes:batch/v1:Job")!;
-    return /"OCCASION","value":"([0-9a-f]{16})"/.exec(JSON.stringify(inputs))?.[1];
+    return /"TRIGGER","value":"([0-9a-f]{16})"/.exec(JSON.stringify(inputs))?.[1];
 };
 
 /** The environment of the first container of the StatefulSet or Job. */

@@ -3,9 +3,9 @@
 import assert from "assert";
 
 import type { EtcdClusterArgs } from "../../../components";
-import { optionsOf } from "../../../components/etcd-cluster/config/outputs";
 import { podTemplate, statefulSet } from "../../../components/etcd-cluster/members/stateful-set";
 import { scriptsFor } from "../../../components/etcd-cluster/shared/scripts";
+import { optionsOf } from "./options";
 
 export const LABELS = { "k8s-app": "infra-etcd-cluster", app: "etcd" };
 

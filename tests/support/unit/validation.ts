@@ -3,9 +3,9 @@ import * as pulumi from "@pulumi/pulumi";
 
 import type { EtcdClusterArgs } from "../../../components";
 import type { EtcdOptions } from "../../../components/etcd-cluster/config/options";
-import { optionsOf } from "../../../components/etcd-cluster/config/outputs";
 import { validate } from "../../../components/etcd-cluster/validation/validate";
 import { logWarnings } from "../../../components/etcd-cluster/validation/warnings";
+import { optionsOf } from "./options";
 
 /** The options for these arguments. Throws if they are invalid. */
 export function validated(args: EtcdClusterArgs): EtcdOptions {
@@ -19,7 +19,7 @@ export function warningsOf(args: EtcdClusterArgs): string[] {
     const warnings: string[] = [];
     Object.assign(pulumi.log, { warn: async (text: string) => void warnings.push(text) });
     try {
-        logWarnings(validated(args), {} as pulumi.Resource);
+        logWarnings({ options: validated(args), parent: {} as pulumi.Resource, secrets: Promise.resolve([]) }, args);
         return warnings;
     } finally {
         Object.assign(pulumi.log, { warn });

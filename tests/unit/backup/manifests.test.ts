@@ -2,20 +2,20 @@
 import assert from "assert";
 
 import type { EtcdClusterArgs } from "../../../components";
-import type { EtcdBackup, EtcdBackupS3 } from "../../../components/etcd-cluster/args";
+import type { EtcdBackup, EtcdBackupS3 } from "../../../components/etcd-cluster/backup/args";
 import { backupCronJob } from "../../../components/etcd-cluster/backup/cron-job";
-import { storeEnvironment } from "../../../components/etcd-cluster/backup/store";
 import { backupGate, beforeChangeJob } from "../../../components/etcd-cluster/backup/gate";
 import { backupAccess, restoreAccess } from "../../../components/etcd-cluster/backup/rbac";
-import { networkPolicy } from "../../../components/etcd-cluster/network/policies";
 import { restoreJob } from "../../../components/etcd-cluster/backup/restore";
-import { hashOf, scriptsFor } from "../../../components/etcd-cluster/shared/scripts";
-import { podTemplate } from "../../../components/etcd-cluster/members/stateful-set";
-import { optionsOf } from "../../../components/etcd-cluster/config/outputs";
+import { storeEnvironment } from "../../../components/etcd-cluster/backup/store";
 import { longestInterval } from "../../../components/etcd-cluster/config/cron";
-import { problemsOf } from "../../../components/etcd-cluster/validation/validate";
+import { podTemplate } from "../../../components/etcd-cluster/members/stateful-set";
+import { networkPolicy } from "../../../components/etcd-cluster/network/policies";
+import { hashOf, scriptsFor } from "../../../components/etcd-cluster/shared/scripts";
 import type { Plain } from "../../../components/etcd-cluster/util/unresolved";
+import { problemsOf } from "../../../components/etcd-cluster/validation/validate";
 import { validated } from "../../support/unit/validation";
+import { optionsOf } from "../../support/unit/options";
 
 /* eslint-disable @typescript-eslint/no-explicit-any -- plain objects, read at any depth */
 const S3 = { bucket: "bucket", secret: "store-keys", region: "eu-central-1", prefix: "a/b" };
@@ -23,10 +23,7 @@ const TO_S3: EtcdClusterArgs = { backup: { schedule: "0 * * * *", s3: S3 } };
 const TO_VOLUME: EtcdClusterArgs = { backup: { schedule: "0 * * * *", volume: "claim" } };
 
 /** The CronJob for these arguments, as a plain object. */
-const cronJob = (args: EtcdClusterArgs) => {
-    const options = optionsOf(args);
-    return backupCronJob(options, options.backup!, scriptsFor("backup"), "token") as any;
-};
+const cronJob = (args: EtcdClusterArgs) => backupCronJob(optionsOf(args), "token") as any;
 const podOf = (args: EtcdClusterArgs) => cronJob(args).spec.jobTemplate.spec.template.spec;
 const steps = (args: EtcdClusterArgs) => [...podOf(args).initContainers, ...podOf(args).containers] as any[];
 const mountsOf = (container: any) => container.volumeMounts.map(({ name }: any) => name) as string[];
@@ -34,7 +31,7 @@ const mountsOf = (container: any) => container.volumeMounts.map(({ name }: any) 
 describe("the restore Job", () => {
     const args: EtcdClusterArgs = { ...TO_S3, recoverFrom: 2, recoverSnapshot: "backup:latest" };
     const options = optionsOf(args);
-    const job = restoreJob(options, options.backup!, scriptsFor("backup"), "token", {
+    const job = restoreJob(options, "token", {
         backupName: "latest",
         request: "2 nonce file",
     }) as any;
@@ -254,7 +251,7 @@ describe("scheduled backups", () => {
 describe("the backup before a change", () => {
     const jobs = (args: EtcdClusterArgs) => {
         const options = optionsOf({ ...TO_S3, ...args });
-        const parts = [options, options.backup!, scriptsFor("backup"), "token"] as const;
+        const parts = [options, "token"] as const;
         return { backup: beforeChangeJob(...parts) as any, gate: backupGate(...parts) as any };
     };
 

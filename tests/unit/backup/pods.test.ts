@@ -2,7 +2,7 @@
 import assert from "assert";
 
 import type { EtcdClusterArgs } from "../../../components";
-import type { EtcdBackup } from "../../../components/etcd-cluster/args";
+import type { EtcdBackup } from "../../../components/etcd-cluster/backup/args";
 import { registerCluster } from "../../support/unit/component";
 import { ROLLBACK } from "../../support/unit/configurations";
 import type { Registered } from "../../support/unit/mocks";
@@ -266,7 +266,7 @@ describe("a confirmed rollback", () => {
     it("passes the confirmation to place.sh, and has a suspended safety backup that deletes nothing", async () => {
         const { pods, inputs } = await stack(KEYS);
         const [fetch, , place] = pods.restore.spec.containers.map(variablesOf);
-        assert.deepEqual([fetch.WANTED, fetch.WANTED_VERSION], ["latest", "3.6.16"]);
+        assert.deepEqual([fetch.BACKUP_SELECTOR, fetch.DESIRED_VERSION], ["latest", "3.6.16"]);
         assert.deepEqual(
             [place.CONFIRMATION, place.SAFETY_JOB, place.SAFETY_RESULTS],
             [ROLLBACK.confirmRollback, "db-safety-backup", "db-backup"],

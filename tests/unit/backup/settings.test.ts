@@ -6,13 +6,13 @@ import * as pulumi from "@pulumi/pulumi";
 import type { EtcdClusterArgs } from "../../../components";
 import { backupLocation } from "../../../components/etcd-cluster/backup";
 import { storeEnvironment } from "../../../components/etcd-cluster/backup/store";
-import { optionsOf } from "../../../components/etcd-cluster/config/outputs";
-import { requestedBackup } from "../../../components/etcd-cluster/recovery/settings";
 import { errorOf } from "../../../components/etcd-cluster/config/problem";
+import { requestedBackup } from "../../../components/etcd-cluster/recovery/settings";
 import { problemsOf } from "../../../components/etcd-cluster/validation/validate";
 import { clusterArgs } from "../../../stacks/config";
 import { BACKUP_NAME, ROLLBACK } from "../../support/unit/configurations";
 import { validated } from "../../support/unit/validation";
+import { optionsOf } from "../../support/unit/options";
 
 const S3 = { bucket: "bucket", region: "eu-west-1" };
 const KEYS = { s3: { ...S3, secret: "keys" } };

@@ -56,7 +56,7 @@ function build(args: EtcdClusterArgs): unknown[] {
         ...issued.map((manifest) => manifest(options)),
         ...pure,
         ...more,
-        rolloutJob(options, scripts, "token", { generation: 1 }),
+        rolloutJob(options, "token", { generation: 1 }),
         warningsOf(args),
     ];
 }

@@ -3,16 +3,14 @@ import assert from "assert";
 
 import type * as pulumi from "@pulumi/pulumi";
 
-import {
-    tlsInputs,
-    frozenInputs,
-    refusals,
-    refuseFrozenChanges,
-    refuseProblems,
-    isValidRotation,
-} from "../../../components/etcd-cluster/validation/changes";
-import { sizeWarning } from "../../../components/etcd-cluster/storage/volume-resize";
-import { resolve } from "../../../components/etcd-cluster/config/options";
+import type { PlainArgs } from "../../../components/etcd-cluster/config/setting";
+import { isValidRotation } from "../../../components/etcd-cluster/credentials/password-rotation";
+import { frozenInputs, refuseFrozenChanges, refuseProblems } from "../../../components/etcd-cluster/validation/changes";
+import { resolve } from "../../../components/etcd-cluster/validation/options";
+import { FAILED, immutableRefusals, SUCCEEDED, verdictOn } from "../../support/unit/change-hook";
+
+/** As the engine records them, without the undefined ones. */
+const recorded = (args: PlainArgs) => JSON.parse(JSON.stringify(frozenInputs(args, resolve(args))));
 
 const FROZEN = {
     name: "etcd",
@@ -24,8 +22,8 @@ const FROZEN = {
 
 describe("immutable inputs", () => {
     it("are accepted when unchanged", () => {
-        assert.deepEqual(refusals({}, { initialClusterToken: undefined }), []);
-        assert.deepEqual(refusals(FROZEN, { ...FROZEN, replicas: 5 }), []);
+        assert.deepEqual(immutableRefusals({}, { initialClusterToken: undefined }), []);
+        assert.deepEqual(immutableRefusals(FROZEN, { ...FROZEN, replicas: 5 }), []);
     });
 
     for (const key of Object.keys(FROZEN)) {
@@ -36,7 +34,7 @@ describe("immutable inputs", () => {
                 [rest, FROZEN],
                 [FROZEN, rest],
             ]) {
-                const refused = refusals(before!, after!);
+                const refused = immutableRefusals(before!, after!);
                 assert.equal(refused.length, 1);
                 assert.match(refused[0]!, new RegExp(`^  ${key} cannot be changed`));
                 assert.match(refused[0]!, /: .+\.$/);
@@ -45,28 +43,20 @@ describe("immutable inputs", () => {
     }
 
     it("show the old and new value in the error, except for a secret", () => {
-        assert.match(refusals(FROZEN, { ...FROZEN, namespace: "apps" })[0]!, /from "default" to "apps"/);
+        assert.match(immutableRefusals(FROZEN, { ...FROZEN, namespace: "apps" })[0]!, /from "default" to "apps"/);
         assert.match(
-            refusals(FROZEN, { ...FROZEN, initialClusterToken: undefined })[0]!,
+            immutableRefusals(FROZEN, { ...FROZEN, initialClusterToken: undefined })[0]!,
             /from "token" to the default/,
         );
-        assert.doesNotMatch(refusals(FROZEN, { ...FROZEN, rootPassword: "after-7d1" })[0]!, /7d1/);
+        assert.doesNotMatch(immutableRefusals(FROZEN, { ...FROZEN, rootPassword: "after-7d1" })[0]!, /7d1/);
     });
 
     it("are recorded exactly as existing stacks recorded them", () => {
         const always = {
-            problems: undefined,
-            allowDowngrade: undefined,
             name: "infra-etcd-cluster",
             namespace: "default",
             storageSize: "1Gi",
-            storageClass: undefined,
             storageSelector: {},
-            confirmStorageMigration: undefined,
-            rootPassword: undefined,
-            previousRootPassword: undefined,
-            rootPasswordSecret: undefined,
-            initialClusterToken: undefined,
             version: "3.6.16",
             marker: "without data of Pulumi",
             claims: "of the claim template is remembered",
@@ -74,29 +64,27 @@ describe("immutable inputs", () => {
         };
         const tls = {
             tls: "generated",
-            tlsSecret: undefined,
-            tlsIssuer: undefined,
-            tlsMigration: undefined,
             clusterDomain: "cluster.local",
         };
-        assert.deepEqual(frozenInputs({}, resolve({})), { ...always, ...tls });
-        assert.deepEqual(frozenInputs({}, resolve({ tls: "off" })), always);
+        assert.deepEqual(recorded({}), { ...always, ...tls });
+        assert.deepEqual(recorded({ tls: "off" }), always);
     });
 
     it("include the TLS settings and the cluster domain only when TLS is on", () => {
-        assert.deepEqual(tlsInputs(resolve({ tls: "off", clusterDomain: "k8s" })), {});
-        const [off, on] = [{}, tlsInputs(resolve({ clusterDomain: "k8s" }))];
-        assert.deepEqual(on, {
-            tls: "generated",
-            tlsSecret: undefined,
-            tlsIssuer: undefined,
-            tlsMigration: undefined,
-            clusterDomain: "k8s",
-        });
-        assert.deepEqual(tlsInputs(resolve({ tlsCaGenerations: [1] })), tlsInputs(resolve({})));
-        assert.deepEqual(tlsInputs(resolve({ tlsCaGenerations: [1, 2] })).tlsCaGenerations, [1, 2]);
-        assert.deepEqual([refusals(off, on), refusals(on, off)], [[], []], "the domain is not reported as changed");
-        assert.match(refusals(on, { ...on, clusterDomain: "other" }).join(), /^ {2}clusterDomain cannot be changed/);
+        const [off, on] = [recorded({ tls: "off", clusterDomain: "k8s" }), recorded({ clusterDomain: "k8s" })];
+        assert.deepEqual(off, recorded({ tls: "off" }));
+        assert.deepEqual(on, { ...off, tls: "generated", clusterDomain: "k8s" });
+        assert.deepEqual(recorded({ tlsCaGenerations: [1] }), recorded({}));
+        assert.deepEqual(recorded({ tlsCaGenerations: [1, 2] }).tlsCaGenerations, [1, 2]);
+        assert.deepEqual(
+            [immutableRefusals(off, on), immutableRefusals(on, off)],
+            [[], []],
+            "the domain is not reported as changed",
+        );
+        assert.match(
+            immutableRefusals(on, { ...on, clusterDomain: "other" }).join(),
+            /^ {2}clusterDomain cannot be changed/,
+        );
     });
 
     it("allow a new password if previousRootPassword is the current one", () => {
@@ -115,7 +103,7 @@ describe("immutable inputs", () => {
     });
 
     it("are all reported at once", () => {
-        assert.equal(refusals(FROZEN, {}).length, Object.keys(FROZEN).length);
+        assert.equal(immutableRefusals(FROZEN, {}).length, Object.keys(FROZEN).length);
     });
 });
 
@@ -179,13 +167,13 @@ describe("the change hooks", () => {
         );
     });
 
-    it("print the cleanup commands if the size changes after a failed update", () => {
-        const warned = (before: string, desired: string, succeeded = false) =>
-            sizeWarning({ before, desired, succeeded }, () => "cleanup");
-        assert.match(warned("1Gi", "5Gi")!, /^storageSize was 1Gi when pulumi up failed.*\ncleanup$/);
-        assert.match(warned("5Gi", "1Gi")!, /cleanup$/);
-        assert.equal(warned("1Gi", "1024Mi"), undefined);
-        assert.equal(warned("1Gi", "5Gi", true), undefined);
+    it("print the cleanup commands if the size changes after a failed update", async () => {
+        const warned = async (before: string, desired: string, outputs: object = FAILED) =>
+            (await verdictOn({ storageSize: before }, { storageSize: desired }, outputs)).warnings.join();
+        assert.match(await warned("1Gi", "5Gi"), /^storageSize was 1Gi when pulumi up failed[^]*pulumi destroy/);
+        assert.match(await warned("5Gi", "1Gi"), /pulumi destroy/);
+        assert.equal(await warned("1Gi", "1024Mi"), "");
+        assert.equal(await warned("1Gi", "5Gi", SUCCEEDED), "");
     });
 
     it("allow each step of a CA rotation only after the previous one succeeded", async () => {

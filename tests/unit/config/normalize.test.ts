@@ -5,16 +5,17 @@ import * as pulumi from "@pulumi/pulumi";
 import * as fc from "fast-check";
 
 import type { EtcdClusterArgs } from "../../../components";
-import { frozenInputs, refusals } from "../../../components/etcd-cluster/validation/changes";
-import { normalized } from "../../../components/etcd-cluster/validation/normalize";
-import { optionsOf } from "../../../components/etcd-cluster/config/outputs";
+import { longestInterval } from "../../../components/etcd-cluster/config/cron";
 import { KEYS } from "../../../components/etcd-cluster/features";
 import { awaitArguments } from "../../../components/etcd-cluster/validation/awaited";
-import { longestInterval } from "../../../components/etcd-cluster/config/cron";
+import { frozenInputs } from "../../../components/etcd-cluster/validation/changes";
+import { normalized } from "../../../components/etcd-cluster/validation/normalize";
 import { problemsOf } from "../../../components/etcd-cluster/validation/validate";
 import { registeredObjects } from "../../support/registered-objects";
 import { arbitraryArgs, SEED } from "../../support/unit/arbitrary-args";
 import { CASES } from "../../support/unit/argument-cases";
+import { immutableRefusals } from "../../support/unit/change-hook";
+import { optionsOf } from "../../support/unit/options";
 
 /** The arguments with one value at a dotted path. A backup gets the fields that it requires. */
 function at(path: string, value: unknown): EtcdClusterArgs {
@@ -33,6 +34,9 @@ const SPELLINGS: [path: string, meant: unknown, ...typed: unknown[]][] = [
     ["affinity", "none", false, "off"],
     ["auth", false, "false", "No", "off", 0, "0"],
     ["auth", true, "TRUE", "yes", "on", 1],
+    ["backup.keep.daily", 7, "7"],
+    ["monitoring.enabled", false, "false"],
+    ["clients.orders", { admin: true, generations: [2] }, { admin: "true", generations: ["2"] }],
     ["replicas", 5, "5", " 5 ", "5.0"],
     ["namespace", "123", 123, "123\r\n"],
     ["version", "v3.6.16", "V3.6.16"],
@@ -206,8 +210,11 @@ describe("normalizing", () => {
             storageClass: "a ",
             storageSelector: { a: 1 },
         };
-        assert.deepEqual(refusals(recorded(meant), recorded({ ...typed, clusterDomain: "Cluster.local." })), []);
-        assert.deepEqual(refusals(recorded({ tls: "off" }), recorded({ tls: false })), []);
+        assert.deepEqual(
+            immutableRefusals(recorded(meant), recorded({ ...typed, clusterDomain: "Cluster.local." })),
+            [],
+        );
+        assert.deepEqual(immutableRefusals(recorded({ tls: "off" }), recorded({ tls: false })), []);
     });
 });
 

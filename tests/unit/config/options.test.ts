@@ -3,15 +3,15 @@ import assert from "assert";
 import * as fs from "fs";
 import * as path from "path";
 
-import { EtcdRights } from "../../../components/etcd-cluster/args";
-import { caName, clusterUrl, labelsOf, memberUrl, namesOf, tlsName } from "../../../components/etcd-cluster/names";
-import { resolve } from "../../../components/etcd-cluster/config/options";
+import { EtcdRights } from "../../../components/etcd-cluster/clients/args";
 import { parseQuantity } from "../../../components/etcd-cluster/config/quantity";
 import {
     isSafeVersion,
     isSupportedVersion,
     versionOfImage,
 } from "../../../components/etcd-cluster/images/supported-versions";
+import { caName, clusterUrl, labelsOf, memberUrl, namesOf, tlsName } from "../../../components/etcd-cluster/names";
+import { resolve } from "../../../components/etcd-cluster/validation/options";
 import { DEFAULTS } from "../../support/unit/argument-cases";
 
 describe("options", () => {

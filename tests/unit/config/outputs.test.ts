@@ -9,12 +9,13 @@ import utils = require("@pulumi/pulumi/utils");
 import * as fc from "fast-check";
 
 import { EtcdCluster, type EtcdClusterArgs } from "../../../components";
-import { EACH_SETTING } from "../../../components/etcd-cluster/features";
 import type { PlainArgs } from "../../../components/etcd-cluster/config/setting";
+import { EACH_SETTING } from "../../../components/etcd-cluster/features";
+import { stringsIn } from "../../../components/etcd-cluster/util/redact";
+import { unknownOutput } from "../../../components/etcd-cluster/util/sdk-internals";
+import { awaitValue } from "../../../components/etcd-cluster/util/unresolved";
 import { awaitArguments } from "../../../components/etcd-cluster/validation/awaited";
 import { problemsOf } from "../../../components/etcd-cluster/validation/validate";
-import { stringsIn } from "../../../components/etcd-cluster/util/redact";
-import { awaitValue, unknownOutput } from "../../../components/etcd-cluster/util/unresolved";
 import { plausibleArgs, SEED } from "../../support/unit/arbitrary-args";
 import { mockEngine, settled, warningsDuring, type Registered } from "../../support/unit/mocks";
 import { FULL_ARGUMENTS, MARK, wrapped, type Wrap } from "../../support/unit/outputs";
@@ -230,6 +231,13 @@ describe("Outputs as arguments", function () {
                 (key) => !(key in FEEDS) && key !== "namespace",
             );
             assert.deepEqual(await replacedBy(others), []);
+        });
+
+        it("leave the Jobs known if they concern only the members", async () => {
+            const unknown = leavesOf(["memberLabels", "memberAnnotations", "affinity", "authTokenTtl"], unknownOutput);
+            const { registered } = await render(() => wrapped(FULL_ARGUMENTS.generated, unknown));
+            const unknownSpecs = registered.filter(({ wire }) => isUnknownAt(wire, ["spec"])).map(({ name }) => name);
+            assert.deepEqual(unknownSpecs, ["etcd"]);
         });
 
         it("leave the members' pod known if they concern only backups, clients or monitoring", async () => {

@@ -25,7 +25,7 @@ describe("the schema that Pulumi infers", () => {
 
     it("has every argument, with its description and what a change does", () => {
         const { inputProperties: inputs, requiredInputs, properties } = component;
-        assert.deepEqual(Object.keys(inputs), KEYS, "in the order of settings/");
+        assert.deepEqual(Object.keys(inputs), KEYS, "in the order of features.ts");
         assert.deepEqual(requiredInputs, []);
         for (const [key, { description = "" }] of Object.entries(inputs)) {
             assert.match(description, /(^|\s)Changing it /, key);

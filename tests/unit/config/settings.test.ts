@@ -1,4 +1,4 @@
-// The settings table is consistent with itself, the doc comments in args/ and the pages that it links to. `npm run lint` checks
+// The settings table is consistent with itself, the doc comments in each args.ts and the pages that it links to. `npm run lint` checks
 // the files that are generated from it.
 import assert from "assert";
 import * as fs from "fs";
@@ -17,11 +17,14 @@ const read = (file: string) => fs.readFileSync(path.join(ROOT, file), "utf8");
 
 /** The `@default` tag of each argument. */
 function documentedDefaults(): Map<string, string> {
-    const directory = "components/etcd-cluster/args";
-    const interfaces = fs.readdirSync(path.join(ROOT, directory)).flatMap((name) => {
-        const file = ts.createSourceFile(name, read(`${directory}/${name}`), ts.ScriptTarget.Latest, true);
-        return file.statements.filter(ts.isInterfaceDeclaration);
-    });
+    const directory = "components/etcd-cluster";
+    const files = fs.readdirSync(path.join(ROOT, directory), { recursive: true, encoding: "utf8" });
+    const interfaces = files
+        .filter((name) => path.basename(name) === "args.ts")
+        .flatMap((name) => {
+            const file = ts.createSourceFile(name, read(`${directory}/${name}`), ts.ScriptTarget.Latest, true);
+            return file.statements.filter(ts.isInterfaceDeclaration);
+        });
     const declarationOf = (wanted: string) => interfaces.find(({ name }) => name.text === wanted)!;
     const topics = declarationOf("EtcdClusterArgs").heritageClauses![0]!.types;
     return new Map(

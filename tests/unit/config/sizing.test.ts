@@ -1,9 +1,9 @@
 import assert from "assert";
 
 import type { EtcdClusterArgs } from "../../../components";
-import { optionsOf } from "../../../components/etcd-cluster/config/outputs";
-import { goMemoryLimit, sizedFlags, sizingWarnings } from "../../../components/etcd-cluster/server/sizing";
 import { flagProblem } from "../../../components/etcd-cluster/server/flag-checks";
+import { goMemoryLimit, sizedFlags, sizingWarnings } from "../../../components/etcd-cluster/server/sizing";
+import { optionsOf } from "../../support/unit/options";
 
 /** Memory limit, GOMEMLIMIT, snapshot-count, catch-up entries. */
 function sized(args: EtcdClusterArgs): string {

@@ -4,8 +4,8 @@ import assert from "assert";
 import type { EtcdClusterArgs } from "../../../components";
 import { etcdContainer } from "../../../components/etcd-cluster/members/etcd-container";
 import { etcdVariables } from "../../../components/etcd-cluster/server/corruption-checks";
-import { optionsOf } from "../../../components/etcd-cluster/config/outputs";
 import { problemsOf } from "../../../components/etcd-cluster/validation/validate";
+import { optionsOf } from "../../support/unit/options";
 
 const problemsWith = (etcdFlags: Record<string, string>, more: EtcdClusterArgs = {}) =>
     problemsOf({ ...more, etcdFlags }).map(({ key, fix }) => `${key}: ${fix}`);

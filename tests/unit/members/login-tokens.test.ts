@@ -4,13 +4,13 @@ import assert from "assert";
 import * as pulumi from "@pulumi/pulumi";
 
 import type { EtcdAuthTokenType, EtcdClusterArgs } from "../../../components";
-import { frozenInputs } from "../../../components/etcd-cluster/validation/changes";
-import { optionsOf } from "../../../components/etcd-cluster/config/outputs";
 import { registerTokenType, tokenVariables } from "../../../components/etcd-cluster/credentials/login-tokens";
-import { guardHooks } from "../../../components/etcd-cluster/shared/history";
+import { watchHistory } from "../../../components/etcd-cluster/shared/history";
 import { scriptsFor } from "../../../components/etcd-cluster/shared/scripts";
+import { frozenInputs } from "../../../components/etcd-cluster/validation/changes";
 import { registerCluster, variablesOf } from "../../support/unit/component";
 import { mockEngine, settled, valueOf, warningsDuring } from "../../support/unit/mocks";
+import { optionsOf } from "../../support/unit/options";
 
 const STASH = "pulumi:index:Stash etcd-token-type";
 const JWT = "jwt,sign-method=HS256,priv-key=/secrets/jwt-key/jwt-key";
@@ -25,8 +25,8 @@ interface Stack {
 /** Runs the component's hooks as the engine would, which the mocks do not, and registers the token type. */
 async function update(args: EtcdClusterArgs, { before, remembered }: Stack = {}) {
     const registered = mockEngine(remembered && { [STASH]: { output: remembered } });
-    const guards = guardHooks("etcd", args);
-    const { beforeCreate, beforeUpdate } = guards.addTo({}).hooks!;
+    const history = watchHistory("etcd");
+    const { beforeCreate, beforeUpdate } = history.hooks!;
     const inputsOf = (some: EtcdClusterArgs) => frozenInputs(some, optionsOf(some));
     const event = {
         urn: "urn",
@@ -43,7 +43,13 @@ async function update(args: EtcdClusterArgs, { before, remembered }: Stack = {})
     let type: EtcdAuthTokenType | undefined;
     const warnings = await warningsDuring(async () => {
         type = await valueOf(
-            registerTokenType({ name: "etcd", options: optionsOf(args), parent }, guards.history(parent)),
+            registerTokenType({
+                name: "etcd",
+                options: optionsOf(args),
+                parent,
+                history: history.of(parent),
+                secrets: Promise.resolve([]),
+            }),
         );
     });
     await settled();

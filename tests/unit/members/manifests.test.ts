@@ -3,16 +3,15 @@
 import assert from "assert";
 
 import type { EtcdClusterArgs } from "../../../components";
-import { optionsOf } from "../../../components/etcd-cluster/config/outputs";
 import { clusterStateConfigMap } from "../../../components/etcd-cluster/members/cluster-state";
 import { disruptionBudget } from "../../../components/etcd-cluster/members/disruption-budget";
-import { egressPolicy, networkPolicy } from "../../../components/etcd-cluster/network/policies";
 import { memberAccess } from "../../../components/etcd-cluster/members/rbac";
 import { requestConfigMap } from "../../../components/etcd-cluster/members/request";
+import { egressPolicy, networkPolicy } from "../../../components/etcd-cluster/network/policies";
 import { clientService, headlessService, memberService } from "../../../components/etcd-cluster/network/services";
 import { rolloutJob } from "../../../components/etcd-cluster/rollout/job";
-import { scriptsFor } from "../../../components/etcd-cluster/shared/scripts";
 import { assertSelects, LABELS, podOf, statefulSetOf } from "../../support/unit/manifests";
+import { optionsOf } from "../../support/unit/options";
 
 const options = optionsOf({});
 
@@ -110,7 +109,7 @@ describe("the NetworkPolicies", () => {
         assert.deepEqual(members.from, [{ podSelector: spec.podSelector }]);
         assert.deepEqual(ports(members), ["TCP 2379", "TCP 2380", "TCP 2381"]);
         // The rule selects the rollout pod and no member.
-        const rollout = rolloutJob(options, scriptsFor("rollout"), "token", { generation: 1 }) as any;
+        const rollout = rolloutJob(options, "token", { generation: 1 }) as any;
         const [{ podSelector }] = rollouts.from;
         assertSelects(podSelector.matchLabels, rollout.spec.template.metadata.labels);
         assert.throws(() => assertSelects(podSelector.matchLabels, statefulSetOf().spec.template.metadata.labels));
@@ -136,7 +135,7 @@ describe("the NetworkPolicies", () => {
         const { podSelector, policyTypes, egress } = egressOf({ egress: "restricted" });
         assert.deepEqual(policyTypes, ["Egress"]);
         assertSelects(podSelector.matchLabels, statefulSetOf().spec.template.metadata.labels);
-        const rollout = rolloutJob(options, scriptsFor("rollout"), "token", { generation: 1 }) as any;
+        const rollout = rolloutJob(options, "token", { generation: 1 }) as any;
         assertSelects(podSelector.matchLabels, rollout.spec.template.metadata.labels);
         const ports = ({ ports }: any) => ports.map(({ protocol, port }: any) => `${protocol} ${port}`);
         const [dns, api, members, ...more] = egress;

@@ -52,6 +52,6 @@ describe("a recovery request", () => {
         assert.deepEqual((annotations as Record<string, string>)["etcd-cluster/recover-from"], request);
         const text = JSON.stringify(of("Job", "etcd-restore").inputs);
         assert.ok(text.includes(`{"name":"RECOVERY","value":"${request}"}`), text);
-        assert.ok(text.includes('{"name":"WANTED","value":"20261127T030000Z"}'), text);
+        assert.ok(text.includes('{"name":"BACKUP_SELECTOR","value":"20261127T030000Z"}'), text);
     });
 });

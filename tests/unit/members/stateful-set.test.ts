@@ -5,11 +5,11 @@ import * as fs from "fs";
 import * as path from "path";
 
 import type { EtcdClusterArgs } from "../../../components";
-import { optionsOf } from "../../../components/etcd-cluster/config/outputs";
-import { problemsOf } from "../../../components/etcd-cluster/validation/validate";
 import { rolloutJob } from "../../../components/etcd-cluster/rollout/job";
 import { hashOf, scriptsConfigMap, scriptsFor } from "../../../components/etcd-cluster/shared/scripts";
+import { problemsOf } from "../../../components/etcd-cluster/validation/validate";
 import { assertSelects, containerOf, LABELS, podOf, statefulSetOf } from "../../support/unit/manifests";
+import { optionsOf } from "../../support/unit/options";
 
 const SCRIPTS = path.join(__dirname, "../../../components/etcd-cluster/scripts");
 
@@ -75,7 +75,7 @@ describe("the StatefulSet", () => {
             [{ tls: "cert-manager", tlsIssuer: "ClusterIssuer/ca", tlsClientAuth: true }, "infra-etcd-cluster-tls"],
             [{ tls: "secret", tlsSecret: "mine", tlsClientAuth: true }, "mine"],
         ] as [EtcdClusterArgs, string][]) {
-            const job = rolloutJob(optionsOf(args), scriptsFor("rollout"), "token", { generation: 1 }) as any;
+            const job = rolloutJob(optionsOf(args), "token", { generation: 1 }) as any;
             const member = podOf(args);
             for (const spec of [member, job.spec.template.spec]) {
                 const [container] = spec.containers;
@@ -137,7 +137,7 @@ describe("the StatefulSet", () => {
                 ["SET_NAME", "infra-etcd-cluster"],
                 ["SERVICE_NAME", "infra-etcd-cluster"],
                 ["CLUSTER_DOMAIN", "cluster.local"],
-                ["MARKER_NAME", "infra-etcd-cluster-formation"],
+                ["CLUSTER_STATE_NAME", "infra-etcd-cluster-formation"],
                 ["REQUEST_NAME", "infra-etcd-cluster-recovery"],
                 ["INITIAL_CLUSTER_TOKEN", "token"],
                 ["PATH", "/scripts/bin:/toolbox:/usr/local/bin:/usr/local/sbin:/usr/bin:/usr/sbin:/bin:/sbin"],
@@ -195,7 +195,7 @@ describe("the StatefulSet", () => {
         // etcd exits if a flag is set both as an argument and as a variable.
         Object.values(scriptsFor("member")).forEach((script) => assert.doesNotMatch(script, /quota-backend-bytes/));
         // The rollout pod runs no etcd server.
-        const job = rolloutJob(optionsOf({}), scriptsFor("rollout"), "token", { generation: 1 }) as any;
+        const job = rolloutJob(optionsOf({}), "token", { generation: 1 }) as any;
         job.spec.template.spec.containers[0].env.forEach(({ name }: any) => assert.doesNotMatch(name, /ETCD_/));
     });
 
@@ -258,7 +258,7 @@ describe("the StatefulSet", () => {
         };
         assert.deepEqual(problemsOf(pinned), []);
         assert.equal(optionsOf(pinned).version, "3.5.40");
-        const rollout = rolloutJob(optionsOf(pinned), {}, "token", { generation: 1 }) as any;
+        const rollout = rolloutJob(optionsOf(pinned), "token", { generation: 1 }) as any;
         for (const { initContainers, containers } of [podOf(pinned), rollout.spec.template.spec]) {
             assert.deepEqual(
                 [...initContainers, containers[0]].map(({ image }: any) => image),

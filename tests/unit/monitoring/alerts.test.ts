@@ -8,8 +8,8 @@ import * as path from "path";
 
 import type { EtcdClusterArgs } from "../../../components";
 import { prometheusRule } from "../../../components/etcd-cluster/monitoring/prometheus";
-import { optionsOf } from "../../../components/etcd-cluster/config/outputs";
 import { systemTools } from "../../../tools/toolchain/packages";
+import { optionsOf } from "../../support/unit/options";
 
 const ARGS: EtcdClusterArgs = {
     name: "db",

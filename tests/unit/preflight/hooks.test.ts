@@ -9,7 +9,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { EtcdCluster, type EtcdClusterArgs } from "../../../components";
 import { apiServerOf } from "../../../components/etcd-cluster/preflight/api-server";
 import { watchJob } from "../../../components/etcd-cluster/preflight/refused-job";
-import { unknownOutput } from "../../../components/etcd-cluster/util/unresolved";
+import { unknownOutput } from "../../../components/etcd-cluster/util/sdk-internals";
 import { SCOPES_REFUSAL } from "../../support/admission-texts";
 import { waitFor } from "../../support/shell/wait";
 import { ApiServerStub, failure, type Answer } from "../../support/unit/api-server";

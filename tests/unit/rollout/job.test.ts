@@ -5,19 +5,19 @@ import assert from "assert";
 import * as pulumi from "@pulumi/pulumi";
 
 import type { EtcdClusterArgs } from "../../../components";
-import { optionsOf } from "../../../components/etcd-cluster/config/outputs";
 import { rolloutJob } from "../../../components/etcd-cluster/rollout/job";
 import { rolloutAccess } from "../../../components/etcd-cluster/rollout/rbac";
 import { scriptsFor } from "../../../components/etcd-cluster/shared/scripts";
 import { containerOf, LABELS, podOf } from "../../support/unit/manifests";
 import { valueOf } from "../../support/unit/mocks";
+import { optionsOf } from "../../support/unit/options";
 
 describe("the rollout Job", () => {
     const job = (args: EtcdClusterArgs = {}, generation = 1) =>
-        rolloutJob(optionsOf(args), scriptsFor("rollout"), "token", { generation }) as any;
+        rolloutJob(optionsOf(args), "token", { generation }) as any;
     const hash = async (args: EtcdClusterArgs = {}, generation = 1) => {
         const { env } = job(args, generation).spec.template.spec.containers[0];
-        const { value } = env.find((each: any) => each.name === "OCCASION");
+        const { value } = env.find((each: any) => each.name === "TRIGGER");
         return new Promise((resolve) => value.apply(resolve));
     };
 
@@ -33,11 +33,11 @@ describe("the rollout Job", () => {
     it("has a deadline and knows the maximum number of members", () => {
         const { activeDeadlineSeconds, template } = job().spec;
         assert.equal(activeDeadlineSeconds, 14_400);
-        const [limit] = template.spec.containers[0].env.filter(({ name }: any) => name === "MOST_REPLICAS");
-        assert.deepEqual(limit, { name: "MOST_REPLICAS", value: "9" });
+        const [limit] = template.spec.containers[0].env.filter(({ name }: any) => name === "MAX_REPLICAS");
+        assert.deepEqual(limit, { name: "MAX_REPLICAS", value: "9" });
         assert.match(
             Object.values(scriptsFor("member")).join("\n"),
-            /^MOST_REPLICAS=\$\{MOST_REPLICAS:-9\}/m,
+            /^MAX_REPLICAS=\$\{MAX_REPLICAS:-9\}/m,
             "the members' default differs",
         );
     });
@@ -117,7 +117,7 @@ describe("the rollout Job", () => {
             [{ tls: "cert-manager" }, "infra-etcd-cluster-ca infra-etcd-cluster-tls"],
             [{ tls: "cert-manager", tlsIssuer: "company" }, "infra-etcd-cluster-tls"],
         ] as [EtcdClusterArgs, string | undefined][]) {
-            const rollout = rolloutJob(optionsOf(args), {}, "token", { generation: 1 }) as any;
+            const rollout = rolloutJob(optionsOf(args), "token", { generation: 1 }) as any;
             for (const { env } of rollout.spec.template.spec.containers) {
                 const variables = Object.fromEntries(env.map((each: any) => [each.name, each]));
                 assert.equal(variables.JOB_NAME.valueFrom.fieldRef.fieldPath, "metadata.labels['job-name']");

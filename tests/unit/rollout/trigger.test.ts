@@ -5,8 +5,8 @@ import assert from "assert";
 import * as pulumi from "@pulumi/pulumi";
 
 import type { EtcdClusterArgs } from "../../../components";
-import { resolve } from "../../../components/etcd-cluster/config/options";
 import { targetAnnotation } from "../../../components/etcd-cluster/rollout/running-version";
+import { resolve } from "../../../components/etcd-cluster/validation/options";
 import { registerCluster, rolloutTrigger, variablesOf } from "../../support/unit/component";
 import { valueOf } from "../../support/unit/mocks";
 
@@ -49,7 +49,7 @@ describe("a new rollout", () => {
                 template: spec.volumeClaimTemplates[0].spec.resources.requests.storage,
                 desired: metadata.annotations["etcd-cluster/storage-size"],
                 verbs: pvcRules.map(({ verbs }) => verbs.join()),
-                trigger: /"OCCASION","value":"([0-9a-f]{16})"/.exec(JSON.stringify(one(":Job")))![1],
+                trigger: /"TRIGGER","value":"([0-9a-f]{16})"/.exec(JSON.stringify(one(":Job")))![1],
             };
         };
         const [before, after] = [await of("1Gi", "1Gi"), await of("5Gi", "1Gi")];
@@ -66,12 +66,12 @@ describe("a change to clients", () => {
     const variables = async (args: EtcdClusterArgs) => variablesOf((await registerCluster(args))[1], "Job");
     const clients = { orders: { admin: true, generations: [2, 1] } };
 
-    it("is the only trigger that keeps MEMBERS_OCCASION", async () => {
+    it("is the only trigger that keeps MEMBERS_TRIGGER", async () => {
         const [before, after] = [await variables({}), await variables({ clients })];
-        assert.notEqual(after.OCCASION, before.OCCASION);
-        assert.equal(after.MEMBERS_OCCASION, before.MEMBERS_OCCASION);
+        assert.notEqual(after.TRIGGER, before.TRIGGER);
+        assert.equal(after.MEMBERS_TRIGGER, before.MEMBERS_TRIGGER);
         for (const change of [{ replicas: 5 }, { auth: false }, { recoverFrom: 0 }]) {
-            assert.notEqual((await variables({ clients, ...change })).MEMBERS_OCCASION, before.MEMBERS_OCCASION);
+            assert.notEqual((await variables({ clients, ...change })).MEMBERS_TRIGGER, before.MEMBERS_TRIGGER);
         }
     });
 

@@ -94,7 +94,7 @@ describe("the pod settings", () => {
     it("are valid all at once, and the test fixture has all of them", () => {
         assert.deepEqual(problemsOf(ALL_POD_SETTINGS), []);
         const settings = fs.readFileSync(
-            path.join(__dirname, "../../../components/etcd-cluster/config/settings/pods.ts"),
+            path.join(__dirname, "../../../components/etcd-cluster/pods/settings.ts"),
             "utf8",
         );
         const keys = [...settings.matchAll(/^ {4}(\w+): \{$/gm)].map(([, key]) => key!);

@@ -6,8 +6,8 @@ import * as path from "path";
 import * as pulumi from "@pulumi/pulumi";
 import { parse } from "yaml";
 
-import { resolve } from "../../../components/etcd-cluster/config/options";
 import { EACH_SETTING, KEYS } from "../../../components/etcd-cluster/features";
+import { resolve } from "../../../components/etcd-cluster/validation/options";
 import { problemsOf } from "../../../components/etcd-cluster/validation/validate";
 import { clusterArgs } from "../../../stacks/config";
 

@@ -11,10 +11,10 @@ import {
     memberCertificate,
     selfSignedIssuer,
 } from "../../../components/etcd-cluster/tls/cert-manager";
-import { optionsOf } from "../../../components/etcd-cluster/config/outputs";
 import { parseIssuer } from "../../../components/etcd-cluster/tls/issuer-reference";
 import { certificateNames } from "../../../components/etcd-cluster/tls/subject-alternative-names";
 import { valueOf } from "../../support/unit/mocks";
+import { optionsOf } from "../../support/unit/options";
 
 const OPTIONS = optionsOf({ tls: "cert-manager", name: "db", namespace: "data" });
 const ALL = [selfSignedIssuer, caCertificate, caIssuer, memberCertificate];

@@ -2,8 +2,8 @@
 import assert from "assert";
 
 import type { EtcdClusterArgs } from "../../../components";
-import { optionsOf } from "../../../components/etcd-cluster/config/outputs";
 import { certificateNames } from "../../../components/etcd-cluster/tls/subject-alternative-names";
+import { optionsOf } from "../../support/unit/options";
 
 const namesOf = (args: EtcdClusterArgs = {}) =>
     certificateNames(optionsOf({ name: "db", namespace: "data", ...args })) as { dns: string[]; addresses: string[] };

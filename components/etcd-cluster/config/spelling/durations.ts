@@ -1,5 +1,5 @@
 /** Spellings of durations: `1d`, `1h30m`, `1.5h`, `2 hours`. A number without a unit is ambiguous, and so is `M`. */
-import { orOff, rewritten } from "./scalars";
+import { rewritten } from "./scalars";
 
 const [SECOND, MINUTE, HOUR] = [1000, 60_000, 3_600_000];
 
@@ -32,6 +32,3 @@ export const duration = rewritten((given) => {
 
 /** For etcd flags that take a bare number of milliseconds. */
 export const milliseconds = rewritten((given) => String(millisecondsIn(given)));
-
-/** A duration, a number of revisions, or off. */
-export const compaction = orOff(rewritten((given) => duration(given) ?? given.toLowerCase().replace(/ +/g, " ")));

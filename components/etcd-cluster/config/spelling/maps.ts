@@ -1,44 +1,9 @@
 /** Spellings of the maps that several settings take. */
-import { isLabelValue, isRecord, isResourceQuantity } from "../checks";
-import { ALLOWED_FLAGS } from "../../server/flags-allowed";
-import { fieldsOf, mapOf, type Rule } from "./respell";
-import { cpus, exactText, folded, size, type Spelling } from "./scalars";
+import { isLabelValue } from "../checks";
+import { mapOf } from "./respell";
+import { exactText } from "./scalars";
 
 export const labels = mapOf(() => ({ check: isLabelValue }));
 
-const strings = mapOf(() => ({ check: (value) => typeof value === "string", onlySpelling: exactText }));
-
-export const annotations = strings;
-
-const quantities: Rule = {
-    check: isRecord,
-    spelling: mapOf((name) => ({ check: isResourceQuantity, spelling: name === "cpu" ? cpus : size })),
-};
-
-export const resources = fieldsOf({ requests: quantities, limits: quantities });
-
-/** Validation compares the flags with the etcd version. The newest one has every feature gate. */
-const NEWEST_LINE = "3.7";
-
-const flagValues = mapOf((name) => {
-    const flag = ALLOWED_FLAGS.get(name);
-    const check = (value: unknown): boolean => flag?.check(value, NEWEST_LINE) === true;
-    return { check: Object.assign(check, { choices: flag?.check.choices }), spelling: flag?.spelling };
-});
-
-/** The flag that `--log-level`, `logLevel` or `ETCD_LOG_LEVEL` stands for. */
-function flagNamed(given: string): string {
-    const name = folded(given.replace(/^ETCD_/, ""));
-    return [...ALLOWED_FLAGS.keys()].find((flag) => folded(flag) === name) ?? given.replace(/^--/, "");
-}
-
-/** Invalid values become strings too, so that validation reports them by flag. */
-export const flags: Spelling = (value) => {
-    if (!isRecord(value)) {
-        return undefined;
-    }
-    const renamed = Object.fromEntries(Object.entries(value).map(([name, part]) => [flagNamed(name), part]));
-    // Neither of two spellings of one flag may win silently.
-    const hasDuplicates = Object.keys(renamed).length < Object.keys(value).length;
-    return flagValues(strings(hasDuplicates ? value : renamed));
-};
+/** Text in which every character counts. */
+export const annotations = mapOf(() => ({ check: (value) => typeof value === "string", onlySpelling: exactText }));

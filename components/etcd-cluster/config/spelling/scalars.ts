@@ -64,8 +64,3 @@ export const size = rewritten((given) => {
 
 /** `500 m` or `2 cores`. */
 export const cpus = rewritten((given) => given.replace(/(?<=\d) *(cores?|v?cpus?)$/i, "").replace(/ +m$/, "m"));
-
-/** The kind in `tlsIssuer`. */
-export const issuer = rewritten((given) =>
-    given.replace(/^[^/]+(?=\/)/, (kind) => String(choice(["Issuer", "ClusterIssuer"])(kind) ?? kind)),
-);

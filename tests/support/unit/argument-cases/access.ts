@@ -115,7 +115,7 @@ export const ACCESS = {
                 breakglass: { admin: true, generations: [2, 1] },
             },
             { patroni: { login: "gateway", access: [{ prefix: "/service/" }] } },
-            { a: { access: [{ prefix: "" }, { key: "a", rangeEnd: "b" }], admin: "false", generations: ["2"] } },
+            { a: { access: [{ prefix: "" }, { key: "a", rangeEnd: "b" }], admin: false, generations: [2] } },
         ],
         together: [{ apiserver: { login: "certificate", access: [{ prefix: "/registry/" }] } }],
         type: ["a", 1, null, ["a"], { a: "b" }, { a: { access: "b" } }, { a: { access: ["b"] } }, { a: { admin: 1 } }],

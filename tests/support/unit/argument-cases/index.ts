@@ -14,6 +14,7 @@ export const CASES: Record<keyof EtcdClusterArgs, Cases> = { ...MEMBERS, ...PODS
 
 /** Every default, pinned: a change here is a change for every stack that does not set the key. */
 export const DEFAULTS: EtcdOptions = {
+    layout: { memberServices: false, clients: [], backup: undefined, monitoring: false },
     replicas: 3,
     name: "infra-etcd-cluster",
     namespace: "default",

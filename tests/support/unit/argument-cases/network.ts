@@ -103,7 +103,7 @@ export const NETWORK = {
         carry: (text) => [text, [text], [`http://${text}:2379`], [`http://a:2379${text}`]],
     },
     monitoring: {
-        good: [{ enabled: false }, { enabled: "false" }],
+        good: [{ enabled: false }],
         together: [
             { enabled: true },
             { enabled: "true", labels: { release: "prometheus" }, documents: "https://git.example.org/etcd/blob/main" },

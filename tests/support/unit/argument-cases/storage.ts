@@ -132,7 +132,7 @@ export const STORAGE = {
                     ...{ bucket: "abc", secret: "a", endpoint: "https://s3.example.org:9000", prefix: "a/b.c" },
                     ...{ addressing: "virtual-host", encryption: "aws:kms", kmsKey: "arn:aws:kms:eu-1:1:key/1-a" },
                 },
-                keep: { last: 1, hourly: 0, daily: "7", weekly: 1000 },
+                keep: { last: 1, hourly: 0, daily: 7, weekly: 1000 },
                 image: "registry.example.org/rclone:1.76.0",
                 beforeChange: "try",
             },

@@ -1,0 +1,24 @@
+import { conflict, type FeatureCheck } from "../config/findings";
+import { namesOf } from "../names";
+
+export const BACKUP_CHECKS: FeatureCheck[] = [
+    conflict(
+        ["name", "backup"],
+        ({ name, backup }) =>
+            backup?.serviceAccountName === namesOf(name).backup && {
+                key: "backup.serviceAccountName",
+                value: backup.serviceAccountName,
+                fix: "The program creates that ServiceAccount. Unset this and use backup.serviceAccountAnnotations, or choose another name.",
+            },
+    ),
+    conflict(
+        ["allowDowngrade", "backup"],
+        ({ allowDowngrade, backup }) =>
+            allowDowngrade &&
+            backup?.beforeChange === "require" && {
+                key: "backup.beforeChange",
+                value: backup.beforeChange,
+                fix: "With allowDowngrade, the older etcd cannot verify a backup of the newer one. Run a backup first, then set this to try or off. See docs/backups.md, 'Run a backup now'.",
+            },
+    ),
+];

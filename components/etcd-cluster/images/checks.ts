@@ -1,0 +1,37 @@
+import { conflict, warning, type FeatureCheck } from "../config/findings";
+import { isSafeVersion, isSupportedVersion, SUPPORTED_VERSIONS, versionOfImage } from "./supported-versions";
+
+export const IMAGE_CHECKS: FeatureCheck[] = [
+    // Either the image's tag or `version` must give a supported version. If both give one, they must agree.
+    conflict(["image", "version"], (_, { image, version }) => {
+        const tagged = image && versionOfImage(image);
+        if (version) {
+            return (
+                !!tagged &&
+                tagged !== version.replace(/^v/, "") &&
+                `Its tag does not match version (${version}). Change one of them.`
+            );
+        }
+        return (
+            image !== undefined &&
+            !(tagged && isSupportedVersion(tagged)) &&
+            `Its tag names no supported etcd version. Change the tag, or set version. Supported: ${SUPPORTED_VERSIONS}.`
+        );
+    }),
+    // Only the desired version is checked, so that a cluster can upgrade from a vulnerable one.
+    conflict(["version", "image", "allowVulnerableVersion"], ({ version, allowVulnerableVersion }, args) => {
+        const key = args.version === undefined ? "image" : "version";
+        const fix = `That version has known vulnerabilities. Use ${SUPPORTED_VERSIONS}. See SECURITY.md, 'etcd versions with known vulnerabilities'.`;
+        return (
+            !allowVulnerableVersion &&
+            isSupportedVersion(version) &&
+            !isSafeVersion(version) && { key, value: args[key], fix }
+        );
+    }),
+    warning(
+        ["version"],
+        ({ version }) =>
+            !isSafeVersion(version) &&
+            `version is ${version}, which has known vulnerabilities: a user who can read one key can watch all later keys (CVE-2026-73499), and connections to a TLS port can exhaust memory (CVE-2026-73500). Upgrade one minor version at a time, then unset allowVulnerableVersion.`,
+    ),
+];

@@ -1,0 +1,11 @@
+import { BOOLEAN, type Settings } from "../config/setting";
+
+export const PREFLIGHT = {
+    preflightChecks: {
+        ...BOOLEAN,
+        default: true,
+        description:
+            "Check that the namespace exists and that Kubernetes [admits the pods](docs/troubleshooting.md#kubernetes-refuses-a-pod). Turn it off if a check is wrong for your cluster",
+        change: "has no effect on the cluster",
+    },
+} satisfies Partial<Settings>;

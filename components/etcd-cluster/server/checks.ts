@@ -1,0 +1,48 @@
+import { conflict, warning, type FeatureCheck, type Findings } from "../config/findings";
+import type { Options } from "../config/options";
+import { supportsV2 } from "../images/supported-versions";
+import { flagConflicts, flagProblem } from "./flag-checks";
+import { SIZING_KEYS, sizingWarnings } from "./sizing";
+
+export const SERVER_CHECKS: FeatureCheck[] = [
+    conflict(["etcdFlags", "version", "image", "tls"], flagProblems),
+    conflict(
+        ["maxRequestSize", "etcdFlags"],
+        ({ maxRequestSize, etcdFlags }) =>
+            maxRequestSize !== undefined &&
+            "max-request-bytes" in etcdFlags &&
+            "etcdFlags.max-request-bytes sets the same limit. Remove that flag.",
+    ),
+    conflict(
+        ["enableV2", "version", "image"],
+        ({ enableV2, version }) =>
+            enableV2 &&
+            !supportsV2(version) &&
+            "etcd 3.6 and later have no v2 API. Use version 3.4 or 3.5, or unset enableV2.",
+    ),
+    conflict(
+        ["auth", "enableV2"],
+        ({ auth, enableV2 }) =>
+            !auth && enableV2 && "The program cannot turn off the v2 API's own auth. Unset enableV2, or leave auth on.",
+    ),
+    warning(SIZING_KEYS, sizingWarnings),
+    warning(
+        ["enableV2"],
+        ({ enableV2, layout }) =>
+            enableV2 &&
+            layout.backup &&
+            "enableV2 is set with backup: backups do not include v2 data. If you need that data, export it separately.",
+    ),
+];
+
+/** Reserved, unknown and invalid flags. Conflicts between flags are reported only if there are none of those. */
+function flagProblems({ etcdFlags, version, tls }: Options<"etcdFlags" | "version">): Findings {
+    const problem = (name: string, fix: string) => ({ key: `etcdFlags.${name}`, value: etcdFlags[name], fix });
+    const invalid = Object.entries(etcdFlags).flatMap(([name, value]) => {
+        const fix = flagProblem(name, value, version);
+        return fix === undefined ? [] : [problem(name, fix)];
+    });
+    return invalid.length > 0
+        ? invalid
+        : flagConflicts(etcdFlags, tls !== "off").map(([name, fix]) => problem(name, fix));
+}

@@ -1,0 +1,25 @@
+/**
+ * The only uses of what the Pulumi SDK does not declare. It has no public way to ask whether an Output is unknown, or to create
+ * one that is. A test runs this file against the oldest and the newest supported SDK.
+ */
+import * as pulumi from "@pulumi/pulumi";
+
+interface Internals {
+    isKnown: Promise<boolean>;
+    promise(withUnknowns: true): Promise<unknown>;
+}
+
+const internalsOf = (output: pulumi.Output<unknown>): Internals => output as unknown as Internals;
+
+export const isKnown = (output: pulumi.Output<unknown>): Promise<boolean> => internalsOf(output).isKnown;
+
+/** An Output without a value. */
+export const unknownOutput = <T>(): pulumi.Output<T> =>
+    pulumi.output((pulumi as unknown as { unknown: unknown }).unknown) as pulumi.Output<T>;
+
+/**
+ * The value that a resource was given for an input: undefined if it was omitted, and an object if it is unknown. The SDK gives
+ * a resource an Output for each input, even if its class declares none, and a preview calls an omitted one unknown too.
+ */
+export const rawInput = (resource: pulumi.Resource, key: string): Promise<unknown> | undefined =>
+    (resource as unknown as Record<string, Internals | undefined>)[key]?.promise(true);
