@@ -51,7 +51,7 @@ describe("backups of", function () {
                 await put(clientUrl, `fill/${written}`, randomBytes(VALUE / 2).toString("hex"), token);
             }
             const quiet = await writesDuring(cluster, [cluster.pod(0)], () => sleep(QUIET_SECONDS * 1000));
-            const backup = await Backup.make(cluster, store, { PATIENCE: "60" });
+            const backup = await Backup.make(cluster, store, { QUORUM_SECONDS: "60" });
             const [begun, cpu] = [performance.now(), cpuOfEnded()];
             let failed: string | undefined;
             const busy = await writesDuring(cluster, [cluster.pod(0)], async () => (failed = await backup.all()));

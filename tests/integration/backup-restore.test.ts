@@ -230,7 +230,7 @@ describe("restoring from a bucket that two clusters of one name share", () => {
             async (cluster) => {
                 await ask(cluster, 0);
                 await cluster.createPods();
-                const refused = await Backup.fetch(cluster, store, name, "none", { WANTED_VERSION: OLD_VERSION });
+                const refused = await Backup.fetch(cluster, store, name, "none", { DESIRED_VERSION: OLD_VERSION });
                 assert.equal(
                     refused.verdict,
                     `version: ${cluster.set}/${clusterId}/${name} was taken from etcd ${version}, and etcd ${OLD_VERSION} cannot open it. Set version to ${version}, or choose an older backup`,
@@ -243,7 +243,7 @@ describe("restoring from a bucket that two clusters of one name share", () => {
                 await pod.vanish();
                 pod.spec.image = environment().image;
                 await cluster.createPods();
-                const fetched = await Backup.fetch(cluster, store, name, "none", { WANTED_VERSION: version });
+                const fetched = await Backup.fetch(cluster, store, name, "none", { DESIRED_VERSION: version });
                 fetched.restore.pod.spec.image = environment().image;
                 await prepareAndPlace(cluster, fetched);
                 await cluster.allReady();

@@ -410,7 +410,7 @@ describe("a backup", () => {
 
         const [one, two] = [cluster.pod(1), cluster.pod(2)];
         await Promise.all([one.vanish(), two.vanish()]);
-        const backup = await Backup.make(cluster, store, { PATIENCE: "10" });
+        const backup = await Backup.make(cluster, store, { QUORUM_SECONDS: "10" });
         await assertFails(backup, "save", /^no-source: .*Logging in requires a quorum.*No leader/);
         await Promise.all([one.create(), two.create()]);
         await cluster.allReady();

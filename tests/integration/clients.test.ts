@@ -187,7 +187,7 @@ describe("client users", () => {
 describe("a removed client", function () {
     // Each test continues with the cluster that the previous one left.
     this.bail(true);
-    const UNCHANGED = { MEMBERS_OCCASION: "first" };
+    const UNCHANGED = { MEMBERS_TRIGGER: "first" };
     const admins = (...names: string[]) => Object.fromEntries(names.map((name) => [name, { admin: true }]));
     let cluster: Cluster;
     let pods: PodObjects;
@@ -213,7 +213,7 @@ describe("a removed client", function () {
 
     it("is deleted while one of three members is down, although the rollout waits for that member", async () => {
         const token = await cluster.waitFor("a login", () => loginAs("first"));
-        const job = await startRollout(cluster, admins("kept", "second", "third"), { MEMBERS_OCCASION: "changed" });
+        const job = await startRollout(cluster, admins("kept", "second", "third"), { MEMBERS_TRIGGER: "changed" });
         await cluster.waitFor("the rollout to wait after the deletion", () =>
             /deleted user first,.*waiting: pod \S+-2 is not Ready/s.test(job.said),
         );
@@ -231,7 +231,7 @@ describe("a removed client", function () {
 
     it("is named in the failure message if there is no quorum", async () => {
         await lose(1);
-        const job = await startRollout(cluster, admins("kept"), { ...UNCHANGED, PATIENCE: "5" });
+        const job = await startRollout(cluster, admins("kept"), { ...UNCHANGED, NO_PROGRESS_SECONDS: "5" });
         await cluster.waitFor("the rollout to end", () => job.exit);
         assert.equal(job.exit!.code, 1, job.said);
         assert.match(job.file("state/verdict"), /These removed logins are still valid, [^:]*: third\./);

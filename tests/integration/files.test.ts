@@ -13,7 +13,7 @@ const SETTINGS = [
     "SET_NAME",
     "SERVICE_NAME",
     "CLUSTER_DOMAIN",
-    "MARKER_NAME",
+    "CLUSTER_STATE_NAME",
     "REQUEST_NAME",
 ];
 

@@ -31,7 +31,7 @@ describe("the rollout is blocked", () => {
     /** Runs a rollout until it fails, asserts that it terminated no pod, and returns its termination message. */
     async function verdict(env: Record<string, string> = {}): Promise<string> {
         const before = await pods.stopping();
-        job = await cluster.addRollout({ PATIENCE: "2", ...env });
+        job = await cluster.addRollout({ NO_PROGRESS_SECONDS: "2", ...env });
         await job.create();
         // Every step waits for each unresponsive member in turn.
         await cluster.waitFor("the rollout to end", () => job.exit, 120);
@@ -43,7 +43,7 @@ describe("the rollout is blocked", () => {
     it("by an unready pod, and reports Kubernetes' reason", async () => {
         await pods.condition(0, "False", "containers with unready status: [etcd]");
         // The rollout looks for the cause only after a short delay.
-        const text = await verdict({ PATIENCE: "10" });
+        const text = await verdict({ NO_PROGRESS_SECONDS: "10" });
         assert.match(text, /^gave up after 10 s without progress: waiting: pod \S+-0 is not Ready \( *containers with/);
         assert.match(text, /No further member was restarted: 2 of 3 still run the previous revision/);
     });
@@ -104,7 +104,7 @@ describe("the rollout is blocked", () => {
         await Promise.all([0, 1, 2].map((ordinal) => pods.condition(ordinal, "False")));
         cluster.pod(2).signalEtcd("SIGSTOP");
         assert.match(
-            await verdict({ PATIENCE: "12", UNREADY_SECONDS: "2" }),
+            await verdict({ NO_PROGRESS_SECONDS: "12", UNREADY_SECONDS: "2" }),
             /: waiting: pod \S+-0 is not Ready .*No further/,
         );
         cluster.pod(2).signalEtcd("SIGCONT");
@@ -118,7 +118,10 @@ describe("the rollout is blocked", () => {
         cluster.pod(0).signalEtcd("SIGSTOP");
         await Promise.all([0, 1].map((ordinal) => pods.condition(ordinal, "False", "no leader")));
         try {
-            assert.match(await verdict({ PATIENCE: "20", UNREADY_SECONDS: "2" }), /: waiting: pod \S+-0 is not Ready/);
+            assert.match(
+                await verdict({ NO_PROGRESS_SECONDS: "20", UNREADY_SECONDS: "2" }),
+                /: waiting: pod \S+-0 is not Ready/,
+            );
         } finally {
             cluster.pod(0).signalEtcd("SIGCONT");
             await cluster.pod(2).create();
@@ -143,7 +146,7 @@ describe("the rollout is blocked", () => {
 
     it("for a full timeout after the last progress, and then fails", async () => {
         await pods.condition(0, "False");
-        job = await cluster.addRollout({ PATIENCE: "8" });
+        job = await cluster.addRollout({ NO_PROGRESS_SECONDS: "8" });
         await job.create();
         await cluster.waitFor("the rollout to wait", () => /waiting: pod \S+-0 is not Ready/.test(job.said));
         await pods.condition(1, "False");

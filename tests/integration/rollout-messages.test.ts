@@ -133,7 +133,7 @@ describe("the rollout reports what it waits for", () => {
             cluster.kubectl("patch", "role", role, "--type=merge", "-p", JSON.stringify({ rules: to }));
         await set(before);
         try {
-            await begin({ PATIENCE: "8" });
+            await begin({ NO_PROGRESS_SECONDS: "8" });
             await cluster.waitFor("the rollout to end", () => job.exit);
             assert.match(
                 job.file("state/verdict"),

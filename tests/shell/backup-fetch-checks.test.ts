@@ -29,7 +29,7 @@ const fetching = (
     content = CONTENT,
 ) =>
     step("backup/fetch", { life: "a1", ...facts })
-        .with({ WANTED: "latest" })
+        .with({ BACKUP_SELECTOR: "latest" })
         .has(`data/${DIRECTORY}/${STEM}.db${extension}`, content)
         .has(
             `data/${DIRECTORY}/${STEM}.json`,
@@ -48,7 +48,7 @@ function fetched(shell: Shell, code = ""): string {
 
 describe("the etcd version of a backup", () => {
     const restoring = (etcdVersion: string, wanted: string) =>
-        fetched(fetching({ etcdVersion }).with({ WANTED_VERSION: wanted }));
+        fetched(fetching({ etcdVersion }).with({ DESIRED_VERSION: wanted }));
 
     it("is refused before the download if its minor version is newer", () => {
         assert.equal(
@@ -126,7 +126,7 @@ describe("fetching a packed backup", () => {
 
 describe("the confirmation of a rollback", () => {
     const confirmed = (confirmation: string, life = "a1") =>
-        fetched(fetching({}, { confirmation, life }).with({ WANTED: STEM }));
+        fetched(fetching({}, { confirmation, life }).with({ BACKUP_SELECTOR: STEM }));
     const asksFor = (value: string) =>
         new RegExp(`^unconfirmed: the cluster has a quorum.* run 'pulumi config set confirmRollback ${value}'`);
 
@@ -145,7 +145,7 @@ describe("the confirmation of a rollback", () => {
     function chosen(wanted: string, confirmation: string) {
         const newer = `data/${DIRECTORY}/${stemOf(28)}`;
         const shell = fetching({}, { confirmation })
-            .with({ WANTED: wanted })
+            .with({ BACKUP_SELECTOR: wanted })
             .has(`${newer}.db`, CONTENT)
             .has(`${newer}.json`, JSON.stringify({ file: `${stemOf(28)}.db`, ...MANIFEST }));
         return fetched(shell);
@@ -168,7 +168,7 @@ describe("the confirmation of a rollback", () => {
 
     it("keeps a resumed rollback from choosing its own safety backup", () => {
         const safety = `data/${DIRECTORY}/${stemOf(28)}`;
-        assert.equal(fetched(fetching({}, { wanted: STEM }).has(`${safety}.db`).has(`${safety}.json`)), CONTENT);
+        assert.equal(fetched(fetching({}, { selector: STEM }).has(`${safety}.db`).has(`${safety}.json`)), CONTENT);
     });
 });
 

@@ -9,7 +9,7 @@ const [FILE, MANIFEST] = [`data/${DIRECTORY}/${STEM}.db`, `data/${DIRECTORY}/${S
 
 const fetching = (clusterId = "a1") =>
     step("backup/fetch", { life: clusterId })
-        .with({ WANTED: "latest" })
+        .with({ BACKUP_SELECTOR: "latest" })
         .has(FILE, CONTENT)
         .has(MANIFEST, JSON.stringify({ sha256: SAVED.sha256, size: 11, revision: 27, keys: 5 }));
 const results = (shell: Shell) =>
@@ -42,7 +42,7 @@ describe("fetching a backup", () => {
     });
 
     it("succeeds without a search when no restore is needed", () => {
-        const shell = step("backup/fetch", { ended: "yes" }).with({ WANTED: "latest" });
+        const shell = step("backup/fetch", { ended: "yes" }).with({ BACKUP_SELECTOR: "latest" });
         const { status, said } = shell.run(`${clock(1)}${rclone()}\nmain`);
         assert.deepEqual([status, shell.file("work/facts")], [0, "ended yes\nbegun yes"], said);
     });

@@ -8,8 +8,8 @@ const gate = () =>
         BACKUP_JOB: "job",
         RESULTS_NAME: "results",
         BEFORE_CHANGE: "require",
-        WANTED_REPLICAS: "3",
-        WANTED_IMAGE: "new",
+        DESIRED_REPLICAS: "3",
+        DESIRED_IMAGE: "new",
     });
 
 /** An upgrade whose backup is verified at the first poll, except for `faults`: case branches over the arguments of `kube`. */

@@ -32,7 +32,7 @@ function gate(
 ) {
     const shell = new Shell(["backup/gate"]).with({
         ...{ BACKUP_JOB: JOB, RESULTS_NAME: "set-backup", BEFORE_CHANGE: "require", JOB_NAME: "gate", JOB_UID: "g" },
-        ...{ WANTED_REPLICAS: "3", WANTED_IMAGE: IMAGE, ...env },
+        ...{ DESIRED_REPLICAS: "3", DESIRED_IMAGE: IMAGE, ...env },
     });
     polls.forEach(({ failed = "", succeeded = "", suspended, results = {}, events = "" }, index) => {
         shell.has(`data/job-${index}`, `uid f${failed} c${succeeded} s${suspended ?? index === 0}`);
@@ -41,7 +41,7 @@ function gate(
         shell.has(`data/events-${index}`, events);
     });
     const { status, out, said } = shell.run(`
-        VERDICT=$STATE_DIR/verdict
+        TERMINATION_LOG=$STATE_DIR/verdict
         # Each poll takes ten seconds of this clock.
         echo 0 >"$DATA_ROOT/poll"; echo 1000 >"$DATA_ROOT/clock"
         clock_read() { NOW=$(cat "$DATA_ROOT/clock"); }
@@ -81,7 +81,7 @@ describe("the backup before a change", () => {
     it("is skipped for a new cluster, a scale-up, and changes that keep the replicas and the image", () => {
         for (const [cluster, env] of [
             [{ replicas: 0 }, {}],
-            [{ replicas: 3 }, { WANTED_REPLICAS: "5" }],
+            [{ replicas: 3 }, { DESIRED_REPLICAS: "5" }],
             [{ replicas: 3 }, {}],
         ] as const) {
             const { status, patches, verdict, said } = gate(cluster, env);
@@ -189,7 +189,7 @@ describe("the backup before a change", () => {
             failing(2, "no-source: no member is serving"),
         ];
         const upgrade = (ready: string) =>
-            gate({ replicas: 5, ready, image: "etcd:v3.5.33" }, { WANTED_REPLICAS: "5" }, polls);
+            gate({ replicas: 5, ready, image: "etcd:v3.5.33" }, { DESIRED_REPLICAS: "5" }, polls);
         assert.equal(upgrade("2").status, 0);
         assert.equal(upgrade("unknown").status, 1, "an unreachable API server is no evidence of a lost quorum");
         const { status, verdict } = upgrade("3");

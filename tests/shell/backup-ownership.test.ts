@@ -73,7 +73,7 @@ for (const [script, outcome] of [
 }
 
 describe("the backup before a change", () => {
-    const required = ["BACKUP_JOB", "BEFORE_CHANGE", "RESULTS_NAME", "WANTED_REPLICAS", "WANTED_IMAGE"];
+    const required = ["BACKUP_JOB", "BEFORE_CHANGE", "RESULTS_NAME", "DESIRED_REPLICAS", "DESIRED_IMAGE"];
     const gate = (results: string, job = "volume") =>
         step("backup/gate")
             .with({ ...Object.fromEntries(required.map((name) => [name, "1"])), VOLUME_JOB: job, BACKUP_UID: "uid" })

@@ -94,7 +94,12 @@ describe("searching the store", () => {
         const lists = both(own).join(" ");
         const found = (code: string) => {
             const shell = new Shell(["backup/fetch"]);
-            const env = { WANTED: "latest", DESTINATION: "/backup", POD_UID: "uid", VERDICT: "/dev/null" };
+            const env = {
+                BACKUP_SELECTOR: "latest",
+                DESTINATION: "/backup",
+                POD_UID: "uid",
+                TERMINATION_LOG: "/dev/null",
+            };
             const { out } = shell.with({ ...env, WORK_DIR: shell.folder }).run(
                 `facts_set() { :; }; facts_get() { echo a1; }; step_fail() { echo "$1: $2"; exit 1; }
                 store_list_by_name() { return 1; }; store_list_all() { STORE_ERROR=denied; return 1; }
@@ -119,7 +124,7 @@ function placing(): Shell {
         RECOVERY: REQUEST,
         POD_UID: "uid",
         WORK_DIR: path.join(shell.folder, "work"),
-        VERDICT: path.join(shell.folder, "work/verdict"),
+        TERMINATION_LOG: path.join(shell.folder, "work/verdict"),
     });
 }
 

@@ -35,7 +35,7 @@ describe("what the restore Job passes to fetch.sh", () => {
 
     it("is the confirmed backup, without a second safety backup, when a claimed rollback is resumed", () => {
         for (const members of [serving, { confirmation: CONFIRMATION }]) {
-            assert.deepEqual(facts([key("rollback"), key("recovery-begun")], members), [`wanted ${STEM}`, "life a1"]);
+            assert.deepEqual(facts([key("rollback"), key("recovery-begun")], members), [`selector ${STEM}`, "life a1"]);
         }
     });
 
@@ -122,7 +122,7 @@ describe("a rollback", () => {
         ]);
         assert.match(
             shell.file("data/gate")!,
-            /VERDICT=\S+\/safety-backup ROLLBACK=yes BACKUP_JOB=safety RESULTS_NAME=safety-results BEFORE_CHANGE=require WANTED_REPLICAS=0 .*\/backup\/gate\.sh$/,
+            /TERMINATION_LOG=\S+\/safety-backup ROLLBACK=yes BACKUP_JOB=safety RESULTS_NAME=safety-results BEFORE_CHANGE=require DESIRED_REPLICAS=0 .*\/backup\/gate\.sh$/,
         );
     });
 
@@ -233,7 +233,7 @@ describe("a rollback", () => {
         const { status, steps, verdict, shell } = rollBack(`alarm=yes CONFIRMATION=''; ${CLAIMED}`);
         assert.deepEqual([status, steps], [1, ""]);
         assert.match(verdict!, /^rollback: confirmRollback names the backup .* set it again\. The rollback has begun/);
-        assert.doesNotMatch(shell.file("work/facts")!, /^(life|wanted) /m);
+        assert.doesNotMatch(shell.file("work/facts")!, /^(life|selector) /m);
     });
 
     it("does not claim that nothing was changed once the request is claimed", () => {
@@ -290,7 +290,7 @@ describe("the gate of a rollback", () => {
     function gate(job: string, results: string, env: Record<string, string> = {}) {
         const shell = step("backup/gate").with({
             ...{ ROLLBACK: "yes", BACKUP_JOB: "safety", RESULTS_NAME: "results", BEFORE_CHANGE: "require" },
-            ...{ WANTED_REPLICAS: "3", WANTED_IMAGE: "any", ...env },
+            ...{ DESIRED_REPLICAS: "3", DESIRED_IMAGE: "any", ...env },
         });
         const { status, out } = shell.run(`${clock(1)}
             exec 3>&1

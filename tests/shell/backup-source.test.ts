@@ -4,10 +4,10 @@ import assert from "assert";
 import { learner, Shell, voter } from "../support/shell/functions";
 import { sleepsUpTo } from "../support/shell/stubs";
 
-/** The output of code run in save.sh with PATIENCE=4. A failure is cut to its first sentence. */
+/** The output of code run in save.sh with QUORUM_SECONDS=4. A failure is cut to its first sentence. */
 function step(code: string, list: string[] = []): string[] {
     const shell = new Shell(["backup/save"]).has("secrets/root-password/password");
-    return shell.with({ WORK_DIR: shell.folder, POD_UID: "uid", PATIENCE: "4", STALL_SECONDS: "3" }).run(
+    return shell.with({ WORK_DIR: shell.folder, POD_UID: "uid", QUORUM_SECONDS: "4", STALL_SECONDS: "3" }).run(
         `${sleepsUpTo(20)}
         exec 3>&1
         step_report_failure() { echo "$1 at $CLOCK: \${2%%. *}"; }
@@ -78,7 +78,7 @@ describe("a backup without a source", () => {
     const WRONG = "etcdserver: authentication failed, invalid user ID or password";
     const REFUSED = `etcd rejects the root password in Secret set-root-password, or the one that rootPasswordSecret names (${WRONG})`;
 
-    it("waits for one until PATIENCE expires", () => {
+    it("waits for one until QUORUM_SECONDS expires", () => {
         assert.equal(waits("unreachable", 4), "found at 4");
         assert.equal(waits("unreachable", 5), "no-source at 4: cannot take a snapshot: unreachable");
     });

@@ -157,7 +157,7 @@ describe("retention", () => {
 describe("the publish step", () => {
     it("succeeds when the store denies deletion, because a retry would only add another backup", () => {
         const shell = new Shell(["backup/publish"]);
-        const env = { WORK_DIR: shell.folder, DESTINATION: "/backup", VERDICT: `${shell.folder}/verdict` };
+        const env = { WORK_DIR: shell.folder, DESTINATION: "/backup", TERMINATION_LOG: `${shell.folder}/verdict` };
         const { status, out } = shell.with(env).run(`
             step_begin() { :; }; store_open() { :; }; write_manifest() { :; }; results_record_success() { echo verified; }
             facts_get() { echo same; }
@@ -168,13 +168,14 @@ describe("the publish step", () => {
         assert.equal(out[0], "verified");
         const why = /^retention: .* is stored and verified, but expired backups were not deleted: denied/;
         assert.match(out[1]!, why);
-        assert.match(fs.readFileSync(env.VERDICT, "utf8"), why, "the termination message");
+        assert.match(fs.readFileSync(env.TERMINATION_LOG, "utf8"), why, "the termination message");
     });
 
     it("reports a failure when expired backups may remain because the store does not answer", () => {
         const shell = new Shell(["backup/publish"]);
         const retains = (code: string) =>
-            shell.with({ WORK_DIR: shell.folder, DESTINATION: "/backup", VERDICT: `${shell.folder}/verdict` }).run(`
+            shell.with({ WORK_DIR: shell.folder, DESTINATION: "/backup", TERMINATION_LOG: `${shell.folder}/verdict` })
+                .run(`
             listings=0
             store_list() { listings=$((listings + 1)); echo old.db; }
             retention_expired() { echo old.db; }
@@ -191,7 +192,7 @@ describe("the publish step", () => {
 describe("the save step", () => {
     const saves = (code: string) => {
         const shell = new Shell(["backup/save"]);
-        const env = { WORK_DIR: shell.folder, VERDICT: `${shell.folder}/verdict`, POD_UID: "uid" };
+        const env = { WORK_DIR: shell.folder, TERMINATION_LOG: `${shell.folder}/verdict`, POD_UID: "uid" };
         return shell
             .with(env)
             .run(`mkdir -p "$STATE_DIR"\nresults_record_failure() { echo "$1: $2"; }\n${code}`)
@@ -224,7 +225,7 @@ describe("the save step", () => {
 describe("a terminated backup step", () => {
     it("lets rclone abort its upload", () => {
         const shell = new Shell(["backup/save"]);
-        const env = { WORK_DIR: shell.folder, VERDICT: `${shell.folder}/verdict`, POD_UID: "uid" };
+        const env = { WORK_DIR: shell.folder, TERMINATION_LOG: `${shell.folder}/verdict`, POD_UID: "uid" };
         const { out } = shell.with(env).run(`
             mkdir -p "$STATE_DIR"
             results_record_failure() { echo "$1"; }

@@ -78,7 +78,7 @@ describe("a terminal cause", () => {
     const abort = (cause: string, replicas: number) => {
         const shell = new Shell(["rollout/rollout"]).has("state/causes", cause).has("state/pods", "0 u0 old True yes");
         const { status } = shell.run(
-            `VERDICT=$STATE_DIR/verdict TERMINAL_SECONDS=0 REVISION=new STS_REPLICAS=${replicas}; abort_if_terminal`,
+            `TERMINATION_LOG=$STATE_DIR/verdict TERMINAL_SECONDS=0 REVISION=new STS_REPLICAS=${replicas}; abort_if_terminal`,
         );
         return [status, shell.file("state/verdict")];
     };

@@ -31,8 +31,10 @@ function runJob({
 }: Cluster) {
     const shell = new Shell(["defrag/defragment"]);
     const [refused, error] = refuses ?? ["", ""];
-    const { status, out } = shell.with({ VERDICT: `${shell.folder}/verdict`, PAUSE: "2", PATIENCE: "4", ...env }).run(
-        `${sleepsUpTo(12)}
+    const { status, out } = shell
+        .with({ TERMINATION_LOG: `${shell.folder}/verdict`, PAUSE: "2", CATCH_UP_SECONDS: "4", ...env })
+        .run(
+            `${sleepsUpTo(12)}
         exec 3>&1
         STS_REPLICAS=${sizes.length} VOTER=set-0 ALARMS=${nospace ? "alarm:NOSPACE" : ""}
         CTL_ERROR='stale error'
@@ -60,8 +62,8 @@ function runJob({
             esac
         }
         main`,
-        sizes.map((_, i) => voter(i)),
-    );
+            sizes.map((_, i) => voter(i)),
+        );
     return { status, calls: out, verdict: shell.file("verdict") };
 }
 

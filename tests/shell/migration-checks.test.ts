@@ -10,7 +10,7 @@ const TARGET = "1Gi@fast";
 
 const storageCheck = (env: Record<string, string> = {}) =>
     new Shell(["migration/check-storage"]).with({
-        ...{ STORAGE_MIGRATION: TARGET, TEST_VOLUME: "set-test", WANTED_REPLICAS: "3" },
+        ...{ STORAGE_MIGRATION: TARGET, TEST_VOLUME: "set-test", DESIRED_REPLICAS: "3" },
         ...{ NEW_QUOTA_BYTES: String(100 * MI), NEW_VOLUME_BYTES: String(1024 * MI), ...env },
     });
 
@@ -184,7 +184,7 @@ describe("the storage check", () => {
     it("refuses a database that does not fit", () => {
         const code = `etcd_http_get() { case $1 in *set-4.*) echo etcd_mvcc_db_total_size_in_bytes ${99 * MI} ;; esac; }`;
         assertFails(
-            check({ code }, { WANTED_REPLICAS: "5" }),
+            check({ code }, { DESIRED_REPLICAS: "5" }),
             "the database of set-4 has 99Mi, more than 90% of the new quota of 100Mi. Delete keys and defragment, or raise storageSize or quotaBackendBytes",
         );
     });

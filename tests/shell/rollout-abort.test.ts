@@ -7,10 +7,10 @@ const ROLLOUT = ["rollout/rollout"];
 
 describe("the rollout's main loop", () => {
     /** `step` is the body of a step, and $n its number. One second passes between steps. */
-    const runMain = (step: string, patience = 10) => {
+    const runMain = (step: string, seconds = 10) => {
         const shell = new Shell(ROLLOUT).has("secrets/root-password/password");
         const { status, said } = shell.run(
-            `VERDICT=$STATE_DIR/verdict PATIENCE=${patience}
+            `TERMINATION_LOG=$STATE_DIR/verdict NO_PROGRESS_SECONDS=${seconds}
             now_is=1000 n=0
             clock_read() { NOW=$now_is; }
             sleep() { now_is=$((now_is + $1)); }
@@ -110,7 +110,7 @@ describe("the rollout of a stack that has lost its data", () => {
     const LOST = ["uid second", "bootstrap-in first", "member-0 empty a", "member-1 empty b", "member-2 empty c"];
     const verdictOn = (state: string[], env = {}) => {
         const shell = new Shell(ROLLOUT).with(env).clusterState(...state);
-        shell.run("VERDICT=$STATE_DIR/verdict; cluster_state_read; abort_if_data_is_lost");
+        shell.run("TERMINATION_LOG=$STATE_DIR/verdict; cluster_state_read; abort_if_data_is_lost");
         return shell.file("state/verdict");
     };
 

@@ -6,7 +6,7 @@ import { at } from "../support/shell/stubs";
 
 const ROLLOUT = ["rollout/rollout"];
 const REQUEST = "2 abc";
-/** Without MEMBERS_OCCASION, the rollout records its pod's name. */
+/** Without MEMBERS_TRIGGER, the rollout records its pod's name. */
 const FINISHED = "cluster_state_set rolled-out set-0; done";
 const SINCE = "state/blocked-since";
 
@@ -16,7 +16,7 @@ function runStep(code: string, clusterState: string[] | undefined = ["formed id"
         shell.clusterState(...clusterState);
     }
     const { status, out, said } = shell.run(
-        `VERDICT=$STATE_DIR/verdict REVISION=new
+        `TERMINATION_LOG=$STATE_DIR/verdict REVISION=new
         kube() { echo "kube $*"; }
         pods_read() { :; }
         restart_pick_unready() { :; }
@@ -172,7 +172,7 @@ describe("a rollout step after a change to clients", () => {
     /** One member is down, and the user `leaked` was removed. */
     const stepWith = (code: string, clusterState = STATE, shell = new Shell(ROLLOUT)) =>
         runStep(
-            `LOGINS='h2 kept' MEMBERS_OCCASION=same
+            `LOGINS='h2 kept' MEMBERS_TRIGGER=same
             health_problems() { echo 'set-2 is down; '; }
             event_emit() { echo "event_emit $*"; }
             clients_reconcile() { echo applies; sed -i "s/^logins .*/logins $LOGINS/" "$STATE_DIR/cluster-state"; }
@@ -190,7 +190,7 @@ describe("a rollout step after a change to clients", () => {
     });
 
     it("applies it and keeps waiting if another setting has changed or a pod is outdated", () => {
-        for (const code of ["MEMBERS_OCCASION=other", "pods_outdated() { echo 2; }"]) {
+        for (const code of ["MEMBERS_TRIGGER=other", "pods_outdated() { echo 2; }"]) {
             const { out, statusText } = stepWith(code);
             assert.deepEqual([out, statusText], [`${APPLIED}; again`, WAITING], code);
         }
@@ -217,7 +217,7 @@ describe("a rollout step after a change to clients", () => {
     });
 
     it("restarts no pod if the cluster state is unreadable afterwards", () => {
-        const code = `MEMBERS_OCCASION=other
+        const code = `MEMBERS_TRIGGER=other
             health_problems() { :; }
             restart_pick_next() { echo 2; }`;
         assert.equal(stepWith(code).out, `${APPLIED}; restart_evict 2; again`);

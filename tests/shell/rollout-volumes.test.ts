@@ -33,7 +33,7 @@ function step(world: World) {
     const { state = [], broken = "nothing", error = "refused", env = MIGRATION, code = "" } = world;
     const rows = pvcs.map((pvc, i) => `datadir-set-${i} pv${i} ${pvc}`).reverse();
     const shell = new Shell(ROLLOUT)
-        .with({ ...env, MEMBERS_OCCASION: "now" })
+        .with({ ...env, MEMBERS_TRIGGER: "now" })
         .clusterState("formed id", "rolled-out now", ...state)
         .has("pvcs", [`set-test pv-test ${NEW}`, ...rows].join("\n"))
         .has("state/pods", ready.map((condition, i) => `${i} u${i} new ${condition} yes`).join("\n"));

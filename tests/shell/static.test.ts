@@ -188,6 +188,11 @@ describe("script text", () => {
             assert.doesNotMatch(code, /\bsh -c (?!'[^']*' )/);
         });
 
+        // The test harness still sets these for the scripts of earlier commits, so no other test would notice.
+        it(`${name} reads no variable by its earlier name`, () => {
+            assert.doesNotMatch(text, /\b(MARKER_NAME|VERDICT)\b/);
+        });
+
         it(`${name} sets no ETCD_ variable`, () => {
             assert.doesNotMatch(text, /\bETCD_\w+=/);
         });

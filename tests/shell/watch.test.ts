@@ -55,7 +55,7 @@ describe("the watch container", () => {
             observe_events() { cp "$ROLLOUT_DIR/../events" "$STATE_DIR/events"; }
             kube() { echo "kube $1 $2 $3"; echo "kube $*" >&2; }
             event_emit() { echo "emit $1 $2"; }
-            VERDICT=$STATE_DIR/verdict
+            TERMINATION_LOG=$STATE_DIR/verdict
             check_image`,
         );
         return { out, said, status: pod.file("state/watch/status"), verdict: pod.file("state/watch/verdict") };

@@ -39,7 +39,7 @@ export function step(script: string, facts: Record<string, string> = {}): Shell 
     }
     return shell.with({
         WORK_DIR: work,
-        VERDICT: path.join(shell.folder, "verdict"),
+        TERMINATION_LOG: path.join(shell.folder, "verdict"),
         POD_UID: UID,
         DESTINATION: "store:bucket",
     });

@@ -340,7 +340,7 @@ export class Backup {
         life = "none",
         env: Record<string, string> = {},
     ): Promise<Fetched> {
-        const fetching = await Backup.make(cluster, store, { WANTED: wanted, ...env });
+        const fetching = await Backup.make(cluster, store, { BACKUP_SELECTOR: wanted, ...env });
         fs.writeFileSync(fetching.pod.path("work/facts"), `life ${life}\n`);
         const code = await fetching.run("fetch");
         const file = code === 0 ? fetching.pod.path("work/snapshot.db") : undefined;

@@ -489,7 +489,7 @@ export class Cluster {
             hosts: [],
             env: {
                 ...this.environmentOf(name),
-                VERDICT: "/work/verdict",
+                TERMINATION_LOG: "/work/verdict",
                 POD_UID: randomUUID(),
                 RESULTS_NAME: account,
                 ...jobOf(name, name),
@@ -552,7 +552,9 @@ export class Cluster {
             // Pods keep their addresses here, so no peer dials an old one.
             CONFIRM_SECONDS: "0",
             // /dev is shared with the host.
-            VERDICT: "/state/verdict",
+            TERMINATION_LOG: "/state/verdict",
+            // The names that the scripts of earlier commits read; see SCRIPTS_UNDER_TEST.
+            ...{ MARKER_NAME: namesOf(this.set).clusterState, VERDICT: "/state/verdict" },
             ...GO,
             ...this.options.env,
         };

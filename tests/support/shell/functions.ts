@@ -138,7 +138,7 @@ export class Shell {
                 ...{ POD_NAME: `set-${this.ordinal}`, POD_NAMESPACE: "default", SET_NAME: "set", SERVICE_NAME: "svc" },
                 ...{
                     CLUSTER_DOMAIN: "cluster.local",
-                    MARKER_NAME: "marker",
+                    CLUSTER_STATE_NAME: "marker",
                     REQUEST_NAME: "request",
                     INITIAL_CLUSTER_TOKEN: "token",
                     MAX_REPLICAS: "9",
@@ -148,7 +148,7 @@ export class Shell {
                 SCRIPTS_DIR: SCRIPTS,
                 // preStop logs here if it can. The path does not exist, so it logs to standard error.
                 CONSOLE: path.join(this.folder, "nowhere", "console"),
-                VERDICT: path.join(this.folder, "state/verdict"),
+                TERMINATION_LOG: path.join(this.folder, "state/verdict"),
                 SECRETS_DIR: path.join(this.folder, "secrets"),
                 LIST: list.join("\n"),
                 ...this.env,

@@ -19,8 +19,8 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/backup/lib/choice.sh"
 . "$SCRIPTS_DIR/backup/lib/archive.sh"
 
-: "${WANTED:?}"                           # latest, a time like 20261127T030000Z, or a backup name
-WANTED_VERSION=${WANTED_VERSION:-}        # the etcd version that the members will run
+: "${BACKUP_SELECTOR:?}"                  # latest, a time like 20261127T030000Z, or a backup name
+DESIRED_VERSION=${DESIRED_VERSION:-}      # the etcd version that the members will run
 
 # main: waits for the cluster ID from place.sh (the fact `life`), then downloads one backup.
 main() {
@@ -32,10 +32,10 @@ main() {
         sleep 0.3
     done
     # Once a rollback has stopped the members, the latest backup is its safety backup.
-    if [ -n "$(facts_get wanted)" ]; then WANTED=$(facts_get wanted); fi
+    if [ -n "$(facts_get selector)" ]; then BACKUP_SELECTOR=$(facts_get selector); fi
     # Backups that were taken since the confirmation, such as the safety backup of a failed attempt, do not change its target.
-    case "$WANTED $(facts_get confirmation)" in
-        "latest "*"@$(facts_get life)") WANTED=$(facts_get confirmation | cut -d @ -f 1) ;;
+    case "$BACKUP_SELECTOR $(facts_get confirmation)" in
+        "latest "*"@$(facts_get life)") BACKUP_SELECTOR=$(facts_get confirmation | cut -d @ -f 1) ;;
     esac
     store_open
     find_backup
@@ -48,7 +48,7 @@ main() {
 
 # find_backup: sets CHOSEN to the backup's path below DESTINATION, without an extension.
 find_backup() {
-    facts_set doing "looking for backup $WANTED in $DESTINATION"
+    facts_set doing "looking for backup $BACKUP_SELECTOR in $DESTINATION"
     WHY=''
     if ! find_in store_list_by_name && ! find_in store_list_all; then
         if [ -z "$WHY" ]; then step_fail store "cannot read the store: $STORE_ERROR"; fi
@@ -57,11 +57,11 @@ find_backup() {
     log "backup $CHOSEN"
 }
 
-# find_in LIST_FUNCTION: resolves WANTED in that listing. Fails with WHY, or without it if the listing fails.
+# find_in LIST_FUNCTION: resolves BACKUP_SELECTOR in that listing. Fails with WHY, or without it if the listing fails.
 find_in() {
     "$1" >"$WORK_DIR/names" || return 1
     choice_verified_backups <"$WORK_DIR/names" >"$WORK_DIR/verified"
-    choice_resolve "$WANTED" "$(facts_get life)" "$WORK_DIR/verified"
+    choice_resolve "$BACKUP_SELECTOR" "$(facts_get life)" "$WORK_DIR/verified"
 }
 
 # read_manifest: downloads the manifest, selects its key, and records a description of the backup.
@@ -83,8 +83,8 @@ manifest_text() {
 check_version() {
     local version
     version=$(manifest_text etcdVersion)
-    if text_is_older_minor "${WANTED_VERSION%.*}" "$(printf '%s' "$version" | cut -d . -f 1,2)"; then
-        step_fail version "$CHOSEN was taken from etcd $version, and etcd $WANTED_VERSION cannot open it. Set version to $version, or choose an older backup"
+    if text_is_older_minor "${DESIRED_VERSION%.*}" "$(printf '%s' "$version" | cut -d . -f 1,2)"; then
+        step_fail version "$CHOSEN was taken from etcd $version, and etcd $DESIRED_VERSION cannot open it. Set version to $version, or choose an older backup"
     fi
 }
 

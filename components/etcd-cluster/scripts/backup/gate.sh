@@ -24,8 +24,7 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/job/event.sh"
 . "$SCRIPTS_DIR/job/observe.sh"
 
-: "${BACKUP_JOB:?}" "${BEFORE_CHANGE:?}" "${RESULTS_NAME:?}" "${WANTED_REPLICAS:?}" "${WANTED_IMAGE:?}"
-VERDICT=${VERDICT:-/dev/termination-log}  # shown by `kubectl describe` and by Pulumi
+: "${BACKUP_JOB:?}" "${BEFORE_CHANGE:?}" "${RESULTS_NAME:?}" "${DESIRED_REPLICAS:?}" "${DESIRED_IMAGE:?}"
 TRIES=${TRIES:-2}                         # the store may be briefly unavailable
 ANSWER_SECONDS=${ANSWER_SECONDS:-120}     # timeout for the API server
 BEGIN_SECONDS=${BEGIN_SECONDS:-180}       # timeout for the backup pod to start: its image, volume or Secret may be missing
@@ -77,12 +76,12 @@ backup_reason() {
         printf 'the cluster will be rolled back'
     elif [ "$STS_REPLICAS" -eq 0 ]; then
         return 0
-    elif [ "$WANTED_REPLICAS" -lt "$STS_REPLICAS" ]; then
-        printf '%s of %s members will be removed' $((STS_REPLICAS - WANTED_REPLICAS)) "$STS_REPLICAS"
+    elif [ "$DESIRED_REPLICAS" -lt "$STS_REPLICAS" ]; then
+        printf '%s of %s members will be removed' $((STS_REPLICAS - DESIRED_REPLICAS)) "$STS_REPLICAS"
     elif [ -n "${STORAGE_MIGRATION:-}" ]; then
         printf 'the members will move to volumes of %s' "$STORAGE_MIGRATION"
-    elif [ "$WANTED_IMAGE" != "$IMAGE" ]; then
-        printf 'the members will run %s instead of %s' "$WANTED_IMAGE" "$IMAGE"
+    elif [ "$DESIRED_IMAGE" != "$IMAGE" ]; then
+        printf 'the members will run %s instead of %s' "$DESIRED_IMAGE" "$IMAGE"
     fi
 }
 
@@ -154,7 +153,7 @@ follow() {
                 continue
             fi
             # Removing members would make a lost quorum worse, and new volumes cannot fix it.
-            if [ -z "${ROLLBACK:-}${STORAGE_MIGRATION:-}" ] && [ "$(result failed-run)" = "$BACKUP_UID" ] && [ "$WANTED_REPLICAS" -ge "$STS_REPLICAS" ]; then
+            if [ -z "${ROLLBACK:-}${STORAGE_MIGRATION:-}" ] && [ "$(result failed-run)" = "$BACKUP_UID" ] && [ "$DESIRED_REPLICAS" -ge "$STS_REPLICAS" ]; then
                 case "$(are_enough_ready) $(result failed)" in
                     'no no-source:'*)
                         warn "no backup was taken before this change because the cluster has no quorum: $(result failed). The change proceeds, since it may be the fix"
@@ -230,7 +229,7 @@ finish() {
     log_status "$1"
     event_report_status
     suspend_job
-    printf '%s\n' "$1" >"$VERDICT" || true
+    printf '%s\n' "$1" >"$TERMINATION_LOG" || true
 }
 
 # warn TEXT: lets the change proceed, with a warning event.
@@ -243,7 +242,7 @@ warn() {
 fail() {
     local text
     if [ -n "${ROLLBACK:-}" ]; then
-        printf '%s\n' "$1" >"$VERDICT"
+        printf '%s\n' "$1" >"$TERMINATION_LOG"
         exit 1
     fi
     if [ "$BEFORE_CHANGE" != require ]; then
@@ -254,7 +253,7 @@ fail() {
     log "$text"
     event_emit Warning Failed "$text"
     suspend_job
-    printf '%s\n' "$text" >"$VERDICT" || true
+    printf '%s\n' "$text" >"$TERMINATION_LOG" || true
     exit 1
 }
 

@@ -30,7 +30,7 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/backup/lib/rollback.sh"
 
 CONFIRMATION=${CONFIRMATION:-}            # confirmRollback: BACKUP_NAME@CLUSTER_ID
-PATIENCE=${PATIENCE:-600}                 # seconds to wait for the API server, fetch.sh or the member
+WAIT_SECONDS=${WAIT_SECONDS:-600}         # seconds to wait for the API server, fetch.sh or the member
 OUTCOME_SECONDS=${OUTCOME_SECONDS:-300}   # timeout for the recovery; the rollout then keeps waiting
 CLIENT_SECONDS=${CLIENT_SECONDS:-1800}    # timeout for fetch.sh and prepare.sh
 STATE_DIR=$STATE_DIR/place                # the containers have separate PID namespaces, so $$ is not unique
@@ -81,7 +81,7 @@ on_exit() {
     rollback_resume_writes
 }
 
-# await WHAT FUNCTION: retries FUNCTION until it succeeds. Gives up after PATIENCE seconds, or on a terminal cause.
+# await WHAT FUNCTION: retries FUNCTION until it succeeds. Gives up after WAIT_SECONDS seconds, or on a terminal cause.
 await() {
     local since cause
     since=$(clock_now)
@@ -89,7 +89,7 @@ await() {
         event_report_status
         cause=$(terminal_cause "$MEMBER")
         if [ -n "$cause" ]; then give_up pod "$TARGET: $(printf '%s' "$cause" | cut -d ' ' -f 4-)"; fi
-        if clock_elapsed "$since" "$PATIENCE"; then give_up patience "timed out after $PATIENCE s waiting for $1: $(file_read "$STATE_DIR/status")"; fi
+        if clock_elapsed "$since" "$WAIT_SECONDS"; then give_up patience "timed out after $WAIT_SECONDS s waiting for $1: $(file_read "$STATE_DIR/status")"; fi
         sleep 1
     done
 }
@@ -117,8 +117,8 @@ read_cluster_id() {
     if [ "$(cluster_state_get rollback)" = "$RECOVERY" ] && [ "$(cluster_state_get recovery-begun)" = "$RECOVERY" ]; then
         UNTOUCHED=$ROLLBACK_BEGUN
         if [ -z "$CONFIRMATION" ]; then give_up rollback 'confirmRollback names the backup to restore, so set it again'; fi
-        facts_set wanted "${CONFIRMATION%@*}"
-    elif [ -n "$(etcd_serving $(pod_ordinals "$MOST_REPLICAS"))" ]; then
+        facts_set selector "${CONFIRMATION%@*}"
+    elif [ -n "$(etcd_serving $(pod_ordinals "$MAX_REPLICAS"))" ]; then
         # The restored member serves a moment before it records that.
         if [ "$(cluster_state_get recovery-begun)" = "$RECOVERY" ]; then return 0; fi
         rollback_inherit_alarm
@@ -280,7 +280,7 @@ await_outcome() {
     done
     delete_file
     log_status "the recovery from backup $(facts_get backup) was completed or refused"
-    file_read "$STATE_DIR/status" >"$VERDICT" || true
+    file_read "$STATE_DIR/status" >"$TERMINATION_LOG" || true
 }
 
 # delete_file: deletes the complete or partial file from the member's volume.

@@ -35,7 +35,7 @@ main() {
         step_report_failure retention "$name is stored and verified, but expired backups were not deleted: $STORE_ERROR. Grant the permission to delete, or set backup.retention to bucket and add a lifecycle rule"
         return
     fi
-    printf 'proven: %s\n' "$path" >"$VERDICT" || true
+    printf 'proven: %s\n' "$path" >"$TERMINATION_LOG" || true
     event_emit_result Normal BackupProven "$path was verified: a test restore matches the live members"
 }
 

@@ -71,7 +71,7 @@ find_voters() {
     local i
     CAUSE=no-quorum WHY='no member is serving' CTL_ERROR=''
     # shellcheck disable=SC2046 # one word per ordinal
-    for i in $(etcd_serving $(pod_ordinals "$MOST_REPLICAS")); do
+    for i in $(etcd_serving $(pod_ordinals "$MAX_REPLICAS")); do
         if ! etcd_read_members "$(pod_client_url "$i")"; then
             WHY="cannot read the member list from $SET_NAME-$i: $CTL_ERROR"
         elif [ "$CLUSTER" = "$(facts_get cluster)" ]; then

@@ -17,7 +17,7 @@ databases_read() {
     VOTER=''
     : >"$STATE_DIR/databases"
     # shellcheck disable=SC2046 # one word per ordinal
-    for i in $(etcd_serving $(pod_ordinals "$MOST_REPLICAS")); do
+    for i in $(etcd_serving $(pod_ordinals "$MAX_REPLICAS")); do
         if ! etcd_read_metrics "$(pod_metrics_url "$i")"; then continue; fi
         databases_parse_metrics "$i" >>"$STATE_DIR/databases"
         VOTER=$(pod_client_url "$i")

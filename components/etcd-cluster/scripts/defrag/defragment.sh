@@ -27,8 +27,7 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 
 LONGEST=${LONGEST:-600}                   # seconds allowed per database; member/probes/live.sh allows the same
 PAUSE=${PAUSE:-30}                        # seconds between two members
-PATIENCE=${PATIENCE:-300}                 # seconds for a member to catch up
-VERDICT=${VERDICT:-/dev/termination-log}  # termination message, shown by `kubectl describe`
+CATCH_UP_SECONDS=${CATCH_UP_SECONDS:-300}  # seconds for a member to catch up
 COMPACTION=${COMPACTION:-}                # `off` if the user manages compaction
 
 # main: defragments until no database qualifies.
@@ -94,8 +93,8 @@ await_healthy() {
     local began
     began=$(clock_now)
     until databases_read && { [ -z "$SINCE" ] || clock_elapsed "$SINCE" "$PAUSE"; }; do
-        if clock_elapsed "$began" "$PATIENCE"; then
-            fail unwell "$WHY (waited $PATIENCE s). The remaining members were skipped. The next run will check again"
+        if clock_elapsed "$began" "$CATCH_UP_SECONDS"; then
+            fail unwell "$WHY (waited $CATCH_UP_SECONDS s). The remaining members were skipped. The next run will check again"
         fi
         sleep 1
     done
@@ -124,7 +123,7 @@ add_to_summary() {
 # finish TEXT: logs the final message and writes it as the termination message.
 finish() {
     log "$1"
-    printf '%s\n' "$1" >"$VERDICT" || true
+    printf '%s\n' "$1" >"$TERMINATION_LOG" || true
 }
 
 # fail CAUSE TEXT: ends the run with a Warning event. CAUSE is one word.

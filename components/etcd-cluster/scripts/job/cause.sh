@@ -2,8 +2,8 @@
 # Diagnoses why a desired pod is missing or not Ready. The evidence is the status of the pod and its PVC, and the namespace's
 # Warning events, which carry admission, scheduling and start errors and the output of failed probes.
 #
-# The causes file has one line per affected pod: ORDINAL KIND VERDICT TEXT. ORDINAL is - for the whole cluster, and VERDICT is
-# final or wait (see classify.sh). cause_of_pod prints such a line; the other cause_of functions print KIND VERDICT TEXT or
+# The causes file has one line per affected pod: ORDINAL KIND CLASS TEXT. ORDINAL is - for the whole cluster, and CLASS is
+# final or wait (see classify.sh). cause_of_pod prints such a line; the other cause_of functions print KIND CLASS TEXT or
 # nothing.
 #
 # Sets: no globals
@@ -49,7 +49,7 @@ cause_of_pod() {
 
 # cause_of_absence POD: why the StatefulSet controller cannot create the pod or its PVC.
 cause_of_absence() {
-    local event text verdict
+    local event text class
     event=$(awk -v set="$SET_NAME" -v pod="$1" '$2 == "StatefulSet" && $3 == set && $5 == "FailedCreate" {
         words = " " $0 " "
         gsub(/[^A-Za-z0-9.-]+/, " ", words)
@@ -57,22 +57,22 @@ cause_of_absence() {
     } END { print last }' "$STATE_DIR/events")
     if [ -z "$event" ]; then return 0; fi
     text=$(text_quoted 6 "$event")
-    verdict=$(classify_admission "$text")
+    class=$(classify_admission "$text")
     # The controller retries with backoff, so an error from before the first poll may already be fixed.
-    if ! observe_is_new_event "$event"; then verdict='wait'; fi
-    printf 'admission %s %s' "$verdict" "${text#*failed error: }"
+    if ! observe_is_new_event "$event"; then class='wait'; fi
+    printf 'admission %s %s' "$class" "${text#*failed error: }"
 }
 
 # cause_of_image ORDINAL POD UID: which image cannot be pulled, and why. Never final for an outdated pod, whose image may change.
 cause_of_image() {
-    local line text verdict
+    local line text class
     line=$(awk -v pod="$2" '$1 == "waiting" && $2 == pod && $4 ~ /^(ErrImagePull|ImagePullBackOff|InvalidImageName|ErrImageNeverPull|RegistryUnavailable|ImageInspectError)$/ { print; exit }' "$STATE_DIR/objects")
     if [ -z "$line" ]; then return 0; fi
     text=$(observe_last_event Pod "$2" "$3" Failed 'Failed to pull image')
     if [ -z "$text" ]; then text=$(text_quoted 5 "$line"); fi
-    verdict=$(classify_image "$(text_word 4 "$line") $text")
-    if pods_is_outdated "$1"; then verdict='wait'; fi
-    printf 'image %s the image of container %s cannot be pulled: %s' "$verdict" "$(text_word 3 "$line")" "$text"
+    class=$(classify_image "$(text_word 4 "$line") $text")
+    if pods_is_outdated "$1"; then class='wait'; fi
+    printf 'image %s the image of container %s cannot be pulled: %s' "$class" "$(text_word 3 "$line")" "$text"
 }
 
 # cause_of_no_node POD: why the pod is not scheduled. The PVC is checked first because the scheduler waits for it.
@@ -99,7 +99,7 @@ cause_of_no_node() {
 # cause_of_crash ORDINAL POD UID: why etcd crashed, unless it is running again. Falls back to the container's last state, because
 # the kubelet drops events of a noisy pod, and an OOM kill under cgroup v2 kills the scripts together with etcd.
 cause_of_crash() {
-    local ended output verdict=final
+    local ended output class=final
     ended=$(awk -v pod="$2" '$1 == "ended" && $2 == pod' "$STATE_DIR/objects")
     output=$(cause_probe_output "$2" "$3")
     case $output in
@@ -112,8 +112,8 @@ cause_of_crash() {
         output="CRASHED: the container ran out of memory and was killed. The data is safe. Raise resources.limits.memory and run pulumi up. See docs/troubleshooting.md, 'etcd keeps crashing'."
     fi
     if [ "${output%%:*}" != CRASHED ] || etcd_http_get "$(pod_metrics_url "$1")/metrics" >/dev/null; then return 0; fi
-    if pods_is_outdated "$1"; then verdict='wait'; fi
-    printf 'crash %s %s' "$verdict" "${output%% }"
+    if pods_is_outdated "$1"; then class='wait'; fi
+    printf 'crash %s %s' "$class" "${output%% }"
 }
 
 # cause_probe_output POD UID: prints the output of the last failed readiness probe, or else of the startup probe.

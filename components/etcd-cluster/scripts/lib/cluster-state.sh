@@ -27,7 +27,7 @@ cluster_state_read_with_statefulset() {
 cluster_state_await() {
     until cluster_state_read_with_statefulset; do
         log_phase waiting
-        log_status "$1; ConfigMap $MARKER_NAME or the StatefulSet cannot be read: $KUBE_ERROR. If it was deleted, run pulumi up --refresh to recreate it."
+        log_status "$1; ConfigMap $CLUSTER_STATE_NAME or the StatefulSet cannot be read: $KUBE_ERROR. If it was deleted, run pulumi up --refresh to recreate it."
         sleep 2
     done
 }
@@ -50,14 +50,14 @@ cluster_state_fetch() {
         template=$template' g{{with .status.observedGeneration}}{{.}}{{end}} p{{with .status.replicas}}{{.}}{{end}}'
         template=$template' d{{with .metadata.deletionTimestamp}}{{.}}{{end}}'
         template=$template' s{{with .metadata.annotations}}{{with index . "'$STORAGE_SIZE'"}}{{.}}{{end}}{{end}}{{"\n"}}'
-        template=$template'{{else}}{{$state := eq .metadata.name "'$MARKER_NAME'"}}'
+        template=$template'{{else}}{{$state := eq .metadata.name "'$CLUSTER_STATE_NAME'"}}'
         template=$template'{{if $state}}{{printf "version %s\nuid %s\n" .metadata.resourceVersion .metadata.uid}}{{range $k, $v := .data}}'
         template=$template'{{if not (eq $k "version" "uid" "announced" "recover-from" "accept-volumes" "size-at-formation" "etcd-minor" "bootstrap-in" "statefulset")}}{{$k}} {{printf "%q\n" $v}}{{end}}{{end}}{{end}}'
         template=$template'{{range $k, $v := .metadata.annotations}}{{if $state}}{{if eq $k "'$RECOVER_FROM'"}}announced {{printf "%q\n" $v}}{{end}}'
         template=$template'{{else if eq $k "'$RECOVER_FROM'" "etcd-cluster/accept-volumes" "etcd-cluster/size-at-formation" "etcd-cluster/etcd-minor" "etcd-cluster/bootstrap-in"}}'
         template=$template'{{slice $k 13}} {{printf "%q\n" $v}}{{end}}{{end}}{{end}}{{end}}'
     }
-    kube get "configmap/$MARKER_NAME" "configmap/$REQUEST_NAME" "$@" --ignore-not-found -o "go-template=$template" >"$STATE_DIR/cluster-state.$$" || code=$?
+    kube get "configmap/$CLUSTER_STATE_NAME" "configmap/$REQUEST_NAME" "$@" --ignore-not-found -o "go-template=$template" >"$STATE_DIR/cluster-state.$$" || code=$?
     if [ "$code" != 0 ]; then
         case $KUBE_ERROR in
             *'(Forbidden)'*"\"$REQUEST_NAME\""*) ;;
@@ -66,8 +66,8 @@ cluster_state_fetch() {
     fi
     if [ -z "$(cluster_state_get version)" ]; then
         # Without any permissions kubectl reports both objects, and the request comes last.
-        KUBE_ERROR=$(grep -m 1 -F "\"$MARKER_NAME\"" "$STATE_DIR/kube-error.$$" | cut -c 1-300)
-        KUBE_ERROR=${KUBE_ERROR:-"Error from server (NotFound): configmaps \"$MARKER_NAME\" not found"}
+        KUBE_ERROR=$(grep -m 1 -F "\"$CLUSTER_STATE_NAME\"" "$STATE_DIR/kube-error.$$" | cut -c 1-300)
+        KUBE_ERROR=${KUBE_ERROR:-"Error from server (NotFound): configmaps \"$CLUSTER_STATE_NAME\" not found"}
         return 1
     fi
 }
@@ -85,7 +85,7 @@ cluster_state_get() {
 # cluster_state_patch JSON: applies a merge patch. Pods use their own field manager, because Pulumi's Kubernetes provider takes
 # over the fields of managers named kubectl-*.
 cluster_state_patch() {
-    kube patch configmap "$MARKER_NAME" --field-manager=etcd-pods --type=merge -p "$1" >/dev/null
+    kube patch configmap "$CLUSTER_STATE_NAME" --field-manager=etcd-pods --type=merge -p "$1" >/dev/null
 }
 
 # cluster_state_set KEY VALUE [VERSION]: writes one key. With VERSION, it fails if the ConfigMap has changed since that version.

@@ -7,8 +7,7 @@
 set -eu
 
 : "${POD_NAME:?}" "${POD_NAMESPACE:?}" "${SET_NAME:?}" "${SERVICE_NAME:?}" "${CLUSTER_DOMAIN:?}"
-# MARKER_NAME is the name of the cluster-state ConfigMap.
-: "${MARKER_NAME:?}" "${REQUEST_NAME:?}" "${INITIAL_CLUSTER_TOKEN:?}"
+: "${CLUSTER_STATE_NAME:?}" "${REQUEST_NAME:?}" "${INITIAL_CLUSTER_TOKEN:?}"
 
 # A proxy that the platform injects is only for the backup store. busybox wget ignores NO_PROXY.
 export PLATFORM_NO_PROXY="${PLATFORM_NO_PROXY-${NO_PROXY:-${no_proxy:-}}}" NO_PROXY='*'
@@ -17,6 +16,7 @@ PATH=${PATH#/scripts/bin:}                # users find etcdctl.sh there under th
 DATA_ROOT=${DATA_ROOT:-/var/run/etcd}     # the persistent volume
 STATE_DIR=${STATE_DIR:-/state}            # in memory, lives as long as the pod
 SECRETS_DIR=${SECRETS_DIR:-/secrets}
+TERMINATION_LOG=${TERMINATION_LOG:-/dev/termination-log}  # shown by `kubectl describe` and Pulumi, and read by the rollout
 UPTIME=${UPTIME:-/proc/uptime}
 LISTEN_ADDRESS=${LISTEN_ADDRESS:-0.0.0.0}
 LOCAL_ADDRESS=${LOCAL_ADDRESS:-127.0.0.1}
@@ -24,7 +24,7 @@ TLS_DIR=${TLS_DIR:-}                      # holds ca.crt, tls.crt and tls.key; e
 TLS_OTHER_DIR=${TLS_OTHER_DIR:-}          # during a TLS migration, holds a second ca.crt to trust
 AUTH=${AUTH:-on}
 PASSWORD_KEY=${PASSWORD_KEY:-password}    # the key in the root password Secret
-MOST_REPLICAS=${MOST_REPLICAS:-9}         # must match config/settings/members.ts
+MAX_REPLICAS=${MAX_REPLICAS:-9}           # must match members/settings.ts
 CLIENT_PORT=2379
 PEER_PORT=2380
 METRICS_PORT=2381

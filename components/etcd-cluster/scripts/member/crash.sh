@@ -5,7 +5,6 @@
 
 VISIBLE_CRASHES=${VISIBLE_CRASHES:-3}     # this many end the container; later, CrashLoopBackOff would delay repairs and restores
 MAX_REPAIRS=3                             # per volume: a disk that keeps corrupting data must be replaced
-VERDICT=${VERDICT:-/dev/termination-log}  # shown by `kubectl describe pod`, and read by the rollout
 
 # crash_relay_log: copies etcd's log to the container log, and keeps the first lines that explain a crash: fatal entries in each
 # log format, Go panics, and a bbolt frame in the panicking goroutine. The patterns are anchored, so no key or value can match.
@@ -91,7 +90,7 @@ crash_report() {
     file_write "$STATE_DIR/crashes" "$((count + 1)) $cause $previous"
     log_status "$(crash_message "$cause" "$1")"
     if [ "$count" -ge "$VISIBLE_CRASHES" ]; then return 0; fi
-    file_read "$STATE_DIR/status" >"$VERDICT" || true
+    file_read "$STATE_DIR/status" >"$TERMINATION_LOG" || true
     exit "$1"
 }
 

@@ -165,7 +165,7 @@ should_restore_snapshot() {
 start_without_data() {
     if ! volume_is_writable; then return 1; fi
     if ! cluster_state_read; then
-        log_status "WAITING: cannot read ConfigMap $MARKER_NAME: $KUBE_ERROR. This pod has no data and cannot tell whether a cluster exists, so etcd is not started."
+        log_status "WAITING: cannot read ConfigMap $CLUSTER_STATE_NAME: $KUBE_ERROR. This pod has no data and cannot tell whether a cluster exists, so etcd is not started."
         return 1
     fi
     if ! cluster_state_is_initialized; then

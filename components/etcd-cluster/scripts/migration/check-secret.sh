@@ -4,7 +4,7 @@
 set -eu
 
 : "${SECRET_NAME:?}" "${SECRET_DIR:?}"
-VERDICT=${VERDICT:-/dev/termination-log}  # shown by `kubectl describe` and by Pulumi
+TERMINATION_LOG=${TERMINATION_LOG:-/dev/termination-log}  # shown by `kubectl describe` and by Pulumi
 
 # main: fails unless all three files are there.
 main() {
@@ -13,7 +13,7 @@ main() {
         if ! grep -qs -e '-----BEGIN ' "$SECRET_DIR/$key"; then missing="$missing $key"; fi
     done
     if [ -z "$missing" ]; then return 0; fi
-    echo "Secret $SECRET_NAME does not exist, or has no PEM data in:$missing. No member was changed. Fix the Secret and run pulumi up again. See docs/tls-and-secrets.md, 'Change TLS on a running cluster'." | tee "$VERDICT" >&2
+    echo "Secret $SECRET_NAME does not exist, or has no PEM data in:$missing. No member was changed. Fix the Secret and run pulumi up again. See docs/tls-and-secrets.md, 'Change TLS on a running cluster'." | tee "$TERMINATION_LOG" >&2
     exit 1
 }
 

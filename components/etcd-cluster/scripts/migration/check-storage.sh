@@ -22,9 +22,8 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/job/classify.sh"
 . "$SCRIPTS_DIR/job/capacity.sh"
 
-: "${STORAGE_MIGRATION:?}" "${TEST_VOLUME:?}" "${WANTED_REPLICAS:?}"
-VERDICT=${VERDICT:-/dev/termination-log}  # shown by `kubectl describe` and by Pulumi
-PATIENCE=${PATIENCE:-300}                 # seconds for the test volume, and for the API server
+: "${STORAGE_MIGRATION:?}" "${TEST_VOLUME:?}" "${DESIRED_REPLICAS:?}"
+CHECK_SECONDS=${CHECK_SECONDS:-300}       # seconds for the test volume, and for the API server
 FINAL_SECONDS=${FINAL_SECONDS:-30}        # seconds for a StorageClass that the same `pulumi up` creates
 
 # main: checks, and then makes way for the new StatefulSet.
@@ -34,15 +33,15 @@ main() {
     mkdir -p "$STATE_DIR"
     await_test_volume
     retry read_statefulset || fail "cannot read the StatefulSet: $KUBE_ERROR"
-    if [ "$WANTED_REPLICAS" -lt "$REPLICAS" ]; then
-        fail "the StatefulSet has $REPLICAS replicas, and $WANTED_REPLICAS are configured. Scale down before or after the migration"
+    if [ "$DESIRED_REPLICAS" -lt "$REPLICAS" ]; then
+        fail "the StatefulSet has $REPLICAS replicas, and $DESIRED_REPLICAS are configured. Scale down before or after the migration"
     fi
-    why=$(capacity_problem "$WANTED_REPLICAS")
+    why=$(capacity_problem "$DESIRED_REPLICAS")
     if [ -n "$why" ]; then fail "$why. Delete keys and defragment, or raise storageSize or quotaBackendBytes"; fi
     # A migration that is recorded must be able to go on.
     kube delete statefulset "$SET_NAME" --cascade=orphan --ignore-not-found --wait=false --dry-run=server >/dev/null ||
         fail "cannot delete the StatefulSet: $KUBE_ERROR"
-    retry cluster_state_set storage-migration "$STORAGE_MIGRATION" || fail "cannot write ConfigMap $MARKER_NAME: $KUBE_ERROR"
+    retry cluster_state_set storage-migration "$STORAGE_MIGRATION" || fail "cannot write ConfigMap $CLUSTER_STATE_NAME: $KUBE_ERROR"
     retry orphan_pods || fail "cannot delete the StatefulSet: $KUBE_ERROR"
     log 'the new storage works, and the StatefulSet can be recreated'
 }
@@ -58,7 +57,7 @@ await_test_volume() {
             fail "the test volume cannot be provisioned: $why"
         fi
         why=${why:-see kubectl -n $POD_NAMESPACE describe pod -l job-name=$TEST_VOLUME}
-        if clock_elapsed "$began" "$PATIENCE"; then fail "the test volume was not provisioned and written to within $PATIENCE s: $why"; fi
+        if clock_elapsed "$began" "$CHECK_SECONDS"; then fail "the test volume was not provisioned and written to within $CHECK_SECONDS s: $why"; fi
         log_status "waiting: the test volume is not provisioned and written to yet: $why"
         event_report_status
         sleep 2
@@ -81,12 +80,12 @@ orphan_pods() {
     return 1
 }
 
-# retry COMMAND...: repeats the command until it succeeds, for at most PATIENCE seconds.
+# retry COMMAND...: repeats the command until it succeeds, for at most CHECK_SECONDS seconds.
 retry() {
     local began
     began=$(clock_now)
     until "$@"; do
-        if clock_elapsed "$began" "$PATIENCE"; then return 1; fi
+        if clock_elapsed "$began" "$CHECK_SECONDS"; then return 1; fi
         sleep 1
     done
 }
@@ -96,7 +95,7 @@ fail() {
     local text="the storage migration did not start: $1. No volume was replaced. Fix the cause and run pulumi up again, or revert the settings. See docs/operations.md, 'Change the storage class'."
     log "$text"
     event_emit Warning Failed "$text"
-    printf '%s\n' "$text" >"$VERDICT" || true
+    printf '%s\n' "$text" >"$TERMINATION_LOG" || true
     exit 1
 }
 

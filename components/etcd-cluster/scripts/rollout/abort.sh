@@ -18,8 +18,8 @@ abort_if_deleted() {
 
 # abort_if_too_many_replicas: aborts if the StatefulSet was scaled with kubectl above the supported maximum.
 abort_if_too_many_replicas() {
-    if [ "$STS_REPLICAS" -le "$MOST_REPLICAS" ]; then return 0; fi
-    abort_with "StatefulSet $SET_NAME has $STS_REPLICAS replicas, but at most $MOST_REPLICAS are supported. No member was restarted. Scale it down with kubectl scale statefulset $SET_NAME --replicas=$MOST_REPLICAS and run pulumi up again, or run pulumi up --refresh to return to the configured number"
+    if [ "$STS_REPLICAS" -le "$MAX_REPLICAS" ]; then return 0; fi
+    abort_with "StatefulSet $SET_NAME has $STS_REPLICAS replicas, but at most $MAX_REPLICAS are supported. No member was restarted. Scale it down with kubectl scale statefulset $SET_NAME --replicas=$MAX_REPLICAS and run pulumi up again, or run pulumi up --refresh to return to the configured number"
 }
 
 # abort_if_vetoed: aborts if a live quorum vetoed the requested recovery.
@@ -36,7 +36,7 @@ abort_if_data_is_lost() {
     for i in $(pod_ordinals "$STS_REPLICAS"); do
         if [ "$(cluster_state_get "member-$i" | cut -d ' ' -f 1)" != empty ]; then return 0; fi
     done
-    abort_with "refused to start an empty cluster: this stack has had a cluster, but its volumes and ConfigMap $MARKER_NAME were lost. If there are backups, restore one: pulumi config set recoverFrom 0 && pulumi config set recoverSnapshot backup:latest && pulumi up. To start without data instead: pulumi config set --plaintext confirmEmptyCluster $(cluster_state_get uid) && pulumi up. See docs/disaster-recovery.md, 'The namespace was deleted'."
+    abort_with "refused to start an empty cluster: this stack has had a cluster, but its volumes and ConfigMap $CLUSTER_STATE_NAME were lost. If there are backups, restore one: pulumi config set recoverFrom 0 && pulumi config set recoverSnapshot backup:latest && pulumi up. To start without data instead: pulumi config set --plaintext confirmEmptyCluster $(cluster_state_get uid) && pulumi up. See docs/disaster-recovery.md, 'The namespace was deleted'."
 }
 
 # abort_if_migration_is_unconfirmed: aborts if a storage migration has started, and its confirmation was removed.
@@ -75,7 +75,7 @@ abort_with() {
     esac
     log "$text"
     event_emit Warning Failed "$text"
-    printf '%s\n' "$text" >"$VERDICT" || true
+    printf '%s\n' "$text" >"$TERMINATION_LOG" || true
     exit 1
 }
 
@@ -83,7 +83,7 @@ abort_with() {
 abort_timeout_message() {
     local why
     why=$(file_read "$STATE_DIR/status")
-    printf '%s' "gave up after $PATIENCE s without progress: ${why%.}. $(abort_members_summary)Check kubectl describe pod, fix the cause or revert the change, and run pulumi up again."
+    printf '%s' "gave up after $NO_PROGRESS_SECONDS s without progress: ${why%.}. $(abort_members_summary)Check kubectl describe pod, fix the cause or revert the change, and run pulumi up again."
 }
 
 # abort_members_summary: prints how far the rollout got.

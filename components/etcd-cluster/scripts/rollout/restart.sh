@@ -12,7 +12,7 @@ restart_is_safe() {
     if [ "$1" = "$(request_ordinal)" ] && ! etcd_serves "$1"; then return 0; fi
     # Include surplus members: they vote until they are removed.
     # shellcheck disable=SC2046 # one word per ordinal
-    serving=$(etcd_serving $(pod_ordinals "$MOST_REPLICAS"))
+    serving=$(etcd_serving $(pod_ordinals "$MAX_REPLICAS"))
     if [ -z "$serving" ]; then
         restart_is_safe_without_quorum "$1"
     else

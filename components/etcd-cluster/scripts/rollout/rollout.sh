@@ -48,10 +48,9 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/rollout/volumes.sh"
 . "$SCRIPTS_DIR/rollout/metadata.sh"
 
-PATIENCE=${PATIENCE:-600}                 # seconds without progress before the Job fails
-VERDICT=${VERDICT:-/dev/termination-log}  # termination message, shown by `kubectl describe` and Pulumi
+NO_PROGRESS_SECONDS=${NO_PROGRESS_SECONDS:-600}  # seconds without progress before the Job fails
 # A hash of everything that triggers a rollout, except the clients. The default matches no earlier rollout.
-MEMBERS_OCCASION=${MEMBERS_OCCASION:-$POD_NAME}
+MEMBERS_TRIGGER=${MEMBERS_TRIGGER:-$POD_NAME}
 
 # main: repeats step until the rollout is done. Progress resets the timeout.
 main() {
@@ -68,11 +67,11 @@ main() {
     until step; do
         event_report_status
         if made_progress; then changed=$(clock_now); fi
-        if clock_elapsed "$changed" "$PATIENCE"; then abort_with "$(abort_timeout_message)"; fi
+        if clock_elapsed "$changed" "$NO_PROGRESS_SECONDS"; then abort_with "$(abort_timeout_message)"; fi
         sleep 1
     done
     event_report_status
-    file_read "$STATE_DIR/status" >"$VERDICT" || true
+    file_read "$STATE_DIR/status" >"$TERMINATION_LOG" || true
 }
 
 # made_progress: whether a pod of the newest revision is Ready for the first time, or the replica count has a new value. A pod
@@ -172,7 +171,7 @@ restart_next() {
 
 # members_are_unchanged: whether an earlier rollout has finished with the same settings, apart from the clients.
 members_are_unchanged() {
-    [ "$(cluster_state_get rolled-out)" = "$MEMBERS_OCCASION" ] && [ -z "$(pods_outdated)" ]
+    [ "$(cluster_state_get rolled-out)" = "$MEMBERS_TRIGGER" ] && [ -z "$(pods_outdated)" ]
 }
 
 # finish: the steps after the last restart. Auth is turned off only now, because an outdated member would turn it on again.
@@ -193,7 +192,7 @@ finish() {
         log_status "waiting: all members run revision $REVISION, but their volumes could not be updated: $KUBE_ERROR"
         return 1
     fi
-    cluster_state_set_if_changed rolled-out "$MEMBERS_OCCASION"
+    cluster_state_set_if_changed rolled-out "$MEMBERS_TRIGGER"
     log_status "all $STS_REPLICAS members run revision $REVISION"
 }
 

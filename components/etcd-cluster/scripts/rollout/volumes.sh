@@ -14,7 +14,7 @@ volumes_read() {
     local i template small names=''
     : >"$STATE_DIR/outdated-pvcs"
     if [ -z "$STORAGE_MIGRATION" ]; then return 0; fi
-    for i in $(pod_ordinals "$MOST_REPLICAS" | sort -rn); do names="$names datadir-$SET_NAME-$i"; done
+    for i in $(pod_ordinals "$MAX_REPLICAS" | sort -rn); do names="$names datadir-$SET_NAME-$i"; done
     template='{{range .items}}{{.metadata.name}} {{or .spec.volumeName "-"}} {{.spec.storageClassName}} {{.spec.selector}}'
     template=$template' {{.spec.resources.requests.storage}} {{.metadata.deletionTimestamp}}{{"\n"}}'
     template=$template'{{if .status.capacity}}{{.metadata.name}} capacity {{.status.capacity.storage}}{{"\n"}}{{end}}{{end}}'

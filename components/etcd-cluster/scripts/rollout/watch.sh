@@ -68,7 +68,7 @@ end_job() {
     cluster_state_read || true
     log_status "gave up: $1. No member was restarted.$(logins_warning) Fix the cause and run pulumi up again"
     event_emit Warning Failed "$(file_read "$STATE_DIR/status")"
-    printf '%s\n' "$(file_read "$STATE_DIR/status")" >"${VERDICT:-/dev/termination-log}" || true
+    printf '%s\n' "$(file_read "$STATE_DIR/status")" >"$TERMINATION_LOG" || true
     kube patch job "$JOB_NAME" --type=merge -p '{"spec":{"activeDeadlineSeconds":1}}' >/dev/null || log "cannot stop the Job: $KUBE_ERROR"
 }
 

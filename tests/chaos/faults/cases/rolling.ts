@@ -173,7 +173,10 @@ export const ROLLING: Case[] = [
             await world.stack.configureAt("resources.requests.cpu", "1000");
             world.stack.programIs(
                 otherScripts("rollout/rollout.sh", (text) =>
-                    text.replace("PATIENCE=${PATIENCE:-600}", "PATIENCE=${PATIENCE:-60}"),
+                    text.replace(
+                        "NO_PROGRESS_SECONDS=${NO_PROGRESS_SECONDS:-600}",
+                        "NO_PROGRESS_SECONDS=${NO_PROGRESS_SECONDS:-60}",
+                    ),
                 ),
             );
             let ended = false;

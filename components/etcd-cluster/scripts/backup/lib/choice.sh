@@ -20,28 +20,28 @@ choice_verified_backups() {
         }' | sort -k 1,1n -k 2,2
 }
 
-# choice_resolve WANTED CLUSTER FILE: sets CHOSEN to a path from FILE, the output of choice_verified_backups; fails with WHY.
-# WANTED is latest, a time like 20261127T030000Z, or a backup name. CLUSTER is the ID of the cluster to restore, or `none` if
+# choice_resolve SELECTOR CLUSTER FILE: sets CHOSEN to a path from FILE, the output of choice_verified_backups; fails with WHY.
+# SELECTOR is latest, a time like 20261127T030000Z, or a backup name. CLUSTER is the ID of the cluster to restore, or `none` if
 # unknown.
 choice_resolve() {
-    local wanted="$1" cluster="$2" all="$3" own candidates clusters
-    CHOSEN=$(awk -v stem="$wanted" '{ n = split($3, part, "/") } part[n] == stem { print $3 }' "$all")
+    local selector="$1" cluster="$2" all="$3" own candidates clusters
+    CHOSEN=$(awk -v stem="$selector" '{ n = split($3, part, "/") } part[n] == stem { print $3 }' "$all")
     if [ -n "$CHOSEN" ]; then return 0; fi
     own=$(awk -v set="$SET_NAME" '{ split($3, part, "/") } part[1] == set' "$all")
     if [ -z "$own" ]; then
         WHY="there is no verified backup of $SET_NAME$(choice_other_names "$all")"
         return 1
     fi
-    case $wanted in
+    case $selector in
         latest) candidates=$own ;;
-        ????????T??????Z) candidates=$(printf '%s\n' "$own" | awk -v time="$wanted" '$2 <= time ""') ;;
+        ????????T??????Z) candidates=$(printf '%s\n' "$own" | awk -v time="$selector" '$2 <= time ""') ;;
         *)
-            WHY="there is no verified backup named $wanted; the newest is $(printf '%s\n' "$own" | choice_backup_names | tail -n 1)"
+            WHY="there is no verified backup named $selector; the newest is $(printf '%s\n' "$own" | choice_backup_names | tail -n 1)"
             return 1
             ;;
     esac
     if [ -z "$candidates" ]; then
-        WHY="no verified backup of $SET_NAME was taken at or before $wanted; the oldest is $(printf '%s\n' "$own" | sort -k 2,2 | choice_backup_names | head -n 1)"
+        WHY="no verified backup of $SET_NAME was taken at or before $selector; the oldest is $(printf '%s\n' "$own" | sort -k 2,2 | choice_backup_names | head -n 1)"
         return 1
     fi
     # Also counts clusters without a backup of that time, because one of them may be the cluster that is meant.

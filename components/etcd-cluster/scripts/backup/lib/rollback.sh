@@ -81,8 +81,8 @@ rollback_writes() {
 
 # rollback_take_safety_backup: runs the suspended Job as the gate of a change would.
 rollback_take_safety_backup() {
-    if step_run_bounded 3700 env STATE_DIR="$STATE_DIR" VERDICT="$STATE_DIR/safety-backup" ROLLBACK=yes BACKUP_JOB="$SAFETY_JOB" \
-        RESULTS_NAME="$SAFETY_RESULTS" BEFORE_CHANGE=require WANTED_REPLICAS=0 WANTED_IMAGE=any sh "$SCRIPTS_DIR/backup/gate.sh"; then
+    if step_run_bounded 3700 env STATE_DIR="$STATE_DIR" TERMINATION_LOG="$STATE_DIR/safety-backup" ROLLBACK=yes BACKUP_JOB="$SAFETY_JOB" \
+        RESULTS_NAME="$SAFETY_RESULTS" BEFORE_CHANGE=require DESIRED_REPLICAS=0 DESIRED_IMAGE=any sh "$SCRIPTS_DIR/backup/gate.sh"; then
         event_emit Warning SafetyBackup "the data before the rollback is kept: $(file_read "$STATE_DIR/safety-backup" | cut -d ";" -f 1)"
         return 0
     fi
@@ -99,7 +99,7 @@ rollback_claim() {
         log "attempt $try to start the rollback failed: $KUBE_ERROR"
         sleep 2
     done
-    WHY="cannot write ConfigMap $MARKER_NAME: $KUBE_ERROR. Client writes are still stopped: repeat the rollback, or unset the request"
+    WHY="cannot write ConfigMap $CLUSTER_STATE_NAME: $KUBE_ERROR. Client writes are still stopped: repeat the rollback, or unset the request"
     return 1
 }
 

@@ -4,7 +4,7 @@
 #
 # Sets: CTL_ERROR SOURCE STALLED
 
-PATIENCE=${PATIENCE:-60}                  # seconds to wait for a quorum and a follower
+QUORUM_SECONDS=${QUORUM_SECONDS:-60}      # seconds to wait for a quorum and a follower
 SAVE_SECONDS=${SAVE_SECONDS:-900}         # timeout for the whole snapshot
 STALL_SECONDS=${STALL_SECONDS:-60}        # timeout without progress
 
@@ -16,15 +16,15 @@ source_await() {
     until source_choose; do
         if query_is_wrong_password; then
             # A rotated password works only after the kubelet has delivered it to the members, which takes a minute or two.
-            if [ -e "$SECRETS_DIR/root-password/previous" ] && ! clock_elapsed "$since" $((PATIENCE * 3)); then
+            if [ -e "$SECRETS_DIR/root-password/previous" ] && ! clock_elapsed "$since" $((QUORUM_SECONDS * 3)); then
                 sleep 2
                 continue
             fi
             step_fail login "etcd rejects the root password in Secret $SET_NAME-root-password, or the one that rootPasswordSecret names ($CTL_ERROR). Earlier backups are unchanged. See docs/troubleshooting.md, 'Wrong root password'"
         fi
-        if clock_elapsed "$since" "$PATIENCE"; then
+        if clock_elapsed "$since" "$QUORUM_SECONDS"; then
             # shellcheck disable=SC2046 # one word per ordinal
-            if [ -n "$(etcd_serving --ignore-corruption $(pod_ordinals "$MOST_REPLICAS"))" ]; then
+            if [ -n "$(etcd_serving --ignore-corruption $(pod_ordinals "$MAX_REPLICAS"))" ]; then
                 step_fail corrupt "no snapshot was taken because alarm CORRUPT is active: a member may have corrupt data. Earlier backups are unchanged. See docs/troubleshooting.md, 'Alarm CORRUPT'"
             fi
             step_fail no-source "cannot take a snapshot: $CTL_ERROR. Logging in requires a quorum. Earlier backups are unchanged. See docs/troubleshooting.md, 'No leader'"
@@ -38,7 +38,7 @@ source_choose() {
     local i ready followers='' voter=''
     CTL_ERROR='no member is serving'
     # shellcheck disable=SC2046 # one word per ordinal
-    ready=$(etcd_serving $(pod_ordinals "$MOST_REPLICAS"))
+    ready=$(etcd_serving $(pod_ordinals "$MAX_REPLICAS"))
     for i in $ready; do
         if [ -z "$voter" ] && etcd_read_members "$(pod_client_url "$i")"; then voter=$i; fi
         if source_is_follower "$i"; then followers="$followers $i"; fi

@@ -14,7 +14,6 @@
 #
 # Sets: CHILD
 
-VERDICT=${VERDICT:-/dev/termination-log}  # shown by `kubectl describe`
 SNAPSHOT=$WORK_DIR/snapshot.db            # copy.sh replaces it with the downloaded copy
 CHILD=''                                  # PID of the command that step_run_bounded waits for
 FAILURE_HINT="Earlier backups are unchanged. See docs/backups.md, 'When a backup fails'"
@@ -46,7 +45,7 @@ step_report_failure() {
     local cause="$1"
     shift
     log "FAILED ($cause): $*"
-    printf '%s: %s\n' "$cause" "$*" | cut -c 1-1000 >"$VERDICT" || true
+    printf '%s: %s\n' "$cause" "$*" | cut -c 1-1000 >"$TERMINATION_LOG" || true
     results_record_failure "$cause" "$*" || true
 }
 
@@ -60,7 +59,7 @@ step_fail() {
 step_report_exit() {
     local text
     if [ -n "$(facts_get "$1")$(facts_get ended)" ]; then return 0; fi
-    text=$(head -n 1 "$VERDICT") || true
+    text=$(head -n 1 "$TERMINATION_LOG") || true
     facts_set failed "${text:-client: the $(results_step_name) container exited without a message}"
 }
 

@@ -104,7 +104,7 @@ bootstrap_init_cluster_state() {
     request=$(cluster_state_get recover-from)
     if [ -n "$request" ] && [ -z "$(request_snapshot_name "$request")" ]; then data="$data,\"recovery-refused\":\"$request\""; fi
     if cluster_state_compare_and_set "$data" || kube_is_conflict; then return 0; fi
-    log_status "WAITING: cannot record the cluster size in ConfigMap $MARKER_NAME: $KUBE_ERROR"
+    log_status "WAITING: cannot record the cluster size in ConfigMap $CLUSTER_STATE_NAME: $KUBE_ERROR"
     return 1
 }
 

@@ -32,7 +32,7 @@ report_empty() {
         # shellcheck disable=SC2034 # read by start.sh
         AGAIN=yes
     else
-        log_status "WAITING: cannot report to ConfigMap $MARKER_NAME: $KUBE_ERROR"
+        log_status "WAITING: cannot report to ConfigMap $CLUSTER_STATE_NAME: $KUBE_ERROR"
     fi
     return 1
 }
@@ -60,7 +60,7 @@ report_started() {
 # this cluster. Without permission to read PVCs, as under an older version of this program, it prints nothing.
 report_unreported_pvcs() {
     local i names=''
-    for i in $(seq "$(cluster_state_max_members)" $((MOST_REPLICAS - 1))); do
+    for i in $(seq "$(cluster_state_max_members)" $((MAX_REPLICAS - 1))); do
         if [ -z "$(cluster_state_get "member-$i")" ]; then names="$names datadir-$SET_NAME-$i"; fi
     done
     if [ -z "$names" ]; then return 0; fi

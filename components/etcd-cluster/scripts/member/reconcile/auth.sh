@@ -90,7 +90,7 @@ auth_enable() {
         return 1
     fi
     if ! cluster_state_read; then
-        log_status "NOT READY: auth is off, and ConfigMap $MARKER_NAME cannot be read: $KUBE_ERROR"
+        log_status "NOT READY: auth is off, and ConfigMap $CLUSTER_STATE_NAME cannot be read: $KUBE_ERROR"
         return 1
     fi
     if [ -z "$(cluster_state_get root)" ]; then

@@ -26,7 +26,7 @@ publish_bootstrapped() {
     fi
     if [ -e "$DATA_ROOT/formed" ]; then return 0; fi
     if ! round_is_my_turn || kube_is_conflict; then return 1; fi
-    log_status "WAITING: the cluster is bootstrapped, but ConfigMap $MARKER_NAME cannot be written: $KUBE_ERROR"
+    log_status "WAITING: the cluster is bootstrapped, but ConfigMap $CLUSTER_STATE_NAME cannot be written: $KUBE_ERROR"
     return 1
 }
 
@@ -35,7 +35,7 @@ publish_bootstrapped() {
 publish_reconcile() {
     if [ -z "$(cluster_state_get formed)" ]; then
         if [ "$IS_LEADER" = 1 ] && etcd_has_quorum; then
-            log "ConfigMap $MARKER_NAME has lost the record that the cluster exists; rewriting it"
+            log "ConfigMap $CLUSTER_STATE_NAME has lost the record that the cluster exists; rewriting it"
             generation_publish || kube_is_conflict || log "ConfigMap not updated: $KUBE_ERROR"
         fi
         return 0

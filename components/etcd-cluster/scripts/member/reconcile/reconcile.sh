@@ -81,7 +81,7 @@ reconcile_is_voter() {
 reconcile_stuck_learner() {
     if [ "$ROUNDS" -le 20 ] || ! clock_every 5 consider-recovery; then return 0; fi
     reconcile_try_remediation
-    if [ -n "${JOIN_EXISTING:-}" ] || etcd_others_have_quorum "${STS_PODS:-$MOST_REPLICAS}"; then ORPHANED=no; else ORPHANED=yes; fi
+    if [ -n "${JOIN_EXISTING:-}" ] || etcd_others_have_quorum "${STS_PODS:-$MAX_REPLICAS}"; then ORPHANED=no; else ORPHANED=yes; fi
     if [ "$ORPHANED" = yes ]; then reconcile_report_leaderless; fi
 }
 

@@ -105,7 +105,7 @@ fence_is_published() {
 
 # fence_report_generation: sets the status of a member that is fenced for another generation.
 fence_report_generation() {
-    log_status "HELD: ConfigMap $MARKER_NAME says that the cluster was recovered from another member's disk ($(generation_current), cluster $(cluster_state_get formed)), and no recovered member answers. etcd stays stopped to prevent split brain. No data was changed. $POD_NAME rejoins once the recovered cluster serves. If that cluster is lost or never existed, correct the ConfigMap or recover from this ordinal. See docs/disaster-recovery.md, 'Fenced members after a recovery'."
+    log_status "HELD: ConfigMap $CLUSTER_STATE_NAME says that the cluster was recovered from another member's disk ($(generation_current), cluster $(cluster_state_get formed)), and no recovered member answers. etcd stays stopped to prevent split brain. No data was changed. $POD_NAME rejoins once the recovered cluster serves. If that cluster is lost or never existed, correct the ConfigMap or recover from this ordinal. See docs/disaster-recovery.md, 'Fenced members after a recovery'."
 }
 
 # fence_await_rollback: runs after fence_await_generation and waits while the volume is rolled back. Returns when etcd may start,

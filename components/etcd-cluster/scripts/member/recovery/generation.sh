@@ -136,7 +136,7 @@ generation_reconcile() {
         return 1
     fi
     if [ "$IS_LEADER" = 1 ] && { generation_has_all_members || { generation_recently_confirmed && ! generation_matches_request; }; } && etcd_has_quorum; then
-        log "ConfigMap $MARKER_NAME names a recovery generation that does not exist; rewriting it"
+        log "ConfigMap $CLUSTER_STATE_NAME names a recovery generation that does not exist; rewriting it"
         rm -f "$STATE_DIR/mismatch-since"
         generation_publish || kube_is_conflict || log "ConfigMap not updated: $KUBE_ERROR"
         return 1
@@ -144,14 +144,14 @@ generation_reconcile() {
     if generation_matches_request || clock_elapsed "$(clock_first_seen "$STATE_DIR/mismatch-since")" $((VETO_SECONDS / 2)); then
         generation_stop_etcd
     else
-        log_status "NOT READY: ConfigMap $MARKER_NAME says that the cluster was recovered from another member's disk; $POD_NAME is checking with the other members"
+        log_status "NOT READY: ConfigMap $CLUSTER_STATE_NAME says that the cluster was recovered from another member's disk; $POD_NAME is checking with the other members"
     fi
     return 1
 }
 
 # generation_stop_etcd: fences this member. The start logic then decides what happens to its data.
 generation_stop_etcd() {
-    log "ConfigMap $MARKER_NAME names a different recovery generation than the local data; stopping etcd and keeping the data"
+    log "ConfigMap $CLUSTER_STATE_NAME names a different recovery generation than the local data; stopping etcd and keeping the data"
     file_write "$STATE_DIR/fenced" yes
     kill "$ETCD"
 }
