@@ -32,7 +32,7 @@ describe("probes", () => {
 
     it("leave no zombies or files behind, however often they run", async () => {
         const pod = cluster.pod(0);
-        const files = () => fs.readdirSync(pod.path("state")).length;
+        const files = () => fs.readdirSync(pod.path("state"), { recursive: true }).length;
         await pod.ready();
         const before = files();
         for (let i = 0; i < 10; i++) {
@@ -44,7 +44,7 @@ describe("probes", () => {
         // The reconcile loop creates a few files, some only once. A probe that leaked a file would have left ten.
         assert.ok(
             files() < before + 10,
-            `${before} files in the state folder became ${files()}: ${fs.readdirSync(pod.path("state"))}`,
+            `${before} files in the state folder became ${files()}: ${fs.readdirSync(pod.path("state"), { recursive: true })}`,
         );
     });
 

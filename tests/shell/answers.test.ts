@@ -64,8 +64,8 @@ describe("a request", () => {
             const { out } = new Shell(START).run(
                 `${REAL_READ}
                 kube() {
-                    printf '%s' '${error}' >"$STATE_DIR/kube-error.$$"
-                    KUBE_ERROR=$(tail -n 1 "$STATE_DIR/kube-error.$$")
+                    printf '%s' '${error}' >"$SCRATCH_DIR/kube-error.$$"
+                    KUBE_ERROR=$(tail -n 1 "$SCRATCH_DIR/kube-error.$$")
                     printf '${answer}'
                     [ -z "$KUBE_ERROR" ]
                 }
@@ -91,7 +91,7 @@ describe("a request", () => {
         const reads = (answer: string) =>
             new Shell(START).run(
                 `${REAL_READ}
-                kube() { printf '${answer}'; : >"$STATE_DIR/kube-error.$$"; }
+                kube() { printf '${answer}'; : >"$SCRATCH_DIR/kube-error.$$"; }
                 if cluster_state_read_with_statefulset; then echo ${VARIABLES}; else echo "$KUBE_ERROR"; fi`,
             ).out[0];
         const [state, set] = ["version 7\\n", "statefulset uid 3 7 g7 p3 d s\\n"];
@@ -301,12 +301,12 @@ describe("auth", () => {
         const shell = new Shell(START).has("secrets/root-password/password", 'a"b\\c');
         const sets = (status: number) =>
             shell.run(
-                `timeout() { cat "$STATE_DIR/password.json"; echo; echo refused >&2; return ${status}; }
+                `timeout() { cat "$SCRATCH_DIR/password.json"; echo; echo refused >&2; return ${status}; }
                 if auth_set_password add; then echo set; else echo not; fi`,
             ).out;
         assert.deepEqual(sets(0), ['{"name":"root","password":"a\\"b\\\\c"}', "set"]);
         assert.deepEqual(sets(1), ['{"name":"root","password":"a\\"b\\\\c"}', "not"]);
-        assert.equal(shell.file("state/password.json"), undefined);
+        assert.equal(shell.file("state/scratch/password.json"), undefined);
         assert.match(
             shell.file("state/status")!,
             /etcd has not accepted the root password .*\(refused\)\. The limit is 72 bytes/,

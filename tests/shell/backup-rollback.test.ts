@@ -86,7 +86,7 @@ describe("a rollback", () => {
             writes_resume() { alarm=no; }
             writes_stopped() { [ "$alarm" = yes ]; }
             step_run_bounded() { did backup; echo "$*" >"$DATA_ROOT/gate"; safety_backup; }
-            safety_backup() { echo 'backup s.db is verified' >"$STATE_DIR/safety-backup"; }
+            safety_backup() { echo 'backup s.db is verified' >"$SCRATCH_DIR/safety-backup"; }
             kube() {
                 case "$*" in
                     'get job safety'*) read_job "$5" ;;
@@ -171,7 +171,7 @@ describe("a rollback", () => {
         });
     }
 
-    const FAILED_BACKUP = `safety_backup() { echo 'upload: denied' >"$STATE_DIR/safety-backup"; return 1; }`;
+    const FAILED_BACKUP = `safety_backup() { echo 'upload: denied' >"$SCRATCH_DIR/safety-backup"; return 1; }`;
     for (const [what, code, steps, why] of [
         [
             "stopping them fails, perhaps after it took effect",

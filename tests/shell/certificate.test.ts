@@ -38,7 +38,7 @@ describe("the members' certificate", () => {
 
     it("is not diagnosed from a truncated request list, which may lack the latest request", () => {
         const { out } = pod("rollout/rollout")
-            .has("state/certificate", 'Ready False DoesNotExist "being issued"')
+            .has("state/scratch/certificate", 'Ready False DoesNotExist "being issued"')
             .run(`kube() { echo '2026-01-01 tls Denied "no"'; return 1; }; certificate_problem tls`);
         assert.deepEqual(out, ["being issued"]);
     });

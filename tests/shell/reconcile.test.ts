@@ -205,7 +205,7 @@ describe("a reconcile round", () => {
             ids.map((id) => `etcd_network_known_peers{Local="a0",Remote="${id}"} 1`).join("\n");
         const statusOf = (code: string, text: string) => {
             const shell = new Shell(START).has("peers", text);
-            round(`${metrics(0)}\ncp "$STATE_DIR/../peers" "$STATE_DIR/metrics.$$"\n${code}`, shell, 9);
+            round(`${metrics(0)}\ncp "$STATE_DIR/../peers" "$SCRATCH_DIR/metrics.$$"\n${code}`, shell, 9);
             return shell.file("state/status") ?? "";
         };
         const down = statusOf("STS_REPLICAS=1", peers("a1", "a2"));

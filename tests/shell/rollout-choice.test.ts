@@ -204,7 +204,7 @@ describe("stopping a healthy pod", () => {
             STS_REPLICAS=${replicas}
             if restart_evict 1 3>&1; then echo stopped; else echo not; fi`,
         );
-        return { out, body: shell.file("state/eviction") };
+        return { out, body: shell.file("state/scratch/eviction") };
     };
 
     it("evicts exactly the pod that was read, which the disruption budget may refuse", () => {

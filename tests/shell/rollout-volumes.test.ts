@@ -56,7 +56,7 @@ function step(world: World) {
                 'get persistentvolume foreign '*) printf other/datadir-set-0 ;;
                 'get persistentvolume '*claimRef*) printf default/datadir-set-0 ;;
                 'get persistentvolume '*) printf '${policy}' ;;
-                'apply '*) echo "$* $(cat "$STATE_DIR/pvc-metadata")" | sed 's/ -f [^ ]*//' >&3 ;;
+                'apply '*) echo "$* $(cat "$SCRATCH_DIR/pvc-metadata")" | sed 's/ -f [^ ]*//' >&3 ;;
                 *) echo "$*" >&3 ;;
             esac
         }

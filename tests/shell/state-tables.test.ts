@@ -113,6 +113,20 @@ describe("scripts/README.md", () => {
         assertSameNames(filesUnder("In Jobs"), onlyIn(/^(?!member\/).*\//));
     });
 
+    it("has no file in memory that is also used as a scratch file", () => {
+        const state = filesIn("STATE_DIR|ROLLOUT_DIR", ALL_CODE);
+        const scratch = filesIn("SCRATCH_DIR", ALL_CODE);
+        assert.ok(scratch.includes("kube-error.PID"));
+        assert.deepEqual(
+            scratch.filter((name) => state.includes(name)),
+            [],
+        );
+    });
+
+    it("need not list scratch files, because no timer or state helper uses one", () => {
+        assert.doesNotMatch(ALL_CODE, /(\b(clock_\w+|file_write\w*|file_first_line)| -e) "\$SCRATCH_DIR/);
+    });
+
     it("lists the files in a backup's work directory", () => {
         assertSameNames(filesUnder("Files in a backup's work directory"), filesIn("WORK_DIR", ALL_CODE));
     });

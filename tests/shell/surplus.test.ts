@@ -105,8 +105,8 @@ describe("a surplus member", () => {
         const series = (name: string, own: number, other: number) =>
             `etcd_network_${name}_peers{Local="a",Remote="a"} ${own}\\netcd_network_${name}_peers{Local="a",Remote="b"} ${other}\\n`;
         const peers = (active: number) =>
-            `printf '${series("known", 1, 1)}${series("active", 0, active)}' >"$STATE_DIR/metrics.$$"`;
-        assert.equal(pause(': >"$STATE_DIR/metrics.$$"'), "5", "etcd before 3.6 does not list its peers");
+            `printf '${series("known", 1, 1)}${series("active", 0, active)}' >"$SCRATCH_DIR/metrics.$$"`;
+        assert.equal(pause(': >"$SCRATCH_DIR/metrics.$$"'), "5", "etcd before 3.6 does not list its peers");
         assert.deepEqual([pause(peers(0)), pause(`${peers(0)}; IS_LEADER=0`), pause(peers(1))], ["5", "24", "24"]);
         assert.deepEqual([pause("", "911 serves a4"), pause("", "910 serves a4")], ["2", "10"]);
     });

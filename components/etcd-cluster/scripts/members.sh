@@ -47,9 +47,9 @@ row() {
     local name url health=unreachable role=- version=- size=- alarm
     name=$(membership_field 3 "$1")
     url=$(metrics_url_in "$1")
-    if [ -n "$url" ] && etcd_http_get "$url/metrics" >"$STATE_DIR/metrics.$$"; then
-        parse_metrics >"$STATE_DIR/figures.$$"
-        read -r role version size <"$STATE_DIR/figures.$$"
+    if [ -n "$url" ] && etcd_http_get "$url/metrics" >"$SCRATCH_DIR/metrics.$$"; then
+        parse_metrics >"$SCRATCH_DIR/figures.$$"
+        read -r role version size <"$SCRATCH_DIR/figures.$$"
         # A learner does not serve yet, which is normal.
         if [ "$role" = learner ]; then health=learner; else health=unhealthy; fi
         if etcd_http_get "$url/readyz" >/dev/null; then health=healthy; fi
@@ -74,7 +74,7 @@ parse_metrics() {
         END {
             role = leader == 1 ? "leader" : learner == 1 ? "learner" : "follower"
             printf "%s %s %.1fMB\n", role, version == "" ? "-" : version, size / 1000000
-        }' "$STATE_DIR/metrics.$$"
+        }' "$SCRATCH_DIR/metrics.$$"
 }
 
 # print_row NAME ID ROLE VERSION SIZE HEALTH: prints one line of the table.
@@ -91,13 +91,13 @@ main() {
     fi
     find_alarms
     print_row NAME ID ROLE VERSION DB-SIZE HEALTH
-    printf '%s\n' "$LIST" | sort -t , -k 3 >"$STATE_DIR/table.$$"
-    while read -r line; do row "$line"; done <"$STATE_DIR/table.$$"
+    printf '%s\n' "$LIST" | sort -t , -k 3 >"$SCRATCH_DIR/table.$$"
+    while read -r line; do row "$line"; done <"$SCRATCH_DIR/table.$$"
     explain_alarms
     if expiry_has_passed; then
         echo "alarm CERTIFICATE: the certificate has expired, so new connections and member restarts fail. See docs/tls-and-secrets.md, 'Expired certificates'."
     fi
-    rm -f "$STATE_DIR"/*."$$"
+    rm -f "$SCRATCH_DIR"/*."$$"
 }
 
 main "$@"

@@ -1,6 +1,6 @@
 # Mutants that no test can notice. id and line as `npm run test:mutations -- --list` prints them.
 - id: defrag/databases.sh:databases_next_candidate:1:false
-  line: if [ ! -s "$STATE_DIR/candidates" ]; then return 1; fi
+  line: if [ ! -s "$SCRATCH_DIR/candidates" ]; then return 1; fi
   why: the `read` after it fails with 1 on an empty file as well, and nothing reads what it empties once there is no candidate
 - id: job/cause.sh:cause_of_running_pod:2:true
   line: REFUSED*) printf 'foreign final %s' "$output" && return ;;
@@ -36,7 +36,7 @@
   line: if [ -z "$line" ] || [ -z "$i" ] || etcd_http_get "$(pod_metrics_url "$i")/metrics" >/dev/null; then
   why: an empty line has no ordinal, so the next operand says the same
 - id: lib/membership.sh:membership_next_to_leave:1:false
-  line: if [ ! -s "$STATE_DIR/members.$$" ]; then return 1; fi
+  line: if [ ! -s "$SCRATCH_DIR/members.$$" ]; then return 1; fi
   why: without members the read at the end fails as well, and no caller looks at LEAVER after a failure
 - id: member/pre-stop.sh:leave:6:true
   line: if kube_read_statefulset && ! is_surplus; then

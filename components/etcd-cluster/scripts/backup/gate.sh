@@ -35,7 +35,6 @@ LONGEST=${LONGEST:-3600}                  # timeout for the whole backup
 main() {
     local why
     trap 'exit 143' TERM INT
-    mkdir -p "$STATE_DIR"
     await_statefulset
     why=$(backup_reason)
     if [ -z "$why" ]; then
@@ -66,8 +65,8 @@ await_statefulset() {
 
 # read_image: sets IMAGE to the etcd image in the live pod template.
 read_image() {
-    kube get statefulset "$SET_NAME" -o 'jsonpath={.spec.template.spec.containers[?(@.name=="etcd")].image}' >"$STATE_DIR/answer" || return 1
-    IMAGE=$(cat "$STATE_DIR/answer")
+    kube get statefulset "$SET_NAME" -o 'jsonpath={.spec.template.spec.containers[?(@.name=="etcd")].image}' >"$SCRATCH_DIR/answer" || return 1
+    IMAGE=$(cat "$SCRATCH_DIR/answer")
 }
 
 # backup_reason: prints why this change needs a backup, or nothing.
@@ -105,9 +104,9 @@ clear_results() {
 
 # read_job: sets BACKUP_UID, JOB_FAILED (the number of failed pods), JOB_DONE and JOB_SUSPENDED (yes or no).
 read_job() {
-    kube get job "$BACKUP_JOB" -o 'jsonpath={.metadata.uid} f{.status.failed} c{.status.succeeded} s{.spec.suspend}' >"$STATE_DIR/answer" || return 1
+    kube get job "$BACKUP_JOB" -o 'jsonpath={.metadata.uid} f{.status.failed} c{.status.succeeded} s{.spec.suspend}' >"$SCRATCH_DIR/answer" || return 1
     # shellcheck disable=SC2046 # four words by construction
-    set -- $(cat "$STATE_DIR/answer")
+    set -- $(cat "$SCRATCH_DIR/answer")
     BACKUP_UID=$1 JOB_FAILED=${2#f} JOB_DONE=no JOB_SUSPENDED=no
     if [ "$4" = strue ]; then JOB_SUSPENDED=yes; fi
     JOB_FAILED=${JOB_FAILED:-0}
@@ -128,11 +127,11 @@ result() {
 # are_enough_ready: prints yes if a majority of the members is Ready, so that only the backup pod fails to reach them, or if the
 # API server does not answer. Otherwise prints no.
 are_enough_ready() {
-    if ! kube get statefulset "$SET_NAME" -o 'jsonpath={.status.readyReplicas}' >"$STATE_DIR/answer"; then
+    if ! kube get statefulset "$SET_NAME" -o 'jsonpath={.status.readyReplicas}' >"$SCRATCH_DIR/answer"; then
         echo yes
         return
     fi
-    if [ "$(($(cat "$STATE_DIR/answer") + 0))" -gt $((STS_REPLICAS / 2)) ]; then echo yes; else echo no; fi
+    if [ "$(($(cat "$SCRATCH_DIR/answer") + 0))" -gt $((STS_REPLICAS / 2)) ]; then echo yes; else echo no; fi
 }
 
 # follow: waits until the backup succeeds or fails.

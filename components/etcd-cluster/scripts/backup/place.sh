@@ -33,7 +33,7 @@ CONFIRMATION=${CONFIRMATION:-}            # confirmRollback: BACKUP_NAME@CLUSTER
 WAIT_SECONDS=${WAIT_SECONDS:-600}         # seconds to wait for the API server, fetch.sh or the member
 OUTCOME_SECONDS=${OUTCOME_SECONDS:-300}   # timeout for the recovery; the rollout then keeps waiting
 CLIENT_SECONDS=${CLIENT_SECONDS:-1800}    # timeout for fetch.sh and prepare.sh
-STATE_DIR=$STATE_DIR/place                # the containers have separate PID namespaces, so $$ is not unique
+env_use_state_dir "$STATE_DIR/place"      # the containers have separate PID namespaces, so $$ is not unique
 
 UNTOUCHED='Nothing was changed'
 ROLLBACK_BEGUN='The rollback has begun, and the safety backup has the previous data'
@@ -243,8 +243,8 @@ has_arrived() {
 
 # has_same_size: whether the copy is as large as SNAPSHOT; fails with KUBE_ERROR.
 has_same_size() {
-    target_exec /dev/null stat -c %s "$FILE.part" >"$STATE_DIR/there" || return 1
-    if [ "$(cat "$STATE_DIR/there")" = "$(stat -c %s "$SNAPSHOT")" ]; then return 0; fi
+    target_exec /dev/null stat -c %s "$FILE.part" >"$SCRATCH_DIR/there" || return 1
+    if [ "$(cat "$SCRATCH_DIR/there")" = "$(stat -c %s "$SNAPSHOT")" ]; then return 0; fi
     KUBE_ERROR='the copy has the wrong size'
     return 1
 }
@@ -254,8 +254,8 @@ has_same_size() {
 has_same_hash() {
     local known
     known=$(facts_get sha256)
-    target_exec /dev/null sha256sum "$FILE.part" >"$STATE_DIR/there" || return 1
-    if [ "$(cut -c 1-64 "$STATE_DIR/there")" = "${known:-$(sha256sum "$SNAPSHOT" | cut -c 1-64)}" ]; then return 0; fi
+    target_exec /dev/null sha256sum "$FILE.part" >"$SCRATCH_DIR/there" || return 1
+    if [ "$(cut -c 1-64 "$SCRATCH_DIR/there")" = "${known:-$(sha256sum "$SNAPSHOT" | cut -c 1-64)}" ]; then return 0; fi
     KUBE_ERROR='the copy has the wrong checksum'
     return 1
 }

@@ -20,7 +20,7 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/backup/lib/step.sh"
 . "$SCRIPTS_DIR/backup/lib/scratch.sh"
 
-STATE_DIR=$STATE_DIR/prepare              # the containers have separate PID namespaces, so $$ is not unique
+env_use_state_dir "$STATE_DIR/prepare"    # the containers have separate PID namespaces, so $$ is not unique
 SAVE_SECONDS=${SAVE_SECONDS:-900}         # timeout for the new snapshot
 
 # main: waits for fetch.sh, then tests and corrects the snapshot.
@@ -57,8 +57,8 @@ await_fact() {
 # meanwhile. Nothing continues or is reported before that has passed, because a wrong hash explains every other failure.
 start_etcd() {
     local started=yes
-    repeated k >"$STATE_DIR/token-key"
-    scratch_start --quota-backend-bytes=-1 --auth-token="jwt,sign-method=HS256,priv-key=$STATE_DIR/token-key" || started=no
+    repeated k >"$SCRATCH_DIR/token-key"
+    scratch_start --quota-backend-bytes=-1 --auth-token="jwt,sign-method=HS256,priv-key=$SCRATCH_DIR/token-key" || started=no
     await_fact fetched
     if [ "$started" = no ]; then step_fail restore "$SCRATCH_ERROR. Choose another backup"; fi
 }
@@ -93,19 +93,19 @@ base64url() {
 # reset_password: gives root this stack's password. etcdctl would truncate it at a space, so it is posted to the JSON gateway.
 reset_password() {
     log "the backup has another root password; replacing it with this stack's"
-    text_root_login_json name >"$STATE_DIR/password.json"
-    if ! timeout 60 wget -q -O /dev/null --header="Authorization: $(root_token)" --post-file="$STATE_DIR/password.json" \
-        "$RESTORED_URL/v3/auth/user/changepw" 2>"$STATE_DIR/ctl-error.$$"; then
+    text_root_login_json name >"$SCRATCH_DIR/password.json"
+    if ! timeout 60 wget -q -O /dev/null --header="Authorization: $(root_token)" --post-file="$SCRATCH_DIR/password.json" \
+        "$RESTORED_URL/v3/auth/user/changepw" 2>"$SCRATCH_DIR/ctl-error.$$"; then
         step_fail login "cannot replace the root password in the backup: $(etcd_ctl_error). The password must have at most 72 bytes"
     fi
-    rm "$STATE_DIR/password.json"
+    rm "$SCRATCH_DIR/password.json"
     if ! scratch_await_login; then step_fail login "the backup still rejects this stack's root password: ${SCRATCH_ERROR:-$CTL_ERROR}"; fi
 }
 
 # delete_unused_root: succeeds if the backup has auth off and a root user, which would block the members. They create root again
 # when they enable auth, and still check for other unknown users. With auth on, etcd refuses this anonymous request.
 delete_unused_root() {
-    if step_run_bounded 15 etcdctl --endpoints="$RESTORED_URL" --dial-timeout=5s --command-timeout=10s user delete root >/dev/null 2>"$STATE_DIR/ctl-error.$$"; then
+    if step_run_bounded 15 etcdctl --endpoints="$RESTORED_URL" --dial-timeout=5s --command-timeout=10s user delete root >/dev/null 2>"$SCRATCH_DIR/ctl-error.$$"; then
         log "the backup has auth off and a root user; the members will create root again with this stack's password"
         return 0
     fi
@@ -117,8 +117,8 @@ delete_unused_root() {
 
 # disarm_alarms: succeeds if there was an alarm, as in the safety backup of a rollback. The restored cluster would refuse writes.
 disarm_alarms() {
-    query_etcd 10 "$RESTORED_URL" alarm disarm >"$STATE_DIR/answer.$$" || step_fail restore "cannot disarm the alarms in the backup: $CTL_ERROR"
-    grep -q alarm "$STATE_DIR/answer.$$"
+    query_etcd 10 "$RESTORED_URL" alarm disarm >"$SCRATCH_DIR/answer.$$" || step_fail restore "cannot disarm the alarms in the backup: $CTL_ERROR"
+    grep -q alarm "$SCRATCH_DIR/answer.$$"
 }
 
 # save_snapshot: replaces SNAPSHOT with the temporary etcd's data, to which the manifest's hash does not apply.

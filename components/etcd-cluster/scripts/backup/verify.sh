@@ -45,7 +45,7 @@ await_login() {
 
 # require_auth: checks that an anonymous read is rejected. With auth disabled, the login would succeed with any password.
 require_auth() {
-    if step_run_bounded 15 etcdctl --endpoints="$RESTORED_URL" --dial-timeout=5s --command-timeout=10s get --limit=1 --keys-only / >/dev/null 2>"$STATE_DIR/ctl-error.$$"; then
+    if step_run_bounded 15 etcdctl --endpoints="$RESTORED_URL" --dial-timeout=5s --command-timeout=10s get --limit=1 --keys-only / >/dev/null 2>"$SCRATCH_DIR/ctl-error.$$"; then
         step_fail auth-off "auth is disabled in the snapshot, so a cluster restored from it would be unprotected. If that is intended, set auth to false. $NO_BACKUP"
     fi
     case $(etcd_ctl_error) in

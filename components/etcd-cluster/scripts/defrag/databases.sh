@@ -23,11 +23,11 @@ databases_read() {
         VOTER=$(pod_client_url "$i")
     done
     if [ -z "$VOTER" ]; then return 1; fi
-    if ! etcd_read_members "$VOTER" || ! etcd_ctl "$VOTER" alarm list >"$STATE_DIR/answer.$$"; then
+    if ! etcd_read_members "$VOTER" || ! etcd_ctl "$VOTER" alarm list >"$SCRATCH_DIR/answer.$$"; then
         WHY="cannot read members and alarms from $VOTER: $CTL_ERROR"
         return 1
     fi
-    ALARMS=$(cat "$STATE_DIR/answer.$$")
+    ALARMS=$(cat "$SCRATCH_DIR/answer.$$")
     if ! kube_read_statefulset; then
         WHY="cannot read the StatefulSet: $KUBE_ERROR"
         return 1
@@ -46,7 +46,7 @@ databases_parse_metrics() {
         $1 == "etcd_server_proposals_applied_total" { applied = $2 }
         /^grpc_server_started_total[{].*grpc_method="Snapshot"/ { sending += $2 }
         /^grpc_server_handled_total[{].*grpc_method="Snapshot"/ { sending -= $2 }
-        END { printf "%s %s %.0f %.0f %.0f %.0f %.0f\n", ordinal, role, total, used, quota, applied, sending }' "$STATE_DIR/metrics.$$"
+        END { printf "%s %s %.0f %.0f %.0f %.0f %.0f\n", ordinal, role, total, used, quota, applied, sending }' "$SCRATCH_DIR/metrics.$$"
 }
 
 # databases_has_alarm NAME: whether any member has raised this alarm.
@@ -69,9 +69,9 @@ databases_problem() {
         echo "members are joining or leaving: $voters voters, $STS_REPLICAS desired"
     elif [ "$(wc -l <"$STATE_DIR/databases")" -ne "$voters" ]; then
         echo "a member is not serving"
-    elif ! kube get job "$SET_NAME-rollout" --ignore-not-found -o 'jsonpath={.status.active}' >"$STATE_DIR/answer.$$"; then
+    elif ! kube get job "$SET_NAME-rollout" --ignore-not-found -o 'jsonpath={.status.active}' >"$SCRATCH_DIR/answer.$$"; then
         echo "cannot check for a running rollout: $KUBE_ERROR"
-    elif [ "$(cat "$STATE_DIR/answer.$$")" = 1 ]; then
+    elif [ "$(cat "$SCRATCH_DIR/answer.$$")" = 1 ]; then
         echo 'members are being restarted'
     else
         awk -v set="$SET_NAME" -v most="$MAX_LAG" '
@@ -99,9 +99,9 @@ databases_next_candidate() {
             reserved = 536870912
             if (reserved > volume / 2) reserved = volume / 2
             if ((worth || index(full, " " $1 " ")) && (volume == 0 || $3 + $4 + reserved <= volume)) print $1, $2, $3, $4
-        }' "$STATE_DIR/databases" | sort -k 2,2 -k 1,1rn >"$STATE_DIR/candidates"
-    if [ ! -s "$STATE_DIR/candidates" ]; then return 1; fi
-    read -r CANDIDATE ROLE TOTAL USED <"$STATE_DIR/candidates"
+        }' "$STATE_DIR/databases" | sort -k 2,2 -k 1,1rn >"$SCRATCH_DIR/candidates"
+    if [ ! -s "$SCRATCH_DIR/candidates" ]; then return 1; fi
+    read -r CANDIDATE ROLE TOTAL USED <"$SCRATCH_DIR/candidates"
 }
 
 # databases_nearly_full: prints the lines of databases at 90% of their quota or more.
@@ -121,6 +121,6 @@ databases_without_free_space() {
 
 # databases_read_revision: sets REVISION to the current etcd revision.
 databases_read_revision() {
-    query_etcd 10 "$VOTER" endpoint status -w json >"$STATE_DIR/answer.$$" || return 1
-    REVISION=$(text_json_number "$STATE_DIR/answer.$$" revision)
+    query_etcd 10 "$VOTER" endpoint status -w json >"$SCRATCH_DIR/answer.$$" || return 1
+    REVISION=$(text_json_number "$SCRATCH_DIR/answer.$$" revision)
 }

@@ -33,7 +33,6 @@ COMPACTION=${COMPACTION:-}                # `off` if the user manages compaction
 # main: defragments until no database qualifies.
 main() {
     trap 'exit 143' TERM INT
-    mkdir -p "$STATE_DIR"
     TRANSFERS=0 SINCE='' DONE='' FULL=''
     if ! databases_read; then
         finish "nothing was defragmented: $WHY. The next run will check again"

@@ -22,11 +22,11 @@ cause_refresh() {
     observe_events
     # shellcheck disable=SC2086 # one word per ordinal
     observe_conditions $unhealthy
-    for i in $unhealthy; do cause_of_pod "$i"; done >"$STATE_DIR/causes-new"
-    if [ "$(grep -c 'WAITING to join: no voter' "$STATE_DIR/causes-new")" = "$STS_REPLICAS" ] && [ -z "$(request_pending)" ]; then
-        echo "- data final the cluster is down: no pod has data, no other member answers, and no restore is requested. See docs/troubleshooting.md, 'No leader'" >>"$STATE_DIR/causes-new"
+    for i in $unhealthy; do cause_of_pod "$i"; done >"$SCRATCH_DIR/causes-new"
+    if [ "$(grep -c 'WAITING to join: no voter' "$SCRATCH_DIR/causes-new")" = "$STS_REPLICAS" ] && [ -z "$(request_pending)" ]; then
+        echo "- data final the cluster is down: no pod has data, no other member answers, and no restore is requested. See docs/troubleshooting.md, 'No leader'" >>"$SCRATCH_DIR/causes-new"
     fi
-    mv -f "$STATE_DIR/causes-new" "$STATE_DIR/causes"
+    mv -f "$SCRATCH_DIR/causes-new" "$STATE_DIR/causes"
 }
 
 # cause_of_pod ORDINAL: prints the pod's line for the causes file, or nothing.

@@ -54,7 +54,7 @@ event_emit() {
     at=$(date -u +%Y-%m-%dT%H:%M:%SZ)
     if [ -e "$STATE_DIR/emitted-$2" ]; then read -r first count text <"$STATE_DIR/emitted-$2"; fi
     if ! text_is_number "$count"; then first=$at count=0; fi
-    event_json "$1" "$2" "$(text_json_escape "$3")" "$first" "$at" $((count + 1)) >"$STATE_DIR/event"
+    event_json "$1" "$2" "$(text_json_escape "$3")" "$first" "$at" $((count + 1)) >"$SCRATCH_DIR/event"
     if event_write "$2" "$count"; then
         file_write "$STATE_DIR/emitted-$2" "$first $((count + 1)) $3"
     elif ! grep -Fqs "$KUBE_ERROR" "$STATE_DIR/event-error"; then
@@ -67,10 +67,10 @@ event_emit() {
 # event_write REASON COUNT: creates or replaces the event. Whatever COUNT earlier writes suggest, it may exist or have expired.
 event_write() {
     local all="/api/v1/namespaces/$POD_NAMESPACE/events"
-    if [ "$2" -gt 0 ] && kube replace --raw "$all/$(event_name "$1")" -f "$STATE_DIR/event" >/dev/null; then return 0; fi
-    if kube create --raw "$all" -f "$STATE_DIR/event" >/dev/null; then return 0; fi
+    if [ "$2" -gt 0 ] && kube replace --raw "$all/$(event_name "$1")" -f "$SCRATCH_DIR/event" >/dev/null; then return 0; fi
+    if kube create --raw "$all" -f "$SCRATCH_DIR/event" >/dev/null; then return 0; fi
     case $KUBE_ERROR in
-        *'(AlreadyExists)'* | *'already exists'*) kube replace --raw "$all/$(event_name "$1")" -f "$STATE_DIR/event" >/dev/null ;;
+        *'(AlreadyExists)'* | *'already exists'*) kube replace --raw "$all/$(event_name "$1")" -f "$SCRATCH_DIR/event" >/dev/null ;;
         *) return 1 ;;
     esac
 }
@@ -103,7 +103,7 @@ event_emit_result() {
         printf '"involvedObject":{"apiVersion":"apps/v1","kind":"StatefulSet","namespace":"%s","name":"%s","uid":"%s"},' "$POD_NAMESPACE" "$SET_NAME" "$STS_UID"
         printf '"type":"%s","reason":"%s","message":"%s","source":{"component":"etcd-cluster"},' "$1" "$2" "$(text_json_escape "$3 (Job $JOB_NAME)")"
         printf '"firstTimestamp":"%s","lastTimestamp":"%s","count":1}\n' "$at" "$at"
-    } >"$STATE_DIR/event"
-    if kube create --raw "$all" -f "$STATE_DIR/event" >/dev/null; then return 0; fi
-    if ! kube replace --raw "$all/$name" -f "$STATE_DIR/event" >/dev/null; then log "cannot write event: $KUBE_ERROR"; fi
+    } >"$SCRATCH_DIR/event"
+    if kube create --raw "$all" -f "$SCRATCH_DIR/event" >/dev/null; then return 0; fi
+    if ! kube replace --raw "$all/$name" -f "$SCRATCH_DIR/event" >/dev/null; then log "cannot write event: $KUBE_ERROR"; fi
 }

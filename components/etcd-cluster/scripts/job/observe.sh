@@ -17,8 +17,8 @@ observe_events() {
     local template
     # shellcheck disable=SC2016 # the $ signs belong to the template
     template='{{range .items}}{{$o := .involvedObject}}{{.metadata.resourceVersion}} {{$o.kind}} {{$o.name}} {{or $o.uid "-"}} {{or .reason "-"}} {{printf "%q" .message}}{{"\n"}}{{end}}'
-    if kube get events --field-selector=type=Warning -o "go-template=$template" >"$STATE_DIR/events-unsorted"; then
-        sort -n "$STATE_DIR/events-unsorted" >"$STATE_DIR/events"
+    if kube get events --field-selector=type=Warning -o "go-template=$template" >"$SCRATCH_DIR/events-unsorted"; then
+        sort -n "$SCRATCH_DIR/events-unsorted" >"$STATE_DIR/events"
         if [ ! -e "$STATE_DIR/events-before" ]; then
             file_write "$STATE_DIR/events-before" "$(tail -n 1 "$STATE_DIR/events" | cut -d ' ' -f 1)"
         fi

@@ -16,8 +16,8 @@ pods_read() {
         return 1
     fi
     # A command substitution would lose KUBE_ERROR in its subshell.
-    kube get statefulset "$SET_NAME" -o 'jsonpath={.status.updateRevision}' >"$STATE_DIR/revision" || return 1
-    REVISION=$(cat "$STATE_DIR/revision")
+    kube get statefulset "$SET_NAME" -o 'jsonpath={.status.updateRevision}' >"$SCRATCH_DIR/revision" || return 1
+    REVISION=$(cat "$SCRATCH_DIR/revision")
     # Without names kubectl would list all pods, which the Role does not allow.
     if [ "$STS_REPLICAS" -eq 0 ]; then
         : >"$STATE_DIR/pods"
@@ -29,8 +29,8 @@ pods_read() {
     columns="$columns,READY:.status.conditions[?(@.type==\"Ready\")].status,GOING:.metadata.deletionTimestamp"
     columns="$columns,RUNS:.status.containerStatuses[?(@.name==\"etcd\")].state.running.startedAt"
     # shellcheck disable=SC2086 # one word per pod
-    kube get pods $names --ignore-not-found --no-headers -o "custom-columns=$columns" >"$STATE_DIR/rows" || return 1
-    awk '{ sub(/^.*-/, "", $1); print $1, $2, $3, ($5 == "<none>" ? $4 : "Going"), ($6 == "<none>" ? "no" : "yes") }' "$STATE_DIR/rows" >"$STATE_DIR/pods"
+    kube get pods $names --ignore-not-found --no-headers -o "custom-columns=$columns" >"$SCRATCH_DIR/rows" || return 1
+    awk '{ sub(/^.*-/, "", $1); print $1, $2, $3, ($5 == "<none>" ? $4 : "Going"), ($6 == "<none>" ? "no" : "yes") }' "$SCRATCH_DIR/rows" >"$STATE_DIR/pods"
     pods_merge_equal_revisions
 }
 
@@ -57,13 +57,13 @@ pods_read_template() {
         template=$template'{{if not (eq $k "kubectl.kubernetes.io/restartedAt" "reloader.stakater.com/last-reloaded-from" "etcd-cluster/stamped-generation")}}'
         template=$template'{{printf "%q%q" $k $v}}{{end}}{{end}}{{end}}'
     }
-    if ! kube get controllerrevision "$revision" --ignore-not-found -o "go-template=$template" >"$STATE_DIR/answer"; then
+    if ! kube get controllerrevision "$revision" --ignore-not-found -o "go-template=$template" >"$SCRATCH_DIR/answer"; then
         case $KUBE_ERROR in
             *'(Forbidden)'*) ;;
             *) return 1 ;;
         esac
     fi
-    sed 's/, map[^{]*{}{"name":"STAKATER_[^}]*}//g' "$STATE_DIR/answer" >"$STATE_DIR/template-$revision"
+    sed 's/, map[^{]*{}{"name":"STAKATER_[^}]*}//g' "$SCRATCH_DIR/answer" >"$STATE_DIR/template-$revision"
 }
 
 # pods_field ORDINAL N: prints field N of the pod's line, or nothing if the pod does not exist.

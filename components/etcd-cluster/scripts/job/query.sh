@@ -10,7 +10,7 @@ query_etcd() {
     shift 2
     ETCDCTL_USER=root ETCDCTL_PASSWORD=$(cat "$PASSWORD_FILE") \
         timeout -k 5 $((limit + 5)) etcdctl --endpoints="$endpoint" --dial-timeout=5s --command-timeout="${limit}s" "$@" \
-        2>"$STATE_DIR/ctl-error.$$" &
+        2>"$SCRATCH_DIR/ctl-error.$$" &
     wait $! || code=$?
     case $code in
         0) return 0 ;;

@@ -66,7 +66,7 @@ cluster_state_fetch() {
     fi
     if [ -z "$(cluster_state_get version)" ]; then
         # Without any permissions kubectl reports both objects, and the request comes last.
-        KUBE_ERROR=$(grep -m 1 -F "\"$CLUSTER_STATE_NAME\"" "$STATE_DIR/kube-error.$$" | cut -c 1-300)
+        KUBE_ERROR=$(grep -m 1 -F "\"$CLUSTER_STATE_NAME\"" "$SCRATCH_DIR/kube-error.$$" | cut -c 1-300)
         KUBE_ERROR=${KUBE_ERROR:-"Error from server (NotFound): configmaps \"$CLUSTER_STATE_NAME\" not found"}
         return 1
     fi

@@ -3,7 +3,7 @@
 # Paths, ports and the identity of this pod. All configuration comes from the environment: the pod template sets the variables in
 # the first block, and the others have defaults.
 #
-# Sets: no globals
+# Sets: SCRATCH_DIR STATE_DIR
 set -eu
 
 : "${POD_NAME:?}" "${POD_NAMESPACE:?}" "${SET_NAME:?}" "${SERVICE_NAME:?}" "${CLUSTER_DOMAIN:?}"
@@ -14,7 +14,6 @@ export PLATFORM_NO_PROXY="${PLATFORM_NO_PROXY-${NO_PROXY:-${no_proxy:-}}}" NO_PR
 unset http_proxy
 PATH=${PATH#/scripts/bin:}                # users find etcdctl.sh there under the name etcdctl
 DATA_ROOT=${DATA_ROOT:-/var/run/etcd}     # the persistent volume
-STATE_DIR=${STATE_DIR:-/state}            # in memory, lives as long as the pod
 SECRETS_DIR=${SECRETS_DIR:-/secrets}
 TERMINATION_LOG=${TERMINATION_LOG:-/dev/termination-log}  # shown by `kubectl describe` and Pulumi, and read by the rollout
 UPTIME=${UPTIME:-/proc/uptime}
@@ -30,6 +29,13 @@ PEER_PORT=2380
 METRICS_PORT=2381
 ROLLBACK_ALARM='memberID:1 alarm:NOSPACE' # stops client writes during a rollback; no member has this ID
 
+# env_use_state_dir PATH: keeps state there, and files that no later decision reads in SCRATCH_DIR. Probes must not fork for this.
+env_use_state_dir() {
+    STATE_DIR=$1 SCRATCH_DIR=$1/scratch
+    if [ ! -d "$SCRATCH_DIR" ]; then mkdir -p "$SCRATCH_DIR"; fi
+}
+
+env_use_state_dir "${STATE_DIR:-/state}"  # in memory, lives as long as the pod
 DATA_DIR=$DATA_ROOT/default.etcd
 PASSWORD_FILE=$SECRETS_DIR/root-password/$PASSWORD_KEY
 ORDINAL=${POD_NAME##*-}

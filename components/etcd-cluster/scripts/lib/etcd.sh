@@ -23,7 +23,7 @@ etcd_ctl_with_password() {
     shift 2
     ETCDCTL_USER=root ETCDCTL_PASSWORD=$(cat "$file") \
         timeout 9 etcdctl --endpoints="$endpoint" --dial-timeout=2s --command-timeout=5s "$@" \
-        2>"$STATE_DIR/ctl-error.$$" || code=$?
+        2>"$SCRATCH_DIR/ctl-error.$$" || code=$?
     case $code in
         0) return 0 ;;
         124 | 143) CTL_ERROR='no answer from etcd within 9 s' ;;
@@ -35,7 +35,7 @@ etcd_ctl_with_password() {
 # etcd_ctl_error: prints etcdctl's last error line, skipping the JSON log of its client library.
 etcd_ctl_error() {
     local text
-    text=$(grep -v '^{' "$STATE_DIR/ctl-error.$$" | tail -n 1 | cut -c 1-300)
+    text=$(grep -v '^{' "$SCRATCH_DIR/ctl-error.$$" | tail -n 1 | cut -c 1-300)
     printf '%s' "${text:-no answer from etcd in time}"
 }
 
@@ -45,9 +45,9 @@ etcd_read_members() {
     case ${SERVER_VERSION:=$(etcd --version | awk '/^etcd Version:/ { print $3 }')}${JOIN_EXISTING:+ foreign} in
         3.4.* | *foreign) etcd_ctl "$1" get --limit=1 --keys-only / >/dev/null || return 1 ;;
     esac
-    etcd_ctl "$1" member list -w fields >"$STATE_DIR/list.$$" || return 1
-    CLUSTER=$(text_hex "$(awk '$1 == "\"ClusterID\"" { print $3; exit }' "$STATE_DIR/list.$$")")
-    LIST=$(etcd_parse_members <"$STATE_DIR/list.$$" | etcd_ids_to_hex)
+    etcd_ctl "$1" member list -w fields >"$SCRATCH_DIR/list.$$" || return 1
+    CLUSTER=$(text_hex "$(awk '$1 == "\"ClusterID\"" { print $3; exit }' "$SCRATCH_DIR/list.$$")")
+    LIST=$(etcd_parse_members <"$SCRATCH_DIR/list.$$" | etcd_ids_to_hex)
 }
 
 # etcd_ids_to_hex: converts the decimal IDs in a member list to hex, as etcd prints them.
@@ -134,7 +134,7 @@ etcd_ask_others() {
 # etcd_read_metrics [URL]: sets HAS_LEADER, IS_LEADER, IS_LEARNER (0 or 1) and SERVER_ID (hex) from the metrics at URL, by default
 # the local ones. Needs no login.
 etcd_read_metrics() {
-    etcd_http_get "${1:-$LOCAL_METRICS_URL}/metrics" >"$STATE_DIR/metrics.$$" || return 1
+    etcd_http_get "${1:-$LOCAL_METRICS_URL}/metrics" >"$SCRATCH_DIR/metrics.$$" || return 1
     # shellcheck disable=SC2046 # four words by construction
     set -- $(awk '
         !/^etcd_server_i?[dhs]/ { next }
@@ -142,7 +142,7 @@ etcd_read_metrics() {
         $1 == "etcd_server_is_leader" { is = $2 }
         $1 == "etcd_server_is_learner" { learner = $2 }
         /^etcd_server_id[{]/ { split($0, part, "\""); id = part[2] }
-        END { print has + 0, is + 0, learner + 0, id }' "$STATE_DIR/metrics.$$")
+        END { print has + 0, is + 0, learner + 0, id }' "$SCRATCH_DIR/metrics.$$")
     if [ $# -ne 4 ]; then return 1; fi
     HAS_LEADER=$1 IS_LEADER=$2 IS_LEARNER=$3 SERVER_ID=$4
 }

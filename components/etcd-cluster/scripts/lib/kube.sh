@@ -14,11 +14,11 @@ KUBE_ERROR=''                             # why the last call failed
 # needs any, and it would take a third of the CPU time.
 kube() {
     local code=0
-    GOGC=off GOMEMLIMIT=64MiB timeout 5 kubectl --namespace="$POD_NAMESPACE" "$@" 2>"$STATE_DIR/kube-error.$$" || code=$?
+    GOGC=off GOMEMLIMIT=64MiB timeout 5 kubectl --namespace="$POD_NAMESPACE" "$@" 2>"$SCRATCH_DIR/kube-error.$$" || code=$?
     case $code in
         0) return 0 ;;
         124 | 143) KUBE_ERROR='no answer from the API server within 5 s' ;;
-        *) KUBE_ERROR=$(tail -n 1 "$STATE_DIR/kube-error.$$" | cut -c 1-300) ;;
+        *) KUBE_ERROR=$(tail -n 1 "$SCRATCH_DIR/kube-error.$$" | cut -c 1-300) ;;
     esac
     return 1
 }
@@ -29,9 +29,9 @@ kube_read_statefulset() {
     local fields
     fields='{.metadata.uid} {.spec.replicas} {.metadata.generation} g{.status.observedGeneration} p{.status.replicas} d{.metadata.deletionTimestamp}'
     fields="$fields s{.metadata.annotations.$STORAGE_SIZE}"
-    kube get statefulset "$SET_NAME" -o "jsonpath=$fields" >"$STATE_DIR/statefulset.$$" || return 1
+    kube get statefulset "$SET_NAME" -o "jsonpath=$fields" >"$SCRATCH_DIR/statefulset.$$" || return 1
     # shellcheck disable=SC2046 # the answer is seven words by construction
-    kube_parse_statefulset $(cat "$STATE_DIR/statefulset.$$")
+    kube_parse_statefulset $(cat "$SCRATCH_DIR/statefulset.$$")
 }
 
 # kube_parse_statefulset WORDS...: sets those globals from a response.

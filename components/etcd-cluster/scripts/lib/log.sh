@@ -13,8 +13,8 @@ log() {
 log_status() {
     file_first_line "$STATE_DIR/status"
     if [ "$*" != "$LINE" ]; then
-        printf '%s\n' "$*" >"$STATE_DIR/status.$$"
-        mv -f "$STATE_DIR/status.$$" "$STATE_DIR/status"
+        printf '%s\n' "$*" >"$SCRATCH_DIR/status.$$"
+        mv -f "$SCRATCH_DIR/status.$$" "$STATE_DIR/status"
         log "$*"
     fi
 }

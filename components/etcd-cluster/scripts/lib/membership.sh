@@ -66,9 +66,9 @@ membership_initial_cluster() {
 membership_quorum_survives() {
     local serving
     if membership_is_learner "$(membership_by_id "$1")"; then return 0; fi
-    membership_voters_without "$1" >"$STATE_DIR/voters.$$"
-    serving=$(text_filter_parallel membership_voter_serves <"$STATE_DIR/voters.$$" | wc -l)
-    [ "$serving" -gt $(($(wc -l <"$STATE_DIR/voters.$$") / 2)) ]
+    membership_voters_without "$1" >"$SCRATCH_DIR/voters.$$"
+    serving=$(text_filter_parallel membership_voter_serves <"$SCRATCH_DIR/voters.$$" | wc -l)
+    [ "$serving" -gt $(($(wc -l <"$SCRATCH_DIR/voters.$$") / 2)) ]
 }
 
 # membership_voters_without ID: prints the lines of LIST for all other voters.
@@ -90,15 +90,15 @@ membership_voter_serves() {
 # there is none.
 membership_next_to_leave() {
     local i id
-    membership_own_members | awk -v count="$1" '$1 >= count' >"$STATE_DIR/members.$$"
-    if [ ! -s "$STATE_DIR/members.$$" ]; then return 1; fi
+    membership_own_members | awk -v count="$1" '$1 >= count' >"$SCRATCH_DIR/members.$$"
+    if [ ! -s "$SCRATCH_DIR/members.$$" ]; then return 1; fi
     {
         while read -r i id; do
             if membership_voter_serves "$(membership_by_id "$id")"; then echo "serves $i $id"; else echo "silent $i $id"; fi &
         done
         wait
-    } <"$STATE_DIR/members.$$" | sort -k 1,1r -k 2,2rn >"$STATE_DIR/leavers.$$"
-    read -r LEAVER_STATE LEAVER LEAVER_ID <"$STATE_DIR/leavers.$$"
+    } <"$SCRATCH_DIR/members.$$" | sort -k 1,1r -k 2,2rn >"$SCRATCH_DIR/leavers.$$"
+    read -r LEAVER_STATE LEAVER LEAVER_ID <"$SCRATCH_DIR/leavers.$$"
 }
 
 # membership_remove ENDPOINT ID: the only function that removes a member. It refuses if the quorum would be lost; etcd's

@@ -16,25 +16,25 @@ pvc_expand() {
         EXPANSION_STATUS="cannot read the PVC sizes: $KUBE_ERROR"
         return 1
     fi
-    pvc_smaller_than 2 "$STS_SIZE" <"$STATE_DIR/sizes.$$" >"$STATE_DIR/small.$$"
+    pvc_smaller_than 2 "$STS_SIZE" <"$SCRATCH_DIR/sizes.$$" >"$SCRATCH_DIR/small.$$"
     if ! pvc_request_size server || ! pvc_request_size none; then return 1; fi
-    if [ ! -s "$STATE_DIR/small.$$" ]; then pvc_smaller_than 3 "$STS_SIZE" <"$STATE_DIR/sizes.$$" >"$STATE_DIR/small.$$"; fi
-    if [ ! -s "$STATE_DIR/small.$$" ]; then return 0; fi
-    read -r claim why <"$STATE_DIR/small.$$"
+    if [ ! -s "$SCRATCH_DIR/small.$$" ]; then pvc_smaller_than 3 "$STS_SIZE" <"$SCRATCH_DIR/sizes.$$" >"$SCRATCH_DIR/small.$$"; fi
+    if [ ! -s "$SCRATCH_DIR/small.$$" ]; then return 0; fi
+    read -r claim why <"$SCRATCH_DIR/small.$$"
     EXPANSION_STATUS="the volume of $claim is being expanded to $STS_SIZE${why:+: $why}"
     return 1
 }
 
-# pvc_read_sizes ORDINALS...: writes the state file `sizes`, one PVC per line: name, request, capacity, condition message.
+# pvc_read_sizes ORDINALS...: writes the scratch file `sizes`, one PVC per line: name, request, capacity, condition message.
 pvc_read_sizes() {
     local i columns names=''
     for i in "$@"; do names="$names datadir-$SET_NAME-$i"; done
     columns='NAME:.metadata.name,ASKED:.spec.resources.requests.storage,HAS:.status.capacity.storage,WHY:.status.conditions[*].message'
     # shellcheck disable=SC2086 # one word per PVC
-    kube get persistentvolumeclaims $names --ignore-not-found --no-headers -o "custom-columns=$columns" >"$STATE_DIR/sizes.$$"
+    kube get persistentvolumeclaims $names --ignore-not-found --no-headers -o "custom-columns=$columns" >"$SCRATCH_DIR/sizes.$$"
 }
 
-# pvc_request_size server|none: requests STS_SIZE for the PVCs in the state file `small`. `server` makes it a dry run.
+# pvc_request_size server|none: requests STS_SIZE for the PVCs in the scratch file `small`. `server` makes it a dry run.
 pvc_request_size() {
     local claim why size="{\"spec\":{\"resources\":{\"requests\":{\"storage\":\"$STS_SIZE\"}}}}"
     while read -r claim why; do
@@ -42,7 +42,7 @@ pvc_request_size() {
             EXPANSION_STATUS="PersistentVolumeClaim $claim cannot be expanded to $STS_SIZE: $KUBE_ERROR"
             return 1
         fi
-    done <"$STATE_DIR/small.$$"
+    done <"$SCRATCH_DIR/small.$$"
 }
 
 # pvc_smaller_than N SIZE: reads lines of `sizes`, and prints the name and condition message of each bound PVC whose Nth column is

@@ -27,8 +27,8 @@ snapshot_check() {
         printf '%s has no hash at its end: it is truncated or not a snapshot' "$1"
     elif [ "$(head -c $((size - 32)) "$1" | sha256sum | cut -c 1-64)" != "$(tail -c 32 "$1" | hexdump -v -e '/1 "%02x"')" ]; then
         printf '%s is damaged: its content does not match its hash' "$1"
-    elif ! snapshot_etcdutl snapshot status "$1" >"$STATE_DIR/snapshot-status" 2>"$STATE_DIR/snapshot-error"; then
-        printf '%s cannot be read: %s' "$1" "$(snapshot_error_line "$STATE_DIR/snapshot-error")"
+    elif ! snapshot_etcdutl snapshot status "$1" >"$STATE_DIR/snapshot-status" 2>"$SCRATCH_DIR/snapshot-error"; then
+        printf '%s cannot be read: %s' "$1" "$(snapshot_error_line "$SCRATCH_DIR/snapshot-error")"
     else
         awk -F ', ' -v file="$1" 'NF > 2 { print file " (revision " $2 ", " $3 " keys)" }' "$STATE_DIR/snapshot-status" >"$STATE_DIR/snapshot-content"
     fi

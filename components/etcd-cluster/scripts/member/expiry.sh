@@ -19,9 +19,9 @@ expiry_has_passed() {
 expiry_tls_error() {
     local i
     if [ -z "$TLS_DIR" ]; then return 0; fi
-    for i in $(pod_ordinals "$1"); do expiry_tls_error_of "$i" & done >"$STATE_DIR/refusals.$$"
+    for i in $(pod_ordinals "$1"); do expiry_tls_error_of "$i" & done >"$SCRATCH_DIR/refusals.$$"
     wait
-    sort "$STATE_DIR/refusals.$$" | head -n 1
+    sort "$SCRATCH_DIR/refusals.$$" | head -n 1
 }
 
 # expiry_tls_error_of ORDINAL: the same for one member. It uses the peer port, because a member that never had a leader does not

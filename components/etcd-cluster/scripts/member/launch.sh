@@ -7,7 +7,7 @@
 # launch_etcd: runs etcd as planned, with the reconcile loop beside it, and returns etcd's exit status.
 launch_etcd() {
     local state members token relay force='' result=0
-    rm -f "$STATE_DIR/fatal" "$STATE_DIR/log"
+    rm -f "$STATE_DIR/fatal" "$SCRATCH_DIR/log"
     { read -r state && read -r members && read -r token; } <"$STATE_DIR/plan"
     if [ "$state" = restart ]; then state=existing; fi
     if [ -e "$DATA_ROOT/recovering" ]; then
@@ -21,8 +21,8 @@ launch_etcd() {
     launch_set_initial_check "$state"
     log_phase starting
     # Not a pipeline: that would hide etcd's process ID and exit status.
-    mkfifo "$STATE_DIR/log"
-    crash_relay_log <"$STATE_DIR/log" &
+    mkfifo "$SCRATCH_DIR/log"
+    crash_relay_log <"$SCRATCH_DIR/log" &
     relay=$!
     # shellcheck disable=SC2046 # one word per flag; no path contains a space
     set -- $(launch_tls_flags)
@@ -36,7 +36,7 @@ launch_etcd() {
             --initial-cluster-token="$token" \
             --initial-cluster-state="$state" --initial-cluster="$members" \
             --pre-vote=true ${force:+--force-new-cluster} "$@" &
-    } 2>"$STATE_DIR/log"
+    } 2>"$SCRATCH_DIR/log"
     ETCD=$!
     reconcile_loop &
     RECONCILER=$!

@@ -94,9 +94,9 @@ transfer_leadership() {
     if ! etcd_read_metrics || [ "$IS_LEADER" != 1 ]; then return 0; fi
     etcd_read_members "$LOCAL_CLIENT_URL" || return 0
     # Lowest ordinal first: it is the last one to be scaled away.
-    membership_own_members | sort -n >"$STATE_DIR/members.$$"
+    membership_own_members | sort -n >"$SCRATCH_DIR/members.$$"
     # shellcheck disable=SC2046 # one word per ordinal
-    serving=" $(etcd_serving --ignore-corruption $(cut -d ' ' -f 1 "$STATE_DIR/members.$$") | tr '\n' ' ')"
+    serving=" $(etcd_serving --ignore-corruption $(cut -d ' ' -f 1 "$SCRATCH_DIR/members.$$") | tr '\n' ' ')"
     while read -r i id && ! clock_elapsed "$began" 20; do
         line=$(membership_by_id "$id")
         if [ "$id" = "$SERVER_ID" ] || [ "$(membership_field 2 "$line")" != started ] || membership_is_learner "$line"; then continue; fi
@@ -109,7 +109,7 @@ transfer_leadership() {
             return 0
         fi
         log "cannot transfer leadership to $SET_NAME-$i: $CTL_ERROR"
-    done <"$STATE_DIR/members.$$"
+    done <"$SCRATCH_DIR/members.$$"
 }
 
 # leave: loops until this member is removed, the ordinal is desired again, or time runs out. The member list decides whether a

@@ -79,7 +79,6 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 # main: decides, launches etcd and handles its exit, until the pod is stopped.
 main() {
     local result began
-    mkdir -p "$STATE_DIR"
     log_phase waiting
     rm -f "$STATE_DIR"/last-* "$STATE_DIR/surplus" "$STATE_DIR/no-surplus" "$STATE_DIR/starting" "$STATE_DIR/begun"
     PAUSE=1

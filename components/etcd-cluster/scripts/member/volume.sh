@@ -48,16 +48,16 @@ volume_read_problem() {
 
 # volume_list DIRECTORY: prints one name per line. On failure it prints the error instead.
 volume_list() {
-    if ! ls -A "$1/" 2>"$STATE_DIR/volume-error"; then
-        cut -c 1-300 "$STATE_DIR/volume-error"
+    if ! ls -A "$1/" 2>"$SCRATCH_DIR/volume-error"; then
+        cut -c 1-300 "$SCRATCH_DIR/volume-error"
         return 1
     fi
 }
 
 # volume_is_readable FILE: whether the first byte can be read. On failure it prints the error.
 volume_is_readable() {
-    if ! head -c 1 "$1" >/dev/null 2>"$STATE_DIR/volume-error"; then
-        cut -c 1-300 "$STATE_DIR/volume-error"
+    if ! head -c 1 "$1" >/dev/null 2>"$SCRATCH_DIR/volume-error"; then
+        cut -c 1-300 "$SCRATCH_DIR/volume-error"
         return 1
     fi
 }
@@ -68,8 +68,8 @@ volume_is_writable() {
     local free
     if [ -n "${WRITABLE_AT:-}" ] && ! clock_elapsed "$WRITABLE_AT" 10; then return 0; fi
     WRITABLE_AT=''
-    if ! volume_test_write 2>"$STATE_DIR/volume-error"; then
-        log_status "WAITING: cannot write to the volume at $DATA_ROOT as user $(id -u) ($(sed -n 1p "$STATE_DIR/volume-error" | cut -c 1-200)); is it full, read-only, or owned by another user? Nothing was changed. After a storage outage, delete the pod (not the PVC) to remount the volume. See docs/troubleshooting.md, 'Unreadable or unwritable volume'."
+    if ! volume_test_write 2>"$SCRATCH_DIR/volume-error"; then
+        log_status "WAITING: cannot write to the volume at $DATA_ROOT as user $(id -u) ($(sed -n 1p "$SCRATCH_DIR/volume-error" | cut -c 1-200)); is it full, read-only, or owned by another user? Nothing was changed. After a storage outage, delete the pod (not the PVC) to remount the volume. See docs/troubleshooting.md, 'Unreadable or unwritable volume'."
         return 1
     fi
     free=$(df -Pk "$DATA_ROOT" | awk 'NR == 2 { print $4 }')

@@ -30,7 +30,6 @@ FINAL_SECONDS=${FINAL_SECONDS:-30}        # seconds for a StorageClass that the 
 main() {
     local why
     trap 'exit 143' TERM INT
-    mkdir -p "$STATE_DIR"
     await_test_volume
     retry read_statefulset || fail "cannot read the StatefulSet: $KUBE_ERROR"
     if [ "$DESIRED_REPLICAS" -lt "$REPLICAS" ]; then
@@ -68,8 +67,8 @@ await_test_volume() {
 read_statefulset() {
     REPLICAS=0 MIGRATED=$STORAGE_MIGRATION
     kube get statefulset "$SET_NAME" --ignore-not-found \
-        -o 'jsonpath={.spec.replicas} {.spec.volumeClaimTemplates[0].metadata.annotations.etcd-cluster/storage-migration}' >"$STATE_DIR/answer" || return 1
-    if [ -s "$STATE_DIR/answer" ]; then read -r REPLICAS MIGRATED <"$STATE_DIR/answer" || true; fi
+        -o 'jsonpath={.spec.replicas} {.spec.volumeClaimTemplates[0].metadata.annotations.etcd-cluster/storage-migration}' >"$SCRATCH_DIR/answer" || return 1
+    if [ -s "$SCRATCH_DIR/answer" ]; then read -r REPLICAS MIGRATED <"$SCRATCH_DIR/answer" || true; fi
 }
 
 # orphan_pods: deletes an outdated StatefulSet without its pods and PVCs. Succeeds once it is gone.

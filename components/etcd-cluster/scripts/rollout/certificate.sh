@@ -21,7 +21,7 @@ certificate_poll() {
             log_status "waiting for Certificate $name: $KUBE_ERROR"
             return 0
         fi
-        if [ "$(awk '$1 == "Ready" { print $2 }' "$STATE_DIR/certificate")" = True ]; then continue; fi
+        if [ "$(awk '$1 == "Ready" { print $2 }' "$SCRATCH_DIR/certificate")" = True ]; then continue; fi
         why=$(certificate_problem "$name")
         printf -- '- issuer %s Certificate %s is not issued: %s\n' "$(classify_issuer "$why")" "$name" "$why" >"$STATE_DIR/causes"
         log_status "waiting: Certificate $name is not issued: $why"
@@ -33,7 +33,7 @@ certificate_poll() {
 
 # certificate_read NAME: writes the Certificate's conditions to the certificate file: TYPE STATUS REASON "TEXT".
 certificate_read() {
-    kube get certificates.cert-manager.io "$1" -o 'go-template={{range .status.conditions}}{{.type}} {{.status}} {{.reason}} {{printf "%q" .message}}{{"\n"}}{{end}}' >"$STATE_DIR/certificate"
+    kube get certificates.cert-manager.io "$1" -o 'go-template={{range .status.conditions}}{{.type}} {{.status}} {{.reason}} {{printf "%q" .message}}{{"\n"}}{{end}}' >"$SCRATCH_DIR/certificate"
 }
 
 # certificate_problem NAME: prints why the Certificate is not issued, from its latest CertificateRequest or else its own status.
@@ -41,12 +41,12 @@ certificate_problem() {
     local template line text
     # shellcheck disable=SC2016 # the $ signs belong to the template
     template='{{range .items}}{{$o := index .metadata.annotations "cert-manager.io/certificate-name"}}{{$at := .metadata.creationTimestamp}}{{range .status.conditions}}{{if ne .status "True"}}{{$at}} {{$o}} {{.reason}} {{printf "%q" .message}}{{"\n"}}{{end}}{{end}}{{end}}'
-    kube get certificaterequests.cert-manager.io -o "go-template=$template" >"$STATE_DIR/requests" || : >"$STATE_DIR/requests"
-    line=$(awk -v name="$1" '$2 == name' "$STATE_DIR/requests" | sort | tail -n 1)
+    kube get certificaterequests.cert-manager.io -o "go-template=$template" >"$SCRATCH_DIR/requests" || : >"$SCRATCH_DIR/requests"
+    line=$(awk -v name="$1" '$2 == name' "$SCRATCH_DIR/requests" | sort | tail -n 1)
     if [ -n "$line" ]; then
         text="$(text_word 3 "$line"): $(text_quoted 4 "$line")"
     else
-        line=$(grep -m 1 -E '^(Issuing|Ready) False' "$STATE_DIR/certificate") || true
+        line=$(grep -m 1 -E '^(Issuing|Ready) False' "$SCRATCH_DIR/certificate") || true
         text=$(text_quoted 4 "$line")
     fi
     printf '%s' "${text:-cert-manager has not responded yet; check that it is running}"

@@ -19,11 +19,11 @@ clients_reconcile_if_changed() {
 clients_reconcile() {
     local role kind name password list="$CLIENTS"
     if [ ! -e "$list" ]; then list=/dev/null; fi
-    if ! clients_find_voter || ! etcd_ctl "$VOTER" role list >"$STATE_DIR/roles"; then return 1; fi
+    if ! clients_find_voter || ! etcd_ctl "$VOTER" role list >"$SCRATCH_DIR/roles"; then return 1; fi
     while read -r role; do
         name=${role#client:}
         if [ "$name" != "$role" ] && ! clients_is_declared "$name" "$list"; then clients_delete "$name" || return 1; fi
-    done <"$STATE_DIR/roles"
+    done <"$SCRATCH_DIR/roles"
     while read -r kind name password; do
         if [ "$kind" = user ]; then clients_ensure "$name" "$password" || return 1; fi
     done <"$list"
@@ -62,14 +62,14 @@ clients_is_not_found() {
 # clients_ensure NAME PASSWORD: ensures the role, its permissions, the user and its role grants, in that order.
 clients_ensure() {
     local roles
-    if ! grep -Fqx -e "client:$1" "$STATE_DIR/roles"; then etcd_ctl "$VOTER" role add "client:$1" >/dev/null || return 1; fi
+    if ! grep -Fqx -e "client:$1" "$SCRATCH_DIR/roles"; then etcd_ctl "$VOTER" role add "client:$1" >/dev/null || return 1; fi
     clients_sync_permissions "$1" || return 1
-    if ! etcd_ctl "$VOTER" user get "$1" >"$STATE_DIR/user"; then
+    if ! etcd_ctl "$VOTER" user get "$1" >"$SCRATCH_DIR/user"; then
         if ! clients_is_not_found user || ! clients_add_user "$1" "$2"; then return 1; fi
-        : >"$STATE_DIR/user"
+        : >"$SCRATCH_DIR/user"
         log "created user $1"
     fi
-    roles=" $(sed -n 's/^Roles: *//p' "$STATE_DIR/user") "
+    roles=" $(sed -n 's/^Roles: *//p' "$SCRATCH_DIR/user") "
     clients_set_role "$1" "client:$1" yes "$roles" || return 1
     clients_set_role "$1" root "$(awk -v name="$1" '$1 == "admin" && $2 == name { print "yes" }' "$CLIENTS")" "$roles"
 }
@@ -102,20 +102,20 @@ clients_set_role() {
 # clients_sync_permissions NAME: grants before it revokes, so that access which stays is never interrupted.
 clients_sync_permissions() {
     local permission key end
-    etcd_ctl "$VOTER" role get "client:$1" -w json >"$STATE_DIR/role" || return 1
-    clients_parse_permissions <"$STATE_DIR/role" >"$STATE_DIR/granted"
-    awk -v name="$1" '$1 == "grant" && $2 == name { print $3, $4, $5 }' "$CLIENTS" >"$STATE_DIR/declared"
+    etcd_ctl "$VOTER" role get "client:$1" -w json >"$SCRATCH_DIR/role" || return 1
+    clients_parse_permissions <"$SCRATCH_DIR/role" >"$SCRATCH_DIR/granted"
+    awk -v name="$1" '$1 == "grant" && $2 == name { print $3, $4, $5 }' "$CLIENTS" >"$SCRATCH_DIR/declared"
     while read -r permission key end; do
         case $(clients_permission_state "$permission" "$key" "$end") in
             same) continue ;;
             unsure) clients_role_command "$key" "$end" revoke-permission "client:$1" || return 1 ;;
         esac
         clients_role_command "$key" "$end" grant-permission "client:$1" "$permission" || return 1
-    done <"$STATE_DIR/declared"
+    done <"$SCRATCH_DIR/declared"
     while read -r permission key end; do
-        if cut -d ' ' -f 2- "$STATE_DIR/declared" | grep -Fqx -e "$key $end"; then continue; fi
+        if cut -d ' ' -f 2- "$SCRATCH_DIR/declared" | grep -Fqx -e "$key $end"; then continue; fi
         clients_role_command "$key" "$end" revoke-permission "client:$1" || return 1
-    done <"$STATE_DIR/granted"
+    done <"$SCRATCH_DIR/granted"
 }
 
 # clients_permission_state PERMISSION KEY END: prints `same` if the range has exactly this permission, or `unsure` if a grant
@@ -124,7 +124,7 @@ clients_permission_state() {
     awk -v permission="$1" -v key="$2" -v end="$3" '
         $2 "" == key { beside++ }
         $2 "" == key && $3 "" == end { ranges++; exact += $1 == permission }
-        END { if (exact && ranges == 1) print "same"; else if (ranges && beside > 1) print "unsure" }' "$STATE_DIR/granted"
+        END { if (exact && ranges == 1) print "same"; else if (ranges && beside > 1) print "unsure" }' "$SCRATCH_DIR/granted"
 }
 
 # clients_parse_permissions: converts a role's JSON on stdin to lines of PERMISSION KEY END.

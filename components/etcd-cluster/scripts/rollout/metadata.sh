@@ -13,8 +13,8 @@ metadata_apply() {
     cluster_state_set pvc-metadata applied || return 1
     for i in $(pod_ordinals "$STS_REPLICAS"); do
         printf '{"apiVersion":"v1","kind":"PersistentVolumeClaim","metadata":{%s"name":"datadir-%s-%s"}}\n' \
-            "$(printf '%s' "$PVC_METADATA" | base64 -d)" "$SET_NAME" "$i" >"$STATE_DIR/pvc-metadata"
-        kube apply --server-side --field-manager=etcd-rollout --force-conflicts --validate=false -f "$STATE_DIR/pvc-metadata" >/dev/null || return 1
+            "$(printf '%s' "$PVC_METADATA" | base64 -d)" "$SET_NAME" "$i" >"$SCRATCH_DIR/pvc-metadata"
+        kube apply --server-side --field-manager=etcd-rollout --force-conflicts --validate=false -f "$SCRATCH_DIR/pvc-metadata" >/dev/null || return 1
     done
     if [ -z "$PVC_METADATA" ]; then cluster_state_set pvc-metadata ''; fi
 }

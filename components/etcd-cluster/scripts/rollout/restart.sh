@@ -113,6 +113,6 @@ restart_evict() {
     uid=$(pods_field "$1" 2)
     path="/api/v1/namespaces/$POD_NAMESPACE/pods/$SET_NAME-$1/eviction"
     printf '{"apiVersion":"policy/v1","kind":"Eviction","metadata":{"name":"%s","namespace":"%s"},"deleteOptions":{"preconditions":{"uid":"%s"}}}' \
-        "$SET_NAME-$1" "$POD_NAMESPACE" "$uid" >"$STATE_DIR/eviction"
-    kube create --raw "$path" -f "$STATE_DIR/eviction" >/dev/null
+        "$SET_NAME-$1" "$POD_NAMESPACE" "$uid" >"$SCRATCH_DIR/eviction"
+    kube create --raw "$path" -f "$SCRATCH_DIR/eviction" >/dev/null
 }

@@ -58,7 +58,6 @@ main() {
     trap 'exit 143' TERM INT
     # Tell the watch.sh container to exit too.
     trap 'file_write "$STATE_DIR/ended" yes || true' EXIT
-    mkdir -p "$STATE_DIR"
     STS_REPLICAS=0 REVISION=''
     : >"$STATE_DIR/pods"
     : >"$STATE_DIR/progress"
@@ -81,12 +80,12 @@ made_progress() {
     {
         echo "replicas $STS_REPLICAS"
         awk -v revision="$REVISION" '$3 == revision && $4 == "True" { print "pod", $2 }' "$STATE_DIR/pods"
-    } >"$STATE_DIR/good"
+    } >"$SCRATCH_DIR/good"
     while read -r line; do
         if grep -Fqx -e "$line" "$STATE_DIR/progress"; then continue; fi
         printf '%s\n' "$line" >>"$STATE_DIR/progress"
         result=0
-    done <"$STATE_DIR/good"
+    done <"$SCRATCH_DIR/good"
     return "$result"
 }
 
@@ -198,8 +197,8 @@ finish() {
 
 # resume_writes: disarms the alarm of a rollback that was abandoned. etcdctl can only disarm all alarms, so it must be the only one.
 resume_writes() {
-    etcd_ctl "$VOTER" alarm list >"$STATE_DIR/alarms" || return 1
-    if [ "$(sed 's/ *$//' "$STATE_DIR/alarms")" != "$ROLLBACK_ALARM" ]; then return 0; fi
+    etcd_ctl "$VOTER" alarm list >"$SCRATCH_DIR/alarms" || return 1
+    if [ "$(sed 's/ *$//' "$SCRATCH_DIR/alarms")" != "$ROLLBACK_ALARM" ]; then return 0; fi
     log 'an unfinished rollback has stopped client writes; resuming them'
     etcd_ctl "$VOTER" alarm disarm >/dev/null
 }

@@ -12,7 +12,7 @@ version_unreadable_data() {
     downgrade=$(cluster_state_get downgrade)
     if [ -n "$downgrade" ]; then hint=" (downgrade: $downgrade)"; fi
     for i in "$@"; do
-        if etcd_http_get "$(pod_metrics_url "$i")/metrics" >"$STATE_DIR/metrics.$$"; then
+        if etcd_http_get "$(pod_metrics_url "$i")/metrics" >"$SCRATCH_DIR/metrics.$$"; then
             server=$(version_from_metrics server)
             if ! text_is_older_minor "$desired" "$server"; then continue; fi
             # Since 3.6, etcd reports a storage version, which follows the cluster version after a delay.
@@ -26,7 +26,7 @@ version_unreadable_data() {
 
 # version_from_metrics server|cluster: prints that minor version from the metrics just read. Old versions remain with value 0.
 version_from_metrics() {
-    sed -n "s/^etcd_${1}_version{${1}_version=\"\([0-9]*[.][0-9]*\)[^0-9].* 1$/\1/p" "$STATE_DIR/metrics.$$"
+    sed -n "s/^etcd_${1}_version{${1}_version=\"\([0-9]*[.][0-9]*\)[^0-9].* 1$/\1/p" "$SCRATCH_DIR/metrics.$$"
 }
 
 # version_v2_blockers ORDINALS...: prints which of these pods have v2 data that keeps the desired etcd from starting. An unready

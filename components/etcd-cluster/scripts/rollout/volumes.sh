@@ -19,13 +19,13 @@ volumes_read() {
     template=$template' {{.spec.resources.requests.storage}} {{.metadata.deletionTimestamp}}{{"\n"}}'
     template=$template'{{if .status.capacity}}{{.metadata.name}} capacity {{.status.capacity.storage}}{{"\n"}}{{end}}{{end}}'
     # shellcheck disable=SC2086 # one word per PVC
-    kube get persistentvolumeclaims "$TEST_VOLUME" $names --ignore-not-found -o "go-template=$template" >"$STATE_DIR/pvcs" || return 1
-    if ! grep -q "^$TEST_VOLUME " "$STATE_DIR/pvcs"; then abort_with "PersistentVolumeClaim $TEST_VOLUME is missing. Run pulumi up --refresh"; fi
-    small=$(grep '^[^ ]* capacity ' "$STATE_DIR/pvcs" | pvc_smaller_than 3 "$NEW_VOLUME_BYTES" | tr '\n' ' ')
+    kube get persistentvolumeclaims "$TEST_VOLUME" $names --ignore-not-found -o "go-template=$template" >"$SCRATCH_DIR/pvcs" || return 1
+    if ! grep -q "^$TEST_VOLUME " "$SCRATCH_DIR/pvcs"; then abort_with "PersistentVolumeClaim $TEST_VOLUME is missing. Run pulumi up --refresh"; fi
+    small=$(grep '^[^ ]* capacity ' "$SCRATCH_DIR/pvcs" | pvc_smaller_than 3 "$NEW_VOLUME_BYTES" | tr '\n' ' ')
     awk -v small=" $small" '$2 == "capacity" { next }
         { is_small = index(small, " " $1 " "); ordinal = $1; sub(/^.*-/, "", ordinal); volume = $2; deleted = ($NF ~ /Z$/ ? "yes" : "no"); $1 = $2 = "" }
         NR == 1 { desired = $0 }
-        $0 != desired || is_small { print ordinal, volume, deleted }' "$STATE_DIR/pvcs" >"$STATE_DIR/outdated-pvcs"
+        $0 != desired || is_small { print ordinal, volume, deleted }' "$SCRATCH_DIR/pvcs" >"$STATE_DIR/outdated-pvcs"
 }
 
 # volumes_outdated: prints the desired ordinals whose PVC is outdated. A deleted PVC is lost at its pod's next stop, so while there
@@ -65,8 +65,8 @@ volumes_refuse_repeat() {
 # left behind.
 volumes_retain() {
     local retained
-    kube get persistentvolume "$1" --ignore-not-found -o 'jsonpath={.spec.persistentVolumeReclaimPolicy}' >"$STATE_DIR/reclaim-policy" || return 1
-    if [ "$(cat "$STATE_DIR/reclaim-policy")" != Delete ]; then return 0; fi
+    kube get persistentvolume "$1" --ignore-not-found -o 'jsonpath={.spec.persistentVolumeReclaimPolicy}' >"$SCRATCH_DIR/reclaim-policy" || return 1
+    if [ "$(cat "$SCRATCH_DIR/reclaim-policy")" != Delete ]; then return 0; fi
     retained=$(cluster_state_get retained-volumes)
     case " $retained " in
         *" $1 "*) ;;
@@ -104,8 +104,8 @@ volumes_replace_unready() {
 # volumes_reclaim VOLUME: restores the reclaim policy Delete. Members can write the list of retained volumes, so the volume itself
 # must show that it belongs to this cluster.
 volumes_reclaim() {
-    kube get persistentvolume "$1" --ignore-not-found -o 'jsonpath={.spec.claimRef.namespace}/{.spec.claimRef.name}' >"$STATE_DIR/answer" || return 1
-    case $(cat "$STATE_DIR/answer") in
+    kube get persistentvolume "$1" --ignore-not-found -o 'jsonpath={.spec.claimRef.namespace}/{.spec.claimRef.name}' >"$SCRATCH_DIR/answer" || return 1
+    case $(cat "$SCRATCH_DIR/answer") in
         "$POD_NAMESPACE/datadir-$SET_NAME-"[0-9]) volumes_set_policy "$1" Delete ;;
     esac
 }

@@ -20,13 +20,12 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 
 LONGEST=${LONGEST:-1200}                  # maximum run time in seconds: the pod cannot finish while this container runs
 ROLLOUT_DIR=$STATE_DIR
-STATE_DIR=$STATE_DIR/watch                # separate PID namespaces, so file names with $$ could collide
+env_use_state_dir "$STATE_DIR/watch"      # separate PID namespaces, so file names with $$ could collide
 
 # main: checks the image pull every few seconds until rollout.sh runs.
 main() {
     local began
     trap 'exit 143' TERM INT
-    mkdir -p "$STATE_DIR"
     began=$(clock_now)
     until is_done || clock_elapsed "$began" "$LONGEST"; do
         if [ ! -e "$ROLLOUT_DIR/pods" ] && observe_is_due; then check_image; fi

@@ -94,8 +94,8 @@ archive_unpack() {
 archive_run() {
     local cause="$1" text="$2" error
     shift 2
-    if step_run_bounded "$ARCHIVE_SECONDS" "$@" 2>"$STATE_DIR/store-error.$$"; then return 0; fi
-    error=$(tail -n 1 "$STATE_DIR/store-error.$$" | cut -c 1-300)
+    if step_run_bounded "$ARCHIVE_SECONDS" "$@" 2>"$SCRATCH_DIR/store-error.$$"; then return 0; fi
+    error=$(tail -n 1 "$SCRATCH_DIR/store-error.$$" | cut -c 1-300)
     case $error in
         *'No space left'* | *'no space left'*) cause=room text="the node's disk is full" ;;
     esac

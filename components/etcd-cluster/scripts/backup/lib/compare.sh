@@ -15,10 +15,10 @@ HASH_SECONDS=${HASH_SECONDS:-120}         # timeout for hashing a whole database
 
 # compare_read_hash URL REVISION: sets HASH, COMPACTED and NEWEST (that etcd's current revision); fails with CTL_ERROR.
 compare_read_hash() {
-    query_etcd "$HASH_SECONDS" "$1" endpoint hashkv --rev="$2" -w json >"$STATE_DIR/answer.$$" || return 1
-    HASH=$(text_json_number "$STATE_DIR/answer.$$" hash)
-    COMPACTED=$(text_json_number "$STATE_DIR/answer.$$" compact_revision)
-    NEWEST=$(text_json_number "$STATE_DIR/answer.$$" revision)
+    query_etcd "$HASH_SECONDS" "$1" endpoint hashkv --rev="$2" -w json >"$SCRATCH_DIR/answer.$$" || return 1
+    HASH=$(text_json_number "$SCRATCH_DIR/answer.$$" hash)
+    COMPACTED=$(text_json_number "$SCRATCH_DIR/answer.$$" compact_revision)
+    NEWEST=$(text_json_number "$SCRATCH_DIR/answer.$$" revision)
     # An etcd that never compacted reports -1, or nothing.
     if ! text_is_number "$COMPACTED"; then COMPACTED=0; fi
     if [ -z "$HASH" ]; then
@@ -109,7 +109,7 @@ compare_key_counts() {
 
 # compare_key_count URL: prints the number of keys at REVISION.
 compare_key_count() {
-    if query_etcd 60 "$1" get '' --prefix --count-only --rev="$REVISION" -w fields >"$STATE_DIR/answer.$$"; then
-        awk '$1 == "\"Count\"" { print $3 }' "$STATE_DIR/answer.$$"
+    if query_etcd 60 "$1" get '' --prefix --count-only --rev="$REVISION" -w fields >"$SCRATCH_DIR/answer.$$"; then
+        awk '$1 == "\"Count\"" { print $3 }' "$SCRATCH_DIR/answer.$$"
     fi
 }

@@ -50,23 +50,23 @@ rollback_check_members() {
 # rollback_check_space: whether the member can restore the file beside its data. It would find out only after it has stopped.
 rollback_check_space() {
     local missing
-    if ! target_exec /dev/null df -Pk "$DATA_ROOT" >"$STATE_DIR/there"; then
+    if ! target_exec /dev/null df -Pk "$DATA_ROOT" >"$SCRATCH_DIR/there"; then
         WHY="cannot read the free space of $TARGET: $KUBE_ERROR"
         return 1
     fi
-    missing=$(($(stat -c %s "$SNAPSHOT") / 1024 + RESTORE_OVERHEAD_KB - $(awk 'NR == 2 { print $4 }' "$STATE_DIR/there")))
+    missing=$(($(stat -c %s "$SNAPSHOT") / 1024 + RESTORE_OVERHEAD_KB - $(awk 'NR == 2 { print $4 }' "$SCRATCH_DIR/there")))
     WHY="the volume of $TARGET lacks $((missing / 1024 + 1)) MB to restore the backup beside its data. Unset the request, raise storageSize, and then roll back"
     [ "$missing" -le 0 ]
 }
 
 # rollback_check_safety_job: fails if an earlier attempt began the safety backup and writes have continued since. A Job runs once.
 rollback_check_safety_job() {
-    if ! kube get job "$SAFETY_JOB" -o 'jsonpath={.status.succeeded}{.status.active}' >"$STATE_DIR/there"; then
+    if ! kube get job "$SAFETY_JOB" -o 'jsonpath={.status.succeeded}{.status.active}' >"$SCRATCH_DIR/there"; then
         WHY="cannot read Job $SAFETY_JOB: $KUBE_ERROR"
         return 1
     fi
     WHY="the safety backup of an earlier attempt lacks the writes since then. Take a new one with $(rollback_repeat_command)"
-    [ ! -s "$STATE_DIR/there" ] || rollback_writes are-stopped
+    [ ! -s "$SCRATCH_DIR/there" ] || rollback_writes are-stopped
 }
 
 # rollback_repeat_command: prints the command that repeats the rollback with a new safety backup.
@@ -81,12 +81,12 @@ rollback_writes() {
 
 # rollback_take_safety_backup: runs the suspended Job as the gate of a change would.
 rollback_take_safety_backup() {
-    if step_run_bounded 3700 env STATE_DIR="$STATE_DIR" TERMINATION_LOG="$STATE_DIR/safety-backup" ROLLBACK=yes BACKUP_JOB="$SAFETY_JOB" \
+    if step_run_bounded 3700 env STATE_DIR="$STATE_DIR" TERMINATION_LOG="$SCRATCH_DIR/safety-backup" ROLLBACK=yes BACKUP_JOB="$SAFETY_JOB" \
         RESULTS_NAME="$SAFETY_RESULTS" BEFORE_CHANGE=require DESIRED_REPLICAS=0 DESIRED_IMAGE=any sh "$SCRIPTS_DIR/backup/gate.sh"; then
-        event_emit Warning SafetyBackup "the data before the rollback is kept: $(file_read "$STATE_DIR/safety-backup" | cut -d ";" -f 1)"
+        event_emit Warning SafetyBackup "the data before the rollback is kept: $(file_read "$SCRATCH_DIR/safety-backup" | cut -d ";" -f 1)"
         return 0
     fi
-    WHY="the safety backup failed: $(file_read "$STATE_DIR/safety-backup")"
+    WHY="the safety backup failed: $(file_read "$SCRATCH_DIR/safety-backup")"
     return 1
 }
 

@@ -14,8 +14,8 @@ scratch_start() {
     rm -rf "$WORK_DIR/proof"
     log "restoring the downloaded snapshot"
     if ! snapshot_etcdutl snapshot restore "$SNAPSHOT" --data-dir="$WORK_DIR/proof" --name=proof --initial-cluster="proof=$peer" \
-        --initial-advertise-peer-urls="$peer" --initial-cluster-token="$POD_NAME" >"$STATE_DIR/snapshot-error" 2>&1; then
-        SCRATCH_ERROR="cannot restore the downloaded snapshot: $(snapshot_error_line "$STATE_DIR/snapshot-error")"
+        --initial-advertise-peer-urls="$peer" --initial-cluster-token="$POD_NAME" >"$SCRATCH_DIR/snapshot-error" 2>&1; then
+        SCRATCH_ERROR="cannot restore the downloaded snapshot: $(snapshot_error_line "$SCRATCH_DIR/snapshot-error")"
         return 1
     fi
     etcd --data-dir="$WORK_DIR/proof" --name=proof --listen-client-urls="$RESTORED_URL" --advertise-client-urls="$RESTORED_URL" \

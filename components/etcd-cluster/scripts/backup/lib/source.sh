@@ -63,9 +63,9 @@ source_is_follower() {
 # Also records the member's version, which differs from this image's while an upgrade waits for the backup.
 source_check_free_space() {
     local size free
-    query_etcd 10 "$SOURCE" endpoint status -w json >"$STATE_DIR/answer.$$" || step_fail save "cannot read the database size from $SOURCE: $CTL_ERROR. $FAILURE_HINT"
-    size=$(text_json_number "$STATE_DIR/answer.$$" dbSize)
-    facts_set version "$(grep -o '"version":"[^"]*"' "$STATE_DIR/answer.$$" | head -n 1 | cut -d '"' -f 4)"
+    query_etcd 10 "$SOURCE" endpoint status -w json >"$SCRATCH_DIR/answer.$$" || step_fail save "cannot read the database size from $SOURCE: $CTL_ERROR. $FAILURE_HINT"
+    size=$(text_json_number "$SCRATCH_DIR/answer.$$" dbSize)
+    facts_set version "$(grep -o '"version":"[^"]*"' "$SCRATCH_DIR/answer.$$" | head -n 1 | cut -d '"' -f 4)"
     free=$(df -Pk "$WORK_DIR" | awk 'NR == 2 { print $4 }')
     if [ "$free" -lt $((${size:-0} / 512 + RESTORE_OVERHEAD_KB)) ]; then
         step_fail room "the node has $((free / 1024)) MB of free disk space, but backing up a database of $((size / 1048576)) MB needs $((size / 524288 + RESTORE_OVERHEAD_KB / 1024)) MB. $FAILURE_HINT"
@@ -79,7 +79,7 @@ source_save_snapshot() {
     STALLED=no
     ETCDCTL_USER=root ETCDCTL_PASSWORD=$(cat "$PASSWORD_FILE") \
         timeout -k 5 "$SAVE_SECONDS" etcdctl --endpoints="$SOURCE" --dial-timeout=5s \
-        snapshot save "$SNAPSHOT" >/dev/null 2>"$STATE_DIR/ctl-error.$$" &
+        snapshot save "$SNAPSHOT" >/dev/null 2>"$SCRATCH_DIR/ctl-error.$$" &
     child=$!
     source_watch_progress "$child"
     wait "$child" || code=$?

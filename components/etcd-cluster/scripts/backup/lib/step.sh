@@ -21,7 +21,7 @@ FAILURE_HINT="Earlier backups are unchanged. See docs/backups.md, 'When a backup
 # step_begin: starts a step. PID 1 receives TERM only through a trap, which runs only between commands or during `wait`.
 step_begin() {
     trap step_on_term TERM INT
-    mkdir -p "$STATE_DIR" "$WORK_DIR"
+    mkdir -p "$WORK_DIR"
     results_record_step
 }
 

@@ -105,7 +105,7 @@ store_load_azure_keys() {
 store_rclone() {
     local limit="$1" code=0
     shift
-    step_run_bounded "$limit" rclone --config '' "$@" 2>"$STATE_DIR/store-error.$$" || code=$?
+    step_run_bounded "$limit" rclone --config '' "$@" 2>"$SCRATCH_DIR/store-error.$$" || code=$?
     case $code in
         0) return 0 ;;
         124 | 137 | 143) STORE_ERROR="rclone timed out after $limit s" ;;
@@ -119,7 +119,7 @@ store_rclone() {
 store_error() {
     local text
     text=$(sed -e 's/^[0-9/]* [0-9:]* //; s/^ERROR : Attempt .* errors and: //; s/ HostID: [^ ]*,//; s/[.]$//' \
-        -e 's/sig=[^& "]*/sig=.../g; s|://[^/ "]*@|://...@|g' "$STATE_DIR/store-error.$$" | grep -v '^$' | tail -n 1 |
+        -e 's/sig=[^& "]*/sig=.../g; s|://[^/ "]*@|://...@|g' "$SCRATCH_DIR/store-error.$$" | grep -v '^$' | tail -n 1 |
         awk '{ if (length($0) > 400) $0 = substr($0, 1, 150) " ... " substr($0, length($0) - 244); print }') || true
     printf '%s' "${text:-rclone gave no reason}"
 }

@@ -16,10 +16,10 @@ target_exec() {
     shift 2
     limit=$((120 + $(stat -c %s "$SNAPSHOT" 2>/dev/null || echo 0) / 4194304))
     timeout -k 5 "$limit" kubectl --namespace="$POD_NAMESPACE" exec -i "$TARGET" -c etcd -- "/toolbox/$applet" "$@" \
-        <"$input" 2>"$STATE_DIR/kube-error.$$" &
+        <"$input" 2>"$SCRATCH_DIR/kube-error.$$" &
     wait $! || code=$?
     if [ "$code" = 0 ]; then return 0; fi
-    KUBE_ERROR=$(grep -v '^command terminated' "$STATE_DIR/kube-error.$$" | tail -n 1 | cut -c 1-300) || true
+    KUBE_ERROR=$(grep -v '^command terminated' "$SCRATCH_DIR/kube-error.$$" | tail -n 1 | cut -c 1-300) || true
     KUBE_ERROR=${KUBE_ERROR:-"kubectl exec exited with status $code"}
     return 1
 }

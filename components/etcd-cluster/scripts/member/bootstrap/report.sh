@@ -65,8 +65,8 @@ report_unreported_pvcs() {
     done
     if [ -z "$names" ]; then return 0; fi
     # shellcheck disable=SC2086 # one word per PVC
-    if kube get persistentvolumeclaims $names --ignore-not-found -o name >"$STATE_DIR/claims.$$"; then
-        awk -F / '{ printf "PersistentVolumeClaim %s has no pod and may hold data: scale up to include it, or delete it; ", $2 }' "$STATE_DIR/claims.$$"
+    if kube get persistentvolumeclaims $names --ignore-not-found -o name >"$SCRATCH_DIR/claims.$$"; then
+        awk -F / '{ printf "PersistentVolumeClaim %s has no pod and may hold data: scale up to include it, or delete it; ", $2 }' "$SCRATCH_DIR/claims.$$"
     else
         case $KUBE_ERROR in
             *'(Forbidden)'*) ;;

@@ -63,11 +63,11 @@ address_update_peer_url() {
 # with each member's restart, in any order.
 address_lower_ordinal_is_outdated() {
     local i id url
-    membership_own_members >"$STATE_DIR/members.$$"
+    membership_own_members >"$SCRATCH_DIR/members.$$"
     while read -r i id; do
         url=$(membership_field 4 "$(membership_by_id "$id")")
         if [ "$i" -lt "$ORDINAL" ] && [ "$SCHEME:${url#*:}" != "$(pod_peer_url "$i")" ]; then return 0; fi
-    done <"$STATE_DIR/members.$$"
+    done <"$SCRATCH_DIR/members.$$"
     return 1
 }
 

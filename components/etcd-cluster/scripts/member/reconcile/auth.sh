@@ -68,7 +68,7 @@ auth_rotate_password() {
 # auth_anonymous_read: prints allowed, refused or unknown.
 auth_anonymous_read() {
     if timeout 9 etcdctl --endpoints="$LOCAL_CLIENT_URL" --dial-timeout=2s --command-timeout=5s \
-        get --limit=1 --keys-only / >/dev/null 2>"$STATE_DIR/ctl-error.$$"; then
+        get --limit=1 --keys-only / >/dev/null 2>"$SCRATCH_DIR/ctl-error.$$"; then
         echo allowed
     else
         case $(etcd_ctl_error) in
@@ -128,12 +128,12 @@ auth_unknown_user() {
 # auth_set_password add|changepw: sets the root password from the Secret. etcdctl would truncate it at a space or expose it as an
 # argument, so it is posted to etcd's JSON gateway from an in-memory file.
 auth_set_password() {
-    local body="$STATE_DIR/password.json" result=0
+    local body="$SCRATCH_DIR/password.json" result=0
     (
         umask 077
         text_root_login_json name >"$body"
     )
-    timeout 5 wget -q -O /dev/null --post-file="$body" "$LOCAL_CLIENT_URL/v3/auth/user/$1" 2>"$STATE_DIR/ctl-error.$$" || result=1
+    timeout 5 wget -q -O /dev/null --post-file="$body" "$LOCAL_CLIENT_URL/v3/auth/user/$1" 2>"$SCRATCH_DIR/ctl-error.$$" || result=1
     rm -f "$body"
     if [ "$result" = 1 ]; then
         log_status "NOT READY: etcd has not accepted the root password yet ($(etcd_ctl_error)). The limit is 72 bytes; the password in the Secret has $(wc -c <"$PASSWORD_FILE")."

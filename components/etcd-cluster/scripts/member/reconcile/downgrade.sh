@@ -11,7 +11,7 @@
 downgrade_reconcile() {
     local desired server cluster
     desired=$(cluster_state_get etcd-minor)
-    if [ -z "$desired" ] || ! etcd_http_get "$LOCAL_CLIENT_URL/version" >"$STATE_DIR/versions.$$"; then return 0; fi
+    if [ -z "$desired" ] || ! etcd_http_get "$LOCAL_CLIENT_URL/version" >"$SCRATCH_DIR/versions.$$"; then return 0; fi
     server=$(downgrade_reported_minor etcdserver)
     cluster=$(downgrade_reported_minor etcdcluster)
     if text_is_older_minor "$desired" "$server"; then
@@ -28,7 +28,7 @@ downgrade_reconcile() {
 
 # downgrade_reported_minor KEY: prints the minor, such as 3.6, of that field in etcd's last /version response.
 downgrade_reported_minor() {
-    sed -n "s/.*\"$1\":\"\([0-9]*[.][0-9]*\)[.].*/\1/p" "$STATE_DIR/versions.$$"
+    sed -n "s/.*\"$1\":\"\([0-9]*[.][0-9]*\)[.].*/\1/p" "$SCRATCH_DIR/versions.$$"
 }
 
 # downgrade_enable MINOR: asks etcd to start the downgrade, and publishes the reason if etcd refuses.

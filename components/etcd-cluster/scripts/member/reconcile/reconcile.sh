@@ -107,7 +107,7 @@ reconcile_peer_is_missing() {
     awk -F '"' '
         /^etcd_network_known_peers[{]/ { listed = 1; if ($2 != $4) known += $5 ~ / 1$/ }
         /^etcd_network_active_peers[{]/ { if ($2 != $4) active += $5 ~ / 1$/ }
-        END { exit listed && known <= active }' "$STATE_DIR/metrics.$$"
+        END { exit listed && known <= active }' "$SCRATCH_DIR/metrics.$$"
 }
 
 # reconcile_leaderless: handles a round without a leader. An election takes a few rounds; after ten, either the quorum is lost or
@@ -149,7 +149,7 @@ reconcile_stale_request_hint() {
 # reconcile_was_scaled_down: whether the StatefulSet has fewer replicas than the metrics show members (PEERS). In that case only
 # pods are missing, not data.
 reconcile_was_scaled_down() {
-    PEERS=$(file_read "$STATE_DIR/metrics.$$" | awk '
+    PEERS=$(file_read "$SCRATCH_DIR/metrics.$$" | awk '
         /^etcd_network_known_peers[{]/ && $2 == 1 {
             n = split($0, part, "\"")
             for (i = 2; i <= n; i += 2) ids[part[i]] = 1

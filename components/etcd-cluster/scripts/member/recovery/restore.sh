@@ -41,7 +41,7 @@ restore_to_staging() {
         --name="$POD_NAME" --initial-cluster="$POD_NAME=$(pod_peer_url "$ORDINAL")" \
         --initial-advertise-peer-urls="$(pod_peer_url "$ORDINAL")" \
         --initial-cluster-token="$INITIAL_CLUSTER_TOKEN $REQUEST" \
-        --bump-revision="$bump" --mark-compacted >"$STATE_DIR/snapshot-error" 2>&1 || return 1
+        --bump-revision="$bump" --mark-compacted >"$SCRATCH_DIR/snapshot-error" 2>&1 || return 1
     # shellcheck disable=SC2086 # one word per path; etcd's paths contain no spaces
     paths=$(find "$DATA_ROOT/restored.part") && file_flush $paths &&
         mv "$DATA_ROOT/restored.part" "$DATA_ROOT/restored" &&
@@ -71,7 +71,7 @@ restore_cancel() {
 # restore_record_failure FILE: caches why FILE cannot be restored, until it changes or snapshot_file_should_recheck succeeds.
 restore_record_failure() {
     clock_every 0 recheck-snapshot || true
-    file_write "$STATE_DIR/snapshot-problem" "$1 cannot be restored: $(snapshot_error_line "$STATE_DIR/snapshot-error")"
+    file_write "$STATE_DIR/snapshot-problem" "$1 cannot be restored: $(snapshot_error_line "$SCRATCH_DIR/snapshot-error")"
     snapshot_file_fingerprint "$1" >"$STATE_DIR/snapshot-mark" || true
 }
 
