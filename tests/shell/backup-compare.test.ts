@@ -12,7 +12,7 @@ const [SAME, OTHER, UNREACHABLE] = [hashResponse(7), hashResponse(8), refuses("u
 
 /** Runs code whose etcd requests get these answers in order. `requests` lists them as "ENDPOINT COMMAND". */
 function answered(answers: string[], code: string, list: string[] = []) {
-    const shell = new Shell(["job/query", "backup/lib/compare"]).has("data/count", "0");
+    const shell = new Shell(["job/json", "job/query", "backup/lib/compare"]).has("data/count", "0");
     const { out, said } = shell.run(
         `RESTORED_URL=restored REVISION=50
         facts_get() { echo 50; }

@@ -5,7 +5,7 @@ import { Shell } from "../support/shell/functions";
 
 describe("a Job's event", () => {
     const job = (env: Record<string, string> = {}) =>
-        new Shell(["job/event"]).with({ JOB_NAME: "job", JOB_UID: "uid", ...env });
+        new Shell(["job/json", "job/event"]).with({ JOB_NAME: "job", JOB_UID: "uid", ...env });
     /** Prints the verb of each call. `create` fails with the error in $why, if there is one. */
     const KUBE = `exec 3>&1; why=''
         kube() { echo "$1" >&3; KUBE_ERROR=$why; [ "$1" != create ] || [ -z "$why" ]; }`;

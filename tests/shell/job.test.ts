@@ -33,7 +33,7 @@ describe("a Job's result event", () => {
     const [CREATE, REPLACE] = [`create ${EVENTS}`, `replace ${EVENTS}/job-1.end`];
 
     function emitResult(refused: string, code = "") {
-        const shell = new Shell(["job/event"]).with({ JOB_NAME: "job-1" });
+        const shell = new Shell(["job/json", "job/event"]).with({ JOB_NAME: "job-1" });
         const { status, out, said } = shell.run(`
             exec 3>&1
             date() { echo time; }

@@ -234,7 +234,7 @@ describe("a rollout during a recovery", () => {
     it("waits for the recovery and stops no pod", () => {
         const { out, statusText } = runStep(due, ["formed id", `recover-from ${REQUEST}`]);
         assert.deepEqual([out, statusText], ["again", "waiting for the recovery from ordinal 2 (ill)"]);
-        const ready = runStep(`pods_field() { echo True; }\n${due}`, ["formed id", `recover-from ${REQUEST}`]);
+        const ready = runStep(`pods_get() { echo True; }\n${due}`, ["formed id", `recover-from ${REQUEST}`]);
         assert.equal(ready.statusText, "waiting for the recovery from ordinal 2");
     });
 

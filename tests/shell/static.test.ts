@@ -122,6 +122,22 @@ describe("the modules", () => {
         }
     });
 
+    // An accessor prints nothing for a field that it does not know.
+    it("are asked only for fields that their accessors know", () => {
+        const code = files
+            .map(textOf)
+            .join("\n")
+            .replaceAll(/^\s*#.*$/gm, "");
+        for (const accessor of ["membership_get", "pods_get", "causes_file_get", "observe_get"]) {
+            const { body } = new RegExp(`^${accessor}\\(\\) \\{(?<body>.*?)^\\}`, "ms").exec(code)!.groups!;
+            const calls = [...code.matchAll(new RegExp(`\\b${accessor} (\\S+)`, "g"))];
+            assert.ok(calls.length > 0);
+            for (const [call, field] of calls) {
+                assert.ok(body!.match(/[a-z][a-z-]+/g)!.includes(field!), call);
+            }
+        }
+    });
+
     it("list in their header the globals that their functions set", () => {
         for (const file of modules) {
             const expected = globalsSetBy(textOf(file)).join(" ") || "no globals";

@@ -44,8 +44,9 @@ explain_alarms() {
 
 # row LINE: prints one member, from the list and its metrics. An alarm replaces any other health value.
 row() {
-    local name url health=unreachable role=- version=- size=- alarm
-    name=$(membership_field 3 "$1")
+    local id name url health=unreachable role=- version=- size=- alarm
+    id=$(membership_get id "$1")
+    name=$(membership_get name "$1")
     url=$(metrics_url_in "$1")
     if [ -n "$url" ] && etcd_http_get "$url/metrics" >"$SCRATCH_DIR/metrics.$$"; then
         parse_metrics >"$SCRATCH_DIR/figures.$$"
@@ -54,14 +55,14 @@ row() {
         if [ "$role" = learner ]; then health=learner; else health=unhealthy; fi
         if etcd_http_get "$url/readyz" >/dev/null; then health=healthy; fi
     fi
-    alarm=$(alarm_of "$(membership_field 1 "$1")")
+    alarm=$(alarm_of "$id")
     health=${alarm:-$health}
-    print_row "${name:-(not started)}" "$(membership_field 1 "$1")" "$role" "$version" "$size" "$health"
+    print_row "${name:-(not started)}" "$id" "$role" "$version" "$size" "$health"
 }
 
 # metrics_url_in LINE: prints the plaintext metrics URL for the member's first client URL, or nothing.
 metrics_url_in() {
-    membership_field 5 "$1" | cut -d , -f 1 | sed "s/^https:/http:/; s/:$CLIENT_PORT\$/:$METRICS_PORT/"
+    membership_get client-urls "$1" | sed "s/,.*//; s/^https:/http:/; s/:$CLIENT_PORT\$/:$METRICS_PORT/"
 }
 
 # parse_metrics: prints the role, version and database size from the metrics just fetched.
@@ -91,7 +92,7 @@ main() {
     fi
     find_alarms
     print_row NAME ID ROLE VERSION DB-SIZE HEALTH
-    printf '%s\n' "$LIST" | sort -t , -k 3 >"$SCRATCH_DIR/table.$$"
+    membership_sorted >"$SCRATCH_DIR/table.$$"
     while read -r line; do row "$line"; done <"$SCRATCH_DIR/table.$$"
     explain_alarms
     if expiry_has_passed; then

@@ -6,7 +6,7 @@
   line: REFUSED*) printf 'foreign final %s' "$output" && return ;;
   why: printf writes into a command substitution, and does not fail
 - id: job/cause.sh:cause_of_running_pod:5:true
-  line: '''foreign ''*) printf ''foreign final REFUSED: its volume holds data of another cluster (identity %s). Nothing was changed. For details, run kubectl describe pod %s'' "$(cluster_state_get "member-$1" | cut -d '' '' -f 2)" "$2" && return ;;'
+  line: '''foreign ''*) printf ''foreign final REFUSED: its volume holds data of another cluster (identity %s). Nothing was changed. For details, run kubectl describe pod %s'' "$(cluster_state_get "member-$1" | sed ''s/^foreign //'')" "$2" && return ;;'
   why: printf writes into a command substitution, and does not fail
 - id: lib/text.sh:text_is_older_minor:3:true
   line: "[ -n \"$1\" ] && [ -n \"$2\" ] && [ \"$1\" != \"$2\" ] && [ \"$(printf '%s\\n%s\\n' \"$1\" \"$2\" | sort -t . -k 1,1n -k 2,2n | head -n 1)\" = \"$1\" ]"

@@ -11,6 +11,7 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/lib/clock.sh"
 . "$SCRIPTS_DIR/lib/log.sh"
 . "$SCRIPTS_DIR/lib/kube.sh"
+. "$SCRIPTS_DIR/job/json.sh"
 . "$SCRIPTS_DIR/job/event.sh"
 . "$SCRIPTS_DIR/backup/lib/facts.sh"
 . "$SCRIPTS_DIR/backup/lib/results.sh"
@@ -35,7 +36,7 @@ main() {
     if [ -n "$(facts_get selector)" ]; then BACKUP_SELECTOR=$(facts_get selector); fi
     # Backups that were taken since the confirmation, such as the safety backup of a failed attempt, do not change its target.
     case "$BACKUP_SELECTOR $(facts_get confirmation)" in
-        "latest "*"@$(facts_get life)") BACKUP_SELECTOR=$(facts_get confirmation | cut -d @ -f 1) ;;
+        "latest "*"@$(facts_get life)") BACKUP_SELECTOR=$(facts_get confirmation | sed 's/@.*//') ;;
     esac
     store_open
     find_backup
@@ -71,7 +72,7 @@ read_manifest() {
     if ! manifest_text sha256 | grep -qx '[0-9a-f]\{64\}'; then step_fail manifest "the manifest of $CHOSEN is invalid: it has no SHA-256. Choose another backup"; fi
     if [ -n "$(manifest_text keyFingerprint)" ]; then archive_select_key "$(manifest_text keyFingerprint)"; fi
     if [ -n "$(manifest_text namespace)" ]; then origin=", taken in namespace $(manifest_text namespace) by stack $(manifest_text stack)"; fi
-    facts_set backup "$CHOSEN, revision $(text_json_number "$WORK_DIR/manifest.json" revision), $(text_json_number "$WORK_DIR/manifest.json" keys) keys$origin"
+    facts_set backup "$CHOSEN, revision $(json_number "$WORK_DIR/manifest.json" revision), $(json_number "$WORK_DIR/manifest.json" keys) keys$origin"
 }
 
 # manifest_text KEY: prints a string from the manifest, or nothing. Backups of format 2 lack some keys.
@@ -101,7 +102,7 @@ check_confirmation() {
 download() {
     local extension size
     extension=$(manifest_text file | grep -oE '([.]gz)?([.]enc)?$' || true)
-    size=$(text_json_number "$WORK_DIR/manifest.json" size)
+    size=$(json_number "$WORK_DIR/manifest.json" size)
     facts_set doing "downloading $CHOSEN (${size:-?} bytes)"
     if ! store_get_path "$CHOSEN.db$extension" "$SNAPSHOT$extension"; then step_fail store "cannot download $CHOSEN.db$extension: $STORE_ERROR"; fi
     archive_unpack "$CHOSEN.db$extension" "$extension"

@@ -21,6 +21,7 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/lib/clock.sh"
 . "$SCRIPTS_DIR/lib/log.sh"
 . "$SCRIPTS_DIR/lib/kube.sh"
+. "$SCRIPTS_DIR/job/json.sh"
 . "$SCRIPTS_DIR/job/event.sh"
 . "$SCRIPTS_DIR/job/observe.sh"
 
@@ -204,14 +205,13 @@ yield_to_volume_job() {
     resume
 }
 
-# pod_problem: prints the latest warning about the backup Job or its pod since this script started. The kubelet follows the
-# warning that names an image with others that do not.
+# pod_problem: prints the latest warning about the backup Job or its pod since this script started.
 pod_problem() {
     local event
     if observe_is_due; then observe_events; fi
-    event=$(awk -v job="$BACKUP_JOB" '/"Error: (ImagePullBackOff|ErrImagePull)"$/ { next } ($2 == "Pod" && index($3, job "-") == 1) || ($2 == "Job" && $3 == job) { last = $0 } END { print last }' "$STATE_DIR/events")
+    event=$(observe_last_job_event "$BACKUP_JOB")
     if [ -n "$event" ] && observe_is_new_event "$event"; then
-        text_quoted 6 "$event"
+        observe_get text "$event"
     else
         printf 'see kubectl describe pod --selector=job-name=%s' "$BACKUP_JOB"
     fi

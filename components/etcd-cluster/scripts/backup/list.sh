@@ -10,6 +10,7 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/lib/clock.sh"
 . "$SCRIPTS_DIR/lib/log.sh"
 . "$SCRIPTS_DIR/lib/kube.sh"
+. "$SCRIPTS_DIR/job/json.sh"
 . "$SCRIPTS_DIR/job/event.sh"
 . "$SCRIPTS_DIR/backup/lib/facts.sh"
 . "$SCRIPTS_DIR/backup/lib/results.sh"
@@ -24,7 +25,7 @@ main() {
     store_open
     # Other directories on a volume may be unreadable.
     if ! store_list_all >"$WORK_DIR/names" && ! store_list_by_name >"$WORK_DIR/names"; then step_fail store "cannot read $DESTINATION: $STORE_ERROR"; fi
-    choice_verified_backups <"$WORK_DIR/names" | awk '{ print $3 ".json" }' >"$WORK_DIR/verified"
+    choice_verified_backups <"$WORK_DIR/names" | choice_manifest_paths >"$WORK_DIR/verified"
     if [ ! -s "$WORK_DIR/verified" ]; then return 0; fi
     store_rclone 600 copy --no-traverse --transfers 16 --files-from-raw "$WORK_DIR/verified" "${DESTINATION%/}/" "$WORK_DIR/manifests" ||
         step_fail store "cannot read the manifests in $DESTINATION: $STORE_ERROR"

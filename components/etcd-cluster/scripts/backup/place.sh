@@ -16,9 +16,11 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/lib/request.sh"
 . "$SCRIPTS_DIR/lib/etcd.sh"
 . "$SCRIPTS_DIR/lib/pvc.sh"
+. "$SCRIPTS_DIR/job/json.sh"
 . "$SCRIPTS_DIR/job/event.sh"
 . "$SCRIPTS_DIR/job/observe.sh"
 . "$SCRIPTS_DIR/job/classify.sh"
+. "$SCRIPTS_DIR/job/causes-file.sh"
 . "$SCRIPTS_DIR/job/dns.sh"
 . "$SCRIPTS_DIR/job/pods.sh"
 . "$SCRIPTS_DIR/job/cause.sh"
@@ -88,7 +90,7 @@ await() {
     until "$2"; do
         event_report_status
         cause=$(terminal_cause "$MEMBER")
-        if [ -n "$cause" ]; then give_up pod "$TARGET: $(printf '%s' "$cause" | cut -d ' ' -f 4-)"; fi
+        if [ -n "$cause" ]; then give_up pod "$TARGET: $(causes_file_get text "$cause")"; fi
         if clock_elapsed "$since" "$WAIT_SECONDS"; then give_up patience "timed out after $WAIT_SECONDS s waiting for $1: $(file_read "$STATE_DIR/status")"; fi
         sleep 1
     done
@@ -139,11 +141,12 @@ is_settled() {
 
 # await_backup: waits for fetch.sh and prepare.sh, which have their own timeouts and report their failures, unless they are killed.
 await_backup() {
-    local since
+    local since failure
     await 'the other containers to start' client_runs
     since=$(clock_now)
     until [ -n "$(facts_get prepared)" ]; do
-        if [ -n "$(facts_get failed)" ]; then give_up "$(facts_get failed | cut -d : -f 1)" "$(facts_get failed | cut -d ' ' -f 2-)"; fi
+        failure=$(facts_get failed)
+        if [ -n "$failure" ]; then give_up "${failure%%:*}" "${failure#* }"; fi
         if clock_elapsed "$since" "$CLIENT_SECONDS"; then
             give_up client "the backup was not ready within $CLIENT_SECONDS s and no error was reported while $(facts_get doing). A container may have run out of memory; see kubectl describe pod $POD_NAME"
         fi
@@ -177,14 +180,14 @@ client_runs() {
 member_runs() {
     if ! pods_read; then
         log_status "waiting: $KUBE_ERROR"
-    elif [ "$(pods_field "$MEMBER" 5)" = yes ]; then
+    elif pods_is_running "$MEMBER"; then
         if [ -n "$(facts_get confirmation)" ] || ! pods_is_outdated "$MEMBER"; then return 0; fi
         log_status "waiting: restarting $TARGET with the new settings"
-        if [ "$(pods_field "$MEMBER" 4)" != Going ]; then delete_member_pod; fi
+        if ! pods_is_terminating "$MEMBER"; then delete_member_pod; fi
     else
         cause_refresh
         log_status "waiting: pod $TARGET is not running$(cause_in_parentheses "$MEMBER")"
-        if pods_is_outdated "$MEMBER" && [ "$(pods_field "$MEMBER" 4)" != Going ] && clock_elapsed "$(clock_first_seen "$STATE_DIR/stuck" "$(pods_field "$MEMBER" 2)")" "$UNREADY_SECONDS"; then
+        if pods_is_outdated "$MEMBER" && ! pods_is_terminating "$MEMBER" && clock_elapsed "$(clock_first_seen "$STATE_DIR/stuck" "$(pods_get uid "$MEMBER")")" "$UNREADY_SECONDS"; then
             delete_member_pod
         fi
     fi
@@ -263,12 +266,13 @@ has_same_hash() {
 # await_outcome: waits until the recovery is completed, refused or blocked, then deletes the file. After a blocked recovery, the
 # next `pulumi up` copies a file again. If nothing happens in time, the rollout reports why.
 await_outcome() {
-    local since
+    local since obstacle
     since=$(clock_now)
     until cluster_state_read && is_settled; do
         if is_blocked; then
             delete_file
-            give_up held "the recovery is blocked on $TARGET: $(cluster_state_get recovery-hold | cut -d : -f 2- | cut -c 2-)"
+            obstacle=$(cluster_state_get recovery-hold)
+            give_up held "the recovery is blocked on $TARGET: ${obstacle#*: }"
         fi
         if clock_elapsed "$since" "$OUTCOME_SECONDS"; then
             log "the recovery has not finished; $FILE stays on the volume of $TARGET"

@@ -13,6 +13,7 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/lib/kube.sh"
 . "$SCRIPTS_DIR/lib/etcd.sh"
 . "$SCRIPTS_DIR/lib/snapshot.sh"
+. "$SCRIPTS_DIR/job/json.sh"
 . "$SCRIPTS_DIR/job/query.sh"
 . "$SCRIPTS_DIR/job/event.sh"
 . "$SCRIPTS_DIR/backup/lib/facts.sh"

@@ -10,6 +10,7 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/lib/clock.sh"
 . "$SCRIPTS_DIR/lib/log.sh"
 . "$SCRIPTS_DIR/lib/kube.sh"
+. "$SCRIPTS_DIR/job/json.sh"
 . "$SCRIPTS_DIR/job/event.sh"
 . "$SCRIPTS_DIR/backup/lib/facts.sh"
 . "$SCRIPTS_DIR/backup/lib/results.sh"

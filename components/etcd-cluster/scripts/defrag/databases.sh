@@ -60,7 +60,7 @@ databases_has_alarm() {
 # databases_problem: prints the health problem or concurrent operation that forbids pausing a member, or nothing.
 databases_problem() {
     local voters
-    voters=$(query_voter_urls | wc -l)
+    voters=$(membership_voter_urls | wc -l)
     if printf '%s\n' "$ALARMS" | grep -Fq "$ROLLBACK_ALARM"; then
         echo 'a rollback has stopped client writes'
     elif databases_has_alarm CORRUPT; then
@@ -122,5 +122,5 @@ databases_without_free_space() {
 # databases_read_revision: sets REVISION to the current etcd revision.
 databases_read_revision() {
     query_etcd 10 "$VOTER" endpoint status -w json >"$SCRATCH_DIR/answer.$$" || return 1
-    REVISION=$(text_json_number "$SCRATCH_DIR/answer.$$" revision)
+    REVISION=$(json_number "$SCRATCH_DIR/answer.$$" revision)
 }

@@ -21,6 +21,7 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/lib/kube.sh"
 . "$SCRIPTS_DIR/lib/etcd.sh"
 . "$SCRIPTS_DIR/lib/membership.sh"
+. "$SCRIPTS_DIR/job/json.sh"
 . "$SCRIPTS_DIR/job/event.sh"
 . "$SCRIPTS_DIR/job/query.sh"
 . "$SCRIPTS_DIR/defrag/databases.sh"
@@ -66,9 +67,11 @@ compact_history() {
 
 # transfer_leadership: moves leadership from CANDIDATE to a follower. Followers go first, so the new leader is not a candidate.
 transfer_leadership() {
-    local id
+    local ordinal id
     CTL_ERROR=''
-    id=$(membership_own_members | awk -v leader="$CANDIDATE" '$1 != leader { id = $2 } END { print id }')
+    id=$(membership_own_members | while read -r ordinal id; do
+        if [ "$ordinal" != "$CANDIDATE" ]; then echo "$id"; fi
+    done | tail -n 1)
     if [ "$TRANSFERS" -ge 3 ] || ! query_etcd 10 "$(pod_client_url "$CANDIDATE")" move-leader "$id" >/dev/null; then
         fail leader "$SET_NAME-$CANDIDATE is still the leader, so it was not defragmented: ${CTL_ERROR:-leadership kept returning to it}"
     fi

@@ -2,9 +2,7 @@
 # Diagnoses why a desired pod is missing or not Ready. The evidence is the status of the pod and its PVC, and the namespace's
 # Warning events, which carry admission, scheduling and start errors and the output of failed probes.
 #
-# The causes file has one line per affected pod: ORDINAL KIND CLASS TEXT. ORDINAL is - for the whole cluster, and CLASS is
-# final or wait (see classify.sh). cause_of_pod prints such a line; the other cause_of functions print KIND CLASS TEXT or
-# nothing.
+# cause_of_pod prints a line of the causes file (see causes-file.sh); the other cause_of functions print KIND CLASS TEXT or nothing.
 #
 # Sets: no globals
 
@@ -12,7 +10,7 @@
 cause_refresh() {
     local i unhealthy=''
     for i in $(pod_ordinals "$STS_REPLICAS"); do
-        if [ "$(pods_field "$i" 4)" != True ] || grep -qx "$i" "$STATE_DIR/silent" 2>/dev/null; then unhealthy="$unhealthy $i"; fi
+        if ! pods_is_ready "$i" || grep -qx "$i" "$STATE_DIR/silent" 2>/dev/null; then unhealthy="$unhealthy $i"; fi
     done
     if [ -z "$unhealthy" ]; then
         rm -f "$STATE_DIR/unhealthy-since" "$STATE_DIR/polled" "$STATE_DIR/causes"
@@ -32,16 +30,16 @@ cause_refresh() {
 # cause_of_pod ORDINAL: prints the pod's line for the causes file, or nothing.
 cause_of_pod() {
     local pod="$SET_NAME-$1" uid why
-    uid=$(pods_field "$1" 2)
+    uid=$(pods_get uid "$1")
     if [ -z "$uid" ]; then
         why=$(cause_of_absence "$pod")
-    elif [ "$(pods_field "$1" 4)" = True ]; then
+    elif pods_is_ready "$1"; then
         why=$(cause_of_no_answer "$1")
-    elif [ "$(pods_field "$1" 4)" != Going ]; then
+    elif ! pods_is_terminating "$1"; then
         why=$(cause_of_image "$1" "$pod" "$uid")
         if [ -z "$why" ]; then why=$(cause_of_no_node "$pod"); fi
         if [ -z "$why" ]; then why=$(cause_of_crash "$1" "$pod" "$uid"); fi
-        if [ -z "$why" ] && [ "$(pods_field "$1" 5)" = yes ]; then why=$(cause_of_running_pod "$1" "$pod" "$uid"); fi
+        if [ -z "$why" ] && pods_is_running "$1"; then why=$(cause_of_running_pod "$1" "$pod" "$uid"); fi
         if [ -z "$why" ]; then why=$(cause_of_start "$pod" "$uid"); fi
     fi
     if [ -n "${why:-}" ]; then printf '%s %s\n' "$1" "$why"; fi
@@ -50,13 +48,9 @@ cause_of_pod() {
 # cause_of_absence POD: why the StatefulSet controller cannot create the pod or its PVC.
 cause_of_absence() {
     local event text class
-    event=$(awk -v set="$SET_NAME" -v pod="$1" '$2 == "StatefulSet" && $3 == set && $5 == "FailedCreate" {
-        words = " " $0 " "
-        gsub(/[^A-Za-z0-9.-]+/, " ", words)
-        if (index(words, " " pod " ")) last = $0
-    } END { print last }' "$STATE_DIR/events")
+    event=$(observe_last_failed_create "$1")
     if [ -z "$event" ]; then return 0; fi
-    text=$(text_quoted 6 "$event")
+    text=$(observe_get text "$event")
     class=$(classify_admission "$text")
     # The controller retries with backoff, so an error from before the first poll may already be fixed.
     if ! observe_is_new_event "$event"; then class='wait'; fi
@@ -66,21 +60,21 @@ cause_of_absence() {
 # cause_of_image ORDINAL POD UID: which image cannot be pulled, and why. Never final for an outdated pod, whose image may change.
 cause_of_image() {
     local line text class
-    line=$(awk -v pod="$2" '$1 == "waiting" && $2 == pod && $4 ~ /^(ErrImagePull|ImagePullBackOff|InvalidImageName|ErrImageNeverPull|RegistryUnavailable|ImageInspectError)$/ { print; exit }' "$STATE_DIR/objects")
+    line=$(observe_image_failure "$2")
     if [ -z "$line" ]; then return 0; fi
     text=$(observe_last_event Pod "$2" "$3" Failed 'Failed to pull image')
-    if [ -z "$text" ]; then text=$(text_quoted 5 "$line"); fi
-    class=$(classify_image "$(text_word 4 "$line") $text")
+    if [ -z "$text" ]; then text=$(observe_get text "$line"); fi
+    class=$(classify_image "$(observe_get reason "$line") $text")
     if pods_is_outdated "$1"; then class='wait'; fi
-    printf 'image %s the image of container %s cannot be pulled: %s' "$class" "$(text_word 3 "$line")" "$text"
+    printf 'image %s the image of container %s cannot be pulled: %s' "$class" "$(observe_get container "$line")" "$text"
 }
 
 # cause_of_no_node POD: why the pod is not scheduled. The PVC is checked first because the scheduler waits for it.
 cause_of_no_node() {
     local claim="datadir-$1" unscheduled text
-    unscheduled=$(awk -v pod="$1" '$1 == "PodScheduled" && $2 == pod' "$STATE_DIR/objects")
+    unscheduled=$(observe_condition PodScheduled "$1")
     if [ -z "$unscheduled" ]; then return 0; fi
-    case $(awk -v claim="$claim" '$1 == "claim" && $2 == claim && $3 == "Pending" { print ($4 ~ /nil/ ? "none" : "named") }' "$STATE_DIR/objects") in
+    case $(observe_pending_claim_class "$claim") in
         none)
             printf 'storage final PersistentVolumeClaim %s names no StorageClass, and this Kubernetes cluster has no default one, so no volume is provisioned. Set storageClass to a class listed by kubectl get storageclass' "$claim"
             return
@@ -93,22 +87,22 @@ cause_of_no_node() {
             fi
             ;;
     esac
-    printf 'scheduling wait cannot be scheduled: %s' "$(text_quoted 3 "$unscheduled")"
+    printf 'scheduling wait cannot be scheduled: %s' "$(observe_get text "$unscheduled")"
 }
 
 # cause_of_crash ORDINAL POD UID: why etcd crashed, unless it is running again. Falls back to the container's last state, because
 # the kubelet drops events of a noisy pod, and an OOM kill under cgroup v2 kills the scripts together with etcd.
 cause_of_crash() {
     local ended output class=final
-    ended=$(awk -v pod="$2" '$1 == "ended" && $2 == pod' "$STATE_DIR/objects")
+    ended=$(observe_condition ended "$2")
     output=$(cause_probe_output "$2" "$3")
     case $output in
         CRASHED*) ;;
         # Any crash is in the past: the pod is waiting for something else.
         WAITING* | HELD* | REFUSED* | RECOVERY*) return 0 ;;
-        *) output=$(text_quoted 4 "$ended") ;;
+        *) output=$(observe_get text "$ended") ;;
     esac
-    if [ -z "$output" ] && [ "$(text_word 3 "$ended")" = OOMKilled ]; then
+    if [ -z "$output" ] && [ "$(observe_get reason "$ended")" = OOMKilled ]; then
         output="CRASHED: the container ran out of memory and was killed. The data is safe. Raise resources.limits.memory and run pulumi up. See docs/troubleshooting.md, 'etcd keeps crashing'."
     fi
     if [ "${output%%:*}" != CRASHED ] || etcd_http_get "$(pod_metrics_url "$1")/metrics" >/dev/null; then return 0; fi
@@ -133,7 +127,7 @@ cause_of_running_pod() {
     esac
     if [ -z "$(cluster_state_get formed)" ]; then
         case $(cluster_state_get "member-$1") in
-            'foreign '*) printf 'foreign final REFUSED: its volume holds data of another cluster (identity %s). Nothing was changed. For details, run kubectl describe pod %s' "$(cluster_state_get "member-$1" | cut -d ' ' -f 2)" "$2" && return ;;
+            'foreign '*) printf 'foreign final REFUSED: its volume holds data of another cluster (identity %s). Nothing was changed. For details, run kubectl describe pod %s' "$(cluster_state_get "member-$1" | sed 's/^foreign //')" "$2" && return ;;
         esac
     fi
     why=$(cause_of_no_answer "$1")
@@ -154,19 +148,19 @@ cause_of_no_answer() {
 # cause_of_start POD UID: why the pod's containers are not running or not ready.
 cause_of_start() {
     local line text
-    line=$(awk -v pod="$1" '$1 == "waiting" && $2 == pod && $4 != "PodInitializing" && $4 != "ContainerCreating" { print; exit }' "$STATE_DIR/objects")
+    line=$(observe_start_failure "$1")
     if [ -n "$line" ]; then
-        printf 'start wait container %s: %s %s' "$(text_word 3 "$line")" "$(text_word 4 "$line")" "$(text_quoted 5 "$line")"
+        printf 'start wait container %s: %s %s' "$(observe_get container "$line")" "$(observe_get reason "$line")" "$(observe_get text "$line")"
         return
     fi
     text=$(observe_last_event Pod "$1" "$2" '' '')
-    if [ -z "$text" ]; then text=$(text_quoted 3 "$(awk -v pod="$1" '$1 == "Ready" && $2 == pod' "$STATE_DIR/objects")"); fi
+    if [ -z "$text" ]; then text=$(observe_get text "$(observe_condition Ready "$1")"); fi
     if [ -n "$text" ]; then printf 'start wait %s' "$text"; fi
 }
 
 # cause_text ORDINAL: prints the known reason why the pod is missing or not Ready, or nothing.
 cause_text() {
-    awk -v ordinal="$1" '$1 == ordinal' "$STATE_DIR/causes" 2>/dev/null | cut -d ' ' -f 4- | cut -c 1-450 || true
+    causes_file_get text "$(causes_file_line "$1")" | cut -c 1-450
 }
 
 # cause_text_or_hint ORDINAL: prints cause_text, or where to look if no cause is known.

@@ -54,7 +54,7 @@ event_emit() {
     at=$(date -u +%Y-%m-%dT%H:%M:%SZ)
     if [ -e "$STATE_DIR/emitted-$2" ]; then read -r first count text <"$STATE_DIR/emitted-$2"; fi
     if ! text_is_number "$count"; then first=$at count=0; fi
-    event_json "$1" "$2" "$(text_json_escape "$3")" "$first" "$at" $((count + 1)) >"$SCRATCH_DIR/event"
+    event_json "$1" "$2" "$(json_escape "$3")" "$first" "$at" $((count + 1)) >"$SCRATCH_DIR/event"
     if event_write "$2" "$count"; then
         file_write "$STATE_DIR/emitted-$2" "$first $((count + 1)) $3"
     elif ! grep -Fqs "$KUBE_ERROR" "$STATE_DIR/event-error"; then
@@ -101,7 +101,7 @@ event_emit_result() {
     {
         printf '{"apiVersion":"v1","kind":"Event","metadata":{"name":"%s","namespace":"%s"},' "$name" "$POD_NAMESPACE"
         printf '"involvedObject":{"apiVersion":"apps/v1","kind":"StatefulSet","namespace":"%s","name":"%s","uid":"%s"},' "$POD_NAMESPACE" "$SET_NAME" "$STS_UID"
-        printf '"type":"%s","reason":"%s","message":"%s","source":{"component":"etcd-cluster"},' "$1" "$2" "$(text_json_escape "$3 (Job $JOB_NAME)")"
+        printf '"type":"%s","reason":"%s","message":"%s","source":{"component":"etcd-cluster"},' "$1" "$2" "$(json_escape "$3 (Job $JOB_NAME)")"
         printf '"firstTimestamp":"%s","lastTimestamp":"%s","count":1}\n' "$at" "$at"
     } >"$SCRATCH_DIR/event"
     if kube create --raw "$all" -f "$SCRATCH_DIR/event" >/dev/null; then return 0; fi

@@ -66,15 +66,40 @@ pods_read_template() {
     sed 's/, map[^{]*{}{"name":"STAKATER_[^}]*}//g' "$SCRATCH_DIR/answer" >"$STATE_DIR/template-$revision"
 }
 
-# pods_field ORDINAL N: prints field N of the pod's line, or nothing if the pod does not exist.
-pods_field() {
-    awk -v ordinal="$1" -v n="$2" '$1 == ordinal { print $n }' "$STATE_DIR/pods"
+# pods_get uid|revision|state|runs ORDINAL: prints that field of the pod's line, or nothing if the pod does not exist.
+pods_get() {
+    awk -v field="$1" -v ordinal="$2" '$1 == ordinal {
+        pod["uid"] = $2; pod["revision"] = $3; pod["state"] = $4; pod["runs"] = $5
+        print pod[field]
+    }' "$STATE_DIR/pods"
+}
+
+# pods_is_ready ORDINAL, pods_is_terminating ORDINAL, pods_is_running ORDINAL: whether the pod exists and is Ready, is being
+# deleted, or has a running etcd container.
+pods_is_ready() {
+    [ "$(pods_get state "$1")" = True ]
+}
+pods_is_terminating() {
+    [ "$(pods_get state "$1")" = Going ]
+}
+pods_is_running() {
+    [ "$(pods_get runs "$1")" = yes ]
+}
+
+# pods_ready [EXCEPT]: prints the ordinals of the Ready pods, without the ordinal EXCEPT.
+pods_ready() {
+    awk -v except="${1:-none}" '$1 != except && $4 == "True" { print $1 }' "$STATE_DIR/pods"
+}
+
+# pods_updated_uids: prints the UIDs of the Ready pods that run REVISION.
+pods_updated_uids() {
+    awk -v revision="$REVISION" '$3 == revision && $4 == "True" { print $2 }' "$STATE_DIR/pods"
 }
 
 # pods_is_outdated ORDINAL: whether the pod exists and runs a revision other than REVISION.
 pods_is_outdated() {
     local revision
-    revision=$(pods_field "$1" 3)
+    revision=$(pods_get revision "$1")
     [ -n "$revision" ] && [ "$revision" != "$REVISION" ]
 }
 

@@ -27,8 +27,3 @@ query_is_wrong_password() {
     esac
     return 1
 }
-
-# query_voter_urls: prints the client URL of each started voter in LIST, one per line.
-query_voter_urls() {
-    printf '%s\n' "$LIST" | awk -F ', ' '$2 == "started" && $6 != "true" { split($5, urls, ","); print urls[1] }'
-}

@@ -10,12 +10,12 @@ TERMINAL_SECONDS=${TERMINAL_SECONDS:-90}
 # ORDINAL, causes of other pods are ignored.
 terminal_cause() {
     local cause
-    cause=$(awk -v only="${1:-}" '$3 == "final" && (only == "" || $1 == "-" || $1 == only "") { print; exit }' "$STATE_DIR/causes" 2>/dev/null) || true
+    cause=$(causes_file_first_final "${1:-}")
     if [ -z "$cause" ]; then
         rm -f "$STATE_DIR/terminal-since"
         return
     fi
-    if clock_elapsed "$(clock_first_seen "$STATE_DIR/terminal-since" "$(printf '%s' "$cause" | cut -d ' ' -f 2)")" "$TERMINAL_SECONDS"; then
+    if clock_elapsed "$(clock_first_seen "$STATE_DIR/terminal-since" "$(causes_file_get kind "$cause")")" "$TERMINAL_SECONDS"; then
         printf '%s' "$cause"
     fi
 }

@@ -34,10 +34,15 @@ clock_elapsed() {
     clock_is_valid "$1" && [ $((NOW - $1)) -ge "$2" ]
 }
 
+# clock_is_recent SINCE SECONDS: whether that timestamp is valid and less than SECONDS old.
+clock_is_recent() {
+    clock_is_valid "$1" && ! clock_elapsed "$1" "$2"
+}
+
 # clock_every SECONDS NAME: succeeds at most once every SECONDS for each NAME in this pod.
 clock_every() {
     file_first_line "$STATE_DIR/last-$2"
-    if clock_is_valid "$LINE" && ! clock_elapsed "$LINE" "$1"; then return 1; fi
+    if clock_is_recent "$LINE" "$1"; then return 1; fi
     printf '%s\n' "$NOW" >"$STATE_DIR/last-$2"
 }
 

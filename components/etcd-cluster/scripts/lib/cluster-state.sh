@@ -1,5 +1,4 @@
 #!/bin/sh
-# shellcheck disable=SC2034 # other modules read these globals
 # The cluster-state ConfigMap, which pods write and Pulumi does not, and the request ConfigMap, which Pulumi writes and pods only read.
 # ../README.md lists their keys.
 #
@@ -13,7 +12,7 @@ CLUSTER_STATE_SEEN=no STS_SEEN=no         # which objects the last cluster_state
 cluster_state_read_with_statefulset() {
     local answer
     CLUSTER_STATE_SEEN=no STS_SEEN=no
-    if cluster_state_fetch "statefulset/$SET_NAME"; then CLUSTER_STATE_SEEN=yes; fi
+    if cluster_state_read "statefulset/$SET_NAME"; then CLUSTER_STATE_SEEN=yes; fi
     answer=$(cluster_state_get statefulset)
     # shellcheck disable=SC2086 # seven words by construction
     if [ -n "$answer" ] && kube_parse_statefulset $answer; then STS_SEEN=yes; fi
@@ -32,17 +31,13 @@ cluster_state_await() {
     done
 }
 
-# cluster_state_read: fetches both ConfigMaps for cluster_state_get. Sets KUBE_ERROR and fails if the cluster state is unreadable.
+# cluster_state_read [OBJECT]: fetches both ConfigMaps for cluster_state_get, and the StatefulSet if OBJECT names it. Sets
+# KUBE_ERROR and fails if the cluster state is unreadable.
 # Besides the keys that pods wrote, it provides `version`, `uid`, `announced` (the request as a pod relayed it), and the request's
 # annotations without their prefix. A missing or forbidden request ConfigMap counts as no
 # request: that happens while an upgrade of this program is reverted. Pods can write anything to the cluster state and must not be
 # able to forge a request, so reserved keys are dropped, and values are quoted to keep them on one line.
 cluster_state_read() {
-    cluster_state_fetch
-}
-
-# cluster_state_fetch [OBJECT]: implements cluster_state_read, and also fetches the StatefulSet if OBJECT names it.
-cluster_state_fetch() {
     local template code=0
     # shellcheck disable=SC2016 # the $ signs belong to the template
     {

@@ -65,8 +65,5 @@ kube_remember_statefulset() {
 
 # kube_is_conflict: whether the last write failed because the object changed after it was read, so that a retry may succeed.
 kube_is_conflict() {
-    case $KUBE_ERROR in
-        *'(Conflict)'*) return 0 ;;
-    esac
-    return 1
+    text_contains '(Conflict)' "$KUBE_ERROR"
 }

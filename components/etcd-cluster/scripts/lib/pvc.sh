@@ -16,9 +16,9 @@ pvc_expand() {
         EXPANSION_STATUS="cannot read the PVC sizes: $KUBE_ERROR"
         return 1
     fi
-    pvc_smaller_than 2 "$STS_SIZE" <"$SCRATCH_DIR/sizes.$$" >"$SCRATCH_DIR/small.$$"
+    pvc_smaller_than request "$STS_SIZE" <"$SCRATCH_DIR/sizes.$$" >"$SCRATCH_DIR/small.$$"
     if ! pvc_request_size server || ! pvc_request_size none; then return 1; fi
-    if [ ! -s "$SCRATCH_DIR/small.$$" ]; then pvc_smaller_than 3 "$STS_SIZE" <"$SCRATCH_DIR/sizes.$$" >"$SCRATCH_DIR/small.$$"; fi
+    if [ ! -s "$SCRATCH_DIR/small.$$" ]; then pvc_smaller_than capacity "$STS_SIZE" <"$SCRATCH_DIR/sizes.$$" >"$SCRATCH_DIR/small.$$"; fi
     if [ ! -s "$SCRATCH_DIR/small.$$" ]; then return 0; fi
     read -r claim why <"$SCRATCH_DIR/small.$$"
     EXPANSION_STATUS="the volume of $claim is being expanded to $STS_SIZE${why:+: $why}"
@@ -45,10 +45,10 @@ pvc_request_size() {
     done <"$SCRATCH_DIR/small.$$"
 }
 
-# pvc_smaller_than N SIZE: reads lines of `sizes`, and prints the name and condition message of each bound PVC whose Nth column is
-# less than SIZE.
+# pvc_smaller_than request|capacity SIZE: reads lines of `sizes`, and prints the name and condition message of each bound PVC
+# whose request or capacity is less than SIZE.
 pvc_smaller_than() {
-    awk -v n="$1" -v size="$2" '
+    awk -v field="$1" -v size="$2" '
         function bytes(quantity, unit, step, number, n) {
             unit = quantity
             sub(/^[0-9.]+([eE][0-9]+)?/, "", unit)
@@ -58,7 +58,7 @@ pvc_smaller_than() {
             for (n = unit == "" ? 0 : index("KMGTPE", toupper(substr(unit, 1, 1))); n > 0; n--) number *= step
             return number
         }
-        $3 != "<none>" && bytes($n) < bytes(size) {
+        $3 != "<none>" && bytes(field == "request" ? $2 : $3) < bytes(size) {
             name = $1
             $1 = $2 = $3 = ""
             sub(/^ +/, "")

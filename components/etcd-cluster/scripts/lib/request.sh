@@ -20,9 +20,22 @@ request_pending() {
     fi
 }
 
+# request_ordinal_of REQUEST, request_nonce REQUEST: print that part of a request.
+request_ordinal_of() {
+    printf '%s' "${1%% *}"
+}
+request_nonce() {
+    printf '%s' "$1" | cut -d ' ' -f 2
+}
+
 # request_ordinal: prints the ordinal that the pending request names, or nothing.
 request_ordinal() {
-    request_pending | cut -d ' ' -f 1
+    request_ordinal_of "$(request_pending)"
+}
+
+# request_names_this_pod REQUEST: whether this pod is to carry it out.
+request_names_this_pod() {
+    [ "${1%% *}" = "$ORDINAL" ]
 }
 
 # request_snapshot_name REQUEST: prints the file name, or nothing for a recovery from the member's own data.

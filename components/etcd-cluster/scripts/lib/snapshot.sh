@@ -1,5 +1,4 @@
 #!/bin/sh
-# shellcheck disable=SC2034 # other modules read these globals
 # Read-only checks of a snapshot file.
 #
 # Sets: no globals

@@ -3,35 +3,14 @@
 #
 # Sets: no globals
 
+NEWLINE='
+'
+
 # text_is_number TEXT: whether TEXT is a plain decimal number.
 text_is_number() {
     case $1 in
         '' | *[!0-9]*) return 1 ;;
     esac
-}
-
-# text_word N LINE: prints the Nth word.
-text_word() {
-    printf '%s\n' "$2" | awk -v n="$1" '{ print $n }'
-}
-
-# text_quoted N LINE: prints the quoted text that starts at the Nth word, unquoted and on one line.
-text_quoted() {
-    printf '%s\n' "$2" | awk -v n="$1" '{
-        for (i = 1; i < n; i++) sub(/^[^ ]+ */, "")
-        if ($0 ~ /^".*"$/) { $0 = substr($0, 2, length($0) - 2); gsub(/\\[nt]/, " "); gsub(/\\"/, "\""); gsub(/\\\\/, "\\") }
-        if ($0 != "%!q(<nil>)") print
-    }' | cut -c 1-700
-}
-
-# text_json_escape TEXT: prints TEXT escaped for a JSON string, on one line, and cut to fit an event message.
-text_json_escape() {
-    printf '%s' "$1" | tr -s '[:cntrl:]' ' ' | cut -c 1-900 | sed 's/[\\"]/\\&/g'
-}
-
-# text_json_number FILE KEY: prints a number from a JSON response, or nothing. Not for IDs, which are too large for some tools.
-text_json_number() {
-    sed -n 's/.*"'"$2"'":\(-\{0,1\}[0-9]*\)[^0-9].*/\1/p' "$1"
 }
 
 # text_hex DECIMAL: prints an ID in hex, as etcd does.
@@ -53,16 +32,17 @@ text_is_older_minor() {
     [ -n "$1" ] && [ -n "$2" ] && [ "$1" != "$2" ] && [ "$(printf '%s\n%s\n' "$1" "$2" | sort -t . -k 1,1n -k 2,2n | head -n 1)" = "$1" ]
 }
 
-# text_has_line LINE TEXT: whether TEXT contains exactly that line.
-text_has_line() {
-    case "
-$2
-" in
-        *"
-$1
-"*) return 0 ;;
+# text_contains PART TEXT: whether TEXT contains PART.
+text_contains() {
+    case $2 in
+        *"$1"*) return 0 ;;
     esac
     return 1
+}
+
+# text_has_line LINE TEXT: whether TEXT contains exactly that line.
+text_has_line() {
+    text_contains "$NEWLINE$1$NEWLINE" "$NEWLINE$2$NEWLINE"
 }
 
 # text_root_login_json KEY: prints the root login as JSON, with the user name under KEY and the password from the Secret.

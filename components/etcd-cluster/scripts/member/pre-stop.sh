@@ -49,9 +49,7 @@ should_leave() {
         if ! kube_read_statefulset; then
             why=$KUBE_ERROR
             # The StatefulSet was deleted before its pods.
-            case $why in
-                *'(NotFound)'*) break ;;
-            esac
+            if text_contains '(NotFound)' "$why"; then break; fi
         elif ! is_surplus; then
             log "stopping as a restart (replicas $STS_REPLICAS)"
             return 1
@@ -96,14 +94,11 @@ transfer_leadership() {
     # Lowest ordinal first: it is the last one to be scaled away.
     membership_own_members | sort -n >"$SCRATCH_DIR/members.$$"
     # shellcheck disable=SC2046 # one word per ordinal
-    serving=" $(etcd_serving --ignore-corruption $(cut -d ' ' -f 1 "$SCRATCH_DIR/members.$$") | tr '\n' ' ')"
+    serving=$(etcd_serving --ignore-corruption $(membership_ordinals "$LIST"))
     while read -r i id && ! clock_elapsed "$began" 20; do
         line=$(membership_by_id "$id")
-        if [ "$id" = "$SERVER_ID" ] || [ "$(membership_field 2 "$line")" != started ] || membership_is_learner "$line"; then continue; fi
-        case $serving in
-            *" $i "*) ;;
-            *) continue ;;
-        esac
+        if [ "$id" = "$SERVER_ID" ] || ! membership_is_started "$line" || membership_is_learner "$line"; then continue; fi
+        if ! text_has_line "$i" "$serving"; then continue; fi
         if etcd_ctl "$LOCAL_CLIENT_URL" move-leader "$id" >/dev/null; then
             log "transferred leadership to $SET_NAME-$i"
             return 0

@@ -1,10 +1,10 @@
 #!/bin/sh
-# shellcheck disable=SC2034 # other modules read these globals
 # Checks that the volume is readable and writable.
 #
 # Sets: WRITABLE_AT
 
 WAL_KB=$((64 * 1024))      # one WAL segment, which etcd preallocates
+REMOUNT_HINT="After a storage outage, delete the pod (not the PVC) to remount the volume. See docs/troubleshooting.md, 'Unreadable or unwritable volume'."
 
 # The small files on the volume that decide how etcd starts. All must be readable.
 NOTES='identity ordinal namespace member-id cluster-id epoch held newer-life formation-nonce formed unlaunched joining repairs restoring recovering forced life unnoted'
@@ -17,7 +17,7 @@ volume_await_readable() {
         problem=$(volume_read_problem)
         if [ -z "$problem" ]; then return 0; fi
         log_phase waiting
-        log_status "WAITING: the volume of $POD_NAME cannot be read as user $(id -u): $problem. It is not treated as empty, and nothing was changed. etcd starts once it is readable. After a storage outage, delete the pod (not the PVC) to remount the volume. See docs/troubleshooting.md, 'Unreadable or unwritable volume'."
+        log_status "WAITING: the volume of $POD_NAME cannot be read as user $(id -u): $problem. It is not treated as empty, and nothing was changed. etcd starts once it is readable. $REMOUNT_HINT"
         sleep 2
     done
 }
@@ -69,7 +69,7 @@ volume_is_writable() {
     if [ -n "${WRITABLE_AT:-}" ] && ! clock_elapsed "$WRITABLE_AT" 10; then return 0; fi
     WRITABLE_AT=''
     if ! volume_test_write 2>"$SCRATCH_DIR/volume-error"; then
-        log_status "WAITING: cannot write to the volume at $DATA_ROOT as user $(id -u) ($(sed -n 1p "$SCRATCH_DIR/volume-error" | cut -c 1-200)); is it full, read-only, or owned by another user? Nothing was changed. After a storage outage, delete the pod (not the PVC) to remount the volume. See docs/troubleshooting.md, 'Unreadable or unwritable volume'."
+        log_status "WAITING: cannot write to the volume at $DATA_ROOT as user $(id -u) ($(sed -n 1p "$SCRATCH_DIR/volume-error" | cut -c 1-200)); is it full, read-only, or owned by another user? Nothing was changed. $REMOUNT_HINT"
         return 1
     fi
     free=$(df -Pk "$DATA_ROOT" | awk 'NR == 2 { print $4 }')

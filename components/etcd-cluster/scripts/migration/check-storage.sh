@@ -17,6 +17,7 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/lib/kube.sh"
 . "$SCRIPTS_DIR/lib/cluster-state.sh"
 . "$SCRIPTS_DIR/lib/etcd.sh"
+. "$SCRIPTS_DIR/job/json.sh"
 . "$SCRIPTS_DIR/job/event.sh"
 . "$SCRIPTS_DIR/job/observe.sh"
 . "$SCRIPTS_DIR/job/classify.sh"

@@ -25,7 +25,7 @@ abort_if_too_many_replicas() {
 # abort_if_vetoed: aborts if a live quorum vetoed the requested recovery.
 abort_if_vetoed() {
     if [ -n "$(cluster_state_get recover-from)" ] && [ "$(cluster_state_get recover-from)" = "$(cluster_state_get recovery-refused)" ]; then
-        abort_with "refused to recover from ordinal $(cluster_state_get recover-from | cut -d ' ' -f 1): the cluster has a quorum, so a recovery would lose acknowledged writes, or the request predates this cluster. Nothing was changed. Run pulumi config rm recoverFrom (and recoverSnapshot), then pulumi up. If the quorum is permanently lost, repeat the request with $REPEAT_REQUEST"
+        abort_with "refused to recover from ordinal $(request_ordinal_of "$(cluster_state_get recover-from)"): the cluster has a quorum, so a recovery would lose acknowledged writes, or the request predates this cluster. Nothing was changed. Run pulumi config rm recoverFrom (and recoverSnapshot), then pulumi up. If the quorum is permanently lost, repeat the request with $REPEAT_REQUEST"
     fi
 }
 
@@ -34,7 +34,10 @@ abort_if_data_is_lost() {
     local i
     if [ -n "$(cluster_state_get formed)${JOIN_EXISTING:-}" ] || cluster_state_may_bootstrap; then return 0; fi
     for i in $(pod_ordinals "$STS_REPLICAS"); do
-        if [ "$(cluster_state_get "member-$i" | cut -d ' ' -f 1)" != empty ]; then return 0; fi
+        case "$(cluster_state_get "member-$i") " in
+            'empty '*) ;;
+            *) return 0 ;;
+        esac
     done
     abort_with "refused to start an empty cluster: this stack has had a cluster, but its volumes and ConfigMap $CLUSTER_STATE_NAME were lost. If there are backups, restore one: pulumi config set recoverFrom 0 && pulumi config set recoverSnapshot backup:latest && pulumi up. To start without data instead: pulumi config set --plaintext confirmEmptyCluster $(cluster_state_get uid) && pulumi up. See docs/disaster-recovery.md, 'The namespace was deleted'."
 }
@@ -47,12 +50,13 @@ abort_if_migration_is_unconfirmed() {
 
 # abort_if_terminal: aborts on a cause that lasts until someone intervenes.
 abort_if_terminal() {
-    local cause pod
+    local cause ordinal pod
     cause=$(terminal_cause)
     if [ -z "$cause" ]; then return 0; fi
     pod=''
-    if [ "${cause%% *}" != - ]; then pod="pod $SET_NAME-${cause%% *}: "; fi
-    abort_with "gave up: $pod$(printf '%s' "${cause%.}" | cut -d ' ' -f 4-). $(abort_members_summary)Fix the cause and run pulumi up again."
+    ordinal=$(causes_file_get ordinal "$cause")
+    if [ "$ordinal" != - ]; then pod="pod $SET_NAME-$ordinal: "; fi
+    abort_with "gave up: $pod$(causes_file_get text "${cause%.}"). $(abort_members_summary)Fix the cause and run pulumi up again."
 }
 
 # abort_if_recovery_blocked TEXT: reports a blocked recovery, and aborts if it stays blocked. The time is measured here because

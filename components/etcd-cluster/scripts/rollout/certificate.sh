@@ -44,10 +44,10 @@ certificate_problem() {
     kube get certificaterequests.cert-manager.io -o "go-template=$template" >"$SCRATCH_DIR/requests" || : >"$SCRATCH_DIR/requests"
     line=$(awk -v name="$1" '$2 == name' "$SCRATCH_DIR/requests" | sort | tail -n 1)
     if [ -n "$line" ]; then
-        text="$(text_word 3 "$line"): $(text_quoted 4 "$line")"
+        text="$(printf '%s\n' "$line" | awk '{ print $3 }'): $(observe_quoted 4 "$line")"
     else
         line=$(grep -m 1 -E '^(Issuing|Ready) False' "$SCRATCH_DIR/certificate") || true
-        text=$(text_quoted 4 "$line")
+        text=$(observe_quoted 4 "$line")
     fi
     printf '%s' "${text:-cert-manager has not responded yet; check that it is running}"
 }

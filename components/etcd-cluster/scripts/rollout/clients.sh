@@ -35,7 +35,7 @@ clients_find_voter() {
     local ordinal
     CTL_ERROR='no member serves'
     # shellcheck disable=SC2046 # one word per ordinal
-    ordinal=$(etcd_serving $(awk '$4 == "True" { print $1 }' "$STATE_DIR/pods") | head -n 1)
+    ordinal=$(etcd_serving $(pods_ready) | head -n 1)
     [ -n "$ordinal" ] && VOTER=$(pod_client_url "$ordinal")
 }
 

@@ -7,7 +7,7 @@
 health_without_container() {
     local i
     while read -r i; do
-        if [ "$(pods_field "$i" 5)" != yes ]; then echo "$i"; else rm -f "$STATE_DIR/unready-$(pods_field "$i" 2)"; fi
+        if ! pods_is_running "$i"; then echo "$i"; else rm -f "$STATE_DIR/unready-$(pods_get uid "$i")"; fi
     done
 }
 
@@ -16,11 +16,11 @@ health_problems() {
     local i entry serving ready
     : >"$STATE_DIR/silent"
     # Query only Ready pods: looking up a pod that has no address would cache NXDOMAIN for 30 s.
-    ready=$(awk '$4 == "True" { print $1 }' "$STATE_DIR/pods")
+    ready=$(pods_ready)
     # shellcheck disable=SC2086 # one word per ordinal
     serving=" $(etcd_serving $ready | tr '\n' ' ')"
     for i in $(pod_ordinals "$STS_REPLICAS"); do
-        case $(pods_field "$i" 4) in
+        case $(pods_get state "$i") in
             True)
                 case $serving in
                     *" $i "*) ;;
@@ -42,9 +42,9 @@ health_problems() {
     fi
     for i in $(pod_ordinals "$STS_REPLICAS"); do
         entry=$(membership_by_name "$SET_NAME-$i")
-        if [ "$(membership_field 2 "$entry")" != started ] || [ "$(membership_field 6 "$entry")" != false ]; then
+        if ! membership_is_started "$entry" || [ "$(membership_get learner "$entry")" != false ]; then
             printf '%s-%s is not a started voter in the member list; ' "$SET_NAME" "$i"
-        elif ! pods_is_outdated "$i" && [ "$(membership_field 4 "$entry" | cut -d : -f 1)" != "$SCHEME" ]; then
+        elif ! pods_is_outdated "$i" && [ "$(membership_get peer-urls "$entry" | sed 's/:.*//')" != "$SCHEME" ]; then
             printf '%s-%s has not changed its peer URL to %s yet; ' "$SET_NAME" "$i" "$SCHEME"
         fi
     done

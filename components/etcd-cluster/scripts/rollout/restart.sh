@@ -40,21 +40,21 @@ restart_keeps_quorum() {
 restart_is_safe_without_quorum() {
     if etcd_http_get "$(pod_metrics_url "$1")/metrics" >/dev/null; then return 1; fi
     if ! restart_new_revision_is_suspect; then return 0; fi
-    [ "$(pods_field "$1" 5)" != yes ] && clock_elapsed "$(restart_unready_since "$1")" "$SUSPECT_REVISION_SECONDS"
+    ! pods_is_running "$1" && clock_elapsed "$(restart_unready_since "$1")" "$SUSPECT_REVISION_SECONDS"
 }
 
 # restart_unready_since ORDINAL: prints when this script first saw the pod unready. The timer restarts when the container starts
 # or stops, for example after a node reboot.
 restart_unready_since() {
-    clock_first_seen "$STATE_DIR/unready-$(pods_field "$1" 2)" "$(pods_field "$1" 5)"
+    clock_first_seen "$STATE_DIR/unready-$(pods_get uid "$1")" "$(pods_get runs "$1")"
 }
 
 # restart_new_revision_is_suspect: whether a pod of the new revision is not running or its etcd does not answer.
 restart_new_revision_is_suspect() {
     local i
     for i in $(pod_ordinals "$STS_REPLICAS"); do
-        if [ "$(pods_field "$i" 3)" != "$REVISION" ]; then continue; fi
-        if [ "$(pods_field "$i" 5)" != yes ] || ! etcd_http_get "$(pod_metrics_url "$i")/metrics" >/dev/null; then return 0; fi
+        if [ "$(pods_get revision "$i")" != "$REVISION" ]; then continue; fi
+        if ! pods_is_running "$i" || ! etcd_http_get "$(pod_metrics_url "$i")/metrics" >/dev/null; then return 0; fi
     done
     return 1
 }
@@ -63,8 +63,8 @@ restart_new_revision_is_suspect() {
 restart_pick_unready() {
     local i uid
     for i in "$@"; do
-        uid=$(pods_field "$i" 2)
-        case $(pods_field "$i" 4) in
+        uid=$(pods_get uid "$i")
+        case $(pods_get state "$i") in
             True | Going)
                 rm -f "$STATE_DIR/unready-$uid"
                 continue
@@ -110,7 +110,7 @@ restart_evict() {
         kube delete pod "$SET_NAME-$1" --wait=false >/dev/null
         return
     fi
-    uid=$(pods_field "$1" 2)
+    uid=$(pods_get uid "$1")
     path="/api/v1/namespaces/$POD_NAMESPACE/pods/$SET_NAME-$1/eviction"
     printf '{"apiVersion":"policy/v1","kind":"Eviction","metadata":{"name":"%s","namespace":"%s"},"deleteOptions":{"preconditions":{"uid":"%s"}}}' \
         "$SET_NAME-$1" "$POD_NAMESPACE" "$uid" >"$SCRATCH_DIR/eviction"

@@ -29,9 +29,11 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/lib/etcd.sh"
 . "$SCRIPTS_DIR/lib/membership.sh"
 . "$SCRIPTS_DIR/lib/pvc.sh"
+. "$SCRIPTS_DIR/job/json.sh"
 . "$SCRIPTS_DIR/job/event.sh"
 . "$SCRIPTS_DIR/job/observe.sh"
 . "$SCRIPTS_DIR/job/classify.sh"
+. "$SCRIPTS_DIR/job/causes-file.sh"
 . "$SCRIPTS_DIR/job/dns.sh"
 . "$SCRIPTS_DIR/job/pods.sh"
 . "$SCRIPTS_DIR/job/cause.sh"
@@ -79,7 +81,7 @@ made_progress() {
     local line result=1
     {
         echo "replicas $STS_REPLICAS"
-        awk -v revision="$REVISION" '$3 == revision && $4 == "True" { print "pod", $2 }' "$STATE_DIR/pods"
+        pods_updated_uids | sed 's/^/pod /'
     } >"$SCRATCH_DIR/good"
     while read -r line; do
         if grep -Fqx -e "$line" "$STATE_DIR/progress"; then continue; fi

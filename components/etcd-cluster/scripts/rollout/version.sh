@@ -38,7 +38,7 @@ version_v2_blockers() {
         found=$(cluster_state_get "v2-$i")
         case $found in
             '' | none) ;;
-            unchecked) if [ "$(pods_field "$i" 4)" = True ]; then printf '%s-%s has not checked for v2 API data yet; ' "$SET_NAME" "$i"; fi ;;
+            unchecked) if pods_is_ready "$i"; then printf '%s-%s has not checked for v2 API data yet; ' "$SET_NAME" "$i"; fi ;;
             unreadable) printf '%s-%s cannot scan its WAL for v2 API data, probably because it is too long: lower snapshot-count first (%s); ' "$SET_NAME" "$i" "$see" ;;
             served) printf '%s-%s serves the v2 API: revert version, unset enableV2 and run pulumi up before upgrading to etcd 3.6; ' "$SET_NAME" "$i" ;;
             *) printf '%s-%s holds v2 API data (%s), which keeps etcd 3.6 from starting: %s. A recreated pod cannot start until the data is removed, so revert version if that takes time; ' "$SET_NAME" "$i" "$found" "$see" ;;

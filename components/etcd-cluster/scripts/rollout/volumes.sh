@@ -21,7 +21,7 @@ volumes_read() {
     # shellcheck disable=SC2086 # one word per PVC
     kube get persistentvolumeclaims "$TEST_VOLUME" $names --ignore-not-found -o "go-template=$template" >"$SCRATCH_DIR/pvcs" || return 1
     if ! grep -q "^$TEST_VOLUME " "$SCRATCH_DIR/pvcs"; then abort_with "PersistentVolumeClaim $TEST_VOLUME is missing. Run pulumi up --refresh"; fi
-    small=$(grep '^[^ ]* capacity ' "$SCRATCH_DIR/pvcs" | pvc_smaller_than 3 "$NEW_VOLUME_BYTES" | tr '\n' ' ')
+    small=$(grep '^[^ ]* capacity ' "$SCRATCH_DIR/pvcs" | pvc_smaller_than capacity "$NEW_VOLUME_BYTES" | tr '\n' ' ')
     awk -v small=" $small" '$2 == "capacity" { next }
         { is_small = index(small, " " $1 " "); ordinal = $1; sub(/^.*-/, "", ordinal); volume = $2; deleted = ($NF ~ /Z$/ ? "yes" : "no"); $1 = $2 = "" }
         NR == 1 { desired = $0 }
@@ -91,7 +91,7 @@ volumes_replace_unready() {
     # shellcheck disable=SC2046 # one word per ordinal
     ordinal=$(restart_pick_unready $(volumes_outdated))
     if [ -z "$ordinal" ]; then return 1; fi
-    others=$(awk -v ordinal="$ordinal" '$1 != ordinal && $4 == "True" { print $1 }' "$STATE_DIR/pods")
+    others=$(pods_ready "$ordinal")
     # shellcheck disable=SC2086 # one word per ordinal
     if [ "$STS_REPLICAS" -lt 3 ] || [ "$(etcd_serving $others | wc -l)" -lt $((STS_REPLICAS - 1)) ]; then return 1; fi
     if volumes_release "$ordinal" && kube delete pod "$SET_NAME-$ordinal" --wait=false >/dev/null; then

@@ -57,5 +57,5 @@ wait_for_recovery() {
 
 # wait_recovery_pod_cause ORDINAL: prints, in parentheses, why the recovery's target pod is not Ready.
 wait_recovery_pod_cause() {
-    if [ "$(pods_field "$1" 4)" != True ]; then cause_in_parentheses "$1"; fi
+    if ! pods_is_ready "$1"; then cause_in_parentheses "$1"; fi
 }

@@ -12,9 +12,11 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/lib/log.sh"
 . "$SCRIPTS_DIR/lib/kube.sh"
 . "$SCRIPTS_DIR/lib/cluster-state.sh"
+. "$SCRIPTS_DIR/job/json.sh"
 . "$SCRIPTS_DIR/job/event.sh"
 . "$SCRIPTS_DIR/job/observe.sh"
 . "$SCRIPTS_DIR/job/classify.sh"
+. "$SCRIPTS_DIR/job/causes-file.sh"
 . "$SCRIPTS_DIR/job/terminal.sh"
 . "$SCRIPTS_DIR/rollout/logins.sh"
 
@@ -50,7 +52,7 @@ check_image() {
     log_status "waiting: the etcd image cannot be pulled: $text"
     event_report_status
     text=$(terminal_cause '')
-    if [ -n "$text" ]; then end_job "$(printf '%s' "$text" | cut -d ' ' -f 4-)"; fi
+    if [ -n "$text" ]; then end_job "$(causes_file_get text "$text")"; fi
 }
 
 # pull_failure: prints the kubelet's latest image error for this pod.

@@ -20,6 +20,11 @@ choice_verified_backups() {
         }' | sort -k 1,1n -k 2,2
 }
 
+# choice_manifest_paths: reads the output of choice_verified_backups, and prints the path of each manifest.
+choice_manifest_paths() {
+    awk '{ print $3 ".json" }'
+}
+
 # choice_resolve SELECTOR CLUSTER FILE: sets CHOSEN to a path from FILE, the output of choice_verified_backups; fails with WHY.
 # SELECTOR is latest, a time like 20261127T030000Z, or a backup name. CLUSTER is the ID of the cluster to restore, or `none` if
 # unknown.

@@ -16,9 +16,9 @@ HASH_SECONDS=${HASH_SECONDS:-120}         # timeout for hashing a whole database
 # compare_read_hash URL REVISION: sets HASH, COMPACTED and NEWEST (that etcd's current revision); fails with CTL_ERROR.
 compare_read_hash() {
     query_etcd "$HASH_SECONDS" "$1" endpoint hashkv --rev="$2" -w json >"$SCRATCH_DIR/answer.$$" || return 1
-    HASH=$(text_json_number "$SCRATCH_DIR/answer.$$" hash)
-    COMPACTED=$(text_json_number "$SCRATCH_DIR/answer.$$" compact_revision)
-    NEWEST=$(text_json_number "$SCRATCH_DIR/answer.$$" revision)
+    HASH=$(json_number "$SCRATCH_DIR/answer.$$" hash)
+    COMPACTED=$(json_number "$SCRATCH_DIR/answer.$$" compact_revision)
+    NEWEST=$(json_number "$SCRATCH_DIR/answer.$$" revision)
     # An etcd that never compacted reports -1, or nothing.
     if ! text_is_number "$COMPACTED"; then COMPACTED=0; fi
     if [ -z "$HASH" ]; then
@@ -40,14 +40,14 @@ compare_read_revision() {
 # ANSWERED; fails with CAUSE and WHY.
 compare_hashes() {
     local url own_hash own_compacted ahead='' differs='' all
-    all=$(query_voter_urls | wc -l)
+    all=$(membership_voter_urls | wc -l)
     AGREED=0 ANSWERED=0
     if ! compare_read_hash "$RESTORED_URL" "$REVISION"; then
         CAUSE=restore WHY="cannot read the hash of the restored etcd: $CTL_ERROR"
         return 1
     fi
     own_hash=$HASH own_compacted=$COMPACTED
-    for url in $(query_voter_urls); do
+    for url in $(membership_voter_urls); do
         if ! compare_read_member_hash "$url" "$own_compacted"; then
             log "cannot read the hash of $url: $CTL_ERROR"
             case $CTL_ERROR in

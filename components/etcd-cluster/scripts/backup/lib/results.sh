@@ -20,7 +20,7 @@ results_record_step() {
 
 # results_record_failure CAUSE TEXT: records that this attempt failed. TEXT is cut so that the ConfigMap stays below 2 KB.
 results_record_failure() {
-    results_write "\"failed\":\"$(text_json_escape "$(printf '%s: %s' "$1" "$2" | cut -c 1-700)")\",\"failed-run\":\"${JOB_UID:-}\",\"failed-time\":\"$(date -u +%s)\""
+    results_write "\"failed\":\"$(json_escape "$(printf '%s: %s' "$1" "$2" | cut -c 1-700)")\",\"failed-run\":\"${JOB_UID:-}\",\"failed-time\":\"$(date -u +%s)\""
     event_emit_result Warning BackupFailed "$1: $2"
 }
 

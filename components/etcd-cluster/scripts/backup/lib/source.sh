@@ -44,7 +44,7 @@ source_choose() {
         if source_is_follower "$i"; then followers="$followers $i"; fi
     done
     if [ -z "$voter" ]; then return 1; fi
-    if [ -z "$followers" ] && [ "$(query_voter_urls | wc -l)" -eq 1 ]; then followers=$voter; fi
+    if [ -z "$followers" ] && [ "$(membership_voter_urls | wc -l)" -eq 1 ]; then followers=$voter; fi
     if [ -z "$followers" ]; then
         CTL_ERROR='no follower is serving'
         return 1
@@ -64,7 +64,7 @@ source_is_follower() {
 source_check_free_space() {
     local size free
     query_etcd 10 "$SOURCE" endpoint status -w json >"$SCRATCH_DIR/answer.$$" || step_fail save "cannot read the database size from $SOURCE: $CTL_ERROR. $FAILURE_HINT"
-    size=$(text_json_number "$SCRATCH_DIR/answer.$$" dbSize)
+    size=$(json_number "$SCRATCH_DIR/answer.$$" dbSize)
     facts_set version "$(grep -o '"version":"[^"]*"' "$SCRATCH_DIR/answer.$$" | head -n 1 | cut -d '"' -f 4)"
     free=$(df -Pk "$WORK_DIR" | awk 'NR == 2 { print $4 }')
     if [ "$free" -lt $((${size:-0} / 512 + RESTORE_OVERHEAD_KB)) ]; then

@@ -5,9 +5,9 @@
 # Sets: KUBE_ERROR
 
 : "${RECOVERY:?}"                         # the recovery request: ORDINAL NONCE FILE
-MEMBER=${RECOVERY%% *}
+MEMBER=$(request_ordinal_of "$RECOVERY")
 TARGET=$SET_NAME-$MEMBER
-FILE=$DATA_ROOT/${RECOVERY##* }
+FILE=$DATA_ROOT/$(request_snapshot_name "$RECOVERY")
 
 # target_exec INPUT APPLET ARGS...: runs a toolbox applet in the member's container, with the file INPUT as standard input;
 # fails with KUBE_ERROR. The timeout is two minutes, plus one minute per 240 MB of backup.

@@ -15,7 +15,7 @@ adoption_name_conflicts() {
     local i id line
     membership_own_members | while read -r i id; do
         line=$(membership_by_id "$id")
-        if [ "$(membership_field 4 "$line")" != "$(pod_peer_url "$i")" ]; then membership_field 3 "$line"; fi
+        if [ "$(membership_get peer-urls "$line")" != "$(pod_peer_url "$i")" ]; then membership_get name "$line"; fi
     done
 }
 

@@ -53,8 +53,8 @@ bootstrap_no_restore_running() {
     local begun
     begun=$(cluster_state_get recovery-begun)
     if [ -z "$begun" ]; then return 0; fi
-    if [ "${begun%% *}" = "$ORDINAL" ]; then cluster_state_compare_and_set '"recovery-begun":null' || true; fi
-    log_status "WAITING to bootstrap until ordinal ${begun%% *} finishes or cancels its recovery"
+    if request_names_this_pod "$begun"; then cluster_state_compare_and_set '"recovery-begun":null' || true; fi
+    log_status "WAITING to bootstrap until ordinal $(request_ordinal_of "$begun") finishes or cancels its recovery"
     return 1
 }
 

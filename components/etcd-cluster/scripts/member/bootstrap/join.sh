@@ -43,7 +43,7 @@ join_step() {
     elif join_is_late_for_bootstrap "$mine"; then
         cluster_state_set "member-$ORDINAL" "started $(disk_nonce)" "$(cluster_state_get version)" && join_plan_late_start
     elif join_never_launched "$mine"; then
-        join_plan "$(membership_field 1 "$mine")"
+        join_plan "$(membership_get id "$mine")"
     else
         join_replace_member "$mine"
         return 1
@@ -68,18 +68,13 @@ join_volume_is_expanded() {
 
 # join_is_late_for_bootstrap LINE: whether that is this pod's unused bootstrap entry: the other members just started sooner.
 join_is_late_for_bootstrap() {
-    join_has_bootstrap_id "$1" && join_never_served "$1" && join_was_reported_empty
-}
-
-# join_has_bootstrap_id LINE: whether the entry has the ID that the bootstrap gave this ordinal.
-join_has_bootstrap_id() {
-    [ "$(membership_field 1 "$1")" = "$(bootstrap_member_id)" ]
+    [ "$(membership_get id "$1")" = "$(bootstrap_member_id)" ] && join_never_served "$1" && join_was_reported_empty
 }
 
 # join_never_served LINE: whether no etcd has announced itself under that entry. A bootstrap entry has a name from the beginning,
 # so it looks started; only the member itself publishes client URLs.
 join_never_served() {
-    [ -z "$(membership_field 5 "$1")" ]
+    [ -z "$(membership_get client-urls "$1")" ]
 }
 
 # join_was_reported_empty: whether this same volume is still reported empty. The report changes before etcd first starts, so etcd
@@ -98,13 +93,13 @@ join_plan_late_start() {
 # join_never_launched LINE: whether this volume added that entry and etcd never ran with it. An unknown entry may have
 # acknowledged writes on a lost volume, and a started one on the volume that this one was copied from.
 join_never_launched() {
-    [ "$(file_read "$DATA_ROOT/unlaunched")" = "$(membership_field 1 "$1")" ] && [ "$(membership_field 2 "$1")" = unstarted ]
+    [ "$(file_read "$DATA_ROOT/unlaunched")" = "$(membership_get id "$1")" ] && [ "$(membership_get state "$1")" = unstarted ]
 }
 
 # join_replace_member LINE: removes this pod's old entry, whose data is lost, but only once the learner slot is free to rejoin.
 join_replace_member() {
     local id
-    id=$(membership_field 1 "$1")
+    id=$(membership_get id "$1")
     if ! learner_slot_is_free "$id"; then return 0; fi
     log_status "the data of member $id at $POD_NAME's address is lost; replacing the member"
     if membership_remove "$VOTER" "$id"; then
@@ -130,9 +125,9 @@ join_add_learner() {
     fi
     if ! etcd_read_members "$VOTER"; then return 1; fi
     mine=$(membership_by_url "$(pod_peer_url "$ORDINAL")")
-    if [ "$(membership_field 2 "$mine")" != unstarted ]; then return 1; fi
-    log "added as learner $(membership_field 1 "$mine")"
-    join_plan "$(membership_field 1 "$mine")"
+    if [ "$(membership_get state "$mine")" != unstarted ]; then return 1; fi
+    log "added as learner $(membership_get id "$mine")"
+    join_plan "$(membership_get id "$mine")"
 }
 
 # join_plan ID: plans a start as that new member. It rereads the recovery generation, which the leader may have corrected.
@@ -147,23 +142,19 @@ join_plan() {
 # join_promote: promotes the local learner once it is started and otherwise healthy. etcd would also promote a learner that has
 # not published its name, and so count a voter that does not serve.
 join_promote() {
-    local mine i
+    local mine url
     if [ "${ORPHANED:-no}" = no ]; then log_status "member $SERVER_ID is a learner, catching up"; fi
     if ! etcd_http_get "$LOCAL_METRICS_URL/readyz?exclude=non_learner" >/dev/null; then return 1; fi
     if ! cluster_state_read_with_statefulset || ! join_is_desired || ! etcd_ask_others "$(cluster_state_max_members)" "$(cluster_state_cluster_id)"; then return 1; fi
     mine=$(membership_by_id "$SERVER_ID")
-    if [ "$(membership_field 2 "$mine")" != started ]; then return 1; fi
+    if ! membership_is_started "$mine"; then return 1; fi
     # Try every member: before 3.5.28 and 3.6.6, a follower cannot forward this call to the leader when auth is on.
-    for i in $(pod_other_ordinals "$(cluster_state_max_members)"); do
-        if join_promote_via "$(pod_client_url "$i")"; then return; fi
-    done
-    for i in ${JOIN_EXISTING:-}; do
-        if join_promote_via "$i"; then return; fi
+    # shellcheck disable=SC2046 # one word per ordinal
+    for url in $(pod_client_urls $(pod_other_ordinals "$(cluster_state_max_members)")) ${JOIN_EXISTING:-}; do
+        if etcd_ctl "$url" member promote "$SERVER_ID" >/dev/null; then
+            log 'promoted to voter'
+            return 0
+        fi
     done
     log "not promoted yet: $CTL_ERROR"
-}
-
-# join_promote_via ENDPOINT: asks that member to promote this one.
-join_promote_via() {
-    etcd_ctl "$1" member promote "$SERVER_ID" >/dev/null && log 'promoted to voter'
 }

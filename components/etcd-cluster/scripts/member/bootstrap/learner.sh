@@ -7,15 +7,15 @@
 # That is always safe, because a learner has no vote, and the pod joins again when it returns.
 learner_slot_is_free() {
     local line id i since
-    line=$(printf '%s\n' "$LIST" | awk -F ', ' -v id="$1" '$6 == "true" && $1 != id "" { print; exit }')
-    i=$(printf '%s\n' "$line" | membership_to_ordinals | cut -d ' ' -f 1)
+    line=$(membership_other_learner "$1")
+    id=$(membership_get id "$line")
+    i=$(membership_ordinals "$line")
     if [ -z "$line" ] || [ -z "$i" ] || etcd_http_get "$(pod_metrics_url "$i")/metrics" >/dev/null; then
         rm -f "$STATE_DIR/silent-learner"
         if [ -z "$line" ]; then return 0; fi
-        log_status "waiting for a turn to join: member $(membership_field 1 "$line") is joining"
+        log_status "waiting for a turn to join: member $id is joining"
         return 1
     fi
-    id=$(membership_field 1 "$line")
     since=$(clock_first_seen "$STATE_DIR/silent-learner" "$id")
     log_status "waiting for a turn to join: learner $id of $SET_NAME-$i holds the learner slot and does not answer; it is removed after a minute of silence"
     if clock_elapsed "$since" 60; then

@@ -29,7 +29,6 @@ report_empty() {
         "empty $nonce" | 'started '*) return 0 ;;
     esac
     if cluster_state_set "member-$ORDINAL" "empty $nonce"; then
-        # shellcheck disable=SC2034 # read by start.sh
         AGAIN=yes
     else
         log_status "WAITING: cannot report to ConfigMap $CLUSTER_STATE_NAME: $KUBE_ERROR"
@@ -41,9 +40,7 @@ report_empty() {
 report_missing() {
     local i
     for i in $(pod_ordinals "$1"); do
-        case $(cluster_state_get "member-$i") in
-            '') printf 'ordinal %s has not reported; ' "$i" ;;
-        esac
+        if [ -z "$(cluster_state_get "member-$i")" ]; then printf 'ordinal %s has not reported; ' "$i"; fi
     done
     awk '{ gsub(/"/, "") }
         $1 ~ /^member-/ && $2 != "empty" && $2 != "started" {
@@ -67,10 +64,7 @@ report_unreported_pvcs() {
     # shellcheck disable=SC2086 # one word per PVC
     if kube get persistentvolumeclaims $names --ignore-not-found -o name >"$SCRATCH_DIR/claims.$$"; then
         awk -F / '{ printf "PersistentVolumeClaim %s has no pod and may hold data: scale up to include it, or delete it; ", $2 }' "$SCRATCH_DIR/claims.$$"
-    else
-        case $KUBE_ERROR in
-            *'(Forbidden)'*) ;;
-            *) printf 'cannot read the PVCs of higher ordinals: %s; ' "$KUBE_ERROR" ;;
-        esac
+    elif ! text_contains '(Forbidden)' "$KUBE_ERROR"; then
+        printf 'cannot read the PVCs of higher ordinals: %s; ' "$KUBE_ERROR"
     fi
 }

@@ -1,5 +1,4 @@
 #!/bin/sh
-# shellcheck disable=SC2034 # other modules read these globals
 # Keeps this member's peer URL up to date, and checks that its peers can reach it by name.
 #
 # Sets: CHECKING_SINCE REACHABLE REACHED_SINCE VOTER
@@ -38,7 +37,7 @@ address_peer_cannot_reach_us() {
 # update one at a time, lowest ordinal first, and only while every member has started. A member that cannot serve goes first, and
 # asks another voter: it may need a snapshot, which the leader sends to the outdated URL.
 address_update_peer_url() {
-    local mine
+    local mine url
     if [ -e "$STATE_DIR/url-updated" ]; then return 0; fi
     VOTER=$LOCAL_CLIENT_URL
     if etcd_has_quorum; then
@@ -48,11 +47,12 @@ address_update_peer_url() {
     fi
     mine=$(membership_by_id "$SERVER_ID")
     if [ -z "$mine" ]; then return 1; fi
-    if [ "$(membership_field 4 "$mine")" != "$(pod_peer_url "$ORDINAL")" ]; then
+    url=$(membership_get peer-urls "$mine")
+    if [ "$url" != "$(pod_peer_url "$ORDINAL")" ]; then
         # Succeed, because this can take long during an adoption.
         if [ "$VOTER" = "$LOCAL_CLIENT_URL" ] && address_lower_ordinal_is_outdated; then return 0; fi
-        if address_has_unstarted_member; then return 1; fi
-        log "changing the peer URL of member $SERVER_ID from $(membership_field 4 "$mine") to $(pod_peer_url "$ORDINAL")"
+        if membership_has_unstarted; then return 1; fi
+        log "changing the peer URL of member $SERVER_ID from $url to $(pod_peer_url "$ORDINAL")"
         etcd_ctl "$VOTER" member update "$SERVER_ID" --peer-urls="$(pod_peer_url "$ORDINAL")" >/dev/null || log "member update: $CTL_ERROR"
         return 1
     fi
@@ -65,13 +65,8 @@ address_lower_ordinal_is_outdated() {
     local i id url
     membership_own_members >"$SCRATCH_DIR/members.$$"
     while read -r i id; do
-        url=$(membership_field 4 "$(membership_by_id "$id")")
+        url=$(membership_get peer-urls "$(membership_by_id "$id")")
         if [ "$i" -lt "$ORDINAL" ] && [ "$SCHEME:${url#*:}" != "$(pod_peer_url "$i")" ]; then return 0; fi
     done <"$SCRATCH_DIR/members.$$"
     return 1
-}
-
-# address_has_unstarted_member: whether LIST has a member that never started.
-address_has_unstarted_member() {
-    printf '%s\n' "$LIST" | awk -F ', ' '$2 != "started" { found = 1 } END { exit !found }'
 }

@@ -36,13 +36,10 @@ auth_verify() {
     # auth-verified makes the pod Ready, so it waits for reachability. Enabling auth must not wait.
     if ! address_is_reachable; then return 1; fi
     if ! etcd_ctl "$LOCAL_CLIENT_URL" get --limit=1 --keys-only / >/dev/null; then
-        case $CTL_ERROR in
-            *'authentication failed'*) ;;
-            *)
-                log_status "NOT READY: cannot tell yet whether the root user accepts its password: $CTL_ERROR"
-                return 1
-                ;;
-        esac
+        if ! text_contains 'authentication failed' "$CTL_ERROR"; then
+            log_status "NOT READY: cannot tell yet whether the root user accepts its password: $CTL_ERROR"
+            return 1
+        fi
         if auth_rotate_password; then return 1; fi
         log_status "NOT READY: auth is on, but the root user does not accept the password in Secret $SET_NAME-root-password, or the one that rootPasswordSecret names ($CTL_ERROR). The data is safe. Restore the password that the cluster knows. See docs/troubleshooting.md, 'Wrong root password'."
         return 1
@@ -58,9 +55,7 @@ auth_rotate_password() {
     local previous="$SECRETS_DIR/root-password/previous"
     if [ ! -e "$previous" ]; then return 1; fi
     # etcdctl would truncate the password at the first space.
-    case $(cat "$PASSWORD_FILE") in
-        *' '*) return 1 ;;
-    esac
+    if text_contains ' ' "$(cat "$PASSWORD_FILE")"; then return 1; fi
     etcd_ctl_with_password "$previous" "$LOCAL_CLIENT_URL" user passwd root --interactive=false <"$PASSWORD_FILE" >/dev/null || return 1
     log 'the root user has the new password from the Secret; the previous password is invalid'
 }
@@ -115,13 +110,10 @@ auth_unknown_user() {
         case $user in
             '' | root) continue ;;
         esac
-        case "$(etcd_ctl "$LOCAL_CLIENT_URL" user get "$user" </dev/null | grep '^Roles: ') " in
-            *" client:$user "*) ;;
-            *)
-                printf '%s' "$user"
-                return
-                ;;
-        esac
+        if ! text_contains " client:$user " "$(etcd_ctl "$LOCAL_CLIENT_URL" user get "$user" </dev/null | grep '^Roles: ') "; then
+            printf '%s' "$user"
+            return
+        fi
     done
 }
 

@@ -34,14 +34,9 @@ downgrade_reported_minor() {
 # downgrade_enable MINOR: asks etcd to start the downgrade, and publishes the reason if etcd refuses.
 downgrade_enable() {
     if [ "$(cluster_state_get downgrade)" = "$1" ]; then return 0; fi
-    if ! etcd_ctl "$LOCAL_CLIENT_URL" downgrade enable "$1" >/dev/null; then
-        case $CTL_ERROR in
-            *'in progress'*) ;;
-            *)
-                cluster_state_set_if_changed downgrade "not begun: $(printf '%s' "$CTL_ERROR" | tr -d '\\"')"
-                return 0
-                ;;
-        esac
+    if ! etcd_ctl "$LOCAL_CLIENT_URL" downgrade enable "$1" >/dev/null && ! text_contains 'in progress' "$CTL_ERROR"; then
+        cluster_state_set_if_changed downgrade "not begun: $(printf '%s' "$CTL_ERROR" | tr -d '\\"')"
+        return 0
     fi
     log "etcd is converting its data to the $1 format"
     cluster_state_set_if_changed downgrade "$1"
@@ -60,14 +55,9 @@ downgrade_cancel() {
         cluster_state_set_if_changed downgrade ''
         return 0
     fi
-    if ! etcd_ctl "$LOCAL_CLIENT_URL" downgrade cancel >/dev/null; then
-        case $CTL_ERROR in
-            *'no inflight'*) ;;
-            *)
-                log "downgrade cancel: $CTL_ERROR"
-                return 0
-                ;;
-        esac
+    if ! etcd_ctl "$LOCAL_CLIENT_URL" downgrade cancel >/dev/null && ! text_contains 'no inflight' "$CTL_ERROR"; then
+        log "downgrade cancel: $CTL_ERROR"
+        return 0
     fi
     cluster_state_set_if_changed downgrade ''
 }

@@ -79,7 +79,7 @@ publish_correct_cluster_id() {
     data="\"formed\":\"$id\""
     if [ -n "$generation" ]; then
         etcd_read_members "$LOCAL_CLIENT_URL" || return 0
-        data="$data,\"recovered\":\"$generation\",\"recovered-members\":\"$generation|$(cluster_state_get recovered):$(printf '%s\n' "$LIST" | awk -F , '{ printf " %s", $1 }')\""
+        data="$data,\"recovered\":\"$generation\",\"recovered-members\":\"$generation|$(cluster_state_get recovered):$(membership_ids)\""
     fi
     cluster_state_compare_and_set "$data" || true
 }

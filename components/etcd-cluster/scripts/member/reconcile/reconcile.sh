@@ -1,5 +1,4 @@
 #!/bin/sh
-# shellcheck disable=SC2034 # other modules read these globals
 # The reconcile loop, which member/start.sh runs in the background for as long as etcd runs. Each round handles learner promotion,
 # the cluster-state ConfigMap, auth, the peer URL and surplus members. Any step may fail and is retried in the next round.
 #

@@ -45,7 +45,7 @@ surplus_remove_next() {
 surplus_recently_absent() {
     local at='' replicas=''
     if [ -e "$STATE_DIR/no-surplus" ]; then read -r at replicas <"$STATE_DIR/no-surplus"; fi
-    [ "$replicas" = "$STS_REPLICAS" ] && clock_is_valid "$at" && ! clock_elapsed "$at" 60
+    [ "$replicas" = "$STS_REPLICAS" ] && clock_is_recent "$at" 60
 }
 
 # surplus_grace_is_over SINCE PREVIOUS: whether to stop waiting for the next member, whose state at the last poll was PREVIOUS. A

@@ -1,5 +1,4 @@
 #!/bin/sh
-# shellcheck disable=SC2034 # other modules read these globals
 # The v2 API, which etcd 3.4 and 3.5 serve if ETCD_ENABLE_V2 is set. It has its own store, users and auth.
 #
 # v2 auth is enabled with the same root password and verified before the pod is Ready. etcd 3.6 does not start on v2 data, so a
@@ -71,14 +70,10 @@ v2_enable_auth() {
         v2_request GET /v2/auth/users "$1"
         foreign=$(printf '%s' "$ANSWER" | grep -o '"user":"[^"]*"' | grep -vxF '"user":"root"' | head -n 1 | cut -d '"' -f 4)
         v2_request GET /v2/auth/enable
-        case $ANSWER in
-            *false*)
-                if [ -n "$foreign" ]; then
-                    log_status "NOT READY: v2 API auth is off and there is a user '$foreign' that this program did not create. Nothing was changed. Delete the user, or enable v2 auth yourself. See docs/migration.md, 'The v2 API'."
-                    return 1
-                fi
-                ;;
-        esac
+        if text_contains false "$ANSWER" && [ -n "$foreign" ]; then
+            log_status "NOT READY: v2 API auth is off and there is a user '$foreign' that this program did not create. Nothing was changed. Delete the user, or enable v2 auth yourself. See docs/migration.md, 'The v2 API'."
+            return 1
+        fi
         v2_request DELETE /v2/auth/roles/guest "$1"
         v2_request PUT /v2/auth/roles/guest "$1" '{"role":"guest"}'
     fi

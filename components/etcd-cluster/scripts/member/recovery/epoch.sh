@@ -31,7 +31,7 @@ epoch_increment() {
 # epoch_publish: writes the epoch to the cluster-state ConfigMap. The member ID beside it is only informational.
 epoch_publish() {
     local line
-    line="$(file_read "$DATA_ROOT/member-id") $(epoch_on_volume)"
+    line=$(epoch_record_prefix)
     if cluster_state_set "epoch-$ORDINAL" "$line"; then file_write "$STATE_DIR/epoch-published" "$line"; fi
 }
 

@@ -119,7 +119,7 @@ generation_has_all_members() {
 # generation_recently_confirmed: whether the ConfigMap agreed with this member so recently that no veto period can have passed.
 generation_recently_confirmed() {
     file_first_line "$STATE_DIR/cluster-state-agreed"
-    clock_is_valid "$LINE" && ! clock_elapsed "$LINE" $((VETO_SECONDS * 3 / 4))
+    clock_is_recent "$LINE" $((VETO_SECONDS * 3 / 4))
 }
 
 # generation_reconcile: applies the table above on a member that has a leader. Succeeds when the generations match.

@@ -1,5 +1,4 @@
 #!/bin/sh
-# shellcheck disable=SC2034 # other modules read these globals
 # Decides whether this member may begin a requested recovery. recovery.sh carries it out.
 #
 # Sets: REQUEST
@@ -45,7 +44,7 @@ preflight_disks_are_empty() {
 
 # preflight_targets_this_pod: whether REQUEST names this pod and this disk has not carried it out yet.
 preflight_targets_this_pod() {
-    [ "${REQUEST%% *}" = "$ORDINAL" ] && [ "$REQUEST" != "$(disk_generation)" ]
+    request_names_this_pod "$REQUEST" && [ "$REQUEST" != "$(disk_generation)" ]
 }
 
 # preflight_obstacle: prints what blocks REQUEST (an unwritable volume, a learner's data, an unusable snapshot), or nothing.
@@ -71,14 +70,14 @@ preflight_obstacle() {
 preflight_publish_obstacle() {
     local entry=''
     if [ -n "$1" ]; then entry="$REQUEST: $(printf '%s' "$1" | tr -d '"\134' | tr -s '[:cntrl:]' ' ')"; fi
-    if [ "$(cluster_state_get recovery-hold)" != "$entry" ]; then cluster_state_set recovery-hold "$entry" || true; fi
+    cluster_state_set_if_changed recovery-hold "$entry"
 }
 
 # preflight_report_waiting REQUEST: sets the status of a pod without data while REQUEST is pending.
 preflight_report_waiting() {
-    if [ "${1%% *}" = "$ORDINAL" ] && [ -z "$(request_snapshot_name "$1")" ]; then
+    if request_names_this_pod "$1" && [ -z "$(request_snapshot_name "$1")" ]; then
         log_status "WAITING: a recovery from the data of $POD_NAME was requested, but it has no data. Choose an ordinal that has data, or a snapshot. See docs/disaster-recovery.md, 'Quorum lost'."
     else
-        log_status "WAITING to join until the recovery from ordinal ${1%% *} is done or refused"
+        log_status "WAITING to join until the recovery from ordinal $(request_ordinal_of "$1") is done or refused"
     fi
 }

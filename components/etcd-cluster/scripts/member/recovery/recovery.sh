@@ -98,6 +98,6 @@ recovery_publish() {
 # kept.
 recovery_delete_fetched_backup() {
     local name
-    name=backup-$(printf '%s' "$1" | cut -d ' ' -f 2).db
+    name=backup-$(request_nonce "$1").db
     if [ "$(request_snapshot_name "$1")" = "$name" ]; then rm -f "$DATA_ROOT/$name"; fi
 }

@@ -1,5 +1,4 @@
 #!/bin/sh
-# shellcheck disable=SC2034 # other modules read these globals
 # Restores a snapshot file on this pod's volume as a cluster of one. preflight.sh decides whether it may start. Every step can be
 # killed and resumed:
 #
@@ -92,7 +91,7 @@ restore_resume() {
     local file
     REQUEST=$(file_read "$DATA_ROOT/restoring")
     file=$DATA_ROOT/$(request_snapshot_name "$REQUEST")
-    if [ "$(file_read "$DATA_ROOT/life")" != "$REQUEST" ]; then
+    if [ "$(disk_generation)" != "$REQUEST" ]; then
         if [ ! -d "$DATA_ROOT/restored" ] && ! restore_to_staging "$file"; then
             restore_record_failure "$file"
             restore_cancel

@@ -13,7 +13,7 @@ veto_recovery() {
     local request
     request=$(request_pending)
     if [ -z "$request" ] || [ "$request" = "$(disk_generation)" ] || [ "$request" = "$(generation_current)" ] || ! etcd_has_quorum; then return 0; fi
-    log "refusing to recover from ordinal ${request%% *}: this cluster has a quorum"
+    log "refusing to recover from ordinal $(request_ordinal_of "$request"): this cluster has a quorum"
     # Fails if the recovery has begun in the meantime; see recovery_claim.
     cluster_state_compare_and_set "\"recovery-refused\":\"$request\"" || true
 }
@@ -71,6 +71,6 @@ veto_clear_stale_announcement() {
     local announced
     announced=$(cluster_state_get announced)
     if [ -z "$announced" ] || [ -z "$(cluster_state_get size-at-formation)" ] || [ "$announced" = "$(request_pending)" ]; then return 0; fi
-    log "clearing the announcement: the recovery from ordinal ${announced%% *} is done, refused or withdrawn"
+    log "clearing the announcement: the recovery from ordinal $(request_ordinal_of "$announced") is done, refused or withdrawn"
     veto_clear_announcement || true
 }
