@@ -92,7 +92,7 @@ describe("preparing a backup for a restore", () => {
         const { shell, result } = prepare(OLD_PASSWORD);
         assert.deepEqual(result, prepared(["resets", "saves", "stops"]));
 
-        const keyFile = `${shell.folder}/state/prepare/token-key`;
+        const keyFile = `${shell.folder}/state/prepare/scratch/token-key`;
         assert.ok(
             shell
                 .file("data/flags")!
@@ -101,7 +101,7 @@ describe("preparing a backup for a restore", () => {
         const claims = ['{"alg":"HS256","typ":"JWT"}', '{"username":"root","revision":1e15}']
             .map((part) => Buffer.from(part).toString("base64url"))
             .join(".");
-        const signature = createHmac("sha256", shell.file("state/prepare/token-key")!)
+        const signature = createHmac("sha256", shell.file("state/prepare/scratch/token-key")!)
             .update(claims)
             .digest("base64url");
         assert.deepEqual(shell.file("data/request")!.split("\n"), [
@@ -109,7 +109,7 @@ describe("preparing a backup for a restore", () => {
             JSON.stringify({ name: "root", password: 'a "b"' }),
             "http://127.0.0.1:2379/v3/auth/user/changepw",
         ]);
-        assert.equal(shell.file("state/prepare/password.json"), undefined);
+        assert.equal(shell.file("state/prepare/scratch/password.json"), undefined);
         assert.equal(shell.file("work/snapshot.db"), "corrected");
     });
 
