@@ -25,7 +25,7 @@ config:
     description: Namespace of the cluster. It must exist. A change is refused.
   resources:
     default: {}
-    description: Requests and limits of the etcd container (sizing). For a busy cluster, start with 4 CPUs and 4Gi. Omitted values keep their defaults. {} means requests of 100m CPU and 256Mi memory; a memory limit of 3.5 times the quota plus 128Mi, at least 1Gi. A change restarts one member at a time.
+    description: Requests and limits of the etcd container (sizing). For a busy cluster, start with 4 CPUs and 4Gi. Omitted values keep their defaults. {} means requests of 100m CPU and 256Mi memory; a memory limit of 5 times the quota plus 256Mi, at least 1Gi. A change restarts one member at a time.
   affinity:
     default: soft
     description: "Spread members across nodes: soft (preferred), hard (one member per node) or none. A change restarts one member at a time."

@@ -3,7 +3,8 @@
 import assert from "assert";
 import { execFileSync } from "child_process";
 
-import { etcdVariables, flagVariables } from "../../components/etcd-cluster/server/corruption-checks";
+import { etcdVariables } from "../../components/etcd-cluster/server/corruption-checks";
+import { flagVariables } from "../../components/etcd-cluster/server/flag-variables";
 import { ETCD } from "../../tools/toolchain/pins";
 import { runbook } from "../support/runbook";
 import { login, put, readPrefix } from "../support/shell/client";

@@ -34,7 +34,7 @@ export interface MemberArgs {
      * Requests and limits of the etcd container. The default fits a laptop; for a busy cluster, start with 4 CPUs and 4Gi.
      * Omitted values keep their defaults, adjusted so that no request exceeds its limit.
      * Changing it restarts one member at a time.
-     * @default requests of 100m CPU and 256Mi memory; a memory limit of 3.5 times the quota plus 128Mi, at least 1Gi
+     * @default requests of 100m CPU and 256Mi memory; a memory limit of 5 times the quota plus 256Mi, at least 1Gi
      */
     resources?: pulumi.Input<EtcdResources>;
     /**

@@ -1,5 +1,6 @@
 /** Member count, name, resources and placement. */
 import { isDnsLabel, isInteger, isOneOf, isServiceName, isText } from "../config/checks";
+import { canonicalSize } from "../config/quantity";
 import { REFUSED, RESTARTS, type Settings } from "../config/setting";
 import { DEFAULT_NAMESPACE, MAX_REPLICAS } from "../names";
 import { EtcdAffinity } from "../pods/args";
@@ -21,7 +22,7 @@ function defaultResources(quota: number): Resources {
     const needed = memoryForTinyKeys(quota);
     return {
         requests: { cpu: "100m", memory: "256Mi" },
-        limits: { memory: needed > 2 ** 30 ? formatMi(needed) : "1Gi" },
+        limits: { memory: canonicalSize(formatMi(Math.max(needed, 2 ** 30))) },
     };
 }
 
@@ -69,7 +70,7 @@ export const MEMBERS = {
     resources: {
         ...resourcesSetting("resources"),
         defaultText:
-            "requests of 100m CPU and 256Mi memory; a memory limit of 3.5 times the quota plus 128Mi, at least 1Gi",
+            "requests of 100m CPU and 256Mi memory; a memory limit of 5 times the quota plus 256Mi, at least 1Gi",
         option: (args) =>
             derive({ quota: quotaOf(args), given: args.resources }, ({ quota, given }) =>
                 withDefaultResources(defaultResources(quota), given),

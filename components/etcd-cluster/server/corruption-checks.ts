@@ -6,6 +6,7 @@
 import type * as k8s from "@pulumi/kubernetes";
 
 import type { EtcdOptions } from "../config/options";
+import { flagVariables, variableOf } from "./flag-variables";
 
 /** Holds the assignment that controls the startup check. The scripts append `true` or `false` and export it. */
 const STARTUP_CHECK_VARIABLE = "COMPARE_AT_START";
@@ -50,13 +51,4 @@ function usingFeatureGates({
         return [startupCheck, ...flagVariables(others)];
     }
     return [...(list.length > 0 ? [{ name: variable, value: list.join() }] : []), ...flagVariables(others)];
-}
-
-/** The environment variable from which etcd reads a flag. */
-const variableOf = (flag: string) => `ETCD_${flag.toUpperCase().replaceAll("-", "_")}`;
-
-export function flagVariables(flags: Record<string, string>): k8s.types.input.core.v1.EnvVar[] {
-    return Object.keys(flags)
-        .sort()
-        .map((flag) => ({ name: variableOf(flag), value: flags[flag]! }));
 }

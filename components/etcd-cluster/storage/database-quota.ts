@@ -30,11 +30,11 @@ export function defaultQuota(storage: number): number {
 export const memoryFor = (quota: number): number => Math.ceil(quota / MEBI + 768) * MEBI;
 
 /**
- * The memory limit that holds a database full of the smallest keys too. Each takes 70 bytes of the quota and 160 bytes in the key
- * index, which must stay below GOMEMLIMIT.
+ * The memory limit that holds a database full of the smallest keys too. Each takes 70 bytes of the quota and 180 bytes in the key
+ * index, and another 60 while etcd hashes or compacts. All that must stay below GOMEMLIMIT, or the member stalls in garbage collection.
  */
 export const memoryForTinyKeys = (quota: number): number =>
-    Math.max(memoryFor(quota), Math.ceil((3.5 * quota) / MEBI + 128) * MEBI);
+    Math.max(memoryFor(quota), Math.ceil((5 * quota) / MEBI + 256) * MEBI);
 
 /** Formats a size for messages. Round down for a maximum and up for a minimum. */
 export const formatMi = (bytes: number, round = Math.floor) => `${round(bytes / MEBI)}Mi`;

@@ -21,7 +21,7 @@ const OVERWRITE = { seconds: 120, bytesPerSecond: 10e6, mostPerSecond: 1000 };
 async function start(stack: EtcdStack) {
     await stack.upped();
     const view = await EtcdView.of(stack);
-    const ca = path.join(process.env.TEST_WORK!, "ca.crt");
+    const ca = path.join(process.env.TEST_WORK!, `${stack.namespace}.crt`);
     fs.writeFileSync(ca, String((await stack.outputs()).caCert));
     const load =
         (command: string) =>

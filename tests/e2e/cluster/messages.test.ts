@@ -43,7 +43,7 @@ const cases: Case[] = [
     {
         what: "member pods that admission rejects",
         settings: { storageClass: CLASS },
-        says: /maximum memory usage per Container is 512Mi, but limit is 1Gi/,
+        says: /maximum memory usage per Container is 512Mi, but limit is 1536Mi/,
         before: limitRange({ max: { memory: "512Mi" } }),
     },
     {

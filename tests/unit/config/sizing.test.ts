@@ -15,22 +15,22 @@ function sized(args: EtcdClusterArgs): string {
 
 describe("sizing", () => {
     it("follows the quota and the volume, as in docs/production.md", () => {
-        assert.equal(sized({}), "1Gi 768MiB 100 173");
-        assert.equal(sized({ storageSize: "2Gi" }), "2816Mi 2112MiB 100 309");
-        assert.equal(sized({ storageSize: "5Gi" }), "7296Mi 5472MiB 223 650");
-        assert.equal(sized({ storageSize: "10Gi" }), "7296Mi 5472MiB 750 650");
-        assert.equal(sized({ storageSize: "20Gi", quotaBackendBytes: "8Gi" }), "28800Mi 21600MiB 1093 2289");
+        assert.equal(sized({}), "1536Mi 1152MiB 100 173");
+        assert.equal(sized({ storageSize: "2Gi" }), "4Gi 3072MiB 100 309");
+        assert.equal(sized({ storageSize: "5Gi" }), "10496Mi 7872MiB 223 650");
+        assert.equal(sized({ storageSize: "10Gi" }), "10496Mi 7872MiB 750 650");
+        assert.equal(sized({ storageSize: "20Gi", quotaBackendBytes: "8Gi" }), "41216Mi 30912MiB 1093 2289");
     });
 
     it("allows more entries when requests are smaller, and never more than etcd does", () => {
         const etcdFlags = { "max-request-bytes": "65536" };
-        assert.equal(sized({ etcdFlags }), "1Gi 768MiB 2250 5000");
+        assert.equal(sized({ etcdFlags }), "1536Mi 1152MiB 2250 5000");
         assert.deepEqual(sizedFlags(optionsOf({ maxRequestSize: "64Ki" })), sizedFlags(optionsOf({ etcdFlags })));
-        assert.equal(sized({ etcdFlags, storageSize: "10Gi" }), "7296Mi 5472MiB 10000 5000");
+        assert.equal(sized({ etcdFlags, storageSize: "10Gi" }), "10496Mi 7872MiB 10000 5000");
     });
 
     it("splits the memory between both numbers with etcd 3.5, and uses only flags that each version has", () => {
-        assert.equal(sized({ storageSize: "10Gi", version: "3.5.35" }), "7296Mi 5472MiB 375 375");
+        assert.equal(sized({ storageSize: "10Gi", version: "3.5.35" }), "10496Mi 7872MiB 375 375");
         for (const version of ["3.4.42", "3.5.35", "3.6.16", "3.7.3"]) {
             for (const [name, value] of Object.entries(sizedFlags(optionsOf({ version })))) {
                 assert.equal(flagProblem(name, value, version), undefined, `${name} in ${version}`);
@@ -39,7 +39,7 @@ describe("sizing", () => {
     });
 
     it("leaves the catch-up entries to etcd where a snapshot from the leader may not fit on the volume", () => {
-        assert.equal(sized({ quotaBackendBytes: "700Mi" }), "2578Mi 1933MiB 100 ");
+        assert.equal(sized({ quotaBackendBytes: "700Mi" }), "3756Mi 2817MiB 100 ");
     });
 
     it("keeps what the user set, also under the flag's other name", () => {

@@ -154,7 +154,7 @@ describe("the StatefulSet", () => {
                 ["ETCD_MAX_WALS", "2"],
                 ["ETCD_SNAPSHOT_CATCHUP_ENTRIES", "173"],
                 ["ETCD_SNAPSHOT_COUNT", "100"],
-                ["GOMEMLIMIT", "768MiB"],
+                ["GOMEMLIMIT", "1152MiB"],
             ],
         );
         const old = containerOf({ enableV2: true, version: "3.5.35" }).env.map(({ name }: any) => name);

@@ -176,7 +176,7 @@ describe("the pod settings", () => {
         const limited = await templates({ resources: { limits: { cpu: "50m" } } });
         assert.deepEqual(limited.members.spec.containers[0].resources, {
             requests: { cpu: "50m", memory: "256Mi" },
-            limits: { cpu: "50m", memory: "1Gi" },
+            limits: { cpu: "50m", memory: "1536Mi" },
         });
         const large = await templates({ resources: { requests: { memory: "4Gi" } } });
         assert.deepEqual(large.members.spec.containers[0].resources, {

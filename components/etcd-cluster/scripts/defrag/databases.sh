@@ -95,7 +95,7 @@ databases_next_candidate() {
         {
             free = $3 - $4
             worth = ($3 >= 104857600 && free >= 0.45 * $3) || ($5 > 0 && $3 >= 0.8 * $5 && free >= gain * $5)
-            # Space for the other files on the volume. Keep in sync with config/validation/database-quota.ts.
+            # Space for the other files on the volume. Keep in sync with storage/database-quota.ts.
             reserved = 536870912
             if (reserved > volume / 2) reserved = volume / 2
             if ((worth || index(full, " " $1 " ")) && (volume == 0 || $3 + $4 + reserved <= volume)) print $1, $2, $3, $4

@@ -63,7 +63,7 @@ export const DEFAULTS: EtcdOptions = {
     pvcAnnotations: {},
     deletePvcsOnDestroy: false,
     restartTrigger: undefined,
-    resources: { requests: { cpu: "100m", memory: "256Mi" }, limits: { memory: "1Gi" } },
+    resources: { requests: { cpu: "100m", memory: "256Mi" }, limits: { memory: "1536Mi" } },
     affinity: "soft",
     clientServiceType: "ClusterIP",
     nodePort: undefined,
