@@ -1,4 +1,4 @@
-// Programs keep working in every language. public-api.json lists the API of commit c280124; add to it, but never change an entry.
+// Programs keep working in every language. public-api.json lists the API of commit c280124, and never changes.
 import assert from "assert";
 
 import { CHECKOUT } from "../../tools/support/paths";

@@ -39,14 +39,17 @@ export type OptionsIn<Keys extends readonly OptionKey[]> = Options<Keys[number]>
 /** All options, as they are if no argument is an Output. */
 export type EtcdOptions = Options<OptionKey>;
 
-/** An option as it is, to pass it on to a resource. Validation refuses an Output that yields undefined. */
-export const input = <K extends OptionKey>(
-    options: Options,
-    key: K,
-): Option<K> | pulumi.Output<NonNullable<Option<K>>> => (options as Record<string, unknown>)[key] as Option<K>;
+type TextKey = { [K in OptionKey]: Option<K> extends string | undefined ? K : never }[OptionKey];
+type OptionalKey = { [K in OptionKey]: undefined extends Option<K> ? K : never }[OptionKey];
 
-/** Whether an option without a default is set. An Output counts as set. */
-export const isSet = (options: Options, key: OptionKey): boolean => input(options, key) !== undefined;
+const valueOf = (options: Options, key: OptionKey): unknown => (options as Record<string, unknown>)[key];
+
+/** A text option as it is, only to pass it on to a resource. Validation refuses an Output that yields undefined. */
+export const input = <K extends TextKey>(options: Options, key: K): Option<K> | pulumi.Output<NonNullable<Option<K>>> =>
+    valueOf(options, key) as Option<K>;
+
+/** An Output counts as set. */
+export const isSet = (options: Options, key: OptionalKey): boolean => valueOf(options, key) !== undefined;
 
 /** Calls `build` once the options in `keys` have their values. The result is an Output only if one of them is. */
 export function resolved<K extends OptionKey, T>(
@@ -57,6 +60,6 @@ export function resolved<K extends OptionKey, T>(
     return derive(inputsOf(options, keys), (values) => build({ ...options, ...values } as Options<K>));
 }
 
-/** Several of them, by key. */
+/** Options as they are, by key. */
 export const inputsOf = (options: Options, keys: readonly OptionKey[]): Record<string, unknown> =>
-    Object.fromEntries(keys.map((key) => [key, input(options, key)]));
+    Object.fromEntries(keys.map((key) => [key, valueOf(options, key)]));

@@ -6,7 +6,7 @@ import type { V1ConfigMap, V1Job, V1StatefulSet } from "@kubernetes/client-node"
 import * as pulumi from "@pulumi/pulumi";
 import { isDeepStrictEqual } from "util";
 
-import { input, type Options } from "../config/options";
+import { input, resolved, type Options } from "../config/options";
 import { namesOf, type Names } from "../names";
 import type { Context } from "../shared/context";
 import { withHooks, type Extension, type Hooks } from "../shared/extension";
@@ -34,7 +34,9 @@ export async function hasMigrated(options: Options, component: pulumi.Resource):
 }
 
 async function connectFor(options: Options, component: pulumi.Resource): ReturnType<Connect> {
-    const settings = (await known(input(options, "preflightChecks"))) ? await providerSettingsOf(component) : undefined;
+    const settings = (await known(resolved(options, ["preflightChecks"], (plain) => plain.preflightChecks)))
+        ? await providerSettingsOf(component)
+        : undefined;
     return settings && tryRequest(apiServerOf(settings));
 }
 

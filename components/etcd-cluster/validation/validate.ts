@@ -5,7 +5,7 @@
 import type { EtcdClusterArgs } from "../args";
 import { isRecord } from "../config/checks";
 import { findingsOf } from "../config/findings";
-import { input, type OptionKey } from "../config/options";
+import type { OptionKey } from "../config/options";
 import { errorOf, HIDDEN, type Problem } from "../config/problem";
 import type { AnySetting, Key, PlainArgs } from "../config/setting";
 import { CHECKS, EACH_SETTING, KEYS } from "../features";
@@ -54,7 +54,7 @@ function conflicts(given: EtcdClusterArgs, invalid: Set<Key>): Problem[] {
     const usable = { conflict: known, presence: valid, warning: [] as Key[] };
     return CHECKS.filter(({ kind, keys }) => keys.every((key) => usable[kind].includes(key))).flatMap((check) => {
         const key = check.keys[0]!;
-        const value = args[key] ?? input(options, key as OptionKey);
+        const value = args[key] ?? options[key as OptionKey];
         return findingsOf(check, options, args).map((found) =>
             typeof found === "string" ? { key, value, fix: found } : found,
         );

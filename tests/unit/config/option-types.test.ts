@@ -4,7 +4,7 @@ import assert from "assert";
 
 import * as pulumi from "@pulumi/pulumi";
 
-import { input, resolved, type Options } from "../../../components/etcd-cluster/config/options";
+import { input, isSet, resolved, type Options } from "../../../components/etcd-cluster/config/options";
 import { objectLabels } from "../../../components/etcd-cluster/shared/metadata";
 import { isKnown, unknownOutput } from "../../../components/etcd-cluster/util/sdk-internals";
 import { optionsFrom } from "../../../components/etcd-cluster/validation/options";
@@ -27,6 +27,10 @@ export function misuses(options: Options): unknown[] {
         resolved(options, ["auth"], objectLabels),
         // @ts-expect-error in a helper that was called without `resolved`
         objectLabels(options),
+        // @ts-expect-error as a value to pass on, if it could only be meant for a decision
+        input(options, "auth"),
+        // @ts-expect-error in a test for whether it is set, if it has a default
+        isSet(options, "auth"),
         // @ts-expect-error after it was fetched to be passed on
         input(options, "namespace").toUpperCase(),
     ];
