@@ -63,12 +63,12 @@ describe("everyday commands", () => {
             await stack.upped();
             await assertNoChanges(stack);
             await stack.kubectl("rollout", "undo", `statefulset/${stack.name}`);
+            await stack.kubectl("delete", "pod", `${stack.name}-0`);
+            await view.settled(1);
+
             const pods = await podsOf(stack);
             await stack.upped("--refresh");
             assert.equal(await podsOf(stack), pods);
-
-            await stack.kubectl("delete", "pod", `${stack.name}-0`);
-            await view.settled(1);
         }),
     );
 
