@@ -269,7 +269,6 @@ describe("Outputs as arguments", function () {
         assert.deepEqual(dependents.map(({ name }) => name).sort(), [
             "etcd-backup",
             "etcd-backup-check",
-            "etcd-backup-gate",
             "etcd-backup-list",
             "etcd-backup-metrics",
             "etcd-before-change",

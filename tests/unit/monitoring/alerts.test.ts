@@ -90,8 +90,8 @@ const healthyMember = (ordinal: number): Series => ({
     [of(ordinal, "etcd_server_quota_backend_bytes")]: steady(QUOTA),
     [of(ordinal, "etcd_disk_defrag_inflight")]: steady(0),
     [corrupt(ordinal)]: steady(1),
-    [of(ordinal, "go_memstats_sys_bytes")]: steady(2 ** 30),
-    [of(ordinal, "go_memstats_heap_released_bytes")]: steady(0.25 * 2 ** 30),
+    [of(ordinal, "go_memstats_sys_bytes")]: steady(1.5 * 2 ** 30),
+    [of(ordinal, "go_memstats_heap_released_bytes")]: steady(0.375 * 2 ** 30),
     [volume("capacity", `db-${ordinal}`)]: steady(100),
     [volume("available", `db-${ordinal}`)]: steady(25),
     [version(ordinal, "3.6.16")]: steady(1),
@@ -141,7 +141,7 @@ const CASES: Case[] = [
     { what: "the cluster is healthy", series: HEALTHY },
     {
         what: "the heap of a member stays above GOMEMLIMIT",
-        series: { ...HEALTHY, [of(1, "go_memstats_heap_released_bytes")]: from(0.25 * 2 ** 30, 0.125 * 2 ** 30) },
+        series: { ...HEALTHY, [of(1, "go_memstats_heap_released_bytes")]: from(0.375 * 2 ** 30, 0.125 * 2 ** 30) },
         fire: ["EtcdMemoryHigh warning"],
     },
     {

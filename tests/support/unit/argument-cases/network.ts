@@ -106,7 +106,7 @@ export const NETWORK = {
         good: [{ enabled: false }],
         together: [
             { enabled: true },
-            { enabled: "true", labels: { release: "prometheus" }, documents: "https://git.example.org/etcd/blob/main" },
+            { enabled: true, labels: { release: "prometheus" }, documents: "https://git.example.org/etcd/blob/main" },
         ],
         type: [1, null, true, "true", ["a"], {}, { enabled: 1 }, { enabled: true, labels: "a" }],
         range: [
