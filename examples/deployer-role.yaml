@@ -30,7 +30,10 @@ rules:
   - apiGroups: [""]
     resources: [pods, events, endpoints]
     verbs: [get, list, watch]
-  # The preflight check creates a pod in a dry run.
+  # The preflight checks read the quotas, and create a pod in a dry run.
+  - apiGroups: [""]
+    resources: [resourcequotas]
+    verbs: [list]
   - apiGroups: [""]
     resources: [pods]
     verbs: [create]

@@ -9,6 +9,7 @@ import { setTimeout as sleep } from "timers/promises";
 import { PVC_TEMPLATE } from "../names";
 import { redacted } from "../util/redact";
 import { isFinalRefusal, rejectionOf, type ApiServer, type Connect } from "./api-server";
+import { quotaShortfall } from "./resource-quota";
 
 /** How long to wait for a PriorityClass or quota that the same program creates without a dependency. */
 const WAIT_SECONDS = 10;
@@ -28,8 +29,13 @@ export async function checkAdmission(
     secrets: string[] = [],
 ): Promise<void> {
     const api = await connect();
-    let refusal = api && (await refusalOf(api, next));
-    if (api === undefined || refusal === undefined) {
+    if (api === undefined) {
+        return;
+    }
+    const findRefusal = async (): Promise<string | undefined> =>
+        (await refusalOf(api, next)) ?? (previous && quotaShortfall(api, next, previous));
+    let refusal = await findRefusal();
+    if (refusal === undefined) {
         return;
     }
     if (pulumi.runtime.isDryRun() || previous === undefined || (await refusalOf(api, previous)) !== undefined) {
@@ -39,7 +45,7 @@ export async function checkAdmission(
     }
     for (let passed = 0; passed < WAIT_SECONDS && refusal !== undefined; passed++) {
         await sleep(1000);
-        refusal = await refusalOf(api, next);
+        refusal = await findRefusal();
     }
     if (refusal !== undefined) {
         const error = `refused, the members were not changed: Kubernetes would not create their new pods: ${refusal}. Fix the cause or revert the change, then run pulumi up again. See docs/troubleshooting.md, 'Kubernetes refuses a pod'.`;

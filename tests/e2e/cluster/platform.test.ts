@@ -66,3 +66,17 @@ describe("a Job", () => {
             assert.match(text, /rollout cannot be scheduled: .*didn't match Pod's node affinity/);
         }));
 });
+
+describe("a ResourceQuota without room for larger members", () => {
+    it("stops the update before a member restarts", () =>
+        EtcdStack.with({ replicas: 1 }, async (stack) => {
+            await stack.kubectl("create", "quota", "team", "--hard=limits.memory=2Gi");
+            await stack.upped();
+            const generation = () =>
+                stack.kubectl("get", "statefulset", stack.name, "-o", "jsonpath={.metadata.generation}");
+            const before = await generation();
+            await stack.configureAll({ resources: { limits: { memory: "3Gi" } } });
+            assert.match((await stack.up()).text, /not changed: .*ResourceQuota team lacks 1024Mi of limits\.memory/);
+            assert.equal(await generation(), before);
+        }));
+});

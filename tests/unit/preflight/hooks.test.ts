@@ -155,6 +155,19 @@ describe("the preflight checks", () => {
             spec!.containers[0]!.volumeMounts!.forEach(({ name }) => assert.ok(volumes.includes(name), name));
         });
 
+        it("refuse larger members that a ResourceQuota has no room for, and ignore one with scopes", async () => {
+            const larger = { resources: { limits: { memory: "2Gi" } } };
+            const withQuota = (hard: string, spec = {}) => {
+                const status = { hard: { "limits.memory": hard }, used: { "limits.memory": "5Gi" } };
+                const items = [{ metadata: { name: "team" }, spec, status }];
+                server.answer = ({ line }) => (line.includes("resourcequotas") ? { items } : EXISTS);
+                return update(larger);
+            };
+            await assert.rejects(withQuota("6Gi"), /not changed: .*ResourceQuota team lacks 512Mi of limits\.memory/);
+            await withQuota("6656Mi");
+            await withQuota("6Gi", { scopes: ["BestEffort"] });
+        });
+
         it("keep a secret out of the error", async () => {
             server.answer = refusesCritical("pods is forbidden: no PriorityClass with name hush was found");
             const { inputs: previous } = await register("StatefulSet", {});
