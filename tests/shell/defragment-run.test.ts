@@ -109,7 +109,7 @@ describe("a defragmentation run", () => {
 
     it("fails when the cluster stays unhealthy for too long", () => {
         const why =
-            "unwell: one is behind (waited 4 s). The remaining members were skipped. The next run will check again";
+            "unhealthy: one is behind (waited 4 s). The remaining members were skipped. The next run will check again";
         assert.deepEqual(runJob({ sizes: LARGE, unhealthyUntil: 5 }), failed(["0 set-2 defrag"], why));
     });
 

@@ -1,7 +1,7 @@
 /** The pod template that all Jobs share. A Job runs a script once, with only the permissions that the script needs. */
 import type * as k8s from "@pulumi/kubernetes";
 
-import type { OptionKey, Options } from "../config/options";
+import type { Options } from "../config/options";
 import { backupLabelsOf, defragmentationLabelsOf, rolloutLabelsOf } from "../names";
 import { scriptsFor } from "../shared/scripts";
 import { initContainers, podSecurity, RESTRICTED, SCRIPT_KEYS, scriptCommand, SMALL } from "./pod";
@@ -25,7 +25,6 @@ export type JobRole = keyof typeof JOB_ROLES;
 
 /** What a Job's pod reads if it has `scriptEnvironment`. */
 export const JOB_KEYS = [...JOB_POD_KEYS, ...SCRIPT_KEYS] as const;
-export type JobOptions<K extends OptionKey = never> = Options<(typeof JOB_KEYS)[number] | K>;
 
 export interface JobPod extends Omit<k8s.types.input.core.v1.PodSpec, "containers" | "initContainers" | "volumes"> {
     serviceAccountName: string;

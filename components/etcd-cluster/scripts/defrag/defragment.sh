@@ -96,7 +96,7 @@ await_healthy() {
     began=$(clock_now)
     until databases_read && { [ -z "$SINCE" ] || clock_elapsed "$SINCE" "$PAUSE"; }; do
         if clock_elapsed "$began" "$CATCH_UP_SECONDS"; then
-            fail unwell "$WHY (waited $CATCH_UP_SECONDS s). The remaining members were skipped. The next run will check again"
+            fail unhealthy "$WHY (waited $CATCH_UP_SECONDS s). The remaining members were skipped. The next run will check again"
         fi
         sleep 1
     done
