@@ -227,7 +227,7 @@ function onOneNode(name: string, tools: string[] = [], more?: () => Promise<Extr
 }
 
 export const journey = onCluster("journey", { nodes: 3, tools: STORE });
-export const upgrade = onCluster("upgrade", { nodes: 3 });
+export const upgrade = onCluster("upgrade", { nodes: 3, tools: STORE });
 export const availability = onCluster("availability", { nodes: 3 });
 export const cluster: Tier = {
     ...onOneNode("cluster", ["kube-network-policies", ...STORE], async () => ({

@@ -1,5 +1,5 @@
 // The component in a program that also creates its namespace and Secret. An invalid Output is reported before any of
-// the cluster's resources is created.
+// the cluster's resources is created. Creating a namespace needs a cluster admin.
 import assert from "assert";
 import { randomBytes } from "crypto";
 

@@ -1,5 +1,5 @@
 // The component as a library, with an explicit provider: the example that creates everything in one program, and the checks
-// that ask the API server.
+// that ask the API server. A test deploys as a cluster admin only if its namespace does not exist beforehand.
 import assert from "assert";
 import { randomBytes } from "crypto";
 import * as fs from "fs";
@@ -11,6 +11,7 @@ import { SCOPES_REFUSAL } from "../../support/admission-texts";
 import { Bucket } from "../../support/bucket";
 import { TestStack, type Outcome, type Program } from "../../support/e2e/engine";
 import { kubectl, testKubeconfig } from "../../support/e2e/kubectl";
+import { createTeam } from "../../support/e2e/team";
 import { waitFor } from "../../support/shell/wait";
 
 const NAME = "infra-etcd-cluster";
@@ -58,11 +59,15 @@ async function upped(stack: TestStack): Promise<Outcome> {
 
 describe("a program that uses the component", () => {
     let namespace: string;
+    let kubeconfig: string;
     let stack: TestStack | undefined;
     const inNamespace = (...args: string[]) => kubectl("--namespace", namespace, ...args);
     const get = (object: string, field: string) => inNamespace("get", object, "-o", `jsonpath={${field}}`);
 
-    beforeEach(() => void (namespace = `library-${randomBytes(4).toString("hex")}`));
+    beforeEach(() => {
+        namespace = `library-${randomBytes(4).toString("hex")}`;
+        kubeconfig = testKubeconfig();
+    });
     afterEach(async () => {
         stack?.remove();
         await kubectl("delete", "namespace", namespace, "--wait=false", "--ignore-not-found");
@@ -71,7 +76,7 @@ describe("a program that uses the component", () => {
     const program =
         (more: EtcdClusterArgs): Program =>
         () => {
-            const provider = new k8s.Provider("explicit", { kubeconfig: fs.readFileSync(testKubeconfig(), "utf8") });
+            const provider = new k8s.Provider("explicit", { kubeconfig: fs.readFileSync(kubeconfig, "utf8") });
             new EtcdCluster("etcd", { namespace, replicas: 1, tls: "off", ...more }, { providers: [provider] });
         };
 
@@ -108,9 +113,9 @@ describe("a program that uses the component", () => {
     });
 
     it("keeps a protected cluster whole in pulumi destroy --exclude-protected", async () => {
-        await kubectl("create", "namespace", namespace);
+        const env = { KUBECONFIG: await createTeam(namespace) };
         const args = { namespace, replicas: 1, defragmentation: "@yearly", clients: { orders: { admin: true } } };
-        stack = await TestStack.create(() => void new EtcdCluster("etcd", args, { protect: true }));
+        stack = await TestStack.create(() => void new EtcdCluster("etcd", args, { protect: true }), { env });
         await upped(stack);
         const objects = () => inNamespace("get", "service,secret,configmap,cronjob,role,statefulset", "-o", "name");
         const before = await objects();
@@ -133,7 +138,7 @@ describe("a program that uses the component", () => {
 
     it("fails early on a priority class that GKE would refuse, and keeps the members' template", async () => {
         const critical = { priorityClassName: "system-cluster-critical" };
-        await kubectl("create", "namespace", namespace);
+        kubeconfig = await createTeam(namespace);
         stack = await create(critical);
         // The first attempt creates the Job, and the second replaces it.
         for (const attempt of ["first", "second"]) {

@@ -8,6 +8,7 @@ import { promisify } from "util";
 import { must } from "../../../tools/support/run";
 import { secretOf } from "../../support/e2e/application-secret";
 import { kubectl } from "../../support/e2e/kubectl";
+import { createTeam } from "../../support/e2e/team";
 import { login, put } from "../../support/shell/client";
 import { trust } from "../../support/trust";
 
@@ -53,13 +54,13 @@ describe("examples", function () {
             fs.mkdirSync(state, { recursive: true });
             const env = {
                 ...process.env,
+                KUBECONFIG: await createTeam(namespace),
                 PULUMI_BACKEND_URL: `file://${state}`,
                 PULUMI_CONFIG_PASSPHRASE: "test",
                 STACK,
                 PROJECT: project,
             };
             const pulumi = (...args: string[]) => run("pulumi", [...args, "--non-interactive"], { cwd, env });
-            await kubectl("create", "namespace", namespace);
             try {
                 await pulumi("stack", "init", STACK);
                 await pulumi("config", "set", "namespace", namespace);

@@ -16,6 +16,7 @@ import { policies } from "../../../stacks/policy/policies";
 import { must } from "../../../tools/support/run";
 import { secretOf } from "../../support/e2e/application-secret";
 import { kubectl } from "../../support/e2e/kubectl";
+import { createTeam } from "../../support/e2e/team";
 import { assertSdkInternalsWork } from "../../support/sdk-internals";
 import { login, put } from "../../support/shell/client";
 import { trust } from "../../support/trust";
@@ -85,10 +86,14 @@ describe("the npm package", function () {
     it("creates a cluster from the git install, in which the tarball install changes nothing", async () => {
         const namespace = "installation";
         const state = fs.mkdtempSync(path.join(process.env.TEST_USER_PROJECTS!, "state-"));
-        const env = { ...process.env, PULUMI_BACKEND_URL: `file://${state}`, PULUMI_CONFIG_PASSPHRASE: "test" };
+        const env = {
+            ...process.env,
+            KUBECONFIG: await createTeam(namespace),
+            PULUMI_BACKEND_URL: `file://${state}`,
+            PULUMI_CONFIG_PASSPHRASE: "test",
+        };
         const pulumi = (source: string, ...args: string[]): Promise<string> =>
             must(["pulumi", ...args, "--stack", "test", "--non-interactive"], { cwd: projectOf(source), env });
-        await kubectl("create", "namespace", namespace);
         try {
             await pulumi("git", "stack", "init");
             await pulumi("git", "config", "set", "namespace", namespace);

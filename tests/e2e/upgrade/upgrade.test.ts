@@ -3,9 +3,13 @@ import assert from "assert";
 
 import { allUpdated, watched } from "../../chaos/faults/rollouts";
 import { World } from "../../chaos/faults/world";
-import { hashOfData } from "../../support/e2e/data";
+import { Bucket } from "../../support/bucket";
+import { backUp, loseAllVolumes, restoreLatest } from "../../support/e2e/backups";
+import { hashOfData, seed } from "../../support/e2e/data";
 import { FORMATS, programOf } from "../../support/e2e/earlier-programs";
-import { changed } from "../../support/e2e/stack";
+import { EtcdView } from "../../support/e2e/etcd";
+import { changed, EtcdStack } from "../../support/e2e/stack";
+import { makeClusterAdmin } from "../../support/e2e/team";
 import { login } from "../../support/shell/client";
 
 describe("an upgrade of the program", () => {
@@ -33,4 +37,25 @@ describe("an upgrade of the program", () => {
             }
         });
     }
+
+    it("restores a backup that format 3 took", () =>
+        Bucket.with((bucket) =>
+            EtcdStack.with({ replicas: 1 }, async (stack) => {
+                // Format 3 needs a PodTemplate for backups, which a namespace's admin may not create.
+                await makeClusterAdmin(stack.namespace);
+                stack.programIs(await programOf(FORMATS[3]));
+                await bucket.giveKeysTo(stack.namespace);
+                await stack.configureAll({ backup: bucket.backup });
+                await stack.upped();
+                const view = await EtcdView.of(stack);
+                const hash = await seed(view, 2);
+                await backUp(stack, "first");
+
+                stack.programIs(undefined);
+                await stack.upped();
+                await loseAllVolumes(stack);
+                await restoreLatest(stack);
+                assert.equal(await hashOfData(view), hash);
+            }),
+        ));
 });

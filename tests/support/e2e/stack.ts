@@ -69,8 +69,8 @@ export class EtcdStack {
         return stack;
     }
 
-    createNamespace(): Promise<void> {
-        return createTeam(this.namespace, this.role, this.kubeconfig);
+    async createNamespace(): Promise<void> {
+        await createTeam(this.namespace, this.role, this.kubeconfig);
     }
 
     /** Another stack in the same namespace, whose cluster is called `name`. */

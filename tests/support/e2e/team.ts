@@ -21,8 +21,12 @@ const binding = (kind: string, namespace: string, roleKind: string, role: string
 const apply = (namespace: string, ...items: object[]) =>
     kubectlWith(JSON.stringify({ apiVersion: "v1", kind: "List", items }), "-n", namespace, "apply", "-f", "-");
 
-/** Creates the namespace and the account, and writes the account's kubeconfig to `file`. */
-export async function createTeam(namespace: string, role: DeployerRole, file: string): Promise<void> {
+/** Creates the namespace and the account, and returns the path of the account's kubeconfig. */
+export async function createTeam(
+    namespace: string,
+    role: DeployerRole = "admin",
+    file = path.join(process.env.TEST_WORK!, `${namespace}.kubeconfig`),
+): Promise<string> {
     const labels = { "pod-security.kubernetes.io/enforce": "restricted" };
     await apply(
         namespace,
@@ -37,6 +41,7 @@ export async function createTeam(namespace: string, role: DeployerRole, file: st
     const config = JSON.parse(fs.readFileSync(testKubeconfig(), "utf8"));
     config.users[0].user = { token };
     fs.writeFileSync(file, JSON.stringify(config), { mode: 0o600 });
+    return file;
 }
 
 /** For a storage migration, which creates a ClusterRole. */
