@@ -16,7 +16,7 @@ describe("engine behaviour", () => {
             for (const outcome of [await stack.up(), await stack.refresh(), await stack.preview()]) {
                 assert.ok(outcome.ok, outcome.text);
                 assert.deepEqual(changed(outcome), {}, outcome.text);
-                assert.equal(outcome.changes.same, 33);
+                assert.equal(outcome.changes.same, 37);
             }
             const uid = () => stack.kubectl("get", "statefulset", stack.name, "-o", "jsonpath={.metadata.uid}");
             const before = await uid();
@@ -100,8 +100,6 @@ describe("engine behaviour", () => {
 
                 await stack.unset("kubernetes:context");
                 assert.match((await switched.preview()).text, reason);
-                // An account cannot tell that a namespace in which it has no role is missing.
-                await makeClusterAdmin(stack.namespace);
                 const warned = await stack.preview();
                 assert.ok(warned.ok, warned.text);
                 assert.match(
@@ -149,6 +147,8 @@ describe("engine behaviour", () => {
             }
             assert.equal(await stack.kubectl("get", "all,secret,role,pdb", "-o", "name"), "");
             await stack.configure({ "kubernetes:context": "local" });
+            // An account cannot tell that a namespace in which it has no role is missing.
+            await makeClusterAdmin(stack.namespace);
             await stack.configure({ namespace: "nowhere" });
             const warned = await stack.preview();
             assert.ok(warned.ok, warned.text);

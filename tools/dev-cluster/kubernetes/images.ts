@@ -61,7 +61,7 @@ export const IMAGES: Record<string, Image> = {
             "usr/local/bin/etcdctl": `etcdctl-${ADOPTED_ETCD}`,
         },
         links: Object.fromEntries(
-            ["sh", "hostname", "nslookup", "seq", "sleep", "cat", "grep", "rm"].map((applet) => [
+            ["sh", "hostname", "nslookup", "seq", "sleep", "cat", "grep", "rm", "wc"].map((applet) => [
                 `bin/${applet}`,
                 "busybox",
             ]),
