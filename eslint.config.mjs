@@ -18,4 +18,21 @@ export default tseslint.config(
         files: ["components/**/*.ts", "stacks/**/*.ts", "index.ts"],
         rules: { "no-console": "error" },
     },
+    {
+        // The compiler accepts any value in a template string or a condition, even one that may be an Output.
+        files: ["components/etcd-cluster/**/*.ts"],
+        languageOptions: { parserOptions: { projectService: true } },
+        rules: {
+            "@typescript-eslint/restrict-template-expressions": "error",
+            "@typescript-eslint/strict-boolean-expressions": [
+                "error",
+                {
+                    allowNullableBoolean: true,
+                    allowNullableString: true,
+                    allowNullableNumber: true,
+                    allowNullableEnum: true,
+                },
+            ],
+        },
+    },
 );

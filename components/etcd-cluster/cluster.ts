@@ -43,38 +43,38 @@ const TYPE = "etcd:index:EtcdCluster";
  */
 export class EtcdCluster extends pulumi.ComponentResource {
     /** Client URL inside the Kubernetes cluster. It balances over the Ready members. */
-    public readonly endpoint: pulumi.Output<string>;
+    public readonly endpoint!: pulumi.Output<string>;
     /** Client URL of each member, by ordinal, for client-side load balancing. */
-    public readonly endpoints: pulumi.Output<string[]>;
+    public readonly endpoints!: pulumi.Output<string[]>;
     /**
      * PEM bundle of the CAs that clients should trust, with `tls: generated`. Undefined in the other modes, because the
      * program does not read a Secret that holds someone else's private key.
      */
-    public readonly caCert: pulumi.Output<string | undefined>;
+    public readonly caCert!: pulumi.Output<string | undefined>;
     /**
      * Client URL from outside the Kubernetes cluster. For NodePort it is `https://<externalHost>:<port>` (`http` with
      * `tls: off`), or only the port if `externalHost` is unset. Undefined for ClusterIP.
      */
-    public readonly externalEndpoint: pulumi.Output<string | undefined>;
+    public readonly externalEndpoint!: pulumi.Output<string | undefined>;
     /** External client URL of each member, by ordinal. Empty without `memberServices`. */
-    public readonly externalEndpoints: pulumi.Output<string[]>;
+    public readonly externalEndpoints!: pulumi.Output<string[]>;
     /** Name of the Secret that holds the root password under the key `rootPasswordSecretKey`. */
-    public readonly rootPasswordSecret: pulumi.Output<string>;
+    public readonly rootPasswordSecret!: pulumi.Output<string>;
     /** The root password, as a Pulumi secret. Undefined with `rootPasswordSecret`, which the program never reads. */
-    public readonly rootPassword: pulumi.Output<string | undefined>;
+    public readonly rootPassword!: pulumi.Output<string | undefined>;
     /** Identifies the data on the volumes. Save it with the root password if the volumes may outlive the stack. */
-    public readonly initialClusterToken: pulumi.Output<string>;
+    public readonly initialClusterToken!: pulumi.Output<string>;
     /** The etcd version that all members run. It is set only after a successful rollout. */
-    public readonly version: pulumi.Output<string>;
+    public readonly version!: pulumi.Output<string>;
     /**
      * Where backups are stored. Undefined without `backup`. It does not name the latest backup, because an output
      * changes only during `pulumi up`.
      */
-    public readonly backups: pulumi.Output<string | undefined>;
+    public readonly backups!: pulumi.Output<string | undefined>;
     /** Name of the StatefulSet. */
-    public readonly statefulSet: pulumi.Output<string>;
+    public readonly statefulSet!: pulumi.Output<string>;
     /** Namespace of the cluster's objects. */
-    public readonly namespace: pulumi.Output<string>;
+    public readonly namespace!: pulumi.Output<string>;
 
     // Pulumi's schema inference cannot describe a pod spec, so `pod` is untyped here. ../index.ts restores its type.
     // eslint-disable-next-line @typescript-eslint/no-explicit-any
@@ -130,31 +130,18 @@ export class EtcdCluster extends pulumi.ComponentResource {
         registerMonitoring(context, certificates?.expiry, { rolledOut });
         children.finish(context);
 
-        this.endpoint = endpoints.endpoint;
-        this.endpoints = endpoints.endpoints;
-        this.externalEndpoint = endpoints.externalEndpoint;
-        this.externalEndpoints = endpoints.externalEndpoints;
-        this.caCert = pulumi.output(certificates?.ca);
-        this.rootPasswordSecret = pulumi.output(rootPasswordSecretName(options));
-        this.rootPassword = pulumi.output(credentials.rootPassword);
-        this.initialClusterToken = token;
-        this.version = version;
-        this.backups = pulumi.output(options.layout.backup && resolved(options, ["backup"], backupLocation));
-        this.statefulSet = statefulSet.metadata.name;
-        this.namespace = pulumi.output(input(options, "namespace"));
-        this.registerOutputs({
-            endpoint: this.endpoint,
-            endpoints: this.endpoints,
-            externalEndpoint: this.externalEndpoint,
-            externalEndpoints: this.externalEndpoints,
-            caCert: this.caCert,
-            rootPasswordSecret: this.rootPasswordSecret,
-            rootPassword: this.rootPassword,
-            initialClusterToken: this.initialClusterToken,
-            version: this.version,
-            backups: this.backups,
-            statefulSet: this.statefulSet,
-            namespace: this.namespace,
-        });
+        const outputs: Omit<EtcdCluster, keyof pulumi.ComponentResource> = {
+            ...endpoints,
+            caCert: pulumi.output(certificates?.ca),
+            rootPasswordSecret: pulumi.output(rootPasswordSecretName(options)),
+            rootPassword: pulumi.output(credentials.rootPassword),
+            initialClusterToken: token,
+            version,
+            backups: pulumi.output(options.layout.backup && resolved(options, ["backup"], backupLocation)),
+            statefulSet: statefulSet.metadata.name,
+            namespace: pulumi.output(input(options, "namespace")),
+        };
+        Object.assign(this, outputs);
+        this.registerOutputs(outputs);
     }
 }

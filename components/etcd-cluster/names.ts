@@ -19,89 +19,58 @@ export const STORAGE_MIGRATION = "etcd-cluster/storage-migration";
 /** The annotation that marks a StatefulSet's second revision of one template; see preflight/kubectl-rollout.ts. */
 export const STAMP = "etcd-cluster/stamped-generation";
 
-export interface Names {
-    statefulSet: string;
-    headlessService: string;
-    clientService: string;
-    /** The cluster-state ConfigMap. */
-    clusterState: string;
-    /** The request ConfigMap, through which Pulumi requests a recovery. */
-    recoveryRequest: string;
-    serviceAccount: string;
-    role: string;
-    disruptionBudget: string;
-    networkPolicy: string;
-    egressPolicy: string;
-    /** The rollout Job, its ServiceAccount and its Role. */
-    rollout: string;
-    rootPasswordSecret: string;
-    /** The backup CronJob, its ServiceAccount, its Role, and the ConfigMap with the backup results. */
-    backup: string;
-    /** The Job that takes a backup before a change. It stays suspended until the gate resumes it. */
-    beforeChange: string;
-    /** The Job that decides whether a change needs a backup. Pulumi waits for it before changing the StatefulSet. */
-    backupGate: string;
-    /** The Job that tests the store when the backup settings change. */
-    backupCheck: string;
-    /** The Job that makes an empty `backup.volume` writable. It stays suspended until a backup pod resumes it. */
-    backupVolume: string;
-    /** The suspended Job that `npm run backup -- --list` copies. */
-    backupList: string;
-    /** The Job that takes a backup before a rollback. It stays suspended until the restore Job resumes it. */
-    safetyBackup: string;
-    /** The Deployment that exports the backup results as metrics. */
-    backupMetrics: string;
-    /** The NetworkPolicy that lets backup pods reach a credential agent. */
-    backupIdentity: string;
-    /** The restore Job, its ServiceAccount and its Role. */
-    restore: string;
-    /** The ConfigMap with the Grafana dashboard. */
-    dashboard: string;
-    /** The defragmentation CronJob, its ServiceAccount and its Role. */
-    defragmentation: string;
-    /** The Certificate, Secret and Issuer of the CA that cert-manager creates. */
-    ca: string;
-    /** The self-signed Issuer that issues the CA certificate. */
-    selfSigned: string;
-    /** The Job that checks the new storage before a migration, its ServiceAccount and its Role. */
-    storageCheck: string;
-    /** The Job that checks the new certificate's Secret before a TLS migration. */
-    tlsCheck: string;
-}
-
 /** The names of the Kubernetes objects of the cluster called `name`. */
-export function namesOf(name: string): Names {
-    return {
-        statefulSet: name,
-        headlessService: name,
-        clientService: `${name}-client`,
-        clusterState: `${name}-formation`,
-        recoveryRequest: `${name}-recovery`,
-        serviceAccount: name,
-        role: name,
-        disruptionBudget: name,
-        networkPolicy: name,
-        egressPolicy: `${name}-egress`,
-        rollout: `${name}-rollout`,
-        rootPasswordSecret: `${name}-root-password`,
-        backup: `${name}-backup`,
-        beforeChange: `${name}-before-change`,
-        backupGate: `${name}-backup-gate`,
-        backupCheck: `${name}-backup-check`,
-        backupVolume: `${name}-backup-volume`,
-        backupList: `${name}-backup-list`,
-        safetyBackup: `${name}-safety-backup`,
-        backupMetrics: `${name}-backup-metrics`,
-        backupIdentity: `${name}-backup-identity`,
-        restore: `${name}-restore`,
-        dashboard: `${name}-dashboard`,
-        defragmentation: `${name}-defrag`,
-        ca: `${name}-ca`,
-        selfSigned: `${name}-self-signed`,
-        storageCheck: `${name}-storage`,
-        tlsCheck: `${name}-tls-check`,
-    };
-}
+export const namesOf = (name: string) => ({
+    statefulSet: name,
+    headlessService: name,
+    clientService: `${name}-client`,
+    /** The cluster-state ConfigMap. */
+    clusterState: `${name}-formation`,
+    /** The request ConfigMap, through which Pulumi requests a recovery. */
+    recoveryRequest: `${name}-recovery`,
+    serviceAccount: name,
+    role: name,
+    disruptionBudget: name,
+    networkPolicy: name,
+    egressPolicy: `${name}-egress`,
+    /** The rollout Job, its ServiceAccount and its Role. */
+    rollout: `${name}-rollout`,
+    rootPasswordSecret: `${name}-root-password`,
+    /** The backup CronJob, its ServiceAccount, its Role, and the ConfigMap with the backup results. */
+    backup: `${name}-backup`,
+    /** The Job that takes a backup before a change. It stays suspended until the gate resumes it. */
+    beforeChange: `${name}-before-change`,
+    /** The Job that decides whether a change needs a backup. Pulumi waits for it before changing the StatefulSet. */
+    backupGate: `${name}-backup-gate`,
+    /** The Job that tests the store when the backup settings change. */
+    backupCheck: `${name}-backup-check`,
+    /** The Job that makes an empty `backup.volume` writable. It stays suspended until a backup pod resumes it. */
+    backupVolume: `${name}-backup-volume`,
+    /** The suspended Job that `npm run backup -- --list` copies. */
+    backupList: `${name}-backup-list`,
+    /** The Job that takes a backup before a rollback. It stays suspended until the restore Job resumes it. */
+    safetyBackup: `${name}-safety-backup`,
+    /** The Deployment that exports the backup results as metrics. */
+    backupMetrics: `${name}-backup-metrics`,
+    /** The NetworkPolicy that lets backup pods reach a credential agent. */
+    backupIdentity: `${name}-backup-identity`,
+    /** The restore Job, its ServiceAccount and its Role. */
+    restore: `${name}-restore`,
+    /** The ConfigMap with the Grafana dashboard. */
+    dashboard: `${name}-dashboard`,
+    /** The defragmentation CronJob, its ServiceAccount and its Role. */
+    defragmentation: `${name}-defrag`,
+    /** The Certificate, Secret and Issuer of the CA that cert-manager creates. */
+    ca: `${name}-ca`,
+    /** The self-signed Issuer that issues the CA certificate. */
+    selfSigned: `${name}-self-signed`,
+    /** The Job that checks the new storage before a migration, its ServiceAccount and its Role. */
+    storageCheck: `${name}-storage`,
+    /** The Job that checks the new certificate's Secret before a TLS migration. */
+    tlsCheck: `${name}-tls-check`,
+});
+
+export type Names = ReturnType<typeof namesOf>;
 
 /**
  * Name of the Secret with the key that signs auth tokens. Each key has its own Secret, named in the pod template, so a
@@ -134,18 +103,24 @@ export function tlsName(name: string, generations: number[]): string {
     return generations.join() === "1" ? `${name}-tls` : [`${name}-tls`, ...generations].join("-");
 }
 
+const appLabels =
+    (app: string) =>
+    (name: string): Record<string, string> => ({ ...podLabelsOf(name), app });
+
 /**
  * The labels of all objects, and the members' selector. Never add a value that can change, such as a version: a
  * StatefulSet's selector and PVC template are immutable.
  */
-export function labelsOf(name: string): Record<string, string> {
-    return { "k8s-app": name, app: "etcd" };
-}
+export const labelsOf = appLabels("etcd");
+
+/** The members' labels, as kubectl and the API server take a selector. */
+export const selectorOf = (name: string): string =>
+    Object.entries(labelsOf(name))
+        .map((label) => label.join("="))
+        .join();
 
 /** Labels of the rollout pod. They differ from the members' so that no Service or disruption budget selects it. */
-export function rolloutLabelsOf(name: string): Record<string, string> {
-    return { "k8s-app": name, app: "etcd-rollout" };
-}
+export const rolloutLabelsOf = appLabels("etcd-rollout");
 
 /** The labels that a cluster's members and Job pods share, and that no other pod has. */
 export function podLabelsOf(name: string): Record<string, string> {
@@ -153,17 +128,11 @@ export function podLabelsOf(name: string): Record<string, string> {
 }
 
 /** Labels of the backup and restore pods. */
-export function backupLabelsOf(name: string): Record<string, string> {
-    return { "k8s-app": name, app: "etcd-backup" };
-}
+export const backupLabelsOf = appLabels("etcd-backup");
 
-export function backupMetricsLabelsOf(name: string): Record<string, string> {
-    return { "k8s-app": name, app: "etcd-backup-metrics" };
-}
+export const backupMetricsLabelsOf = appLabels("etcd-backup-metrics");
 
-export function defragmentationLabelsOf(name: string): Record<string, string> {
-    return { "k8s-app": name, app: "etcd-defrag" };
-}
+export const defragmentationLabelsOf = appLabels("etcd-defrag");
 
 /** DNS name of a member's pod. It is stable across restarts. */
 export function memberHost(name: string, ordinal: number, namespace: string, clusterDomain: string): string {
@@ -202,6 +171,9 @@ export const userListSecretName = (name: string, hash: string) => `${name}-clien
 
 /** etcd recommends at most seven members. Nine leaves room for replacing some. */
 export const MAX_REPLICAS = 9;
+
+/** The ordinals of that many members, by default of all that can exist. */
+export const ordinalsOf = (count = MAX_REPLICAS): number[] => [...Array(count).keys()];
 
 /** The key of the root password in its Secret. */
 export const PASSWORD_KEY = "password";

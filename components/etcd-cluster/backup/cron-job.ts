@@ -10,6 +10,7 @@ import type { Options } from "../config/options";
 import { namesOf } from "../names";
 import { cronJob } from "../pods/jobs";
 import { jobEnvironment, POD_UID, scriptEnvironment } from "../pods/pod";
+import type { Variables } from "../pods/variables";
 import type { Backup } from "./fields";
 import {
     backupAccount,
@@ -23,7 +24,6 @@ import {
 } from "./store-pod";
 
 type Container = k8s.types.input.core.v1.Container;
-type Variables = k8s.types.input.core.v1.EnvVar[];
 
 /** The time limit of a backup, including its retries. */
 const DEADLINE_SECONDS = 3600;

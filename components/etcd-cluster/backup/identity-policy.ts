@@ -17,7 +17,7 @@ const GKE_METADATA_SERVER = [
 /** Undefined if none is needed. Azure's workload identity uses no agent. */
 export function identityPolicy(options: Options): k8s.networking.v1.NetworkPolicyArgs | undefined {
     const { store, hasIdentity } = options.layout.backup!;
-    const egress = store === "gcs" ? GKE_METADATA_SERVER : store === "s3" && EKS_POD_IDENTITY;
+    const egress = store === "gcs" ? GKE_METADATA_SERVER : store === "s3" ? EKS_POD_IDENTITY : undefined;
     if (options.egress !== "restricted" || !hasIdentity || !egress) {
         return undefined;
     }

@@ -7,16 +7,15 @@ import {
     allPodNames,
     allPvcNames,
     desiredStateRules,
+    EVENT_RULE,
     REVISION_RULE,
+    rule,
     type Access,
     type Rules,
 } from "../shared/rbac";
 import { backupAccount, mayOwnVolume, withBackup } from "./store-pod";
 
-const patching = (jobs: string[]): Rules =>
-    jobs.length === 0
-        ? []
-        : [{ apiGroups: ["batch"], resources: ["jobs"], resourceNames: jobs, verbs: ["get", "patch"] }];
+const patching = (jobs: string[]): Rules => (jobs.length === 0 ? [] : [rule("jobs.batch", ["get", "patch"], jobs)]);
 
 /**
  * Backup pods read the StatefulSet, which their events refer to, and write their results to one ConfigMap. They
@@ -25,18 +24,16 @@ const patching = (jobs: string[]): Rules =>
 export function backupAccess(options: Options): Access {
     const { statefulSet, backup, beforeChange, backupVolume } = namesOf(options.name);
     const rules = [
-        { apiGroups: ["apps"], resources: ["statefulsets"], resourceNames: [statefulSet], verbs: ["get"] },
-        { apiGroups: [""], resources: ["configmaps"], resourceNames: [backup], verbs: ["get", "patch"] },
-        { apiGroups: [""], resources: ["events"], verbs: ["list", "create", "update"] },
+        rule("statefulsets.apps", ["get"], [statefulSet]),
+        rule("configmaps", ["get", "patch"], [backup]),
+        EVENT_RULE,
         ...patching([
             ...(options.layout.backup?.beforeChange === "off" ? [] : [beforeChange]),
             ...(mayOwnVolume(options) ? [backupVolume] : []),
         ]),
     ];
     const { account, role, binding } = access(options, backup, rules);
-    const annotations =
-        options.layout.backup?.hasAccountAnnotations &&
-        withBackup(options, [], (plain) => plain.backup.serviceAccountAnnotations!);
+    const annotations = withBackup(options, [], (plain) => plain.backup.serviceAccountAnnotations!);
     const supplied = options.layout.backup?.hasOwnAccount ? [withBackup(options, [], backupAccount)] : [];
     // The gate keeps the program's own account, so a supplied one that is missing cannot hold up the members.
     const subjects = [backup, ...supplied].map((name) => ({
@@ -44,7 +41,9 @@ export function backupAccess(options: Options): Access {
         name,
         namespace: input(options, "namespace"),
     }));
-    const own = annotations ? { ...account, metadata: { ...metadata(options, backup), annotations } } : account;
+    const own = options.layout.backup?.hasAccountAnnotations
+        ? { ...account, metadata: { ...metadata(options, backup), annotations } }
+        : account;
     return { account: own, role, binding: { ...binding, subjects } };
 }
 
@@ -57,28 +56,18 @@ export function backupAccess(options: Options): Access {
 export function restoreAccess(options: Options, recoverFrom: number): Access {
     const { statefulSet, clusterState, restore, backup, safetyBackup } = namesOf(options.name);
     const target = [`${statefulSet}-${recoverFrom}`];
-    const pods = allPodNames(options);
-    const pvcs = allPvcNames(options);
-    const rollback = [
-        { apiGroups: [""], resources: ["configmaps"], resourceNames: [clusterState, backup], verbs: ["get", "patch"] },
-        ...patching([safetyBackup]),
-    ];
+    const rollback = [rule("configmaps", ["get", "patch"], [clusterState, backup]), ...patching([safetyBackup])];
     const rules = [
         ...desiredStateRules(options),
         REVISION_RULE,
-        { apiGroups: [""], resources: ["configmaps"], resourceNames: [clusterState], verbs: ["get"] },
-        { apiGroups: [""], resources: ["pods"], resourceNames: pods, verbs: ["get"] },
-        { apiGroups: [""], resources: ["persistentvolumeclaims"], resourceNames: pvcs, verbs: ["get"] },
-        { apiGroups: [""], resources: ["events"], verbs: ["list", "create", "update"] },
+        rule("configmaps", ["get"], [clusterState]),
+        rule("pods", ["get"], allPodNames(options)),
+        rule("persistentvolumeclaims", ["get"], allPvcNames(options)),
+        EVENT_RULE,
         // kubectl exec tries GET first and falls back to POST.
-        { apiGroups: [""], resources: ["pods/exec"], resourceNames: target, verbs: ["get", "create"] },
-        { apiGroups: [""], resources: ["pods"], resourceNames: target, verbs: ["delete"] },
-        {
-            apiGroups: [""],
-            resources: ["persistentvolumeclaims"],
-            resourceNames: [`${PVC_TEMPLATE}-${target[0]}`],
-            verbs: ["patch"],
-        },
+        rule("pods/exec", ["get", "create"], target),
+        rule("pods", ["delete"], target),
+        rule("persistentvolumeclaims", ["patch"], [`${PVC_TEMPLATE}-${target[0]}`]),
         ...patching([restore]),
         ...(isSet(options, "confirmRollback") ? rollback : []),
     ];

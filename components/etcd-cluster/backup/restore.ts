@@ -12,6 +12,7 @@ import { scriptContainer } from "../pods/job-pod";
 import { awaitedJob, backgroundJob } from "../pods/jobs";
 import { jobEnvironment, POD_UID, scriptEnvironment, SMALL } from "../pods/pod";
 import { withDefaultResources } from "../pods/resources";
+import { variables } from "../pods/variables";
 import { scriptMounts } from "../pods/volumes";
 import { derive } from "../util/unresolved";
 import { backupPod } from "./cron-job";
@@ -54,18 +55,22 @@ function restorePod(
     const env = [...scriptEnvironment(options, token), POD_UID];
     const fetch = storeContainer(options, "backup/fetch.sh", "fetch", [
         ...env,
-        { name: "BACKUP_SELECTOR", value: backupName },
-        { name: "DESIRED_VERSION", value: options.version },
+        ...variables({ BACKUP_SELECTOR: backupName, DESIRED_VERSION: options.version }),
     ]);
     const confirmation = input(options, "confirmRollback");
-    const rollback = [
-        { name: "CONFIRMATION", value: confirmation },
-        { name: "SAFETY_JOB", value: names.safetyBackup },
-        { name: "SAFETY_RESULTS", value: names.backup },
-    ];
+    const rollback = variables({
+        CONFIRMATION: confirmation,
+        SAFETY_JOB: names.safetyBackup,
+        SAFETY_RESULTS: names.backup,
+    });
     const place = scriptContainer(options, "backup/place.sh", {
         name: "place",
-        env: [...env, ...jobEnvironment(), { name: "RECOVERY", value: request }, ...(confirmation ? rollback : [])],
+        env: [
+            ...env,
+            ...jobEnvironment(),
+            { name: "RECOVERY", value: request },
+            ...(confirmation === undefined ? [] : rollback),
+        ],
         resources: withDefaultResources({ ...SMALL, limits: { memory: "256Mi" } }, options.helperResources),
         volumeMounts: [...scriptMounts, WORK, TOKEN_MOUNT],
     });

@@ -6,6 +6,7 @@ import { resolved, type OptionKey, type Options, type OptionsIn } from "../confi
 import { namesOf } from "../names";
 import { JOB_KEYS, jobPod, scriptContainer, volumesOf, type JobPod, type JobRole } from "../pods/job-pod";
 import { withDefaultResources, type Resources } from "../pods/resources";
+import type { Variables } from "../pods/variables";
 import { rootLoginMounts, scriptMounts, SECRET_MODE } from "../pods/volumes";
 import { goMemoryLimit } from "../server/sizing";
 import type { Backup } from "./fields";
@@ -13,7 +14,6 @@ import { hasIdentity, storeEnvironment, storeSecret, VOLUME_DIR } from "./store"
 
 type Container = k8s.types.input.core.v1.Container;
 type Mount = k8s.types.input.core.v1.VolumeMount;
-type Variables = k8s.types.input.core.v1.EnvVar[];
 type Volume = k8s.types.input.core.v1.Volume;
 
 /** Scratch space in which one container leaves files for the next. */

@@ -2,12 +2,10 @@
  * Configures rclone for the backup store through environment variables. They hold no secrets:
  * scripts/backup/lib/store.sh reads the credentials from files.
  */
-import type * as k8s from "@pulumi/kubernetes";
-
+import { variables, type Variables } from "../pods/variables";
 import type { Plain } from "../util/unresolved";
 import { EtcdS3Addressing, type EtcdBackup, type EtcdBackupAzure, type EtcdBackupGcs, type EtcdBackupS3 } from "./args";
 
-type Variables = k8s.types.input.core.v1.EnvVar[];
 type Store = Omit<Plain<EtcdBackup>, "schedule">;
 type Remote = Record<string, string | undefined>;
 
@@ -48,9 +46,6 @@ function destination({ s3, azure, gcs }: Store): Variables {
     }
     return azure ? remote([azure.container, azure.prefix], azureRemote(azure)) : variables({ DESTINATION: VOLUME_DIR });
 }
-
-const variables = (values: Remote, prefix = ""): Variables =>
-    Object.entries(values).flatMap(([name, value]) => (value === undefined ? [] : [{ name: prefix + name, value }]));
 
 function remote(directory: (string | undefined)[], settings: Remote): Variables {
     const path = directory.filter((part) => part).join("/");

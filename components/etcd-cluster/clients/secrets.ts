@@ -7,6 +7,7 @@ import { resolved, type Options } from "../config/options";
 import { clientSecretName, userListSecretName } from "../names";
 import { metadata } from "../shared/metadata";
 import { secret } from "../shared/secret";
+import { omitUndefined } from "../util/omit-undefined";
 import type { Client, ClientLayout } from "./fields";
 
 /** The key in the Secret, and the file name in the rollout's pod. */
@@ -96,14 +97,10 @@ export function clientSecret(
         "tls.crt": content.certificate,
         "tls.key": content.key,
     };
-    const entries = Object.entries(values).filter(([, value]) => value !== undefined) as [
-        string,
-        pulumi.Output<string>,
-    ][];
     const name = clientSecretName(options.name, client.name);
     const type = content.certificate ? "kubernetes.io/tls" : "Opaque";
     return {
-        ...secret(options, name, Object.fromEntries(entries), type),
+        ...secret(options, name, omitUndefined(values) as Record<string, pulumi.Output<string>>, type),
         metadata: { ...metadata(options, name), namespace },
     };
 }

@@ -46,7 +46,7 @@ export function format1ResizeRefusal(layout: unknown, from: unknown, to: unknown
 }
 
 /** Why a format 1 stack cannot downgrade etcd yet; undefined for format 2. `knownDowngrade` is the recorded input of that name. */
-export function format1DowngradeRefusal(knownDowngrade: unknown, from: unknown, to: unknown): string | undefined {
+export function format1DowngradeRefusal(knownDowngrade: unknown, from: string, to: string): string | undefined {
     return knownDowngrade === true
         ? undefined
         : `  version cannot be changed from ${from} to ${to} yet: the members run scripts that cannot downgrade etcd. Run pulumi up with version ${from} first.`;

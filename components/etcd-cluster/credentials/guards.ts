@@ -2,11 +2,10 @@
  * Guards a move of the root password between the generated one, `rootPassword` and `rootPasswordSecret`. A move must keep the
  * password: running members watch only their own Secret, so none would apply a rotation that starts in another.
  */
-import * as pulumi from "@pulumi/pulumi";
-
 import type { Guard, Recorded } from "../config/guard";
 import { inputsOf } from "../config/options";
 import { namesOf } from "../names";
+import { secretIfSet } from "../shared/secret";
 import { isValidRotation } from "./password-rotation";
 
 const GUIDE = "See docs/tls-and-secrets.md, 'Move the root password'.";
@@ -45,8 +44,8 @@ const moveWarning = (before: Recorded, after: Recorded): string | undefined =>
 
 export const PASSWORD_GUARD: Guard = {
     record: (options, { rootPassword, previousRootPassword }) => ({
-        rootPassword: rootPassword && pulumi.secret(rootPassword),
-        previousRootPassword: previousRootPassword && pulumi.secret(previousRootPassword),
+        rootPassword: secretIfSet(rootPassword),
+        previousRootPassword: secretIfSet(previousRootPassword),
         // login-tokens.ts warns about a change of the token type.
         ...inputsOf(options, ["rootPasswordSecret", "authTokenType"]),
     }),

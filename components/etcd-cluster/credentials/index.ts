@@ -12,6 +12,7 @@ import { input } from "../config/options";
 import { jwtKeyName } from "../names";
 import type { Context } from "../shared/context";
 import { PERMANENT } from "../shared/protection";
+import { secretIfSet } from "../shared/secret";
 
 export interface Credentials {
     /** Undefined if the user supplies the password in `rootPasswordSecret`. */
@@ -34,15 +35,14 @@ export function registerCredentials({ name, options, parent }: Context, args: Et
     const jwtKey = new random.RandomPassword(jwtKeyName(name, jwtKeyGeneration), { length: 64, special: false }, opts)
         .result;
     const rootPassword = rootPasswordOf(name, args, permanent);
-    const { previousRootPassword } = args;
-    const previous = previousRootPassword === undefined ? undefined : pulumi.secret(previousRootPassword);
+    const previous = secretIfSet(args.previousRootPassword);
     warnIfUnchanged(name, previous, rootPassword, parent);
-    const givenToken = input(options, "initialClusterToken");
-    const initialClusterToken = givenToken
-        ? pulumi.output(givenToken)
-        : new random.RandomString(`${name}-cluster-token`, { length: 32, special: false }, permanent).result;
+    const initialClusterToken = pulumi.output(
+        input(options, "initialClusterToken") ??
+            new random.RandomString(`${name}-cluster-token`, { length: 32, special: false }, permanent).result,
+    );
     return {
-        rootPassword: rootPassword && pulumi.secret(rootPassword),
+        rootPassword: secretIfSet(rootPassword),
         previousRootPassword: previous,
         rotation: previous && rootPassword && fingerprint(rootPassword, jwtKey),
         jwtKey: pulumi.secret(jwtKey),
@@ -76,9 +76,9 @@ function rootPasswordOf(
     if (rootPasswordSecret !== undefined) {
         return undefined;
     }
-    return rootPassword
-        ? pulumi.output(rootPassword)
-        : new random.RandomPassword(`${name}-root-password`, { length: 32, special: false }, opts).result;
+    return pulumi.output(
+        rootPassword ?? new random.RandomPassword(`${name}-root-password`, { length: 32, special: false }, opts).result,
+    );
 }
 
 /** An HMAC under a random key, so that a reader cannot test password guesses against it. */

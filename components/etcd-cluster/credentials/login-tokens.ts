@@ -2,11 +2,11 @@
  * The tokens that etcd issues for password logins. The default type is fixed when the stack is created, and a Stash
  * remembers it, because a running cluster must never change its type unless the user asks for that.
  */
-import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 
 import { secondsIn } from "../config/checks";
 import { input, resolved, type Options } from "../config/options";
+import type { Variables } from "../pods/variables";
 import { JWT_KEY_FILE } from "../pods/volumes";
 import type { Context } from "../shared/context";
 import { remember } from "../shared/remember";
@@ -47,7 +47,7 @@ const changeWarning = (type: EtcdAuthTokenType): string =>
 export function tokenVariables(
     { authTokenTtl }: Options<"authTokenTtl">,
     tokenType: pulumi.Input<EtcdAuthTokenType>,
-): k8s.types.input.core.v1.EnvVar[] {
+): Variables {
     const variable = (name: string, valueOf: (type: EtcdAuthTokenType, seconds: number) => string) => ({
         name,
         value: derive(tokenType, (type: EtcdAuthTokenType) =>

@@ -10,10 +10,10 @@ import { input, resolved } from "../config/options";
 /** Versions from the component's inputs and outputs. Older stacks did not record them. */
 export interface Versions {
     /** The version that all members run. Missing if the last `pulumi up` failed. */
-    running?: unknown;
+    running?: string;
     /** The version of the last `pulumi up`. */
-    attempted?: unknown;
-    desired?: unknown;
+    attempted?: string;
+    desired?: string;
     /** `allowDowngrade` in this update and in the last one. */
     allowDowngrade?: unknown;
     allowedDowngrade?: unknown;
@@ -41,7 +41,7 @@ export function versionRefusals(versions: Versions): string[] {
               ];
     }
     if (to === from - 1 && from >= minorIndex(DOWNGRADES_FROM)!) {
-        const format1Refusal = format1DowngradeRefusal(knownDowngrade, running, desired);
+        const format1Refusal = format1DowngradeRefusal(knownDowngrade, running, desired!);
         if (allowDowngrade === true && format1Refusal !== undefined) {
             return [format1Refusal];
         }
@@ -76,9 +76,9 @@ export const VERSION_GUARD: Guard = {
     }),
     refusals: ({ before, after, outputs }) =>
         versionRefusals({
-            running: outputs.version,
-            attempted: before.version,
-            desired: after.version,
+            running: outputs.version as string | undefined,
+            attempted: before.version as string | undefined,
+            desired: after.version as string | undefined,
             allowDowngrade: after.allowDowngrade,
             allowedDowngrade: before.allowDowngrade,
             knownDowngrade: before.knownDowngrade,

@@ -60,7 +60,9 @@ export function registerPrerequisites(
         new k8s.core.v1.Service(`${name}-headless`, headlessService(options), opts),
         ...registerRootPasswordSecret(context, credentials),
         registerScripts(context, "member"),
-        ...((options.confirmStorageMigration ?? options.tlsMigration) ? [registerScripts(context, "migration")] : []),
+        ...((options.confirmStorageMigration ?? options.tlsMigration) === undefined
+            ? []
+            : [registerScripts(context, "migration")]),
         new k8s.core.v1.Secret(jwtKeyName(name, options.jwtKeyGeneration), jwtKey, opts),
         ...registerMemberCertificate(context, certificates),
         clusterState,

@@ -35,7 +35,11 @@ export function certificateAlerts(options: Options, namespace: string, generated
         return `min(${series("namespace")} or ${series("exported_namespace")})`;
     };
     const expiry =
-        options.tls === "cert-manager" ? earliest("expiration") : generatedExpiry && `vector(${generatedExpiry})`;
+        options.tls === "cert-manager"
+            ? earliest("expiration")
+            : generatedExpiry
+              ? `vector(${generatedExpiry})`
+              : undefined;
     // A certificate can last a month or less, so the alert waits until its renewal is overdue.
     const unlessRenewalPending =
         options.tls === "cert-manager" ? ` unless on () ${earliest("renewal")} > time() - 3600` : "";

@@ -31,35 +31,30 @@ const monitoringMetadata = (options: Options, name: string) => ({
     })),
 });
 
+const monitorOf = (options: Options, name: string, spec: IPodMonitor["spec"]): OperatorObject<IPodMonitor> => ({
+    apiVersion: "monitoring.coreos.com/v1",
+    kind: "PodMonitor",
+    metadata: monitoringMetadata(options, name),
+    spec,
+});
+
 /** Scrapes every member. A Service would omit the unready ones, which matter most. */
-export function podMonitor(options: Options): OperatorObject<IPodMonitor> {
-    return {
-        apiVersion: "monitoring.coreos.com/v1",
-        kind: "PodMonitor",
-        metadata: monitoringMetadata(options, options.name),
-        spec: {
-            selector: { matchLabels: labelsOf(options.name) },
-            // Sets the `job` label to the cluster's name.
-            jobLabel: "k8s-app",
-            podMetricsEndpoints: [{ port: PORT }],
-        },
-    };
-}
+export const podMonitor = (options: Options): OperatorObject<IPodMonitor> =>
+    monitorOf(options, options.name, {
+        selector: { matchLabels: labelsOf(options.name) },
+        // Sets the `job` label to the cluster's name.
+        jobLabel: "k8s-app",
+        podMetricsEndpoints: [{ port: PORT }],
+    });
 
 /** Scrapes the backup results. */
-export function backupPodMonitor(options: Options): OperatorObject<IPodMonitor> {
-    return {
-        apiVersion: "monitoring.coreos.com/v1",
-        kind: "PodMonitor",
-        metadata: monitoringMetadata(options, namesOf(options.name).backup),
-        spec: {
-            selector: { matchLabels: backupMetricsLabelsOf(options.name) },
-            // The `job` label must differ from the members', because the alerts count members by it.
-            jobLabel: "app",
-            podMetricsEndpoints: [{ port: PORT, honorLabels: true }],
-        },
-    };
-}
+export const backupPodMonitor = (options: Options): OperatorObject<IPodMonitor> =>
+    monitorOf(options, namesOf(options.name).backup, {
+        selector: { matchLabels: backupMetricsLabelsOf(options.name) },
+        // The `job` label must differ from the members', because the alerts count members by it.
+        jobLabel: "app",
+        podMetricsEndpoints: [{ port: PORT, honorLabels: true }],
+    });
 
 /** The PromQL label matchers that select the members' metrics. */
 export const memberMatchers = (name: string, namespace: string) => `namespace="${namespace}", job="${name}"`;

@@ -3,7 +3,7 @@ import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 
 import { input, resolved, type Options } from "../config/options";
-import { CLIENT_PORT, clusterUrl, memberUrl } from "../names";
+import { CLIENT_PORT, clusterUrl, memberUrl, ordinalsOf } from "../names";
 import { allOf, type After, type Context } from "../shared/context";
 import { schemeOf } from "../shared/tls-sources";
 import { derive } from "../util/unresolved";
@@ -24,7 +24,7 @@ export function registerEndpoints({ name, options, parent }: Context, after: Aft
     const opts = { parent, dependsOn: allOf(after) };
     const client = new k8s.core.v1.Service(`${name}-client`, clientService(options), opts);
     const scheme = schemeOf(options);
-    const ordinals = Array.from({ length: options.replicas }, (_, ordinal) => ordinal);
+    const ordinals = ordinalsOf(options.replicas);
     const domain = pulumi.all([input(options, "namespace"), input(options, "clusterDomain")]);
     return {
         endpoint: domain.apply((parts) => clusterUrl(scheme, options.name, ...parts)),
@@ -49,7 +49,7 @@ function registerMemberServices(
     if (!options.layout.memberServices) {
         return pulumi.output([]);
     }
-    const urls = Array.from({ length: options.replicas }, (_, ordinal) => {
+    const urls = ordinalsOf(options.replicas).map((ordinal) => {
         const service = new k8s.core.v1.Service(`${name}-member-${ordinal}`, memberService(options, ordinal), opts);
         return asOutput(resolved(options, ["memberServices"], (plain) => memberServiceUrl(plain, service, ordinal)));
     });

@@ -5,7 +5,7 @@ import type { Problem } from "../config/problem";
 import { ANNOTATIONS, objectSetting } from "../config/setting";
 import { fieldsOf } from "../config/spelling/respell";
 import { hostName } from "../config/spelling/scalars";
-import { MAX_REPLICAS } from "../names";
+import { ordinalsOf } from "../names";
 import type { Plain } from "../util/unresolved";
 import { ClientServiceType, type EtcdMemberServices } from "./args";
 
@@ -17,8 +17,7 @@ export const withOrdinal = (text: string, ordinal: number) => text.replaceAll(OR
 /** The external hosts of all possible members, not only the current ones, so that scaling does not change the certificate. */
 export function hostsOfMembers(services: Plain<EtcdMemberServices> | undefined): string[] {
     const { host } = services ?? {};
-    const ordinals = Array.from({ length: MAX_REPLICAS }, (_, ordinal) => ordinal);
-    return host === undefined ? [] : [...new Set(ordinals.map((ordinal) => withOrdinal(host, ordinal)))];
+    return host === undefined ? [] : [...new Set(ordinalsOf().map((ordinal) => withOrdinal(host, ordinal)))];
 }
 
 const FIELDS: Fields<EtcdMemberServices> = {

@@ -75,7 +75,7 @@ function builtInContainer(key: string, each: Plain): Problem[] {
                 RESERVED_CONTAINER_FIELDS[field] ?? "the scripts depend on this field",
             ),
         ),
-        ...variables(each.env).flatMap((name) =>
+        ...variableNames(each.env).flatMap((name) =>
             refused(
                 `${key}.env.${name}`,
                 ALLOWED_VARIABLE.test(name) ? undefined : HIDDEN,
@@ -111,7 +111,8 @@ function userContainer(key: string, each: Plain): Problem[] {
     ];
 }
 
-const variables = (env: unknown) => (Array.isArray(env) ? env.filter(isRecord) : []).map(({ name }) => String(name));
+const variableNames = (env: unknown) =>
+    (Array.isArray(env) ? env.filter(isRecord) : []).map(({ name }) => String(name));
 
 const mountsOf = ({ volumeMounts }: Plain) =>
     (Array.isArray(volumeMounts) ? volumeMounts.filter(isRecord) : []).map(({ name = "", mountPath = "" }) => ({

@@ -6,6 +6,7 @@ import type { Options, OptionsIn } from "../config/options";
 import { namesOf, PASSWORD_KEY } from "../names";
 import { schemeOf } from "../shared/tls-sources";
 import { withDefaultResources } from "./resources";
+import { variables, type Variables } from "./variables";
 import { OTHER_TLS_DIR, TLS_DIR } from "./volumes";
 
 type Container = k8s.types.input.core.v1.Container;
@@ -91,50 +92,40 @@ export function scriptEnvironment(
     options: OptionsIn<typeof SCRIPT_KEYS>,
     initialClusterToken: pulumi.Input<string>,
     pathPrefix = "",
-): k8s.types.input.core.v1.EnvVar[] {
+): Variables {
     const names = namesOf(options.name);
     const { rootPasswordSecretKey: passwordKey } = options;
     return [
         fromField("POD_NAME", "metadata.name"),
         fromField("POD_NAMESPACE", "metadata.namespace"),
-        { name: "SET_NAME", value: names.statefulSet },
-        { name: "SERVICE_NAME", value: names.headlessService },
-        { name: "CLUSTER_DOMAIN", value: options.clusterDomain },
-        { name: "CLUSTER_STATE_NAME", value: names.clusterState },
-        { name: "REQUEST_NAME", value: names.recoveryRequest },
-        { name: "INITIAL_CLUSTER_TOKEN", value: initialClusterToken },
-        { name: "PATH", value: `${pathPrefix}/toolbox:/usr/local/bin:/usr/local/sbin:/usr/bin:/usr/sbin:/bin:/sbin` },
-        { name: "HOME", value: "/state" },
-        ...(options.tls === "off" ? [] : [{ name: "TLS_DIR", value: TLS_DIR }]),
-        ...tlsMigrationVariables(options),
-        ...(options.tlsClientAuth ? [{ name: "TLS_CLIENT_AUTH", value: "yes" }] : []),
-        ...(options.auth ? [] : [{ name: "AUTH", value: "off" }]),
-        ...(passwordKey === PASSWORD_KEY ? [] : [{ name: "PASSWORD_KEY", value: passwordKey }]),
-        ...(options.adopt ? [{ name: "ADOPT", value: "yes" }] : []),
-        ...(options.joinExisting.length > 0 ? [{ name: "JOIN_EXISTING", value: options.joinExisting.join(" ") }] : []),
+        ...variables({
+            SET_NAME: names.statefulSet,
+            SERVICE_NAME: names.headlessService,
+            CLUSTER_DOMAIN: options.clusterDomain,
+            CLUSTER_STATE_NAME: names.clusterState,
+            REQUEST_NAME: names.recoveryRequest,
+            INITIAL_CLUSTER_TOKEN: initialClusterToken,
+            PATH: `${pathPrefix}/toolbox:/usr/local/bin:/usr/local/sbin:/usr/bin:/usr/sbin:/bin:/sbin`,
+            HOME: "/state",
+            TLS_DIR: options.tls !== "off" && TLS_DIR,
+            // A migration from `off` keeps HTTP beside HTTPS. Any other one trusts a second CA.
+            ...(options.tlsMigration?.from === "off"
+                ? { PLAIN_CLIENTS: "yes", URL_SCHEME: schemeOf(options) }
+                : { TLS_OTHER_DIR: options.tlsMigration && OTHER_TLS_DIR }),
+            TLS_CLIENT_AUTH: options.tlsClientAuth && "yes",
+            AUTH: !options.auth && "off",
+            PASSWORD_KEY: passwordKey !== PASSWORD_KEY && passwordKey,
+            ADOPT: options.adopt && "yes",
+            JOIN_EXISTING: options.joinExisting.length > 0 && options.joinExisting.join(" "),
+        }),
     ];
-}
-
-/** A migration from `off` keeps HTTP beside HTTPS. Any other one trusts a second CA. */
-function tlsMigrationVariables(options: Options): k8s.types.input.core.v1.EnvVar[] {
-    switch (options.tlsMigration?.from) {
-        case undefined:
-            return [];
-        case "off":
-            return [
-                { name: "PLAIN_CLIENTS", value: "yes" },
-                { name: "URL_SCHEME", value: schemeOf(options) },
-            ];
-        default:
-            return [{ name: "TLS_OTHER_DIR", value: OTHER_TLS_DIR }];
-    }
 }
 
 /**
  * The variables that scripts/job/event.sh requires to identify the pod's Job. Kubernetes sets these legacy labels
  * alongside the `batch.kubernetes.io/` ones.
  */
-export function jobEnvironment(): k8s.types.input.core.v1.EnvVar[] {
+export function jobEnvironment(): Variables {
     return [
         fromField("JOB_NAME", "metadata.labels['job-name']"),
         fromField("JOB_UID", "metadata.labels['controller-uid']"),

@@ -7,7 +7,7 @@ import type { AppsV1Api, BatchV1Api, CoreV1Api, KubeConfig, V1Pod } from "@kuber
 import * as fs from "fs";
 import * as path from "path";
 
-import { labelsOf } from "../names";
+import { selectorOf } from "../names";
 import type { ProviderSettings } from "./provider-settings";
 import { proxyFor } from "./proxy";
 
@@ -75,10 +75,7 @@ function append(config: KubeConfig, more: KubeConfig): void {
 export const tryRequest = <T>(request: Promise<T>): Promise<T | undefined> => request.catch(() => undefined);
 
 export async function membersOf(core: CoreV1Api, namespace: string, name: string): Promise<V1Pod[]> {
-    const labelSelector = Object.entries(labelsOf(name))
-        .map((label) => label.join("="))
-        .join();
-    return (await core.listNamespacedPod({ namespace, labelSelector })).items;
+    return (await core.listNamespacedPod({ namespace, labelSelector: selectorOf(name) })).items;
 }
 
 interface Status {

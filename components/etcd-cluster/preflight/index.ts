@@ -34,7 +34,7 @@ export async function hasMigrated(options: Options, component: pulumi.Resource):
 }
 
 async function connectFor(options: Options, component: pulumi.Resource): ReturnType<Connect> {
-    const settings = (await known(resolved(options, ["preflightChecks"], (plain) => plain.preflightChecks)))
+    const settings = (await known<boolean>(resolved(options, ["preflightChecks"], (plain) => plain.preflightChecks)))
         ? await providerSettingsOf(component)
         : undefined;
     return settings && tryRequest(apiServerOf(settings));
@@ -56,7 +56,7 @@ export function preflight(name: string, context: () => Context): Extension {
     ) =>
         hook(role, onDryRun, async (args) => {
             const next = await known<T>(args.newInputs);
-            if (next && Object.values(names()).includes(next.metadata?.name)) {
+            if (next && Object.values(names()).some((own) => own === next.metadata?.name)) {
                 await run(next, args);
             }
         });

@@ -14,6 +14,7 @@ import { JOB_KEYS, jobPod, scriptContainer, volumesOf } from "../pods/job-pod";
 import { awaitedJob, TIMEOUT_SECONDS } from "../pods/jobs";
 import { jobEnvironment, POD_UID, scriptEnvironment, WITH_KUBECTL } from "../pods/pod";
 import { withDefaultResources } from "../pods/resources";
+import { variables } from "../pods/variables";
 import { rootLoginMounts, SECRET_MODE } from "../pods/volumes";
 import { migrationVariables } from "../storage/jobs";
 import { confirmationOf, TARGET_KEYS } from "../storage/target";
@@ -83,12 +84,15 @@ function rolloutPod(
     const env = [
         ...scriptEnvironment(options, token),
         ...jobEnvironment(),
-        { name: "MAX_REPLICAS", value: String(MAX_REPLICAS) },
-        ...certificateVariables(options),
-        ...loginVariables(options, logins),
+        ...variables({
+            MAX_REPLICAS: String(MAX_REPLICAS),
+            // Unlike the provider, the rollout can report why a certificate was not issued. The members' comes last.
+            CERTIFICATES: awaitsCertificate(options) && certificateObjects(options).join(" "),
+            // Identifies the desired users and permissions without their passwords; see scripts/rollout/logins.sh.
+            LOGINS: logins && pulumi.all(logins.users).apply((names) => [hash(clients), ...names].join(" ")),
+        }),
         ...migrationVariables(options),
-        { name: "STORAGE_TARGET", value: confirmationOf(options) },
-        ...(pvcMetadata === undefined ? [] : [{ name: "PVC_METADATA", value: pvcMetadata }]),
+        ...variables({ STORAGE_TARGET: confirmationOf(options), PVC_METADATA: pvcMetadata }),
     ];
     const triggers = [
         { name: "TRIGGER", value: pulumi.output(hashed).apply(hash) },
@@ -122,17 +126,6 @@ function rolloutPod(
     });
 }
 
-/**
- * The cert-manager Certificates that the rollout waits for, with the members' last. Unlike the provider, the rollout
- * can report why one was not issued.
- */
-function certificateVariables(options: Options): k8s.types.input.core.v1.EnvVar[] {
-    if (!awaitsCertificate(options)) {
-        return [];
-    }
-    return [{ name: "CERTIFICATES", value: certificateObjects(options).join(" ") }];
-}
-
 /** In a migration, Pulumi waits for the certificate instead, before the StatefulSet changes. */
 const awaitsCertificate = ({ tls, tlsMigration }: Options): boolean =>
     tls === "cert-manager" && tlsMigration === undefined;
@@ -143,12 +136,6 @@ function pvcMetadataOf({ pvcLabels, pvcAnnotations }: RolloutOptions): string | 
     return Object.keys({ ...pvcLabels, ...pvcAnnotations }).length === 0
         ? undefined
         : Buffer.from(fields).toString("base64");
-}
-
-/** Identifies the desired users and permissions without their passwords; see scripts/rollout/logins.sh. */
-function loginVariables({ clients }: Options<"clients">, logins?: Logins): k8s.types.input.core.v1.EnvVar[] {
-    const value = logins && pulumi.all(logins.users).apply((names) => [hash(clients), ...names].join(" "));
-    return value === undefined ? [] : [{ name: "LOGINS", value }];
 }
 
 /** The list of application users that the rollout creates. Empty without `clients`. */

@@ -5,7 +5,9 @@ import {
     allPodNames,
     allPvcNames,
     desiredStateRules,
+    EVENT_RULE,
     REVISION_RULE,
+    rule,
     type Access,
     type Rules,
 } from "../shared/rbac";
@@ -15,26 +17,20 @@ import { CERT_MANAGER_GROUP } from "../tls/issuer-reference";
 
 /**
  * The rollout may evict and delete the members' pods, by name, patch their PVCs, and patch its own Job in order to fail it. It records
- * what it has applied in the cluster-state ConfigMap. It reads events to learn why a pod is stuck, and writes events to report progress. Events cannot be restricted by name,
- * because their names are not known in advance.
+ * what it has applied in the cluster-state ConfigMap.
  */
 export function rolloutAccess(options: Options): Access {
     const { clusterState, rollout } = namesOf(options.name);
-    const resourceNames = allPodNames(options);
+    const pods = allPodNames(options);
     return access(options, rollout, [
         ...desiredStateRules(options),
         REVISION_RULE,
-        { apiGroups: [""], resources: ["configmaps"], resourceNames: [clusterState], verbs: ["get", "patch"] },
-        { apiGroups: [""], resources: ["pods"], resourceNames, verbs: ["get", "delete"] },
-        { apiGroups: [""], resources: ["pods/eviction"], resourceNames, verbs: ["create"] },
-        {
-            apiGroups: [""],
-            resources: ["persistentvolumeclaims"],
-            resourceNames: allPvcNames(options),
-            verbs: ["get", "patch"],
-        },
-        { apiGroups: [""], resources: ["events"], verbs: ["list", "create", "update"] },
-        { apiGroups: ["batch"], resources: ["jobs"], resourceNames: [rollout], verbs: ["get", "patch"] },
+        rule("configmaps", ["get", "patch"], [clusterState]),
+        rule("pods", ["get", "delete"], pods),
+        rule("pods/eviction", ["create"], pods),
+        rule("persistentvolumeclaims", ["get", "patch"], allPvcNames(options)),
+        EVENT_RULE,
+        rule("jobs.batch", ["get", "patch"], [rollout]),
         ...certificateRules(options),
         ...migrationRules(options),
     ]);
@@ -45,9 +41,8 @@ function certificateRules(options: Options): Rules {
     if (options.tls !== "cert-manager") {
         return [];
     }
-    const apiGroups = [CERT_MANAGER_GROUP];
     return [
-        { apiGroups, resources: ["certificates"], resourceNames: certificateObjects(options), verbs: ["get"] },
-        { apiGroups, resources: ["certificaterequests"], verbs: ["list"] },
+        rule(`certificates.${CERT_MANAGER_GROUP}`, ["get"], certificateObjects(options)),
+        rule(`certificaterequests.${CERT_MANAGER_GROUP}`, ["list"]),
     ];
 }

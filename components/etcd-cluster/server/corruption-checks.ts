@@ -3,9 +3,8 @@
  * check waits seven seconds for each unreachable member, so the scripts enable it only while a quorum serves without
  * this member.
  */
-import type * as k8s from "@pulumi/kubernetes";
-
 import type { EtcdOptions } from "../config/options";
+import type { Variables } from "../pods/variables";
 import { flagVariables, variableOf } from "./flag-variables";
 
 /** Holds the assignment that controls the startup check. The scripts append `true` or `false` and export it. */
@@ -16,14 +15,11 @@ const PERIODIC = { flag: "experimental-compact-hash-check-enabled", gate: "Compa
 const INITIAL = { flag: "experimental-initial-corrupt-check", gate: "InitialCorruptCheck" };
 
 /** The user's etcd flags, plus the corruption checks that those flags do not configure. */
-export function etcdVariables({
-    version,
-    etcdFlags,
-}: Pick<EtcdOptions, "version" | "etcdFlags">): k8s.types.input.core.v1.EnvVar[] {
+export function etcdVariables({ version, etcdFlags }: Pick<EtcdOptions, "version" | "etcdFlags">): Variables {
     return /^v?3\.[45]\./.test(version) ? usingFlags(version, etcdFlags) : usingFeatureGates(etcdFlags);
 }
 
-function usingFlags(version: string, userFlags: Record<string, string>): k8s.types.input.core.v1.EnvVar[] {
+function usingFlags(version: string, userFlags: Record<string, string>): Variables {
     // etcd 3.4 has only a check that reads the whole database.
     const periodic = /^v?3\.4\./.test(version)
         ? { "experimental-corrupt-check-time": "12h" }
@@ -36,10 +32,7 @@ function usingFlags(version: string, userFlags: Record<string, string>): k8s.typ
     ];
 }
 
-function usingFeatureGates({
-    "feature-gates": gates,
-    ...others
-}: Record<string, string>): k8s.types.input.core.v1.EnvVar[] {
+function usingFeatureGates({ "feature-gates": gates, ...others }: Record<string, string>): Variables {
     const isUnset = ({ flag, gate }: typeof PERIODIC) => others[flag] === undefined && !gates?.includes(`${gate}=`);
     const list = [...(gates ? [gates] : []), ...(isUnset(PERIODIC) ? [`${PERIODIC.gate}=true`] : [])];
     const variable = variableOf("feature-gates");

@@ -3,10 +3,19 @@ import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 
 import { input, type Options } from "../config/options";
-import { MAX_REPLICAS, namesOf, PVC_TEMPLATE } from "../names";
+import { namesOf, ordinalsOf, PVC_TEMPLATE } from "../names";
 import { metadata } from "./metadata";
 
 export type Rules = k8s.types.input.rbac.v1.PolicyRule[];
+
+/** `resource` is written as for kubectl, such as `pods/exec` or `jobs.batch`. Without names, the rule covers every object. */
+export function rule(resource: string, verbs: pulumi.Input<string[]>, resourceNames?: string[]): Rules[number] {
+    const [plural, ...group] = resource.split(".");
+    return { apiGroups: [group.join(".")], resources: [plural!], ...(resourceNames && { resourceNames }), verbs };
+}
+
+/** A Job reads events to learn why a pod is stuck, and writes events to report its progress. Their names are not known in advance. */
+export const EVENT_RULE = rule("events", ["list", "create", "update"]);
 
 /** A ServiceAccount, a Role and the RoleBinding between them. All three have the same name. */
 export interface Access {
@@ -38,18 +47,15 @@ export function accessFor(account: pulumi.Input<string>, options: Options, name:
 /** Read access to the desired state: the StatefulSet and the request ConfigMap. */
 export function desiredStateRules(options: Options): Rules {
     const { statefulSet, recoveryRequest } = namesOf(options.name);
-    return [
-        { apiGroups: ["apps"], resources: ["statefulsets"], resourceNames: [statefulSet], verbs: ["get"] },
-        { apiGroups: [""], resources: ["configmaps"], resourceNames: [recoveryRequest], verbs: ["get"] },
-    ];
+    return [rule("statefulsets.apps", ["get"], [statefulSet]), rule("configmaps", ["get"], [recoveryRequest])];
 }
 
 /** Lets scripts/job/pods.sh compare the pods' revisions, whose names are not known in advance. */
-export const REVISION_RULE = { apiGroups: ["apps"], resources: ["controllerrevisions"], verbs: ["get"] };
+export const REVISION_RULE = rule("controllerrevisions.apps", ["get"]);
 
 /** Every pod name that can exist. A list that followed `replicas` would be out of step while the cluster scales. */
 export const allPodNames = ({ name }: Options) =>
-    Array.from({ length: MAX_REPLICAS }, (_, ordinal) => `${namesOf(name).statefulSet}-${ordinal}`);
+    ordinalsOf().map((ordinal) => `${namesOf(name).statefulSet}-${ordinal}`);
 
 export const allPvcNames = (options: Options) => allPodNames(options).map((pod) => `${PVC_TEMPLATE}-${pod}`);
 

@@ -23,3 +23,6 @@ export function secret(
 /** The name of the Secret that holds the root password: the user's own, or the one that the program creates. */
 export const rootPasswordSecretName = (options: Options): pulumi.Input<string> =>
     input(options, "rootPasswordSecret") ?? namesOf(options.name).rootPasswordSecret;
+
+export const secretIfSet = (value?: pulumi.Input<string>): pulumi.Output<string> | undefined =>
+    value === undefined ? undefined : pulumi.secret(value);

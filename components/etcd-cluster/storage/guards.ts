@@ -76,7 +76,9 @@ export const STORAGE_GUARD: Guard = {
     record: (options) => inputsOf(options, [...TARGET_KEYS, "confirmStorageMigration"]),
     refusals: (change) => {
         const { before, after, succeeded } = change;
-        const tooOld = isResized(change) && format1ResizeRefusal(before.claims, before.storageSize, after.storageSize);
+        const tooOld = isResized(change)
+            ? format1ResizeRefusal(before.claims, before.storageSize, after.storageSize)
+            : undefined;
         return [...storageRefusals(before, after, succeeded), ...(tooOld ? [tooOld] : [])];
     },
     warnings: (change) => {

@@ -10,6 +10,7 @@ import { awaitedJob, backgroundJob } from "../pods/jobs";
 import { jobEnvironment, scriptEnvironment, WITH_KUBECTL } from "../pods/pod";
 import { withDefaultResources } from "../pods/resources";
 import { JOB_POD_KEYS } from "../pods/templates";
+import { variables, type Variables } from "../pods/variables";
 import { scriptMounts } from "../pods/volumes";
 import { metadata } from "../shared/metadata";
 import { migratedTemplate } from "./template";
@@ -24,21 +25,15 @@ export const testVolumeOf = ({ name, confirmStorageMigration }: Options): string
     testVolumeName(name, confirmStorageMigration!);
 
 /** The variables that scripts/job/capacity.sh and its callers need. Empty without a migration. */
-export function migrationVariables(options: Options): k8s.types.input.core.v1.EnvVar[] {
+export function migrationVariables(options: Options): Variables {
     return options.confirmStorageMigration === undefined
         ? []
-        : [
-              { name: "STORAGE_MIGRATION", value: options.confirmStorageMigration },
-              { name: "TEST_VOLUME", value: testVolumeOf(options) },
-              {
-                  name: "NEW_QUOTA_BYTES",
-                  value: resolved(options, ["quotaBackendBytes"], (plain) => String(plain.quotaBackendBytes)),
-              },
-              {
-                  name: "NEW_VOLUME_BYTES",
-                  value: resolved(options, ["storageSize"], (plain) => String(parseQuantity(plain.storageSize))),
-              },
-          ];
+        : variables({
+              STORAGE_MIGRATION: options.confirmStorageMigration,
+              TEST_VOLUME: testVolumeOf(options),
+              NEW_QUOTA_BYTES: resolved(options, ["quotaBackendBytes"], (plain) => String(plain.quotaBackendBytes)),
+              NEW_VOLUME_BYTES: resolved(options, ["storageSize"], (plain) => String(parseQuantity(plain.storageSize))),
+          });
 }
 
 /** Pulumi does not wait for it, because only the check can report why it is not bound. */

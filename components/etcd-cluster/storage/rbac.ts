@@ -4,28 +4,27 @@ import type * as k8s from "@pulumi/kubernetes";
 import { input, resolved, type Options } from "../config/options";
 import { namesOf } from "../names";
 import { metadata } from "../shared/metadata";
-import { access, allPvcNames, type Access, type Rules } from "../shared/rbac";
+import { access, allPvcNames, EVENT_RULE, rule, type Access, type Rules } from "../shared/rbac";
 import { testVolumeOf } from "./jobs";
 
 /** The check reads the test Job, records the migration and deletes the StatefulSet. */
 export function storageCheckAccess(options: Options): Access {
     const { storageCheck, statefulSet, clusterState } = namesOf(options.name);
     return access(options, storageCheck, [
-        { apiGroups: ["apps"], resources: ["statefulsets"], resourceNames: [statefulSet], verbs: ["get", "delete"] },
-        { apiGroups: [""], resources: ["configmaps"], resourceNames: [clusterState], verbs: ["get", "patch"] },
-        { apiGroups: ["batch"], resources: ["jobs"], resourceNames: [testVolumeOf(options)], verbs: ["get"] },
-        { apiGroups: [""], resources: ["events"], verbs: ["list", "create", "update"] },
+        rule("statefulsets.apps", ["get", "delete"], [statefulSet]),
+        rule("configmaps", ["get", "patch"], [clusterState]),
+        rule("jobs.batch", ["get"], [testVolumeOf(options)]),
+        EVENT_RULE,
     ]);
 }
 
 /** The rollout compares the members' PVCs with the test PVC, and deletes them. */
 export function migrationRules(options: Options): Rules {
-    const pvcs = { apiGroups: [""], resources: ["persistentvolumeclaims"] };
     return options.confirmStorageMigration === undefined
         ? []
         : [
-              { ...pvcs, resourceNames: [testVolumeOf(options)], verbs: ["get"] },
-              { ...pvcs, resourceNames: allPvcNames(options), verbs: ["delete"] },
+              rule("persistentvolumeclaims", ["get"], [testVolumeOf(options)]),
+              rule("persistentvolumeclaims", ["delete"], allPvcNames(options)),
           ];
 }
 
@@ -40,7 +39,7 @@ export function volumeAccess(options: Options): {
     return {
         role: {
             metadata: clusterWide,
-            rules: [{ apiGroups: [""], resources: ["persistentvolumes"], verbs: ["get", "patch"] }],
+            rules: [rule("persistentvolumes", ["get", "patch"])],
         },
         binding: {
             metadata: clusterWide,

@@ -41,7 +41,7 @@ export const quotaOf = ({
     quotaBackendBytes,
     storageSize = STORAGE_SIZE,
 }: EtcdClusterArgs): number | pulumi.Output<number> =>
-    quotaBackendBytes
+    quotaBackendBytes !== undefined
         ? derive(quotaBackendBytes, (quota) => Math.floor(parseQuantity(quota)!))
         : derive(storageSize, (volume) => defaultQuota(parseQuantity(volume)!));
 

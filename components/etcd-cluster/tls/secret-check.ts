@@ -6,6 +6,7 @@ import { namesOf } from "../names";
 import { jobPod, scriptContainer } from "../pods/job-pod";
 import { awaitedJob } from "../pods/jobs";
 import { JOB_POD_KEYS, type JobPodOptions } from "../pods/templates";
+import { variables } from "../pods/variables";
 import { scriptMounts, SECRET_MODE, TLS_DIR, tlsSecretOf } from "../pods/volumes";
 import { allOf, type After, type Context, type Stage } from "../shared/context";
 
@@ -29,10 +30,7 @@ function checkPod(options: JobPodOptions): k8s.types.input.core.v1.PodTemplateSp
     const secretName = tlsSecretOf(options);
     const container = scriptContainer(options, "migration/check-secret.sh", {
         name: "check-secret",
-        env: [
-            { name: "SECRET_NAME", value: secretName },
-            { name: "SECRET_DIR", value: TLS_DIR },
-        ],
+        env: variables({ SECRET_NAME: secretName, SECRET_DIR: TLS_DIR }),
         volumeMounts: [...scriptMounts, MOUNT],
     });
     return jobPod(options, "migration", {

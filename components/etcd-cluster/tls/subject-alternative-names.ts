@@ -6,7 +6,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import { isIP } from "net";
 
 import { isSet, resolved, type Options, type OptionsIn } from "../config/options";
-import { MAX_REPLICAS, memberServiceName, namesOf } from "../names";
+import { memberServiceName, namesOf, ordinalsOf } from "../names";
 import { hostsOfMembers } from "../network/member-services";
 
 export interface CertificateNames {
@@ -74,15 +74,14 @@ function otherClusterNames({
     memberServices,
 }: Options<"namespace" | "clusterDomain" | "memberServices">): string[] {
     const { headlessService } = namesOf(name);
-    const ordinals = Array.from({ length: MAX_REPLICAS }, (_, ordinal) => ordinal);
     const suffixes = ["", `.${namespace}`, `.${namespace}.svc`, `.${namespace}.svc.${clusterDomain}`];
-    const services = memberServices ? ordinals.map((ordinal) => memberServiceName(name, ordinal)) : [];
+    const services = memberServices ? ordinalsOf().map((ordinal) => memberServiceName(name, ordinal)) : [];
     return [
         headlessService,
         `${headlessService}.${namespace}`,
         `*.${headlessService}.${namespace}`,
         // OpenSSL and Node.js ignore a wildcard that is followed by a single label.
-        ...ordinals.map((ordinal) => `${name}-${ordinal}.${headlessService}`),
+        ...ordinalsOf().map((ordinal) => `${name}-${ordinal}.${headlessService}`),
         ...services.flatMap((service) => suffixes.map((suffix) => service + suffix)),
     ];
 }

@@ -3,7 +3,7 @@
  * that case from a failed update of a cluster with data, so the commands check the Kubernetes cluster and stop at any sign of
  * data. They delete the PVCs too, because the next attempt has a different cluster token.
  */
-import { labelsOf, namesOf, PVC_TEMPLATE } from "../names";
+import { namesOf, PVC_TEMPLATE, selectorOf } from "../names";
 
 /** Checks the cluster-state ConfigMap and every PVC. scripts/member/bootstrap/report.sh writes the reports. */
 const EMPTY_CHECK = [
@@ -36,14 +36,13 @@ const COMMANDS = [
 
 /** `name` and `namespace` are those of the failed update. `urn` limits the destroy to this component. */
 export function cleanupInstructions(name: string, namespace: string, urn: string): string {
-    const labels = Object.entries(labelsOf(name)).map((pair) => pair.join("="));
     const { clusterState, statefulSet } = namesOf(name);
     const placeholders: Record<string, string> = {
         NAMESPACE: namespace,
         URN: urn,
         CONFIGMAP: clusterState,
         SET: statefulSet,
-        LABELS: labels.join(),
+        LABELS: selectorOf(name),
         CLAIM: `${PVC_TEMPLATE}-${statefulSet}`,
     };
     const lines = COMMANDS.map((line) => line.replace(/\b[A-Z]{3,}\b/g, (word) => placeholders[word] ?? word));

@@ -9,7 +9,7 @@ export function withUnitAdvice(problem: Problem): Problem {
     const { key, value, allowed = "" } = problem;
     // Requests and limits are two levels down.
     const candidates = /quantit|a size/.test(allowed) ? partsOf(value).flatMap(partsOf) : [];
-    const match = candidates.map((each) => typeof each === "string" && AMBIGUOUS.exec(each)).find(Boolean);
+    const match = candidates.map((each) => (typeof each === "string" ? AMBIGUOUS.exec(each) : null)).find(Boolean);
     if (!match) {
         return problem;
     }
