@@ -49,8 +49,8 @@ const cases: Case[] = [
     {
         what: "a rollout pod that admission rejects",
         settings: { storageClass: CLASS },
-        says: /minimum memory usage per Container is 32Mi, but request is 16Mi/,
-        before: limitRange({ min: { memory: "32Mi" } }),
+        says: /minimum memory usage per Container is 100Mi, but request is 64Mi/,
+        before: limitRange({ min: { memory: "100Mi" } }),
         noRolloutPod: true,
     },
     {
