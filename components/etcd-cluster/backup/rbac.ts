@@ -33,7 +33,9 @@ export function backupAccess(options: Options): Access {
         ]),
     ];
     const { account, role, binding } = access(options, backup, rules);
-    const annotations = withBackup(options, [], (plain) => plain.backup.serviceAccountAnnotations!);
+    const annotations = options.layout.backup?.hasAccountAnnotations
+        ? withBackup(options, [], (plain) => plain.backup.serviceAccountAnnotations!)
+        : undefined;
     const supplied = options.layout.backup?.hasOwnAccount ? [withBackup(options, [], backupAccount)] : [];
     // The gate keeps the program's own account, so a supplied one that is missing cannot hold up the members.
     const subjects = [backup, ...supplied].map((name) => ({
@@ -41,9 +43,7 @@ export function backupAccess(options: Options): Access {
         name,
         namespace: input(options, "namespace"),
     }));
-    const own = options.layout.backup?.hasAccountAnnotations
-        ? { ...account, metadata: { ...metadata(options, backup), annotations } }
-        : account;
+    const own = annotations ? { ...account, metadata: { ...metadata(options, backup), annotations } } : account;
     return { account: own, role, binding: { ...binding, subjects } };
 }
 
