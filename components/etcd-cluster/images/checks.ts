@@ -34,4 +34,11 @@ export const IMAGE_CHECKS: FeatureCheck[] = [
             !isSafeVersion(version) &&
             `version is ${version}, which has known vulnerabilities: a user who can read one key can watch all later keys (CVE-2026-73499), and connections to a TLS port can exhaust memory (CVE-2026-73500). Upgrade one minor version at a time, then unset allowVulnerableVersion.`,
     ),
+    // A tag without a version may point to that release.
+    warning(
+        ["toolboxImage"],
+        ({ toolboxImage }) =>
+            /(^|\/)busybox(:(1\.38(\.0)?|1|latest|stable|unstable|musl|uclibc)(-[a-z]+)?)?$/.test(toolboxImage) &&
+            `toolboxImage is ${toolboxImage}: the shell of busybox 1.38.0 hangs after a signal, so each member takes 180 s to stop. No data is lost. Use the tag 1.37.0-musl.`,
+    ),
 ];

@@ -158,6 +158,20 @@ describe("warnings", () => {
         }
     });
 
+    it("are given for a toolbox that is or may be busybox 1.38.0", () => {
+        for (const toolboxImage of [
+            "busybox",
+            "busybox:musl",
+            "busybox:1.38",
+            "mirror.example/library/busybox:1.38.0-musl",
+        ]) {
+            assert.match(warningsOf({ toolboxImage }).join(), /180 s to stop.*1\.37\.0-musl/, toolboxImage);
+        }
+        for (const toolboxImage of ["busybox:1.37.0-musl", "busybox:1.38.1", "mirror.example/tools:latest"]) {
+            assert.deepEqual(warningsOf({ toolboxImage }), [], toolboxImage);
+        }
+    });
+
     it("are given if the platform must assign the pods' user", () => {
         assert.match(warningsOf({ podSecurity: "platform" }).join(), /^podSecurity is platform: /);
     });
