@@ -121,10 +121,17 @@ async function createWithRetries(
     inputs: PlainObject,
     write: Write,
 ): Promise<PlainObject> {
-    const { upsert } = context.cluster.settings;
+    const attempt = (): Promise<PlainObject> =>
+        createObject(target, inputs, write, context.cluster.settings.upsert).catch(async (error: unknown) => {
+            // The official provider looks the type up first, so a missing CRD is reported before a missing permission.
+            if (error instanceof ApiError && error.status === 403 && target.type.apiVersion.includes("/")) {
+                await target.rest({ method: "GET", path: `/apis/${target.type.apiVersion}` });
+            }
+            throw error;
+        });
     for (const pause of request.preview ? [] : CREATE_RETRIES_MS) {
         try {
-            return await createObject(target, inputs, write, upsert);
+            return await attempt();
         } catch (error) {
             if (!isNotFound(error) || context.cancelled.aborted) {
                 throw error;
@@ -133,5 +140,5 @@ async function createWithRetries(
             await sleep(pause, undefined, { signal: context.cancelled }).catch(() => undefined);
         }
     }
-    return createObject(target, inputs, write, upsert);
+    return attempt();
 }
