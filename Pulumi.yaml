@@ -109,7 +109,7 @@ config:
     description: Additional labels of all objects and pods. PVCs get pvcLabels instead. {} means none. A change restarts one member at a time.
   helperResources:
     default: {}
-    description: Requests and limits of init containers and Jobs. Omitted values keep their defaults. {} means requests of 50m or 100m CPU and 64Mi or 128Mi memory; memory limits of 128Mi to 1Gi. A change restarts one member at a time.
+    description: Requests and limits of init containers and Jobs. Omitted values keep their defaults. {} means requests of 50m or 100m CPU and 64Mi to 256Mi memory; memory limits of 128Mi to 1Gi. A change restarts one member at a time.
   podSecurity:
     default: fixed
     description: "User and group of the pods: fixed (65532), or platform to let a platform such as OpenShift assign them. A change restarts one member at a time."

@@ -52,13 +52,22 @@ describe("the program's manifests", () => {
 
     const listOf = (items: object[]) => JSON.stringify({ apiVersion: "v1", kind: "List", items });
 
+    /** An adoption runs one container as root, so its namespace is not restricted. */
+    const ADOPTING = "adopting";
+
     /** Creates the namespaces and service accounts that pod admission requires. The dry run creates nothing else. */
     async function prepare(objects: Record<string, never>[], namespace: string): Promise<void> {
-        const labels = { "pod-security.kubernetes.io/enforce": "restricted" };
+        const labelsOf = (name: string) => ({
+            "pod-security.kubernetes.io/enforce": name === ADOPTING ? "baseline" : "restricted",
+        });
         const places = objects.map(({ metadata }) => (metadata as unknown as { namespace?: string }).namespace);
         const namespaces = new Set([namespace, ...places.filter((place) => place !== undefined)]);
         const needed = [
-            ...[...namespaces].map((name) => ({ apiVersion: "v1", kind: "Namespace", metadata: { name, labels } })),
+            ...[...namespaces].map((name) => ({
+                apiVersion: "v1",
+                kind: "Namespace",
+                metadata: { name, labels: labelsOf(name) },
+            })),
             ...objects.filter(({ kind }) => kind === "ServiceAccount"),
         ].filter((object) => !made.has(JSON.stringify(object)));
         if (needed.length > 0) {
@@ -68,7 +77,8 @@ describe("the program's manifests", () => {
     }
 
     /** Throws if the API server rejects any object. A warning also counts, such as one about Pod Security. */
-    async function dryRun(args: EtcdClusterArgs): Promise<string[]> {
+    async function dryRun(given: EtcdClusterArgs): Promise<string[]> {
+        const args = normalized(given).adopt ? { ...given, namespace: ADOPTING } : given;
         const registered = (await registeredObjects(args)) as Record<string, never>[];
         // This API server has no CRDs. tests/e2e/cluster/cert-manager.test.ts and tests/e2e/drills/monitoring.test.ts
         // cover custom resources.

@@ -93,9 +93,9 @@ export function etcdImageContainer(options: RestoringOptions, script: string, na
         name,
         image: options.image,
         env: [...env, { name: "GOMEMLIMIT", value: goMemoryLimit(options) }],
-        // The requests are adjustable because a LimitRange may cap the ratio of limit to request.
+        // A LimitRange may cap the ratio of limit to request. With a member's default request, it admits both or neither.
         resources: withDefaultResources(
-            { requests: REQUESTS, limits: options.resources.limits },
+            { requests: { ...REQUESTS, memory: "256Mi" }, limits: options.resources.limits },
             { requests: options.helperResources?.requests },
         ),
         volumeMounts: [...rootLoginMounts(options), WORK],

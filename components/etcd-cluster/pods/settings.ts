@@ -120,7 +120,7 @@ export const PODS = {
     },
     helperResources: {
         ...resourcesSetting("helperResources"),
-        defaultText: "requests of 50m or 100m CPU and 64Mi or 128Mi memory; memory limits of 128Mi to 1Gi",
+        defaultText: "requests of 50m or 100m CPU and 64Mi to 256Mi memory; memory limits of 128Mi to 1Gi",
         fallback: {},
         description: `[Requests and limits](${GUIDE}#resource-quotas) of init containers and Jobs. Omitted values keep their defaults`,
         change: RESTARTS,
