@@ -91,12 +91,13 @@ describe("the component's service accounts", () => {
             `create pods/eviction ${name}`,
             `delete pods ${name}`,
             `get pods ${name}`,
-            `get persistentvolumeclaims datadir-${name}`,
+            ...["get", "patch"].map((verb) => `${verb} persistentvolumeclaims datadir-${name}`),
         ]);
         assert.deepEqual(
             await granted(`${NAME}-rollout`),
             [
                 ...pods,
+                "get controllerrevisions.apps *",
                 ...["list", "create", "update"].map((verb) => `${verb} events *`),
                 ...["get", "patch"].map((verb) => `${verb} jobs.batch ${NAME}-rollout`),
                 ...["get", "patch"].map((verb) => `${verb} configmaps ${NAME}-formation`),
