@@ -89,15 +89,16 @@ export function storeContainer(options: StoreOptions, script: string, name: stri
 
 /** A container that runs `script` in the etcd image, with the root password and as much memory as a member. */
 export function etcdImageContainer(options: RestoringOptions, script: string, name: string, env: Variables): Container {
+    // A LimitRange may cap the ratio of limit to request. With a member's default request, it admits both or neither.
+    const defaults = withDefaultResources(
+        { requests: { ...REQUESTS, memory: "256Mi" } },
+        { limits: options.resources.limits },
+    );
     return scriptContainer(options, script, {
         name,
         image: options.image,
         env: [...env, { name: "GOMEMLIMIT", value: goMemoryLimit(options) }],
-        // A LimitRange may cap the ratio of limit to request. With a member's default request, it admits both or neither.
-        resources: withDefaultResources(
-            { requests: { ...REQUESTS, memory: "256Mi" }, limits: options.resources.limits },
-            { requests: options.helperResources?.requests },
-        ),
+        resources: withDefaultResources(defaults, { requests: options.helperResources?.requests }),
         volumeMounts: [...rootLoginMounts(options), WORK],
     });
 }
