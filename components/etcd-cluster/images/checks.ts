@@ -39,6 +39,6 @@ export const IMAGE_CHECKS: FeatureCheck[] = [
         ["toolboxImage"],
         ({ toolboxImage }) =>
             /(^|\/)busybox(:(1\.38(\.0)?|1|latest|stable|unstable|musl|uclibc)(-[a-z]+)?)?$/.test(toolboxImage) &&
-            `toolboxImage is ${toolboxImage}: the shell of busybox 1.38.0 hangs after a signal, so each member takes 180 s to stop. No data is lost. Use the tag 1.37.0-musl.`,
+            `toolboxImage is ${toolboxImage}, which is or may be busybox 1.38.0. The shell of that release hangs after a signal, so each member takes 180 s to stop. No data is lost. Use the tag 1.37.0-musl.`,
     ),
 ];
