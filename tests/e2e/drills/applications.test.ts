@@ -48,7 +48,7 @@ class Application {
             if (answer === "OK") {
                 this.written++;
             } else {
-                this.failures.push(answer);
+                this.failures.push(`${new Date().toISOString()} ${answer}`);
             }
             await sleep(200);
         }
@@ -68,7 +68,7 @@ describe("an application", () => {
             const keepsWriting = async (what: string, step: () => Promise<unknown>) => {
                 const { written } = application;
                 await step();
-                assert.equal(application.failures.join("\n"), "", what);
+                assert.deepEqual(application.failures, [], `${what}:\n${application.failures.join("\n")}`);
                 assert.ok(application.written > written + 5, `nothing was written: ${what}`);
             };
             try {
