@@ -25,7 +25,7 @@ class Application {
         await this.loop;
     }
 
-    /** Returns etcdctl's output for one write. `shows` says whether to present the client certificate. */
+    /** Returns OK or etcdctl's error for one write. `shows` says whether to present the client certificate. */
     async write(shows = true): Promise<string> {
         const file = (name: string) => path.join(this.directory, name);
         const text = (name: string) => fs.readFileSync(file(name), "utf8");
@@ -38,7 +38,8 @@ class Application {
             ...(shows && { ETCDCTL_CERT: file("tls.crt"), ETCDCTL_KEY: file("tls.key") }),
         };
         const { stdout, stderr } = await collect(["etcdctl", "put", "/orders/1", String(this.written)], { env });
-        return (stdout + stderr).trim();
+        // etcdctl also warns about retries that succeed, as when a lagging member does not know a new token yet.
+        return stdout.trim() || stderr.trim();
     }
 
     private async run(): Promise<void> {
