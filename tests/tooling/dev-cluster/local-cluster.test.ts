@@ -88,6 +88,19 @@ describe("the local cluster", () => {
         });
     }
 
+    it("starts although a kubelet exits before its node is Ready", async () => {
+        const lines: string[] = [];
+        const killKubelet = async () => {
+            const find = () => groupProcesses(home).find((pid) => programOf(pid) === "kubelet");
+            process.kill(await waitFor("a kubelet", find, { limit: 300, interval: 50 }), "SIGKILL");
+        };
+        const progress = (line: string) => lines.push(line);
+        await Promise.all([killKubelet(), startLocalCluster({ home, tools: await clusterTools(), nodes, progress })]);
+        assert.equal(await localClusterStatus({ home }), "running");
+        assert.equal(daemons().length, daemonsOf(nodes).length);
+        assert.match(lines.join("\n"), /kubelet\S* has exited and is started again/);
+    });
+
     it("is reused while running, keeps its data through a repair, and is removed completely", async () => {
         const before = hostState();
         const tools = await clusterTools();

@@ -66,7 +66,7 @@ export async function startControlPlane(context: Context): Promise<void> {
     ]);
     linkKubectl(context);
     await waitUntil("the API server", () => isUp(context), { logs: path.join(home, "log") });
-    // These exit if the API server is not up yet, and nothing would restart them.
+    // These exit if the API server is not up yet.
     startDaemon(context, "kube-controller-manager", [
         `--kubeconfig=${kubeconfigOf(home, "controller-manager")}`,
         `--service-account-private-key-file=${pki("service-account.key")}`,

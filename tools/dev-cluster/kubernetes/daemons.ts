@@ -80,6 +80,24 @@ export async function restartDaemon(sandbox: Sandbox, name: string, node: Node, 
     launch(sandbox, id, command);
 }
 
+/** Starts again each daemon that has exited, as a node's init system would. Returns the end of their logs, by daemon. */
+export function reviveDaemons(sandbox: Sandbox): Record<string, string> {
+    const running = groupProcesses(sandbox.home).map(commandLineOf);
+    const revived: Record<string, string> = {};
+    for (const id of fs.readdirSync(path.join(sandbox.home, "daemons")).map((file) => path.basename(file, ".json"))) {
+        const command = JSON.parse(fs.readFileSync(commandFile(sandbox.home, id), "utf8")) as Command;
+        // The command lines of its wrappers end with the daemon's.
+        if (!running.some((line) => line.endsWith(`${command.argv.join("\0")}\0`))) {
+            revived[id] = fs
+                .readFileSync(path.join(sandbox.home, "log", `${id}.log`), "utf8")
+                .trimEnd()
+                .slice(-600);
+            launch(sandbox, id, command);
+        }
+    }
+    return revived;
+}
+
 function commandLineOf(pid: number): string {
     try {
         return fs.readFileSync(`/proc/${pid}/cmdline`, "utf8");

@@ -6,7 +6,7 @@ import * as fs from "fs";
 import * as path from "path";
 
 import { withLock } from "../../support/lock";
-import { collect } from "../../support/run";
+import { collect, type Outcome } from "../../support/run";
 import { installAddons } from "./addons";
 import { startControlPlane } from "./control-plane";
 import { importImages } from "./images";
@@ -14,7 +14,7 @@ import { nodesOf } from "./network";
 import { createNetwork, socketOf, startAgents, startRuntime, startServices } from "./node";
 import { ensurePki } from "./pki";
 import { destroySandbox, ensureSandbox, findSandbox, unavailable, type Sandbox } from "./sandbox";
-import { daemonsOf, runningDaemons } from "./daemons";
+import { daemonsOf, reviveDaemons, runningDaemons } from "./daemons";
 import { waitUntil } from "./wait";
 
 export interface LocalCluster {
@@ -75,8 +75,25 @@ export async function startLocalCluster({
         await installAddons(context);
         nodes.forEach((node) => startAgents(context, node));
         startServices(context);
-        await waitUntil("all nodes to be Ready", () => isReady(home, sandbox), { logs: path.join(home, "log") });
+        await awaitNodes(home, sandbox, progress);
         return describe(home, sandbox);
+    });
+}
+
+/** A kubelet exits if its startup fails, and expects to be restarted. A test run deletes the logs, so errors quote the cause. */
+async function awaitNodes(home: string, sandbox: Sandbox, progress: (line: string) => void): Promise<void> {
+    const areReady = async () => {
+        if (await isReady(home, sandbox)) {
+            return true;
+        }
+        for (const [daemon, log] of Object.entries(reviveDaemons(sandbox))) {
+            progress(`Kubernetes: ${daemon} has exited and is started again. Its log ends with: ${log}`);
+        }
+        return false;
+    };
+    await waitUntil("all nodes to be Ready", areReady, { logs: path.join(home, "log") }).catch(async (error: Error) => {
+        const { stdout, stderr } = await readNodes(home, sandbox, "message");
+        throw new Error(`${error.message}. The nodes report: ${stdout}${stderr}`);
     });
 }
 
@@ -110,15 +127,19 @@ function nodeCount(home: string): number | undefined {
 
 /** Whether the API server answers and every node is Ready. */
 async function isReady(home: string, sandbox: Sandbox): Promise<boolean> {
-    const { kubeconfig, enter } = describe(home, sandbox);
-    const kubectl = path.join(home, "bin/kubectl");
-    if (!fs.existsSync(kubectl)) {
+    if (!fs.existsSync(path.join(home, "bin/kubectl"))) {
         return false;
     }
-    const condition = '{.items[*].status.conditions[?(@.type=="Ready")].status}';
-    const argv = [...enter, kubectl, "--kubeconfig", kubeconfig, "get", "nodes", "-o", `jsonpath=${condition}`];
-    const { status, stdout } = await collect(argv, { timeout: 10_000 });
+    const { status, stdout } = await readNodes(home, sandbox, "status");
     return status === 0 && stdout === Array(nodeCount(home)).fill("True").join(" ");
+}
+
+/** Prints that field of each node's Ready condition. */
+function readNodes(home: string, sandbox: Sandbox, field: string): Promise<Outcome> {
+    const { kubeconfig, enter } = describe(home, sandbox);
+    const condition = `jsonpath={.items[*].status.conditions[?(@.type=="Ready")].${field}}`;
+    const kubectl = [path.join(home, "bin/kubectl"), "--kubeconfig", kubeconfig];
+    return collect([...enter, ...kubectl, "get", "nodes", "-o", condition], { timeout: 10_000 });
 }
 
 function describe(home: string, sandbox: Sandbox): LocalCluster {
