@@ -46,7 +46,7 @@ export const namesOf = (name: string) => ({
     backupCheck: `${name}-backup-check`,
     /** The Job that makes an empty `backup.volume` writable. It stays suspended until a backup pod resumes it. */
     backupVolume: `${name}-backup-volume`,
-    /** The suspended Job that `npm run backup -- --list` copies. */
+    /** The suspended Job that `etcd-cluster backup list` copies. */
     backupList: `${name}-backup-list`,
     /** The Job that takes a backup before a rollback. It stays suspended until the restore Job resumes it. */
     safetyBackup: `${name}-safety-backup`,

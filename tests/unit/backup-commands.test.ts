@@ -1,10 +1,13 @@
-// What `npm run backup` and `npm run status` print about backups.
+// What `etcd-cluster backup now` and `etcd-cluster status` print about backups.
 import assert from "assert";
 
-import { progressOf, runBackup, type PodOfBackup } from "../../tools/cli/backup";
-import { describeResults } from "../../tools/cli/backup-results";
-import { describe as describeStatus } from "../../tools/cli/status";
+import { describeResults } from "../../cli/backup/results";
+import { progressOf, runBackup, type PodOfBackup } from "../../cli/backup/run";
+import { Cluster } from "../../cli/cluster/cluster";
+import type { Kubectl } from "../../cli/cluster/kubectl";
+import { describe as describeStatus } from "../../cli/commands/status";
 
+const clusterWith = (run?: Kubectl["run"]) => new Cluster("db", "infra", { run } as Kubectl);
 const at = (second: number) => new Date(Date.UTC(2026, 0, 1) + second * 1000).toISOString();
 const ended = (name: string, seconds: number, exitCode = 0, message = "") => ({
     name,
@@ -17,7 +20,7 @@ const pod = (created: number, ...all: PodOfBackup["status"]["initContainerStatus
     status: { initContainerStatuses: all.slice(0, -1), containerStatuses: all.slice(-1) },
 });
 
-describe("npm run backup", () => {
+describe("etcd-cluster backup now", () => {
     it("reports when each step starts and ends, except those that install tools", () => {
         const lines = progressOf([
             pod(
@@ -54,21 +57,19 @@ describe("npm run backup", () => {
 
     it("tells a CronJob that does not exist yet from backups that are not enabled", async () => {
         const run = (existing: string) =>
-            runBackup({
-                kubectl: async (...args) => ({
+            runBackup(
+                clusterWith(async (args) => ({
                     status: args.includes(existing) ? 0 : 1,
                     stdout: "",
                     stderr: "(NotFound)",
-                }),
-                cluster: async () => ({ statefulSet: "db", namespace: "infra", endpoints: [] }),
-                upCommand: "pulumi up",
-            });
+                })),
+            );
         await assert.rejects(run("configmap"), /backups are not scheduled: .* check of the store .* Run pulumi up/);
         await assert.rejects(run("nothing"), /backups are not enabled for this cluster/);
     });
 });
 
-describe("npm run status", () => {
+describe("etcd-cluster status", () => {
     const now = 1_000_000;
     const verified = {
         proven: "b.db.gz.enc",
@@ -80,13 +81,19 @@ describe("npm run status", () => {
 
     it("shows the newest verified backup and its age, or that there is none", () => {
         assert.deepEqual(linesOf(verified), ["newest verified backup: b.db.gz.enc, revision 7, 1.5 MB, taken 2 h ago"]);
-        assert.match(linesOf({})[0]!, /none yet; npm run backup/);
+        assert.match(linesOf({})[0]!, /none yet; etcd-cluster backup now/);
         assert.match(linesOf()[0]!, /not enabled/);
     });
 
     it("explains why enabled backups have no next run", () => {
         const last = (more: object) =>
-            describeStatus({ pods: { wanted: 3, ready: 3, outdated: 0 }, ...more }, "pulumi up", 0).at(-1)!;
+            describeStatus(
+                { members: [], alarms: [], pods: { wanted: 3, ready: 3, outdated: 0 }, ...more },
+                clusterWith(),
+                0,
+            )
+                .split("\n")
+                .at(-1)!;
         assert.match(last({ backups: {} }), /^next backup: not scheduled: .* Run pulumi up to see why$/);
         assert.match(last({ backups: {}, nextBackup: new Date(60_000) }), /^next backup: in 60 s/);
         assert.match(last({}), /^backups: not enabled/);

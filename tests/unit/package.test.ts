@@ -60,9 +60,9 @@ describe("the packages", () => {
     });
 
     describe("the npm package", () => {
-        it("declares every package that the component and the policy pack import", () => {
+        it("declares every package that the command, the component and the policy pack import", () => {
             const declared = { ...root.dependencies, ...root.peerDependencies };
-            assert.deepEqual(missingFrom(declared, importsOf("components", "stacks/policy")), []);
+            assert.deepEqual(missingFrom(declared, importsOf("cli", "components", "stacks/policy")), []);
         });
 
         it("takes Pulumi's SDKs from the user's project, from the tested version on", () => {

@@ -9,8 +9,7 @@ import { CONTEXT } from "../dev-cluster/kubernetes/pki";
 import { say } from "../support/progress";
 import { withTemporaryDirectory } from "../support/temporary";
 import { find } from "../toolchain/packages";
-import { clusterIn, clusterOf, locationOf, type ClusterOfStack, type Location } from "./cluster-of-stack";
-import { kubectlOf, type Kubectl } from "./kubectl";
+import { clusterIn, locationOf, type Location } from "./cluster-of-stack";
 import { readSelectedStack, type SelectedStack } from "./selected-stack";
 import { openSession } from "./session";
 import { pulumiWithSettings } from "./settings-of-stack";
@@ -23,16 +22,11 @@ export interface StackChoice extends Choice {
 }
 
 export interface Connection {
-    /** Runs kubectl against the stack's Kubernetes cluster. */
-    kubectl: Kubectl;
-    /** The same kubectl, with `input` as its standard input. */
-    kubectlWithInput(input: string): Kubectl;
-    /** Throws if the stack has no etcd cluster. */
-    cluster(): Promise<ClusterOfStack>;
+    /** The command prefix and the environment in which kubectl reaches the stack's Kubernetes cluster. */
+    enter: string[];
+    env: NodeJS.ProcessEnv;
     /** The cluster's name and namespace, even if the stack has no outputs because its first update failed. */
     location(): Promise<Location>;
-    /** The command that updates this stack, for messages. */
-    upCommand: string;
     /** The command prefix and the environment in which pulumi and kubectl work on this stack. */
     shell(): Promise<{ enter: string[]; env: NodeJS.ProcessEnv }>;
 }
@@ -84,11 +78,9 @@ async function connectManaged(choice: Choice): Promise<Connection> {
         say(`- using the local cluster: context ${CONTEXT}, stack ${STACK} of \`npm run up\``);
     }
     return {
-        kubectl: stack.kubectl,
-        kubectlWithInput: (input) => kubectlOf(enter, stack.env, input),
-        cluster: () => clusterOf(stack),
+        enter,
+        env: stack.env,
         location: () => locationOf(stack),
-        upCommand: "npm run up",
         shell: async () => {
             // The shell pins no stack, so that a command that names another stack gets that stack and its settings.
             const env: NodeJS.ProcessEnv = { ...stack.env, ...(!target.own && { [INSIDE]: "yes" }) };
@@ -111,11 +103,9 @@ function connectSelected(stack: SelectedStack, choice: StackChoice, directory: s
     const env = { ...process.env, KUBECONFIG: kubeconfigFor(settings, directory) };
     const missing = `stack ${stack.name} has no etcd cluster in its outputs. Run \`pulumi up\`, or choose another stack with \`-- --stack NAME\`.`;
     return {
-        kubectl: kubectlOf([], env),
-        kubectlWithInput: (input) => kubectlOf([], env, input),
-        cluster: async () => clusterIn(stack.outputs, missing),
-        location: async () => clusterIn(stack.location ?? {}, missing),
-        upCommand: "pulumi up",
+        enter: [],
+        env,
+        location: async () => clusterIn(stack.location ?? stack.outputs, missing),
         shell: async () => ({ enter: [], env: { ...env, ...(choice.stack && { PULUMI_STACK: choice.stack }) } }),
     };
 }

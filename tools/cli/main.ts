@@ -4,13 +4,11 @@ import { runTests } from "../test-runner";
 import { runAllTests } from "../test-runner/all";
 import { say } from "../support/progress";
 import { parseCommandLine } from "./arguments";
-import { backup } from "./backup";
-import { listBackups } from "./backup-list";
 import { bench } from "./bench";
 import { down } from "./down";
+import { etcdCluster } from "./etcd-cluster";
 import { explore } from "./explore";
 import { shell } from "./shell";
-import { status } from "./status";
 import { up } from "./up";
 
 const USAGE = `usage: npm run COMMAND [-- OPTIONS]
@@ -33,9 +31,9 @@ async function main(): Promise<number> {
         case "up":
             return up(values);
         case "status":
-            return status(values);
+            return etcdCluster(values, ["status", ...(values.json ? ["--output=json"] : [])]);
         case "backup":
-            return values.list ? listBackups(values) : backup(values);
+            return etcdCluster(values, ["backup", values.list ? "list" : "now"]);
         case "shell":
             return shell(values, words);
         case "down":

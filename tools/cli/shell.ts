@@ -2,17 +2,23 @@
  * `npm run shell`: runs the user's shell with pulumi and kubectl set up for the stack. A single argument is a command line for that
  * shell. Several arguments are a program and its arguments.
  */
+import * as path from "path";
+
 import { CHECKOUT } from "../support/paths";
 import { say } from "../support/progress";
 import { show } from "../support/run";
 import { find } from "../toolchain/packages";
 import { withConnection, type StackChoice } from "./connection";
+import { CLI_BIN } from "./etcd-cluster";
 
 export function shell(choice: StackChoice, command: string[]): Promise<number> {
     return withConnection(choice, async (connection) => {
         const { enter, env } = await connection.shell();
+        env.PATH = [env.PATH, CLI_BIN].join(path.delimiter);
         if (command.length === 0) {
-            const programs = ["pulumi", "kubectl", "etcdctl"].filter((program) => find(program, env.PATH));
+            const programs = ["pulumi", "kubectl", "etcd-cluster", "etcdctl"].filter((program) =>
+                find(program, env.PATH),
+            );
             say(`- on PATH in this shell: ${programs.join(", ")}. Type \`exit\` to leave.`);
             if (env.PULUMI_STACK) {
                 say(`- PULUMI_STACK is ${env.PULUMI_STACK} in this shell and overrides \`pulumi stack select\``);

@@ -1,9 +1,9 @@
 /** `npm run up`: starts the local cluster unless the user named one, runs `pulumi up`, and shows the member table. */
+import { NO_KUBECTL } from "../../cli/cluster/kubectl";
 import { CONTEXT } from "../dev-cluster/kubernetes/pki";
 import { duration, say } from "../support/progress";
 import { clusterOf } from "./cluster-of-stack";
-import { NO_KUBECTL } from "./kubectl";
-import { memberTable } from "./members";
+import { runOn } from "./etcd-cluster";
 import { prepareStack } from "./prepare";
 import { withSession } from "./session";
 import { STACK } from "./stack";
@@ -11,7 +11,7 @@ import { confirmation, type Choice } from "./target";
 
 export async function up(choice: Choice): Promise<number> {
     const start = Date.now();
-    return withSession(choice, true, async ({ stack, target }) => {
+    return withSession(choice, true, async ({ stack, target, enter }) => {
         await prepareStack(stack);
         const context = target.own?.context ?? CONTEXT;
         await stack.read("config", "set", "kubernetes:context", context, "--stack", STACK);
@@ -21,7 +21,7 @@ export async function up(choice: Choice): Promise<number> {
             return status;
         }
         if (stack.hasKubectl) {
-            process.stdout.write(`\n${await memberTable(stack.kubectl, await clusterOf(stack))}\n`);
+            await runOn({ enter, env: stack.env }, await clusterOf(stack), ["status"]);
         } else {
             say(`- the cluster is up; no member table, because ${NO_KUBECTL}`);
         }

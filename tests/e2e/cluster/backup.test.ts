@@ -3,8 +3,8 @@ import assert from "assert";
 import * as fs from "fs";
 import * as path from "path";
 
-import { progressOf, type PodOfBackup } from "../../../tools/cli/backup";
-import { describeResults } from "../../../tools/cli/backup-results";
+import { progressOf, type PodOfBackup } from "../../../cli/backup/run";
+import { describeResults } from "../../../cli/backup/results";
 import { createBackupClaim, ON_VOLUME } from "../../support/e2e/backups";
 import { seed } from "../../support/e2e/data";
 import { volumeOfClaim } from "../../support/e2e/disks";
@@ -99,7 +99,7 @@ async function leavesOtherFilesAlone(stack: EtcdStack, backUp: () => Promise<voi
     assert.deepEqual([root, other].map(owner), ["1000:1000 755", "1000:1000 600"]);
 }
 
-/** Takes a backup as `npm run backup` does. `before` is the name of the newest existing backup. */
+/** Takes a backup as `etcd-cluster backup now` does. `before` is the name of the newest existing backup. */
 async function backUpOnDemand(stack: EtcdStack, before: string): Promise<void> {
     await stack.kubectl("create", "job", "now", `--from=cronjob/${stack.name}-backup`);
     const said = await waitFor(

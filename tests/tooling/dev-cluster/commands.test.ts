@@ -37,10 +37,7 @@ describe("the commands", () => {
         const before = checkout();
         await killUpAt("Waiting for Job");
         const shown = await npm("up");
-        assert.equal(
-            shown.match(/^infra-etcd-cluster-\d +[0-9a-f]+ +(leader|follower) +\S+ +\S+ +healthy$/gm)?.length,
-            3,
-        );
+        assert.equal(shown.match(/^infra-etcd-cluster-\d +[0-9a-f]+ +(leader|follower) .* healthy$/gm)?.length, 3);
         const answer = await npm("shell", readmeBlock("ETCDCTL_USER"));
         assert.match(answer, /OK\ngreeting\nhello\n/);
         const put = 'etcdctl --endpoints "$(pulumi stack output endpoint)" put greeting hello';

@@ -1,8 +1,10 @@
-// `npm run backup -- --list`, against a kubectl that answers from a script.
+// `etcd-cluster backup list`, against a kubectl that answers from a script.
 import assert from "assert";
 
-import { readListing } from "../../../tools/cli/backup-list";
-import { backupsIn, backupTable } from "../../../tools/cli/backup-table";
+import { readListing } from "../../../cli/backup/listing";
+import { backupsIn, backupTable } from "../../../cli/backup/table";
+import { Cluster } from "../../../cli/cluster/cluster";
+import type { Kubectl } from "../../../cli/cluster/kubectl";
 import { locationOf } from "../../../tools/cli/cluster-of-stack";
 import type { Stack } from "../../../tools/cli/stack";
 import type { Outcome } from "../../../tools/support/run";
@@ -81,9 +83,10 @@ describe("the Job that lists the backups", () => {
             ...{ "get events": [NONE], logs: [ok("the log")], delete: [ok()], ...answers },
         };
         const calls: string[] = [];
-        const kubectl = async (...args: string[]) => {
-            assert.deepEqual(args.slice(0, 2), ["--namespace", "infra"]);
-            const call = args.slice(2).join(" ");
+        let job: { metadata: { name: string }; spec: object } | undefined;
+        const run: Kubectl["run"] = async (args, { input } = {}) => {
+            job = input ? JSON.parse(input) : job;
+            const call = args.join(" ");
             calls.push(call);
             const [, queue] = Object.entries<(Outcome | (() => Outcome))[]>(script).find(([key]) =>
                 call.startsWith(key),
@@ -91,17 +94,11 @@ describe("the Job that lists the backups", () => {
             const answer = queue.length > 1 ? queue.shift()! : queue[0]!;
             return typeof answer === "function" ? answer() : answer;
         };
-        let job: { metadata: { name: string }; spec: object } | undefined;
-        const connection = {
-            kubectl,
-            kubectlWithInput: (input: string) => ((job = JSON.parse(input)), kubectl),
-            location: async () => ({ statefulSet, namespace: "infra" }),
-            upCommand: "pulumi up",
-        };
+        const cluster = new Cluster(statefulSet, "infra", { run } as Kubectl);
         const { write } = process.stderr;
         let said = "";
         process.stderr.write = (text) => Boolean((said += text));
-        const result = await readListing(connection, { start: limit, finish: limit * 2, poll: 1 })
+        const result = await readListing(cluster, { start: limit, finish: limit * 2, poll: 1 })
             .catch((failure: Error) => `error: ${failure.message}`)
             .finally(() => (process.stderr.write = write));
         if (job) {

@@ -9,7 +9,7 @@ import * as path from "path";
 import { parseCommandLine } from "../../../tools/cli/arguments";
 import { pulumiWithSettings } from "../../../tools/cli/settings-of-stack";
 import { adoptPending } from "../../../tools/cli/prepare";
-import { NO_KUBECTL } from "../../../tools/cli/kubectl";
+import { NO_KUBECTL } from "../../../cli/cluster/kubectl";
 import type { Stack } from "../../../tools/cli/stack";
 import { confirmation, INSIDE, kubeconfigOf, targetOf } from "../../../tools/cli/target";
 import { loadKubeConfig, parseSettings } from "../../../tools/dev-cluster/providers/kubernetes/config";

@@ -1,8 +1,9 @@
-/** `npm run generate`: writes the files that derive from the settings. With --check, it only fails if one is out of date. */
+/** `npm run generate`: writes the files that derive from the settings and the commands. With --check, it only fails if one is out of date. */
 import * as fs from "fs";
 import * as path from "path";
 
 import { CHECKOUT } from "../../support/paths";
+import { commandsPage } from "./commands-page";
 import { configurationPage } from "./configuration-page";
 import { pulumiYaml } from "./pulumi-yaml";
 import { schema } from "./schema";
@@ -10,6 +11,7 @@ import { schema } from "./schema";
 const FILES: Record<string, (text: string) => string | Promise<string>> = {
     "Pulumi.yaml": pulumiYaml,
     "docs/configuration.md": configurationPage,
+    "docs/commands.md": commandsPage,
     "components/schema.json": schema,
 };
 

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Prints one line for each verified backup in the store, for `npm run backup -- --list`: "backup PATH MANIFEST". PATH is
+# Prints one line for each verified backup in the store, for `etcd-cluster backup list`: "backup PATH MANIFEST". PATH is
 # NAME/CLUSTER_ID/STEM, and MANIFEST is JSON.
 set -eu
 

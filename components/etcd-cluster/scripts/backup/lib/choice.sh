@@ -63,7 +63,7 @@ choice_resolve() {
     else
         WHY="no backup matches this cluster (ID $cluster); the matches predate a recovery or belong to other clusters named $SET_NAME"
     fi
-    WHY="$WHY. Choose one by setting recoverSnapshot to backup:NAME. Newest per cluster: $(choice_newest_per_cluster "$candidates"). npm run backup -- --list shows the namespace and stack of each"
+    WHY="$WHY. Choose one by setting recoverSnapshot to backup:NAME. Newest per cluster: $(choice_newest_per_cluster "$candidates"). etcd-cluster backup list shows the namespace and stack of each"
     return 1
 }
 

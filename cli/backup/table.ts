@@ -2,6 +2,7 @@
  * Formats the output of scripts/backup/list.sh. Anyone who can write to the store chooses its paths and manifests, so no value
  * reaches the terminal unchecked.
  */
+import { table } from "../support/output";
 
 /** "backup NAME/CLUSTER_ID/STEM MANIFEST". A stem consists of a time, a revision and a pod's UID. */
 const LINE = /^backup ([^ /]+)\/([0-9a-f]+)\/((\d{8}T\d{6}Z)-(\d+)-[0-9a-f-]{36})(?: (.*))?$/s;
@@ -37,9 +38,6 @@ function objectIn(json: string): Record<string, unknown> | undefined {
     }
 }
 
-/** Replaces control and bidirectional characters, which could rewrite what the terminal shows. */
-export const printable = (text: string): string => text.replace(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu, "?");
-
 /** A cell has no spaces, so it cannot pose as the columns after it. */
 function word(value: unknown, absent = UNKNOWN): string {
     if (typeof value !== "string" || value === "") {
@@ -70,13 +68,7 @@ const COLUMNS: Record<string, (backup: ListedBackup) => string> = {
 /** A header and one line per backup. The column of key fingerprints appears only if a backup is encrypted. */
 export function backupTable(backups: ListedBackup[]): string {
     const hasKeys = backups.some(({ manifest }) => manifest?.keyFingerprint);
-    const columns = Object.entries(COLUMNS)
-        .filter(([title]) => hasKeys || title !== "KEY")
-        .map(([title, cellOf]) => {
-            const cells = [title, ...backups.map(cellOf)];
-            const width = cells.reduce((widest, { length }) => Math.max(widest, length), 0);
-            return cells.map((cell) => cell.padEnd(width));
-        });
-    const lines = columns[0]!.map((_, row) => columns.map((cells) => cells[row]).join("  "));
-    return lines.map((line) => `${line.trimEnd()}\n`).join("");
+    const columns = Object.entries(COLUMNS).filter(([title]) => hasKeys || title !== "KEY");
+    const rows = backups.map((backup) => columns.map(([, cellOf]) => cellOf(backup)));
+    return table([columns.map(([title]) => title), ...rows]);
 }

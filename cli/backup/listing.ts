@@ -1,58 +1,37 @@
 /**
- * `npm run backup -- --list`: shows the backups in the store. A pod reads the store, because only the pods have its credentials,
- * its network path and its volume. Nothing here needs a member, the CronJob or the stack's outputs.
+ * Lists the backups in the store. A pod reads the store, because only the pods have its credentials,
+ * its network path and its volume. Nothing here needs a member or the CronJob.
  */
 import { setTimeout as sleep } from "timers/promises";
 
 import type { CoreV1Event, V1ContainerStatus, V1Job, V1Pod, V1PodTemplate } from "@kubernetes/client-node";
 
-import { namesOf } from "../../components/etcd-cluster/names";
-import { duration, say } from "../support/progress";
-import { backupsIn, backupTable, printable } from "./backup-table";
-import { withConnection, type Connection, type StackChoice } from "./connection";
-import type { Kubectl } from "./kubectl";
+import type { Cluster } from "../cluster/cluster";
+import { succeeding, type Outcome } from "../cluster/kubectl";
+import { ageOf, printable, say } from "../support/output";
+import { podOf } from "./template";
+
+type Kubectl = (...args: string[]) => Promise<Outcome>;
 
 /** In milliseconds: how long the pod may take to start and to finish, and the time between polls. */
 const LIMITS = { start: 180_000, finish: 900_000, poll: 1000 };
 type Limits = typeof LIMITS;
 
 const CONTAINER = "list-backups";
-/** Kubernetes adds these to the pod template of a Job, and refuses them in another Job. */
-const CONTROLLER_LABEL = /^(batch\.kubernetes\.io\/)?(controller-uid|job-name)$/;
 const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 
-export function listBackups(choice: StackChoice): Promise<number> {
-    return withConnection(choice, async (connection) => {
-        const backups = backupsIn(await readListing(connection));
-        if (backups.length === 0) {
-            say("- the store has no verified backup. If you expected one, check the bucket and its prefix.");
-            return 0;
-        }
-        process.stdout.write(backupTable(backups));
-        for (const { name } of backups.filter(({ manifest }) => !manifest)) {
-            say(`warning: the manifest of ${name} is not a JSON object. That backup may be damaged`);
-        }
-        say("- to restore one, see docs/disaster-recovery.md, 'Restore a backup'");
-        return 0;
-    });
-}
-
 /** Runs list.sh in a Job and returns its log. Deletes the Job afterwards, even after a failure or Ctrl-C. */
-export async function readListing(
-    connection: Pick<Connection, "kubectl" | "kubectlWithInput" | "location" | "upCommand">,
-    limits = LIMITS,
-): Promise<string> {
-    const { statefulSet, namespace } = await connection.location();
-    const kubectl: Kubectl = (...args) => connection.kubectl("--namespace", namespace, ...args);
-    const template = await readTemplate(kubectl, namesOf(statefulSet).backupList, connection.upCommand);
+export async function readListing(cluster: Cluster, limits = LIMITS): Promise<string> {
+    const kubectl: Kubectl = (...args) => cluster.kubectl.run(args);
+    const template = await readTemplate(kubectl, cluster.names.backupList);
     // With the template's name as its prefix, it could exceed the 63 characters of a label.
-    const name = `${statefulSet}-list-${Date.now().toString(36)}`;
+    const name = `${cluster.name}-list-${Date.now().toString(36)}`;
     const interrupted = new AbortController();
     const interrupt = () => interrupted.abort();
     SIGNALS.forEach((signal) => process.on(signal, interrupt));
     try {
-        const withJob = connection.kubectlWithInput(JSON.stringify(jobOf(name, template, limits)));
-        await succeeding(withJob("--namespace", namespace, "create", "--filename", "-"), `create Job ${name}`);
+        const input = JSON.stringify(jobOf(name, template, limits));
+        await succeeding(cluster.kubectl.run(["create", "--filename", "-"], { input }), `create Job ${name}`);
         say(`- Job ${name} is reading the store`);
         const pod = await waitForPod(kubectl, name, limits, interrupted.signal);
         return await succeeding(kubectl("logs", pod, "--container", CONTAINER), `read the log of pod ${pod}`);
@@ -65,31 +44,18 @@ export async function readListing(
     }
 }
 
-async function succeeding(call: ReturnType<Kubectl>, action: string): Promise<string> {
-    const { status, stdout, stderr } = await call;
-    if (status !== 0) {
-        throw new Error(`cannot ${action}: ${stderr.trim()}`);
-    }
-    return stdout;
-}
-
 /** The pod template of the suspended Job `name`. A stack that was last updated by an earlier version has a PodTemplate instead. */
-async function readTemplate(kubectl: Kubectl, name: string, upCommand: string): Promise<V1PodTemplate> {
+async function readTemplate(kubectl: Kubectl, name: string): Promise<V1PodTemplate> {
     const read = (kind: string) => kubectl("get", kind, name, "--ignore-not-found", "--output", "json");
     const job = await succeeding(read("job"), `read Job ${name}`);
     if (job.trim() !== "") {
-        const { metadata, spec } = JSON.parse(job) as V1Job;
-        const { metadata: podMetadata, spec: podSpec } = spec!.template;
-        const labels = Object.entries(podMetadata?.labels ?? {}).filter(([key]) => !CONTROLLER_LABEL.test(key));
-        return {
-            metadata,
-            template: { metadata: { ...podMetadata, labels: Object.fromEntries(labels) }, spec: podSpec },
-        };
+        const found = JSON.parse(job) as V1Job;
+        return { metadata: found.metadata, template: podOf(found) };
     }
     const { stdout: template } = await read("podtemplate");
     if (template.trim() === "") {
         throw new Error(
-            `Job ${name} does not exist. Set backup to the store that you want to list, then run ${upCommand}. See docs/backups.md, 'Enable backups'.`,
+            `Job ${name} does not exist. Set backup to the store that you want to list, then run pulumi up. See docs/backups.md, 'Enable backups'.`,
         );
     }
     return JSON.parse(template) as V1PodTemplate;
@@ -131,7 +97,7 @@ async function waitForPod(kubectl: Kubectl, job: string, limits: Limits, interru
         const obstacle = pods.error ?? (isRunning ? undefined : await obstacleOf(kubectl, job, pod));
         const limit = isRunning ? limits.finish : limits.start;
         if (performance.now() - began >= limit) {
-            const what = `the pod of Job ${job} did not ${isRunning ? "finish" : "start"} within ${duration(limit)}`;
+            const what = `the pod of Job ${job} did not ${isRunning ? "finish" : "start"} within ${ageOf(limit / 1000)}`;
             throw new Error(obstacle ? `${what}: ${obstacle}` : what);
         }
         if (obstacle && !shown.has(obstacle)) {

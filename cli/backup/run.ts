@@ -1,9 +1,12 @@
-/** `npm run backup`: creates a Job from the backup CronJob and shows its progress. */
-import { namesOf } from "../../components/etcd-cluster/names";
-import { duration, say } from "../support/progress";
-import { notScheduled } from "./backup-results";
-import { withConnection, type Connection, type StackChoice } from "./connection";
-import type { Kubectl } from "./kubectl";
+/** Creates a Job from the backup CronJob and shows its progress. */
+import { setTimeout as sleep } from "timers/promises";
+
+import type { V1Job } from "@kubernetes/client-node";
+
+import type { Cluster } from "../cluster/cluster";
+import { endOf } from "../cluster/view";
+import { ageOf, say, sayOnce } from "../support/output";
+import { NOT_SCHEDULED } from "./results";
 
 interface State {
     waiting?: { reason?: string; message?: string };
@@ -21,10 +24,6 @@ export interface PodOfBackup {
     status: { initContainerStatuses?: ContainerStatus[]; containerStatuses?: ContainerStatus[] };
 }
 
-interface Job {
-    status?: { conditions?: { type: string; status: string; message?: string }[] };
-}
-
 /** Descriptions of the steps. Containers that only copy tools are reported only if they fail or wait. */
 const STEPS: Record<string, string> = {
     save: "takes a snapshot from a follower",
@@ -33,66 +32,45 @@ const STEPS: Record<string, string> = {
     publish: "writes the manifest, and deletes expired backups",
 };
 
-export const backup = (choice: StackChoice): Promise<number> => withConnection(choice, runBackup);
-
-export async function runBackup({
-    kubectl,
-    cluster,
-    upCommand,
-}: Pick<Connection, "kubectl" | "cluster" | "upCommand">): Promise<number> {
-    const { statefulSet, namespace } = await cluster();
-    const { backup: cronJob } = namesOf(statefulSet);
-    const name = `${cronJob}-${Date.now().toString(36)}`;
-    const created = await kubectl("--namespace", namespace, "create", "job", name, `--from=cronjob/${cronJob}`);
+export async function runBackup(cluster: Cluster): Promise<{ job: string; failure?: string }> {
+    const cronJob = cluster.names.backup;
+    const job = `${cronJob}-${Date.now().toString(36)}`;
+    const created = await cluster.kubectl.run(["create", "job", job, `--from=cronjob/${cronJob}`]);
     if (created.status !== 0) {
         if (!/NotFound|not found/.test(created.stderr)) {
             throw new Error(created.stderr.trim());
         }
         // The results ConfigMap has the CronJob's name, and exists as soon as backups are enabled.
-        const results = await kubectl("--namespace", namespace, "get", "configmap", cronJob);
+        const results = await cluster.kubectl.run(["get", "configmap", cronJob]);
         const hint =
             results.status === 0
-                ? `backups are ${notScheduled(upCommand)}`
+                ? `backups are ${NOT_SCHEDULED}`
                 : "backups are not enabled for this cluster. See docs/backups.md, 'Enable backups'";
         throw new Error(`${hint}. ${created.stderr.trim()}`);
     }
-    say(`- Job ${name} is taking a backup. Ctrl-C does not stop the Job.`);
-    return follow(kubectl, namespace, name);
+    say(`- Job ${job} is taking a backup. Ctrl-C does not stop the Job.`);
+    return { job, failure: await follow(cluster, job) };
 }
 
-/** Shows the Job's progress until it finishes. Returns the exit code. */
-async function follow(kubectl: Kubectl, namespace: string, name: string): Promise<number> {
+/** Shows the Job's progress until it finishes. Returns why it failed, if it did. */
+async function follow({ kubectl }: Cluster, name: string): Promise<string | undefined> {
     const read = async <T>(...args: string[]): Promise<T | undefined> => {
-        const { status, stdout, stderr } = await kubectl(
-            ...["--namespace", namespace, "get", ...args, "--output", "json"],
-        );
+        const { status, stdout, stderr } = await kubectl.run(["get", ...args, "--output", "json"]);
         if (/\((NotFound|Forbidden|Unauthorized)\)/.test(stderr)) {
             throw new Error(`cannot read the status of Job ${name}: ${stderr.trim()}`);
         }
         // The API server may be briefly unavailable while the Job continues.
         return status === 0 ? (JSON.parse(stdout) as T) : undefined;
     };
-    const shown = new Set<string>();
-    for (;;) {
+    const report = sayOnce();
+    for (; ; await sleep(1000)) {
         // Read the Job first: once it has finished, the status of its pods is final.
-        const job = await read<Job>("job", name);
+        const end = endOf(await read<V1Job>("job", name));
         const pods = await read<{ items: PodOfBackup[] }>("pods", `--selector=job-name=${name}`);
-        for (const line of progressOf(pods?.items ?? []).filter((each) => !shown.has(each))) {
-            shown.add(line);
-            say(`  ${line}`);
-        }
-        const end = job?.status?.conditions?.find(
-            ({ type, status }) => status === "True" && (type === "Complete" || type === "Failed"),
-        );
+        progressOf(pods?.items ?? []).forEach(report);
         if (end) {
-            say(
-                end.type === "Complete"
-                    ? "- done"
-                    : `- failed: ${end.message}. The etcd cluster was not changed. See docs/backups.md, 'When a backup fails'.`,
-            );
-            return end.type === "Complete" ? 0 : 1;
+            return end.type === "Complete" ? undefined : (end.message ?? "the Job failed");
         }
-        await new Promise((resolve) => setTimeout(resolve, 1000));
     }
 }
 
@@ -116,7 +94,7 @@ function linesOf({ name, state }: ContainerStatus): string[] {
         return [...started, ...blocked];
     }
     const { exitCode, startedAt, finishedAt, message = "" } = terminated;
-    const took = duration(Date.parse(finishedAt) - Date.parse(startedAt));
+    const took = ageOf((Date.parse(finishedAt) - Date.parse(startedAt)) / 1000);
     const output = message.trim();
     if (exitCode !== 0) {
         return [...started, `${name} FAILED after ${took}: ${output || `exit code ${exitCode}`}`];

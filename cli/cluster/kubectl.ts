@@ -1,0 +1,68 @@
+/** Runs the user's kubectl, so that contexts, credential plugins and proxies work as they do there. */
+import { spawn, type ChildProcess, type StdioOptions } from "child_process";
+
+export interface Outcome {
+    status: number;
+    stdout: string;
+    stderr: string;
+}
+
+export interface RunOptions {
+    input?: string;
+    /** The time limit. The default is one minute. */
+    seconds?: number;
+    signal?: AbortSignal;
+}
+
+export interface Kubectl {
+    /** Throws only if kubectl is not installed. */
+    run(args: string[], options?: RunOptions): Promise<Outcome>;
+    start(args: string[], stdio: StdioOptions): ChildProcess;
+}
+
+export const NO_KUBECTL = "kubectl is not on PATH; install it (https://kubernetes.io/docs/tasks/tools/)";
+
+/** `flags` precede the arguments of every call. */
+export function kubectlWith(flags: string[]): Kubectl {
+    const start: Kubectl["start"] = (args, stdio) => spawn("kubectl", [...flags, ...args], { stdio });
+    return { start, run: (args, options) => collect(start(args, "pipe"), options) };
+}
+
+async function collect(child: ChildProcess, { input, seconds = 60, signal }: RunOptions = {}): Promise<Outcome> {
+    const outcome = { stdout: "", stderr: "" };
+    child.stdout!.setEncoding("utf8").on("data", (text: string) => (outcome.stdout += text));
+    child.stderr!.setEncoding("utf8").on("data", (text: string) => (outcome.stderr += text));
+    // The exit status reports why kubectl did not read its input.
+    child.stdin!.on("error", () => {}).end(input);
+    const stop = () => {
+        outcome.stderr += "no answer in time";
+        child.kill("SIGKILL");
+    };
+    const timer = setTimeout(stop, seconds * 1000);
+    signal?.addEventListener("abort", stop);
+    const status = await statusOf(child).finally(() => clearTimeout(timer));
+    return { ...outcome, status };
+}
+
+/** Waits for the exit status. */
+export function statusOf(child: ChildProcess): Promise<number> {
+    return new Promise((resolve, reject) => {
+        child.once("close", (status) => resolve(status ?? 1));
+        child.once("error", (error: NodeJS.ErrnoException) =>
+            reject(error.code === "ENOENT" && child.spawnfile === "kubectl" ? new Error(NO_KUBECTL) : error),
+        );
+    });
+}
+
+/** The output of a call that must succeed. */
+export async function succeeding(call: Promise<Outcome>, action: string): Promise<string> {
+    const { status, stdout, stderr } = await call;
+    if (status !== 0) {
+        throw new Error(`cannot ${action}: ${errorIn(stderr)}`);
+    }
+    return stdout;
+}
+
+/** Leaves out the JSON log of etcdctl, the log of kubectl, and kubectl's line about the exit status. */
+export const errorIn = (stderr: string): string =>
+    stderr.replace(/^(\{|E\d{4} |command terminated with exit code).*\n?/gm, "").trim();

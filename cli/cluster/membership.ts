@@ -1,0 +1,39 @@
+/** etcd's member list and alarms. Reading them needs a quorum and the root password, so a member's pod does it. */
+import { ETCDCTL, type Cluster } from "./cluster";
+import { errorIn } from "./kubectl";
+
+export interface ListedMember {
+    id: string;
+    /** Empty until the member has started. */
+    name: string;
+    isLearner: boolean;
+}
+
+export interface Alarm {
+    memberId: string;
+    type: string;
+}
+
+export interface Membership {
+    members: ListedMember[];
+    alarms: Alarm[];
+}
+
+/** A rollback stops client writes with an alarm for this ID, which no member has. */
+export const isRollbackAlarm = ({ memberId }: Alarm): boolean => memberId === "1";
+
+/** Returns the error text if the member does not answer. */
+export async function readMembership(cluster: Cluster, pod: string): Promise<Membership | string> {
+    const script = `sh ${ETCDCTL} member list && sh ${ETCDCTL} alarm list`;
+    const { status, stdout, stderr } = await cluster.shell(pod, script, [], { seconds: 30 });
+    return status === 0 ? parseMembership(stdout) : `${pod}: ${errorIn(stderr)}`;
+}
+
+export function parseMembership(text: string): Membership {
+    const members = [...text.matchAll(/^([0-9a-f]+), (?:un)?started, ([^,]*), .*, (true|false)$/gm)];
+    const alarms = [...text.matchAll(/^memberID:(\d+) +alarm:(\w+)/gm)];
+    return {
+        members: members.map(([, id, name, learner]) => ({ id: id!, name: name!, isLearner: learner === "true" })),
+        alarms: alarms.map(([, id, type]) => ({ memberId: BigInt(id!).toString(16), type: type! })),
+    };
+}

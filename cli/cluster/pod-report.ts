@@ -1,0 +1,76 @@
+/** What a member's pod knows about itself. Reading it needs neither a login nor a quorum, and changes nothing. */
+import { X509Certificate } from "crypto";
+
+import { printable } from "../support/output";
+
+export const DATA_ROOT = "/var/run/etcd";
+
+export interface Metrics {
+    id: string;
+    role: "leader" | "follower" | "learner";
+    version: string;
+    /** The last committed entry that this member knows of. */
+    raftIndex: number;
+    revision: number;
+    /** In bytes. */
+    dbSize: number;
+    dbInUse: number;
+}
+
+export interface PodReport {
+    /** The scripts' last status line. It is stale while the pod is Ready. */
+    status: string;
+    /** Absent while etcd does not run. */
+    metrics?: Metrics;
+    /** It is a voter and can confirm a quorum. That also holds under alarm CORRUPT. */
+    hasQuorum: boolean;
+    hasData: boolean;
+    /** Its data never became that of a voter. */
+    isJoining: boolean;
+    freeBytes: number;
+    certificateEnds?: Date;
+}
+
+/** It uses only files and ports that the pods of earlier versions have too. */
+export const REPORT_SCRIPT = `
+get() { timeout "$1" wget -Y off -q -O - "http://127.0.0.1:2381/$2" 2>/dev/null; }
+metrics=$(get 10 metrics | grep -E '^etcd_(server_(id|version|is_le|has_leader|proposals_)|mvcc_db_total|debugging_mvcc_current)')
+echo "$metrics"
+case $metrics in *'has_leader 1'*) get 5 'readyz?exclude=data_corruption' >/dev/null && echo quorum ;; esac
+echo "status $(head -n 1 /state/status 2>/dev/null)"
+cd ${DATA_ROOT} && df -Pk . | awk 'NR == 2 { print "free", $4 }'
+ls default.etcd/member/wal/*.wal >/dev/null 2>&1 && echo data
+[ -e joining ] && echo joining
+[ -z "\${TLS_DIR:-}" ] || sed -n '/BEGIN CERTIFICATE/,/END CERTIFICATE/p' "$TLS_DIR/tls.crt"
+exit 0`;
+
+export function parseReport(text: string): PodReport {
+    const lines = text.split("\n");
+    const value = (key: string) => lines.find((line) => line.startsWith(`${key} `))?.slice(key.length + 1);
+    const number = (key: string) => Number(value(key) ?? 0);
+    const label = (key: string) => lines.find((line) => line.startsWith(`${key}{`))?.split('"')[1];
+    const id = label("etcd_server_id");
+    const certificate = /-----BEGIN CERTIFICATE-----[^]*?-----END CERTIFICATE-----/.exec(text)?.[0];
+    const role = number("etcd_server_is_leader") ? "leader" : number("etcd_server_is_learner") ? "learner" : "follower";
+    const metrics = (): Metrics => ({
+        id: id!,
+        role,
+        version: label("etcd_server_version") ?? "-",
+        raftIndex: Math.max(
+            number("etcd_server_proposals_committed_total"),
+            number("etcd_server_proposals_applied_total"),
+        ),
+        revision: number("etcd_debugging_mvcc_current_revision"),
+        dbSize: number("etcd_mvcc_db_total_size_in_bytes"),
+        dbInUse: number("etcd_mvcc_db_total_size_in_use_in_bytes"),
+    });
+    return {
+        status: printable(value("status") ?? ""),
+        metrics: id === undefined ? undefined : metrics(),
+        hasQuorum: lines.includes("quorum"),
+        hasData: lines.includes("data"),
+        isJoining: lines.includes("joining"),
+        freeBytes: number("free") * 1024,
+        certificateEnds: certificate ? new Date(new X509Certificate(certificate).validTo) : undefined,
+    };
+}

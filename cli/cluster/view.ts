@@ -1,0 +1,189 @@
+/** One reading of a cluster: its Kubernetes objects, and what its pods report. Commands decide on this. */
+import type * as k8s from "@kubernetes/client-node";
+
+import { CONTAINER, ordinalsOf, PVC_TEMPLATE } from "../../components/etcd-cluster/names";
+import { UsageError } from "../support/errors";
+import { printable } from "../support/output";
+import type { Cluster } from "./cluster";
+import { errorIn } from "./kubectl";
+import { readMembership, type Membership } from "./membership";
+import { parseReport, REPORT_SCRIPT, type PodReport } from "./pod-report";
+
+export interface Member {
+    ordinal: number;
+    name: string;
+    pod?: k8s.V1Pod;
+    claim?: k8s.V1PersistentVolumeClaim;
+    isReady: boolean;
+    report?: PodReport;
+    /** Why a running container gave no report. */
+    silence?: string;
+}
+
+export interface View {
+    cluster: Cluster;
+    /** Everything with the cluster's label, of the kinds in KINDS. */
+    objects: k8s.KubernetesObject[];
+    statefulSet?: k8s.V1StatefulSet;
+    /** The data of the cluster-state ConfigMap. Absent if that was deleted. */
+    state?: Record<string, string>;
+    /** One for each desired ordinal, and for each surplus pod. */
+    members: Member[];
+    membership?: Membership;
+    /** Why there is no membership. */
+    problem?: string;
+}
+
+interface Kinds {
+    StatefulSet: k8s.V1StatefulSet;
+    Pod: k8s.V1Pod;
+    PersistentVolumeClaim: k8s.V1PersistentVolumeClaim;
+    ConfigMap: k8s.V1ConfigMap;
+    Job: k8s.V1Job;
+    CronJob: k8s.V1CronJob;
+}
+
+const KINDS = "statefulsets,pods,persistentvolumeclaims,configmaps,jobs,cronjobs";
+/** How long a pod may take to report. A pod on a dead node never does. */
+const REPORT_SECONDS = 20;
+const HURRIED_MS = 1500;
+
+export function objectOf<K extends keyof Kinds>(
+    { objects }: Pick<View, "objects">,
+    kind: K,
+    name: string,
+): Kinds[K] | undefined {
+    return objects.find((each) => each.kind === kind && each.metadata?.name === name) as Kinds[K] | undefined;
+}
+
+/** A `hurried` reading gives up on a pod that takes much longer than the first one to answer. It is only for display. */
+export async function readView(cluster: Cluster, hurried = false): Promise<View> {
+    const objects = await cluster.list<k8s.KubernetesObject>(KINDS, `--selector=k8s-app=${cluster.name}`);
+    if (objects.length === 0) {
+        throw new UsageError(`namespace ${cluster.namespace} has no etcd cluster named ${cluster.name}`);
+    }
+    const statefulSet = objectOf({ objects }, "StatefulSet", cluster.name);
+    const members = ordinalsOf()
+        .map((ordinal) => memberOf(cluster, objects, ordinal))
+        .filter(({ ordinal, pod }) => pod || ordinal < (statefulSet?.spec?.replicas ?? 0));
+    const state = objectOf({ objects }, "ConfigMap", cluster.names.clusterState);
+    const answer = await askMembers(cluster, members, hurried);
+    const membership = typeof answer === "string" ? { problem: answer } : { membership: answer };
+    return { cluster, objects, statefulSet, state: state && (state.data ?? {}), members, ...membership };
+}
+
+function memberOf(cluster: Cluster, objects: k8s.KubernetesObject[], ordinal: number): Member {
+    const name = `${cluster.name}-${ordinal}`;
+    const pod = objectOf({ objects }, "Pod", name);
+    const claim = objectOf({ objects }, "PersistentVolumeClaim", `${PVC_TEMPLATE}-${name}`);
+    const isReady = pod?.status?.conditions?.some(({ type, status }) => type === "Ready" && status === "True");
+    return { ordinal, name, pod, claim, isReady: Boolean(isReady) && !pod?.metadata?.deletionTimestamp };
+}
+
+/** Fills in the reports, and asks the first member with a quorum for the membership. */
+async function askMembers(cluster: Cluster, members: Member[], hurried: boolean): Promise<Membership | string> {
+    const began = performance.now();
+    const stragglers = new AbortController();
+    let timer: NodeJS.Timeout | undefined;
+    let membership: Promise<Membership | string> | undefined;
+    const ask = async (member: Member) => {
+        const options = { seconds: REPORT_SECONDS, signal: stragglers.signal };
+        const { status, stdout, stderr } = await cluster.shell(member.name, REPORT_SCRIPT, [], options);
+        if (status !== 0) {
+            member.silence = printable(errorIn(stderr));
+            return;
+        }
+        member.report = parseReport(stdout);
+        if (member.report.hasQuorum) {
+            membership ??= readMembership(cluster, member.name);
+        }
+        if (hurried) {
+            timer ??= setTimeout(() => stragglers.abort(), Math.max(HURRIED_MS, 2 * (performance.now() - began)));
+        }
+    };
+    await Promise.all(members.filter((member) => containerOf(member)?.state?.running).map(ask));
+    clearTimeout(timer);
+    const forbidden = members.find(({ silence }) => /forbidden/i.test(silence ?? ""));
+    if (forbidden) {
+        throw new Error(`this command needs the permission pods/exec: ${forbidden.silence}`);
+    }
+    return membership ?? "no member has a quorum";
+}
+
+export const containerOf = ({ pod }: Member): k8s.V1ContainerStatus | undefined =>
+    pod?.status?.containerStatuses?.find(({ name }) => name === CONTAINER);
+
+/** A variable of the members' etcd container, as the StatefulSet has it. */
+export function variableOf({ statefulSet }: View, name: string): string | undefined {
+    const etcd = statefulSet?.spec?.template.spec?.containers.find((each) => each.name === CONTAINER);
+    return etcd?.env?.find((each) => each.name === name)?.value;
+}
+
+export const quotaOf = (view: View): number | undefined =>
+    Number(variableOf(view, "ETCD_QUOTA_BACKEND_BYTES")) || undefined;
+
+export const replicasOf = ({ statefulSet }: View): number => statefulSet?.spec?.replicas ?? 0;
+
+export const isHealthy = ({ isReady, report }: Member): boolean => isReady && report?.hasQuorum === true;
+
+export const isFenced = ({ report }: Member): boolean => /^(HELD|REFUSED)/.test(report?.status ?? "");
+
+export const hasQuorum = ({ members }: View): boolean => members.some(({ report }) => report?.hasQuorum);
+
+export const hasAlarm = ({ membership }: View, type: string): boolean =>
+    membership?.alarms.some((alarm) => alarm.type === type) ?? false;
+
+/** The earliest expiry among the certificates that the pods have mounted. */
+export const certificateEndsOf = ({ members }: View): Date | undefined =>
+    members.flatMap(({ report }) => report?.certificateEnds ?? []).sort((a, b) => +a - +b)[0];
+
+/** Whether the voters other than this member are a majority that serves. Without the member list, that is unknown. */
+export function quorumSurvives({ members, membership }: View, { name }: Member): boolean {
+    const voters = membership?.members.filter(({ isLearner }) => !isLearner) ?? [];
+    const serving = members.filter(
+        (each) =>
+            each.name !== name && each.report?.hasQuorum && voters.some(({ id }) => id === each.report?.metrics?.id),
+    );
+    return serving.length > voters.length / 2;
+}
+
+/** The member with this ordinal. */
+export function memberAt({ members, cluster }: View, ordinal: number): Member {
+    const member = members.find((each) => each.ordinal === ordinal);
+    if (!member) {
+        const known = members.map((each) => each.ordinal).join(", ") || "none";
+        throw new UsageError(`${cluster.name} has no member ${ordinal}. Its ordinals are: ${known}`);
+    }
+    return member;
+}
+
+/** Why the member is not healthy, as its pod or Kubernetes reports it. */
+export function reasonOf(member: Member): string {
+    const { pod, report, silence } = member;
+    if (!pod) {
+        return "the pod does not exist";
+    }
+    if (report) {
+        return member.isReady ? "etcd has no quorum" : report.status || "the pod is starting";
+    }
+    if (silence !== undefined) {
+        return `the pod on node ${pod.spec?.nodeName} does not answer: ${silence}`;
+    }
+    const containers = [...(pod.status?.initContainerStatuses ?? []), ...(pod.status?.containerStatuses ?? [])];
+    const waiting = containers.find(({ state }) => state?.waiting?.message)?.state?.waiting;
+    const cause = waiting ?? pod.status?.conditions?.find(({ type, message }) => type === "PodScheduled" && message);
+    const phase = pod.metadata?.deletionTimestamp ? "being deleted" : "starting";
+    return cause ? printable(`${cause.reason}: ${cause.message}`) : `the pod is ${phase}`;
+}
+
+/** The condition with which a Job has ended, if it has. */
+export const endOf = (job?: k8s.V1Job): k8s.V1JobCondition | undefined =>
+    job?.status?.conditions?.find(
+        ({ type, status }) => status === "True" && (type === "Complete" || type === "Failed"),
+    );
+
+export function rolloutOf(view: View): "running" | "failed" | undefined {
+    const job = objectOf(view, "Job", view.cluster.names.rollout);
+    const end = endOf(job)?.type;
+    return job && !end ? "running" : end === "Failed" ? "failed" : undefined;
+}

@@ -1,0 +1,48 @@
+/** Waits for a state of the cluster, and reports what the members are doing meanwhile. */
+import { setTimeout as sleep } from "timers/promises";
+
+import { sayOnce } from "../support/output";
+import type { Cluster } from "./cluster";
+import { isHealthy, readView, reasonOf, type Member, type View } from "./view";
+
+const POLL_MS = 2000;
+/** A member may have to receive a database of many gigabytes. */
+const LIMIT_MINUTES = 30;
+
+/** Returns the first view for which `isDone` holds. A failed reading is retried, because the API server may be down briefly. */
+export async function awaitView(
+    cluster: Cluster,
+    goal: string,
+    isDone: (view: View) => boolean | Promise<boolean>,
+): Promise<View> {
+    const report = sayOnce();
+    const end = performance.now() + LIMIT_MINUTES * 60_000;
+    while (performance.now() < end) {
+        const view = await readView(cluster).catch((error: Error) => report(error.message));
+        if (view && (await isDone(view))) {
+            return view;
+        }
+        for (const member of view?.members.filter((each) => !isHealthy(each)) ?? []) {
+            // The advice after the first sentence is for a reader who is not already waiting.
+            report(`${member.name}: ${reasonOf(member).split(". ")[0]}`);
+        }
+        await sleep(POLL_MS);
+    }
+    throw new Error(`timed out after ${LIMIT_MINUTES} min waiting for ${goal}. Next: ${cluster.command("doctor")}`);
+}
+
+/** Waits until a new pod has taken the member's place, and `isDone` holds for it. */
+export function awaitSuccessor(cluster: Cluster, { name, pod }: Member, isDone = isHealthy): Promise<View> {
+    const isSuccessor = (each: Member) => each.name === name && each.pod?.metadata?.uid !== pod?.metadata?.uid;
+    return awaitView(cluster, `the new pod ${name}`, ({ members }) => members.filter(isSuccessor).some(isDone));
+}
+
+/** Deletes a member's PVC and pod. The StatefulSet recreates both. A pod on a dead node would never finish stopping. */
+export async function deleteVolume(cluster: Cluster, { claim, pod, report }: Member): Promise<void> {
+    if (claim) {
+        await cluster.remove("persistentvolumeclaims", claim);
+    }
+    if (pod) {
+        await cluster.remove("pods", pod, report ? undefined : 0);
+    }
+}

@@ -1,0 +1,36 @@
+/** `backup now` and `backup list`. */
+import { readListing } from "../backup/listing";
+import { runBackup } from "../backup/run";
+import { backupsIn, backupTable } from "../backup/table";
+import type { Cluster } from "../cluster/cluster";
+import { EXIT } from "../support/errors";
+import { print, say, type OutputOptions } from "../support/output";
+
+export async function backUpNow(cluster: Cluster, options: OutputOptions): Promise<number> {
+    const { job, failure } = await runBackup(cluster);
+    say(
+        failure
+            ? `- failed: ${failure}. The etcd cluster was not changed. See docs/backups.md, 'When a backup fails'.`
+            : "- done",
+    );
+    if (options.output === "json") {
+        print(options, { job, verified: !failure }, "");
+    }
+    return failure ? EXIT.failed : EXIT.ok;
+}
+
+export async function listBackups(cluster: Cluster, options: OutputOptions): Promise<number> {
+    const backups = backupsIn(await readListing(cluster));
+    if (backups.length > 0 || options.output === "json") {
+        print(options, backups, backupTable(backups));
+    }
+    for (const { name } of backups.filter(({ manifest }) => !manifest)) {
+        say(`warning: the manifest of ${name} is not a JSON object. That backup may be damaged`);
+    }
+    say(
+        backups.length === 0
+            ? "- the store has no verified backup. If you expected one, check the bucket and its prefix."
+            : "- to restore one, see docs/disaster-recovery.md, 'Restore a backup'",
+    );
+    return EXIT.ok;
+}

@@ -1,0 +1,43 @@
+/** `doctor`: what is wrong, whether the data is safe, and what to run next. It changes nothing. */
+import type { Cluster } from "../cluster/cluster";
+import { readView } from "../cluster/view";
+import { openItems } from "../doctor/checklist";
+import { diagnose, readWarnings } from "../doctor/diagnose";
+import type { Finding } from "../doctor/finding";
+import { EXIT } from "../support/errors";
+import { print, type OutputOptions } from "../support/output";
+
+export async function doctor(cluster: Cluster, options: OutputOptions): Promise<number> {
+    const [view, warnings] = await Promise.all([readView(cluster), readWarnings(cluster)]);
+    const findings = diagnose(view, warnings);
+    if (findings.length > 0) {
+        print(options, { healthy: false, findings }, describe(findings));
+        return EXIT.unhealthy;
+    }
+    const checklist = await openItems(view);
+    const open = [
+        "",
+        "Open items of docs/production.md, 'Production checklist':",
+        ...checklist.map((item) => `  - ${item}`),
+    ];
+    const lines = [
+        `${cluster.name} in namespace ${cluster.namespace} is healthy.`,
+        ...(checklist.length > 0 ? open : []),
+    ];
+    print(options, { healthy: true, findings, checklist }, lines.join("\n"));
+    return EXIT.ok;
+}
+
+/** Only the first finding gets a command, because the others often follow from it. */
+function describe([first, ...others]: Finding[]): string {
+    const { problem, data, advice, next, manual } = first!;
+    const lines = [
+        `Problem: ${problem}`,
+        `Data:    ${data}`,
+        ...(advice ? [`Advice:  ${advice}`] : []),
+        `Next:    ${next}`,
+        `Manual:  ${manual}`,
+        ...(others.length > 0 ? ["", "Also found:", ...others.map((other) => `  - ${other.problem}`)] : []),
+    ];
+    return lines.join("\n");
+}

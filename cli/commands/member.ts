@@ -1,0 +1,56 @@
+/** `member replace N`: gives a member a new volume. Its new pod removes the old member ID and joins by itself. */
+import type { Cluster } from "../cluster/cluster";
+import { hasAlarm, isHealthy, memberAt, quorumSurvives, readView, type Member, type View } from "../cluster/view";
+import { awaitSuccessor, deleteVolume } from "../cluster/wait";
+import { confirm, type SafetyOptions } from "../support/confirm";
+import { EXIT, Refusal } from "../support/errors";
+import { print, say } from "../support/output";
+
+export async function replaceMember(cluster: Cluster, options: SafetyOptions, ordinal: number): Promise<number> {
+    const { name, claim } = replaceable(await readView(cluster), ordinal);
+    const plan = [
+        `This deletes the pod ${name} and its PVC, and with it this member's copy of the data and any quarantined data.`,
+        "The other members have a quorum, and the new member copies the data from them.",
+    ];
+    if (!(await confirm(cluster.name, options, plan))) {
+        return EXIT.ok;
+    }
+    const view = await readView(cluster);
+    const member = replaceable(view, ordinal);
+    if (member.claim?.metadata?.uid !== claim?.metadata?.uid) {
+        throw new Refusal(`${name} has just got another PVC. Next: ${cluster.command("status")}`);
+    }
+    say(`- replacing ${name}`);
+    await deleteVolume(cluster, member);
+    if (hasAlarm(view, "CORRUPT")) {
+        await awaitSuccessor(cluster, member, ({ report }) => report !== undefined);
+        const next = cluster.command("etcdctl -- alarm disarm");
+        print(
+            options,
+            { replaced: name, next },
+            `${name} joins once alarm CORRUPT is off. If no other member has wrong data, run: ${next}`,
+        );
+        return EXIT.unhealthy;
+    }
+    await awaitSuccessor(cluster, member, isHealthy);
+    print(options, { replaced: name }, `${name} has joined with a new volume, and is Ready`);
+    return EXIT.ok;
+}
+
+function replaceable(view: View, ordinal: number): Member {
+    const member = memberAt(view, ordinal);
+    if (!view.statefulSet) {
+        throw new Refusal(
+            "the StatefulSet does not exist, so nothing would recreate the pod. Run pulumi up --refresh.",
+        );
+    }
+    if (!quorumSurvives(view, member)) {
+        const why = view.problem
+            ? `the other members cannot confirm a quorum (${view.problem})`
+            : `the other members would have no quorum without ${member.name}`;
+        throw new Refusal(
+            `${why}, so this volume may hold the only copy of some writes. Next: ${view.cluster.command("doctor")}`,
+        );
+    }
+    return member;
+}

@@ -1,0 +1,83 @@
+/**
+ * `report`: a file for a bug report. It is built from lists of allowed fields, because etcd logs the keys of slow requests, and
+ * variables and annotations may hold secrets.
+ */
+import * as fs from "fs";
+
+import type { CoreV1Event, KubernetesObject, V1Pod } from "@kubernetes/client-node";
+
+import { CONTAINER } from "../../components/etcd-cluster/names";
+import type { Cluster } from "../cluster/cluster";
+import { readView } from "../cluster/view";
+import { diagnose, readWarnings } from "../doctor/diagnose";
+import { EXIT } from "../support/errors";
+import { print, type OutputOptions } from "../support/output";
+import { statusOf } from "./status";
+
+const LOG_LINES = 2000;
+
+export async function report(
+    cluster: Cluster,
+    options: OutputOptions,
+    file = `${cluster.name}-report.json`,
+): Promise<number> {
+    const [view, warnings] = await Promise.all([readView(cluster), readWarnings(cluster)]);
+    const pods = view.objects.filter(({ kind }) => kind === "Pod") as V1Pod[];
+    const content = {
+        created: new Date(),
+        status: statusOf(view),
+        findings: diagnose(view, warnings),
+        clusterState: view.state,
+        objects: view.objects.map(summaryOf),
+        warnings: warnings.map(warningOf),
+        logs: Object.fromEntries(await Promise.all(pods.map((pod) => logOf(cluster, pod)))),
+    };
+    fs.writeFileSync(file, `${withoutLogins(JSON.stringify(content, undefined, 2))}\n`, { mode: 0o600 });
+    print(
+        options,
+        { file },
+        `wrote ${file}. It has names of objects, nodes, images and users, but no Secret, key or value.`,
+    );
+    return EXIT.ok;
+}
+
+function summaryOf(object: KubernetesObject): object {
+    const { kind, metadata, spec, status } = object as V1Pod;
+    const containers = spec?.containers?.map(({ name, image, resources, env }) => {
+        const flags = name === CONTAINER ? env?.filter((each) => /^ETCD_/.test(each.name) && each.value) : undefined;
+        return { name, image, resources, flags };
+    });
+    const { name, creationTimestamp, deletionTimestamp } = metadata!;
+    return { kind, name, creationTimestamp, deletionTimestamp, node: spec?.nodeName, containers, status };
+}
+
+const warningOf = ({ involvedObject: { kind, name }, reason, message, count, lastTimestamp }: CoreV1Event): object => ({
+    object: `${kind}/${name}`,
+    reason,
+    message,
+    count,
+    lastTimestamp,
+});
+
+async function logOf(cluster: Cluster, { metadata }: V1Pod): Promise<[string, string[]]> {
+    const args = ["logs", metadata!.name!, "--all-containers", "--ignore-errors", `--tail=${LOG_LINES}`];
+    return [metadata!.name!, safeLines((await cluster.kubectl.run(args, { seconds: 20 })).stdout, metadata!.name!)];
+}
+
+/** The scripts' lines, and of etcd's lines only the fixed message. Anything else, such as a panic, may quote data. */
+export function safeLines(log: string, pod: string): string[] {
+    return log.split("\n").flatMap((line) => {
+        if (/^\d{4}-\d\d-\d\dT[\d:]+Z /.test(line) && line.split(" ")[1] === `${pod}:`) {
+            return line;
+        }
+        const fields =
+            /^\{"level":"(\w+)","ts":"([^"]+)",(?:"logger":"[^"]*",)?"caller":"([^"]+)","msg":"([\w .,;/()[\]-]*)/.exec(
+                line,
+            );
+        return fields ? fields.slice(1).join(" ") : [];
+    });
+}
+
+/** An error of the backup store may quote a proxy's password, or the signature of a URL. */
+export const withoutLogins = (text: string): string =>
+    text.replace(/(:\/\/)[^\s/@"]+@/g, "$1***@").replace(/(:\/\/[^\s?"]+\?)[^\s"\\]+/g, "$1***");

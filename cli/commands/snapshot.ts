@@ -1,0 +1,145 @@
+/** `snapshot save` and `snapshot upload`. A stream through the API server can end early without an error, so both compare hashes. */
+import { createHash } from "crypto";
+import * as fs from "fs";
+import * as path from "path";
+
+import { ETCDCTL, execArguments, type Cluster } from "../cluster/cluster";
+import { errorIn, statusOf, succeeding } from "../cluster/kubectl";
+import { DATA_ROOT } from "../cluster/pod-report";
+import { memberAt, readView, type Member, type View } from "../cluster/view";
+import { EXIT, Refusal, UsageError } from "../support/errors";
+import { megabytes, print, say, type OutputOptions } from "../support/output";
+
+type Options = OutputOptions & { member?: number };
+
+/** The file's name on the volume. It is fixed, so that no upload can replace one of the member's own files. */
+export const UPLOADED = "snapshot.db";
+/** etcd's WAL needs this much of the volume; scripts/lib/snapshot.sh has the same figure. */
+export const RESERVE_BYTES = 144 * 2 ** 20;
+const HASH_BYTES = 32;
+const PROGRESS_MS = 10_000;
+
+/** The copy is unlinked before it is sent, so an interrupted download leaves nothing on the volume. */
+const SAVE = `file=${DATA_ROOT}/saving.$$.db
+trap 'rm -f "$file" "$file.part"' EXIT
+sh ${ETCDCTL} snapshot save "$file" >&2 && exec 3<"$file" && rm "$file" && cat <&3`;
+
+/** The shell keeps the output open: containerd 1.6 cuts the input of a process that closes it. */
+const RECEIVE = `cd ${DATA_ROOT} && dd of=${UPLOADED}.part bs=1M conv=fsync; exit`;
+const ACCEPT = `cd ${DATA_ROOT} && [ "$(sha256sum <${UPLOADED}.part | cut -c 1-64)" = "$1" ] && mv ${UPLOADED}.part ${UPLOADED} && exit
+rm -f ${UPLOADED}.part; echo 'the copy has another SHA-256; run the command again' >&2; exit 1`;
+
+export async function saveSnapshot(cluster: Cluster, options: Options, file: string): Promise<number> {
+    const view = await readView(cluster);
+    const { name, report } = options.member === undefined ? sourceOf(view) : memberAt(view, options.member);
+    if (!report?.hasQuorum) {
+        throw new Refusal(`a snapshot needs a member with a quorum. Next: ${cluster.command("doctor")}`);
+    }
+    if (report.freeBytes < report.metrics!.dbSize + RESERVE_BYTES) {
+        throw new Refusal(
+            `the volume of ${name} has too little free space for a temporary copy. Use your own etcdctl instead: ${cluster.command("connect -- etcdctl snapshot save FILE")}`,
+        );
+    }
+    const part = `${file}.part`;
+    const descriptor = fs.openSync(part, "w", 0o600);
+    try {
+        say(`- saving ${megabytes(report.metrics!.dbSize)} from ${name}`);
+        await transfer(
+            cluster,
+            execArguments(name, ["-c", SAVE]),
+            ["ignore", descriptor],
+            () => `${megabytes(fs.fstatSync(descriptor).size)} received`,
+        );
+        fs.fsyncSync(descriptor);
+        const saved = await checkSnapshot(part);
+        fs.renameSync(part, file);
+        print(options, { file, ...saved }, `saved ${file}: ${megabytes(saved.size)}, SHA-256 ${saved.sha256}`);
+        say("A restore of this file needs today's root password, so keep that with it.");
+        return EXIT.ok;
+    } finally {
+        fs.closeSync(descriptor);
+        fs.rmSync(part, { force: true });
+    }
+}
+
+/** A follower, to spare the leader. */
+function sourceOf({ members }: View): Pick<Member, "name" | "report"> {
+    const serving = members.filter(({ report }) => report?.hasQuorum);
+    return serving.find(({ report }) => report?.metrics?.role === "follower") ?? serving[0] ?? { name: "" };
+}
+
+export async function uploadSnapshot(cluster: Cluster, options: Options, file: string): Promise<number> {
+    const snapshot = await checkSnapshot(file);
+    const member = memberAt(await readView(cluster), options.member ?? 0);
+    await upload(cluster, member, file, snapshot);
+    const where = `${member.name}:${DATA_ROOT}/${UPLOADED}`;
+    print(options, { file: where, ...snapshot }, `uploaded ${path.basename(file)} to ${where}`);
+    say(`To restore it with Pulumi, set recoverFrom to ${member.ordinal} and recoverSnapshot to ${UPLOADED}.`);
+    return EXIT.ok;
+}
+
+export interface Snapshot {
+    size: number;
+    sha256: string;
+}
+
+export async function upload(
+    cluster: Cluster,
+    { name, report }: Member,
+    file: string,
+    { size, sha256 }: Snapshot,
+): Promise<void> {
+    if (!report) {
+        throw new Refusal(`the pod ${name} does not run. Choose another member.`);
+    }
+    if (report.freeBytes < size + RESERVE_BYTES) {
+        throw new Refusal(
+            `the volume of ${name} is too small for this file. See docs/disaster-recovery.md, 'The backup does not fit'.`,
+        );
+    }
+    say(`- uploading ${megabytes(size)} to ${name}`);
+    const descriptor = fs.openSync(file, "r");
+    await transfer(
+        cluster,
+        execArguments(name, ["-c", RECEIVE], ["--stdin"]),
+        [descriptor, "ignore"],
+        () => "still uploading",
+    ).finally(() => fs.closeSync(descriptor));
+    await succeeding(cluster.shell(name, ACCEPT, [sha256], { seconds: 1800 }), `upload ${file}`);
+}
+
+async function transfer(
+    cluster: Cluster,
+    args: string[],
+    stdio: (number | "ignore")[],
+    progress: () => string,
+): Promise<void> {
+    const child = cluster.kubectl.start(args, [...stdio, "pipe"]);
+    let stderr = "";
+    child.stderr!.on("data", (data: Buffer) => (stderr += data));
+    const timer = setInterval(() => say(`  ${progress()}`), PROGRESS_MS);
+    if ((await statusOf(child).finally(() => clearInterval(timer))) !== 0) {
+        throw new Error(`the transfer failed: ${errorIn(stderr)}`);
+    }
+}
+
+/** A snapshot ends with the SHA-256 of its content. Throws unless that matches. */
+export async function checkSnapshot(file: string): Promise<Snapshot> {
+    const stats = fs.statSync(file, { throwIfNoEntry: false });
+    if (!stats?.isFile()) {
+        throw new UsageError(`${file} is not a file`);
+    }
+    const { size } = stats;
+    if (size <= HASH_BYTES || size % 512 !== HASH_BYTES) {
+        throw new Refusal(`${file} has no hash at its end: it is truncated, compressed, or not an etcd snapshot.`);
+    }
+    const hash = createHash("sha256");
+    for await (const chunk of fs.createReadStream(file, { end: size - HASH_BYTES - 1 })) {
+        hash.update(chunk as Buffer);
+    }
+    const stored = Buffer.concat(await fs.createReadStream(file, { start: size - HASH_BYTES }).toArray());
+    if (!hash.copy().digest().equals(stored)) {
+        throw new Refusal(`${file} is damaged: its content does not match its hash.`);
+    }
+    return { size, sha256: hash.update(stored).digest("hex") };
+}

@@ -1,0 +1,172 @@
+/** `status`: the members, the alarms, the rollout, the certificate and the backups. */
+import { setTimeout as sleep } from "timers/promises";
+
+import type { V1CronJob } from "@kubernetes/client-node";
+import { CronExpressionParser } from "cron-parser";
+
+import { describeResults, NOT_SCHEDULED, type Results } from "../backup/results";
+import type { Cluster } from "../cluster/cluster";
+import { isRollbackAlarm } from "../cluster/membership";
+import {
+    certificateEndsOf,
+    hasAlarm,
+    isHealthy,
+    objectOf,
+    quotaOf,
+    readView,
+    reasonOf,
+    replicasOf,
+    rolloutOf,
+    type Member,
+    type View,
+} from "../cluster/view";
+import { EXIT } from "../support/errors";
+import { ageOf, megabytes, print, printable, table, type OutputOptions } from "../support/output";
+
+/** The JSON output, so the field names are public. */
+export interface Status {
+    members: Row[];
+    alarms: string[];
+    /** Why no member could list the members. The rows then come from the pods alone. */
+    problem?: string;
+    /** `outdated` pods run an older revision of the StatefulSet. */
+    pods: { wanted: number; ready: number; outdated: number };
+    rollout?: "running" | "failed";
+    /** The database size in bytes at which etcd refuses writes. */
+    quota?: number;
+    certificateEnds?: Date;
+    /** Absent if backups are not enabled. */
+    backups?: Results;
+    nextBackup?: Date;
+    nextDefragmentation?: Date;
+}
+
+interface Row extends Record<"name" | "id" | "role" | "version" | "dbSize" | "health", string> {
+    dbBytes?: number;
+    raftIndex?: number;
+    /** Entries behind the newest member. The members are not read at the same instant. */
+    lag?: number;
+    /** Why the member is not healthy. */
+    reason?: string;
+}
+
+const WATCH_MS = 2000;
+
+export async function status(cluster: Cluster, options: OutputOptions & { watch?: boolean }): Promise<number> {
+    for (let shown = ""; ; await sleep(WATCH_MS)) {
+        const current = await readView(cluster, true).then(statusOf, (error: Error) => {
+            if (!options.watch) {
+                throw error;
+            }
+            return error.message;
+        });
+        const text = typeof current === "string" ? current : describe(current, cluster);
+        if (options.watch && process.stdout.isTTY) {
+            console.clear();
+        }
+        if (text !== shown || process.stdout.isTTY) {
+            const value = typeof current === "string" ? { problem: current } : current;
+            print(options, value, process.stdout.isTTY && !process.env.NO_COLOR ? coloured(text) : text);
+        }
+        shown = text;
+        if (!options.watch) {
+            return (current as Status).problem ? EXIT.failed : EXIT.ok;
+        }
+    }
+}
+
+export function statusOf(view: View, now = new Date()): Status {
+    const { names } = view.cluster;
+    const { replicas = 0, updatedReplicas = 0 } = view.statefulSet?.status ?? {};
+    const results = objectOf(view, "ConfigMap", names.backup);
+    const ready = view.members.filter(({ isReady }) => isReady).length;
+    return {
+        members: rowsOf(view),
+        alarms: alarmsOf(view, now),
+        problem: view.problem && `no member could show the member table: ${view.problem}`,
+        pods: { wanted: replicasOf(view), ready, outdated: replicas - updatedReplicas },
+        rollout: rolloutOf(view),
+        quota: quotaOf(view),
+        certificateEnds: certificateEndsOf(view),
+        backups: results && (results.data ?? {}),
+        nextBackup: nextRun(objectOf(view, "CronJob", names.backup), now),
+        nextDefragmentation: nextRun(objectOf(view, "CronJob", names.defragmentation), now),
+    };
+}
+
+/** One row for each pod, and for each listed member that has none. */
+function rowsOf({ members, membership }: View): Row[] {
+    const newest = Math.max(...members.map(({ report }) => report?.metrics?.raftIndex ?? 0));
+    const unknown = { role: "-", version: "-", dbSize: "-", health: "unreachable" };
+    const rowOf = (member: Member): Row => {
+        const { name, report } = member;
+        const reason = isHealthy(member) ? undefined : reasonOf(member);
+        if (!report?.metrics) {
+            return { name, id: membership?.members.find((each) => each.name === name)?.id ?? "-", ...unknown, reason };
+        }
+        const { id, role, version, dbSize, raftIndex } = report.metrics;
+        const alarm = membership?.alarms.find(({ memberId }) => memberId === id)?.type;
+        const serves = report.hasQuorum && !membership?.alarms.some(({ type }) => type === "CORRUPT");
+        const health = alarm ?? (role === "learner" ? role : serves ? "healthy" : "unhealthy");
+        const figures = { dbSize: megabytes(dbSize), dbBytes: dbSize, raftIndex, lag: newest - raftIndex };
+        return { name, id, role, version, ...figures, health, reason };
+    };
+    const rows = members.map(rowOf);
+    const others = membership?.members.filter(({ id }) => !rows.some((row) => row.id === id)) ?? [];
+    return [...rows, ...others.map(({ id, name }) => ({ name: printable(name) || "(not started)", id, ...unknown }))];
+}
+
+function alarmsOf(view: View, now: Date): string[] {
+    const full = view.membership?.alarms.filter(({ type }) => type === "NOSPACE") ?? [];
+    const expiry = certificateEndsOf(view);
+    return [
+        full.some(isRollbackAlarm) && "alarm NOSPACE: a rollback has stopped client writes.",
+        !full.every(isRollbackAlarm) && "alarm NOSPACE: a database is full, and all members refuse writes.",
+        hasAlarm(view, "CORRUPT") && "alarm CORRUPT: members have inconsistent data.",
+        expiry && expiry < now && "alarm CERTIFICATE: the certificate has expired, so new connections fail.",
+    ].filter((line) => typeof line === "string");
+}
+
+function nextRun(job: V1CronJob | undefined, now: Date): Date | undefined {
+    const { schedule, timeZone = "Etc/UTC", suspend } = job?.spec ?? {};
+    return schedule && !suspend
+        ? CronExpressionParser.parse(schedule, { tz: timeZone, currentDate: now }).next().toDate()
+        : undefined;
+}
+
+export function describe(status: Status, cluster: Cluster, now = Date.now()): string {
+    const { members, alarms, problem, pods, rollout, quota, certificateEnds: expiry, backups } = status;
+    const { nextBackup, nextDefragmentation } = status;
+    const until = (date: Date) => `in ${ageOf((date.getTime() - now) / 1000)} (${date.toISOString().slice(0, 16)}Z)`;
+    const cells = members.map(({ name, id, role, version, dbSize, dbBytes, raftIndex, lag, health }) => {
+        const used = dbBytes !== undefined && quota ? `${Math.round((100 * dbBytes) / quota)}%` : "-";
+        return [name, id, role, version, dbSize, used, String(raftIndex ?? "-"), String(lag ?? "-"), health];
+    });
+    const reasons = members.flatMap(({ name, reason }) => (reason ? `${name}: ${reason}` : []));
+    const trouble = [...alarms, ...(problem ? [problem] : []), ...reasons];
+    const lines = [
+        table([["NAME", "ID", "ROLE", "VERSION", "DB-SIZE", "QUOTA", "RAFT-INDEX", "LAG", "HEALTH"], ...cells]),
+        trouble.length > 0 && `${trouble.join("\n")}\nNext: ${cluster.command("doctor")}\n`,
+        `pods: ${pods.ready} of ${pods.wanted} Ready${pods.outdated > 0 ? `, ${pods.outdated} on an older revision` : ""}`,
+        rollout && `rollout: ${rollout}; see ${cluster.kubectlCommand(`logs job/${cluster.names.rollout} -c rollout`)}`,
+        quota && `database quota: ${(quota / 1e6).toFixed(0)} MB`,
+        expiry && `certificate: ${expiry.getTime() > now ? `expires ${until(expiry)}` : "EXPIRED"}`,
+        describeResults(backups, now),
+        backups && `next backup: ${nextBackup ? until(nextBackup) : NOT_SCHEDULED}`,
+        nextDefragmentation && `next defragmentation: ${until(nextDefragmentation)}`,
+    ];
+    return lines.filter(Boolean).join("\n");
+}
+
+const [RED, GREEN, YELLOW] = [31, 32, 33];
+
+/** Colours the last word of each row by its meaning. */
+export function coloured(text: string): string {
+    const colours: [RegExp, number][] = [
+        [/\b(healthy)$/gm, GREEN],
+        [/\b(learner)$/gm, YELLOW],
+        [/\b(unhealthy|unreachable|NOSPACE|CORRUPT|EXPIRED)$/gm, RED],
+        [/^(alarm .*|no member .*)$/gm, RED],
+    ];
+    return colours.reduce((all, [pattern, colour]) => all.replace(pattern, `\x1b[${colour}m$1\x1b[0m`), text);
+}

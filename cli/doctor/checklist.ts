@@ -1,0 +1,36 @@
+/** The items of the production checklist that can be seen from the cluster. */
+import type { V1NetworkPolicy } from "@kubernetes/client-node";
+
+import { CLIENT_PORT } from "../../components/etcd-cluster/names";
+import { objectOf, replicasOf, variableOf, type View } from "../cluster/view";
+
+/** The open items, as sentences. */
+export async function openItems(view: View): Promise<string[]> {
+    const { cluster, members, statefulSet, state } = view;
+    const { names } = cluster;
+    const policy = await cluster.get<V1NetworkPolicy>("networkpolicy", names.networkPolicy);
+    // Kubernetes calls the field `from`; only the client library's type renames it.
+    const isOpen =
+        policy?.spec?.ingress?.some(
+            (rule) => !("from" in rule) && rule.ports?.some(({ port }) => port === CLIENT_PORT),
+        ) ?? true;
+    const nodes = new Set(members.map(({ pod }) => pod?.spec?.nodeName));
+    const pod = statefulSet?.spec?.template.spec;
+    const images = [...(pod?.initContainers ?? []), ...(pod?.containers ?? [])].map(({ image = "" }) => image);
+    const results = objectOf(view, "ConfigMap", names.backup);
+    const dashboard = objectOf(view, "ConfigMap", names.dashboard);
+    const items = [
+        ![3, 5].includes(replicasOf(view)) && `Run three or five members; there are ${replicasOf(view)}.`,
+        nodes.size < members.length && "Run the members on separate nodes: set affinity to hard.",
+        !variableOf(view, "TLS_DIR") && "Turn on TLS.",
+        variableOf(view, "AUTH") === "off" && "Turn on auth.",
+        !results && "Schedule backups: set backup.",
+        results && !results.data?.proven && `Take a first backup: ${cluster.command("backup now")}`,
+        !dashboard && "Enable alerts: set monitoring.",
+        !objectOf(view, "CronJob", names.defragmentation) && "Schedule defragmentation: set defragmentation.",
+        !state?.logins && "Give each application its own user: set clients.",
+        isOpen && "Restrict the client port: set clientNamespaces.",
+        images.some((image) => !image.includes("@sha256:")) && "Pin the images to digests.",
+    ];
+    return items.filter((item) => typeof item === "string");
+}

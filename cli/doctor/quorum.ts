@@ -1,0 +1,65 @@
+/** Explains a cluster without a quorum. */
+import { describeResults } from "../backup/results";
+import { isFenced, objectOf, type Member, type View } from "../cluster/view";
+import type { Finding } from "./finding";
+
+/** The voters with data that are not fenced, newest first. */
+function survivorsOf({ members }: View): Member[] {
+    const isSurvivor = (member: Member) => {
+        const { hasData, isJoining, metrics } = member.report ?? {};
+        return hasData && !isJoining && metrics && metrics.role !== "learner" && !isFenced(member);
+    };
+    const index = ({ report }: Member) => report!.metrics!.raftIndex;
+    return members.filter(isSurvivor).sort((a, b) => index(b) - index(a));
+}
+
+export function explainQuorum(view: View): Finding {
+    const { members, cluster } = view;
+    const empty = members.filter(({ report }) => report && !report.hasData);
+    if (empty.length === members.length) {
+        return allVolumesLost(view);
+    }
+    const survivors = survivorsOf(view);
+    const indexes = survivors.map(({ name, report }) => `${name} is at raft index ${report!.metrics!.raftIndex}`);
+    // Only empty volumes are known to be lost. A pod that does not answer may return with the newest writes.
+    const isPermanent = members.length - empty.length <= members.length / 2;
+    if (isPermanent && survivors[0]) {
+        return {
+            id: "quorum-lost",
+            problem: `No quorum: ${empty.length} of ${members.length} volumes are empty. ${indexes.join("; ")}.`,
+            data: "Writes that the surviving member had not received are lost. Do not delete its volume.",
+            advice: "Unset any leftover recoverSnapshot first.",
+            next: `pulumi config set recoverFrom ${survivors[0].ordinal} && pulumi up`,
+            manual: "docs/disaster-recovery.md, 'Quorum lost'",
+        };
+    }
+    const newest = survivors[0]
+        ? ` If they are gone for good, recover from ordinal ${survivors[0].ordinal}; see docs/disaster-recovery.md, 'Quorum lost'.`
+        : "";
+    return {
+        id: "no-quorum",
+        problem: `No quorum, so reads and writes fail.${indexes.length > 0 ? ` ${indexes.join("; ")}.` : ""}`,
+        data: "No write is lost if the other members return.",
+        advice: `Bring back the members that are down, or their nodes.${newest}`,
+        next: cluster.kubectlCommand(`get pods -l app=etcd,k8s-app=${cluster.name} -o wide`),
+        manual: "docs/troubleshooting.md, 'No leader'",
+    };
+}
+
+function allVolumesLost(view: View): Finding {
+    const results = objectOf(view, "ConfigMap", view.cluster.names.backup);
+    const found = { id: "all-volumes-lost", problem: "No member has any data." };
+    return results
+        ? {
+              ...found,
+              data: `The writes since the newest backup are lost; ${describeResults(results.data ?? {}).split("\n")[0]}.`,
+              next: "pulumi config set recoverFrom 0 && pulumi config set recoverSnapshot backup:latest && pulumi up",
+              manual: "docs/disaster-recovery.md, 'Restore a backup'",
+          }
+        : {
+              ...found,
+              data: "Backups are not enabled, so the data is lost unless you have a snapshot file.",
+              next: view.cluster.command("snapshot upload FILE"),
+              manual: "docs/disaster-recovery.md, 'Restore a snapshot file'",
+          };
+}

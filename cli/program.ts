@@ -1,0 +1,206 @@
+/** The command line of `etcd-cluster`. docs/commands.md is generated from it. */
+import { Argument, Command, InvalidArgumentError, Option } from "commander";
+
+import { findCluster, type Cluster, type Selection } from "./cluster/cluster";
+import { backUpNow, listBackups } from "./commands/backup";
+import { COMPLETION_SCRIPTS, completionsAfter } from "./commands/completion";
+import { connect } from "./commands/connect";
+import { doctor } from "./commands/doctor";
+import { etcdctl } from "./commands/etcdctl";
+import { replaceMember } from "./commands/member";
+import { reclaim } from "./commands/reclaim";
+import { report } from "./commands/report";
+import { restart } from "./commands/restart";
+import { saveSnapshot, uploadSnapshot } from "./commands/snapshot";
+import { status } from "./commands/status";
+import { EXIT, EXIT_MEANINGS } from "./support/errors";
+
+export const EXIT_CODES = Object.entries(EXIT).map(
+    ([key, code]) => `${code}  ${EXIT_MEANINGS[key as keyof typeof EXIT]}`,
+);
+
+/** Takes a number, or a pod's name. */
+function ordinal(text: string): number {
+    const digits = /^(?:[a-z0-9][a-z0-9-]*-)?(\d)$/.exec(text.trim())?.[1];
+    if (digits === undefined) {
+        throw new InvalidArgumentError("Use the number at the end of the pod's name, such as 1.");
+    }
+    return Number(digits);
+}
+
+function port(text: string): number {
+    if (!/^\d+$/.test(text.trim()) || Number(text) < 1 || Number(text) > 65_535) {
+        throw new InvalidArgumentError("Use a number from 1 to 65535.");
+    }
+    return Number(text);
+}
+
+/** Adds a command that works on a cluster. `run` gets the options and the command's arguments, and returns the exit code. */
+function add<Options, Arguments extends unknown[]>(
+    parent: Command,
+    name: string,
+    description: string,
+    examples: string[],
+    run: (cluster: Cluster, options: Options, ...args: Arguments) => Promise<number>,
+): Command {
+    return parent
+        .command(name)
+        .summary(description.split(". ")[0]!.replace(/\.$/, ""))
+        .description(description)
+        .addHelpText("after", ["", "Examples:", ...examples.map((example) => `  etcd-cluster ${example}`)].join("\n"))
+        .action(async function (this: Command) {
+            const options = this.optsWithGlobals<Selection>();
+            process.exitCode = await run(
+                await findCluster(options),
+                options as Options,
+                ...(this.processedArgs as Arguments),
+            );
+        });
+}
+
+const confirmed = (command: Command): Command =>
+    command
+        .option("-y, --yes", "do not ask for the cluster's name")
+        .option("--dry-run", "check and show the plan, and change nothing");
+
+const onMember = (command: Command, fallback: string): Command =>
+    command.option("--member <ordinal>", `the member to use, instead of ${fallback}`, ordinal);
+
+export function createProgram(): Command {
+    const program = new Command("etcd-cluster")
+        .description("Operates an etcd cluster on Kubernetes. If something is wrong, start with: etcd-cluster doctor")
+        .option("--kubeconfig <file>", "the kubeconfig, as for kubectl")
+        .option("--context <name>", "the context, as for kubectl")
+        .option("-n, --namespace <name>", "the cluster's namespace")
+        .option("--name <name>", "the cluster's name, if there are several")
+        .addOption(new Option("-o, --output <format>", "the format of the result").choices(["text", "json"]))
+        .configureHelp({ showGlobalOptions: true })
+        .showHelpAfterError("For the options and examples, add --help.")
+        .addHelpText("after", ["", "Exit codes:", ...EXIT_CODES.map((line) => `  ${line}`)].join("\n"))
+        .exitOverride();
+    addInspection(program);
+    addAccess(program);
+    addBackups(program);
+    addRepairs(program);
+    program
+        .command("completion")
+        .summary("Prints the completion script for a shell")
+        .description("Prints the completion script for a shell. Load it with: source <(etcd-cluster completion bash)")
+        .addArgument(new Argument("<shell>").choices(Object.keys(COMPLETION_SCRIPTS)))
+        .action((shell: string) => console.log(COMPLETION_SCRIPTS[shell]));
+    program
+        .command("__complete", { hidden: true })
+        .argument("[words...]")
+        .action((words: string[]) => console.log(completionsAfter(program, words).join("\n")));
+    return program;
+}
+
+function addInspection(program: Command): void {
+    add(
+        program,
+        "status",
+        "Shows the members, alarms, rollout, certificate and backups. Exits with 1 if no member has a quorum.",
+        ["status --watch", "status -n data -o json"],
+        status,
+    ).option("-w, --watch", "keep showing changes");
+    add(
+        program,
+        "doctor",
+        "Says what is wrong, whether the data is safe, and what to run next. For a healthy cluster, it lists the open items of the production checklist. It changes nothing.",
+        ["doctor"],
+        doctor,
+    );
+    add(
+        program,
+        "report",
+        "Writes a file for a bug report. It has states, warnings and logs, but no Secret, key or value.",
+        ["report"],
+        report,
+    ).argument("[file]", "the file to write, instead of NAME-report.json");
+}
+
+function addAccess(program: Command): void {
+    onMember(
+        add(
+            program,
+            "etcdctl",
+            "Runs etcdctl as root in a member's pod. Standard input and the exit code pass through.",
+            ["etcdctl -- get --prefix /orders/", "etcdctl -- put greeting <value.txt"],
+            etcdctl,
+        ),
+        "any that serves",
+    ).argument("<args...>", "the arguments of etcdctl, after --");
+    add(
+        program,
+        "connect",
+        "Forwards a local port, and provides the ETCDCTL variables for a local client. It logs in as root.",
+        ["connect --port 12379", "connect -- etcdctl get greeting"],
+        connect,
+    )
+        .argument("[program...]", "a program to run with the variables, after --")
+        .option("--port <number>", "the local port, instead of any free one", port);
+}
+
+function addBackups(program: Command): void {
+    const backup = program.command("backup").description("Takes or lists backups");
+    add(backup, "now", "Takes and verifies a backup.", ["backup now"], backUpNow);
+    add(
+        backup,
+        "list",
+        "Lists the verified backups in the store. It works while etcd is down.",
+        ["backup list"],
+        listBackups,
+    );
+    const snapshot = program.command("snapshot").description("Saves or uploads a snapshot file");
+    onMember(
+        add(
+            snapshot,
+            "save",
+            "Saves a snapshot to a local file, and checks its hash.",
+            ["snapshot save snapshot.db"],
+            saveSnapshot,
+        ),
+        "a follower",
+    ).argument("<file>");
+    onMember(
+        add(
+            snapshot,
+            "upload",
+            "Copies a snapshot file to a member's volume, and checks its hash. Its name there is snapshot.db.",
+            ["snapshot upload snapshot.db"],
+            uploadSnapshot,
+        ),
+        "member 0",
+    ).argument("<file>");
+}
+
+function addRepairs(program: Command): void {
+    confirmed(
+        add(
+            program,
+            "restart",
+            "Restarts the members one at a time, the leader last. No data is lost.",
+            ["restart", "restart 1"],
+            restart,
+        ),
+    ).argument("[ordinal]", "restart only this member, healthy or not", ordinal);
+    const member = program.command("member").description("Replaces a member");
+    confirmed(
+        add(
+            member,
+            "replace",
+            "Deletes a member's volume and pod, and waits until it has joined again. It refuses unless the other members keep a quorum.",
+            ["member replace 1"],
+            replaceMember,
+        ),
+    ).argument("<ordinal>", "the number at the end of the pod's name", ordinal);
+    confirmed(
+        add(
+            program,
+            "reclaim",
+            "Frees space in a full database. It discards the history, defragments each member, and disarms alarm NOSPACE.",
+            ["reclaim --dry-run"],
+            reclaim,
+        ),
+    );
+}

@@ -1,0 +1,52 @@
+/** Results go to standard output, and progress to standard error. */
+
+export interface OutputOptions {
+    output?: "text" | "json";
+}
+
+export function say(line: string): void {
+    process.stderr.write(`${line}\n`);
+}
+
+/** Prints `value` as JSON, or else `text`. */
+export function print({ output }: OutputOptions, value: unknown, text: string): void {
+    process.stdout.write(`${output === "json" ? JSON.stringify(value, undefined, 2) : text.trimEnd()}\n`);
+}
+
+/** Returns a function that reports each line only the first time. */
+export function sayOnce(): (line: string) => void {
+    const shown = new Set<string>();
+    return (line) => {
+        if (!shown.has(line)) {
+            shown.add(line);
+            say(`  ${line}`);
+        }
+    };
+}
+
+/** Replaces control and bidirectional characters, which could rewrite what the terminal shows. */
+export const printable = (text: string): string => text.replace(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu, "?");
+
+/** Aligns the rows' cells. */
+export function table(rows: string[][]): string {
+    const widths = rows[0]!.map((_, column) => Math.max(...rows.map((row) => row[column]!.length)));
+    const lines = rows.map((row) => row.map((cell, column) => cell.padEnd(widths[column]!)).join("  "));
+    return lines.map((line) => `${line.trimEnd()}\n`).join("");
+}
+
+export const megabytes = (bytes: number): string => `${(bytes / 1e6).toFixed(1)}MB`;
+
+/** Formats a duration in the largest unit that fits at least twice. */
+export function ageOf(seconds: number): string {
+    const units: [string, number][] = [
+        ["days", 86_400],
+        ["h", 3600],
+        ["min", 60],
+    ];
+    const [unit, length] = units.find(([, each]) => seconds >= 2 * each) ?? ["s", 1];
+    return `${Math.max(0, Math.floor(seconds / length))} ${unit}`;
+}
+
+/** Quotes a word for a POSIX shell, if it needs that. */
+export const quoted = (word: string): string =>
+    /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;

@@ -1,0 +1,128 @@
+// The everyday commands of `etcd-cluster`, as a namespace admin, on one cluster.
+import assert from "assert";
+import * as fs from "fs";
+import * as path from "path";
+
+import { cli, cliOk, diagnosed, repaired } from "../../support/e2e/cli";
+import { EtcdView } from "../../support/e2e/etcd";
+import { EtcdStack } from "../../support/e2e/stack";
+import { Writer } from "../../support/shell/client";
+
+describe("etcd-cluster", () => {
+    let stack: EtcdStack;
+    let view: EtcdView;
+    const file = (name: string) => path.join(process.env.TEST_WORK!, `${stack.namespace}-${name}`);
+    const uids = async () => (await view.pods()).map(({ uid }) => uid);
+
+    before(async () => {
+        const etcdFlags = { "bcrypt-cost": "4", "warning-apply-duration": "1ns" };
+        stack = await EtcdStack.create({ quotaBackendBytes: "32Mi", etcdFlags });
+        await stack.upped();
+        view = await EtcdView.of(stack);
+        await view.complete(3);
+    });
+
+    after(() => stack?.remove());
+
+    it("shows the status and the open items of the checklist", async () => {
+        const status = JSON.parse(await cliOk(stack, "status -o json"));
+        assert.deepEqual(status.members.map(({ role }: { role: string }) => role).sort(), [
+            "follower",
+            "follower",
+            "leader",
+        ]);
+        assert.deepEqual(
+            [status.pods, status.alarms, status.quota],
+            [{ wanted: 3, ready: 3, outdated: 0 }, [], 32 * 2 ** 20],
+        );
+        assert.ok(status.members[0].raftIndex > 0 && new Date(status.certificateEnds) > new Date());
+        const [table, doctor] = [await cliOk(stack, "status"), await cliOk(stack, "doctor")];
+        console.log(table, doctor);
+        assert.equal(table.match(/ healthy$/gm)?.length, 3);
+        assert.match(doctor, /is healthy[^]*Schedule backups[^]*Restrict the client port/);
+        assert.doesNotMatch(doctor, /Turn on|three or five/);
+    });
+
+    it("passes input and the exit code to etcdctl, and connects a local one", async () => {
+        assert.equal(await cliOk(stack, "etcdctl -- put private-key", "private-value"), "OK\n");
+        assert.equal((await cli(stack, "etcdctl -- get")).status, 128);
+        assert.equal(await cliOk(stack, "connect -- etcdctl get private-key --print-value-only"), "private-value\n");
+    });
+
+    it("writes a report without secrets, keys or values, although etcd has logged a key", async () => {
+        assert.match(await stack.kubectl("logs", `${stack.name}-0`, "-c", "etcd"), /private-key/);
+        await cliOk(stack, `report ${file("report.json")}`);
+        const text = fs.readFileSync(file("report.json"), "utf8");
+        assert.match(text, /apply request took too long/);
+        assert.doesNotMatch(text, /private-(key|value)|PRIVATE KEY/);
+        assert.ok(!text.includes(view.password));
+    });
+
+    it("saves and uploads a snapshot, and refuses a damaged one", async () => {
+        const { sha256 } = JSON.parse(await cliOk(stack, `snapshot save ${file("s.db")} -o json`));
+        await cliOk(stack, `snapshot upload ${file("s.db")} --member 1`);
+        const there = await stack.kubectl(
+            "exec",
+            `${stack.name}-1`,
+            "-c",
+            "etcd",
+            "--",
+            "/toolbox/sha256sum",
+            "/var/run/etcd/snapshot.db",
+        );
+        assert.equal(there.split(" ")[0], sha256);
+        fs.writeFileSync(file("s.db"), "damage", { flag: "r+" });
+        const { status, stderr } = await cli(stack, `snapshot upload ${file("s.db")}`);
+        assert.deepEqual([status, /is damaged/.test(stderr)], [3, true]);
+    });
+
+    it("reclaims a full database", async () => {
+        const fill =
+            "while head -c 1000000 /dev/zero | tr '\\0' x | /toolbox/sh /scripts/etcdctl.sh put big; do :; done";
+        await stack.kubectl("exec", `${stack.name}-0`, "-c", "etcd", "--", "/toolbox/sh", "-c", fill);
+        await diagnosed(stack, "database-full");
+        console.log((await cli(stack, "doctor")).stdout);
+        await cliOk(stack, "reclaim --dry-run");
+        assert.equal((await cli(stack, "reclaim", "another-name\n")).status, 3);
+        await repaired(stack, "database-full");
+        assert.equal(await cliOk(stack, "etcdctl -- put after reclaim"), "OK\n");
+    });
+
+    it("does not disarm the alarm of a rollback", async () => {
+        const writes = (action: string) =>
+            stack.kubectl(
+                "exec",
+                `${stack.name}-0`,
+                "-c",
+                "etcd",
+                "--",
+                "/toolbox/sh",
+                "/scripts/member/writes.sh",
+                action,
+            );
+        await writes("stop");
+        await diagnosed(stack, "rollback");
+        assert.equal((await cli(stack, "reclaim --yes")).status, 3);
+        await writes("are-stopped");
+        await writes("resume");
+    });
+
+    it("restarts every member and replaces one, and loses no write", async () => {
+        const [pods, members] = [await uids(), await view.members()];
+        const writer = new Writer(() => [view.endpoint], view.password, "w/", "root", 100);
+        try {
+            await cliOk(stack, "restart");
+            assert.deepEqual(
+                (await uids()).filter((uid) => pods.includes(uid)),
+                [],
+            );
+            assert.deepEqual(await view.complete(3), members);
+            await cliOk(stack, "member replace 1 --yes");
+        } finally {
+            await writer.stop();
+        }
+        assert.notEqual((await view.complete(3))[1]!.id, members[1]!.id);
+        assert.ok(writer.acknowledged.size > 0);
+        assert.deepEqual(await writer.lost(view.endpoint), []);
+    });
+});

@@ -1,0 +1,50 @@
+// Runs `etcd-cluster` as a user types it, with only the stack's kubeconfig.
+import assert from "assert";
+import * as path from "path";
+
+import type { Finding } from "../../../cli/doctor/finding";
+import { CLI_BIN } from "../../../tools/cli/etcd-cluster";
+import { collect, type Outcome } from "../../../tools/support/run";
+import { waitFor } from "../shell/wait";
+import type { EtcdStack } from "./stack";
+
+/** Runs a command line that may start with `etcd-cluster`, `kubectl` or `pulumi`. */
+export function shell(stack: EtcdStack, line: string, input?: string): Promise<Outcome> {
+    const PATH = [CLI_BIN, process.env.PATH].join(path.delimiter);
+    return collect(["/bin/sh", "-c", line], {
+        env: { ...stack.environment, PATH, PULUMI_SKIP_CONFIRMATIONS: "true" },
+        input,
+    });
+}
+
+export const cli = (stack: EtcdStack, words: string, input?: string) =>
+    shell(stack, `etcd-cluster -n ${stack.namespace} ${words}`, input);
+
+/** Returns the output of a command that must succeed. */
+export async function cliOk(stack: EtcdStack, words: string, input?: string): Promise<string> {
+    const { status, stdout, stderr } = await cli(stack, words, input);
+    assert.equal(status, 0, stdout + stderr);
+    return stdout;
+}
+
+/** Waits until the doctor's first finding is `id`, or until there is none. */
+export async function diagnosed(stack: EtcdStack, id: string | undefined): Promise<Finding> {
+    let last: Outcome;
+    const first = () => JSON.parse(last.stdout).findings[0];
+    const matches = async () => ((last = await cli(stack, "doctor -o json")), first()?.id === id);
+    await waitFor(`the diagnosis ${id}`, matches, {
+        limit: 180,
+        interval: 2000,
+        report: () => last.stdout + last.stderr,
+    });
+    assert.equal(last!.status, id ? 4 : 0);
+    return first();
+}
+
+/** Asserts the diagnosis, and that the doctor's command makes the cluster healthy. */
+export async function repaired(stack: EtcdStack, id: string): Promise<void> {
+    const { next } = await diagnosed(stack, id);
+    const { status, stdout, stderr } = await shell(stack, next, `${stack.name}\n`);
+    assert.equal(status, 0, `${next}\n${stdout}${stderr}`);
+    await diagnosed(stack, undefined);
+}

@@ -1,0 +1,46 @@
+// Readings of a cluster, for the tests of the commands' decisions.
+import { Cluster } from "../../../cli/cluster/cluster";
+import type { Kubectl } from "../../../cli/cluster/kubectl";
+import type { PodReport } from "../../../cli/cluster/pod-report";
+import type { Member, View } from "../../../cli/cluster/view";
+
+export const cluster = new Cluster("db", "infra", {} as Kubectl, { context: "my context" });
+
+export function member(ordinal: number, report: Partial<PodReport> = {}, raftIndex = 10): Member {
+    const metrics = {
+        id: `a${ordinal}`,
+        role: "follower",
+        version: "3.6.16",
+        raftIndex,
+        revision: 5,
+        dbSize: 1e6,
+        dbInUse: 1e6,
+    } as const;
+    const all = { status: "", metrics, hasQuorum: true, hasData: true, isJoining: false, freeBytes: 1e9, ...report };
+    return {
+        ordinal,
+        name: `db-${ordinal}`,
+        pod: { spec: { nodeName: "n", containers: [] } },
+        isReady: all.hasQuorum,
+        report: all,
+    };
+}
+
+export const silent = (ordinal: number): Member => ({
+    ...member(ordinal),
+    isReady: false,
+    report: undefined,
+    silence: "no answer in time",
+});
+
+export function view(members: Member[], more: Partial<View> = {}): View {
+    const env = [{ name: "ETCD_QUOTA_BACKEND_BYTES", value: "2000000000" }];
+    const spec = {
+        replicas: members.length,
+        selector: {},
+        template: { spec: { containers: [{ name: "etcd", env }] } },
+    };
+    const listed = members.map(({ ordinal, name }) => ({ id: `a${ordinal}`, name, isLearner: false }));
+    const membership = members.some(({ report }) => report?.hasQuorum) ? { members: listed, alarms: [] } : undefined;
+    return { cluster, objects: [], statefulSet: { spec }, state: {}, members, membership, ...more };
+}

@@ -1,0 +1,158 @@
+// What `etcd-cluster` concludes from a reading of the cluster.
+import assert from "assert";
+
+import { findCluster } from "../../../cli/cluster/cluster";
+import type { Kubectl } from "../../../cli/cluster/kubectl";
+import { parseMembership } from "../../../cli/cluster/membership";
+import { quorumSurvives, type View } from "../../../cli/cluster/view";
+import { completionsAfter } from "../../../cli/commands/completion";
+import { safeLines, withoutLogins } from "../../../cli/commands/report";
+import { coloured, describe as describeStatus, statusOf } from "../../../cli/commands/status";
+import { diagnose } from "../../../cli/doctor/diagnose";
+import { createProgram } from "../../../cli/program";
+import { cluster, member, silent, view } from "../../support/unit/cli-view";
+
+const NOW = new Date("2026-03-01T12:10:00Z");
+const first = (reading: View) => diagnose(reading, [], NOW)[0]!;
+const leaderless = { hasQuorum: false, status: "NOT READY: member a0 has no leader; fewer than a quorum" };
+const empty = { hasQuorum: false, hasData: false, metrics: undefined, status: "WAITING to join: no voter" };
+
+describe("the doctor", () => {
+    it("finds nothing in a healthy cluster", () =>
+        assert.deepEqual(diagnose(view([0, 1, 2].map((n) => member(n))), []), []));
+
+    it("replaces a member on a dead node only if the others have a quorum", () => {
+        assert.equal(
+            first(view([member(0), silent(1), member(2)])).next,
+            "etcd-cluster member replace 1 --context 'my context'",
+        );
+        const findings = diagnose(view([member(0, leaderless), silent(1), silent(2)]), []);
+        assert.equal(findings[0]!.id, "no-quorum");
+        assert.deepEqual(
+            findings.filter(({ next }) => /replace|recoverFrom/.test(next)),
+            [],
+        );
+    });
+
+    it("recovers from the newest voter that has finished joining", () => {
+        const learner = member(2, { ...leaderless, isJoining: true }, 99);
+        const lost = [3, 4, 5].map((n) => member(n, empty));
+        assert.match(
+            first(view([member(0, leaderless, 7), member(1, leaderless, 8), learner, ...lost])).next,
+            /recoverFrom 1 /,
+        );
+    });
+
+    it("puts a cause that explains the missing quorum first", () => {
+        const causes = {
+            "scaled-down-too-far": "NOT READY: member a0 has no leader: the cluster has 3 members, but",
+            "certificate-refused": "NOT READY: member a0 has no leader, and members refuse certificates (x)",
+            "out-of-memory": "CRASHED: etcd was killed (exit 137)",
+            "volume-rolled-back": "HELD: the volume of db-0 was rolled back: it is at epoch 1",
+        };
+        for (const [id, status] of Object.entries(causes)) {
+            assert.equal(first(view([member(0, { hasQuorum: false, status })])).id, id);
+        }
+    });
+
+    it("puts no text of a stranger into a command", () => {
+        const next = (user: string) =>
+            first(
+                view([
+                    member(0, {
+                        hasQuorum: false,
+                        status: `NOT READY: auth is off and there is a user '${user}' that this`,
+                    }),
+                ]),
+            ).next;
+        assert.match(next("eve"), /^etcd-cluster etcdctl --context 'my context' -- user delete eve$/);
+        assert.match(next("$(reboot)"), /user delete USER$/);
+    });
+});
+
+describe("the quorum without one member", () => {
+    it("counts voters without a pod, and no learners", () => {
+        const three = view([member(0), member(1), member(2)]);
+        assert.equal(quorumSurvives(three, member(0)), true);
+        assert.equal(quorumSurvives(view([member(0), member(1), silent(2)]), member(0)), false);
+        three.membership!.members.push({ id: "b", name: "", isLearner: true });
+        assert.equal(quorumSurvives(three, member(0)), true);
+        three.membership!.members.at(-1)!.isLearner = false;
+        assert.equal(quorumSurvives(three, member(0)), false);
+    });
+});
+
+describe("the status", () => {
+    it("shows lag, alarms, and members that have not started", () => {
+        const membership = parseMembership(
+            "a0, started, db-0, https://p, https://c, false\nb7, unstarted, , https://q, , true\nmemberID:160 alarm:NOSPACE \n",
+        );
+        const status = statusOf(view([member(0, {}, 7), member(1, {}, 9)], { membership }));
+        const rows = status.members.map(({ name, lag, health }) => `${name} ${lag} ${health}`);
+        assert.deepEqual(rows, ["db-0 2 NOSPACE", "db-1 0 healthy", "(not started) undefined unreachable"]);
+        const text = describeStatus(status, cluster);
+        assert.match(text, /^alarm NOSPACE: a database is full.*\nNext: etcd-cluster doctor/m);
+        assert.match(coloured(text), /\x1b\[31munreachable\x1b\[0m/);
+        assert.equal(coloured(text).replace(/\x1b\[\d+m/g, ""), text);
+    });
+
+    it("shows an expired certificate, and the next runs in each schedule's time zone", () => {
+        const job = (name: string, schedule: string, timeZone?: string) => ({
+            kind: "CronJob",
+            metadata: { name },
+            spec: { schedule, timeZone },
+        });
+        const objects = [job("db-backup", "30 8 * * *", "America/New_York"), job("db-defrag", "17 * * * *")];
+        const status = statusOf(view([member(0, { certificateEnds: new Date(0) })], { objects }), NOW);
+        assert.equal(status.nextBackup!.toISOString(), "2026-03-01T13:30:00.000Z");
+        assert.equal(status.nextDefragmentation!.toISOString(), "2026-03-01T12:17:00.000Z");
+        assert.match(describeStatus(status, cluster), /certificate: EXPIRED/);
+    });
+});
+
+describe("the search for the cluster", () => {
+    const connect =
+        (here: string, everywhere = "") =>
+        () =>
+            ({
+                run: async (args: string[]) => ({
+                    status: 0,
+                    stdout: args.includes("--all-namespaces") ? everywhere : here,
+                    stderr: "",
+                }),
+            }) as Kubectl;
+
+    it("finds the only one, also in another namespace or without its StatefulSet", async () => {
+        assert.equal((await findCluster({}, connect("a db db\na db db-formation\na db db-recovery\n"))).name, "db");
+        assert.equal((await findCluster({}, connect("", "b db db-formation\n"))).namespace, "b");
+    });
+
+    it("never guesses, and never leaves a namespace that the user named", async () => {
+        await assert.rejects(findCluster({}, connect("a one one\na two two\n")), /-n a --name one\n.*--name two/);
+        await assert.rejects(
+            findCluster({ namespace: "a" }, connect("", "b db db\n")),
+            /no etcd cluster in namespace a/,
+        );
+    });
+});
+
+describe("the report", () => {
+    it("drops the fields of etcd's log, panics, and logins in URLs", () => {
+        const log = [
+            '{"level":"warn","ts":"T","caller":"u.go:1","msg":"slow","request":"key:secret"}',
+            "panic: secret",
+            "2026-01-01T00:00:00Z db-0: started",
+        ];
+        assert.deepEqual(safeLines(log.join("\n"), "db-0"), ["warn T u.go:1 slow", log[2]]);
+        assert.equal(withoutLogins("http://u:secret@proxy https://s/b?sig=secret"), "http://***@proxy https://s/b?***");
+    });
+});
+
+describe("shell completion", () => {
+    it("offers subcommands, options and their values", () => {
+        const after = (...words: string[]) => completionsAfter(createProgram(), words);
+        assert.ok(after().includes("doctor") && !after().includes("__complete"));
+        assert.ok(["--dry-run", "--context"].every((option) => after("member", "replace").includes(option)));
+        assert.deepEqual(after("status", "-o"), ["text", "json"]);
+    });
+});
