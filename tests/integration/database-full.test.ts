@@ -1,10 +1,9 @@
-// etcd enforces the quota that the program sets, and the runbook in docs/troubleshooting.md recovers a full database,
+// etcd enforces the quota that the program sets, and compaction and defragmentation recover a full database,
 // with and without TLS. Cases 19 and 19b of the fault matrix test this on Kubernetes under load.
 import assert from "assert";
 
 import { etcdContainer } from "../../components/etcd-cluster/members/etcd-container";
 import { resolve } from "../../components/etcd-cluster/validation/options";
-import { runbook } from "../support/runbook";
 import { login, put, readPrefix } from "../support/shell/client";
 import { Cluster } from "../support/shell/cluster";
 import type { FakePod } from "../support/shell/pod";
@@ -19,17 +18,16 @@ const env = Object.fromEntries(
         .map(({ name, value }) => [name, value!]),
 );
 
-/** Runs the command that the runbook's etcdctl_in passes to `kubectl exec`, with the given arguments. */
+/** Runs etcdctl in the pod, as `etcd-cluster reclaim` does. */
 async function etcdctlIn(pod: FakePod, ...args: string[]): Promise<string> {
-    const [, command] = /-- (.*) "\$@"$/m.exec(runbook("The database is full", "docs/troubleshooting.md")[0]!)!;
-    const { code, output } = await pod.exec([...command!.split(" "), ...args], 60);
+    const { code, output } = await pod.exec(["/toolbox/sh", "/scripts/etcdctl.sh", ...args], 60);
     assert.equal(code, 0, output);
     return output;
 }
 
 describe("a database at its quota", () => {
     for (const tls of [false, true]) {
-        it(`rejects only writes, until the runbook is followed, ${tls ? "with" : "without"} TLS`, () =>
+        it(`rejects only writes, until space is reclaimed, ${tls ? "with" : "without"} TLS`, () =>
             Cluster.with({ replicas: 2, tls, env }, async (cluster) => {
                 await cluster.createPods();
                 await cluster.allReady();

@@ -4,6 +4,8 @@ import * as fs from "fs";
 import * as path from "path";
 import { promisify } from "util";
 
+import { CLI_BIN } from "../../tools/cli/etcd-cluster";
+import { feed } from "../../tools/support/run";
 import type { EtcdStack } from "./e2e/stack";
 
 const run = promisify(execFile);
@@ -24,11 +26,12 @@ export function runbook(title: string, file = "docs/operations.md"): string[] {
 }
 
 /**
- * Points kubectl at the test cluster and pulumi at the program, which users set up themselves. An environment variable
+ * Points kubectl and etcd-cluster at the test cluster and pulumi at the program, which users set up themselves. An environment variable
  * confirms `pulumi up`.
  */
 const BEFORE = `kubectl() { command kubectl --kubeconfig "$TEST_KUBECONFIG" "$@"; }
 pulumi() { command pulumi --cwd "${process.env.PROGRAM_UNDER_TEST ?? CHECKOUT}" "$@"; }
+alias etcd-cluster='"${CLI_BIN}/etcd-cluster" -n $NAMESPACE --name $NAME'
 `;
 
 /** Runs commands in a shell in the checkout, and returns their output. Throws if one fails. */
@@ -43,6 +46,8 @@ export async function typedIn(
     ...blocks: string[]
 ): Promise<string> {
     const env = { ...environment, NAMESPACE: namespace, NAME: name, PULUMI_SKIP_CONFIRMATIONS: "true" };
-    const { stdout } = await run("/bin/sh", ["-euc", BEFORE + blocks.join("")], { cwd, env, maxBuffer: 1 << 24 });
-    return stdout;
+    const shell = run("/bin/sh", ["-euc", BEFORE + blocks.join("")], { cwd, env, maxBuffer: 1 << 24 });
+    // The answer to a command that asks for the cluster's name.
+    feed(shell.child, `${name}\n`);
+    return (await shell).stdout;
 }

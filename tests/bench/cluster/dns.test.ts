@@ -7,7 +7,7 @@ import { seed } from "../../support/e2e/data";
 import { EtcdView } from "../../support/e2e/etcd";
 import { home } from "../../support/e2e/processes";
 import { EtcdStack } from "../../support/e2e/stack";
-import { drainAllNodes, restartLoop } from "../../support/e2e/planned-restarts";
+import { drainAllNodes, restartAll } from "../../support/e2e/planned-restarts";
 import { Gap } from "../../support/shell/client";
 
 /**
@@ -60,7 +60,7 @@ describe("planned changes", () => {
                 await seed(view);
                 await stack.configure({ autoCompaction: "2h" });
                 await measure("rolling change", () => stack.upped(), view);
-                await measure("restart loop", () => restartLoop(stack), view);
+                await measure("etcd-cluster restart", () => restartAll(stack), view);
                 await measure("draining all nodes", () => drainAllNodes(stack, view), view);
             });
         });

@@ -1,10 +1,9 @@
 /** Takes snapshots under load, and copies them to the member that will restore them. */
-import assert from "assert";
 import * as fs from "fs";
 import * as path from "path";
 
 import { must } from "../../../tools/support/run";
-import { runbook, typedIn } from "../../support/runbook";
+import { typedIn } from "../../support/runbook";
 import { clock } from "./history";
 import type { World } from "./world";
 
@@ -21,10 +20,12 @@ export async function takeSnapshot({ stack, view }: World, file: string): Promis
     return [begun, clock()];
 }
 
-const [, , PUT] = runbook("Restore a snapshot file", "docs/disaster-recovery.md") as [string, string, string];
-
-/** Copies the snapshot with the runbook's commands. The file must be named snapshot.db. */
+/** Copies the file as it is, because `etcd-cluster snapshot upload` would refuse a damaged one. It must be named snapshot.db. */
 export async function putSnapshot({ stack }: World, ordinal: number, file: string): Promise<void> {
-    const lines = PUT.replaceAll("$NAME-0", `$NAME-${ordinal}`);
-    assert.match(await typedIn(path.dirname(file), stack, lines), /^complete$/m);
+    const receive = `cd /var/run/etcd && cat >snapshot.part && test $(wc -c <snapshot.part) -eq ${fs.statSync(file).size} && mv snapshot.part snapshot.db`;
+    await typedIn(
+        path.dirname(file),
+        stack,
+        `kubectl -n $NAMESPACE exec -i $NAME-${ordinal} -c etcd -- /toolbox/sh -c '${receive}' <snapshot.db`,
+    );
 }

@@ -15,8 +15,7 @@ describe("etcd-cluster", () => {
     const uids = async () => (await view.pods()).map(({ uid }) => uid);
 
     before(async () => {
-        const etcdFlags = { "bcrypt-cost": "4", "warning-apply-duration": "1ns" };
-        stack = await EtcdStack.create({ quotaBackendBytes: "32Mi", etcdFlags });
+        stack = await EtcdStack.create({ quotaBackendBytes: "32Mi" });
         await stack.upped();
         view = await EtcdView.of(stack);
         await view.complete(3);
@@ -49,15 +48,6 @@ describe("etcd-cluster", () => {
         assert.equal(await cliOk(stack, "connect -- etcdctl get private-key --print-value-only"), "private-value\n");
     });
 
-    it("writes a report without secrets, keys or values, although etcd has logged a key", async () => {
-        assert.match(await stack.kubectl("logs", `${stack.name}-0`, "-c", "etcd"), /private-key/);
-        await cliOk(stack, `report ${file("report.json")}`);
-        const text = fs.readFileSync(file("report.json"), "utf8");
-        assert.match(text, /apply request took too long/);
-        assert.doesNotMatch(text, /private-(key|value)|PRIVATE KEY/);
-        assert.ok(!text.includes(view.password));
-    });
-
     it("saves and uploads a snapshot, and refuses a damaged one", async () => {
         const { sha256 } = JSON.parse(await cliOk(stack, `snapshot save ${file("s.db")} -o json`));
         await cliOk(stack, `snapshot upload ${file("s.db")} --member 1`);
@@ -78,7 +68,7 @@ describe("etcd-cluster", () => {
 
     it("reclaims a full database", async () => {
         const fill =
-            "while head -c 1000000 /dev/zero | tr '\\0' x | /toolbox/sh /scripts/etcdctl.sh put big; do :; done";
+            "while head -c 1000000 /dev/zero | tr '\\0' x | /toolbox/sh /scripts/etcdctl.sh put private-key; do :; done";
         await stack.kubectl("exec", `${stack.name}-0`, "-c", "etcd", "--", "/toolbox/sh", "-c", fill);
         await diagnosed(stack, "database-full");
         console.log((await cli(stack, "doctor")).stdout);
@@ -86,6 +76,15 @@ describe("etcd-cluster", () => {
         assert.equal((await cli(stack, "reclaim", "another-name\n")).status, 3);
         await repaired(stack, "database-full");
         assert.equal(await cliOk(stack, "etcdctl -- put after reclaim"), "OK\n");
+    });
+
+    it("writes a report without secrets, keys or values, although etcd has logged a key", async () => {
+        assert.match(await stack.kubectl("logs", `${stack.name}-0`, "-c", "etcd"), /private-key/);
+        await cliOk(stack, `report ${file("report.json")}`);
+        const text = fs.readFileSync(file("report.json"), "utf8");
+        assert.match(text, /failed to apply request|apply request took too long/);
+        assert.doesNotMatch(text, /private-(key|value)|PRIVATE KEY/);
+        assert.ok(!text.includes(view.password));
     });
 
     it("does not disarm the alarm of a rollback", async () => {

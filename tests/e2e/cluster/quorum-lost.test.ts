@@ -14,12 +14,14 @@ describe("the runbook for a lost quorum", () => {
             const view = await EtcdView.of(stack);
             const hash = await seed(view, 1);
             await view.sameData();
-            const [, survivors, deleteLost, recover] = runbook("Quorum lost", "docs/disaster-recovery.md");
+            const [survivors, deleteLost, recover] = runbook("Quorum lost", "docs/disaster-recovery.md");
             await Promise.all(
                 [0, 1].map((ordinal) => typed(stack, deleteLost!.replaceAll("$NAME-1", `$NAME-${ordinal}`))),
             );
-            const onlySurvivor = new RegExp(`^pod/${stack.name}-2 revision 5 voter\n$`);
-            await waitFor("the list of survivors", async () => onlySurvivor.test(await typed(stack, survivors!)));
+            const onlySurvivor = new RegExp(`^${stack.name}-2 .* [1-9]\\d* +0 +unhealthy$`, "m");
+            await waitFor("the list of survivors", async () =>
+                onlySurvivor.test(await typed(stack, `${survivors!.trim()} || true`)),
+            );
             await typed(stack, recover!);
             await view.complete(3);
             assert.equal(await hashOfData(view), hash);

@@ -83,19 +83,16 @@ describe("manual recovery", () => {
             }
             await view.settled(1);
 
-            const [, take, put] = runbook("Restore a snapshot file", "docs/disaster-recovery.md") as [
-                string,
-                string,
-                string,
-            ];
+            const [take, put] = runbook("Restore a snapshot file", "docs/disaster-recovery.md") as [string, string];
             const directory = fs.mkdtempSync(path.join(os.tmpdir(), "snapshot-"));
             try {
-                assert.match(await typedIn(directory, stack, take), /^complete$/m);
-                const content = randomBytes(BYTES);
+                assert.match(await typedIn(directory, stack, take), /^saved /m);
+                const data = randomBytes(BYTES - (BYTES % 512));
+                const content = Buffer.concat([data, createHash("sha256").update(data).digest()]);
                 fs.writeFileSync(path.join(directory, "snapshot.db"), content);
                 const file = ["/toolbox/sha256sum", "/var/run/etcd/snapshot.db"];
                 for (let i = 0; i < TRIES; i++) {
-                    assert.match(await typedIn(directory, stack, put), /^complete$/m);
+                    assert.match(await typedIn(directory, stack, put), /^uploaded /m);
                     const there = await stack.kubectl("exec", `${stack.name}-0`, "-c", "etcd", "--", ...file);
                     assert.equal(there.split(" ")[0], createHash("sha256").update(content).digest("hex"));
                 }

@@ -179,10 +179,10 @@ describe("a stack that pulumi up created", () => {
 
         it("status and backup use its context, and install nothing", async () => {
             const status = await run("status");
-            assert.equal(status.stderr, "- using stack live: context prod, server https://prod.invalid\n");
-            assert.match(status.stdout, /^db-0 .* healthy$/m);
+            assert.match(status.stderr, /^- using stack live: context prod, server https:\/\/prod.invalid\n/);
+            assert.match(calls(), /-n infra get statefulsets,\S+ --selector=k8s-app=db /);
             assert.equal((await run("backup")).status, 0);
-            assert.match(calls(), /--namespace infra create job db-backup-\w+ --from=cronjob\/db-backup/);
+            assert.match(calls(), /-n infra create job db-backup-\w+ --from=cronjob\/db-backup/);
             assert.deepEqual(calls().match(/^kubectl (?!.*"current-context":"prod").*/gm), null);
             assert.equal(fs.existsSync(at("cache")), false);
         });
@@ -196,7 +196,7 @@ describe("a stack that pulumi up created", () => {
             assert.match(stdout, new RegExp(`^TIME .*\n2026-11-27T03:00:00Z .* backup:${name}\n$`));
             assert.match(stderr, /^warning: the manifest of \S+ is not a JSON object/m);
             assert.equal(JSON.parse(fs.readFileSync(at("job"), "utf8")).kind, "Job");
-            assert.match(calls(), /--namespace infra delete job db-list-/);
+            assert.match(calls(), /-n infra delete job db-list-/);
             assert.doesNotMatch(calls(), /cronjob/);
         });
 

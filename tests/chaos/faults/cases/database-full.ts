@@ -13,7 +13,7 @@ const settings = { replicas: 3, storageSize: "5Gi", quotaBackendBytes: String(QU
 const VALUE = "x".repeat(500_000);
 const NO_SPACE = /429 etcdserver: mvcc: database space exceeded/;
 
-const [LOOK, MAKE_ROOM, RAISE] = runbook("The database is full", "docs/troubleshooting.md") as [string, string, string];
+const [MAKE_ROOM, RAISE] = runbook("The database is full", "docs/troubleshooting.md") as [string, string];
 
 const tokenOf = ({ view }: World, url = view.endpoint) => login(url, view.password);
 
@@ -102,8 +102,7 @@ export const DATABASE_FULL: Case[] = [
             await filled(world);
             // Wait longer than the liveness probe takes to fail.
             await onlyWritesAreRefused(world, 70);
-            assert.match(await typed(world.stack, LOOK), /alarm:NOSPACE/);
-            await typed(world.stack, LOOK, MAKE_ROOM);
+            await typed(world.stack, MAKE_ROOM);
             assert.ok(
                 (await sizes(world)).every((size) => size < QUOTA / 2),
                 `${await sizes(world)}`,
@@ -123,7 +122,7 @@ export const DATABASE_FULL: Case[] = [
         run: async (world) => {
             await filled(world);
             await onlyWritesAreRefused(world, 15);
-            const { fewest } = await watched(world, () => typed(world.stack, LOOK, RAISE));
+            const { fewest } = await watched(world, () => typed(world.stack, RAISE));
             await allUpdated(world);
             assert.equal(fewest, world.replicas - 1, "members did not restart one at a time");
             assert.deepEqual(await quotas(world), Array(world.replicas).fill(3 * 2 ** 30));
