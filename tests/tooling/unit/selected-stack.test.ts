@@ -28,7 +28,6 @@ cat "$HOME/$file" 2>/dev/null || { echo "error: no $file" >&2; exit 1; }
 const KUBECTL = `#!/bin/sh
 echo "kubectl $(cat "\${KUBECONFIG%%:*}") $*" >>"$HOME/calls"
 case $* in
-    *members.sh) printf 'NAME ID ROLE VERSION DB-SIZE HEALTH\\ndb-0 a1 leader 3.6.16 1MB healthy\\n' ;;
     *'get job '*'-backup-list '*) echo '{"spec":{"template":{}}}' ;;
     *'create --filename -') cat >"$HOME/job" ;;
     *job-name=db-list-*) echo '{"items":[{"metadata":{"name":"a"},"status":{"phase":"Succeeded"}}]}' ;;
