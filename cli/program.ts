@@ -9,8 +9,10 @@ import { doctor } from "./commands/doctor";
 import { etcdctl } from "./commands/etcdctl";
 import { replaceMember } from "./commands/member";
 import { reclaim } from "./commands/reclaim";
+import { recover } from "./commands/recover";
 import { report } from "./commands/report";
 import { restart } from "./commands/restart";
+import { restore } from "./commands/restore";
 import { saveSnapshot, uploadSnapshot } from "./commands/snapshot";
 import { status } from "./commands/status";
 import { EXIT, EXIT_MEANINGS } from "./support/errors";
@@ -82,6 +84,7 @@ export function createProgram(): Command {
     addAccess(program);
     addBackups(program);
     addRepairs(program);
+    addRecoveries(program);
     program
         .command("completion")
         .summary("Prints the completion script for a shell")
@@ -203,4 +206,38 @@ function addRepairs(program: Command): void {
             reclaim,
         ),
     );
+}
+
+function addRecoveries(program: Command): void {
+    const ordinals = (text: string, earlier: number[] = []) => [...earlier, ...text.split(",").map(ordinal)];
+    const replacing = (command: Command) =>
+        confirmed(command).option(
+            "--replace <ordinals>",
+            "the members whose volumes are lost for good, such as 0,1",
+            ordinals,
+        );
+    replacing(
+        onMember(
+            add(
+                program,
+                "recover",
+                "Restarts the cluster from one member after a quorum is lost for good. Writes that this member had not received are lost.",
+                ["recover --dry-run", "recover --replace 0,1"],
+                recover,
+            ),
+            "the newest voter",
+        ),
+    );
+    replacing(
+        onMember(
+            add(
+                program,
+                "restore",
+                "Replaces all data with a backup or a snapshot file. The source is backup:latest, backup:TIME, backup:NAME or a local file. A serving cluster is rolled back, after a safety backup.",
+                ["restore backup:latest", "restore backup:2026-11-27T03:00:00Z", "restore snapshot.db"],
+                restore,
+            ),
+            "any that runs",
+        ),
+    ).argument("<source>");
 }

@@ -30,7 +30,7 @@ export async function listBackups(cluster: Cluster, options: OutputOptions): Pro
     say(
         backups.length === 0
             ? "- the store has no verified backup. If you expected one, check the bucket and its prefix."
-            : "- to restore one, see docs/disaster-recovery.md, 'Restore a backup'",
+            : `- to restore one: ${cluster.command("restore backup:NAME")}`,
     );
     return EXIT.ok;
 }

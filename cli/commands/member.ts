@@ -2,6 +2,7 @@
 import type { Cluster } from "../cluster/cluster";
 import { hasAlarm, isHealthy, memberAt, quorumSurvives, readView, type Member, type View } from "../cluster/view";
 import { awaitSuccessor, deleteVolume } from "../cluster/wait";
+import { isCompleted, requestOf, withdraw } from "../recovery/request";
 import { confirm, type SafetyOptions } from "../support/confirm";
 import { EXIT, Refusal } from "../support/errors";
 import { print, say } from "../support/output";
@@ -32,7 +33,12 @@ export async function replaceMember(cluster: Cluster, options: SafetyOptions, or
         );
         return EXIT.unhealthy;
     }
-    await awaitSuccessor(cluster, member, isHealthy);
+    const after = await awaitSuccessor(cluster, member, isHealthy);
+    // A recovery keeps its request until the last member is back.
+    const request = requestOf(after);
+    if (request && isCompleted(after, request) && after.members.every(isHealthy)) {
+        await withdraw(after, request);
+    }
     print(options, { replaced: name }, `${name} has joined with a new volume, and is Ready`);
     return EXIT.ok;
 }

@@ -15,7 +15,8 @@ import {
     rolloutOf,
     type View,
 } from "../cluster/view";
-import { ageOf, printable } from "../support/output";
+import { requestOf } from "../recovery/request";
+import { ageOf, printable, quoted } from "../support/output";
 import { SAFE, type Finding } from "./finding";
 import { compareHashes, explainMember } from "./members";
 import { explainQuorum } from "./quorum";
@@ -47,6 +48,7 @@ export function diagnose(view: View, warnings: CoreV1Event[], now = new Date()):
         ...members.map(({ finding, outranksQuorum }) => outranksQuorum && finding),
         replicasOf(view) > 0 && !hasQuorum(view) && explainQuorum(view),
         ...members.map(({ finding, outranksQuorum }) => !outranksQuorum && finding),
+        staleLogins(view),
         ...jobs(view, warnings),
         quotaLow(view),
         certificate(view, now, EXPIRY_DAYS),
@@ -112,8 +114,15 @@ function alarms(view: View): Found[] {
             id: "rollback",
             problem: "A rollback has stopped client writes.",
             data: SAFE,
-            advice: "If no pulumi up is running, this finishes the rollback. To abandon it, unset confirmRollback, recoverSnapshot and recoverFrom first.",
-            next: "pulumi up",
+            ...(requestOf(view)?.backup
+                ? {
+                      advice: "This follows the rollback to its end.",
+                      next: cluster.command(requestOf(view)!.purpose.split(" ").map(quoted).join(" ")),
+                  }
+                : {
+                      advice: "If no pulumi up is running, this finishes the rollback. To abandon it, unset confirmRollback, recoverSnapshot and recoverFrom first.",
+                      next: "pulumi up",
+                  }),
             manual: "docs/disaster-recovery.md, 'Roll back to an earlier backup'",
         },
         !full.every(isRollbackAlarm) && {
@@ -129,6 +138,23 @@ const reclaim = ({ cluster }: View) => ({
     next: cluster.command("reclaim"),
     manual: "docs/troubleshooting.md, 'The database is full'",
 });
+
+/** Only the rollout Job applies `clients`, and a recovery by this command does not run it. */
+function staleLogins(view: View): Found {
+    const { logins, recovered = "", "logins-recovered": applied = "" } = view.state ?? {};
+    return (
+        Boolean(logins) &&
+        recovered !== applied &&
+        rolloutOf(view) !== "running" && {
+            id: "logins-outdated",
+            problem:
+                "The applications' users are those of the recovered data, so removed logins may work and newer ones may not.",
+            data: SAFE,
+            next: "pulumi up --replace '**:Job::*-rollout'",
+            manual: "docs/disaster-recovery.md, 'After a restore'",
+        }
+    );
+}
 
 function quotaLow(view: View): Found {
     const used =

@@ -1,10 +1,11 @@
 /** Explains a cluster without a quorum. */
 import { describeResults } from "../backup/results";
 import { isFenced, objectOf, type Member, type View } from "../cluster/view";
+import { takesRequests } from "../recovery/request";
 import type { Finding } from "./finding";
 
 /** The voters with data that are not fenced, newest first. */
-function survivorsOf({ members }: View): Member[] {
+export function survivorsOf({ members }: View): Member[] {
     const isSurvivor = (member: Member) => {
         const { hasData, isJoining, metrics } = member.report ?? {};
         return hasData && !isJoining && metrics && metrics.role !== "learner" && !isFenced(member);
@@ -28,14 +29,13 @@ export function explainQuorum(view: View): Finding {
             id: "quorum-lost",
             problem: `No quorum: ${empty.length} of ${members.length} volumes are empty. ${indexes.join("; ")}.`,
             data: "Writes that the surviving member had not received are lost. Do not delete its volume.",
-            advice: "Unset any leftover recoverSnapshot first.",
-            next: `pulumi config set recoverFrom ${survivors[0].ordinal} && pulumi up`,
+            next: takesRequests(view)
+                ? cluster.command("recover")
+                : `pulumi config rm recoverSnapshot && pulumi config set recoverFrom ${survivors[0].ordinal} && pulumi up`,
             manual: "docs/disaster-recovery.md, 'Quorum lost'",
         };
     }
-    const newest = survivors[0]
-        ? ` If they are gone for good, recover from ordinal ${survivors[0].ordinal}; see docs/disaster-recovery.md, 'Quorum lost'.`
-        : "";
+    const newest = survivors[0] ? ` If they are gone for good, run: ${cluster.command("recover")}` : "";
     return {
         id: "no-quorum",
         problem: `No quorum, so reads and writes fail.${indexes.length > 0 ? ` ${indexes.join("; ")}.` : ""}`,
@@ -53,13 +53,15 @@ function allVolumesLost(view: View): Finding {
         ? {
               ...found,
               data: `The writes since the newest backup are lost; ${describeResults(results.data ?? {}).split("\n")[0]}.`,
-              next: "pulumi config set recoverFrom 0 && pulumi config set recoverSnapshot backup:latest && pulumi up",
+              next: takesRequests(view)
+                  ? view.cluster.command("restore backup:latest")
+                  : "pulumi config set recoverFrom 0 && pulumi config set recoverSnapshot backup:latest && pulumi up",
               manual: "docs/disaster-recovery.md, 'Restore a backup'",
           }
         : {
               ...found,
               data: "Backups are not enabled, so the data is lost unless you have a snapshot file.",
-              next: view.cluster.command("snapshot upload FILE"),
+              next: view.cluster.command("restore FILE"),
               manual: "docs/disaster-recovery.md, 'Restore a snapshot file'",
           };
 }

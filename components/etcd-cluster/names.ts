@@ -14,6 +14,8 @@ export const PVC_TEMPLATE = "datadir";
 /** Name of the container that runs etcd. */
 export const CONTAINER = "etcd";
 
+/** The annotation with Pulumi's recovery request. */
+export const RECOVER_FROM = "etcd-cluster/recover-from";
 /** The annotation of a migrated PVC template. scripts/migration/check-storage.sh reads it by name. */
 export const STORAGE_MIGRATION = "etcd-cluster/storage-migration";
 /** The annotation that marks a StatefulSet's second revision of one template; see preflight/kubectl-rollout.ts. */
@@ -28,6 +30,8 @@ export const namesOf = (name: string) => ({
     clusterState: `${name}-formation`,
     /** The request ConfigMap, through which Pulumi requests a recovery. */
     recoveryRequest: `${name}-recovery`,
+    /** The ConfigMap through which `etcd-cluster` does so. Must match COMMAND_NAME in scripts/lib/env.sh. */
+    commandRequest: `${name}-recovery-command`,
     serviceAccount: name,
     role: name,
     disruptionBudget: name,
@@ -56,6 +60,12 @@ export const namesOf = (name: string) => ({
     backupIdentity: `${name}-backup-identity`,
     /** The restore Job, its ServiceAccount and its Role. */
     restore: `${name}-restore`,
+    /** The suspended Jobs and the Role that `etcd-cluster restore` copies or binds. */
+    restoreTemplate: `${name}-restore-template`,
+    safetyTemplate: `${name}-safety-template`,
+    /** The objects that it creates from them. */
+    restoreNow: `${name}-restore-now`,
+    safetyNow: `${name}-safety-now`,
     /** The ConfigMap with the Grafana dashboard. */
     dashboard: `${name}-dashboard`,
     /** The defragmentation CronJob, its ServiceAccount and its Role. */

@@ -79,10 +79,13 @@ describe("EtcdCluster", () => {
                 "kubernetes:batch/v1:Job etcd-backup-list",
                 "kubernetes:batch/v1:Job etcd-backup-volume",
                 "kubernetes:batch/v1:Job etcd-before-change",
+                "kubernetes:batch/v1:Job etcd-restore-template",
+                "kubernetes:batch/v1:Job etcd-safety-template",
                 "kubernetes:core/v1:ConfigMap etcd-backup",
                 `kubernetes:core/v1:ConfigMap etcd-scripts-${hashOf(scriptsFor("backup"))}`,
                 "kubernetes:core/v1:ServiceAccount etcd-backup",
                 "kubernetes:rbac.authorization.k8s.io/v1:Role etcd-backup",
+                "kubernetes:rbac.authorization.k8s.io/v1:Role etcd-restore-template",
                 "kubernetes:rbac.authorization.k8s.io/v1:RoleBinding etcd-backup",
             ],
         );

@@ -18,6 +18,7 @@ import { backupAccess, restoreAccess } from "./rbac";
 import { restoreJob, safetyBackupJob } from "./restore";
 import { backupResults } from "./results";
 import { mayOwnVolume } from "./store-pod";
+import { registerRestoreTemplates } from "./templates";
 import { backupVolumeJob } from "./volume-job";
 
 /** The `backups` output, for people to read. Inside that location, each cluster has a directory named after its ID. */
@@ -64,6 +65,7 @@ export function registerBackups(
     }
     const dependsOn = allOf({ ...after, backupPrepared });
     registerJob(context, "backup-list", backupListJob(options, token), dependsOn);
+    registerRestoreTemplates(context, token, dependsOn);
     new k8s.apps.v1.Deployment(`${name}-backup-metrics`, backupMetrics(options, token), { parent, dependsOn });
     if (isSet(options, "monitoringNamespace")) {
         new k8s.networking.v1.NetworkPolicy(`${name}-backup-metrics`, backupMetricsPolicy(options), { parent });

@@ -54,10 +54,23 @@ export function backupAccess(options: Options): Access {
  * members to stop. The Role exists only while a restore is requested.
  */
 export function restoreAccess(options: Options, recoverFrom: number): Access {
-    const { statefulSet, clusterState, restore, backup, safetyBackup } = namesOf(options.name);
-    const target = [`${statefulSet}-${recoverFrom}`];
-    const rollback = [rule("configmaps", ["get", "patch"], [clusterState, backup]), ...patching([safetyBackup])];
-    const rules = [
+    const { restore, safetyBackup } = namesOf(options.name);
+    const rules = restoreRules(
+        options,
+        [recoverFrom],
+        restore,
+        isSet(options, "confirmRollback") ? safetyBackup : undefined,
+    );
+    return options.layout.backup?.hasIdentity
+        ? accessFor(withBackup(options, [], backupAccount), options, restore, rules)
+        : access(options, restore, rules);
+}
+
+/** `safetyJob` is set if the restore may be a rollback. */
+export function restoreRules(options: Options, ordinals: number[], job: string, safetyJob?: string): Rules {
+    const { statefulSet, clusterState, backup } = namesOf(options.name);
+    const target = ordinals.map((ordinal) => `${statefulSet}-${ordinal}`);
+    return [
         ...desiredStateRules(options),
         REVISION_RULE,
         rule("configmaps", ["get"], [clusterState]),
@@ -67,11 +80,14 @@ export function restoreAccess(options: Options, recoverFrom: number): Access {
         // kubectl exec tries GET first and falls back to POST.
         rule("pods/exec", ["get", "create"], target),
         rule("pods", ["delete"], target),
-        rule("persistentvolumeclaims", ["patch"], [`${PVC_TEMPLATE}-${target[0]}`]),
-        ...patching([restore]),
-        ...(isSet(options, "confirmRollback") ? rollback : []),
+        rule(
+            "persistentvolumeclaims",
+            ["patch"],
+            target.map((pod) => `${PVC_TEMPLATE}-${pod}`),
+        ),
+        ...patching([job]),
+        ...(safetyJob === undefined
+            ? []
+            : [rule("configmaps", ["get", "patch"], [clusterState, backup]), ...patching([safetyJob])]),
     ];
-    return options.layout.backup?.hasIdentity
-        ? accessFor(withBackup(options, [], backupAccount), options, restore, rules)
-        : access(options, restore, rules);
 }

@@ -6,7 +6,7 @@
 import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 
-import { input, isSet, type Options } from "../config/options";
+import { input, type Options } from "../config/options";
 import { namesOf } from "../names";
 import { scriptContainer } from "../pods/job-pod";
 import { awaitedJob, backgroundJob } from "../pods/jobs";
@@ -31,6 +31,7 @@ import {
 
 /** A backstop for the scripts' timeouts: 20 minutes to download, 20 to copy, and 10 for the member's pod to start. */
 const DEADLINE_SECONDS = 3600;
+export const ROLLBACK_DEADLINE_SECONDS = 2 * DEADLINE_SECONDS;
 
 const TOKEN_MOUNT = { name: "account", mountPath: "/var/run/secrets/kubernetes.io/serviceaccount", readOnly: true };
 
@@ -40,16 +41,25 @@ interface Restore {
     request: pulumi.Input<string>;
 }
 
-export function restoreJob(options: Options, token: pulumi.Input<string>, restore: Restore): k8s.batch.v1.JobArgs {
-    const pod = withBackup(options, RESTORING_KEYS, (plain) => restorePod(plain, token, restore));
-    const deadlineSeconds = DEADLINE_SECONDS * (isSet(options, "confirmRollback") ? 2 : 1);
-    return awaitedJob(options, "restore", namesOf(options.name).restore, pod, { deadlineSeconds });
+interface RestorePod extends Restore {
+    /** The name of the Job and of its ServiceAccount. */
+    job: string;
+    rollback?: { confirmation: pulumi.Input<string>; safetyJob: string };
 }
 
-function restorePod(
+export function restoreJob(options: Options, token: pulumi.Input<string>, restore: Restore): k8s.batch.v1.JobArgs {
+    const { restore: job, safetyBackup: safetyJob } = namesOf(options.name);
+    const confirmation = input(options, "confirmRollback");
+    const rollback = confirmation === undefined ? undefined : { confirmation, safetyJob };
+    const pod = withBackup(options, RESTORING_KEYS, (plain) => restorePod(plain, token, { ...restore, job, rollback }));
+    const deadlineSeconds = rollback ? ROLLBACK_DEADLINE_SECONDS : DEADLINE_SECONDS;
+    return awaitedJob(options, "restore", job, pod, { deadlineSeconds });
+}
+
+export function restorePod(
     options: RestoringOptions,
     token: pulumi.Input<string>,
-    { backupName, request }: Restore,
+    { backupName, request, job, rollback }: RestorePod,
 ): k8s.types.input.core.v1.PodTemplateSpec {
     const names = namesOf(options.name);
     const env = [...scriptEnvironment(options, token), POD_UID];
@@ -57,26 +67,26 @@ function restorePod(
         ...env,
         ...variables({ BACKUP_SELECTOR: backupName, DESIRED_VERSION: options.version }),
     ]);
-    const confirmation = input(options, "confirmRollback");
-    const rollback = variables({
-        CONFIRMATION: confirmation,
-        SAFETY_JOB: names.safetyBackup,
-        SAFETY_RESULTS: names.backup,
-    });
     const place = scriptContainer(options, "backup/place.sh", {
         name: "place",
         env: [
             ...env,
             ...jobEnvironment(),
             { name: "RECOVERY", value: request },
-            ...(confirmation === undefined ? [] : rollback),
+            ...(rollback
+                ? variables({
+                      CONFIRMATION: rollback.confirmation,
+                      SAFETY_JOB: rollback.safetyJob,
+                      SAFETY_RESULTS: names.backup,
+                  })
+                : []),
         ],
         resources: withDefaultResources({ ...SMALL, limits: { memory: "256Mi" } }, options.helperResources),
         volumeMounts: [...scriptMounts, WORK, TOKEN_MOUNT],
     });
     return storePod(options, "restore", {
         // A cloud identity belongs to one ServiceAccount, so a restore then runs as the backups do.
-        serviceAccountName: hasIdentity(options.backup) ? backupAccount(options) : names.restore,
+        serviceAccountName: hasIdentity(options.backup) ? backupAccount(options) : job,
         // Only `place` gets a token.
         automountServiceAccountToken: false,
         containers: [
@@ -91,14 +101,22 @@ function restorePod(
 /** The backup of the data that a rollback replaces. It deletes nothing, because retention might delete the rollback's target. */
 export function safetyBackupJob(options: Options, token: pulumi.Input<string>): k8s.batch.v1.JobArgs {
     const names = namesOf(options.name);
-    const pod = withBackup(options, [...RESTORING_KEYS, "confirmRollback"], (plain) => {
-        // The reason is part of the pod template, so each confirmation gets a new Job.
-        const reason = `before a rollback to ${plain.confirmRollback}`;
-        const template = backupPod({ ...plain, backup: { ...plain.backup, retention: "bucket" } }, token, reason);
-        // The restore pod has mounted the volume, which may attach to only one node.
-        return plain.backup.volume === undefined ? template : besideJob(names.restore, template);
-    });
+    // The reason is part of the pod template, so each confirmation gets a new Job.
+    const pod = withBackup(options, [...RESTORING_KEYS, "confirmRollback"], (plain) =>
+        safetyBackupPod(plain, token, `before a rollback to ${plain.confirmRollback}`, names.restore),
+    );
     return backgroundJob(options, "backup", names.safetyBackup, pod, "suspended");
+}
+
+export function safetyBackupPod(
+    options: RestoringOptions,
+    token: pulumi.Input<string>,
+    reason: string,
+    restoringJob: string,
+): k8s.types.input.core.v1.PodTemplateSpec {
+    const template = backupPod({ ...options, backup: { ...options.backup, retention: "bucket" } }, token, reason);
+    // The restore pod has mounted the volume, which may attach to only one node.
+    return options.backup.volume === undefined ? template : besideJob(restoringJob, template);
 }
 
 function besideJob(

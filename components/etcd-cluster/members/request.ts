@@ -7,12 +7,11 @@ import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 
 import { input, resolved, type Options } from "../config/options";
-import { namesOf } from "../names";
+import { namesOf, RECOVER_FROM } from "../names";
 import { metadata } from "../shared/metadata";
 import type { Permit } from "./bootstrap-permit";
 
 /** The scripts in scripts/lib/ read these annotations by name. */
-export const RECOVER_FROM = "etcd-cluster/recover-from";
 export const ACCEPT_VOLUMES = "etcd-cluster/accept-volumes";
 const BOOTSTRAP_SIZE = "etcd-cluster/size-at-formation";
 const BOOTSTRAP_PERMIT = "etcd-cluster/bootstrap-in";

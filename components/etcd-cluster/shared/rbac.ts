@@ -44,10 +44,13 @@ export function accessFor(account: pulumi.Input<string>, options: Options, name:
     return { role, binding: { ...binding, subjects } };
 }
 
-/** Read access to the desired state: the StatefulSet and the request ConfigMap. */
+/** Read access to the desired state: the StatefulSet and the request ConfigMaps. */
 export function desiredStateRules(options: Options): Rules {
-    const { statefulSet, recoveryRequest } = namesOf(options.name);
-    return [rule("statefulsets.apps", ["get"], [statefulSet]), rule("configmaps", ["get"], [recoveryRequest])];
+    const { statefulSet, recoveryRequest, commandRequest } = namesOf(options.name);
+    return [
+        rule("statefulsets.apps", ["get"], [statefulSet]),
+        rule("configmaps", ["get"], [recoveryRequest, commandRequest]),
+    ];
 }
 
 /** Lets scripts/job/pods.sh compare the pods' revisions, whose names are not known in advance. */

@@ -1,6 +1,6 @@
 /** Creates, changes and deletes Kubernetes objects the way Pulumi does. */
-import { ACCEPT_VOLUMES, RECOVER_FROM } from "../../../components/etcd-cluster/members/request";
-import { namesOf } from "../../../components/etcd-cluster/names";
+import { ACCEPT_VOLUMES } from "../../../components/etcd-cluster/members/request";
+import { namesOf, RECOVER_FROM } from "../../../components/etcd-cluster/names";
 import type { Cluster } from "../../support/shell/cluster";
 import { environment } from "../../support/shell/environment";
 import { clusterObjects } from "../../support/shell/objects";

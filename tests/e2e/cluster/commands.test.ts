@@ -3,6 +3,7 @@ import assert from "assert";
 import * as fs from "fs";
 import * as path from "path";
 
+import { loseAllVolumes } from "../../support/e2e/backups";
 import { cli, cliOk, diagnosed, repaired } from "../../support/e2e/cli";
 import { EtcdView } from "../../support/e2e/etcd";
 import { EtcdStack } from "../../support/e2e/stack";
@@ -36,7 +37,6 @@ describe("etcd-cluster", () => {
         );
         assert.ok(status.members[0].raftIndex > 0 && new Date(status.certificateEnds) > new Date());
         const [table, doctor] = [await cliOk(stack, "status"), await cliOk(stack, "doctor")];
-        console.log(table, doctor);
         assert.equal(table.match(/ healthy$/gm)?.length, 3);
         assert.match(doctor, /is healthy[^]*Schedule backups[^]*Restrict the client port/);
         assert.doesNotMatch(doctor, /Turn on|three or five/);
@@ -71,7 +71,6 @@ describe("etcd-cluster", () => {
             "while head -c 1000000 /dev/zero | tr '\\0' x | /toolbox/sh /scripts/etcdctl.sh put private-key; do :; done";
         await stack.kubectl("exec", `${stack.name}-0`, "-c", "etcd", "--", "/toolbox/sh", "-c", fill);
         await diagnosed(stack, "database-full");
-        console.log((await cli(stack, "doctor")).stdout);
         await cliOk(stack, "reclaim --dry-run");
         assert.equal((await cli(stack, "reclaim", "another-name\n")).status, 3);
         await repaired(stack, "database-full");
@@ -79,6 +78,7 @@ describe("etcd-cluster", () => {
     });
 
     it("writes a report without secrets, keys or values, although etcd has logged a key", async () => {
+        await cli(stack, "etcdctl -- put private-key private-value --lease=1234");
         assert.match(await stack.kubectl("logs", `${stack.name}-0`, "-c", "etcd"), /private-key/);
         await cliOk(stack, `report ${file("report.json")}`);
         const text = fs.readFileSync(file("report.json"), "utf8");
@@ -123,5 +123,20 @@ describe("etcd-cluster", () => {
         assert.notEqual((await view.complete(3))[1]!.id, members[1]!.id);
         assert.ok(writer.acknowledged.size > 0);
         assert.deepEqual(await writer.lost(view.endpoint), []);
+    });
+
+    it("repairs a StatefulSet that was scaled to zero", async () => {
+        await stack.kubectl("scale", "statefulset", stack.name, "--replicas=0");
+        await stack.kubectl("wait", "--for=delete", "pod", "--selector=app=etcd", "--timeout=5m");
+        await repaired(stack, "scaled-to-zero");
+    });
+
+    it("restores a snapshot file after all volumes were lost", async () => {
+        await cliOk(stack, `snapshot save ${file("last.db")}`);
+        assert.equal((await cli(stack, `restore ${file("last.db")} --yes`)).status, 3);
+        await loseAllVolumes(stack);
+        await diagnosed(stack, "all-volumes-lost");
+        await cliOk(stack, `restore ${file("last.db")} --yes`);
+        assert.equal(await cliOk(stack, "etcdctl -- get after"), "after\nreclaim\n");
     });
 });

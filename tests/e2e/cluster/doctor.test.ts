@@ -1,7 +1,7 @@
 // `etcd-cluster doctor` on a broken cluster. Each case asserts the diagnosis, and runs the printed command to repair it.
 import assert from "assert";
 
-import { createBackupClaim, loseAllVolumes, ON_VOLUME, unsetRestore } from "../../support/e2e/backups";
+import { createBackupClaim, loseAllVolumes, ON_VOLUME } from "../../support/e2e/backups";
 import { cli, cliOk, diagnosed, repaired } from "../../support/e2e/cli";
 import { loseDiskOf } from "../../support/e2e/disks";
 import { EtcdStack } from "../../support/e2e/stack";
@@ -23,25 +23,45 @@ describe("etcd-cluster doctor", function () {
 
     after(() => stack?.remove());
 
-    it("repairs a StatefulSet that was scaled to zero", async () => {
-        await stack.kubectl("scale", "statefulset", stack.name, "--replicas=0");
-        await stack.kubectl("wait", "--for=delete", "pod", "--selector=app=etcd", "--timeout=5m");
-        await repaired(stack, "scaled-to-zero");
-    });
-
     it("repairs a cluster whose volumes are all lost", async () => {
+        // A vetoed request stays in the config for the rest of these tests.
+        await stack.configure({ recoverFrom: 0 });
+        assert.match((await stack.up()).text, /refused to recover from ordinal 0/);
         await loseAllVolumes(stack);
+        await stack.kubectl("delete", "job", `${stack.name}-rollout`);
         await repaired(stack, "all-volumes-lost");
-        await unsetRestore(stack);
     });
 
     it("repairs a lost quorum, in which status works and the survivor cannot be replaced", async () => {
         await Promise.all([0, 1].map((ordinal) => loseDiskOf(stack, ordinal)));
-        assert.match((await diagnosed(stack, "quorum-lost")).next, /recoverFrom 2/);
+        await diagnosed(stack, "quorum-lost");
+        assert.match(
+            (await cli(stack, "recover --dry-run")).stderr,
+            new RegExp(`restarts the cluster from ${stack.name}-2`),
+        );
         const { status, stdout } = await cli(stack, "status");
         assert.equal(status, 1);
         assert.match(stdout, new RegExp(`^${stack.name}-2 +[0-9a-f]+ .* \\d+ +0 +unhealthy$`, "m"));
         assert.equal((await cli(stack, "member replace 2 --yes")).status, 3);
         await repaired(stack, "quorum-lost");
+    });
+
+    it("is left alone by the superseded request in the stack's config", async () => {
+        const state = async () =>
+            JSON.parse(await stack.kubectl("get", "configmap", `${stack.name}-formation`, "-o", "jsonpath={.data}"));
+        const before = await state();
+        await stack.upped("--refresh", "--replace", "**:Job::*-rollout");
+        const after = await state();
+        assert.deepEqual([after.recovered, after["recovery-refused"]], [before.recovered, before["recovery-refused"]]);
+    });
+
+    it("is rolled back after a safety backup, but not recovered while it has a quorum", async () => {
+        await cliOk(stack, "backup now");
+        await cliOk(stack, "etcdctl -- put greeting mistake");
+        assert.equal((await cli(stack, "recover --yes")).status, 3);
+        await cliOk(stack, "restore backup:latest --yes");
+        const backups = JSON.parse(await cliOk(stack, "backup list -o json"));
+        assert.match(backups.at(-1).manifest.reason, /^before a rollback to /);
+        assert.doesNotMatch(await stack.kubectl("get", "jobs,rolebindings,serviceaccounts", "-o", "name"), /-now$/m);
     });
 });

@@ -8,8 +8,9 @@ import { CHECKOUT } from "../../../tools/support/paths";
 import { Bucket } from "../../support/bucket";
 import { Worker } from "../../support/clients/worker";
 import { type ApplicationSecret, mountSecret, secretOf } from "../../support/e2e/application-secret";
-import { backUp, loseAllVolumes, restoreLatest, unsetRestore } from "../../support/e2e/backups";
+import { loseAllVolumes, restoreLatest, unsetRestore } from "../../support/e2e/backups";
 import { underBusyClient } from "../../support/e2e/busy-client";
+import { cliOk } from "../../support/e2e/cli";
 import { hashOfData, seed } from "../../support/e2e/data";
 import { loseDiskOf, volumeOf } from "../../support/e2e/disks";
 import { EtcdView } from "../../support/e2e/etcd";
@@ -137,7 +138,7 @@ describe("a cluster with 60 MB of data", function () {
         );
     });
 
-    it("is backed up to S3", () => backUp(stack, "first"));
+    it("is backed up to S3", () => cliOk(stack, "backup now"));
 
     it("is restored with the same data after all volumes were lost", async () => {
         application.stop();

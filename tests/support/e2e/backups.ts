@@ -39,11 +39,11 @@ export async function loseAllVolumes(stack: EtcdStack): Promise<void> {
 
 /** Runs the documented commands that restore the latest backup. */
 export const restoreLatest = (stack: EtcdStack) =>
-    typed(stack, runbook("Restore a backup", "docs/disaster-recovery.md")[0]!);
+    typed(stack, runbook("Restore a backup", "docs/disaster-recovery.md")[1]!);
 
 /** Runs the documented commands that unset the request afterwards. */
 export const unsetRestore = (stack: EtcdStack) =>
-    typed(stack, runbook("Restore a backup", "docs/disaster-recovery.md")[1]!);
+    typed(stack, runbook("Restore a backup", "docs/disaster-recovery.md")[2]!);
 
 /** Runs the documented commands for a new stack. */
 export const restoreIntoNewStack = (stack: EtcdStack) =>

@@ -17,7 +17,16 @@ const VOLUME = { volume: "claim" };
 const ROLE = { "eks.amazonaws.com/role-arn": "arn:aws:iam::123456789012:role/etcd" };
 
 /** The pods that run rclone, by their resource's name without "etcd-". A volume adds "backup-volume". */
-const STORE_PODS = ["backup", "backup-check", "backup-list", "before-change", "restore", "safety-backup"];
+const STORE_PODS = [
+    "backup",
+    "backup-check",
+    "backup-list",
+    "before-change",
+    "restore",
+    "restore-template",
+    "safety-backup",
+    "safety-template",
+];
 
 const mapValues = <T>(object: Record<string, any>, change: (value: any) => T) =>
     Object.fromEntries(Object.entries(object).map(([key, value]) => [key, change(value)]));
@@ -65,6 +74,7 @@ describe("the ServiceAccounts of backup pods", () => {
     const accounts = (backup: string, restore: string, metrics: string) => ({
         ...Object.fromEntries([...STORE_PODS, "backup-gate"].map((pod) => [pod, backup])),
         restore,
+        "restore-template": restore === backup ? backup : "db-restore-now",
         "backup-metrics": metrics,
     });
 
@@ -158,6 +168,8 @@ describe("the volumes of backup pods", () => {
             backup,
             "before-change": backup,
             "safety-backup": backup,
+            "safety-template": backup,
+            "restore-template": { fetch: store, "prepare-backup": etcd },
             "backup-check": { "check-store": store },
             "backup-list": { "list-backups": store },
             restore: { fetch: store, "prepare-backup": etcd },
@@ -239,7 +251,14 @@ describe("the ephemeral storage of backup pods", () => {
         return lines.filter((line) => !line.endsWith("undefined")).sort();
     }
     const each = (size: string) =>
-        ["backup save", "before-change save", "restore fetch", "safety-backup save"].map((at) => `${at} ${size}`);
+        [
+            "backup save",
+            "before-change save",
+            "restore fetch",
+            "restore-template fetch",
+            "safety-backup save",
+            "safety-template save",
+        ].map((at) => `${at} ${size}`);
 
     it("is requested once per pod that holds a snapshot: twice the quota plus 256Mi", async () => {
         assert.deepEqual(await sizes({}), each("768Mi"));

@@ -7,8 +7,10 @@ import { parseMembership } from "../../../cli/cluster/membership";
 import { quorumSurvives, type View } from "../../../cli/cluster/view";
 import { completionsAfter } from "../../../cli/commands/completion";
 import { safeLines, withoutLogins } from "../../../cli/commands/report";
+import { choose } from "../../../cli/commands/restore";
 import { coloured, describe as describeStatus, statusOf } from "../../../cli/commands/status";
 import { diagnose } from "../../../cli/doctor/diagnose";
+import { requestOf } from "../../../cli/recovery/request";
 import { createProgram } from "../../../cli/program";
 import { cluster, member, silent, view } from "../../support/unit/cli-view";
 
@@ -154,5 +156,43 @@ describe("shell completion", () => {
         assert.ok(after().includes("doctor") && !after().includes("__complete"));
         assert.ok(["--dry-run", "--context"].every((option) => after("member", "replace").includes(option)));
         assert.deepEqual(after("status", "-o"), ["text", "json"]);
+    });
+});
+
+describe("the backup to restore", () => {
+    const backup = (clusterId: string, hour: number, revision: number) => {
+        const time = `20261127T0${hour}0000Z`;
+        return { cluster: "db", clusterId, time, revision: String(revision), name: `${time}-${revision}` };
+    };
+    const all = [backup("c1", 1, 10), backup("c1", 3, 30), backup("c2", 4, 40)];
+    const chosen = (selector: string, formed?: string, backups = all) =>
+        choose(view([], { state: formed ? { formed } : {} }), backups, selector).revision;
+
+    it("is the newest of this cluster ID at that time, in any zone, or the one with that name", () => {
+        assert.equal(chosen("latest", "c1"), "30");
+        assert.equal(chosen("2026-11-27T03:00Z", "c1"), "30");
+        assert.equal(chosen("2026-11-27T03:00:00+01:00", "c1"), "10");
+        assert.equal(chosen("20261127T040000Z-40.db.gz", "c1"), "40");
+    });
+
+    it("is never guessed", () => {
+        assert.throws(() => chosen("latest"), /no backup of this cluster ID/);
+        assert.throws(() => chosen("2026-11-27T03:00", "c1"), /a time with its zone/);
+        assert.throws(() => chosen("latest", "c1", [backup("c1", 1, 50), backup("c1", 2, 20)]), /ambiguous/);
+    });
+});
+
+describe("the command's recovery request", () => {
+    it("ends when Pulumi changes its own ConfigMap", () => {
+        const own = {
+            kind: "ConfigMap",
+            metadata: { name: "db-recovery-command" },
+            data: { request: "0 a", "valid-for": "7" },
+        };
+        const at = (resourceVersion: string) =>
+            requestOf(
+                view([], { objects: [own, { kind: "ConfigMap", metadata: { name: "db-recovery", resourceVersion } }] }),
+            );
+        assert.deepEqual([at("7")?.request, at("8")], ["0 a", undefined]);
     });
 });

@@ -272,6 +272,8 @@ describe("Outputs as arguments", function () {
             "etcd-backup-list",
             "etcd-backup-metrics",
             "etcd-before-change",
+            "etcd-restore-template",
+            "etcd-safety-template",
         ]);
     });
 

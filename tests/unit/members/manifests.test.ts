@@ -72,7 +72,7 @@ describe("the members' Role", () => {
             {
                 apiGroups: [""],
                 resources: ["configmaps"],
-                resourceNames: ["infra-etcd-cluster-recovery"],
+                resourceNames: ["infra-etcd-cluster-recovery", "infra-etcd-cluster-recovery-command"],
                 verbs: ["get"],
             },
             {

@@ -55,7 +55,7 @@ describe("the rollout Job", () => {
             {
                 apiGroups: [""],
                 resources: ["configmaps"],
-                resourceNames: ["infra-etcd-cluster-recovery"],
+                resourceNames: ["infra-etcd-cluster-recovery", "infra-etcd-cluster-recovery-command"],
                 verbs: ["get"],
             },
             { apiGroups: ["apps"], resources: ["controllerrevisions"], verbs: ["get"] },

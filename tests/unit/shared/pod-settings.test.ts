@@ -104,7 +104,7 @@ describe("the pod settings", () => {
 
     it("apply to members and Jobs alike", async () => {
         const { members, jobs, all } = await templates({ ...ALL_POD_SETTINGS, ...EVERY_POD });
-        assert.equal(all.length, 11);
+        assert.equal(all.length, 13);
         for (const { metadata, spec } of all) {
             const { "example.org/team": team, "example.org/cost-center": cost } = metadata.labels;
             assert.deepEqual([team, cost], ["databases", "4711"]);
@@ -344,6 +344,8 @@ describe("the pod settings", () => {
                 "toolbox,kubectl,etcd",
                 "toolbox,kubectl,own-volume",
                 "toolbox,kubectl,list-backups",
+                "toolbox,kubectl,fetch,prepare-backup,place",
+                "toolbox,kubectl,save,copy,verify,publish",
                 "toolbox,kubectl,save,copy,verify,publish",
                 "toolbox,kubectl,gate",
                 "toolbox,kubectl,rollout,watch",

@@ -114,7 +114,7 @@ read_cluster_id() {
         return 1
     fi
     id=$(cluster_state_cluster_id)
-    if [ "$(cluster_state_get recovered)" = "$RECOVERY" ]; then return 0; fi
+    if [ "$(cluster_state_get recovered)" = "$RECOVERY" ] || [ "$(cluster_state_get superseded)" = "$RECOVERY" ]; then return 0; fi
     # shellcheck disable=SC2046 # one word per ordinal
     if [ "$(cluster_state_get rollback)" = "$RECOVERY" ] && [ "$(cluster_state_get recovery-begun)" = "$RECOVERY" ]; then
         UNTOUCHED=$ROLLBACK_BEGUN

@@ -31,7 +31,7 @@ cluster_state_await() {
     done
 }
 
-# cluster_state_read [OBJECT]: fetches both ConfigMaps for cluster_state_get, and the StatefulSet if OBJECT names it. Sets
+# cluster_state_read [OBJECT]: fetches the ConfigMaps for cluster_state_get, and the StatefulSet if OBJECT names it. Sets
 # KUBE_ERROR and fails if the cluster state is unreadable.
 # Besides the keys that pods wrote, it provides `version`, `uid`, `announced` (the request as a pod relayed it), and the request's
 # annotations without their prefix. A missing or forbidden request ConfigMap counts as no
@@ -41,21 +41,23 @@ cluster_state_read() {
     local template code=0
     # shellcheck disable=SC2016 # the $ signs belong to the template
     {
-        template='{{range .items}}{{if eq .kind "StatefulSet"}}statefulset {{.metadata.uid}} {{.spec.replicas}} {{.metadata.generation}}'
+        template='{{$request := ""}}{{$at := ""}}{{range .items}}{{if eq .kind "StatefulSet"}}statefulset {{.metadata.uid}} {{.spec.replicas}} {{.metadata.generation}}'
         template=$template' g{{with .status.observedGeneration}}{{.}}{{end}} p{{with .status.replicas}}{{.}}{{end}}'
         template=$template' d{{with .metadata.deletionTimestamp}}{{.}}{{end}}'
         template=$template' s{{with .metadata.annotations}}{{with index . "'$STORAGE_SIZE'"}}{{.}}{{end}}{{end}}{{"\n"}}'
-        template=$template'{{else}}{{$state := eq .metadata.name "'$CLUSTER_STATE_NAME'"}}'
+        template=$template'{{else if eq .metadata.name "'$COMMAND_NAME'"}}{{with .data}}{{printf "superseded %q\n" (print .supersedes)}}{{if eq (print .supersedes) $request}}{{$request = ""}}{{end}}'
+        template=$template'{{if eq (print (index . "valid-for")) $at}}{{$request = print .request}}{{"commanded yes\n"}}{{end}}{{end}}'
+        template=$template'{{else}}{{$state := eq .metadata.name "'$CLUSTER_STATE_NAME'"}}{{if not $state}}{{$at = .metadata.resourceVersion}}{{end}}'
         template=$template'{{if $state}}{{printf "version %s\nuid %s\n" .metadata.resourceVersion .metadata.uid}}{{range $k, $v := .data}}'
-        template=$template'{{if not (eq $k "version" "uid" "announced" "recover-from" "accept-volumes" "size-at-formation" "etcd-minor" "bootstrap-in" "statefulset")}}{{$k}} {{printf "%q\n" $v}}{{end}}{{end}}{{end}}'
+        template=$template'{{if not (eq $k "version" "uid" "announced" "recover-from" "accept-volumes" "size-at-formation" "etcd-minor" "bootstrap-in" "statefulset" "superseded" "commanded")}}{{$k}} {{printf "%q\n" $v}}{{end}}{{end}}{{end}}'
         template=$template'{{range $k, $v := .metadata.annotations}}{{if $state}}{{if eq $k "'$RECOVER_FROM'"}}announced {{printf "%q\n" $v}}{{end}}'
-        template=$template'{{else if eq $k "'$RECOVER_FROM'" "etcd-cluster/accept-volumes" "etcd-cluster/size-at-formation" "etcd-cluster/etcd-minor" "etcd-cluster/bootstrap-in"}}'
-        template=$template'{{slice $k 13}} {{printf "%q\n" $v}}{{end}}{{end}}{{end}}{{end}}'
+        template=$template'{{else if eq $k "'$RECOVER_FROM'"}}{{$request = $v}}{{else if eq $k "etcd-cluster/accept-volumes" "etcd-cluster/size-at-formation" "etcd-cluster/etcd-minor" "etcd-cluster/bootstrap-in"}}'
+        template=$template'{{slice $k 13}} {{printf "%q\n" $v}}{{end}}{{end}}{{end}}{{end}}{{with $request}}recover-from {{printf "%q\n" .}}{{end}}'
     }
-    kube get "configmap/$CLUSTER_STATE_NAME" "configmap/$REQUEST_NAME" "$@" --ignore-not-found -o "go-template=$template" >"$STATE_DIR/cluster-state.$$" || code=$?
+    kube get "configmap/$CLUSTER_STATE_NAME" "configmap/$REQUEST_NAME" "configmap/$COMMAND_NAME" "$@" --ignore-not-found -o "go-template=$template" >"$STATE_DIR/cluster-state.$$" || code=$?
     if [ "$code" != 0 ]; then
         case $KUBE_ERROR in
-            *'(Forbidden)'*"\"$REQUEST_NAME\""*) ;;
+            *'(Forbidden)'*"\"$REQUEST_NAME"*) ;;
             *) return 1 ;;
         esac
     fi

@@ -36,6 +36,7 @@ env_use_state_dir() {
 }
 
 env_use_state_dir "${STATE_DIR:-/state}"  # in memory, lives as long as the pod
+COMMAND_NAME=$REQUEST_NAME-command        # the ConfigMap with the request of the etcd-cluster command
 DATA_DIR=$DATA_ROOT/default.etcd
 PASSWORD_FILE=$SECRETS_DIR/root-password/$PASSWORD_KEY
 ORDINAL=${POD_NAME##*-}

@@ -22,9 +22,9 @@ abort_if_too_many_replicas() {
     abort_with "StatefulSet $SET_NAME has $STS_REPLICAS replicas, but at most $MAX_REPLICAS are supported. No member was restarted. Scale it down with kubectl scale statefulset $SET_NAME --replicas=$MAX_REPLICAS and run pulumi up again, or run pulumi up --refresh to return to the configured number"
 }
 
-# abort_if_vetoed: aborts if a live quorum vetoed the requested recovery.
+# abort_if_vetoed: aborts if a live quorum vetoed the recovery that Pulumi requests.
 abort_if_vetoed() {
-    if [ -n "$(cluster_state_get recover-from)" ] && [ "$(cluster_state_get recover-from)" = "$(cluster_state_get recovery-refused)" ]; then
+    if [ -z "$(cluster_state_get commanded)" ] && [ -n "$(cluster_state_get recover-from)" ] && [ "$(cluster_state_get recover-from)" = "$(cluster_state_get recovery-refused)" ]; then
         abort_with "refused to recover from ordinal $(request_ordinal_of "$(cluster_state_get recover-from)"): the cluster has a quorum, so a recovery would lose acknowledged writes, or the request predates this cluster. Nothing was changed. Run pulumi config rm recoverFrom (and recoverSnapshot), then pulumi up. If the quorum is permanently lost, repeat the request with $REPEAT_REQUEST"
     fi
 }

@@ -1,0 +1,113 @@
+/** Creates the restore Job from the templates that the program publishes. The Job owns its permissions, so they end with it. */
+import type { KubernetesObject, V1Job, V1Pod } from "@kubernetes/client-node";
+
+import { podOf } from "../backup/template";
+import type { Cluster } from "../cluster/cluster";
+import { succeeding } from "../cluster/kubectl";
+import { endOf, objectOf, type View } from "../cluster/view";
+import { printable } from "../support/output";
+import { ownedBy, type Request } from "./request";
+
+/** Removes a finished Job whose command was killed. */
+const TTL_SECONDS = 3600;
+const REQUEST = "etcd-cluster/request";
+
+export const restoreJobOf = (view: View, { request }: Request): V1Job | undefined => {
+    const job = objectOf(view, "Job", view.cluster.names.restoreNow);
+    return job?.metadata?.annotations?.[REQUEST] === request ? job : undefined;
+};
+
+/** It is created suspended, so that its pod never starts without its permissions. Every step can be repeated. */
+export async function startRestoreJob(view: View, request: Request): Promise<void> {
+    const { cluster } = view;
+    const { restoreNow: name, restoreTemplate, safetyNow, safetyTemplate } = cluster.names;
+    const { backup, confirmation = "" } = request;
+    let job = restoreJobOf(view, request);
+    if (!job) {
+        await deleteRestoreJob(cluster);
+        const copy = copyOf(view, restoreTemplate, name, {
+            RECOVERY: request.request,
+            BACKUP_SELECTOR: backup!,
+            CONFIRMATION: confirmation,
+        });
+        copy.metadata!.annotations = { [REQUEST]: request.request };
+        copy.spec!.ttlSecondsAfterFinished = TTL_SECONDS;
+        job = await cluster.write(copy);
+    }
+    const account = job.spec!.template.spec!.serviceAccountName;
+    const rbac = "rbac.authorization.k8s.io";
+    const owned = [
+        ...(account === name
+            ? [{ apiVersion: "v1", kind: "ServiceAccount", automountServiceAccountToken: false }]
+            : []),
+        {
+            apiVersion: `${rbac}/v1`,
+            kind: "RoleBinding",
+            roleRef: { apiGroup: rbac, kind: "Role", name: restoreTemplate },
+            subjects: [{ kind: "ServiceAccount", name: account, namespace: cluster.namespace }],
+        },
+        ...(confirmation
+            ? [copyOf(view, safetyTemplate, safetyNow, { REASON: `before a rollback to ${confirmation}` })]
+            : []),
+    ] as KubernetesObject[];
+    for (const object of job.spec?.suspend ? owned : []) {
+        const metadata = { name, labels: job.metadata!.labels, ...object.metadata, ownerReferences: ownedBy(job) };
+        await cluster.write({ ...object, metadata }).catch((error: Error) => {
+            if (!/AlreadyExists/.test(error.message)) {
+                throw error;
+            }
+        });
+    }
+    await succeeding(
+        cluster.kubectl.run(["patch", "job", name, "--type=merge", '--patch={"spec":{"suspend":false}}']),
+        `start Job ${name}`,
+    );
+}
+
+/** A suspended copy of a template, with these values for the variables that it has. */
+function copyOf(view: View, template: string, name: string, values: Record<string, string>): V1Job {
+    const job = objectOf(view, "Job", template)!;
+    const pod = podOf(job);
+    for (const variable of [...(pod.spec!.initContainers ?? []), ...pod.spec!.containers].flatMap(
+        ({ env }) => env ?? [],
+    )) {
+        variable.value = values[variable.name] ?? variable.value;
+    }
+    const { backoffLimit, podFailurePolicy, activeDeadlineSeconds } = job.spec!;
+    const spec = { suspend: true, backoffLimit, podFailurePolicy, activeDeadlineSeconds, template: pod };
+    return { apiVersion: "batch/v1", kind: "Job", metadata: { name, labels: job.metadata!.labels }, spec };
+}
+
+/** The pod goes first, because it needs its permissions to let client writes resume. */
+export async function deleteRestoreJob({ kubectl, names }: Cluster): Promise<void> {
+    const { restoreNow: name, safetyNow } = names;
+    await kubectl.run(["patch", "job", name, "--type=merge", '--patch={"spec":{"suspend":true}}']);
+    const remove = (...what: string[]) =>
+        succeeding(kubectl.run(["delete", ...what, "--ignore-not-found"], { seconds: 180 }), `delete Job ${name}`);
+    await remove("pods", `--selector=job-name=${name}`);
+    await remove(`job/${name}`, `job/${safetyNow}`, `rolebinding/${name}`, `serviceaccount/${name}`);
+}
+
+/** What the Job has logged so far, without timestamps. */
+export async function progressOf({ kubectl, names }: Cluster): Promise<string[]> {
+    const { stdout } = await kubectl.run([
+        "logs",
+        `job/${names.restoreNow}`,
+        "--container=place",
+        "--pod-running-timeout=1s",
+    ]);
+    return stdout
+        .split("\n")
+        .filter(Boolean)
+        .map((line) => printable(line.replace(/^\S+Z \S+: /, "")));
+}
+
+/** Why the Job has failed, if it has. */
+export function failureOf({ objects }: View, job: V1Job): string | undefined {
+    const end = endOf(job);
+    const pods = objects.filter(({ metadata }) => metadata?.ownerReferences?.[0]?.uid === job.metadata?.uid) as V1Pod[];
+    const place = pods.flatMap(({ status }) => status?.containerStatuses ?? []).find(({ name }) => name === "place");
+    return end?.type === "Failed"
+        ? printable(place?.state?.terminated?.message?.trim() || (end.message ?? ""))
+        : undefined;
+}
