@@ -216,7 +216,7 @@ describe("choosing among packed backups", () => {
                 .out.join();
         assert.match(
             chosen("none"),
-            /^the store has backups of several clusters named set\. .*--list shows the namespace/,
+            /^the store has backups of several clusters named set\. .*backup list shows the namespace/,
         );
         assert.match(chosen("b2"), /^no backup matches this cluster \(ID b2\)/);
         assert.equal(chosen("a1"), `set/a1/${stemOf(20)}`);
