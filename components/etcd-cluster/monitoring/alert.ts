@@ -8,6 +8,8 @@ export interface Alert {
     for: string;
     summary: string;
     description: string;
+    /** The `etcd-cluster` command to run first. The description ends with it. */
+    command?: "doctor" | "reclaim" | "backup now";
     /** A page in docs/, with the anchor of a heading. */
     runbook: string;
 }

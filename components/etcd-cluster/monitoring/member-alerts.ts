@@ -25,6 +25,7 @@ export function availabilityAlerts(name: string, members: string, namespace: str
             summary: "An etcd member is down",
             description:
                 "{{ if $labels.pod }}Pod {{ $labels.pod }}{{ else }}Member {{ $labels.To }}{{ end }} has been unreachable for 10 minutes. No data is lost while the other members keep a quorum.",
+            command: "doctor",
             runbook: "troubleshooting.md#a-member-is-down",
         },
         {
@@ -34,6 +35,7 @@ export function availabilityAlerts(name: string, members: string, namespace: str
             for: "2m",
             summary: "etcd has no leader",
             description: "No member is serving, so reads and writes fail, or Prometheus cannot reach any member.",
+            command: "doctor",
             runbook: "troubleshooting.md#no-leader",
         },
         {
@@ -44,6 +46,7 @@ export function availabilityAlerts(name: string, members: string, namespace: str
             summary: "A new etcd member is still a learner",
             description:
                 "Pod {{ $labels.pod }} has been a learner for 30 minutes. The cluster tolerates fewer failures until it is promoted.",
+            command: "doctor",
             runbook: "troubleshooting.md#a-member-is-down",
         },
         {
@@ -54,6 +57,7 @@ export function availabilityAlerts(name: string, members: string, namespace: str
             summary: "Prometheus scrapes no etcd member",
             description:
                 "There are no member pods, or Prometheus does not select the PodMonitor. Alerts on the members cannot fire.",
+            command: "doctor",
             runbook: "monitoring.md#no-metrics-arrive",
         },
         {

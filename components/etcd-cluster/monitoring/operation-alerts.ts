@@ -17,8 +17,8 @@ export function rolloutAlerts({ name }: Options, members: string, namespace: str
             expr: `max by (namespace) (${failed}) or on (namespace) (${versions})`,
             for: "1h",
             summary: "An etcd rollout is incomplete",
-            description:
-                "The rollout Job failed, or the members run different etcd versions. The output of `pulumi up` and the Job's log give the reason.",
+            description: "The rollout Job failed, or the members run different etcd versions.",
+            command: "doctor",
             runbook: "operations.md#rolling-changes",
         },
     ];
@@ -51,6 +51,7 @@ export function certificateAlerts(options: Options, namespace: string, generated
         summary: `The etcd certificate expires within ${days} days`,
         description:
             "The certificate expires in {{ $value | humanizeDuration }}. After that, members and clients reject new connections.",
+        command: "doctor",
         runbook: "tls-and-secrets.md#expired-certificates",
     });
     return expiry ? [expiresWithin("warning", 30), expiresWithin("critical", 7)] : [];
@@ -71,6 +72,7 @@ export function backupAlerts(cluster: string, namespace: string): Alert[] {
             for: "0m",
             summary: "etcd has no recent backup",
             description: "No backup has been taken and verified for {{ $value | humanizeDuration }}.",
+            command: "backup now",
             runbook: "backups.md#when-a-backup-fails",
         },
         {
@@ -80,7 +82,8 @@ export function backupAlerts(cluster: string, namespace: string): Alert[] {
             // The time limit of a backup, including its retries.
             for: "1h",
             summary: "The last etcd backup failed",
-            description: "Earlier backups are kept. An event on the StatefulSet gives the reason.",
+            description: "Earlier backups are kept.",
+            command: "doctor",
             runbook: "backups.md#when-a-backup-fails",
         },
         {

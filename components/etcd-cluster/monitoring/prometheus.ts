@@ -92,7 +92,9 @@ const ruleOf = (alert: Alert, documents: string, labels: Record<string, string>)
     labels: { severity: alert.severity, ...labels },
     annotations: {
         summary: `${alert.summary}: ${labels.namespace}/${labels.job}`,
-        description: alert.description,
+        description: alert.command
+            ? `${alert.description} Run: etcd-cluster ${alert.command} -n ${labels.namespace} --name ${labels.job}`
+            : alert.description,
         runbook_url: `${documents}docs/${alert.runbook}`,
     },
 });

@@ -12,7 +12,9 @@ export function databaseAlerts(members: string): Alert[] {
         expr: `max ${PER_CLUSTER} (100 * etcd_mvcc_db_total_size_in_bytes{${members}} / etcd_server_quota_backend_bytes{${members}}) > ${percent}`,
         for: "10m",
         summary: `The etcd database has reached ${percent}% of its quota`,
-        description: "The database uses {{ $value | humanize }}% of its quota. At 100%, etcd rejects all writes.",
+        description:
+            "The database uses {{ $value | humanize }}% of its quota. At 100%, etcd rejects all writes. Discarding the history frees space.",
+        command: "reclaim",
         runbook: "troubleshooting.md#the-database-is-full",
     });
     const rejected = `grpc_server_handled_total{${members}, grpc_service="etcdserverpb.KV", grpc_code="ResourceExhausted"}`;
@@ -27,6 +29,7 @@ export function databaseAlerts(members: string): Alert[] {
             summary: "etcd is rejecting writes",
             description:
                 "{{ $value | humanize }} writes were rejected in 5 minutes. The database is full (alarm NOSPACE), or a member is overloaded.",
+            command: "doctor",
             runbook: "troubleshooting.md#the-database-is-full",
         },
         {
@@ -36,6 +39,7 @@ export function databaseAlerts(members: string): Alert[] {
             for: "0m",
             summary: "An etcd member's data differs from the others'",
             description: "etcd has raised the CORRUPT alarm, and no member is Ready.",
+            command: "doctor",
             runbook: "troubleshooting.md#alarm-corrupt",
         },
         {

@@ -462,6 +462,16 @@ describe("alerts", () => {
         });
     }
 
+    it("end with a command that selects their cluster", () => {
+        const { rules } = rulesOf({}).groups[0]!;
+        const commandOf = (name: string) =>
+            rules.find(({ alert }) => alert === name)!.annotations.description!.split(" Run: ")[1];
+        assert.equal(commandOf("EtcdNoLeader"), "etcd-cluster doctor -n data --name db");
+        assert.equal(commandOf("EtcdQuotaLow"), "etcd-cluster reclaim -n data --name db");
+        assert.equal(commandOf("EtcdBackupStale"), "etcd-cluster backup now -n data --name db");
+        assert.equal(commandOf("EtcdMemoryHigh"), undefined);
+    });
+
     it("are all covered by these cases, and pass promtool check", () => {
         const seen = new Set(CASES.flatMap(({ fire = [] }) => fire));
         for (const args of [{ defragmentation: "@hourly" }, CERT_MANAGER, { tls: "off" as const, backup: undefined }]) {
