@@ -13,10 +13,10 @@ runtime:
 config:
   replicas:
     default: 3
-    description: Number of members, 1 to 9. An even number causes a warning, because it tolerates no more failures than the odd number below it. A change adds or removes one member at a time, without restarts.
+    description: Number of members, 1 to 9. A change adds or removes one member at a time, without restarts.
   initialClusterSize:
     default: 0
-    description: Number of members that bootstrap the cluster together. The rest join one at a time. 0 means the smaller of 3 and replicas. A change has no effect after bootstrap.
+    description: Number of members that bootstrap the cluster together. The rest join later. 0 means the smaller of 3 and replicas. A change has no effect after bootstrap.
   name:
     default: infra-etcd-cluster
     description: Name of the StatefulSet and prefix of all other objects; a DNS label of at most 52 characters. A change is refused.
@@ -31,13 +31,13 @@ config:
     description: "Spread members across nodes: soft (preferred), hard (one member per node) or none. A change restarts one member at a time."
   restartTrigger:
     default: ""
-    description: Any value, such as a date, to restart the members without another change. Empty means none. A change restarts one member at a time.
+    description: Any value, such as a date, to restart the members. Empty means none. A change restarts one member at a time.
   version:
     default: ""
     description: "etcd version: 3.5.33+, 3.6.14+ or 3.7.1+; with allowVulnerableVersion also 3.4.42+, 3.5.32+, 3.6.12+. Empty means the version in the tag of image, otherwise 3.6.16. A change restarts one member at a time; skipping a minor version is refused, and so is a minor downgrade without allowDowngrade."
   allowVulnerableVersion:
     default: false
-    description: Allow a version with known vulnerabilities. Not needed to upgrade from such a version. A change has no effect by itself.
+    description: Allow a version with known vulnerabilities. Not needed to upgrade from one. A change has no effect by itself.
   allowDowngrade:
     default: false
     description: "Allow a downgrade by one minor version: 3.7 to 3.6, or 3.6 to 3.5. Unset it afterwards. A change has no effect by itself."
@@ -46,22 +46,22 @@ config:
     description: Image with etcd and etcdctl on its PATH. It needs no shell. Empty means gcr.io/etcd-development/etcd:v<version>. A change restarts one member at a time.
   toolboxImage:
     default: ""
-    description: Image with a static /bin/busybox, which runs the scripts. Empty means docker.io/library/busybox:1.37.0-musl. A change restarts one member at a time.
+    description: Image with a static /bin/busybox. Empty means docker.io/library/busybox:1.37.0-musl. A change restarts one member at a time.
   kubectlImage:
     default: ""
-    description: Image with /bin/kubectl, which the scripts use to call the API server. Empty means registry.k8s.io/kubectl:v1.34.4. A change restarts one member at a time.
+    description: Image with /bin/kubectl. Empty means registry.k8s.io/kubectl:v1.34.4. A change restarts one member at a time.
   imagePullPolicy:
     default: IfNotPresent
     description: Always, IfNotPresent or Never, for all images. A change restarts one member at a time.
   imageRegistry:
     default: ""
-    description: Mirror that holds the default images under their full names, such as <imageRegistry>/docker.io/library/busybox. It does not apply to images that you set. Empty means none. A change restarts one member at a time.
+    description: Mirror that holds the default images under their full names, as in <imageRegistry>/docker.io/library/busybox. It does not apply to images that you set. Empty means none. A change restarts one member at a time.
   etcdFlags:
     default: {}
     description: 'etcd flags by name. Flags that the program manages are refused. {} means etcd''s defaults, except that snapshot-count, snapshot-catchup-entries and max-wals are sized to fit the memory and the volume. A change restarts one member at a time. Example: pulumi config set --path ''etcdFlags["heartbeat-interval"]'' 500; pulumi config set --path ''etcdFlags["election-timeout"]'' 5000.'
   maxRequestSize:
     default: ""
-    description: Size of the largest put or transaction. If your values are small, set 64Ki for faster writes and restarts. Empty means etcd's 1.5 MiB. A change restarts one member at a time.
+    description: Size of the largest put or transaction. For small values, set 64Ki for faster writes and restarts. Empty means etcd's 1.5 MiB. A change restarts one member at a time.
   enableV2:
     default: false
     description: Also serve the v2 API, with the same root password. Requires etcd 3.4 or 3.5. A change restarts one member at a time.
@@ -70,7 +70,7 @@ config:
     description: "Pull Secrets for a private registry. [] means none. A change restarts one member at a time. Example: pulumi config set --path 'imagePullSecrets[0]' registry."
   tolerations:
     default: []
-    description: Tolerations of the pods, for example for dedicated nodes. [] means none. A change restarts one member at a time.
+    description: Tolerations of the pods. [] means none. A change restarts one member at a time.
   nodeSelector:
     default: {}
     description: Labels of the nodes that the pods may run on. {} means none. A change restarts one member at a time.
@@ -82,13 +82,13 @@ config:
     description: "Spread members across zones: soft (preferred), hard (a pod stays Pending rather than skew the spread) or none. A change restarts one member at a time."
   podLabels:
     default: {}
-    description: Additional labels of member and Job pods. {} means none. A change restarts one member at a time.
+    description: Labels of member and Job pods. {} means none. A change restarts one member at a time.
   podAnnotations:
     default: {}
     description: Annotations of member and Job pods. {} means none. A change restarts one member at a time.
   memberLabels:
     default: {}
-    description: Labels of the member pods only, for example to join a service mesh. {} means none. A change restarts one member at a time.
+    description: Labels of the member pods only. {} means none. A change restarts one member at a time.
   memberAnnotations:
     default: {}
     description: Annotations of the member pods only. {} means none. A change restarts one member at a time.
@@ -115,22 +115,22 @@ config:
     description: "User and group of the pods: fixed (65532), or platform to let a platform such as OpenShift assign them. A change restarts one member at a time."
   pod:
     default: {}
-    description: Partial PodSpec merged last into all pods, for sidecars, volumes, host aliases or security contexts. Fields that the scripts depend on are refused. {} means none. A change restarts one member at a time.
+    description: Partial PodSpec merged last into all pods. Fields that the scripts depend on are refused. {} means none. A change restarts one member at a time.
   preflightChecks:
     default: true
-    description: Check that the namespace exists and that Kubernetes admits the pods. Turn it off if a check is wrong for your cluster. A change has no effect on the cluster.
+    description: Check that the namespace exists and that Kubernetes admits the pods. A change has no effect on the cluster.
   storageClass:
     default: ""
     description: StorageClass of the volumes. Empty means the Kubernetes cluster's default class, or no class with storageSelector. A change moves the members to new volumes, after a confirmation.
   storageSize:
     default: 1Gi
-    description: Size of each member's volume, at least 256Mi. The default suits a trial; 5Gi holds etcd's usual quota of 2Gi. A change expands the volumes in place, then restarts one member at a time if the quota or a flag derived from the size changes; shrinking needs confirmStorageMigration.
+    description: Size of each member's volume, at least 256Mi. 5Gi holds etcd's usual quota of 2Gi. A change expands the volumes in place, then restarts one member at a time if the quota or a flag derived from the size changes; shrinking needs confirmStorageMigration.
   quotaBackendBytes:
     default: ""
     description: "Database size at which etcd rejects writes; at least 16Mi and less than storageSize. Empty means derived from storageSize: 256Mi for 1Gi, at most 2Gi. A change restarts one member at a time."
   autoCompaction:
     default: 1h
-    description: "How long etcd keeps old revisions: 5m to 168h, a count such as 1000 revisions (etcd's revision compaction mode), or off. A change restarts one member at a time."
+    description: "How long etcd keeps old revisions: 5m to 168h, a count such as 1000 revisions, or off. A change restarts one member at a time."
   storageSelector:
     default: {}
     description: 'Labels of existing PersistentVolumes that the PVCs must bind to. {} means none. A change moves the members to new volumes, after a confirmation. Example: pulumi config set --path ''storageSelector["k8s.cloud/storage-type"]'' ceph-rbd.'
@@ -139,7 +139,7 @@ config:
     description: Confirms that the members give up their volumes for ones with the current storage settings. The preview prints the value. Unset it afterwards. Empty means none. A change replaces one member's volume at a time.
   pvcLabels:
     default: {}
-    description: Additional labels of the members' PVCs. A PVC that replaces a lost one gets them with the next rollout. {} means none. A change is applied in place, without restarts.
+    description: Labels of the members' PVCs. A recreated PVC gets them with the next rollout. {} means none. A change is applied in place, without restarts.
   pvcAnnotations:
     default: {}
     description: Annotations of the members' PVCs, applied like pvcLabels after the volumes were provisioned. {} means none. A change is applied in place, without restarts.
@@ -157,40 +157,40 @@ config:
     description: Node port of the client Service, 30000 to 32767. Requires NodePort or LoadBalancer. 0 means chosen by Kubernetes. A change is applied in place.
   serviceAnnotations:
     default: {}
-    description: Annotations of the client Service, for example to request an internal load balancer. {} means none. A change is applied in place.
+    description: Annotations of the client Service. {} means none. A change is applied in place.
   loadBalancerSourceRanges:
     default: []
     description: CIDR ranges that may connect to the load balancers. Requires LoadBalancer. [] means any address. A change is applied in place.
   loadBalancerClass:
     default: ""
-    description: Load balancer implementation to use. Requires LoadBalancer. Empty means the Kubernetes cluster's default. A change needs an intermediate pulumi up without a load balancer, because Kubernetes cannot change the class in place.
+    description: Load balancer implementation. Requires LoadBalancer. Empty means the Kubernetes cluster's default. A change needs an intermediate pulumi up without a load balancer.
   memberServices:
     default: {}
-    description: "One Service per member, for external clients that do their own load balancing. {} means none. A change is applied in place. Example: pulumi config set --path memberServices.type LoadBalancer; pulumi config set --path memberServices.host etcd-%d.example.org."
+    description: "One Service per member. {} means none. A change is applied in place. Example: pulumi config set --path memberServices.type LoadBalancer; pulumi config set --path memberServices.host etcd-%d.example.org."
   clientNamespaces:
     default: []
-    description: "Namespaces that the NetworkPolicy allows to reach the client port. Requires ClusterIP or clientCidrs. [] means any namespace. A change is applied in place. Example: pulumi config set --path 'clientNamespaces[0]' apps."
+    description: "Namespaces that may reach the client port. Requires ClusterIP or clientCidrs. [] means any namespace. A change is applied in place. Example: pulumi config set --path 'clientNamespaces[0]' apps."
   clientCidrs:
     default: []
     description: CIDR ranges that may reach the client port besides clientNamespaces, for clients on the host network or outside. [] means any address, unless clientNamespaces is set. A change is applied in place.
   monitoringNamespace:
     default: ""
-    description: Namespace that the NetworkPolicy allows to reach the metrics port, 2381. Empty means none. A change is applied in place.
+    description: Namespace that may reach the metrics port, 2381. Empty means none. A change is applied in place.
   egress:
     default: open
-    description: open does not limit outgoing connections. restricted adds a NetworkPolicy that allows only DNS, the members and the API server. A change is applied in place.
+    description: "Outgoing connections: open, or restricted to DNS, the members and the API server. A change is applied in place."
   apiServerCidrs:
     default: []
     description: "CIDR ranges of the Kubernetes API server; pods may reach all their TCP ports. Requires egress: restricted. [] means ports 443 and 6443 on any address. A change is applied in place."
   externalHost:
     default: ""
-    description: Host name or IP address that external clients connect to. It goes into the certificate and the output externalEndpoint. Empty means none. A change is applied in place.
+    description: Host name or IP address that external clients connect to. It goes into the certificate. Empty means none. A change is applied in place.
   clusterDomain:
     default: cluster.local
     description: DNS domain of the Kubernetes cluster. A change is refused with TLS; without TLS, it restarts one member at a time and updates the URLs in the member list.
   auth:
     default: true
-    description: Whether clients must log in. See Turn authentication off. A change restarts one member at a time.
+    description: Whether clients must log in. A change restarts one member at a time.
   authTokenType:
     default: ""
     description: "The kind of login token: simple or jwt. Empty means simple; a stack that is older than this setting keeps jwt. A change restarts one member at a time, and needs care."
@@ -217,7 +217,7 @@ config:
     description: "With authTokenType: jwt: generation of the key that signs login tokens. Raise it to rotate the key. A change restarts one member at a time."
   clients:
     default: {}
-    description: "etcd users for applications, by name. Each gets its own permissions and Secret. {} means none. A change is applied in place, without restarts. Example: pulumi config set --path 'clients.orders.access[0].prefix' /orders/."
+    description: "etcd users for applications, by name. {} means none. A change is applied in place, without restarts. Example: pulumi config set --path 'clients.orders.access[0].prefix' /orders/."
   tls:
     default: generated
     description: "Source of the certificates: generated (a private CA, renewed by pulumi up), secret (from tlsSecret), cert-manager, or off for plain HTTP. A change needs tlsMigration."
@@ -232,7 +232,7 @@ config:
     description: Require client certificates signed by the CA (mTLS). The common name is the etcd user. A change restarts one member at a time.
   tlsExtraNames:
     default: []
-    description: "More host names and IP addresses for the members' certificate. [] means none. A change restarts no member; the new certificate is served within a minute or two. Example: pulumi config set --path 'tlsExtraNames[0]' etcd.example.org."
+    description: "More host names and IP addresses for the members' certificate. [] means none. A change is applied in place, without restarts; the new certificate is served within a minute or two. Example: pulumi config set --path 'tlsExtraNames[0]' etcd.example.org."
   tlsCaGenerations:
     default: []
     description: "With tls: generated: the CA generations. The first signs, and all are trusted. To rotate the CA, apply [1,2], [2,1] and [2] in turn. With cert-manager: one number, which only a TLS migration changes. [] means [1]. A change restarts one member at a time; a step that would break trust between members is refused."
@@ -250,7 +250,7 @@ config:
     description: Confirms that a serving cluster is rolled back to the backup that recoverSnapshot selects. pulumi up prints the value, which works once. Empty means none. A change stops client writes, takes a safety backup and restores, if the value matches.
   acceptVolumes:
     default: ""
-    description: Any new value, such as a date. Confirms that all volumes were rolled back on purpose. Empty means none. A change starts the fenced members on their volumes, and does not affect other members.
+    description: Any new value, such as a date. Confirms that all volumes were rolled back on purpose. Empty means none. A change starts only the fenced members, on their volumes.
   confirmEmptyCluster:
     default: ""
     description: Confirms that a stack which has lost its namespace or all its state starts again without data. pulumi up prints the value, which works once. Empty means none. A change bootstraps an empty cluster, if the value matches and all volumes are empty.
@@ -262,7 +262,7 @@ config:
     description: Client URLs of a running etcd cluster to join instead of bootstrapping. Auth stays unchanged until you unset this. [] means none. A change restarts one member at a time; the peer port is open to everyone while it is set.
   backup:
     default: {}
-    description: "Backups on a schedule to an existing volume, s3 or gcs bucket, or azure container. A backup counts only after it was restored and compared with the members. {} means none. A change is applied in place, without restarts. Example: pulumi config set --path backup.schedule '0 * * * *'; pulumi config set --path backup.volume etcd-backups."
+    description: "Backups on a schedule to an existing volume, s3 or gcs bucket, or azure container. {} means none. A change is applied in place, without restarts. Example: pulumi config set --path backup.schedule '0 * * * *'; pulumi config set --path backup.volume etcd-backups."
   monitoring:
     default: {}
     description: "Alerts and a dashboard for the Prometheus operator and Grafana. Requires monitoringNamespace. {} means none. A change is applied in place, without restarts. Example: pulumi config set --path monitoring.enabled true; pulumi config set --path monitoringNamespace monitoring."

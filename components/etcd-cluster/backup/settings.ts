@@ -20,7 +20,7 @@ export const BACKUP = {
             facts: backupLayout,
         },
         description:
-            "[Backups](docs/backups.md) on a `schedule` to an existing `volume`, `s3` or `gcs` bucket, or `azure` container. A backup counts only after it was restored and compared with the members",
+            "[Backups](docs/backups.md) on a `schedule` to an existing `volume`, `s3` or `gcs` bucket, or `azure` container",
         example: { "backup.schedule": "0 * * * *", "backup.volume": "etcd-backups" },
         change: NO_RESTART,
     },

@@ -20,8 +20,7 @@ export const CLIENTS = {
             },
             facts: clientsLayout,
         },
-        description:
-            "[etcd users for applications](docs/clients.md), by name. Each gets its own permissions and Secret",
+        description: "etcd users for applications, by name",
         example: { "clients.orders.access[0].prefix": "/orders/" },
         change: NO_RESTART,
     },

@@ -23,8 +23,7 @@ export const CREDENTIALS = {
     auth: {
         ...BOOLEAN,
         default: true,
-        description:
-            "Whether clients must log in. See [Turn authentication off](docs/clients.md#turn-authentication-off)",
+        description: "Whether clients must log in",
         change: RESTARTS,
     },
     authTokenType: {
@@ -32,7 +31,7 @@ export const CREDENTIALS = {
         check: isOneOf(Object.values(EtcdAuthTokenType)),
         allowed: "simple or jwt",
         defaultText: "`simple`; a stack that is older than this setting keeps `jwt`",
-        description: "The kind of [login token](docs/clients.md#login-tokens): `simple` or `jwt`",
+        description: "The kind of login token: `simple` or `jwt`",
         change: `${RESTARTS}, and [needs care](docs/clients.md#change-the-token-type)`,
     },
     authTokenTtl: {
@@ -51,7 +50,7 @@ export const CREDENTIALS = {
         secret: true,
         defaultText: "generated",
         description: `Root password, ${PASSWORDS}. Set it with \`--secret\``,
-        change: "is refused without `previousRootPassword`, unless it is the current password; with it, the password is [rotated](docs/tls-and-secrets.md#rotate-the-root-password) without a restart",
+        change: "is refused without `previousRootPassword`, unless it is the current password; with it, the password is rotated without a restart",
         refusal:
             "etcd would keep the old password while the Secret holds the new one. To rotate it, set previousRootPassword to the current password (pulumi stack output rootPassword --show-secrets). To reuse PVCs from an earlier stack, run pulumi destroy, which keeps the PVCs unless deletePvcsOnDestroy is set, and then pulumi up with their password",
     },
@@ -70,9 +69,8 @@ export const CREDENTIALS = {
         check: isObjectName,
         allowed: "the name of a Secret",
         defaultText: "none",
-        description:
-            "[An existing Secret](docs/tls-and-secrets.md#supply-your-own-root-password-secret) with the root password, instead of `rootPassword`",
-        change: `${RESTARTS}, and must [keep the password](docs/tls-and-secrets.md#move-the-root-password)`,
+        description: "An existing Secret with the root password, instead of `rootPassword`",
+        change: `${RESTARTS}, and must keep the password`,
     },
     rootPasswordSecretKey: {
         kind: "text",
@@ -89,7 +87,7 @@ export const CREDENTIALS = {
         allowed: "1 to 64 characters of A-Z a-z 0-9 . _ -",
         defaultText: "generated",
         description:
-            "Identifies the cluster's data; 1 to 64 characters of A-Z a-z 0-9 . _ -. Set it to [reuse the PVCs of a destroyed stack](docs/operations.md#destroy-and-recreate)",
+            "Identifies the cluster's data; 1 to 64 characters of A-Z a-z 0-9 . _ -. Set it to reuse the PVCs of a destroyed stack",
         change: REFUSED,
         refusal:
             "it identifies the data on the volumes. To reuse PVCs from an earlier stack, run pulumi destroy, which keeps the PVCs unless deletePvcsOnDestroy is set, and then pulumi up with their token",
@@ -101,7 +99,7 @@ export const CREDENTIALS = {
         allowed: "an integer from 0 to 999999",
         default: 0,
         description:
-            "With `authTokenType: jwt`: generation of the key that signs login tokens. Raise it to [rotate the key](docs/tls-and-secrets.md#rotate-the-token-key)",
+            "With `authTokenType: jwt`: generation of the key that signs login tokens. Raise it to rotate the key",
         change: RESTARTS,
     },
 } satisfies Partial<Settings>;

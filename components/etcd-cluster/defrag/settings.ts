@@ -11,8 +11,7 @@ export const DEFRAGMENTATION = {
         spelling: orOff(schedule),
         allowed: `${CRON_SCHEDULE}; or off`,
         default: "off",
-        description:
-            "Cron schedule in UTC, such as `47 * * * *`, for [defragmenting](docs/operations.md#defragmentation) the members that need it, or `off`",
+        description: "Cron schedule in UTC, such as `47 * * * *`, for defragmenting the members that need it, or `off`",
         change: NO_RESTART,
     },
 } satisfies Partial<Settings>;

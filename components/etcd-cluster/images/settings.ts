@@ -47,7 +47,7 @@ export const IMAGES = {
         ...BOOLEAN,
         default: false,
         description:
-            "Allow a `version` with [known vulnerabilities](SECURITY.md#etcd-versions-with-known-vulnerabilities). Not needed to upgrade from such a version",
+            "Allow a `version` with [known vulnerabilities](SECURITY.md#etcd-versions-with-known-vulnerabilities). Not needed to upgrade from one",
         change: "has no effect by itself",
     },
     allowDowngrade: {
@@ -77,7 +77,7 @@ export const IMAGES = {
         allowed: `an image reference such as ${TOOLBOX}`,
         defaultText: `\`${TOOLBOX}\``,
         option: (args) => args.toolboxImage ?? mirrored(args, TOOLBOX),
-        description: "Image with a static `/bin/busybox`, which runs the scripts",
+        description: "Image with a static `/bin/busybox`",
         change: RESTARTS,
     },
     kubectlImage: {
@@ -86,7 +86,7 @@ export const IMAGES = {
         allowed: `an image reference such as ${KUBECTL}`,
         defaultText: `\`${KUBECTL}\``,
         option: (args) => args.kubectlImage ?? mirrored(args, KUBECTL),
-        description: "Image with `/bin/kubectl`, which the scripts use to call the API server",
+        description: "Image with `/bin/kubectl`",
         change: RESTARTS,
     },
     imagePullPolicy: {
@@ -104,7 +104,7 @@ export const IMAGES = {
         allowed: "a registry host with an optional path and no tag, such as registry.example.org/mirror",
         defaultText: "none",
         description:
-            "[Mirror](docs/production.md#private-registries) that holds the default images under their full names, such as `<imageRegistry>/docker.io/library/busybox`. It does not apply to images that you set",
+            "[Mirror](docs/production.md#private-registries) that holds the default images under their full names, as in `<imageRegistry>/docker.io/library/busybox`. It does not apply to images that you set",
         change: RESTARTS,
     },
 } satisfies Partial<Settings>;

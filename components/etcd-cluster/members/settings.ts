@@ -33,7 +33,7 @@ export const MEMBERS = {
         check: isInteger(1, MAX_REPLICAS),
         allowed: `an integer from 1 to ${MAX_REPLICAS}`,
         default: REPLICAS,
-        description: `Number of members, 1 to ${MAX_REPLICAS}. An even number causes a warning, because it tolerates no more failures than the odd number below it`,
+        description: `Number of members, 1 to ${MAX_REPLICAS}`,
         change: "adds or removes one member at a time, without restarts",
     },
     initialClusterSize: {
@@ -44,7 +44,7 @@ export const MEMBERS = {
         // The key stays in the configuration after bootstrap, so it must not block a scale-down.
         option: ({ initialClusterSize = INITIAL_CLUSTER_SIZE, replicas = REPLICAS }) =>
             derive(initialClusterSize, (size) => Math.min(size, replicas)),
-        description: "Number of members that bootstrap the cluster together. The rest join one at a time",
+        description: "Number of members that bootstrap the cluster together. The rest join later",
         change: "has no effect after bootstrap",
     },
     name: {
@@ -92,8 +92,7 @@ export const MEMBERS = {
         check: isText(/^[ -~]+$/, 100),
         allowed: "any value, such as a date: up to 100 printable ASCII characters",
         defaultText: "none",
-        description:
-            "Any value, such as a date, to [restart the members](docs/operations.md#rolling-changes) without another change",
+        description: "Any value, such as a date, to restart the members",
         change: RESTARTS,
     },
 } satisfies Partial<Settings>;

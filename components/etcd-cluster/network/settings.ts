@@ -33,8 +33,7 @@ export const NETWORK = {
     },
     serviceAnnotations: {
         ...ANNOTATIONS,
-        description:
-            "Annotations of the client Service, for example to request an [internal load balancer](docs/production.md#internal-load-balancers)",
+        description: "Annotations of the client Service",
         change: IN_PLACE,
     },
     loadBalancerSourceRanges: {
@@ -51,8 +50,8 @@ export const NETWORK = {
         check: isLabelName,
         allowed: "a load balancer class such as service.k8s.aws/nlb",
         defaultText: "the Kubernetes cluster's default",
-        description: "Load balancer implementation to use. Requires `LoadBalancer`",
-        change: "needs an intermediate `pulumi up` without a load balancer, because Kubernetes cannot change the class in place",
+        description: "Load balancer implementation. Requires `LoadBalancer`",
+        change: "needs an intermediate `pulumi up` without a load balancer",
     },
     memberServices: {
         ...MEMBER_SERVICES,
@@ -60,8 +59,7 @@ export const NETWORK = {
             plain: { memberServices: "decides whether the Services are created; its fields may be Outputs" },
             facts: ({ memberServices }) => memberServices !== undefined,
         },
-        description:
-            "[One Service per member](docs/clients.md#clients-outside-the-kubernetes-cluster), for external clients that do their own load balancing",
+        description: "[One Service per member](docs/clients.md#clients-outside-the-kubernetes-cluster)",
         example: { "memberServices.type": "LoadBalancer", "memberServices.host": "etcd-%d.example.org" },
         change: IN_PLACE,
     },
@@ -71,8 +69,7 @@ export const NETWORK = {
         allowed: "a list of at most 32 namespace names",
         defaultText: "any namespace",
         fallback: [],
-        description:
-            "Namespaces that the NetworkPolicy allows to reach the client port. Requires `ClusterIP` or `clientCidrs`",
+        description: "Namespaces that may reach the client port. Requires `ClusterIP` or `clientCidrs`",
         example: { "clientNamespaces[0]": "apps" },
         change: IN_PLACE,
     },
@@ -91,7 +88,7 @@ export const NETWORK = {
         check: isDnsLabel,
         allowed: "the name of a namespace",
         defaultText: "none",
-        description: "Namespace that the NetworkPolicy allows to reach the metrics port, 2381",
+        description: "Namespace that may reach the metrics port, 2381",
         change: IN_PLACE,
     },
     egress: {
@@ -101,7 +98,7 @@ export const NETWORK = {
         allowed: "open or restricted",
         default: Egress.Open,
         description:
-            "`open` does not limit outgoing connections. `restricted` adds a NetworkPolicy that allows only [DNS, the members and the API server](docs/production.md#default-deny-namespaces)",
+            "Outgoing connections: `open`, or `restricted` to [DNS, the members and the API server](docs/production.md#default-deny-namespaces)",
         change: IN_PLACE,
     },
     apiServerCidrs: {
@@ -120,8 +117,7 @@ export const NETWORK = {
         spelling: hostName,
         allowed: "a host name or an IP address",
         defaultText: "none",
-        description:
-            "Host name or IP address that external clients connect to. It goes into the certificate and the output `externalEndpoint`",
+        description: "Host name or IP address that external clients connect to. It goes into the certificate",
         change: IN_PLACE,
     },
     clusterDomain: {

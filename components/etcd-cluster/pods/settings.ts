@@ -15,7 +15,6 @@ import {
     unknownTolerationFields,
 } from "./shape";
 
-const GUIDE = "docs/production.md";
 const affinitySetting = (key: Key) =>
     ({
         kind: "object",
@@ -35,7 +34,7 @@ export const PODS = {
         allowed: "a list of at most 16 different Secret names",
         defaultText: "none",
         fallback: [],
-        description: "Pull Secrets for a [private registry](docs/production.md#private-registries)",
+        description: "Pull Secrets for a private registry",
         example: { "imagePullSecrets[0]": "registry" },
         change: RESTARTS,
     },
@@ -49,12 +48,12 @@ export const PODS = {
         defaultText: "none",
         fallback: [],
         unset: [],
-        description: `Tolerations of the pods, for example for [dedicated nodes](${GUIDE}#dedicated-nodes)`,
+        description: "Tolerations of the pods",
         change: RESTARTS,
     },
     nodeSelector: {
         ...LABELS,
-        description: `Labels of the [nodes](${GUIDE}#dedicated-nodes) that the pods may run on`,
+        description: "Labels of the nodes that the pods may run on",
         change: RESTARTS,
     },
     priorityClassName: {
@@ -70,12 +69,13 @@ export const PODS = {
         check: isOneOf(Object.values(EtcdAffinity)),
         allowed: "soft, hard or none",
         default: EtcdAffinity.Soft,
-        description: `Spread members across [zones](${GUIDE}#zones): \`soft\` (preferred), \`hard\` (a pod stays Pending rather than skew the spread) or \`none\``,
+        description:
+            "Spread members across zones: `soft` (preferred), `hard` (a pod stays Pending rather than skew the spread) or `none`",
         change: RESTARTS,
     },
     podLabels: {
         ...LABELS,
-        description: "Additional labels of member and Job pods",
+        description: "Labels of member and Job pods",
         change: RESTARTS,
     },
     podAnnotations: {
@@ -85,7 +85,7 @@ export const PODS = {
     },
     memberLabels: {
         ...LABELS,
-        description: `Labels of the [member pods only](${GUIDE}#members-and-jobs), for example to join a [service mesh](${GUIDE}#service-meshes)`,
+        description: "Labels of the member pods only",
         change: RESTARTS,
     },
     memberAnnotations: {
@@ -100,7 +100,7 @@ export const PODS = {
     },
     jobLabels: {
         ...LABELS,
-        description: `Labels of [all pods except the members](${GUIDE}#members-and-jobs)`,
+        description: "Labels of all pods except the members",
         change: NO_RESTART,
     },
     jobAnnotations: {
@@ -115,14 +115,14 @@ export const PODS = {
     },
     commonLabels: {
         ...LABELS,
-        description: `[Additional labels](${GUIDE}#labels-and-annotations) of all objects and pods. PVCs get \`pvcLabels\` instead`,
+        description: "Additional labels of all objects and pods. PVCs get `pvcLabels` instead",
         change: RESTARTS,
     },
     helperResources: {
         ...resourcesSetting("helperResources"),
         defaultText: "requests of 50m or 100m CPU and 64Mi to 256Mi memory; memory limits of 128Mi to 1Gi",
         fallback: {},
-        description: `[Requests and limits](${GUIDE}#resource-quotas) of init containers and Jobs. Omitted values keep their defaults`,
+        description: "Requests and limits of init containers and Jobs. Omitted values keep their defaults",
         change: RESTARTS,
     },
     podSecurity: {
@@ -131,7 +131,8 @@ export const PODS = {
         check: isOneOf(Object.values(EtcdPodSecurity)),
         allowed: "fixed or platform",
         default: EtcdPodSecurity.Fixed,
-        description: `User and group of the pods: \`fixed\` (65532), or \`platform\` to let a platform such as [OpenShift](${GUIDE}#openshift) assign them`,
+        description:
+            "User and group of the pods: `fixed` (65532), or `platform` to let a platform such as OpenShift assign them",
         change: RESTARTS,
     },
     pod: {
@@ -142,7 +143,7 @@ export const PODS = {
         allowed: "a partial PodSpec",
         defaultText: "none",
         fallback: {},
-        description: `[Partial PodSpec](${GUIDE}#pod-overrides) merged last into all pods, for sidecars, volumes, host aliases or security contexts. Fields that the scripts depend on are refused`,
+        description: "Partial PodSpec merged last into all pods. Fields that the scripts depend on are refused",
         change: RESTARTS,
     },
 } satisfies Partial<Settings>;

@@ -4,8 +4,7 @@ export const PREFLIGHT = {
     preflightChecks: {
         ...BOOLEAN,
         default: true,
-        description:
-            "Check that the namespace exists and that Kubernetes [admits the pods](docs/troubleshooting.md#kubernetes-refuses-a-pod). Turn it off if a check is wrong for your cluster",
+        description: "Check that the namespace exists and that Kubernetes admits the pods",
         change: "has no effect on the cluster",
     },
 } satisfies Partial<Settings>;

@@ -39,8 +39,7 @@ export const RECOVERY = {
         allowed: "an ordinal from 0 to `replicas` - 1",
         defaultText: "none",
         unset: -1,
-        description:
-            "Ordinal of the member to recover from after a [lost quorum](docs/disaster-recovery.md#quorum-lost). Unset it afterwards",
+        description: "Ordinal of the member to recover from after a lost quorum. Unset it afterwards",
         change: "requests one recovery, which is refused while the cluster has a quorum unless `confirmRollback` is set",
     },
     recoverSnapshot: {
@@ -51,7 +50,7 @@ export const RECOVERY = {
             "backup:latest, backup:NAME, backup:TIME in UTC such as backup:2026-11-27T03:00:00Z, or the name of a file in the volume's root directory (1 to 128 characters of A-Z a-z 0-9 . _ -)",
         defaultText: "none",
         description:
-            "With `recoverFrom`, restore a [backup](docs/disaster-recovery.md#restore-a-backup) (`backup:latest`, `backup:TIME`, `backup:NAME`) or a [snapshot file](docs/disaster-recovery.md#restore-a-snapshot-file) on that member's volume instead of using its data. Unset it together with `recoverFrom`",
+            "With `recoverFrom`, restore a backup (`backup:latest`, `backup:TIME`, `backup:NAME`) or a snapshot file on that member's volume instead of using its data. Unset it together with `recoverFrom`",
         change: "requests a new recovery",
     },
     confirmRollback: {
@@ -60,7 +59,7 @@ export const RECOVERY = {
         allowed: "BACKUP-NAME@CLUSTER-ID, as pulumi up prints it when a restore is requested on a serving cluster",
         defaultText: "none",
         description:
-            "Confirms that a serving cluster is [rolled back](docs/disaster-recovery.md#roll-back-to-an-earlier-backup) to the backup that `recoverSnapshot` selects. `pulumi up` prints the value, which works once",
+            "Confirms that a serving cluster is rolled back to the backup that `recoverSnapshot` selects. `pulumi up` prints the value, which works once",
         change: "stops client writes, takes a safety backup and restores, if the value matches",
     },
     acceptVolumes: {
@@ -68,9 +67,8 @@ export const RECOVERY = {
         check: isText(/^[A-Za-z0-9][A-Za-z0-9._-]*$/, 64),
         allowed: "any value not used before, such as a date: 1 to 64 characters of A-Z a-z 0-9 . _ -",
         defaultText: "none",
-        description:
-            "Any new value, such as a date. Confirms that all volumes were [rolled back](docs/disaster-recovery.md#volume-rollback) on purpose",
-        change: "starts the fenced members on their volumes, and does not affect other members",
+        description: "Any new value, such as a date. Confirms that all volumes were rolled back on purpose",
+        change: "starts only the fenced members, on their volumes",
     },
     confirmEmptyCluster: {
         kind: "text",
@@ -78,7 +76,7 @@ export const RECOVERY = {
         allowed: "the UID that pulumi up prints when it refuses to start an empty cluster",
         defaultText: "none",
         description:
-            "Confirms that a stack which has [lost its namespace or all its state](docs/disaster-recovery.md#the-namespace-was-deleted) starts again without data. `pulumi up` prints the value, which works once",
+            "Confirms that a stack which has lost its namespace or all its state starts again without data. `pulumi up` prints the value, which works once",
         change: "bootstraps an empty cluster, if the value matches and all volumes are empty",
     },
 } satisfies Partial<Settings>;

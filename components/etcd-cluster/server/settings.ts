@@ -31,7 +31,7 @@ export const SERVER = {
         allowed: "a Kubernetes quantity from 64Ki to 10Mi",
         defaultText: "etcd's 1.5 MiB",
         description:
-            "Size of the largest put or transaction. If your [values are small](docs/production.md#small-values), set `64Ki` for faster writes and restarts",
+            "Size of the largest put or transaction. For small values, set `64Ki` for faster writes and restarts",
         change: RESTARTS,
     },
     enableV2: {

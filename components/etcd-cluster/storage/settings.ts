@@ -66,8 +66,7 @@ export const STORAGE = {
         spelling: size,
         allowed: "a positive Kubernetes quantity such as 1Gi, at least 256Mi",
         default: STORAGE_SIZE,
-        description:
-            "Size of each member's volume, at least 256Mi. The default suits a trial; 5Gi holds etcd's usual quota of 2Gi",
+        description: "Size of each member's volume, at least 256Mi. 5Gi holds etcd's usual quota of 2Gi",
         change: "[expands the volumes](docs/operations.md#resize-volumes) in place, then restarts one member at a time if the quota or a flag derived from the size changes; shrinking needs `confirmStorageMigration`",
     },
     quotaBackendBytes: {
@@ -77,8 +76,7 @@ export const STORAGE = {
         allowed: "a Kubernetes quantity such as 2Gi, at least 16Mi and less than `storageSize`",
         defaultText: "derived from `storageSize`: 256Mi for 1Gi, at most 2Gi",
         option: quotaOf,
-        description:
-            "Database size at which [etcd rejects writes](docs/troubleshooting.md#the-database-is-full); at least 16Mi and less than `storageSize`",
+        description: "Database size at which etcd rejects writes; at least 16Mi and less than `storageSize`",
         change: RESTARTS,
     },
     autoCompaction: {
@@ -88,8 +86,7 @@ export const STORAGE = {
         allowed:
             "a whole number of minutes or hours from 5m to 168h such as 1h, a number of revisions such as '1000 revisions', or off",
         default: "1h",
-        description:
-            "How long etcd keeps [old revisions](docs/troubleshooting.md#the-database-is-full): `5m` to `168h`, a count such as `1000 revisions` (etcd's `revision` compaction mode), or `off`",
+        description: "How long etcd keeps old revisions: `5m` to `168h`, a count such as `1000 revisions`, or `off`",
         change: RESTARTS,
     },
     storageSelector: {
@@ -105,13 +102,12 @@ export const STORAGE = {
         allowed: "SIZE@CLASS, as the preview prints it when the storage settings change",
         defaultText: "none",
         description:
-            "Confirms that the members [give up their volumes](docs/operations.md#change-the-storage-class) for ones with the current storage settings. The preview prints the value. Unset it afterwards",
+            "Confirms that the members give up their volumes for ones with the current storage settings. The preview prints the value. Unset it afterwards",
         change: "replaces one member's volume at a time",
     },
     pvcLabels: {
         ...LABELS,
-        description:
-            "Additional labels of the members' PVCs. A PVC that replaces a lost one gets them with the next rollout",
+        description: "Labels of the members' PVCs. A recreated PVC gets them with the next rollout",
         change: NO_RESTART,
     },
     pvcAnnotations: {

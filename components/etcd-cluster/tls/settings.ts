@@ -1,6 +1,6 @@
 /** TLS for clients and between members. */
 import { areDistinct, isHost, isInteger, isListOf, isOneOf, isText, type Check } from "../config/checks";
-import { BOOLEAN, RESTARTS, type Settings } from "../config/setting";
+import { BOOLEAN, NO_RESTART, RESTARTS, type Settings } from "../config/setting";
 import { choice, hostName, rewritten } from "../config/spelling/scalars";
 import { FIRST_CA } from "../shared/tls-sources";
 import { derive } from "../util/unresolved";
@@ -29,7 +29,7 @@ export const TLS = {
         allowed: "off, generated, secret or cert-manager",
         default: EtcdTls.Generated,
         description:
-            "[Source of the certificates](docs/tls-and-secrets.md#tls-modes): `generated` (a private CA, renewed by `pulumi up`), `secret` (from `tlsSecret`), `cert-manager`, or `off` for plain HTTP",
+            "Source of the certificates: `generated` (a private CA, renewed by `pulumi up`), `secret` (from `tlsSecret`), `cert-manager`, or `off` for plain HTTP",
         change: MIGRATES,
     },
     tlsSecret: {
@@ -47,7 +47,7 @@ export const TLS = {
         allowed: "the name of an Issuer, ClusterIssuer/NAME, or KIND.GROUP/NAME for an issuer in another API group",
         defaultText: "a private CA that cert-manager creates",
         description:
-            "With `tls: cert-manager`: the [issuer](docs/tls-and-secrets.md#cert-manager), as the `NAME` of an Issuer, `ClusterIssuer/NAME` or `KIND.GROUP/NAME`",
+            "With `tls: cert-manager`: the issuer, as the `NAME` of an Issuer, `ClusterIssuer/NAME` or `KIND.GROUP/NAME`",
         change: MIGRATES,
     },
     tlsClientAuth: {
@@ -64,10 +64,9 @@ export const TLS = {
             "a list of up to 100 host names or IP addresses, without scheme or port; wildcards such as *.example.org are allowed",
         defaultText: "none",
         option: ({ tlsExtraNames = [] }) => derive(tlsExtraNames, (names) => names.map((name) => name.toLowerCase())),
-        description:
-            "More [host names and IP addresses](docs/tls-and-secrets.md#certificate-names) for the members' certificate",
+        description: "More host names and IP addresses for the members' certificate",
         example: { "tlsExtraNames[0]": "etcd.example.org" },
-        change: "restarts no member; the new certificate is served within a minute or two",
+        change: `${NO_RESTART}; the new certificate is served within a minute or two`,
     },
     tlsCaGenerations: {
         kind: "integers",
@@ -77,14 +76,13 @@ export const TLS = {
         defaultText: `\`${JSON.stringify(FIRST_CA)}\``,
         fallback: FIRST_CA,
         description:
-            "With `tls: generated`: the CA generations. The first signs, and all are trusted. To [rotate the CA](docs/tls-and-secrets.md#rotate-the-ca), apply `[1,2]`, `[2,1]` and `[2]` in turn. With cert-manager: one number, which only a TLS migration changes",
+            "With `tls: generated`: the CA generations. The first signs, and all are trusted. To rotate the CA, apply `[1,2]`, `[2,1]` and `[2]` in turn. With cert-manager: one number, which only a TLS migration changes",
         change: `${RESTARTS}; a step that would break trust between members is refused`,
     },
     tlsMigration: {
         ...TLS_MIGRATION,
         plain: "decides which certificates are created",
-        description:
-            "The `stage` and the previous settings while you [turn TLS on or change its source](docs/tls-and-secrets.md#change-tls-on-a-running-cluster)",
+        description: "The `stage` and the previous settings while you turn TLS on or change its source",
         example: { "tlsMigration.stage": "prepare", "tlsMigration.from": "off" },
         change: `${RESTARTS}; skipping a stage is refused`,
     },

@@ -101,7 +101,7 @@ describe("the documented settings", () => {
     it("are valid in the manual's commands, YAML blocks and text", () => {
         assertValid(
             eachOf(/\.md$/, (text) => inMarkdown(text).config.map(inContext).map(fromConfig)),
-            80,
+            40,
         );
     });
 

@@ -20,16 +20,18 @@ const OWN_TYPE = /:(Etcd(?!Resources)|ClientServiceType)/;
 const definitionOf = ({ $ref = "" }: Property): Definition =>
     (OWN_TYPE.test($ref) && (inferredSchema().types as Record<string, Definition>)[$ref.replace("#/types/", "")]) || {};
 
-/** A row for each field below `path`, at any depth. */
+const below = (path: string, name: string) => (path === "" ? name : `${path}.${name}`);
+
+/** A row for each field below `path`, at any depth. The path leaves out the setting's key, which the heading names. */
 function rows(path: string, property: Property): string[] {
     if (property.items ?? property.additionalProperties) {
         return property.items
             ? rows(`${path}[N]`, property.items)
-            : rows(`${path}.NAME`, property.additionalProperties!);
+            : rows(below(path, "NAME"), property.additionalProperties!);
     }
     return Object.entries(definitionOf(property).properties ?? {}).flatMap(([name, field]) => [
-        `| \`${path}.${name}\` | ${meaningOf(field)} |`,
-        ...rows(`${path}.${name}`, field),
+        `| \`${below(path, name)}\` | ${meaningOf(field)} |`,
+        ...rows(below(path, name), field),
     ]);
 }
 
@@ -49,7 +51,7 @@ function meaningOf(field: Property): string {
 /** Empty for a setting without fields of its own. */
 export function fieldTable(key: string): string[] {
     const [component] = Object.values(inferredSchema().resources);
-    const found = rows(key, component!.inputProperties![key] as Property);
+    const found = rows("", component!.inputProperties![key] as Property);
     return found.length === 0
         ? []
         : [`### Fields of \`${key}\``, ["| Field | Meaning |", "|---|---|", ...found].join("\n")];
