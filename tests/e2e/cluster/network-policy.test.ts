@@ -69,11 +69,10 @@ async function withNamespaces(stack: EtcdStack, work: (namespaces: Namespaces) =
     }
 }
 
-/** The NetworkPolicy printed in docs/production.md. */
+/** The NetworkPolicy that docs/production.md links to. */
 function documented(namespace: string): string {
-    const text = fs.readFileSync(path.join(__dirname, "../../../docs/production.md"), "utf8");
-    const section = text.split(/^## /m).find((each) => each.startsWith("Default-deny namespaces\n"))!;
-    return /```yaml\n(.*?)```/s.exec(section)![1]!.replace("NAMESPACE", namespace);
+    const text = fs.readFileSync(path.join(__dirname, "../../../examples/client-egress-policy.yaml"), "utf8");
+    return text.replaceAll("NAMESPACE", namespace);
 }
 
 /** The program's own policies must allow the members, the rollout Job, DNS and the API server. */
