@@ -1,7 +1,6 @@
 /** The command line of `etcd-cluster`. docs/commands.md is generated from it. */
-import { Argument, Command, InvalidArgumentError, Option } from "commander";
+import { Argument, Command, Option } from "commander";
 
-import { findCluster, type Cluster, type Selection } from "./cluster/cluster";
 import { backUpNow, listBackups } from "./commands/backup";
 import { COMPLETION_SCRIPTS, completionsAfter } from "./commands/completion";
 import { connect } from "./commands/connect";
@@ -15,58 +14,13 @@ import { restart } from "./commands/restart";
 import { restore } from "./commands/restore";
 import { saveSnapshot, uploadSnapshot } from "./commands/snapshot";
 import { status } from "./commands/status";
+import { addProcedures } from "./procedures/command-line";
+import { add, confirmed, onMember, ordinal, port } from "./support/arguments";
 import { EXIT, EXIT_MEANINGS } from "./support/errors";
 
 export const EXIT_CODES = Object.entries(EXIT).map(
     ([key, code]) => `${code}  ${EXIT_MEANINGS[key as keyof typeof EXIT]}`,
 );
-
-/** Takes a number, or a pod's name. */
-function ordinal(text: string): number {
-    const digits = /^(?:[a-z0-9][a-z0-9-]*-)?(\d)$/.exec(text.trim())?.[1];
-    if (digits === undefined) {
-        throw new InvalidArgumentError("Use the number at the end of the pod's name, such as 1.");
-    }
-    return Number(digits);
-}
-
-function port(text: string): number {
-    if (!/^\d+$/.test(text.trim()) || Number(text) < 1 || Number(text) > 65_535) {
-        throw new InvalidArgumentError("Use a number from 1 to 65535.");
-    }
-    return Number(text);
-}
-
-/** Adds a command that works on a cluster. `run` gets the options and the command's arguments, and returns the exit code. */
-function add<Options, Arguments extends unknown[]>(
-    parent: Command,
-    name: string,
-    description: string,
-    examples: string[],
-    run: (cluster: Cluster, options: Options, ...args: Arguments) => Promise<number>,
-): Command {
-    return parent
-        .command(name)
-        .summary(description.split(". ")[0]!.replace(/\.$/, ""))
-        .description(description)
-        .addHelpText("after", ["", "Examples:", ...examples.map((example) => `  etcd-cluster ${example}`)].join("\n"))
-        .action(async function (this: Command) {
-            const options = this.optsWithGlobals<Selection>();
-            process.exitCode = await run(
-                await findCluster(options),
-                options as Options,
-                ...(this.processedArgs as Arguments),
-            );
-        });
-}
-
-const confirmed = (command: Command): Command =>
-    command
-        .option("-y, --yes", "do not ask for the cluster's name")
-        .option("--dry-run", "check and show the plan, and change nothing");
-
-const onMember = (command: Command, fallback: string): Command =>
-    command.option("--member <ordinal>", `the member to use, instead of ${fallback}`, ordinal);
 
 export function createProgram(): Command {
     const program = new Command("etcd-cluster")
@@ -85,6 +39,7 @@ export function createProgram(): Command {
     addBackups(program);
     addRepairs(program);
     addRecoveries(program);
+    addProcedures(program);
     program
         .command("completion")
         .summary("Prints the completion script for a shell")

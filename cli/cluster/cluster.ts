@@ -77,7 +77,8 @@ export class Cluster {
 
     /** Runs a shell script in a member's container. */
     shell(pod: string, script: string, args: string[] = [], options?: RunOptions): Promise<Outcome> {
-        return this.kubectl.run(execArguments(pod, ["-c", script, "sh", ...args]), options);
+        const flags = options?.input === undefined ? [] : ["--stdin"];
+        return this.kubectl.run(execArguments(pod, ["-c", script, "sh", ...args], flags), options);
     }
 
     /** Runs etcdctl as root against that member. Throws if it fails. */
@@ -109,7 +110,13 @@ export async function findCluster(selection: Selection, connect = kubectlWith): 
     // The cluster-state ConfigMap outlives the StatefulSet in a storage migration.
     const list = ["get", "statefulsets,configmaps", "--selector=app=etcd,k8s-app", `--output=jsonpath=${LOCATIONS}`];
     const named = (text: string) => clustersIn(text).filter((each) => name === undefined || each.name === name);
-    let found = named(await succeeding(inNamespace(namespace).run(list), "look for etcd clusters"));
+    const here = await inNamespace(namespace).run(list);
+    if (namespace === undefined && /\(Forbidden\)/.test(here.stderr)) {
+        throw new UsageError(
+            "you have no permissions in the context's namespace. Add -n with the cluster's namespace.",
+        );
+    }
+    let found = named(await succeeding(Promise.resolve(here), "look for etcd clusters"));
     if (found.length === 0 && namespace === undefined) {
         found = named((await inNamespace().run([...list, "--all-namespaces"])).stdout);
     }

@@ -28,7 +28,7 @@ export function kubectlWith(flags: string[]): Kubectl {
     return { start, run: (args, options) => collect(start(args, "pipe"), options) };
 }
 
-async function collect(child: ChildProcess, { input, seconds = 60, signal }: RunOptions = {}): Promise<Outcome> {
+export async function collect(child: ChildProcess, { input, seconds = 60, signal }: RunOptions = {}): Promise<Outcome> {
     const outcome = { stdout: "", stderr: "" };
     child.stdout!.setEncoding("utf8").on("data", (text: string) => (outcome.stdout += text));
     child.stderr!.setEncoding("utf8").on("data", (text: string) => (outcome.stderr += text));
@@ -44,12 +44,14 @@ async function collect(child: ChildProcess, { input, seconds = 60, signal }: Run
     return { ...outcome, status };
 }
 
+const notInstalled = (program: string): string => (program === "kubectl" ? NO_KUBECTL : `${program} is not on PATH`);
+
 /** Waits for the exit status. */
 export function statusOf(child: ChildProcess): Promise<number> {
     return new Promise((resolve, reject) => {
         child.once("close", (status) => resolve(status ?? 1));
         child.once("error", (error: NodeJS.ErrnoException) =>
-            reject(error.code === "ENOENT" && child.spawnfile === "kubectl" ? new Error(NO_KUBECTL) : error),
+            reject(error.code === "ENOENT" ? new Error(notInstalled(child.spawnfile)) : error),
         );
     });
 }

@@ -18,6 +18,8 @@ export const CONTAINER = "etcd";
 export const RECOVER_FROM = "etcd-cluster/recover-from";
 /** The annotation of a migrated PVC template. scripts/migration/check-storage.sh reads it by name. */
 export const STORAGE_MIGRATION = "etcd-cluster/storage-migration";
+/** The annotation of the rollout Job; see rollout/published-settings.ts. */
+export const PUBLISHED_SETTINGS = "etcd-cluster/settings";
 /** The annotation that marks a StatefulSet's second revision of one template; see preflight/kubectl-rollout.ts. */
 export const STAMP = "etcd-cluster/stamped-generation";
 

@@ -19,6 +19,7 @@ import { rootLoginMounts, SECRET_MODE } from "../pods/volumes";
 import { migrationVariables } from "../storage/jobs";
 import { confirmationOf, TARGET_KEYS } from "../storage/target";
 import { certificateObjects } from "../tls/cert-manager";
+import { settingsAnnotation } from "./published-settings";
 import { targetAnnotation } from "./running-version";
 
 /**
@@ -65,7 +66,7 @@ export function rolloutJob(
     const waiting = {
         deadlineSeconds: DEADLINE_SECONDS,
         timeoutSeconds: TIMEOUT_SECONDS,
-        annotations: targetAnnotation(options),
+        annotations: { ...targetAnnotation(options), ...settingsAnnotation(options) },
     };
     return awaitedJob(options, "rollout", namesOf(options.name).rollout, pod, waiting);
 }

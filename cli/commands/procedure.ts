@@ -1,0 +1,82 @@
+/** `rotate` and `migrate`: runs a procedure on the stack, or prints its next step for the user's own program. */
+import type { V1ConfigMap } from "@kubernetes/client-node";
+
+import { findCluster, type Cluster, type Selection } from "../cluster/cluster";
+import { readView } from "../cluster/view";
+import { appliedSettings } from "../procedures/applied";
+import { ownSecretOf, rotateOwnSecret } from "../procedures/own-secret";
+import { changesOf, type Procedure } from "../procedures/procedure";
+import { runProcedure } from "../procedures/run";
+import { hasStack, Stack } from "../procedures/stack";
+import type { SafetyOptions } from "../support/confirm";
+import { EXIT, UsageError } from "../support/errors";
+import { print } from "../support/output";
+
+export interface ProcedureOptions extends SafetyOptions, Selection {
+    stack?: string;
+    print?: boolean;
+}
+
+export async function perform(procedure: Procedure, options: ProcedureOptions): Promise<number> {
+    const stack = options.print || !hasStack() ? undefined : new Stack(options.stack);
+    const cluster = stack ? await clusterOf(stack, options) : await findCluster(options);
+    if (procedure.subject === "root-password") {
+        const view = await readView(cluster);
+        const secret = ownSecretOf(view);
+        if (secret !== undefined) {
+            return rotateOwnSecret(view, secret, options);
+        }
+    }
+    const flags = [...(options.stack ? ["--stack", options.stack] : []), ...(options.print ? ["--print"] : [])];
+    const asTyped = { ...procedure, command: [procedure.command, ...flags].join(" ") };
+    return stack ? runProcedure({ cluster, stack, procedure: asTyped }, options) : printStep(cluster, asTyped, options);
+}
+
+/** The stack decides which cluster this is. Options that name another one are an error. */
+async function clusterOf(stack: Stack, selection: Selection): Promise<Cluster> {
+    const [place, config] = await Promise.all([stack.place(), stack.config()]);
+    const remedy = "Choose another stack with --stack, or add --print for a cluster of your own program.";
+    if (!place) {
+        throw new UsageError(`the stack has no etcd cluster. ${remedy}`);
+    }
+    const {
+        kubeconfig,
+        context = config["kubernetes:context"],
+        namespace = place.namespace,
+        name = place.name,
+    } = selection;
+    const cluster = await findCluster({ kubeconfig, context, namespace, name });
+    const state = await cluster.get<V1ConfigMap>("configmap", cluster.names.clusterState);
+    if (!state || state.metadata?.uid !== place.uid) {
+        throw new UsageError(
+            `the stack's cluster, ${place.name} in namespace ${place.namespace}, is not the one that kubectl reaches. Check --kubeconfig, --context, -n and --name. ${remedy}`,
+        );
+    }
+    return cluster;
+}
+
+async function printStep(cluster: Cluster, procedure: Procedure, options: ProcedureOptions): Promise<number> {
+    const settings = await appliedSettings(cluster);
+    const step = procedure.next(settings, cluster);
+    if (!step) {
+        print(options, { finished: true }, "The cluster has these settings already.");
+        return EXIT.ok;
+    }
+    const { first, effect, isLast = false } = step;
+    const changes = changesOf(settings, step.settings);
+    const secrets = procedure.describeSecrets?.(step.settings, cluster) ?? [];
+    const edits = changes.map(([path, value]) =>
+        value === undefined ? `remove ${path}` : `${path}: ${JSON.stringify(value)}`,
+    );
+    const lines = [
+        ...(first ? [`First: ${first}`] : []),
+        "Change these arguments of your EtcdCluster, and run pulumi up:",
+        ...[...edits, ...secrets].map((line) => `  ${line}`),
+        effect,
+        ...(procedure.warning ? [procedure.warning] : []),
+        isLast ? "That is the last step." : `For the step after it, run: ${cluster.command(procedure.command)}`,
+    ];
+    const changed = Object.fromEntries(changes.map(([path, value]) => [path, value ?? null]));
+    print(options, { finished: false, first, changes: changed, secrets, effect, isLast }, lines.join("\n"));
+    return EXIT.unhealthy;
+}

@@ -1,0 +1,35 @@
+/** Reads from the cluster which settings are in effect. */
+import type { V1Job, V1Secret } from "@kubernetes/client-node";
+
+import { PUBLISHED_SETTINGS } from "../../components/etcd-cluster/names";
+import type { Cluster } from "../cluster/cluster";
+import { endOf } from "../cluster/view";
+import { Refusal } from "../support/errors";
+import type { Settings } from "./procedure";
+
+export async function appliedSettings(cluster: Cluster): Promise<Settings> {
+    const { rollout, rootPasswordSecret } = cluster.names;
+    const job = await cluster.get<V1Job>("job", rollout);
+    if (!job) {
+        throw new Refusal(`the Job ${rollout}, which records the settings, does not exist. Run pulumi up --refresh.`);
+    }
+    const text = job.metadata?.annotations?.[PUBLISHED_SETTINGS];
+    if (text === undefined) {
+        throw new Refusal(
+            "this command needs an upgrade of the cluster's Pulumi program. Run pulumi up with this version.",
+        );
+    }
+    if (endOf(job)?.type !== "Complete") {
+        throw new Refusal("the last pulumi up is still running, or has failed. Finish or revert it first.");
+    }
+    const { previous } = await passwordsIn(cluster, rootPasswordSecret);
+    return { ...(JSON.parse(text) as Settings), isRotating: previous !== undefined };
+}
+
+/** The decoded keys of a Secret. Empty if it does not exist. */
+export async function passwordsIn(cluster: Cluster, secret: string): Promise<Record<string, string | undefined>> {
+    const { data = {} } = (await cluster.get<V1Secret>("secret", secret)) ?? {};
+    return Object.fromEntries(
+        Object.entries(data).map(([key, value]) => [key, Buffer.from(value, "base64").toString()]),
+    );
+}

@@ -1,0 +1,70 @@
+/** Rotates a root password that is in the user's own Secret. That needs no Pulumi: the members watch the Secret. */
+import type { V1Secret } from "@kubernetes/client-node";
+
+import { PASSWORD_KEY } from "../../components/etcd-cluster/names";
+import { ETCDCTL } from "../cluster/cluster";
+import { isHealthy, readView, variableOf, type View } from "../cluster/view";
+import { awaitView } from "../cluster/wait";
+import { confirm, type SafetyOptions } from "../support/confirm";
+import { EXIT, Refusal } from "../support/errors";
+import { print, say } from "../support/output";
+import { newPassword, OLD_PASSWORD_IS_LOST } from "./root-password";
+
+/** Succeeds if the pod's Secret has the password on standard input, and etcd accepts it. */
+const HAS_PASSWORD = `. /scripts/lib/env.sh
+ETCDCTL_PASSWORD=$(cat) && [ "$ETCDCTL_PASSWORD" = "$(cat "$PASSWORD_FILE")" ] || exit 1
+export ETCDCTL_PASSWORD ETCDCTL_USER=root
+sh ${ETCDCTL} user get root`;
+
+/** The name of the Secret that `rootPasswordSecret` names, if it is set. */
+export function ownSecretOf({ cluster, statefulSet }: View): string | undefined {
+    const volume = statefulSet?.spec?.template.spec?.volumes?.find(({ name }) => name === "root-password");
+    return volume?.secret?.secretName === cluster.names.rootPasswordSecret ? undefined : volume?.secret?.secretName;
+}
+
+export async function rotateOwnSecret(view: View, name: string, options: SafetyOptions): Promise<number> {
+    const { cluster } = view;
+    const key = variableOf(view, "PASSWORD_KEY") ?? PASSWORD_KEY;
+    let secret = await rotatable(view, name, key);
+    const plan = secret.data!.previous
+        ? [`This finishes the rotation in the Secret ${name}, and removes the old password from it.`]
+        : [`This puts a new, random root password into the Secret ${name}. No member restarts.`];
+    if (!(await confirm(cluster.name, options, [...plan, OLD_PASSWORD_IS_LOST]))) {
+        return EXIT.ok;
+    }
+    secret = await rotatable(await readView(cluster), name, key);
+    if (!secret.data!.previous) {
+        const data = { ...secret.data, [key]: btoa(newPassword()), previous: secret.data![key]! };
+        secret = await cluster.write({ ...secret, data });
+    }
+    say("- waiting a minute or two, until every member has the new password");
+    await awaitView(cluster, "the new password", (current) => hasPassword(current, secret.data![key]!));
+    // It fails if someone else has changed the Secret meanwhile.
+    delete secret.data!.previous;
+    await cluster.write(secret);
+    print(options, { finished: true }, `rotate root-password: finished. The new password is in the Secret ${name}.`);
+    return EXIT.ok;
+}
+
+async function rotatable(view: View, name: string, key: string): Promise<V1Secret> {
+    const { cluster } = view;
+    const secret = await cluster.get<V1Secret>("secret", name);
+    const owner = secret?.metadata?.ownerReferences?.[0];
+    if (owner) {
+        throw new Refusal(
+            `${owner.kind} ${owner.name} manages the Secret ${name}, and would revert it. Rotate it there: see docs/tls-and-secrets.md, 'Supply your own root password Secret'.`,
+        );
+    }
+    if (!secret?.data?.[key] || !(secret.data.previous ?? (await hasPassword(view, secret.data[key])))) {
+        throw new Refusal(
+            `not every member is healthy and accepts the password in the Secret ${name}. Next: ${cluster.command("doctor")}`,
+        );
+    }
+    return secret;
+}
+
+async function hasPassword({ cluster, members }: View, encoded: string): Promise<boolean> {
+    const check = (pod: string) => cluster.shell(pod, HAS_PASSWORD, [], { input: atob(encoded) });
+    const outcomes = await Promise.all(members.map(({ name }) => check(name)));
+    return members.length > 0 && members.every(isHealthy) && outcomes.every(({ status }) => status === 0);
+}

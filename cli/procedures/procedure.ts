@@ -1,0 +1,59 @@
+/** A change that takes several Pulumi updates. Each step follows from the settings alone, so a procedure continues from anywhere. */
+import { isDeepStrictEqual } from "util";
+
+import type { PublishedSettings } from "../../components/etcd-cluster/rollout/published-settings";
+import type { Cluster } from "../cluster/cluster";
+import type { Stack } from "./stack";
+
+/** `isRotating` means that the root password's Secret also holds the previous password. */
+export type Settings = PublishedSettings & { isRotating?: boolean };
+
+export interface Step {
+    /** What the update does, as a sentence. */
+    effect: string;
+    /** What must be done before it. The procedure pauses for that. */
+    first?: string;
+    settings: Settings;
+    isLast?: boolean;
+}
+
+/** A path such as clients.orders.generations, and its new value. Undefined removes it. */
+export type Change = [path: string, value: unknown];
+
+export interface Procedure {
+    /** A procedure may take over from an unfinished one with the same subject, to correct or revert it. */
+    subject: string;
+    /** The words that run it. */
+    command: string;
+    /** Identifies the result, however the command spells it. */
+    goal?(settings: Settings): string;
+    /** What the user must know before the first step. */
+    warning?: string;
+    /** Undefined if nothing is left to do. */
+    next(settings: Settings, cluster: Cluster): Step | undefined;
+    /** For secrets, which `Settings` does not hold. Returns more arguments for `pulumi up`. It must be safe to repeat. */
+    writeSecrets?(stack: Stack, settings: Settings, cluster: Cluster): Promise<string[]>;
+    /** Describes their changes to someone who edits a program. */
+    describeSecrets?(settings: Settings, cluster: Cluster): string[];
+}
+
+export function stepsOf(procedure: Procedure, settings: Settings, cluster: Cluster): Step[] {
+    const step = procedure.next(settings, cluster);
+    return step ? [step, ...(step.isLast ? [] : stepsOf(procedure, step.settings, cluster))] : [];
+}
+
+export function changesOf(from: Settings, to: Settings): Change[] {
+    const [before, after] = [flattened(from), flattened(to)];
+    return Object.keys({ ...before, ...after })
+        .filter((path) => !isDeepStrictEqual(before[path], after[path]))
+        .map((path) => [path, after[path]]);
+}
+
+function flattened({ clients, ...rest }: Settings): Record<string, unknown> {
+    const logins = Object.entries(clients).map(([name, { generations }]) => [
+        `clients.${name}.generations`,
+        generations,
+    ]);
+    // The round trip drops undefined values.
+    return JSON.parse(JSON.stringify({ ...rest, isRotating: undefined, ...Object.fromEntries(logins) })) as never;
+}

@@ -1,0 +1,53 @@
+/** The steps that rotate a root password that Pulumi manages. The members need both passwords until etcd has the new one. */
+import { randomBytes } from "crypto";
+
+import { PASSWORD_KEY } from "../../components/etcd-cluster/names";
+import { passwordsIn } from "./applied";
+import type { Procedure } from "./procedure";
+
+export const newPassword = (): string => randomBytes(24).toString("hex");
+
+export const OLD_PASSWORD_IS_LOST =
+    "The old password is lost afterwards. Backups do not need it, but snapshot files do, so save it first if you keep any.";
+
+export const PASSWORD_ROTATION: Procedure = {
+    subject: "root-password",
+    command: "rotate root-password",
+    warning: OLD_PASSWORD_IS_LOST,
+    next: (settings) => ({
+        effect: settings.isRotating
+            ? "The old password is removed from the Secret."
+            : "Root gets a new, random password, and the old one stops working. No member restarts.",
+        settings: { ...settings, isRotating: !settings.isRotating },
+        isLast: settings.isRotating,
+    }),
+
+    async writeSecrets(stack, { isRotating }, cluster) {
+        const { rootPassword, previousRootPassword } = await stack.config("--show-secrets");
+        const inSecret = (await passwordsIn(cluster, cluster.names.rootPasswordSecret))[PASSWORD_KEY];
+        // The Secret is missing only while an update replaces it, and by then the config has the previous password.
+        const previous = previousRootPassword ?? inSecret!;
+        // Once the Secret has a new password, etcd may have it too, so there must never be another.
+        const isUnchanged = (inSecret ?? previous) === previous;
+        if (!isRotating) {
+            if (isUnchanged && rootPassword !== undefined && rootPassword !== previous) {
+                await stack.set("rootPassword", previous, "secret");
+            }
+            await stack.change([["previousRootPassword", undefined]]);
+            return [];
+        }
+        await stack.set("previousRootPassword", previous, "secret");
+        if (rootPassword === previous) {
+            await stack.set("rootPassword", newPassword(), "secret");
+        }
+        return rootPassword === undefined && isUnchanged ? ["--replace", "**:RandomPassword::etcd-root-password"] : [];
+    },
+
+    describeSecrets: ({ isRotating }, cluster) =>
+        isRotating
+            ? [
+                  "rootPassword: a new password without spaces, as a secret",
+                  `previousRootPassword: the current password, as a secret. To read it: ${cluster.kubectlCommand(`get secret ${cluster.names.rootPasswordSecret} -o 'go-template={{.data.password | base64decode}}'`)}`,
+              ]
+            : ["remove previousRootPassword"],
+};

@@ -1,0 +1,153 @@
+/** Takes a stack through a procedure's steps. Its config records the progress, so the same command continues after a pause or a kill. */
+import type { Cluster } from "../cluster/cluster";
+import { succeeding } from "../cluster/kubectl";
+import { confirm, type SafetyOptions } from "../support/confirm";
+import { EXIT, Refusal } from "../support/errors";
+import { print, say } from "../support/output";
+import { appliedSettings } from "./applied";
+import { changesOf, stepsOf, type Procedure, type Settings, type Step } from "./procedure";
+import type { Stack } from "./stack";
+
+const PROGRESS_KEY = "stack:procedure";
+
+/** It is written before the step's settings are. */
+interface Progress {
+    subject: string;
+    command: string;
+    goal?: string;
+    /** The settings before the step. */
+    from: Settings;
+    step: Step;
+    isApplied: boolean;
+}
+
+interface Run {
+    cluster: Cluster;
+    stack: Stack;
+    procedure: Procedure;
+}
+
+export async function runProcedure(run: Run, options: SafetyOptions): Promise<number> {
+    const { cluster, stack, procedure } = run;
+    let progress = await progressOf(stack);
+    if (progress && progress.subject !== procedure.subject) {
+        throw new Refusal(
+            `another procedure is unfinished. Finish it first: ${cluster.command(progress.command)}\nIf you have finished it with config keys, run: pulumi config rm ${PROGRESS_KEY}`,
+        );
+    }
+    const start = progress?.step.settings ?? (await appliedSettings(cluster));
+    const steps = remainingSteps(run, start, progress);
+    if (steps.length === 0) {
+        print(options, { finished: true }, "The cluster has these settings already.");
+        return EXIT.ok;
+    }
+    if (!(await confirm(cluster.name, options, planOf(procedure, steps)))) {
+        return EXIT.ok;
+    }
+    await prepare(run, progress);
+    for (const step of steps) {
+        if (step.first && step !== steps[0]) {
+            const next = cluster.command(procedure.command);
+            print(options, { finished: false, first: step.first, next }, `Paused. ${step.first}\nThen run: ${next}`);
+            return EXIT.unhealthy;
+        }
+        say(`- ${step.effect}`);
+        const from = progress?.step.settings ?? start;
+        progress = step === progress?.step ? await repeat(run, progress) : await take(run, from, step, progress);
+    }
+    await record(stack, undefined);
+    print(options, { finished: true }, `${procedure.command}: finished`);
+    return EXIT.ok;
+}
+
+function remainingSteps({ cluster, procedure }: Run, start: Settings, progress?: Progress): Step[] {
+    if (!progress || progress.goal !== procedure.goal?.(start)) {
+        const steps = stepsOf(procedure, start, cluster);
+        return steps.length === 0 && progress ? [progress.step] : steps;
+    }
+    const { step, isApplied } = progress;
+    return [...(isApplied ? [] : [step]), ...(step.isLast ? [] : stepsOf(procedure, start, cluster))];
+}
+
+function planOf({ warning }: Procedure, steps: Step[]): string[] {
+    const lines = steps.flatMap(({ effect, first }, index) => [
+        ...(first ? [`     ${index === 0 ? "Continue only if you have done this" : "Pause"}: ${first}`] : []),
+        `  ${index + 1}. ${effect}`,
+    ]);
+    return [
+        "This changes the stack's config, and runs pulumi up for each step:",
+        ...lines,
+        ...(warning ? [warning] : []),
+    ];
+}
+
+/** Makes sure that an update applies only this procedure's change, and that an interrupted one has left nothing in the way. */
+async function prepare({ cluster, stack }: Run, progress?: Progress): Promise<void> {
+    if (JSON.stringify(await progressOf(stack)) !== JSON.stringify(progress)) {
+        throw new Refusal("another command has just changed the stack's config. Run this one again.");
+    }
+    if (progress && !progress.isApplied) {
+        say("- cleaning up after the unfinished update");
+        await stack.refresh();
+        // Pulumi cannot create a Job that it was killed before recording.
+        const { rollout, storageCheck, tlsCheck } = cluster.names;
+        const args = ["delete", "job", rollout, storageCheck, tlsCheck, "--ignore-not-found", "--cascade=foreground"];
+        await succeeding(cluster.kubectl.run(args, { seconds: 300 }), "delete the unfinished Jobs");
+        await stack.refresh();
+    } else if (!progress) {
+        const { status, stdout, stderr } = await stack.preview(["--expect-no-changes"]);
+        if (status !== 0) {
+            throw new Refusal(
+                `${stdout}${stderr}\nThe stack has other changes, or its preview fails. Apply them with pulumi up, or revert them.`,
+            );
+        }
+    }
+}
+
+/** If the preview refuses the step, the config returns to what it was. */
+async function take(run: Run, from: Settings, step: Step, before?: Progress): Promise<Progress> {
+    const { stack, procedure } = run;
+    const { subject, command } = procedure;
+    if (before && !before.isApplied) {
+        await write(run, before.from, from);
+    }
+    const progress = { subject, command, goal: procedure.goal?.(from), from, step, isApplied: false };
+    await record(stack, progress);
+    const flags = await write(run, from, step.settings);
+    const { status, stdout, stderr } = await stack.preview(flags);
+    if (status !== 0) {
+        await write(run, step.settings, from);
+        await record(stack, before);
+        const text = `${stdout}${stderr}\nThe preview refuses this step, so its settings were reverted.`;
+        throw before ? new Error(`${text} Fix the cause, and run: ${run.cluster.command(command)}`) : new Refusal(text);
+    }
+    return apply(run, progress, flags);
+}
+
+const repeat = async (run: Run, progress: Progress): Promise<Progress> =>
+    apply(run, progress, await write(run, progress.from, progress.step.settings));
+
+async function apply({ cluster, stack }: Run, progress: Progress, flags: string[]): Promise<Progress> {
+    if (!(await stack.up(flags))) {
+        throw new Error(`pulumi up failed. Fix the cause, and run: ${cluster.command(progress.command)}`);
+    }
+    // The last step counts as unfinished until the record is gone.
+    const applied = { ...progress, isApplied: !progress.step.isLast };
+    await record(stack, applied);
+    return applied;
+}
+
+async function write({ cluster, stack, procedure }: Run, from: Settings, to: Settings): Promise<string[]> {
+    await stack.change(changesOf(from, to));
+    return (await procedure.writeSecrets?.(stack, to, cluster)) ?? [];
+}
+
+async function progressOf(stack: Stack): Promise<Progress | undefined> {
+    const text = (await stack.config())[PROGRESS_KEY];
+    return text === undefined ? undefined : (JSON.parse(text) as Progress);
+}
+
+const record = (stack: Stack, progress?: Progress): Promise<void> =>
+    progress
+        ? stack.set(PROGRESS_KEY, JSON.stringify(progress), "plaintext")
+        : stack.change([[PROGRESS_KEY, undefined]]);

@@ -1,0 +1,134 @@
+/** Runs the user's Pulumi CLI on a stack of this project's own program, whose arguments are config keys. */
+import { spawn } from "child_process";
+import * as fs from "fs";
+import * as os from "os";
+import * as path from "path";
+
+import { namesOf } from "../../components/etcd-cluster/names";
+import { collect, statusOf, succeeding, type Outcome } from "../cluster/kubectl";
+import type { Change } from "./procedure";
+
+/** Where the stack's etcd cluster is. */
+export interface Place {
+    name: string;
+    namespace: string;
+    /** The UID of its cluster-state ConfigMap. */
+    uid?: string;
+}
+
+interface Resource {
+    type: string;
+    inputs?: Record<string, string>;
+    outputs?: { metadata?: { name?: string; uid?: string } };
+}
+
+/** Whether the Pulumi project around this directory declares our settings as config keys. */
+export function hasStack(directory = process.cwd()): boolean {
+    const project = path.join(directory, "Pulumi.yaml");
+    if (fs.existsSync(project)) {
+        return /^ +confirmStorageMigration:/m.test(fs.readFileSync(project, "utf8"));
+    }
+    return path.dirname(directory) !== directory && hasStack(path.dirname(directory));
+}
+
+export class Stack {
+    /** Without a name, it is the selected stack. */
+    constructor(private readonly name?: string) {}
+
+    /** Undefined if no update has created a cluster. */
+    async place(): Promise<Place | undefined> {
+        const state = JSON.parse(await this.read(["stack", "export"])) as { deployment?: { resources?: Resource[] } };
+        const resources = state.deployment?.resources ?? [];
+        const { name, namespace } = resources.find(({ type }) => type === "etcd:index:EtcdCluster")?.inputs ?? {};
+        if (!name || !namespace) {
+            return undefined;
+        }
+        const clusterState = resources.find(({ outputs }) => outputs?.metadata?.name === namesOf(name).clusterState);
+        return { name, namespace, uid: clusterState?.outputs?.metadata?.uid };
+    }
+
+    /** The values that are set. The project's own keys have no prefix. */
+    async config(...flags: string[]): Promise<Record<string, string | undefined>> {
+        const all = JSON.parse(await this.read(["config", "--json", ...flags])) as Record<string, { value?: string }>;
+        const keyOf = (key: string) => (/^(kubernetes|stack):/.test(key) ? key : key.replace(/^[^:]*:/, ""));
+        return Object.fromEntries(Object.entries(all).map(([key, { value }]) => [keyOf(key), value || undefined]));
+    }
+
+    /** Removes each path first, so that no old item of a list or map remains. */
+    async change(changes: Change[]): Promise<void> {
+        const values = changes.flatMap(([where, value]) => leaves(where, value));
+        if (changes.length > 0) {
+            await this.read(["config", "rm-all", "--path", ...changes.map(([where]) => where)]);
+        }
+        if (values.length > 0) {
+            await this.read(["config", "set-all", "--path", ...values.flatMap((value) => ["--plaintext", value])]);
+        }
+    }
+
+    /** The value goes through standard input, so it is in no process's arguments. */
+    async set(key: string, value: string, kind: "secret" | "plaintext"): Promise<void> {
+        await this.read(["config", "set", `--${kind}`, key], value);
+    }
+
+    preview(flags: string[]): Promise<Outcome> {
+        return this.run(["preview", ...flags]);
+    }
+
+    /** Shows Pulumi's output as progress. Returns whether the update succeeded. */
+    async up(flags: string[]): Promise<boolean> {
+        const args = this.argumentsOf(["up", "--yes", "--skip-preview", "--suppress-outputs", ...flags]);
+        return (await statusOf(spawn("pulumi", args, { stdio: ["ignore", process.stderr, process.stderr] }))) === 0;
+    }
+
+    /** Also proves that no other update is running. Removes a lock only if its process on this machine has ended. */
+    async refresh(): Promise<void> {
+        const refresh = () => this.run(["refresh", "--yes", "--skip-preview"]);
+        let outcome = await refresh();
+        if (outcome.status !== 0 && isAbandoned(outcome.stderr)) {
+            await this.read(["cancel", "--yes"]);
+            outcome = await refresh();
+        }
+        if (outcome.status !== 0) {
+            throw new Error(
+                `pulumi refresh failed:\n${outcome.stdout}${outcome.stderr}\nIf the stack is locked although no pulumi is running, run pulumi cancel. Then run this command again.`,
+            );
+        }
+    }
+
+    private read(args: string[], input?: string): Promise<string> {
+        return succeeding(this.run(args, input), `run pulumi ${args[0]}`);
+    }
+
+    private run(args: string[], input?: string): Promise<Outcome> {
+        return collect(spawn("pulumi", this.argumentsOf(args)), { input, seconds: 1800 });
+    }
+
+    private argumentsOf(args: string[]): string[] {
+        return [...args, "--non-interactive", ...(this.name === undefined ? [] : ["--stack", this.name])];
+    }
+}
+
+/** Whether Pulumi's error lists locks, and only such of ended processes. Only self-managed backends name the process. */
+export function isAbandoned(error: string): boolean {
+    const locks = [...error.matchAll(/created by \S*@(\S+) \(pid (\d+)\)/g)];
+    return locks.length > 0 && locks.every(([, host, pid]) => host === os.hostname() && hasEnded(Number(pid)));
+}
+
+function hasEnded(pid: number): boolean {
+    try {
+        process.kill(pid, 0);
+        return false;
+    } catch (error) {
+        return (error as NodeJS.ErrnoException).code === "ESRCH";
+    }
+}
+
+/** Flattens a value into the PATH=TEXT words of `pulumi config set-all`. */
+function leaves(where: string, value: unknown): string[] {
+    if (typeof value !== "object" || value === null) {
+        return value === undefined ? [] : [`${where}=${value as string}`];
+    }
+    return Object.entries(value).flatMap(([key, part]) =>
+        leaves(`${where}[${Array.isArray(value) ? key : JSON.stringify(key)}]`, part),
+    );
+}

@@ -1,0 +1,53 @@
+/** The building blocks of the command line. */
+import { InvalidArgumentError, type Command } from "commander";
+
+import { findCluster, type Cluster, type Selection } from "../cluster/cluster";
+
+/** Takes a number, or a pod's name. */
+export function ordinal(text: string): number {
+    const digits = /^(?:[a-z0-9][a-z0-9-]*-)?(\d)$/.exec(text.trim())?.[1];
+    if (digits === undefined) {
+        throw new InvalidArgumentError("Use the number at the end of the pod's name, such as 1.");
+    }
+    return Number(digits);
+}
+
+export function port(text: string): number {
+    if (!/^\d+$/.test(text.trim()) || Number(text) < 1 || Number(text) > 65_535) {
+        throw new InvalidArgumentError("Use a number from 1 to 65535.");
+    }
+    return Number(text);
+}
+
+export const described = (parent: Command, name: string, description: string, examples: string[]): Command =>
+    parent
+        .command(name)
+        .summary(description.split(". ")[0]!.replace(/\.$/, ""))
+        .description(description)
+        .addHelpText("after", ["", "Examples:", ...examples.map((example) => `  etcd-cluster ${example}`)].join("\n"));
+
+/** Adds a command that works on a cluster. `run` gets the options and the command's arguments, and returns the exit code. */
+export function add<Options, Arguments extends unknown[]>(
+    parent: Command,
+    name: string,
+    description: string,
+    examples: string[],
+    run: (cluster: Cluster, options: Options, ...args: Arguments) => Promise<number>,
+): Command {
+    return described(parent, name, description, examples).action(async function (this: Command) {
+        const options = this.optsWithGlobals<Selection>();
+        process.exitCode = await run(
+            await findCluster(options),
+            options as Options,
+            ...(this.processedArgs as Arguments),
+        );
+    });
+}
+
+export const confirmed = (command: Command): Command =>
+    command
+        .option("-y, --yes", "do not ask for the cluster's name")
+        .option("--dry-run", "check and show the plan, and change nothing");
+
+export const onMember = (command: Command, fallback: string): Command =>
+    command.option("--member <ordinal>", `the member to use, instead of ${fallback}`, ordinal);

@@ -1,0 +1,40 @@
+/** The settings that `etcd-cluster rotate` and `migrate` change. The rollout Job carries them, so they are in effect once it has succeeded. */
+import type * as pulumi from "@pulumi/pulumi";
+
+import { resolved, type Options } from "../config/options";
+import { PUBLISHED_SETTINGS } from "../names";
+import { FIRST_CA } from "../shared/tls-sources";
+import { TARGET_KEYS, type StorageTarget } from "../storage/target";
+import type { EtcdTls, EtcdTlsMigration } from "../tls/args";
+
+/** As a user would write them: empty and default lists are left out. */
+export interface PublishedSettings extends StorageTarget {
+    confirmStorageMigration?: string;
+    tls: EtcdTls;
+    tlsSecret?: string;
+    tlsIssuer?: string;
+    tlsCaGenerations?: number[];
+    tlsMigration?: EtcdTlsMigration;
+    tlsClientAuth?: boolean;
+    clients: Record<string, { generations: number[] }>;
+}
+
+export const settingsAnnotation = (options: Options): Record<string, pulumi.Input<string>> => ({
+    [PUBLISHED_SETTINGS]: resolved(options, [...TARGET_KEYS, "tlsSecret", "tlsIssuer", "tlsClientAuth"], (plain) => {
+        const { storageSelector, tlsCaGenerations, layout } = plain;
+        const settings: PublishedSettings = {
+            storageClass: plain.storageClass,
+            storageSize: plain.storageSize,
+            storageSelector: Object.keys(storageSelector).length > 0 ? storageSelector : undefined,
+            confirmStorageMigration: plain.confirmStorageMigration,
+            tls: plain.tls,
+            tlsSecret: plain.tlsSecret,
+            tlsIssuer: plain.tlsIssuer,
+            tlsCaGenerations: tlsCaGenerations.join() === FIRST_CA.join() ? undefined : tlsCaGenerations,
+            tlsMigration: plain.tlsMigration,
+            tlsClientAuth: plain.tlsClientAuth,
+            clients: Object.fromEntries(layout.clients.map(({ name, generations }) => [name, { generations }])),
+        };
+        return JSON.stringify(settings);
+    }),
+});
