@@ -32,6 +32,8 @@ export interface View {
     membership?: Membership;
     /** Why there is no membership. */
     problem?: string;
+    /** Only the doctor reads this, under alarm CORRUPT; see hashes.ts. */
+    wrong?: string[];
 }
 
 interface Kinds {

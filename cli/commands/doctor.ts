@@ -1,6 +1,7 @@
 /** `doctor`: what is wrong, whether the data is safe, and what to run next. It changes nothing. */
 import type { Cluster } from "../cluster/cluster";
-import { readView } from "../cluster/view";
+import { wrongMembers } from "../cluster/hashes";
+import { hasAlarm, readView } from "../cluster/view";
 import { openItems } from "../doctor/checklist";
 import { diagnose, readWarnings } from "../doctor/diagnose";
 import type { Finding } from "../doctor/finding";
@@ -9,7 +10,8 @@ import { print, type OutputOptions } from "../support/output";
 
 export async function doctor(cluster: Cluster, options: OutputOptions): Promise<number> {
     const [view, warnings] = await Promise.all([readView(cluster), readWarnings(cluster)]);
-    const findings = diagnose(view, warnings);
+    const wrong = hasAlarm(view, "CORRUPT") ? await wrongMembers(view) : undefined;
+    const findings = diagnose({ ...view, wrong }, warnings);
     if (findings.length > 0) {
         print(options, { healthy: false, findings }, describe(findings));
         return EXIT.unhealthy;

@@ -1,5 +1,6 @@
 /** `member replace N`: gives a member a new volume. Its new pod removes the old member ID and joins by itself. */
 import type { Cluster } from "../cluster/cluster";
+import { wrongMembers } from "../cluster/hashes";
 import { hasAlarm, isHealthy, memberAt, quorumSurvives, readView, type Member, type View } from "../cluster/view";
 import { awaitSuccessor, deleteVolume } from "../cluster/wait";
 import { isCompleted, requestOf, withdraw } from "../recovery/request";
@@ -21,15 +22,21 @@ export async function replaceMember(cluster: Cluster, options: SafetyOptions, or
     if (member.claim?.metadata?.uid !== claim?.metadata?.uid) {
         throw new Refusal(`${name} has just got another PVC. Next: ${cluster.command("status")}`);
     }
+    const isCorrupt = hasAlarm(view, "CORRUPT");
+    const wrong = isCorrupt ? await wrongMembers(view) : undefined;
+    if (wrong?.length && !wrong.includes(name)) {
+        throw new Refusal(
+            `the wrong data is not on ${name}, but on ${wrong.join(" and ")}. Next: ${cluster.command("doctor")}`,
+        );
+    }
     say(`- replacing ${name}`);
     await deleteVolume(cluster, member);
-    if (hasAlarm(view, "CORRUPT")) {
-        await awaitSuccessor(cluster, member, ({ report }) => report !== undefined);
-        const next = cluster.command("etcdctl -- alarm disarm");
+    if (isCorrupt && !(await disarmed(await awaitSuccessor(cluster, member, ({ report }) => report !== undefined)))) {
+        const next = cluster.command("doctor");
         print(
             options,
             { replaced: name, next },
-            `${name} joins once alarm CORRUPT is off. If no other member has wrong data, run: ${next}`,
+            `${name} joins once alarm CORRUPT is off, but the other members do not agree. Next: ${next}`,
         );
         return EXIT.unhealthy;
     }
@@ -41,6 +48,17 @@ export async function replaceMember(cluster: Cluster, options: SafetyOptions, or
     }
     print(options, { replaced: name }, `${name} has joined with a new volume, and is Ready`);
     return EXIT.ok;
+}
+
+/** The new member cannot join under alarm CORRUPT. Disarms it if every member that has data agrees. */
+async function disarmed(view: View): Promise<boolean> {
+    const withData = view.members.filter(({ report }) => report?.hasData !== false);
+    if (!withData.every(({ report }) => report?.hasQuorum) || (await wrongMembers(view))?.length !== 0) {
+        return false;
+    }
+    say("- the other members have the same data: disarming the alarm");
+    await view.cluster.etcdctl(withData[0]!.name, ["alarm", "disarm"]);
+    return true;
 }
 
 function replaceable(view: View, ordinal: number): Member {

@@ -4,6 +4,7 @@ import { backupsIn, type ListedBackup } from "../backup/table";
 import type { Cluster } from "../cluster/cluster";
 import { endOf, hasAlarm, hasQuorum, memberAt, objectOf, readView, type Member, type View } from "../cluster/view";
 import { awaitSuccessor, deleteVolume } from "../cluster/wait";
+import { isLost } from "../doctor/quorum";
 import { follow, replacementPlan, resumable, type RecoveryOptions } from "../recovery/follow";
 import { isCompleted, makeRequest, newNonce, refuseUnlessSupported, type Request } from "../recovery/request";
 import { confirm } from "../support/confirm";
@@ -80,7 +81,7 @@ export async function restore(cluster: Cluster, options: RecoveryOptions, source
 }
 
 function survivorWarning({ members, cluster }: View): string[] {
-    const survivor = members.find(({ report }) => report?.hasData);
+    const survivor = members.find((member) => member.report && !isLost(member));
     return survivor
         ? [
               `${survivor.name} still has data, which is probably newer. To use that instead: ${cluster.command("recover")}`,

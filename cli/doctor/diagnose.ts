@@ -17,7 +17,7 @@ import {
 } from "../cluster/view";
 import { requestOf } from "../recovery/request";
 import { ageOf, printable, quoted } from "../support/output";
-import { SAFE, type Finding } from "./finding";
+import { SAFE, type Advice, type Finding } from "./finding";
 import { compareHashes, explainMember } from "./members";
 import { explainQuorum } from "./quorum";
 
@@ -108,7 +108,7 @@ function alarms(view: View): Found[] {
         hasAlarm(view, "CORRUPT") && {
             id: "corrupt",
             problem: "Alarm CORRUPT: the members have different data, and refuse writes.",
-            ...compareHashes((words) => cluster.command(words)),
+            ...corruption(view),
         },
         full.some(isRollbackAlarm) && {
             id: "rollback",
@@ -131,6 +131,26 @@ function alarms(view: View): Found[] {
             ...reclaim(view),
         },
     ];
+}
+
+function corruption({ cluster, members, wrong }: View): Advice {
+    const unknown = compareHashes((words) => cluster.command(words));
+    if (!wrong) {
+        return unknown;
+    }
+    const member = members.find(({ name }) => name === wrong[0]);
+    return member
+        ? {
+              data: `The data of ${member.name} differs from the majority's, and clients may read it.`,
+              next: cluster.command(`member replace ${member.ordinal}`),
+              manual: unknown.manual,
+          }
+        : {
+              data: "All running members have the same data now.",
+              advice: "Continue only if every member that is down has an empty volume.",
+              next: cluster.command("etcdctl -- alarm disarm"),
+              manual: unknown.manual,
+          };
 }
 
 const reclaim = ({ cluster }: View) => ({
@@ -204,7 +224,7 @@ function jobs(view: View, warnings: CoreV1Event[]): Found[] {
                 id: "backup-not-scheduled",
                 problem: `Backups are ${NOT_SCHEDULED}.`,
                 data: "The data is safe, but no backups are taken.",
-                next: "pulumi up",
+                next: "pulumi up --refresh",
                 manual: "docs/backups.md, 'When the check of the store fails'",
             },
         defragmentation && {

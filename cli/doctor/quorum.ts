@@ -14,20 +14,25 @@ export function survivorsOf({ members }: View): Member[] {
     return members.filter(isSurvivor).sort((a, b) => index(b) - index(a));
 }
 
+/** A pod that does not answer is not known to be lost. */
+export const isLost = ({ report }: Member): boolean =>
+    report !== undefined &&
+    (!report.hasData || (!report.metrics && report.status.startsWith("CRASHED: the WAL or database")));
+
 export function explainQuorum(view: View): Finding {
     const { members, cluster } = view;
-    const empty = members.filter(({ report }) => report && !report.hasData);
-    if (empty.length === members.length) {
+    const lost = members.filter(isLost);
+    if (lost.length === members.length) {
         return allVolumesLost(view);
     }
     const survivors = survivorsOf(view);
     const indexes = survivors.map(({ name, report }) => `${name} is at raft index ${report!.metrics!.raftIndex}`);
-    // Only empty volumes are known to be lost. A pod that does not answer may return with the newest writes.
-    const isPermanent = members.length - empty.length <= members.length / 2;
+    // A pod that does not answer may return with the newest writes.
+    const isPermanent = members.length - lost.length <= members.length / 2;
     if (isPermanent && survivors[0]) {
         return {
             id: "quorum-lost",
-            problem: `No quorum: ${empty.length} of ${members.length} volumes are empty. ${indexes.join("; ")}.`,
+            problem: `No quorum: ${lost.length} of ${members.length} volumes are empty or corrupt. ${indexes.join("; ")}.`,
             data: "Writes that the surviving member had not received are lost. Do not delete its volume.",
             next: takesRequests(view)
                 ? cluster.command("recover")
@@ -48,7 +53,7 @@ export function explainQuorum(view: View): Finding {
 
 function allVolumesLost(view: View): Finding {
     const results = objectOf(view, "ConfigMap", view.cluster.names.backup);
-    const found = { id: "all-volumes-lost", problem: "No member has any data." };
+    const found = { id: "all-volumes-lost", problem: "No member has usable data." };
     return results
         ? {
               ...found,

@@ -41,10 +41,10 @@ export async function diagnosed(stack: EtcdStack, id: string | undefined): Promi
     return first();
 }
 
-/** Asserts the diagnosis, and that the doctor's command makes the cluster healthy. */
-export async function repaired(stack: EtcdStack, id: string): Promise<void> {
+/** Asserts the diagnosis, and that the doctor's command makes the cluster healthy, or leaves only the finding `remaining`. */
+export async function repaired(stack: EtcdStack, id: string, input = stack.name, remaining?: string): Promise<void> {
     const { next } = await diagnosed(stack, id);
-    const { status, stdout, stderr } = await shell(stack, next, `${stack.name}\n`);
+    const { status, stdout, stderr } = await shell(stack, next, `${input}\n`);
     assert.equal(status, 0, `${next}\n${stdout}${stderr}`);
-    await diagnosed(stack, undefined);
+    await diagnosed(stack, remaining);
 }

@@ -1,0 +1,72 @@
+// The causes that `etcd-cluster doctor` finds in a cluster of any size. Each case runs the printed command to repair it.
+import assert from "assert";
+import * as fs from "fs";
+
+import { DAMAGE } from "../../support/corruption";
+import { createBackupClaim, ON_VOLUME } from "../../support/e2e/backups";
+import { cli, cliOk, diagnosed, repaired } from "../../support/e2e/cli";
+import { fill, volumeOf, volumeOfClaim } from "../../support/e2e/disks";
+import { EtcdView } from "../../support/e2e/etcd";
+import { killContainer } from "../../support/e2e/faults";
+import { EtcdStack } from "../../support/e2e/stack";
+import { login, put } from "../../support/shell/client";
+
+describe("etcd-cluster doctor repairs", function () {
+    this.bail(true);
+    let stack: EtcdStack;
+    let view: EtcdView;
+
+    before(async () => {
+        const clients = { orders: { access: [{ prefix: "/" }] } };
+        stack = await EtcdStack.create({ replicas: 1, quotaBackendBytes: "32Mi", backup: ON_VOLUME, clients });
+        await createBackupClaim(stack);
+        await stack.upped();
+        view = await EtcdView.of(stack);
+        await cliOk(stack, "etcdctl -- put greeting hello");
+    });
+
+    afterEach(async () => assert.equal(await cliOk(stack, "etcdctl -- get greeting"), "greeting\nhello\n"));
+
+    after(() => stack?.remove());
+
+    it("a database that is nearly full", async () => {
+        const token = await login(view.endpoint, view.password);
+        for (let count = 0; count < 26; count++) {
+            await put(view.endpoint, "large", "x".repeat(1_000_000), token);
+        }
+        await repaired(stack, "quota-low");
+    });
+
+    it("a failed backup, once the store has free space", async () => {
+        const ballast = fill(await volumeOfClaim(stack, ON_VOLUME.volume));
+        assert.equal((await cli(stack, "backup now")).status, 1);
+        await diagnosed(stack, "backup-failed");
+        fs.rmSync(ballast);
+        await repaired(stack, "backup-failed");
+    });
+
+    for (const [kind, suffix, id] of [
+        ["cronjob", "-backup", "backup-not-scheduled"],
+        ["statefulset", "", "statefulset-missing"],
+        ["configmap", "-formation", "cluster-state-missing"],
+    ] as const) {
+        it(`a deleted ${kind}`, async () => {
+            await stack.kubectl("delete", kind, `${stack.name}${suffix}`, "--cascade=orphan");
+            await repaired(stack, id);
+        });
+    }
+
+    it("a corrupt WAL on the only volume, and then the restored logins", async () => {
+        await cliOk(stack, "backup now");
+        DAMAGE["a damaged WAL"](await volumeOf(stack, 0));
+        killContainer((await view.pods())[0]!.containerId);
+        await repaired(stack, "all-volumes-lost", stack.name, "logins-outdated");
+        await repaired(stack, "logins-outdated");
+    });
+
+    it("a root password that someone changed in etcd", async () => {
+        await cliOk(stack, "etcdctl -- user passwd root --interactive=false", "changed-password\n");
+        await stack.kubectl("delete", "pod", `${stack.name}-0`);
+        await repaired(stack, "wrong-root-password", "changed-password");
+    });
+});
