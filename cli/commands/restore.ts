@@ -106,7 +106,7 @@ function refuseImpossible(view: View, isFile: boolean): void {
     }
     if (hasAlarm(view, "CORRUPT")) {
         throw new Refusal(
-            "under alarm CORRUPT no safety backup is possible. See docs/disaster-recovery.md, 'Roll back to an earlier backup'.",
+            "under alarm CORRUPT no safety backup is possible. See docs/troubleshooting.md, 'Alarm CORRUPT'.",
         );
     }
 }

@@ -6,7 +6,6 @@ import { execFileSync } from "child_process";
 import { etcdVariables } from "../../components/etcd-cluster/server/corruption-checks";
 import { flagVariables } from "../../components/etcd-cluster/server/flag-variables";
 import { ETCD } from "../../tools/toolchain/pins";
-import { runbook } from "../support/runbook";
 import { login, put, readPrefix } from "../support/shell/client";
 import { Cluster } from "../support/shell/cluster";
 import type { FakePod } from "../support/shell/pod";
@@ -17,10 +16,8 @@ const env = environment(flagVariables({ "corrupt-check-time": "5s" }) as { name:
 /** The pod template's default variables. */
 const byDefault = environment(etcdVariables({ version: ETCD, etcdFlags: {} }) as { name: string }[]);
 
-/** The commands that the runbook runs in pod 0, grouped by code block. */
-const commands = runbook("Alarm CORRUPT", "docs/troubleshooting.md").map((block) =>
-    [...block.matchAll(/exec \$NAME-0 -c etcd -- (.*?) *(#.*)?$/gm)].map(([, command]) => command!.split(" ")),
-);
+const MEMBERS = ["/toolbox/sh", "/scripts/members.sh"];
+const etcdctl = (words: string) => ["/toolbox/sh", "/scripts/etcdctl.sh", ...words.split(" ")];
 
 /** Retries the command until it succeeds, because etcdctl may time out on a busy machine. */
 const typed = (cluster: Cluster, pod: FakePod, command: string[]) =>
@@ -60,7 +57,7 @@ describe("a member whose data differs from the others", () => {
             assert.equal((await readPrefix(wrong.clientUrl, "colour", token)).get("colour"), "white-wall");
         }));
 
-    it("is detected by etcd, reported by every pod, and replaced by following the runbook", () =>
+    it("is detected by etcd, reported by every pod, and repaired by a new volume", () =>
         Cluster.with({ replicas: 3, env }, async (cluster) => {
             await cluster.createPods();
             await cluster.allReady();
@@ -72,11 +69,14 @@ describe("a member whose data differs from the others", () => {
             const write = await differ(cluster, wrong);
             await wrong.create();
 
-            const [look, replace] = commands as [string[][], string[][]];
             await cluster.saysUnready(first, /^alarm CORRUPT: members have inconsistent data.*'Alarm CORRUPT'/, 120);
             await cluster.saysUnready(wrong, /^alarm CORRUPT: /);
-            assert.match(await typed(cluster, first, look[0]!), new RegExp(`^${wrong.name} .* CORRUPT$`, "m"));
-            const hashes = [...(await typed(cluster, first, look[1]!)).matchAll(/\/\/([\w-]+)\.\S+ \| +(\d+) \|/g)];
+            assert.match(await typed(cluster, first, MEMBERS), new RegExp(`^${wrong.name} .* CORRUPT$`, "m"));
+            const hashes = [
+                ...(await typed(cluster, first, etcdctl("endpoint hashkv --cluster -w table"))).matchAll(
+                    /\/\/([\w-]+)\.\S+ \| +(\d+) \|/g,
+                ),
+            ];
             const odd = hashes.filter(([, , hash]) => hashes.filter((other) => other[2] === hash).length === 1);
             assert.deepEqual(
                 odd.map(([, name]) => name),
@@ -84,16 +84,16 @@ describe("a member whose data differs from the others", () => {
             );
             await assert.rejects(write("colour", "green"), /corrupt cluster/);
 
-            // Simulates the two preceding kubectl commands of the runbook.
+            // As `etcd-cluster member replace` does.
             await wrong.delete();
             wrong.wipeData();
             await wrong.create();
-            await typed(cluster, first, replace[0]!);
+            await typed(cluster, first, etcdctl("alarm disarm"));
             await cluster.allReady();
             await cluster.settledAt(3);
             await write("other", "value");
             const token = await login(wrong.clientUrl, cluster.password);
             assert.equal((await readPrefix(wrong.clientUrl, "colour", token)).get("colour"), "white-wall");
-            assert.doesNotMatch(await typed(cluster, first, look[0]!), /CORRUPT/);
+            assert.doesNotMatch(await typed(cluster, first, MEMBERS), /CORRUPT/);
         }));
 });

@@ -34,6 +34,10 @@ pulumi() { command pulumi --cwd "${process.env.PROGRAM_UNDER_TEST ?? CHECKOUT}" 
 alias etcd-cluster='"${CLI_BIN}/etcd-cluster" -n $NAMESPACE --name $NAME'
 `;
 
+/** Runs a procedure of `etcd-cluster` up to its next pause, or to its end. */
+export const typedUntilPause = (stack: EtcdStack, block: string): Promise<string> =>
+    typed(stack, `${block.trim()} || [ $? = 4 ]\n`);
+
 /** Runs commands in a shell in the checkout, and returns their output. Throws if one fails. */
 export async function typed(stack: EtcdStack, ...blocks: string[]): Promise<string> {
     return typedIn(CHECKOUT, stack, ...blocks);

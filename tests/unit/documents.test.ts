@@ -90,7 +90,7 @@ describe("the Markdown files", () => {
 
     it("have only shell comments that are harmless in zsh, which runs pasted comments as commands", () => {
         const comments = DOCUMENTS.flatMap(shellBlocks).flatMap((block) => captures(block, /(?:^|\s)#\s(.*)$/gm));
-        assert.ok(comments.length > 40);
+        assert.ok(comments.length > 10);
         for (const comment of comments) {
             assert.doesNotMatch(comment, /[`'"$;&|<>()*?]/);
         }

@@ -9,7 +9,7 @@ import { legacyManifests } from "../../support/e2e/plain-yaml";
 import { EtcdView } from "../../support/e2e/etcd";
 import { kubectlWith } from "../../support/e2e/kubectl";
 import { EtcdStack } from "../../support/e2e/stack";
-import { runbook, typedIn } from "../../support/runbook";
+import { runbook, typedIn, typedUntilPause } from "../../support/runbook";
 import { Gap, login, readPrefix } from "../../support/shell/client";
 import { sleep, waitFor } from "../../support/shell/wait";
 
@@ -133,7 +133,10 @@ async function upgradeAndTurnOnTls({ stack, type, client }: Old, plain: EtcdView
         await stack.configure({ version });
         await stack.upped();
     }
-    await type(...runbook("Change TLS on a running cluster", "docs/tls-and-secrets.md").slice(0, 2));
+    const [migrate] = runbook("Change TLS on a running cluster", "docs/tls-and-secrets.md") as [string];
+    await typedUntilPause(stack, migrate);
+    await typedUntilPause(stack, migrate);
+    await type(migrate);
     const view = await EtcdView.of(stack);
     await view.complete(3);
     for (const url of view.endpoints) {

@@ -2,7 +2,7 @@
 import assert from "assert";
 
 import { Bucket } from "../../support/bucket";
-import { backUp, loseAllVolumes } from "../../support/e2e/backups";
+import { backUp, loseAllVolumes, unsetRestore } from "../../support/e2e/backups";
 import { hashOfData, seed } from "../../support/e2e/data";
 import { EtcdView } from "../../support/e2e/etcd";
 import { EtcdStack } from "../../support/e2e/stack";
@@ -44,7 +44,7 @@ describe("a restore", () => {
                 for (const text of [log, await stack.exported()]) {
                     assert.ok(!text.includes(bucket.keys.secret), "the store's secret key leaked");
                 }
-                await typed(stack, runbook(ROLLBACK, RECOVERY)[2]!);
+                await unsetRestore(stack);
 
                 await loseAllVolumes(stack);
                 await isRefused(stack);

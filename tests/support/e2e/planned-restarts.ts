@@ -3,7 +3,7 @@ import type { EtcdView } from "./etcd";
 import type { EtcdStack } from "./stack";
 import { runbook, typed } from "../runbook";
 
-export const restartAll = (stack: EtcdStack) => typed(stack, runbook("Rolling changes")[2]!);
+export const restartAll = (stack: EtcdStack) => typed(stack, runbook("Rolling changes")[0]!);
 
 /** Drains each node as soon as the previous one is uncordoned, so only the disruption budget paces the evictions. */
 export async function drainAllNodes(stack: EtcdStack, view: EtcdView): Promise<void> {

@@ -63,7 +63,7 @@ export const STORAGE_MIGRATION: Case[] = [
     {
         id: "80",
         title: "the storage class is changed as the manual says",
-        injected: "storageClass and confirmStorageMigration set with 200 MB of data, pulumi up",
+        injected: "etcd-cluster migrate storage with 200 MB of data",
         settings: { replicas: 3, deletePvcsOnDestroy: "true", pvcLabels: { team: "a" } },
         alone: true,
         run: async (world) => {
@@ -74,6 +74,7 @@ export const STORAGE_MIGRATION: Case[] = [
             const old = await pvcs(world, ".spec.volumeName");
             await stack.configure({ storageClass: "fast" });
             assert.match((await stack.preview()).text, /needs new volumes[^]*confirmStorageMigration 1Gi@fast/);
+            await stack.unset("storageClass");
 
             const leader = await view.leader();
             let keptVolumes = 0;

@@ -7,7 +7,7 @@ import { membersSentASnapshot } from "../../../support/e2e/busy-client";
 import { seed } from "../../../support/e2e/data";
 import { EtcdView } from "../../../support/e2e/etcd";
 import { kubectlWith } from "../../../support/e2e/kubectl";
-import { runbook, typed } from "../../../support/runbook";
+import { runbook, typed, typedUntilPause } from "../../../support/runbook";
 import { call, login } from "../../../support/shell/client";
 import { TestCa } from "../../../support/shell/tls";
 import { trust } from "../../../support/trust";
@@ -36,7 +36,7 @@ export const TLS_MIGRATION: Case[] = [
     {
         id: "81",
         title: "TLS is turned on as the manual says",
-        injected: "tls and each stage of tlsMigration set with 200 MB of data, pulumi up",
+        injected: "etcd-cluster migrate tls with 200 MB of data",
         settings: { replicas: 3, tls: "off" },
         alone: true,
         run: async (world) => {
@@ -44,10 +44,12 @@ export const TLS_MIGRATION: Case[] = [
             await seed(world.view, 180);
             await stack.configure({ tls: "generated" });
             assert.match((await stack.preview()).text, /in one step[^]*tlsMigration.stage prepare/);
+            await stack.configure({ tls: "off" });
 
-            const [begin, end] = runbook("Change TLS on a running cluster", "docs/tls-and-secrets.md");
+            const [migrate] = runbook("Change TLS on a running cluster", "docs/tls-and-secrets.md") as [string];
+            const stage = () => typedUntilPause(stack, migrate);
             const plain = world.view;
-            const first = await watched(world, () => typed(stack, begin!));
+            const first = await watched(world, () => stage().then(stage));
             assert.deepEqual(await peerSchemes(world), ["https:", "https:", "https:"]);
             assert.ok((await membersSentASnapshot(world.view)) > 0, "the load was too light");
             assert.match((await stack.preview()).text, /bypasses client certificates/);
@@ -55,7 +57,7 @@ export const TLS_MIGRATION: Case[] = [
             // The load has used HTTP until now.
             world.view = await EtcdView.of(stack);
             assert.match(world.view.endpoint, /^https:/);
-            const last = await watched(world, () => typed(stack, end!));
+            const last = await watched(world, () => typed(stack, migrate));
             for (const url of plain.endpoints) {
                 await assert.rejects(login(url, plain.password));
             }
