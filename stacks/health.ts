@@ -48,7 +48,7 @@ export function healthWarning(namespace: string, name: string, pods: V1Pod[]): s
     }
     const state = unready.length === members.length ? "etcd is down" : "etcd is degraded";
     return [
-        `${state}: ${unready.length} of ${members.length} pods are not Ready. To see why: kubectl -n ${namespace} describe pod ${unready[0]!.metadata?.name}`,
+        `${state}: ${unready.length} of ${members.length} pods are not Ready. To see why: etcd-cluster doctor -n ${namespace} --name ${name}`,
         ...unready.flatMap(lastCrash),
     ].join("\n");
 }

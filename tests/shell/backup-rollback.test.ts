@@ -249,7 +249,7 @@ describe("a rollback", () => {
         assert.doesNotMatch(events(":"), /WritesStopped/);
         assert.match(
             events("writes_resume() { no; }"),
-            /^WritesStopped client writes are still stopped \(unreachable\)\. Unset the request and run pulumi up, or run \/scripts\/etcdctl\.sh alarm disarm in a member's pod$/m,
+            /^WritesStopped client writes are still stopped \(unreachable\)\. Unset the request and run pulumi up, or run etcd-cluster etcdctl -- alarm disarm$/m,
         );
     });
 

@@ -10,6 +10,7 @@ import { resolve } from "../../../components/etcd-cluster/validation/options";
 import { must } from "../../../tools/support/run";
 import { Bucket } from "../../support/bucket";
 import { backUp, loseAllVolumes } from "../../support/e2e/backups";
+import { cliOk } from "../../support/e2e/cli";
 import { hashOfData, seed } from "../../support/e2e/data";
 import { EtcdView } from "../../support/e2e/etcd";
 import { EtcdStack } from "../../support/e2e/stack";
@@ -60,6 +61,21 @@ async function plainTimes({ endpoint, password }: EtcdView): Promise<{ save: num
     return { save, restore, bytes };
 }
 
+async function commandTimes(stack: EtcdStack): Promise<Record<"kubectl" | "status" | "save" | "upload", number>> {
+    const file = path.join(process.env.TEST_WORK!, "saved.db");
+    const exec = (...args: string[]) => stack.kubectl("exec", `${stack.name}-0`, "-c", "etcd", "--", ...args);
+    // The first run compiles the command.
+    await cliOk(stack, "status");
+    const times = {
+        kubectl: await secondsOf(() => exec("/toolbox/sh", "-c", "true")),
+        status: await secondsOf(() => cliOk(stack, "status")),
+        save: await secondsOf(() => cliOk(stack, `snapshot save ${file}`)),
+        upload: await secondsOf(() => cliOk(stack, `snapshot upload ${file}`)),
+    };
+    fs.rmSync(file);
+    return times;
+}
+
 describe("a restore from S3 after all volumes were lost", () => {
     for (const size of SIZES) {
         const isFull = size === "full";
@@ -73,6 +89,7 @@ describe("a restore from S3 after all volumes were lost", () => {
                     const view = await EtcdView.of(stack);
                     const hash = isFull ? await fillQuota(view) : await seed(view, Number(size));
                     const plain = await plainTimes(view);
+                    const commands = await commandTimes(stack);
                     const backup = await secondsOf(() => backUp(stack, "bench"));
                     await loseAllVolumes(stack);
                     await stack.configure({ recoverFrom: 0, recoverSnapshot: "backup:latest" });
@@ -97,6 +114,13 @@ describe("a restore from S3 after all volumes were lost", () => {
                     const share = (100 * plain.bytes) / resolve({ storageSize }).quotaBackendBytes;
                     console.log(
                         `      snapshot: ${(plain.bytes / 1e6).toFixed(0)} MB, ${share.toFixed(0)}% of the quota`,
+                    );
+                    console.log(
+                        `      etcd-cluster status: ${beside(commands.status, commands.kubectl)} of one kubectl exec`,
+                    );
+                    console.log(`      etcd-cluster snapshot save: ${beside(commands.save, plain.save)} of etcdctl's`);
+                    console.log(
+                        `      etcd-cluster snapshot upload: ${beside(commands.upload, plain.save)} of the same`,
                     );
                     console.log(`      backup: ${beside(backup, plain.save)} of etcdctl snapshot save`);
                     console.log(

@@ -2,9 +2,10 @@
 import assert from "assert";
 
 import { createBackupClaim, loseAllVolumes, ON_VOLUME } from "../../support/e2e/backups";
-import { cli, cliOk, diagnosed, repaired } from "../../support/e2e/cli";
+import { cli, cliOk, diagnosed, killedWhen, repaired } from "../../support/e2e/cli";
 import { loseDiskOf } from "../../support/e2e/disks";
 import { EtcdStack } from "../../support/e2e/stack";
+import { sleep, waitFor } from "../../support/shell/wait";
 
 describe("etcd-cluster doctor", function () {
     this.bail(true);
@@ -55,13 +56,65 @@ describe("etcd-cluster doctor", function () {
         assert.deepEqual([after.recovered, after["recovery-refused"]], [before.recovered, before["recovery-refused"]]);
     });
 
-    it("is rolled back after a safety backup, but not recovered while it has a quorum", async () => {
+    it("is rolled back after one safety backup although the command is killed, but not recovered while it has a quorum", async () => {
         await cliOk(stack, "backup now");
         await cliOk(stack, "etcdctl -- put greeting mistake");
         assert.equal((await cli(stack, "recover --yes")).status, 3);
+        await killedWhen(stack, "restore backup:latest --yes", () =>
+            stack.kubectl("get", "job", `${stack.name}-restore-now`),
+        );
         await cliOk(stack, "restore backup:latest --yes");
         const backups = JSON.parse(await cliOk(stack, "backup list -o json"));
+        assert.equal(backups.length, 3);
         assert.match(backups.at(-1).manifest.reason, /^before a rollback to /);
         assert.doesNotMatch(await stack.kubectl("get", "jobs,rolebindings,serviceaccounts", "-o", "name"), /-now$/m);
+    });
+
+    it("ignores a request of the command once Pulumi has changed its own", async () => {
+        const read = (suffix: string, field: string) =>
+            stack.kubectl("get", "configmap", `${stack.name}-${suffix}`, "-o", `jsonpath={${field}}`);
+        const request = (data: object) =>
+            stack.kubectl("patch", "configmap", `${stack.name}-recovery-command`, "-p", JSON.stringify({ data }));
+        const superseded = await read("recovery", ".metadata.resourceVersion");
+        await stack.unset("recoverFrom");
+        await stack.upped("--refresh");
+        await request({ request: "1 aaaaaaaa", "valid-for": superseded });
+        await sleep(60_000);
+        assert.doesNotMatch(await read("formation", ".data"), /aaaaaaaa/);
+        // The same request is seen, and vetoed, if it is current.
+        await request({ "valid-for": await read("recovery", ".metadata.resourceVersion") });
+        await waitFor("the veto", async () => (await read("formation", ".data.recovery-refused")) === "1 aaaaaaaa", {
+            limit: 60,
+        });
+    });
+
+    it("gives no pod a permission that could start a recovery", async () => {
+        const accounts = (
+            await stack.kubectl("get", "serviceaccounts", "-o", "jsonpath={.items[*].metadata.name}")
+        ).split(" ");
+        assert.ok(accounts.includes(stack.name) && accounts.includes(`${stack.name}-backup`));
+        const targets = [
+            "configmap/NAME-recovery",
+            "configmap/NAME-recovery-command",
+            "job/NAME-restore-template",
+            "job/NAME-safety-template",
+        ];
+        const actions = [
+            ...["configmaps", "jobs", "rolebindings"].map((kind) => ["create", kind]),
+            ...["patch", "update"].flatMap((verb) =>
+                targets.map((target) => [verb, target.replace("NAME", stack.name)]),
+            ),
+        ];
+        const may = (account: string, action: string[]) =>
+            stack.kubectl("auth", "can-i", ...action, `--as=system:serviceaccount:${stack.namespace}:${account}`).then(
+                () => true,
+                () => false,
+            );
+        assert.ok(await may(stack.name, ["get", `configmap/${stack.name}-recovery-command`]));
+        for (const account of accounts) {
+            for (const action of actions) {
+                assert.ok(!(await may(account, action)), `${account} may ${action.join(" ")}`);
+            }
+        }
     });
 });

@@ -1,11 +1,8 @@
 // `etcd-cluster rotate` and `migrate` on a stack. One member keeps the updates short; the fault matrix migrates under load.
 import assert from "assert";
-import { spawn } from "child_process";
-import { once } from "events";
 
-import { CLI_BIN } from "../../../tools/cli/etcd-cluster";
 import { servedTo } from "../../support/certificates";
-import { cli, cliOk, shell } from "../../support/e2e/cli";
+import { cli, cliOk, killedWhen, shell } from "../../support/e2e/cli";
 import { EtcdView } from "../../support/e2e/etcd";
 import { EtcdStack } from "../../support/e2e/stack";
 import { runbook, typed } from "../../support/runbook";
@@ -27,14 +24,6 @@ describe("etcd-cluster's procedures", function () {
         const { status, stdout, stderr } = await cli(stack, words);
         assert.equal(status, expected, stdout + stderr);
         return stdout + stderr;
-    }
-
-    /** Kills the command together with Pulumi. */
-    async function killedWhen(words: string, moment: () => Promise<unknown>): Promise<void> {
-        const options = { env: stack.environment, detached: true, stdio: "ignore" } as const;
-        const child = spawn(`${CLI_BIN}/etcd-cluster`, words.split(" "), options);
-        await waitFor("the moment to kill", moment, { limit: 240 }).finally(() => process.kill(-child.pid!, "SIGKILL"));
-        await once(child, "exit");
     }
 
     before(async () => {
@@ -61,7 +50,7 @@ describe("etcd-cluster's procedures", function () {
 
     it("rotate a generated root password only once, although Pulumi is killed", async () => {
         const name = `${stack.name}-root-password`;
-        await killedWhen("rotate root-password --yes", () =>
+        await killedWhen(stack, "rotate root-password --yes", () =>
             stack.kubectl("get", "job", "-o", "jsonpath={.items[*].status.active}"),
         );
         const generated = await secret(name, "password");

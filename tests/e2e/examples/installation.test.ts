@@ -106,6 +106,12 @@ describe("the npm package", function () {
             const token = await login(secret.endpoint, secret.password, undefined, secret.username);
             await put(secret.endpoint, "/orders/1", "paid", token);
 
+            const bin = path.join(projectOf("tarball"), "node_modules/.bin");
+            const installed = { cwd: projectOf("tarball"), env: { ...env, PATH: `${bin}:${process.env.PATH}` } };
+            assert.match(await must(["etcd-cluster", "doctor", "-n", namespace], installed), /is healthy/);
+            const get = ["etcdctl", "-n", namespace, "--", "get", "/orders/1"];
+            assert.match(await must(["kubectl", "etcd-cluster", ...get], installed), /paid/);
+
             const config = "Pulumi.test.yaml";
             fs.copyFileSync(path.join(projectOf("git"), config), path.join(projectOf("tarball"), config));
             await pulumi("tarball", "preview", "--expect-no-changes");

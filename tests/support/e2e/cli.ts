@@ -1,5 +1,7 @@
 // Runs `etcd-cluster` as a user types it, with only the stack's kubeconfig.
 import assert from "assert";
+import { spawn } from "child_process";
+import { once } from "events";
 import * as path from "path";
 
 import type { Finding } from "../../../cli/doctor/finding";
@@ -25,6 +27,14 @@ export async function cliOk(stack: EtcdStack, words: string, input?: string): Pr
     const { status, stdout, stderr } = await cli(stack, words, input);
     assert.equal(status, 0, stdout + stderr);
     return stdout;
+}
+
+/** Kills the command together with the programs that it has started. */
+export async function killedWhen(stack: EtcdStack, words: string, moment: () => Promise<unknown>): Promise<void> {
+    const options = { env: stack.environment, detached: true, stdio: "ignore" } as const;
+    const child = spawn(`${CLI_BIN}/etcd-cluster`, ["-n", stack.namespace, ...words.split(" ")], options);
+    await waitFor("the moment to kill", moment, { limit: 240 }).finally(() => process.kill(-child.pid!, "SIGKILL"));
+    await once(child, "exit");
 }
 
 /** Waits until the doctor's first finding is `id`, or until there is none. */

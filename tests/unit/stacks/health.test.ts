@@ -33,7 +33,7 @@ describe("the health check at the end of pulumi up", () => {
                 pod("db-2", false, { reason: "OOMKilled" }),
             ),
             [
-                "etcd is degraded: 2 of 3 pods are not Ready. To see why: kubectl -n data describe pod db-1",
+                "etcd is degraded: 2 of 3 pods are not Ready. To see why: etcd-cluster doctor -n data --name db",
                 "  db-1 last exited with: CRASHED: full",
                 "  db-2 last exited with: out of memory. Raise resources.limits.memory.",
             ].join("\n"),

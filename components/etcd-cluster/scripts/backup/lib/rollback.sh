@@ -108,5 +108,5 @@ rollback_resume_writes() {
     if [ "$WRITES_STOPPED" = no ]; then return 0; fi
     kube patch job "${SAFETY_JOB:-}" --field-manager=etcd-pods --type=merge -p '{"spec":{"suspend":true}}' >/dev/null || true
     if rollback_writes resume; then return 0; fi
-    event_emit Warning WritesStopped "client writes are still stopped ($KUBE_ERROR). Unset the request and run pulumi up, or run /scripts/etcdctl.sh alarm disarm in a member's pod"
+    event_emit Warning WritesStopped "client writes are still stopped ($KUBE_ERROR). Unset the request and run pulumi up, or run etcd-cluster etcdctl -- alarm disarm"
 }
