@@ -66,7 +66,7 @@ describe("etcd-cluster's procedures", function () {
     it("rotate a login, and pause while both users work", async () => {
         const read = () =>
             Promise.all(["password", "username"].map((key) => secret(`${stack.name}-client-orders`, key)));
-        const logIn = ([password, user]: string[]) => login(view.endpoint, password!, user);
+        const logIn = ([password, user]: string[]) => login(view.endpoint, password!, undefined, user);
         const old = await read();
         assert.match(await exits(PAUSED, "rotate login orders --yes"), /Paused\. Restart the application/);
         await Promise.all([logIn(old), logIn(await read())]);

@@ -27,7 +27,7 @@ join_step() {
             log_status "WAITING to join the cluster that joinExisting names: $CTL_ERROR. Nothing was changed there."
             return 1
         fi
-        log_status "WAITING to join: no voter with a quorum answers ($CTL_ERROR). A cluster already exists, so no new one is created and no data is changed. Find out why the other pods are down. See docs/troubleshooting.md, 'No leader'."
+        log_status "WAITING to join: no voter with a quorum answers ($CTL_ERROR). A cluster already exists, so no new one is created and no data is changed. etcd-cluster doctor says why the other pods are down. See docs/troubleshooting.md, 'No leader'."
         return 1
     fi
     if [ -n "${JOIN_EXISTING:-}" ] && [ -n "$(adoption_name_conflicts)" ]; then

@@ -32,7 +32,7 @@ warnings() {
         echo "the certificate has expired, so new connections and member restarts fail. The pod stays Ready for open connections. The data is safe. See docs/tls-and-secrets.md, 'Expired certificates'."
     fi
     if has_full_alarm; then
-        echo "alarm NOSPACE: a database is full, and all members refuse writes. The pod stays Ready for reads and deletes. See docs/troubleshooting.md, 'The database is full'."
+        echo "alarm NOSPACE: a database is full, and all members refuse writes. The pod stays Ready for reads and deletes. To free space, run etcd-cluster reclaim. See docs/troubleshooting.md, 'The database is full'."
     fi
 }
 
@@ -47,7 +47,7 @@ main() {
     if ! answers 7 readyz; then
         # Skip further requests to a slow etcd: the kubelet waits only eight seconds.
         if ! clock_elapsed "$began" 4 && has_corrupt_alarm; then
-            echo "alarm CORRUPT: members have inconsistent data, and writes are refused. See docs/troubleshooting.md, 'Alarm CORRUPT'."
+            echo "alarm CORRUPT: members have inconsistent data, and writes are refused. etcd-cluster doctor finds the wrong one. See docs/troubleshooting.md, 'Alarm CORRUPT'."
         else
             echo "etcd's /readyz fails: no leader, or too slow to answer. $(file_read "$STATE_DIR/status")"
         fi

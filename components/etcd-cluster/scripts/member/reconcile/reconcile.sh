@@ -131,7 +131,7 @@ reconcile_report_leaderless() {
         log_status "NOT READY: member $SERVER_ID has no leader: the cluster has $PEERS members, but StatefulSet $SET_NAME was scaled to $STS_REPLICAS before the surplus members could leave. No data is lost. Scale up again, to $PEERS or the previous size: kubectl scale statefulset $SET_NAME --replicas=$PEERS (or pulumi config set replicas $PEERS and pulumi up). Once all pods are Ready, scale down again."
         return
     fi
-    log_status "NOT READY: member $SERVER_ID has no leader; fewer than a quorum of the members are up. The data is safe. Find out why the other pods are down; this one becomes Ready when they return. See docs/troubleshooting.md, 'No leader'.$(reconcile_stale_request_hint)"
+    log_status "NOT READY: member $SERVER_ID has no leader; fewer than a quorum of the members are up. The data is safe. etcd-cluster doctor says why the other pods are down; this one becomes Ready when they return. See docs/troubleshooting.md, 'No leader'.$(reconcile_stale_request_hint)"
 }
 
 # reconcile_stale_request_hint: prints a hint if an earlier request is still set, since setting the same value again has no
