@@ -1,13 +1,10 @@
 /** Locates a stack's etcd cluster from the stack's outputs, or from its state. */
 import type { Stack } from "./stack";
 
-export interface ClusterOfStack {
+export interface Location {
     statefulSet: string;
     namespace: string;
-    endpoints: string[];
 }
-
-export type Location = Pick<ClusterOfStack, "statefulSet" | "namespace">;
 
 /** What `pulumi stack export` prints. */
 export interface State {
@@ -20,12 +17,6 @@ const NO_CLUSTER =
     "this target has no etcd cluster. Run `npm run up` to create one. For a stack that `pulumi up` created, add `-- --stack NAME`.";
 
 /** The cluster of a stack that `npm run up` created. Throws if it has none. */
-export async function clusterOf(stack: Stack): Promise<ClusterOfStack> {
-    const text = stack.exists() ? await stack.read("stack", "output", "--json") : "{}";
-    return clusterIn(JSON.parse(text) as Partial<ClusterOfStack>, NO_CLUSTER);
-}
-
-/** Like `clusterOf`, but needs no outputs. */
 export async function locationOf(stack: Stack): Promise<Location> {
     const text = stack.exists() ? await stack.read("stack", "export") : "{}";
     return clusterIn(locationIn(JSON.parse(text) as State) ?? {}, NO_CLUSTER);
@@ -39,10 +30,10 @@ export function locationIn({ deployment }: State): Location | undefined {
 }
 
 /** Throws the message `missing` if the outputs name no cluster. */
-export function clusterIn(outputs: Partial<ClusterOfStack>, missing: string): ClusterOfStack {
-    const { statefulSet, namespace, endpoints = [] } = outputs;
+export function clusterIn(outputs: Partial<Location>, missing: string): Location {
+    const { statefulSet, namespace } = outputs;
     if (!statefulSet || !namespace) {
         throw new Error(missing);
     }
-    return { statefulSet, namespace, endpoints };
+    return { statefulSet, namespace };
 }

@@ -6,11 +6,11 @@ import type { ProviderSettings } from "../../components/etcd-cluster/preflight/p
 import { CHECKOUT } from "../support/paths";
 import { collect } from "../support/run";
 import { find } from "../toolchain/packages";
-import { locationIn, type ClusterOfStack, type Location, type State } from "./cluster-of-stack";
+import { locationIn, type Location, type State } from "./cluster-of-stack";
 
 export interface SelectedStack {
     name: string;
-    outputs: Partial<ClusterOfStack>;
+    outputs: Partial<Location>;
     /** Known as soon as a `pulumi up` has begun, unlike the outputs. */
     location?: Location;
     /** The Kubernetes provider's settings in the stack's configuration. */
@@ -63,11 +63,11 @@ export async function readSelectedStack(name?: string): Promise<SelectedStack | 
 
     const { acceptedId, ...configured } = await read(["config", "--json"], fromConfig);
     const isNamed = Boolean(configured.context ?? configured.kubeconfig);
-    const { statefulSet, namespace, endpoints, location, clusterId, ...recorded } = await read<State>(
+    const { statefulSet, namespace, location, clusterId, ...recorded } = await read<State>(
         ["stack", "export"],
         (state) => fromState(state, isNamed ? ["context"] : ["context", "kubeconfig", "cluster"]),
     );
-    const outputs = { statefulSet, namespace, endpoints };
+    const outputs = { statefulSet, namespace };
     return { name: stack, outputs, location, configured, recorded, clusterId, acceptedId } as SelectedStack;
 }
 
@@ -91,7 +91,7 @@ function fromState({ deployment }: State, settings: string[]): Values {
     const pick = (values: Values = {}, keys: string[]) =>
         Object.fromEntries(keys.map((key) => [key, reveal(values[key])]));
     return {
-        ...pick(resource("pulumi:pulumi:Stack")?.outputs, ["statefulSet", "namespace", "endpoints"]),
+        ...pick(resource("pulumi:pulumi:Stack")?.outputs, ["statefulSet", "namespace"]),
         ...pick(resource("pulumi:providers:kubernetes")?.inputs, settings),
         location: locationIn({ deployment }),
         clusterId: resource("etcd:stacks:KubernetesCluster")?.inputs?.cluster,

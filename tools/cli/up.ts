@@ -2,7 +2,7 @@
 import { NO_KUBECTL } from "../../cli/cluster/kubectl";
 import { CONTEXT } from "../dev-cluster/kubernetes/pki";
 import { duration, say } from "../support/progress";
-import { clusterOf } from "./cluster-of-stack";
+import { locationOf } from "./cluster-of-stack";
 import { runOn } from "./etcd-cluster";
 import { prepareStack } from "./prepare";
 import { withSession } from "./session";
@@ -21,7 +21,7 @@ export async function up(choice: Choice): Promise<number> {
             return status;
         }
         if (stack.hasKubectl) {
-            await runOn({ enter, env: stack.env }, await clusterOf(stack), ["status"]);
+            await runOn({ enter, env: stack.env }, await locationOf(stack), ["status"]);
         } else {
             say(`- the cluster is up; no member table, because ${NO_KUBECTL}`);
         }

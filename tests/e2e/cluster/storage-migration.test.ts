@@ -1,15 +1,15 @@
 // A migration to smaller volumes that are chosen by label, and the volumes that the cluster gets afterwards. A change of the
-// class and interrupted migrations are cases 80 and 80b of the fault matrix.
+// class alone, and faults with the config keys, are cases 80 and 80b of the fault matrix.
 import assert from "assert";
 
 import { createBackupClaim, loseAllVolumes, ON_VOLUME, restoreLatest } from "../../support/e2e/backups";
+import { cli, cliOk, killedWhen } from "../../support/e2e/cli";
 import { hashOfData, seed } from "../../support/e2e/data";
 import { loseDiskOf } from "../../support/e2e/disks";
 import { EtcdView } from "../../support/e2e/etcd";
 import { EtcdStack } from "../../support/e2e/stack";
 import { makeClusterAdmin } from "../../support/e2e/team";
 import { withVolumes } from "../../support/e2e/static-volumes";
-import { typed } from "../../support/runbook";
 import { waitFor } from "../../support/shell/wait";
 
 const LABELS = { disk: "ssd" };
@@ -26,20 +26,21 @@ async function assertMoved(stack: EtcdStack, count: number): Promise<void> {
     }
 }
 
+/** The first attempt has a wrong class, and the second is killed while the StatefulSet is missing. */
 async function migrate(stack: EtcdStack, view: EtcdView): Promise<void> {
     const writer = view.writer();
     try {
         await makeClusterAdmin(stack.namespace);
-        await stack.configure({ storageClass: "manual", storageSelector: LABELS, storageSize: "900Mi" });
-        const [confirm] = /pulumi config set .*confirmStorageMigration .*/.exec((await stack.preview()).text)!;
-        await typed(stack, `${confirm}\n`);
-        await stack.upped();
+        const wrong = await cli(stack, "migrate storage --class missing --yes");
+        assert.match(wrong.stderr, /"missing" not found[^]*Fix the cause, and run: etcd-cluster migrate storage/);
+        const words = "migrate storage --class manual --selector disk=ssd --size 900MiB --yes";
+        const statefulSet = () => stack.kubectl("get", "statefulset", stack.name, "--ignore-not-found");
+        await killedWhen(stack, words, async () => (await statefulSet()) === "");
+        await cliOk(stack, words);
     } finally {
         await writer.stop();
     }
     assert.deepEqual(await writer.lost(view.endpoint), []);
-    await stack.unset("confirmStorageMigration");
-    await stack.upped();
 }
 
 describe("a storage migration", function () {

@@ -37,7 +37,7 @@ case $* in
 esac
 `;
 
-const OUTPUTS = { statefulSet: "db", namespace: "infra", endpoints: ["https://db-0:2379"] };
+const OUTPUTS = { statefulSet: "db", namespace: "infra" };
 const SECRET = { "4dabf18193072939515e22adb298388d": "1b47061264138c4ac30d75fd1eb44270" };
 /** The contexts `prod` and `alias` lead to the stack's cluster. The current context does not. */
 const KUBECONFIG = JSON.stringify({
