@@ -24,7 +24,7 @@ export async function perform(procedure: Procedure, options: ProcedureOptions): 
         const view = await readView(cluster);
         const secret = ownSecretOf(view);
         if (secret !== undefined) {
-            return rotateOwnSecret(view, secret, options);
+            return rotateOwnSecret(view, secret, { ...options, dryRun: options.dryRun ?? options.print });
         }
     }
     const flags = [...(options.stack ? ["--stack", options.stack] : []), ...(options.print ? ["--print"] : [])];

@@ -153,10 +153,14 @@ const CAUSES: Rule[] = [
             "The writes since the volume snapshot are missing from this volume.",
         ),
     ],
-    ["fenced", /^HELD: /, inspect("docs/disaster-recovery.md, 'Fenced members after a recovery'")],
+    [
+        "fenced",
+        /^HELD: |was recovered from another member/,
+        inspect("docs/disaster-recovery.md, 'Fenced members after a recovery'"),
+    ],
     [
         "recovering",
-        /^RECOVERY |^(checking|restoring) the snapshot/,
+        /^RECOVERY |^WAITING: a recovery from|^(checking|restoring) the snapshot/,
         (found) => ({
             ...watch("A recovery is pending.", "docs/disaster-recovery.md, 'Quorum lost'")(found),
             data: "The recovery loses the writes that its source lacks.",
@@ -210,7 +214,7 @@ const LESSER: Rule[] = [
     ],
     [
         "starting",
-        /^waiting for|^NOT READY: waiting until|^the pod is (starting|being deleted)/,
+        /^(waiting for|NOT READY: waiting until|the pod is (starting|being deleted)|joining|leaving|bootstrapping|member \S+ is )/,
         watch("This normally ends by itself within minutes.", DOWN),
     ],
     ["member-down", /^/, inspect(DOWN)],

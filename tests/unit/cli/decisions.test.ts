@@ -57,6 +57,22 @@ describe("the doctor", () => {
         }
     });
 
+    it("tells a member that is on its way from one that needs help", () => {
+        const causes = {
+            "member a2 is a learner, catching up": "starting",
+            "joining the cluster as member a2": "starting",
+            "NOT READY: ConfigMap db-formation says that the cluster was recovered from another member's disk":
+                "fenced",
+            "WAITING: a recovery from the data of db-2 was requested, but it has no data": "recovering",
+            "WAITING to join: too many voters are down for etcd to add a member": "join-blocked",
+            "REFUSED: the volume of db-2 holds a copy of the data of db-1": "cloned-volume",
+            "WAITING: cannot write to the volume at /var/run/etcd": "volume-unusable",
+        };
+        for (const [status, id] of Object.entries(causes)) {
+            assert.equal(first(view([member(0), member(1), member(2, { hasQuorum: false, status })])).id, id);
+        }
+    });
+
     it("puts no text of a stranger into a command", () => {
         const next = (user: string) =>
             first(

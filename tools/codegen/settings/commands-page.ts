@@ -7,14 +7,20 @@ const MARK = "<!-- npm run generate writes the rest of this page. -->";
 
 export function commandsPage(text: string): string {
     const program = createProgram();
-    const commands = leavesOf(program).map(
+    const leaves = leavesOf(program);
+    const all = leaves.flatMap(optionsOf);
+    const shared = [...new Set(all.filter((option, index) => all.indexOf(option) !== index))];
+    const inRow = (option: string) => (shared.includes(option) ? `\`${/--[\w-]+/.exec(option)![0]}\`` : option);
+    const commands = leaves.map(
         (command) =>
-            `| \`${usageOf(command)}\` | ${command.description().replace(/source <.*/, "`$&`")} | ${optionsOf(command).join("<br>")} |`,
+            `| \`${usageOf(command)}\` | ${command.description().replace(/source <.*/, "`$&`")} | ${optionsOf(command).map(inRow).join("<br>")} |`,
     );
     return [
         `${text.split(MARK)[0]}${MARK}\n`,
         "## Commands\n\n| Command | Effect | Options |\n|---|---|---|",
         ...commands,
+        "\n## Options of several commands\n",
+        ...shared.map((option) => `* ${option}`),
         "\n## Options of every command\n",
         ...optionsOf(program).map((option) => `* ${option}`),
         "\n## Exit codes\n",
