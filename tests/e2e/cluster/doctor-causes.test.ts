@@ -9,7 +9,7 @@ import { fill, volumeOf, volumeOfClaim } from "../../support/e2e/disks";
 import { EtcdView } from "../../support/e2e/etcd";
 import { killContainer } from "../../support/e2e/faults";
 import { EtcdStack } from "../../support/e2e/stack";
-import { login, put } from "../../support/shell/client";
+import { call, login, put } from "../../support/shell/client";
 
 describe("etcd-cluster doctor repairs", function () {
     this.bail(true);
@@ -31,8 +31,9 @@ describe("etcd-cluster doctor repairs", function () {
 
     it("a database that is nearly full", async () => {
         const token = await login(view.endpoint, view.password);
-        for (let count = 0; count < 26; count++) {
-            await put(view.endpoint, "large", "x".repeat(1_000_000), token);
+        const size = async () => Number((await call(view.endpoint, "maintenance/status", {}, token)).dbSize);
+        while ((await size()) < 0.8 * 32 * 2 ** 20) {
+            await put(view.endpoint, "large", "x".repeat(100_000), token);
         }
         await repaired(stack, "quota-low");
     });

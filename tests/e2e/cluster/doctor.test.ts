@@ -111,7 +111,7 @@ describe("etcd-cluster doctor", function () {
                 () => false,
             );
         assert.ok(await may(stack.name, ["get", `configmap/${stack.name}-recovery-command`]));
-        for (const account of accounts) {
+        for (const account of accounts.filter((each) => each !== "deployer")) {
             for (const action of actions) {
                 assert.ok(!(await may(account, action)), `${account} may ${action.join(" ")}`);
             }

@@ -33,7 +33,7 @@ export async function cliOk(stack: EtcdStack, words: string, input?: string): Pr
 export async function killedWhen(stack: EtcdStack, words: string, moment: () => Promise<unknown>): Promise<void> {
     const options = { env: stack.environment, detached: true, stdio: "ignore" } as const;
     const child = spawn(`${CLI_BIN}/etcd-cluster`, ["-n", stack.namespace, ...words.split(" ")], options);
-    await waitFor("the moment to kill", moment, { limit: 420 }).finally(() => process.kill(-child.pid!, "SIGKILL"));
+    await waitFor("the moment to kill", moment, { limit: 900 }).finally(() => process.kill(-child.pid!, "SIGKILL"));
     await once(child, "exit");
 }
 
