@@ -168,7 +168,7 @@ function addRecoveries(program: Command): void {
     const replacing = (command: Command) =>
         confirmed(command).option(
             "--replace <ordinals>",
-            "the members whose volumes are lost for good, such as 0,1",
+            "members that are lost for good, such as 0,1; their PVCs are deleted once the cluster serves",
             ordinals,
         );
     replacing(
@@ -188,7 +188,7 @@ function addRecoveries(program: Command): void {
             add(
                 program,
                 "restore",
-                "Replaces all data with a backup or a snapshot file. The source is backup:latest, backup:TIME, backup:NAME or a local file. A serving cluster is rolled back, after a safety backup.",
+                "Replaces all data with a backup or a snapshot file. The source is backup:latest, backup:TIME for the newest up to that time, backup:NAME or a local file. Only a cluster that still serves gets a safety backup first.",
                 ["restore backup:latest", "restore backup:2026-11-27T03:00:00Z", "restore snapshot.db"],
                 restore,
             ),

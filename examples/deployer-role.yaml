@@ -1,4 +1,4 @@
-# The least that an account needs to deploy the cluster into one namespace. The built-in role `admin` includes all of it.
+# The least that an account needs to deploy and operate the cluster in one namespace. The built-in role `admin` includes all of it.
 #   kubectl -n NAMESPACE apply -f deployer-role.yaml
 #   kubectl -n NAMESPACE create rolebinding etcd-deployer --role etcd-deployer --serviceaccount NAMESPACE:ACCOUNT
 # docs/production.md, 'Permissions', lists the features that need more.
@@ -56,3 +56,16 @@ rules:
   - apiGroups: [apps]
     resources: [controllerrevisions]
     verbs: [get]
+  # Only the command etcd-cluster needs the rest. Leave it out for an account that only deploys.
+  - apiGroups: [""]
+    resources: [persistentvolumeclaims]
+    verbs: [list, delete]
+  - apiGroups: [""]
+    resources: [configmaps]
+    verbs: [update]
+  - apiGroups: [""]
+    resources: [pods/log]
+    verbs: [get]
+  - apiGroups: [""]
+    resources: [pods/portforward]
+    verbs: [get, create]

@@ -60,10 +60,16 @@ export function statusOf(child: ChildProcess): Promise<number> {
 export async function succeeding(call: Promise<Outcome>, action: string): Promise<string> {
     const { status, stdout, stderr } = await call;
     if (status !== 0) {
-        throw new Error(`cannot ${action}: ${errorIn(stderr)}`);
+        const advice = NO_ACCESS.test(stderr) ? `\n${CHECK_ACCESS}` : "";
+        throw new Error(`cannot ${action}: ${errorIn(stderr)}${advice}`);
     }
     return stdout;
 }
+
+const NO_ACCESS =
+    /Unable to connect to the server|connection to the server|must be logged in|^error: .*(config|context)/m;
+const CHECK_ACCESS =
+    "kubectl has no access to Kubernetes, so etcd's state is unknown. Check --kubeconfig, --context and your login with: kubectl get pods";
 
 /** Leaves out the JSON log of etcdctl, the log of kubectl, and kubectl's line about the exit status. */
 export const errorIn = (stderr: string): string =>

@@ -46,7 +46,7 @@ export function add<Options, Arguments extends unknown[]>(
 
 export const confirmed = (command: Command): Command =>
     command
-        .option("-y, --yes", "do not ask for the cluster's name")
+        .option("-y, --yes", "skip the confirmation")
         .option("--dry-run", "check and show the plan, and change nothing");
 
 export const onMember = (command: Command, fallback: string): Command =>

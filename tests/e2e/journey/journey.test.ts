@@ -8,9 +8,9 @@ import { CHECKOUT } from "../../../tools/support/paths";
 import { Bucket } from "../../support/bucket";
 import { Worker } from "../../support/clients/worker";
 import { type ApplicationSecret, mountSecret, secretOf } from "../../support/e2e/application-secret";
-import { loseAllVolumes, restoreLatest, unsetRestore } from "../../support/e2e/backups";
+import { loseAllVolumes } from "../../support/e2e/backups";
 import { underBusyClient } from "../../support/e2e/busy-client";
-import { cliOk } from "../../support/e2e/cli";
+import { cliOk, repaired } from "../../support/e2e/cli";
 import { hashOfData, seed } from "../../support/e2e/data";
 import { loseDiskOf, volumeOf } from "../../support/e2e/disks";
 import { EtcdView } from "../../support/e2e/etcd";
@@ -143,14 +143,14 @@ describe("a cluster with 60 MB of data", function () {
     it("is restored with the same data after all volumes were lost", async () => {
         application.stop();
         await loseAllVolumes(stack);
-        await restoreLatest(stack);
+        await repaired(stack, "all-volumes-lost", stack.name, "logins-outdated");
         await view.complete(3);
         assert.equal(await hashOfData(view), hash);
         await view.sameData();
     });
 
-    it("has nothing left to change once the request is unset", async () => {
-        await unsetRestore(stack);
+    it("gets its applications' logins back, and then has nothing left to change", async () => {
+        await repaired(stack, "logins-outdated");
         const last = await stack.upped();
         assert.deepEqual(changed(last), {});
         assert.doesNotMatch(last.text, /etcd is (down|degraded)/);
