@@ -244,7 +244,7 @@ config:
     description: Ordinal of the member to recover from after a lost quorum. Unset it afterwards. -1 means none. A change requests one recovery, which is refused while the cluster has a quorum unless confirmRollback is set.
   recoverSnapshot:
     default: ""
-    description: With recoverFrom, restore a backup (backup:latest, backup:TIME, backup:NAME) or a snapshot file on that member's volume instead of using its data. Unset it together with recoverFrom. Empty means none. A change requests a new recovery.
+    description: With recoverFrom, restore a backup (backup:latest, backup:TIME, backup:NAME), a point of the continuous backups (archive:latest, archive:TIME, archive:REVISION, archive:NAME) or a snapshot file on that member's volume instead of using its data. Unset it together with recoverFrom. Empty means none. A change requests a new recovery.
   confirmRollback:
     default: ""
     description: Confirms that a serving cluster is rolled back to the backup that recoverSnapshot selects. pulumi up prints the value, which works once. Empty means none. A change stops client writes, takes a safety backup and restores, if the value matches.

@@ -6,6 +6,7 @@ import { COMPLETION_SCRIPTS, completionsAfter } from "./commands/completion";
 import { connect } from "./commands/connect";
 import { doctor } from "./commands/doctor";
 import { etcdctl } from "./commands/etcdctl";
+import { history } from "./commands/history";
 import { replaceMember } from "./commands/member";
 import { reclaim } from "./commands/reclaim";
 import { recover } from "./commands/recover";
@@ -15,7 +16,7 @@ import { restore } from "./commands/restore";
 import { saveSnapshot, uploadSnapshot } from "./commands/snapshot";
 import { status } from "./commands/status";
 import { addProcedures } from "./procedures/command-line";
-import { add, confirmed, onMember, ordinal, port } from "./support/arguments";
+import { add, confirmed, duration, onMember, ordinal, port } from "./support/arguments";
 import { EXIT, EXIT_MEANINGS } from "./support/errors";
 
 export const EXIT_CODES = Object.entries(EXIT).map(
@@ -105,16 +106,25 @@ function addBackups(program: Command): void {
     add(
         backup,
         "list",
-        "Lists the verified backups in the store. It works while etcd is down.",
-        ["backup list"],
+        "Lists the verified backups and the recovery windows. It works while etcd is down.",
+        ["backup list", "backup list --windows -o json"],
         listBackups,
-    );
+    ).option("--windows", "list only the recovery windows of the continuous backups");
+    add(
+        program,
+        "history",
+        "Lists a key's changes from the continuous backups, also those that etcd has compacted.",
+        ["history /orders/17 --since 2h"],
+        history,
+    )
+        .argument("<key>")
+        .option("--since <duration>", "read only that far back, which is faster", duration);
     const snapshot = program.command("snapshot").description("Saves or uploads a snapshot file");
     onMember(
         add(
             snapshot,
             "save",
-            "Saves a snapshot to a local file, and checks its hash.",
+            "Saves a snapshot to a local file, and checks its hash. It needs a quorum.",
             ["snapshot save snapshot.db"],
             saveSnapshot,
         ),
@@ -168,7 +178,7 @@ function addRecoveries(program: Command): void {
     const replacing = (command: Command) =>
         confirmed(command).option(
             "--replace <ordinals>",
-            "members that are lost for good, such as 0,1; their PVCs are deleted once the cluster serves",
+            "members whose pods cannot start because their disks or nodes are gone, such as 0,1; their PVCs are deleted once the cluster serves",
             ordinals,
         );
     replacing(
@@ -188,11 +198,19 @@ function addRecoveries(program: Command): void {
             add(
                 program,
                 "restore",
-                "Replaces all data with a backup or a snapshot file. The source is backup:latest, backup:TIME for the newest up to that time, backup:NAME or a local file. Only a cluster that still serves gets a safety backup first.",
-                ["restore backup:latest", "restore backup:2026-11-27T03:00:00Z", "restore snapshot.db"],
+                "Replaces all data with a backup, an earlier point or a snapshot file. The source is backup:latest, backup:TIME for the newest up to that time, backup:NAME or a local file. Only a cluster that still serves gets a safety backup first.",
+                [
+                    "restore backup:latest",
+                    "restore snapshot.db",
+                    "restore --to latest",
+                    "restore --prefix /orders/ --to 2026-11-27T03:00:00Z",
+                ],
                 restore,
             ),
             "any that runs",
         ),
-    ).argument("<source>");
+    )
+        .argument("[source]")
+        .option("--to <point>", "instead of a source, a point of the continuous backups: latest, a time or a revision")
+        .option("--prefix <prefix>", "with --to, restore only these keys, while the cluster keeps serving");
 }

@@ -71,6 +71,9 @@ const NO_ACCESS =
 const CHECK_ACCESS =
     "kubectl has no access to Kubernetes, so etcd's state is unknown. Check --kubeconfig, --context and your login with: kubectl get pods";
 
-/** Leaves out the JSON log of etcdctl, the log of kubectl, and kubectl's line about the exit status. */
+/** Leaves out the JSON log of etcdctl, the log of kubectl, kubectl's line about the exit status, and the script in the URL of an exec. */
 export const errorIn = (stderr: string): string =>
-    stderr.replace(/^(\{|E\d{4} |command terminated with exit code).*\n?/gm, "").trim();
+    stderr
+        .replace(/^(\{|E\d{4} |command terminated with exit code).*\n?/gm, "")
+        .replace(/\?command=[^\s"]*/g, "")
+        .trim();

@@ -2,6 +2,7 @@
 import type * as k8s from "@kubernetes/client-node";
 
 import { CONTAINER, ordinalsOf, PVC_TEMPLATE } from "../../components/etcd-cluster/names";
+import type { ArchiveState } from "../archive/state";
 import { UsageError } from "../support/errors";
 import { printable } from "../support/output";
 import type { Cluster } from "./cluster";
@@ -34,6 +35,8 @@ export interface View {
     problem?: string;
     /** Only the doctor reads this, under alarm CORRUPT; see hashes.ts. */
     wrong?: string[];
+    /** Only `status` and the doctor read this. */
+    archive?: ArchiveState;
 }
 
 interface Kinds {
@@ -58,9 +61,12 @@ export function objectOf<K extends keyof Kinds>(
     return objects.find((each) => each.kind === kind && each.metadata?.name === name) as Kinds[K] | undefined;
 }
 
+export const readObjects = (cluster: Cluster): Promise<k8s.KubernetesObject[]> =>
+    cluster.list(KINDS, `--selector=k8s-app=${cluster.name}`);
+
 /** A `hurried` reading gives up on a pod that takes much longer than the first one to answer. It is only for display. */
 export async function readView(cluster: Cluster, hurried = false): Promise<View> {
-    const objects = await cluster.list<k8s.KubernetesObject>(KINDS, `--selector=k8s-app=${cluster.name}`);
+    const objects = await readObjects(cluster);
     if (objects.length === 0) {
         throw new UsageError(`namespace ${cluster.namespace} has no etcd cluster named ${cluster.name}`);
     }

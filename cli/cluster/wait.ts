@@ -8,6 +8,8 @@ import { isHealthy, readView, reasonOf, type Member, type View } from "./view";
 const POLL_MS = 2000;
 /** A member may have to receive a database of many gigabytes. */
 const LIMIT_MINUTES = 30;
+/** Members pass through these states in every recovery, and the caller reports those that last. */
+const IN_PASSING = /is blocked: .* does not exist|with status 143|too many voters are down|it is removed after/;
 
 /** Returns the first view for which `isDone` holds. A failed reading is retried, because the API server may be down briefly. */
 export async function awaitView(
@@ -24,7 +26,8 @@ export async function awaitView(
         }
         for (const member of view?.members.filter((each) => !isHealthy(each)) ?? []) {
             // The advice after the first sentence is for a reader who is not already waiting.
-            report(`${member.name}: ${reasonOf(member).split(". ")[0]}`);
+            const reason = reasonOf(member).split(". ")[0]!;
+            report(`${member.name}: ${IN_PASSING.test(reason) ? "waiting for its turn" : reason}`);
         }
         await sleep(POLL_MS);
     }

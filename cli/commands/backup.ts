@@ -1,8 +1,11 @@
 /** `backup now` and `backup list`. */
+import { archiverOf, isContinuous, listWindows } from "../archive/pod";
+import { windowTable } from "../archive/state";
 import { readListing } from "../backup/listing";
 import { runBackup } from "../backup/run";
 import { backupsIn, backupTable } from "../backup/table";
 import type { Cluster } from "../cluster/cluster";
+import { readObjects } from "../cluster/view";
 import { EXIT } from "../support/errors";
 import { print, say, type OutputOptions } from "../support/output";
 
@@ -19,7 +22,13 @@ export async function backUpNow(cluster: Cluster, options: OutputOptions): Promi
     return failure ? EXIT.failed : EXIT.ok;
 }
 
-export async function listBackups(cluster: Cluster, options: OutputOptions): Promise<number> {
+export async function listBackups(cluster: Cluster, options: OutputOptions & { windows?: boolean }): Promise<number> {
+    const view = { cluster, objects: await readObjects(cluster) };
+    if (options.windows) {
+        const windows = await listWindows(view);
+        print(options, windows, windowTable(windows));
+        return EXIT.ok;
+    }
     const backups = backupsIn(await readListing(cluster));
     if (backups.length > 0 || options.output === "json") {
         print(options, backups, backupTable(backups));
@@ -32,5 +41,12 @@ export async function listBackups(cluster: Cluster, options: OutputOptions): Pro
             ? "- the store has no verified backup. If you expected one, check the bucket and its prefix."
             : `- to restore one: ${cluster.command("restore backup:NAME")}`,
     );
+    if (isContinuous(view) && options.output !== "json") {
+        const windows = archiverOf(view)
+            ? windowTable(await listWindows(view))
+            : "unknown, because the archiver is not running";
+        print(options, undefined, `\nContinuous backups:\n${windows}`);
+        say(`- to restore a point in a window: ${cluster.command("restore --to TIME")}`);
+    }
     return EXIT.ok;
 }

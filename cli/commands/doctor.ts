@@ -1,4 +1,5 @@
 /** `doctor`: what is wrong, whether the data is safe, and what to run next. It changes nothing. */
+import { readArchive } from "../archive/state";
 import type { Cluster } from "../cluster/cluster";
 import { wrongMembers } from "../cluster/hashes";
 import { hasAlarm, readView } from "../cluster/view";
@@ -11,7 +12,7 @@ import { print, type OutputOptions } from "../support/output";
 export async function doctor(cluster: Cluster, options: OutputOptions): Promise<number> {
     const [view, warnings] = await Promise.all([readView(cluster), readWarnings(cluster)]);
     const wrong = hasAlarm(view, "CORRUPT") ? await wrongMembers(view) : undefined;
-    const findings = diagnose({ ...view, wrong }, warnings);
+    const findings = diagnose({ ...view, wrong, archive: await readArchive(view) }, warnings);
     if (findings.length > 0) {
         print(options, { healthy: false, findings }, describe(findings));
         return EXIT.unhealthy;
@@ -30,7 +31,7 @@ export async function doctor(cluster: Cluster, options: OutputOptions): Promise<
     return EXIT.ok;
 }
 
-/** Only the first finding gets a command, because the others often follow from it. */
+/** Only the first finding gets advice and a command, because the others often follow from it. */
 function describe([first, ...others]: Finding[]): string {
     const { problem, data, advice, next, manual } = first!;
     const lines = [
@@ -39,7 +40,9 @@ function describe([first, ...others]: Finding[]): string {
         ...(advice ? [`Advice:  ${advice}`] : []),
         `Next:    ${next}`,
         `Manual:  ${manual}`,
-        ...(others.length > 0 ? ["", "Also found:", ...others.map((other) => `  - ${other.problem}`)] : []),
+        ...(others.length > 0
+            ? ["", "Also found:", ...others.map((other) => `  - ${other.problem.split(/(?<=\.) /)[0]}`)]
+            : []),
     ];
     return lines.join("\n");
 }

@@ -1,4 +1,5 @@
-/** `restore`: replaces the cluster's data with a backup or a snapshot file. */
+/** `restore`: replaces the cluster's data with a backup, a point of the continuous backups, or a snapshot file. */
+import { describePoint, resolvePoint } from "../archive/pod";
 import { readListing } from "../backup/listing";
 import { backupsIn, type ListedBackup } from "../backup/table";
 import type { Cluster } from "../cluster/cluster";
@@ -10,12 +11,47 @@ import { isCompleted, makeRequest, newNonce, refuseUnlessSupported, type Request
 import { confirm } from "../support/confirm";
 import { EXIT, Refusal, UsageError } from "../support/errors";
 import { say } from "../support/output";
+import { restorePrefix } from "./restore-prefix";
 import { checkSnapshot, upload, UPLOADED } from "./snapshot";
 
 const FROM_BACKUP = "backup:";
+const FROM_ARCHIVE = "archive:";
 
-export async function restore(cluster: Cluster, options: RecoveryOptions, source: string): Promise<number> {
-    const snapshot = source.startsWith(FROM_BACKUP) ? undefined : await checkSnapshot(source);
+export interface RestoreOptions extends RecoveryOptions {
+    to?: string;
+    prefix?: string;
+}
+
+export function restore(cluster: Cluster, options: RestoreOptions, given?: string): Promise<number> {
+    const { to, prefix, member, replace } = options;
+    if ((to === undefined) === (given === undefined)) {
+        throw new UsageError("give either a source such as backup:latest, or --to with a time, a revision or latest.");
+    }
+    const source = given ?? `${FROM_ARCHIVE}${to!.replace(FROM_ARCHIVE, "")}`;
+    if (prefix === undefined) {
+        return restoreAll(cluster, options, source);
+    }
+    if (prefix === "" || !source.startsWith(FROM_ARCHIVE) || member !== undefined || replace) {
+        throw new UsageError(
+            "--prefix needs a prefix that is not empty and --to, and takes neither --member nor --replace.",
+        );
+    }
+    return restorePrefix(cluster, options, prefix, source);
+}
+
+/** What a source in the store resolves to. `name` is for the restore Job. */
+async function lookUp(view: View, source: string): Promise<{ name: string; text: string }> {
+    if (source.startsWith(FROM_ARCHIVE)) {
+        const point = await resolvePoint(view, source);
+        return { name: point.name, text: describePoint(point) };
+    }
+    const { name } = choose(view, backupsIn(await readListing(view.cluster)), source.slice(FROM_BACKUP.length));
+    return { name, text: `the backup ${name}` };
+}
+
+async function restoreAll(cluster: Cluster, options: RecoveryOptions, source: string): Promise<number> {
+    const replays = source.startsWith(FROM_ARCHIVE);
+    const snapshot = replays || source.startsWith(FROM_BACKUP) ? undefined : await checkSnapshot(source);
     const purpose = `restore ${snapshot?.sha256 ?? source}`;
     const view = await readView(cluster);
     const earlier = resumable(view, purpose, options);
@@ -29,12 +65,10 @@ export async function restore(cluster: Cluster, options: RecoveryOptions, source
     }
     refuseImpossible(view, snapshot !== undefined);
     let target = targetOf(view, options);
-    const backup = snapshot
-        ? undefined
-        : choose(view, backupsIn(await readListing(cluster)), source.slice(FROM_BACKUP.length));
+    const backup = snapshot ? undefined : await lookUp(view, source);
     const isRollback = hasQuorum(view);
     const plan = [
-        `This replaces all data with ${backup ? `the backup ${backup.name}` : source}. All writes since it was taken are lost.`,
+        `This replaces all data with ${backup?.text ?? source}. All later writes are lost.`,
         ...(isRollback
             ? [
                   "The cluster is serving. Client writes are stopped and a safety backup is taken, and then all members restart.",
@@ -73,6 +107,7 @@ export async function restore(cluster: Cluster, options: RecoveryOptions, source
         request: `${target.ordinal} ${nonce} ${backup ? `backup-${nonce}.db` : UPLOADED}`,
         purpose,
         backup: backup?.name,
+        replays: replays ? "yes" : undefined,
         confirmation: isRollback ? `${backup!.name}@${view.state!.formed}` : undefined,
     };
     await makeRequest(await recheck(), request);

@@ -4,6 +4,7 @@ import { setTimeout as sleep } from "timers/promises";
 import type { V1CronJob } from "@kubernetes/client-node";
 import { CronExpressionParser } from "cron-parser";
 
+import { describeArchive, readArchive, type ArchiveState } from "../archive/state";
 import { describeResults, NOT_SCHEDULED, type Results } from "../backup/results";
 import type { Cluster } from "../cluster/cluster";
 import { isRollbackAlarm } from "../cluster/membership";
@@ -37,6 +38,8 @@ export interface Status {
     certificateEnds?: Date;
     /** Absent if backups are not enabled. */
     backups?: Results;
+    /** Absent without continuous backups. */
+    archive?: ArchiveState;
     nextBackup?: Date;
     nextDefragmentation?: Date;
 }
@@ -54,7 +57,7 @@ const WATCH_MS = 2000;
 
 export async function status(cluster: Cluster, options: OutputOptions & { watch?: boolean }): Promise<number> {
     for (let shown = ""; ; await sleep(WATCH_MS)) {
-        const current = await readView(cluster, true).then(statusOf, (error: Error) => {
+        const current = await readStatus(cluster).catch((error: Error) => {
             if (!options.watch) {
                 throw error;
             }
@@ -75,6 +78,11 @@ export async function status(cluster: Cluster, options: OutputOptions & { watch?
     }
 }
 
+async function readStatus(cluster: Cluster): Promise<Status> {
+    const view = await readView(cluster, true);
+    return statusOf({ ...view, archive: await readArchive(view) });
+}
+
 export function statusOf(view: View, now = new Date()): Status {
     const { names } = view.cluster;
     const { replicas = 0, updatedReplicas = 0 } = view.statefulSet?.status ?? {};
@@ -89,6 +97,7 @@ export function statusOf(view: View, now = new Date()): Status {
         quota: quotaOf(view),
         certificateEnds: certificateEndsOf(view),
         backups: results && (results.data ?? {}),
+        archive: view.archive,
         nextBackup: nextRun(objectOf(view, "CronJob", names.backup), now),
         nextDefragmentation: nextRun(objectOf(view, "CronJob", names.defragmentation), now),
     };
@@ -136,7 +145,7 @@ function nextRun(job: V1CronJob | undefined, now: Date): Date | undefined {
 
 export function describe(status: Status, cluster: Cluster, now = Date.now()): string {
     const { members, alarms, problem, pods, rollout, quota, certificateEnds: expiry, backups } = status;
-    const { nextBackup, nextDefragmentation } = status;
+    const { archive, nextBackup, nextDefragmentation } = status;
     const until = (date: Date) => `in ${ageOf((date.getTime() - now) / 1000)} (${date.toISOString().slice(0, 16)}Z)`;
     const cells = members.map(({ name, id, role, version, dbSize, dbBytes, raftIndex, lag, health }) => {
         const used = dbBytes !== undefined && quota ? `${Math.round((100 * dbBytes) / quota)}%` : "-";
@@ -153,6 +162,7 @@ export function describe(status: Status, cluster: Cluster, now = Date.now()): st
         expiry && `certificate: ${expiry.getTime() > now ? `expires ${until(expiry)}` : "EXPIRED"}`,
         describeResults(backups, now),
         backups && `next backup: ${nextBackup ? until(nextBackup) : NOT_SCHEDULED}`,
+        archive && describeArchive(archive, now),
         nextDefragmentation && `next defragmentation: ${until(nextDefragmentation)}`,
     ];
     return lines.filter(Boolean).join("\n");

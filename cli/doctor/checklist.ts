@@ -2,6 +2,7 @@
 import type { V1NetworkPolicy } from "@kubernetes/client-node";
 
 import { CLIENT_PORT } from "../../components/etcd-cluster/names";
+import { isContinuous } from "../archive/pod";
 import { objectOf, replicasOf, variableOf, type View } from "../cluster/view";
 
 /** The open items, as sentences. */
@@ -26,6 +27,7 @@ export async function openItems(view: View): Promise<string[]> {
         variableOf(view, "AUTH") === "off" && "Turn on auth.",
         !results && "Schedule backups: set backup.",
         results && !results.data?.proven && `Take a first backup: ${cluster.command("backup now")}`,
+        results && !isContinuous(view) && "Back up every write: set backup.recoveryWindow.",
         !dashboard && "Enable alerts: set monitoring.",
         !objectOf(view, "CronJob", names.defragmentation) && "Schedule defragmentation: set defragmentation.",
         !state?.logins && "Give each application its own user: set clients.",

@@ -1,6 +1,7 @@
 /** Lists what is wrong with a cluster. The first finding is the one to act on. */
 import type { CoreV1Event, V1Pod } from "@kubernetes/client-node";
 
+import { archiveFinding } from "../archive/state";
 import { failureOf, NOT_SCHEDULED } from "../backup/results";
 import type { Cluster } from "../cluster/cluster";
 import { isRollbackAlarm } from "../cluster/membership";
@@ -50,6 +51,7 @@ export function diagnose(view: View, warnings: CoreV1Event[], now = new Date()):
         ...members.map(({ finding, outranksQuorum }) => !outranksQuorum && finding),
         staleLogins(view),
         ...jobs(view, warnings),
+        hasQuorum(view) && archiveFinding(view, now),
         quotaLow(view),
         certificate(view, now, EXPIRY_DAYS),
     ];

@@ -1,4 +1,5 @@
 /** Explains a cluster without a quorum. */
+import { archiverOf } from "../archive/pod";
 import { describeResults } from "../backup/results";
 import { isFenced, objectOf, type Member, type View } from "../cluster/view";
 import { takesRequests } from "../recovery/request";
@@ -54,6 +55,14 @@ export function explainQuorum(view: View): Finding {
 function allVolumesLost(view: View): Finding {
     const results = objectOf(view, "ConfigMap", view.cluster.names.backup);
     const found = { id: "all-volumes-lost", problem: "No member has usable data." };
+    if (archiverOf(view)) {
+        return {
+            ...found,
+            data: "Only the writes that were not archived yet are lost.",
+            next: view.cluster.command("restore --to latest"),
+            manual: "docs/continuous-backups.md, 'Restore to a point in time'",
+        };
+    }
     return results
         ? {
               ...found,

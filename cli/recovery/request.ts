@@ -20,6 +20,8 @@ export interface Request {
     /** The backup to restore, and the confirmation if that is a rollback. */
     backup?: string;
     confirmation?: string;
+    /** Set if `backup` names a point of the continuous backups. */
+    replays?: "yes";
 }
 
 const WITHDRAWN = "withdrawn";

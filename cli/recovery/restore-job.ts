@@ -20,12 +20,12 @@ export const restoreJobOf = (view: View, { request }: Request): V1Job | undefine
 /** It is created suspended, so that its pod never starts without its permissions. Every step can be repeated. */
 export async function startRestoreJob(view: View, request: Request): Promise<void> {
     const { cluster } = view;
-    const { restoreNow: name, restoreTemplate, safetyNow, safetyTemplate } = cluster.names;
+    const { restoreNow: name, restoreTemplate, replayTemplate, safetyNow, safetyTemplate } = cluster.names;
     const { backup, confirmation = "" } = request;
     let job = restoreJobOf(view, request);
     if (!job) {
         await deleteRestoreJob(cluster);
-        const copy = copyOf(view, restoreTemplate, name, {
+        const copy = copyOf(view, request.replays ? replayTemplate : restoreTemplate, name, {
             RECOVERY: request.request,
             BACKUP_SELECTOR: backup!,
             CONFIRMATION: confirmation,
@@ -88,7 +88,7 @@ export async function deleteRestoreJob({ kubectl, names }: Cluster): Promise<voi
     await remove(`job/${name}`, `job/${safetyNow}`, `rolebinding/${name}`, `serviceaccount/${name}`);
 }
 
-/** What the Job has logged so far, without timestamps. */
+/** What the Job has logged so far, without timestamps and without its guess at the outcome. */
 export async function progressOf({ kubectl, names }: Cluster): Promise<string[]> {
     const { stdout } = await kubectl.run([
         "logs",
@@ -98,8 +98,8 @@ export async function progressOf({ kubectl, names }: Cluster): Promise<string[]>
     ]);
     return stdout
         .split("\n")
-        .filter(Boolean)
-        .map((line) => printable(line.replace(/^\S+Z \S+: /, "")));
+        .map((line) => printable(line.replace(/^\S+Z \S+: /, "")))
+        .filter((line) => !/^(waiting: *)?$|was completed or refused$/.test(line));
 }
 
 /** Why the Job has failed, if it has. */

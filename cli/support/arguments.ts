@@ -1,6 +1,7 @@
 /** The building blocks of the command line. */
 import { InvalidArgumentError, type Command } from "commander";
 
+import { millisecondsIn } from "../../components/etcd-cluster/config/spelling/durations";
 import { findCluster, type Cluster, type Selection } from "../cluster/cluster";
 
 /** Takes a number, or a pod's name. */
@@ -17,6 +18,13 @@ export function port(text: string): number {
         throw new InvalidArgumentError("Use a number from 1 to 65535.");
     }
     return Number(text);
+}
+
+export function duration(text: string): number {
+    if (Number.isNaN(millisecondsIn(text.trim()))) {
+        throw new InvalidArgumentError("Use a duration such as 30m, 2h or 1d.");
+    }
+    return millisecondsIn(text.trim());
 }
 
 export const described = (parent: Command, name: string, description: string, examples: string[]): Command =>

@@ -13,6 +13,8 @@ export const METRICS_PORT = 2381;
 export const PVC_TEMPLATE = "datadir";
 /** Name of the container that runs etcd. */
 export const CONTAINER = "etcd";
+/** Name of the container that runs the archiver's program. */
+export const ARCHIVER_CONTAINER = "archive";
 
 /** The annotation with Pulumi's recovery request. */
 export const RECOVER_FROM = "etcd-cluster/recover-from";
@@ -58,12 +60,15 @@ export const namesOf = (name: string) => ({
     safetyBackup: `${name}-safety-backup`,
     /** The Deployment that exports the backup results as metrics. */
     backupMetrics: `${name}-backup-metrics`,
+    /** The Deployment behind continuous backups. */
+    archiver: `${name}-archiver`,
     /** The NetworkPolicy that lets backup pods reach a credential agent. */
     backupIdentity: `${name}-backup-identity`,
     /** The restore Job, its ServiceAccount and its Role. */
     restore: `${name}-restore`,
     /** The suspended Jobs and the Role that `etcd-cluster restore` copies or binds. */
     restoreTemplate: `${name}-restore-template`,
+    replayTemplate: `${name}-replay-template`,
     safetyTemplate: `${name}-safety-template`,
     /** The objects that it creates from them. */
     restoreNow: `${name}-restore-now`,
@@ -142,6 +147,11 @@ export function podLabelsOf(name: string): Record<string, string> {
 /** Labels of the backup and restore pods. */
 export const backupLabelsOf = appLabels("etcd-backup");
 
+export const archiverLabelsOf = (name: string): Record<string, string> => ({
+    ...backupLabelsOf(name),
+    "etcd-cluster/archiver": "true",
+});
+
 export const backupMetricsLabelsOf = appLabels("etcd-backup-metrics");
 
 export const defragmentationLabelsOf = appLabels("etcd-defrag");
@@ -191,3 +201,6 @@ export const ordinalsOf = (count = MAX_REPLICAS): number[] => [...Array(count).k
 export const PASSWORD_KEY = "password";
 
 export const DEFAULT_NAMESPACE = "default";
+
+/** The default of `backup.nodeImage`. */
+export const NODE_IMAGE = "docker.io/library/node:22.22.0-alpine";

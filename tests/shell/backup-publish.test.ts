@@ -16,6 +16,21 @@ function runPublish(faults = "", facts: Record<string, string> = {}) {
 }
 const withoutManifest = (verdict: string) => ({ status: 1, verdict, stored: [`${STEM}.db`] });
 
+describe("retention", () => {
+    it("leaves the archiver's bases alone while continuous backups are on", () => {
+        const base = "20200101T000000Z-1-00000000-0000-4000-8000-000000000000";
+        const left = (keep: string) => {
+            const shell = step("backup/publish", { ...SAVED, proven: SAVED.sha256 });
+            [`${STEM}.db`, `${base}.db`, `${base}.json`].forEach((name) => shell.has(`data/${DIRECTORY}/${name}`));
+            const settings = `KEEP_BASES=${keep} KEEP_LAST=1 KEEP_HOURLY=0 KEEP_DAILY=0 KEEP_WEEKLY=0`;
+            shell.has("work/manifest.json", "{}").run(`${rclone("")}\n${settings}\nmain`);
+            return stored(shell);
+        };
+        assert.deepEqual(left("yes"), [`${base}.db`, `${base}.json`, ...BOTH]);
+        assert.deepEqual(left(""), BOTH);
+    });
+});
+
 describe("the backup manifest", () => {
     it("is written next to the verified snapshot", () => {
         assert.deepEqual(runPublish(), { status: 0, verdict: `proven: ${DIRECTORY}/${STEM}.db`, stored: BOTH });

@@ -6,7 +6,7 @@ import { runAlone } from "../test-runner/processes";
 import { benchmark, clusterBenchmark } from "../test-runner/tiers";
 import { clientPrograms } from "../toolchain/client-programs";
 
-const IN_SANDBOX = ["backup", "defragment", "logins"];
+const IN_SANDBOX = ["backup", "archive", "defragment", "logins"];
 const ON_CLUSTER = ["sizing", "restore", "dns", "commands"];
 
 export async function bench([name = "backup"]: string[], options: { size?: string; grep?: string }): Promise<number> {

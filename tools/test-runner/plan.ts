@@ -13,6 +13,7 @@ export const PLAN: Plan = {
     rest: [[tiers.journey], [tiers.coreScripts(CORE_SCRIPTS), tiers.interruptions, tiers.explore]],
     extended: [
         tiers.scripts,
+        tiers.archive,
         tiers.cluster,
         tiers.plugins,
         tiers.tools,

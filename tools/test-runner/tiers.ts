@@ -92,6 +92,18 @@ export const scripts: Tier = {
     open: ({ grep }) => inSandbox(scriptsEnvironment, 900, grep),
 };
 
+const ARCHIVE = [...SCRIPTS, otherEtcd("3.7")];
+
+/** The archiver and the replay, with every etcd version that they support. */
+export const archive: Tier = {
+    name: "archive",
+    tools: ARCHIVE,
+    files: () => testsOf("archive"),
+    unavailable: sandboxUnavailable,
+    open: ({ grep }) =>
+        inSandbox(async () => withTools(await resolveTools(ARCHIVE), await functionsEnvironment()), 900, grep),
+};
+
 /** The named files of tests/integration. They run in one process, because the journey runs beside them. */
 export function coreScripts(names: string[]): Tier {
     const files = (): string[] => names.map((name) => testFile(`integration/${name}`));

@@ -13,5 +13,6 @@ export async function clusterTools(): Promise<Record<string, string>> {
     return {
         ...(await systemTools([...SYSTEM, ...NETWORK, ...STORAGE])),
         ...(await resolveTools(BUILT)),
+        node: process.execPath,
     };
 }

@@ -41,10 +41,18 @@ export type EtcdBackupCheck = (typeof EtcdBackupCheck)[keyof typeof EtcdBackupCh
 
 /** Scheduled backups. `schedule` and exactly one destination are required. */
 export interface EtcdBackup {
-    /** Cron schedule; `0 * * * *` or `@hourly` is hourly. If all volumes are lost, so are the writes since the last backup. */
+    /** Cron schedule; `0 * * * *` or `@hourly` is hourly. */
     schedule: pulumi.Input<string>;
     /** Time zone of the schedule; names and retention always use UTC. Defaults to `Etc/UTC`. */
     timeZone?: pulumi.Input<string>;
+    /**
+     * Turns on continuous backups: any revision or time within this period can be restored, such as `7d`. It needs a bucket.
+     * Without it, losing all volumes loses the writes since the last scheduled backup.
+     * It cannot be an Output, because it decides whether the archiver is created.
+     */
+    recoveryWindow?: string;
+    /** How often the archiver replays its uploads and compares them with the members. Defaults to `15m`. */
+    verifyInterval?: pulumi.Input<string>;
     /** Store backups on this existing PVC in the cluster's namespace. */
     volume?: pulumi.Input<string>;
     /**
@@ -100,6 +108,11 @@ export interface EtcdBackup {
      * that is set.
      */
     image?: pulumi.Input<string>;
+    /**
+     * Image with Node.js 20 or later on its PATH, for continuous backups. Defaults to `docker.io/library/node:22.22.0-alpine`, from
+     * `imageRegistry` if that is set.
+     */
+    nodeImage?: pulumi.Input<string>;
 }
 
 /** Where the bucket name goes in a URL. */

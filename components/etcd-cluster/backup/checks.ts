@@ -12,6 +12,16 @@ export const BACKUP_CHECKS: FeatureCheck[] = [
             },
     ),
     conflict(
+        ["version", "backup"],
+        ({ version, backup }) =>
+            version.startsWith("3.4.") &&
+            backup?.recoveryWindow !== undefined && {
+                key: "backup.recoveryWindow",
+                value: backup.recoveryWindow,
+                fix: "Continuous backups need etcd 3.5 or later, which reports changes to users and roles. Upgrade etcd first, or unset it.",
+            },
+    ),
+    conflict(
         ["allowDowngrade", "backup"],
         ({ allowDowngrade, backup }) =>
             allowDowngrade &&

@@ -69,8 +69,8 @@ export function backupPod(
     });
 }
 
-function retention({ keep }: Backup): Variables {
-    return Object.entries(keep).map(([period, count]) => ({
+function retention({ keep, recoveryWindow }: Backup): Variables {
+    return Object.entries({ ...keep, ...(recoveryWindow && { bases: "yes" }) }).map(([period, count]) => ({
         name: `KEEP_${period.toUpperCase()}`,
         value: String(count),
     }));

@@ -8,10 +8,12 @@ import { fieldConflicts, fieldProblems, nested, oneOf, type Fields } from "../co
 import { HIDDEN, type Problem } from "../config/problem";
 import { parseQuantity } from "../config/quantity";
 import { ANNOTATIONS, objectSetting } from "../config/setting";
+import { duration, millisecondsIn } from "../config/spelling/durations";
 import { fieldsOf } from "../config/spelling/respell";
 import { address, size } from "../config/spelling/scalars";
 import { schedule } from "../config/spelling/schedule";
 import { mirrored } from "../images/settings";
+import { NODE_IMAGE } from "../names";
 import { omitUndefined } from "../util/omit-undefined";
 import { derive, isUnresolved, type Plain } from "../util/unresolved";
 import {
@@ -32,6 +34,7 @@ const STORES = ["volume", "s3", "azure", "gcs"] as const;
 const KEEP = { last: 6, hourly: 24, daily: 7, weekly: 4 };
 const DEFAULTS = {
     timeZone: "Etc/UTC",
+    verifyInterval: "15m",
     beforeChange: EtcdBackupBeforeChange.Require as EtcdBackupBeforeChange,
     compression: EtcdBackupCompression.Gzip as EtcdBackupCompression,
     retention: EtcdBackupRetention.Job as EtcdBackupRetention,
@@ -41,16 +44,19 @@ const DEFAULTS = {
 const MAX_KEPT = 1000;
 
 /** `backup` with its defaults applied. */
-export type Backup = Plain<EtcdBackup> & typeof DEFAULTS & { image: string; keep: typeof KEEP };
+export type Backup = Plain<EtcdBackup> & typeof DEFAULTS & { image: string; nodeImage: string; keep: typeof KEEP };
 
 export const backupOption = (args: EtcdClusterArgs): Backup | pulumi.Output<Backup> | undefined =>
     args.backup &&
-    derive({ given: args.backup, image: mirrored(args, RCLONE) }, ({ given, image }) => ({
-        ...DEFAULTS,
-        image,
-        ...omitUndefined(given),
-        keep: { ...KEEP, ...omitUndefined(given.keep ?? {}) },
-    }));
+    derive(
+        { given: args.backup, image: mirrored(args, RCLONE), nodeImage: mirrored(args, NODE_IMAGE) },
+        ({ given, ...images }) => ({
+            ...DEFAULTS,
+            ...images,
+            ...omitUndefined(given),
+            keep: { ...KEEP, ...omitUndefined(given.keep ?? {}) },
+        }),
+    );
 
 /** What decides which backup objects exist. */
 export const backupLayout = ({ backup }: EtcdClusterArgs) =>
@@ -58,6 +64,7 @@ export const backupLayout = ({ backup }: EtcdClusterArgs) =>
         store: STORES.find((store) => backup[store] !== undefined),
         check: backup.check ?? DEFAULTS.check,
         beforeChange: backup.beforeChange ?? DEFAULTS.beforeChange,
+        isContinuous: backup.recoveryWindow !== undefined,
         hasIdentity: hasIdentity(backup),
         hasOwnAccount: backup.serviceAccountName !== undefined,
         hasAccountAnnotations: backup.serviceAccountAnnotations !== undefined,
@@ -67,6 +74,15 @@ const count = (min: number) => ({ check: isInteger(min, MAX_KEPT), allowed: `an 
 
 const isRequest: Check = (value) =>
     value === "0" || (typeof value === "string" && (parseQuantity(value) ?? 0) >= 2 ** 20);
+
+const period = (min: string, max: string, example: string) => ({
+    check: (value: unknown) =>
+        typeof value === "string" &&
+        millisecondsIn(value) >= millisecondsIn(min) &&
+        millisecondsIn(value) <= millisecondsIn(max),
+    spelling: duration,
+    allowed: `a duration from ${min} to ${max}, such as ${example}`,
+});
 
 const KEEP_FIELDS: Fields<EtcdBackupKeep> = { last: count(1), hourly: count(0), daily: count(0), weekly: count(0) };
 
@@ -84,6 +100,10 @@ const FIELDS: Fields<EtcdBackup> = {
         allowed: "an IANA time zone name such as Europe/Berlin or Etc/UTC",
     },
     image: { check: isImage, allowed: `an image reference such as ${RCLONE}` },
+    nodeImage: { check: isImage, allowed: `an image reference such as ${NODE_IMAGE}` },
+    // Beyond that, listing the segments takes too much memory.
+    recoveryWindow: period("1h", "35d", "7d"),
+    verifyInterval: period("10s", "1d", "15m"),
     volume: { check: isObjectName, allowed: "the name of a PersistentVolumeClaim" },
     s3: nested("an object with bucket, and region or endpoint", S3),
     azure: nested("an object with container and account", AZURE),
@@ -140,6 +160,16 @@ function conflicts(backup: Record<string, unknown>): Problem[] {
             isSet("serviceAccountName") && isSet("serviceAccountAnnotations"),
             "serviceAccountAnnotations",
             "The program does not change the ServiceAccount that backup.serviceAccountName names. Annotate it yourself, or unset serviceAccountName.",
+        ],
+        [
+            isSet("recoveryWindow") && isSet("volume"),
+            "recoveryWindow",
+            "Continuous backups need s3, azure or gcs: the archiver would keep the volume attached to its node, away from the backup and restore Jobs. Use a bucket, or unset it.",
+        ],
+        [
+            isSet("verifyInterval") && !isSet("recoveryWindow"),
+            "verifyInterval",
+            "It has no effect without backup.recoveryWindow. Set that, or unset it.",
         ],
         [isLeftToBucket && isSet("keep"), "keep", "It has no effect with backup.retention bucket. Unset one of them."],
         [isLeftToBucket && isSet("volume"), "retention", "Nothing would delete the backups on a volume. Unset it."],

@@ -3,11 +3,13 @@ import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 
 import { isSet, type Options } from "../config/options";
-import { requestedBackup } from "../recovery/settings";
+import { requestedBackup, requestedPoint } from "../recovery/points";
 import { allOf, type After, type Context, type Stage } from "../shared/context";
 import { WRITTEN_BY_PODS } from "../shared/metadata";
 import { registerAccess } from "../shared/rbac";
 import { registerScripts } from "../shared/scripts";
+import { registerArchiver } from "./archive/archiver";
+import { registerProgram } from "./archive/bundle";
 import { storeCheckJob } from "./check";
 import { backupCronJob } from "./cron-job";
 import { backupGate, beforeChangeJob } from "./gate";
@@ -54,6 +56,9 @@ export function registerBackups(
         ...registerAccess(`${name}-backup`, backupAccess(options), parent),
         new k8s.core.v1.ConfigMap(`${name}-backup`, backupResults(options), { parent, ...WRITTEN_BY_PODS }),
     ];
+    if (options.layout.backup.isContinuous || requestedPoint(options.recoverSnapshot) !== undefined) {
+        backupPrepared.push(registerProgram(context));
+    }
     const identity = identityPolicy(options);
     if (identity) {
         backupPrepared.push(new k8s.networking.v1.NetworkPolicy(`${name}-backup-identity`, identity, { parent }));
@@ -66,6 +71,9 @@ export function registerBackups(
     const dependsOn = allOf({ ...after, backupPrepared });
     registerJob(context, "backup-list", backupListJob(options, token), dependsOn);
     registerRestoreTemplates(context, token, dependsOn);
+    if (options.layout.backup.isContinuous) {
+        registerArchiver(context, token, dependsOn);
+    }
     new k8s.apps.v1.Deployment(`${name}-backup-metrics`, backupMetrics(options, token), { parent, dependsOn });
     if (isSet(options, "monitoringNamespace")) {
         new k8s.networking.v1.NetworkPolicy(`${name}-backup-metrics`, backupMetricsPolicy(options), { parent });
@@ -112,7 +120,8 @@ export function registerRestore(
 ): Stage {
     const { name, options, parent } = context;
     const { layout, recoverFrom, recoverSnapshot } = options;
-    const backupName = requestedBackup(recoverSnapshot);
+    const point = requestedPoint(recoverSnapshot);
+    const backupName = point ?? requestedBackup(recoverSnapshot);
     if (!layout.backup || recoverFrom === undefined || !request || backupName === undefined) {
         return [];
     }
@@ -121,7 +130,12 @@ export function registerRestore(
         own.push(registerJob(context, "safety-backup", safetyBackupJob(options, token), allOf(after)));
     }
     return [
-        registerJob(context, "restore", restoreJob(options, token, { backupName, request }), [...allOf(after), ...own]),
+        registerJob(
+            context,
+            "restore",
+            restoreJob(options, token, { backupName, request, replays: point !== undefined }),
+            [...allOf(after), ...own],
+        ),
     ];
 }
 

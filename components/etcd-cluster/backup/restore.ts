@@ -2,6 +2,7 @@
  * The restore Job, which exists while `recoverSnapshot` names a backup. It downloads the backup, tests it, and copies it to
  * the target member's volume, where the member treats it like any snapshot file. The work is split between the store's
  * credentials (`fetch`), the root password (`prepare-backup`) and the permission to exec into a member (`place`).
+ * For a point of the continuous backups, `courier` and `replay` take the place of `fetch`.
  */
 import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
@@ -13,8 +14,10 @@ import { awaitedJob, backgroundJob } from "../pods/jobs";
 import { jobEnvironment, POD_UID, scriptEnvironment, SMALL } from "../pods/pod";
 import { withDefaultResources } from "../pods/resources";
 import { variables } from "../pods/variables";
-import { scriptMounts } from "../pods/volumes";
+import { scriptMounts, TOKEN_MOUNT, tokenVolume } from "../pods/volumes";
 import { derive } from "../util/unresolved";
+import { PROGRAM_MOUNT, programVolume } from "./archive/bundle";
+import { courier, etcdTools, programContainer } from "./archive/containers";
 import { backupPod } from "./cron-job";
 import { hasIdentity } from "./store";
 import {
@@ -31,14 +34,18 @@ import {
 
 /** A backstop for the scripts' timeouts: 20 minutes to download, 20 to copy, and 10 for the member's pod to start. */
 const DEADLINE_SECONDS = 3600;
-export const ROLLBACK_DEADLINE_SECONDS = 2 * DEADLINE_SECONDS;
+/** Before the last day, an hour of writes may lie between two bases. */
+const REPLAY_SECONDS = 3 * 3600;
 
-const TOKEN_MOUNT = { name: "account", mountPath: "/var/run/secrets/kubernetes.io/serviceaccount", readOnly: true };
+export const deadlineOf = ({ rollback, replays }: Pick<RestorePod, "rollback" | "replays">): number =>
+    (rollback ? 2 : 1) * DEADLINE_SECONDS + (replays ? REPLAY_SECONDS : 0);
 
 /** `backupName` selects the backup. `request` is the recovery request, "ORDINAL NONCE FILE". */
 interface Restore {
     backupName: string;
     request: pulumi.Input<string>;
+    /** Whether `backupName` selects a point of the continuous backups. */
+    replays?: boolean;
 }
 
 interface RestorePod extends Restore {
@@ -52,27 +59,32 @@ export function restoreJob(options: Options, token: pulumi.Input<string>, restor
     const confirmation = input(options, "confirmRollback");
     const rollback = confirmation === undefined ? undefined : { confirmation, safetyJob };
     const pod = withBackup(options, RESTORING_KEYS, (plain) => restorePod(plain, token, { ...restore, job, rollback }));
-    const deadlineSeconds = rollback ? ROLLBACK_DEADLINE_SECONDS : DEADLINE_SECONDS;
+    const deadlineSeconds = deadlineOf({ ...restore, rollback });
     return awaitedJob(options, "restore", job, pod, { deadlineSeconds });
 }
 
 export function restorePod(
     options: RestoringOptions,
     token: pulumi.Input<string>,
-    { backupName, request, job, rollback }: RestorePod,
+    { backupName, request, job, rollback, replays }: RestorePod,
 ): k8s.types.input.core.v1.PodTemplateSpec {
     const names = namesOf(options.name);
     const env = [...scriptEnvironment(options, token), POD_UID];
-    const fetch = storeContainer(options, "backup/fetch.sh", "fetch", [
-        ...env,
-        ...variables({ BACKUP_SELECTOR: backupName, DESIRED_VERSION: options.version }),
-    ]);
+    const selecting = [...env, ...variables({ BACKUP_SELECTOR: backupName, DESIRED_VERSION: options.version })];
+    // The replay needs no login.
+    const replay = {
+        ...programContainer(options, "replay", "restore", selecting),
+        volumeMounts: [...scriptMounts, WORK, PROGRAM_MOUNT],
+    };
+    const fetching = replays
+        ? [withWorkSpace(options, replay), courier(options, selecting)]
+        : [withWorkSpace(options, storeContainer(options, "backup/fetch.sh", "fetch", selecting))];
     const place = scriptContainer(options, "backup/place.sh", {
         name: "place",
         env: [
             ...env,
             ...jobEnvironment(),
-            { name: "RECOVERY", value: request },
+            ...variables({ RECOVERY: request, CLIENT_SECONDS: replays && String(REPLAY_SECONDS) }),
             ...(rollback
                 ? variables({
                       CONFIRMATION: rollback.confirmation,
@@ -89,12 +101,9 @@ export function restorePod(
         serviceAccountName: hasIdentity(options.backup) ? backupAccount(options) : job,
         // Only `place` gets a token.
         automountServiceAccountToken: false,
-        containers: [
-            withWorkSpace(options, fetch),
-            etcdImageContainer(options, "backup/prepare.sh", "prepare-backup", env),
-            place,
-        ],
-        volumes: [tokenVolume()],
+        initContainers: replays ? [etcdTools(options)] : [],
+        containers: [...fetching, etcdImageContainer(options, "backup/prepare.sh", "prepare-backup", env), place],
+        volumes: [tokenVolume(), ...(replays ? [programVolume(options)] : [])],
     });
 }
 
@@ -128,19 +137,4 @@ function besideJob(
     const podAffinity = { requiredDuringSchedulingIgnoredDuringExecution: [term] };
     const affinity = derive(spec.affinity, (others) => ({ ...others, podAffinity }));
     return { ...template, spec: { ...spec, affinity } };
-}
-
-/** The ServiceAccount volume that Kubernetes would otherwise mount into every container. */
-function tokenVolume(): k8s.types.input.core.v1.Volume {
-    const namespace = { path: "namespace", fieldRef: { apiVersion: "v1", fieldPath: "metadata.namespace" } };
-    return {
-        name: TOKEN_MOUNT.name,
-        projected: {
-            sources: [
-                { serviceAccountToken: { path: "token", expirationSeconds: 3607 } },
-                { configMap: { name: "kube-root-ca.crt", items: [{ key: "ca.crt", path: "ca.crt" }] } },
-                { downwardAPI: { items: [namespace] } },
-            ],
-        },
-    };
 }

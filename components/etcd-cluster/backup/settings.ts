@@ -14,6 +14,7 @@ export const BACKUP = {
                 "backup.s3": STORE,
                 "backup.azure": STORE,
                 "backup.gcs": STORE,
+                "backup.recoveryWindow": "decides whether the archiver is created",
                 "backup.check": "decides whether the Job that tests the store is created",
                 "backup.beforeChange": "decides whether the Jobs for that backup are created",
             },

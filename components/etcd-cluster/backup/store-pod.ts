@@ -104,8 +104,8 @@ export function etcdImageContainer(options: RestoringOptions, script: string, na
 }
 
 /** Lets `container` request the ephemeral storage for the pod's work directory. */
-export function withWorkSpace(options: RestoringOptions, container: Container): Container {
-    const needed = `${Math.ceil((2 * options.quotaBackendBytes) / 2 ** 20) + EXTRA_WORK_MIB}Mi`;
+export function withWorkSpace(options: RestoringOptions, container: Container, moreMebibytes = 0): Container {
+    const needed = `${Math.ceil((2 * options.quotaBackendBytes) / 2 ** 20) + EXTRA_WORK_MIB + moreMebibytes}Mi`;
     const size = String(options.backup.ephemeralStorage ?? needed);
     if (size === "0") {
         return container;

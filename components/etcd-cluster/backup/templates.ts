@@ -1,5 +1,5 @@
 /**
- * What `etcd-cluster restore` copies, so that it needs no Pulumi: two suspended Jobs, and a Role without a binding. The command
+ * What `etcd-cluster restore` copies, so that it needs no Pulumi: suspended Jobs, and a Role without a binding. The command
  * fills in the variables and binds the Role for as long as its Job exists.
  */
 import * as k8s from "@pulumi/kubernetes";
@@ -10,7 +10,7 @@ import { awaitedJob, backgroundJob } from "../pods/jobs";
 import type { Context, Stage } from "../shared/context";
 import { metadata } from "../shared/metadata";
 import { restoreRules } from "./rbac";
-import { restorePod, ROLLBACK_DEADLINE_SECONDS, safetyBackupPod } from "./restore";
+import { deadlineOf, restorePod, safetyBackupPod } from "./restore";
 import { RESTORING_KEYS, withBackup } from "./store-pod";
 
 const PLACEHOLDER = "template";
@@ -20,23 +20,26 @@ export function registerRestoreTemplates(
     token: pulumi.Input<string>,
     dependsOn: Stage,
 ): void {
-    const { restoreTemplate, safetyTemplate, restoreNow: job, safetyNow: safetyJob } = namesOf(options.name);
-    const restore = {
-        backupName: PLACEHOLDER,
-        request: PLACEHOLDER,
-        job,
-        rollback: { confirmation: PLACEHOLDER, safetyJob },
-    };
-    const pod = withBackup(options, RESTORING_KEYS, (plain) => restorePod(plain, token, restore));
-    const { spec } = awaitedJob(options, "restore", restoreTemplate, pod, {
-        deadlineSeconds: ROLLBACK_DEADLINE_SECONDS,
-    });
-    const suspended = backgroundJob(options, "restore", restoreTemplate, pod, "suspended");
-    new k8s.batch.v1.Job(
-        `${name}-restore-template`,
-        { ...suspended, spec: { ...spec, suspend: true, template: pod } },
-        { parent, dependsOn },
-    );
+    const {
+        restoreTemplate,
+        replayTemplate,
+        safetyTemplate,
+        restoreNow: job,
+        safetyNow: safetyJob,
+    } = namesOf(options.name);
+    const rollback = { confirmation: PLACEHOLDER, safetyJob };
+    for (const replays of options.layout.backup?.isContinuous ? [false, true] : [false]) {
+        const template = replays ? replayTemplate : restoreTemplate;
+        const restore = { backupName: PLACEHOLDER, request: PLACEHOLDER, job, rollback, replays };
+        const pod = withBackup(options, RESTORING_KEYS, (plain) => restorePod(plain, token, restore));
+        const { spec } = awaitedJob(options, "restore", template, pod, { deadlineSeconds: deadlineOf(restore) });
+        const suspended = backgroundJob(options, "restore", template, pod, "suspended");
+        new k8s.batch.v1.Job(
+            `${name}-${replays ? "replay" : "restore"}-template`,
+            { ...suspended, spec: { ...spec, suspend: true, template: pod } },
+            { parent, dependsOn },
+        );
+    }
     const safety = withBackup(options, RESTORING_KEYS, (plain) => safetyBackupPod(plain, token, PLACEHOLDER, job));
     new k8s.batch.v1.Job(
         `${name}-safety-template`,

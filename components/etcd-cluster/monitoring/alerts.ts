@@ -7,6 +7,7 @@
  */
 import type { Options } from "../config/options";
 import type { Alert } from "./alert";
+import { archiveAlerts } from "./archive-alerts";
 import { availabilityAlerts, latencyAlerts, memberReplaced } from "./member-alerts";
 import { backupAlerts, certificateAlerts, rolloutAlerts } from "./operation-alerts";
 import { capacityAlerts, databaseAlerts, defragmentationOverdue } from "./storage-alerts";
@@ -28,5 +29,6 @@ export function alerts(
         ...rolloutAlerts(options, members, namespace),
         ...certificateAlerts(options, namespace, certificateExpiry),
         ...(options.layout.backup ? backupAlerts(options.name, namespace) : []),
+        ...(options.layout.backup?.isContinuous ? archiveAlerts(options.name, namespace) : []),
     ];
 }

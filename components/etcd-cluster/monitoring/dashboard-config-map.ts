@@ -22,7 +22,12 @@ export function dashboardConfigMap(options: Options): k8s.core.v1.ConfigMapArgs 
             // The sidecar puts the files of all namespaces into one directory. Neither name can contain "_", so this
             // file name is unique.
             [`etcd-${namespace}_${name}.json`]: JSON.stringify(
-                builder().dashboard(name, namespace, memberMatchers(name, namespace)),
+                builder().dashboard(
+                    name,
+                    namespace,
+                    memberMatchers(name, namespace),
+                    options.layout.backup?.isContinuous,
+                ),
             ),
         })),
     };

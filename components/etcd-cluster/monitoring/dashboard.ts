@@ -104,11 +104,37 @@ export function panels(members: string): Panel[] {
     ];
 }
 
+/** For continuous backups. */
+export function archivePanels(name: string, namespace: string): Panel[] {
+    const series = (metric: string) => `etcd_archive_${metric}{namespace="${namespace}", cluster="${name}"}`;
+    return [
+        {
+            title: "Archive age",
+            unit: "s",
+            description: "Losing all volumes loses the writes within the lag.",
+            queries: [
+                { expr: `min(${series("lag_seconds")})`, legend: "lag" },
+                { expr: `time() - max(${series("verified_timestamp_seconds")} > 0)`, legend: "since verified" },
+                { expr: `time() - max(${series("last_gap_timestamp_seconds")}) < 3600`, legend: "since a gap" },
+            ],
+        },
+        {
+            title: "Archive revisions",
+            unit: "none",
+            description: "A verified revision was downloaded, replayed and compared with the members.",
+            queries: [
+                { expr: `max(${series("revision")})`, legend: "archived" },
+                { expr: `max(${series("verified_revision")} > 0)`, legend: "verified" },
+            ],
+        },
+    ];
+}
+
 /** Two panels per row of Grafana's 24 columns. */
 const WIDTH = 12;
 const HEIGHT = 7;
 
-export function dashboard(name: string, namespace: string, members: string): Dashboard {
+export function dashboard(name: string, namespace: string, members: string, isContinuous = false): Dashboard {
     const datasource = { type: "prometheus", uid: "${datasource}" };
     // Grafana rejects a second dashboard with the same UID.
     const uid = `etcd-${createHash("sha256").update(`${namespace}/${name}`).digest("hex").slice(0, 16)}`;
@@ -119,7 +145,10 @@ export function dashboard(name: string, namespace: string, members: string): Das
         .refresh("1m")
         .time({ from: "now-3h", to: "now" })
         .withVariable(new DatasourceVariableBuilder("datasource").label("Prometheus").type("prometheus"));
-    for (const { title, unit, description, queries } of panels(members)) {
+    for (const { title, unit, description, queries } of [
+        ...panels(members),
+        ...(isContinuous ? archivePanels(name, namespace) : []),
+    ]) {
         const panel = new PanelBuilder()
             .title(title)
             .description(description)

@@ -5,7 +5,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { allOf, type After, type Context } from "../shared/context";
 import { hookName } from "../util/hooks";
 import { dashboardConfigMap } from "./dashboard-config-map";
-import { backupPodMonitor, podMonitor, prometheusRule } from "./prometheus";
+import { archiverPodMonitor, backupPodMonitor, podMonitor, prometheusRule } from "./prometheus";
 
 /**
  * The objects form a chain after the rollout. Without the Prometheus operator, the user therefore gets a running etcd
@@ -24,6 +24,7 @@ export function registerMonitoring(
         members: podMonitor(options),
         alerts: prometheusRule(options, certificateExpiry),
         ...(options.layout.backup && { backups: backupPodMonitor(options) }),
+        ...(options.layout.backup?.isContinuous && { archiver: archiverPodMonitor(options) }),
     };
     let previous: pulumi.Resource = new k8s.core.v1.ConfigMap(`${name}-dashboard`, dashboardConfigMap(options), {
         parent,

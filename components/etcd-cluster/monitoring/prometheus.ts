@@ -6,7 +6,7 @@ import type { IPrometheusRule } from "@kubernetes-models/prometheus-operator/mon
 import type * as pulumi from "@pulumi/pulumi";
 
 import { resolved, type Options, type OptionsIn } from "../config/options";
-import { backupMetricsLabelsOf, labelsOf, namesOf } from "../names";
+import { archiverLabelsOf, backupMetricsLabelsOf, labelsOf, namesOf } from "../names";
 import { metadata, objectLabels } from "../shared/metadata";
 import { derive } from "../util/unresolved";
 import type { Alert } from "./alert";
@@ -47,10 +47,15 @@ export const podMonitor = (options: Options): OperatorObject<IPodMonitor> =>
         podMetricsEndpoints: [{ port: PORT }],
     });
 
-/** Scrapes the backup results. */
 export const backupPodMonitor = (options: Options): OperatorObject<IPodMonitor> =>
-    monitorOf(options, namesOf(options.name).backup, {
-        selector: { matchLabels: backupMetricsLabelsOf(options.name) },
+    helperMonitor(options, namesOf(options.name).backup, backupMetricsLabelsOf(options.name));
+
+export const archiverPodMonitor = (options: Options): OperatorObject<IPodMonitor> =>
+    helperMonitor(options, namesOf(options.name).archiver, archiverLabelsOf(options.name));
+
+const helperMonitor = (options: Options, name: string, matchLabels: Record<string, string>) =>
+    monitorOf(options, name, {
+        selector: { matchLabels },
         // The `job` label must differ from the members', because the alerts count members by it.
         jobLabel: "app",
         podMetricsEndpoints: [{ port: PORT, honorLabels: true }],

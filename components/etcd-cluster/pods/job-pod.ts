@@ -2,7 +2,7 @@
 import type * as k8s from "@pulumi/kubernetes";
 
 import type { Options } from "../config/options";
-import { backupLabelsOf, defragmentationLabelsOf, rolloutLabelsOf } from "../names";
+import { archiverLabelsOf, backupLabelsOf, defragmentationLabelsOf, rolloutLabelsOf } from "../names";
 import { scriptsFor } from "../shared/scripts";
 import { initContainers, podSecurity, RESTRICTED, SCRIPT_KEYS, scriptCommand, SMALL } from "./pod";
 import { withDefaultResources } from "./resources";
@@ -19,6 +19,7 @@ export const JOB_ROLES = {
     migration: { labels: rolloutLabelsOf, scripts: "migration" },
     backup: { labels: backupLabelsOf, scripts: "backup" },
     restore: { labels: backupLabelsOf, scripts: "backup" },
+    archiver: { labels: archiverLabelsOf, scripts: "backup" },
     defragmentation: { labels: defragmentationLabelsOf, scripts: "defrag" },
 } as const;
 export type JobRole = keyof typeof JOB_ROLES;

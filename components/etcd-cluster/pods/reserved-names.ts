@@ -1,5 +1,5 @@
 /** Names, paths and ports that pod overrides must not take. A test compares these lists with the rendered pods. */
-import { CLIENT_PORT, CONTAINER, METRICS_PORT, PEER_PORT, PVC_TEMPLATE } from "../names";
+import { ARCHIVER_CONTAINER, CLIENT_PORT, CONTAINER, METRICS_PORT, PEER_PORT, PVC_TEMPLATE } from "../names";
 
 /** The containers that run the scripts, in member pods and Jobs. */
 export const RESERVED_CONTAINERS = [
@@ -15,12 +15,15 @@ export const RESERVED_CONTAINERS = [
     "check-store",
     "own-volume",
     "list-backups",
+    ARCHIVER_CONTAINER,
+    "replay",
+    "courier",
     "defragment",
     "check-storage",
     "test-volume",
     "check-secret",
 ];
-export const RESERVED_INIT_CONTAINERS = ["toolbox", "kubectl", "ownership", "save", "copy", "verify"];
+export const RESERVED_INIT_CONTAINERS = ["toolbox", "kubectl", "ownership", "save", "copy", "verify", "etcd-tools"];
 
 export const RESERVED_VOLUMES = [
     ...[PVC_TEMPLATE, "toolbox", "state", "scripts", "root-password", "jwt-key", "tls"],
@@ -29,7 +32,7 @@ export const RESERVED_VOLUMES = [
     // Migrations.
     ...["other-tls", "test-volume"],
     // Backup pods.
-    ...["work", "store", "backup", "backup-key", "results", "account"],
+    ...["work", "store", "backup", "backup-key", "results", "account", "archiver"],
 ];
 /** Volumes that the user's containers must not mount: the data, the scripts' tools and state, and the token key. */
 export const PRIVATE_VOLUMES = [PVC_TEMPLATE, "toolbox", "state", "jwt-key"];
@@ -37,7 +40,7 @@ export const PRIVATE_VOLUMES = [PVC_TEMPLATE, "toolbox", "state", "jwt-key"];
 /** The mount paths of those volumes, and the directory of etcd's binaries. */
 export const RESERVED_PATHS = [
     ...["/toolbox", "/state", "/scripts", "/secrets", "/var/run/etcd", "/usr/local/bin"],
-    ...["/work", "/backup", "/results", "/test-volume"],
+    ...["/work", "/backup", "/results", "/archiver", "/test-volume"],
 ];
 
 export const RESERVED_PORTS = [CLIENT_PORT, PEER_PORT, METRICS_PORT];

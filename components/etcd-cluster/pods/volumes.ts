@@ -86,3 +86,24 @@ export function podVolumes(
     ];
     return volumes.filter((volume) => mounts.some(({ name }) => name === volume.name));
 }
+
+export const TOKEN_MOUNT = {
+    name: "account",
+    mountPath: "/var/run/secrets/kubernetes.io/serviceaccount",
+    readOnly: true,
+};
+
+/** The ServiceAccount volume that Kubernetes would otherwise mount into every container. */
+export function tokenVolume(): k8s.types.input.core.v1.Volume {
+    const namespace = { path: "namespace", fieldRef: { apiVersion: "v1", fieldPath: "metadata.namespace" } };
+    return {
+        name: TOKEN_MOUNT.name,
+        projected: {
+            sources: [
+                { serviceAccountToken: { path: "token", expirationSeconds: 3607 } },
+                { configMap: { name: "kube-root-ca.crt", items: [{ key: "ca.crt", path: "ca.crt" }] } },
+                { downwardAPI: { items: [namespace] } },
+            ],
+        },
+    };
+}

@@ -1,5 +1,5 @@
 import { conflict, type FeatureCheck } from "../config/findings";
-import { requestedBackup } from "./settings";
+import { isInStore } from "./points";
 
 export const RECOVERY_CHECKS: FeatureCheck[] = [
     conflict(["recoverFrom", "replicas"], ({ recoverFrom = 0, replicas }) => {
@@ -16,7 +16,7 @@ export const RECOVERY_CHECKS: FeatureCheck[] = [
     conflict(
         ["recoverSnapshot", "backup"],
         ({ recoverSnapshot, backup }) =>
-            requestedBackup(recoverSnapshot) !== undefined &&
+            isInStore(recoverSnapshot) &&
             backup === undefined &&
             "Restoring a backup requires the backup setting. Set backup, or name a snapshot file on the volume.",
     ),
@@ -24,7 +24,7 @@ export const RECOVERY_CHECKS: FeatureCheck[] = [
         ["confirmRollback", "recoverSnapshot"],
         ({ recoverSnapshot, confirmRollback }) =>
             confirmRollback !== undefined &&
-            requestedBackup(recoverSnapshot) === undefined &&
+            !isInStore(recoverSnapshot) &&
             "It requires a recoverSnapshot that names a backup. Set that, or run pulumi config rm confirmRollback.",
     ),
 ];

@@ -2,7 +2,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import * as random from "@pulumi/random";
 
 import type { Context } from "../shared/context";
-import { requestedBackup } from "./settings";
+import { isInStore } from "./points";
 
 /**
  * The recovery request, "ORDINAL NONCE" or "ORDINAL NONCE FILE", while `recoverFrom` is set. The nonce lasts as long as
@@ -17,7 +17,7 @@ export function registerRecoveryRequest({ name, options, parent }: Context): pul
     const keepers = { recoverFrom: String(recoverFrom), ...(recoverSnapshot && { recoverSnapshot }) };
     const { result } = new random.RandomString(`${name}-recovery`, { length: 8, special: false, keepers }, { parent });
     return result.apply((nonce) => {
-        const file = requestedBackup(recoverSnapshot) === undefined ? recoverSnapshot : `backup-${nonce}.db`;
+        const file = isInStore(recoverSnapshot) ? `backup-${nonce}.db` : recoverSnapshot;
         return [recoverFrom, nonce, file].filter((part) => part !== undefined).join(" ");
     });
 }

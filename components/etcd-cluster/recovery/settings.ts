@@ -2,34 +2,9 @@
 import { isInteger, isText } from "../config/checks";
 import type { Settings } from "../config/setting";
 import { MAX_REPLICAS } from "../names";
-
-/** With this prefix, `recoverSnapshot` names a backup in the store instead of a file. */
-const FROM_BACKUP = "backup:";
-/** A backup's name consists of its time, its revision and the UID of the pod that took it. */
-const BACKUP_NAME = /^\d{8}T\d{6}Z-\d+-[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}(\.json|\.db(\.gz)?(\.enc)?)?$/;
-const UTC = /^(\d{4})-([01]\d)-([0-3]\d)T([0-2]\d):([0-5]\d)(?::([0-5]\d))?Z$/;
-
-/** A backup's name and the ID of the cluster whose data it replaces; see scripts/backup/fetch.sh. */
-const isConfirmation = (value: unknown): boolean =>
-    typeof value === "string" && /@[0-9a-f]{1,16}$/.test(value) && BACKUP_NAME.test(value.replace(/@[^@]*$/, ""));
+import { isConfirmation, isInStore } from "./points";
 
 const isFileName = isText(/^[A-Za-z0-9][A-Za-z0-9._-]*$/, 128);
-
-/**
- * The backup that `recoverSnapshot` selects, in the form that scripts/backup/fetch.sh expects: `latest`, a compact UTC time, or a
- * backup name without its extension. Undefined for a file name or an invalid value.
- */
-export function requestedBackup(recoverSnapshot: string | undefined): string | undefined {
-    if (!recoverSnapshot?.startsWith(FROM_BACKUP)) {
-        return undefined;
-    }
-    const selector = recoverSnapshot.slice(FROM_BACKUP.length);
-    const [, year, month, day, hour, minute, second = "00"] = UTC.exec(selector) ?? [];
-    if (year !== undefined) {
-        return `${year}${month}${day}T${hour}${minute}${second}Z`;
-    }
-    return selector === "latest" || BACKUP_NAME.test(selector) ? selector.replace(/\..*$/, "") : undefined;
-}
 
 export const RECOVERY = {
     recoverFrom: {
@@ -45,12 +20,12 @@ export const RECOVERY = {
     recoverSnapshot: {
         kind: "text",
         plain: "decides whether the restore Job is created",
-        check: (value) => isFileName(value) || (typeof value === "string" && requestedBackup(value) !== undefined),
+        check: (value) => isFileName(value) || (typeof value === "string" && isInStore(value)),
         allowed:
-            "backup:latest, backup:NAME, backup:TIME in UTC such as backup:2026-11-27T03:00:00Z, or the name of a file in the volume's root directory (1 to 128 characters of A-Z a-z 0-9 . _ -)",
+            "backup:latest, backup:NAME, backup:TIME in UTC such as backup:2026-11-27T03:00:00Z, archive:latest, archive:TIME, archive:REVISION, archive:NAME, or the name of a file in the volume's root directory (1 to 128 characters of A-Z a-z 0-9 . _ -)",
         defaultText: "none",
         description:
-            "With `recoverFrom`, restore a backup (`backup:latest`, `backup:TIME`, `backup:NAME`) or a snapshot file on that member's volume instead of using its data. Unset it together with `recoverFrom`",
+            "With `recoverFrom`, restore a backup (`backup:latest`, `backup:TIME`, `backup:NAME`), a point of the [continuous backups](docs/continuous-backups.md) (`archive:latest`, `archive:TIME`, `archive:REVISION`, `archive:NAME`) or a snapshot file on that member's volume instead of using its data. Unset it together with `recoverFrom`",
         change: "requests a new recovery",
     },
     confirmRollback: {

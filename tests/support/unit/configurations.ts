@@ -49,6 +49,17 @@ export const CONFIGURATIONS = {
         tlsMigration: { stage: "prepare", from: "generated" },
         restartTrigger: "today",
     },
+    continuous: {
+        recoverFrom: 0,
+        recoverSnapshot: "archive:latest",
+        backup: {
+            schedule: "@daily",
+            recoveryWindow: "7d",
+            s3: { bucket: "backups", secret: "store-keys", region: "eu-west-1" },
+        },
+        monitoring: { enabled: true },
+        monitoringNamespace: "monitoring",
+    },
     adopt: { tls: "off", adopt: true, initialClusterToken: "token", version: "3.5.40", enableV2: true },
     join: { tls: "off", joinExisting: ["http://old-0.example:2379"], rootPassword: "old-password" },
 } satisfies Record<string, EtcdClusterArgs>;

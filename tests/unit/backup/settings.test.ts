@@ -7,7 +7,7 @@ import type { EtcdClusterArgs } from "../../../components";
 import { backupLocation } from "../../../components/etcd-cluster/backup";
 import { storeEnvironment } from "../../../components/etcd-cluster/backup/store";
 import { errorOf } from "../../../components/etcd-cluster/config/problem";
-import { requestedBackup } from "../../../components/etcd-cluster/recovery/settings";
+import { requestedBackup } from "../../../components/etcd-cluster/recovery/points";
 import { problemsOf } from "../../../components/etcd-cluster/validation/validate";
 import { clusterArgs } from "../../../stacks/config";
 import { BACKUP_NAME, ROLLBACK } from "../../support/unit/configurations";

@@ -137,6 +137,22 @@ const issued = (days: number, label = "namespace", time = "expiration") => ({
     [`certmanager_certificate_${time}_timestamp_seconds{name="db-tls", ${label}="data"}`]: steady(days * DAY),
 });
 
+const CONTINUOUS = { backup: { schedule: "0 * * * *", recoveryWindow: "7d", gcs: { bucket: "backups" } } };
+
+function archive(changes: Series = {}): Series {
+    const healthy = {
+        lag_seconds: steady(3),
+        verified_timestamp_seconds: growing(60),
+        verify_interval_seconds: steady(900),
+        last_gap_timestamp_seconds: steady(0),
+    };
+    const own = Object.entries({ ...healthy, ...changes }).map(([name, values]) => [
+        backup(`etcd_archive_${name}`),
+        values,
+    ]);
+    return { ...HEALTHY, ...Object.fromEntries(own) };
+}
+
 const CASES: Case[] = [
     { what: "the cluster is healthy", series: HEALTHY },
     {
@@ -413,6 +429,26 @@ const CASES: Case[] = [
     },
     { what: "the backup metrics are missing", series: without("etcd_backup"), fire: ["EtcdBackupNotWatched warning"] },
     { what: "backups are disabled", series: without("etcd_backup"), args: { backup: undefined } },
+    { what: "the archive is healthy", series: archive(), args: CONTINUOUS },
+    {
+        what: "the archive lags",
+        series: archive({ lag_seconds: growing(60) }),
+        args: CONTINUOUS,
+        fire: ["EtcdArchiveBehind warning"],
+    },
+    { what: "the archiver is not running", series: HEALTHY, args: CONTINUOUS, fire: ["EtcdArchiveBehind warning"] },
+    {
+        what: "the archive was never verified",
+        series: archive({ verified_timestamp_seconds: steady(0) }),
+        args: CONTINUOUS,
+        fire: ["EtcdArchiveUnverified warning"],
+    },
+    {
+        what: "the archive has just had a gap",
+        series: archive({ last_gap_timestamp_seconds: from(0, 14_000) }),
+        args: CONTINUOUS,
+        fire: ["EtcdArchiveGap warning"],
+    },
 ];
 
 describe("alerts", () => {
@@ -474,7 +510,12 @@ describe("alerts", () => {
 
     it("are all covered by these cases, and pass promtool check", () => {
         const seen = new Set(CASES.flatMap(({ fire = [] }) => fire));
-        for (const args of [{ defragmentation: "@hourly" }, CERT_MANAGER, { tls: "off" as const, backup: undefined }]) {
+        for (const args of [
+            { defragmentation: "@hourly" },
+            CERT_MANAGER,
+            CONTINUOUS,
+            { tls: "off" as const, backup: undefined },
+        ]) {
             write("rules.yaml", rulesOf(args));
             run("check", "rules", "rules.yaml");
             for (const { alert, labels } of rulesOf(args).groups.flatMap(({ rules }) => rules)) {

@@ -3,12 +3,14 @@
  * contacted. Each image contains the files of its official counterpart that the project uses. The etcd and kubectl
  * images have no shell.
  */
+import { execFileSync } from "child_process";
 import * as crypto from "crypto";
 import * as fs from "fs";
 import * as path from "path";
 
 import { pack, type Pack } from "tar-stream";
 
+import { NODE_IMAGE } from "../../../components/etcd-cluster/names";
 import { ADOPTED_ETCD, ETCD, KUBECTL, OTHER_ETCDS, RCLONE, VERSITYGW } from "../../toolchain/pins";
 import { must } from "../../support/run";
 import type { Context } from "./daemons";
@@ -19,6 +21,8 @@ interface Image {
     files: Record<string, string>;
     links?: Record<string, string>;
     command?: string[];
+    /** Whether the programs need the machine's shared libraries. */
+    isDynamic?: boolean;
 }
 
 export const PAUSE = "pause";
@@ -68,6 +72,8 @@ export const IMAGES: Record<string, Image> = {
         ),
     },
     rclone: { name: `docker.io/rclone/rclone:${RCLONE}`, files: { "usr/local/bin/rclone": "rclone" } },
+    // Always tagged as the program's default image, but it holds the Node.js that runs these tools.
+    node: { name: NODE_IMAGE, files: { "usr/local/bin/node": "node" }, isDynamic: true },
     // A backup store for tests.
     versitygw: { name: `ghcr.io/versity/versitygw:v${VERSITYGW}`, files: { "usr/local/bin/versitygw": "versitygw" } },
     // Always tagged as the program's default image, even when another Kubernetes version is tested.
@@ -121,17 +127,23 @@ async function writeArchive(image: Image, tools: Record<string, string>, file: s
     fs.writeFileSync(file, archive);
 }
 
-function addFiles(tar: Pack, { files, links = {} }: Image, tools: Record<string, string>): void {
-    const paths = [...Object.keys(files), ...Object.keys(links), "tmp/x", "etc/x"];
+function addFiles(tar: Pack, { files, links = {}, isDynamic }: Image, tools: Record<string, string>): void {
+    const programs = Object.entries(files).map(([file, tool]) => [file, tools[tool]!] as const);
+    const libraries = isDynamic ? programs.flatMap(([, source]) => librariesOf(source)) : [];
+    const sources = new Map([...programs, ...libraries.map((library) => [library.slice(1), library] as const)]);
+    const paths = [...sources.keys(), ...Object.keys(links), "tmp/x", "etc/x"];
     const directories = new Set(paths.flatMap((file) => parents(file)));
     [...directories].sort().forEach((directory) => {
         tar.entry({ name: `${directory}/`, type: "directory", mode: directory === "tmp" ? 0o1777 : 0o755 });
     });
-    for (const [file, tool] of Object.entries(files)) {
-        tar.entry({ name: file, mode: 0o755 }, fs.readFileSync(tools[tool]!));
+    for (const [file, source] of sources) {
+        tar.entry({ name: file, mode: 0o755 }, fs.readFileSync(source));
     }
     Object.entries(links).forEach(([name, linkname]) => tar.entry({ name, type: "symlink", linkname }));
 }
+
+const librariesOf = (program: string): string[] =>
+    (execFileSync("ldd", [program], { encoding: "utf8" }).match(/(?<=\s)\/\S+(?= \(0x)/g) ?? []).map(path.normalize);
 
 /** "usr/local/bin/etcd": usr, usr/local, usr/local/bin. */
 function parents(file: string): string[] {

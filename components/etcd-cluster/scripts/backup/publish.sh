@@ -65,7 +65,8 @@ retract_manifest() {
 apply_retention() {
     local each
     store_list >"$WORK_DIR/names" || return 1
-    retention_expired "$1" <"$WORK_DIR/names" >"$WORK_DIR/too-old"
+    # The archiver's bases have a UID that starts with zeros. It deletes them itself, with their segments.
+    awk -v keep="${KEEP_BASES:-}" '!(keep && /^[^-]*-[^-]*-00000000-/)' "$WORK_DIR/names" | retention_expired "$1" >"$WORK_DIR/too-old"
     while read -r each; do
         log "deleting $each: expired"
         if store_delete "$each"; then continue; fi

@@ -85,6 +85,7 @@ export const STORAGE = {
             "snapshot.db",
             "etcd-2026-11-25_03.00.db",
             "backup:latest",
+            ...["archive:latest", "archive:48211", "archive:2026-11-27T03:00:00+01:00", `archive:${BACKUP_NAME}`],
             "backup:2026-11-27T03:00:00Z",
             "backup:2026-11-27T03:00Z",
             "backup:20261127T030000Z-48211-0b2c0000-0000-4000-8000-000000000000",
@@ -95,6 +96,7 @@ export const STORAGE = {
         range: [
             ...["", "a/b", ".hidden", "-a", "x".repeat(129)],
             ...["backup:", "backup:newest", "backup:2026-11-27", "backup:2026-11-27T03:00:00+01:00", "backup:a.db"],
+            ...["archive:", "archive:0", "archive:2026-11-27T03:00:00"],
         ],
     },
     confirmRollback: {
@@ -121,6 +123,13 @@ export const STORAGE = {
         good: [
             { schedule: "0 * * * *", volume: "backups" },
             { schedule: "*/15 1-5 1,15 JAN-MAR mon", volume: "backups", timeZone: "Europe/Berlin" },
+            {
+                schedule: "@daily",
+                recoveryWindow: "168h",
+                verifyInterval: "5m",
+                nodeImage: "node:24",
+                gcs: { bucket: "abc" },
+            },
             { schedule: "@daily", s3: { bucket: "my.bucket", secret: "keys", region: "eu-central-1" } },
             {
                 schedule: "@weekly",

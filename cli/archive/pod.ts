@@ -1,0 +1,103 @@
+/** Reads the continuous backups through the archiver's pod, which can reach the store and runs while etcd is down. */
+import { createInterface } from "readline";
+import type { Readable } from "stream";
+
+import type { V1Pod } from "@kubernetes/client-node";
+
+import {
+    EXIT_NOT_RESTORABLE,
+    type ListedPoint,
+    type ListedWindow,
+} from "../../components/etcd-cluster/backup/archive/program/protocol";
+import { ARCHIVER_CONTAINER } from "../../components/etcd-cluster/names";
+import { pointSelector } from "../../components/etcd-cluster/recovery/points";
+import { errorIn, statusOf } from "../cluster/kubectl";
+import { objectOf, type View } from "../cluster/view";
+import { Refusal, UsageError } from "../support/errors";
+import { printable, say } from "../support/output";
+
+export type Objects = Pick<View, "cluster" | "objects">;
+
+export const isContinuous = (view: Objects): boolean =>
+    objectOf(view, "Job", view.cluster.names.replayTemplate) !== undefined;
+
+/** A pod in which the archiver runs, by preference a Ready one. */
+export function archiverOf({ objects }: Objects): string | undefined {
+    const containerOf = ({ status }: V1Pod) =>
+        status?.containerStatuses?.find(({ name }) => name === ARCHIVER_CONTAINER);
+    const running = (objects as V1Pod[]).filter(
+        (pod) => pod.kind === "Pod" && containerOf(pod)?.state?.running && !pod.metadata?.deletionTimestamp,
+    );
+    const isReady = ({ status }: V1Pod) =>
+        status?.conditions?.some((each) => each.type === "Ready" && each.status === "True");
+    return (running.find(isReady) ?? running[0])?.metadata?.name;
+}
+
+export const inArchiver = (pod: string, command: string[], flags: string[] = []): string[] => [
+    ...["exec", ...flags, pod, `--container=${ARCHIVER_CONTAINER}`, "--"],
+    ...command,
+];
+
+/** Runs a command of the archiver's program, shows its progress, and yields its results. */
+export async function* query<T>(view: Objects, args: string[], input?: Readable): AsyncGenerator<T> {
+    const { cluster } = view;
+    if (!isContinuous(view)) {
+        throw new Refusal(
+            "continuous backups are not enabled. See docs/continuous-backups.md, 'Enable continuous backups'.",
+        );
+    }
+    const pod = archiverOf(view);
+    if (!pod) {
+        throw new Error(`the archiver is not running. Next: ${cluster.command("doctor")}`);
+    }
+    const command = ["/toolbox/sh", "/scripts/backup/archiver.sh", ...args];
+    const child = cluster.kubectl.start(inArchiver(pod, command, input ? ["--stdin"] : []), [
+        input ? "pipe" : "ignore",
+        "pipe",
+        "pipe",
+    ]);
+    const status = statusOf(child);
+    // The exit status reports why kubectl did not read its input.
+    input?.pipe(child.stdin!.on("error", () => {}));
+    let failure = "";
+    createInterface({ input: child.stderr! }).on("line", (line) => {
+        const progress = /^\d{4}\S+Z (.*)/.exec(line)?.[1];
+        failure += progress === undefined ? `${line.replace(/^error: /, "")}\n` : "";
+        return progress !== undefined && say(`  ${printable(progress)}`);
+    });
+    for await (const line of createInterface({ input: child.stdout! })) {
+        yield JSON.parse(line) as T;
+    }
+    const code = await status;
+    if (code !== 0) {
+        const message = printable(errorIn(failure));
+        throw code === EXIT_NOT_RESTORABLE ? new Refusal(`${message}.`) : new Error(message);
+    }
+}
+
+export async function all<T>(results: AsyncIterable<T>): Promise<T[]> {
+    const found: T[] = [];
+    for await (const each of results) {
+        found.push(each);
+    }
+    return found;
+}
+
+export const listWindows = (view: Objects): Promise<ListedWindow[]> => all(query<ListedWindow>(view, ["windows"]));
+
+export const clusterIdOf = ({ state }: View): string =>
+    /^[0-9a-f]+$/.test(state?.formed ?? "") ? state!.formed! : "none";
+
+/** Takes what `recoverSnapshot` takes, with or without `archive:`. */
+export async function resolvePoint(view: View, target: string): Promise<ListedPoint> {
+    const selector = pointSelector(target.trim().replace(/^archive:/, ""));
+    if (selector === undefined) {
+        throw new UsageError(
+            `${target} is neither latest, nor a revision, nor a time with its zone such as 2026-11-27T03:00:00Z, nor the name of a point. For the possible ones, run: ${view.cluster.command("backup list")}`,
+        );
+    }
+    return (await all(query<ListedPoint>(view, ["resolve", selector, clusterIdOf(view)])))[0]!;
+}
+
+export const describePoint = ({ revision, time }: ListedPoint): string =>
+    `revision ${revision} of ${new Date(time).toISOString()}`;

@@ -1,0 +1,96 @@
+/** The state of the continuous backups, for `status`, `doctor` and `backup list`. */
+import type { ArchiveStatus, ListedWindow } from "../../components/etcd-cluster/backup/archive/program/protocol";
+import { METRICS_PORT } from "../../components/etcd-cluster/names";
+import { errorIn } from "../cluster/kubectl";
+import type { View } from "../cluster/view";
+import type { Finding } from "../doctor/finding";
+import { ageOf, printable, table } from "../support/output";
+import { archiverOf, inArchiver, isContinuous } from "./pod";
+
+/** The thresholds of the alerts EtcdArchiveBehind and EtcdArchiveUnverified. */
+const MAX_LAG_SECONDS = 60;
+const FIRST_VERIFICATION_SECONDS = 1800;
+
+/** The archiver's status, or why it has none. */
+export type ArchiveState = ArchiveStatus | { silence: string };
+
+/** Undefined without continuous backups. */
+export async function readArchive(view: View): Promise<ArchiveState | undefined> {
+    const pod = archiverOf(view);
+    if (!pod) {
+        return isContinuous(view) ? { silence: "the archiver is not running" } : undefined;
+    }
+    const command = ["/toolbox/wget", "-q", "-Y", "off", "-O", "-", `http://127.0.0.1:${METRICS_PORT}/status`];
+    const { status, stdout, stderr } = await view.cluster.kubectl.run(inArchiver(pod, command), { seconds: 10 });
+    return status === 0
+        ? (JSON.parse(stdout) as ArchiveStatus)
+        : { silence: `the archiver does not answer: ${printable(errorIn(stderr))}` };
+}
+
+export function describeArchive(archive: ArchiveState, now = Date.now()): string {
+    if ("silence" in archive) {
+        return `continuous backup: ${archive.silence}`;
+    }
+    const { lagSeconds, hasBase, verified, gap, problems } = archive;
+    const ago = (time: number) => `${ageOf((now - time) / 1000)} ago`;
+    const unverified = hasBase ? "not verified yet" : "waiting for a base";
+    return [
+        `continuous backup: ${ageOf(lagSeconds)} behind, ${verified ? `revision ${verified.revision} verified ${ago(verified.time)}` : unverified}`,
+        ...(gap ? [`  last gap ${ago(gap.time)}: ${gap.reason}`] : []),
+        ...problems.map((problem) => `  ${printable(problem)}`),
+    ].join("\n");
+}
+
+/** A past gap is no finding, because no command can repair it. */
+export function archiveFinding({ cluster, archive }: View, now: Date): Finding | undefined {
+    if (!archive) {
+        return undefined;
+    }
+    const shared = {
+        data: "The data is safe, but losing all volumes would lose the recent writes.",
+        manual: "docs/continuous-backups.md, 'When the archive has a problem'",
+    };
+    if ("silence" in archive) {
+        const next = cluster.kubectlCommand(
+            `describe deployment,pod --selector etcd-cluster/archiver,k8s-app=${cluster.name}`,
+        );
+        return {
+            id: "archiver-down",
+            problem: `Continuous backups have stopped: ${archive.silence}.`,
+            next,
+            ...shared,
+        };
+    }
+    const { lagSeconds, verified, startedAt, verifySeconds, problems } = archive;
+    const cause = problems.length > 0 ? `: ${printable(problems.join("; "))}` : "";
+    const repair = {
+        advice: "Fix the cause. The archiver then catches up by itself.",
+        next: cluster.command("status --watch"),
+        ...shared,
+    };
+    if (lagSeconds > MAX_LAG_SECONDS) {
+        return { id: "archive-behind", problem: `The archive is ${ageOf(lagSeconds)} behind${cause}.`, ...repair };
+    }
+    const age = (now.getTime() - (verified?.time ?? startedAt)) / 1000;
+    return age > FIRST_VERIFICATION_SECONDS + (verified ? 2 * verifySeconds : 0)
+        ? {
+              id: "archive-unverified",
+              problem: `The archive has not been verified for ${ageOf(age)}${cause}.`,
+              ...repair,
+          }
+        : undefined;
+}
+
+/** Between two rows of one cluster ID, there is a gap. */
+export const windowTable = (windows: ListedWindow[]): string =>
+    table([
+        ["FROM", "TO", "REVISIONS", "CLUSTER-ID", "END", "BEGAN BECAUSE"],
+        ...windows.map(({ from, to, clusterId, reason }) => [
+            new Date(from.time).toISOString(),
+            new Date(to.time).toISOString(),
+            `${from.revision}-${to.revision}`,
+            clusterId,
+            `archive:${to.name}`,
+            reason,
+        ]),
+    ]);

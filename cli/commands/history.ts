@@ -1,0 +1,33 @@
+/** `history`: a key's changes, from the continuous backups. */
+import type { KeyChange } from "../../components/etcd-cluster/backup/archive/program/protocol";
+import { all, clusterIdOf, query } from "../archive/pod";
+import { base64, shown } from "../archive/text";
+import type { Cluster } from "../cluster/cluster";
+import { readView } from "../cluster/view";
+import { EXIT } from "../support/errors";
+import { print, say, table, type OutputOptions } from "../support/output";
+
+/** `since` is in milliseconds before now. */
+export async function history(
+    cluster: Cluster,
+    options: OutputOptions & { since?: number },
+    key: string,
+): Promise<number> {
+    const view = await readView(cluster);
+    const since = options.since === undefined ? 0 : Date.now() - options.since;
+    const changes = await all(query<KeyChange>(view, ["history", base64(key), clusterIdOf(view), String(since)]));
+    const rows = changes.map(({ time, revision, value, lease }) => [
+        new Date(time).toISOString(),
+        String(revision),
+        value === undefined ? "delete" : lease ? "put with lease" : "put",
+        shown(value ?? ""),
+    ]);
+    if (changes.length > 0 || options.output === "json") {
+        print(options, changes, table([["TIME", "REVISION", "CHANGE", "VALUE"], ...rows]));
+    } else {
+        say(
+            `- the archive has no change of this key. For the times that it covers, run: ${cluster.command("backup list")}`,
+        );
+    }
+    return EXIT.ok;
+}

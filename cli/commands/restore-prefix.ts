@@ -1,0 +1,143 @@
+/**
+ * `restore --prefix`: brings some keys back to an earlier point while the cluster serves. The comparison is kept in a local file.
+ * That file holds the values that are replaced, and lets an interrupted run continue without comparing again.
+ */
+import { createHash } from "crypto";
+import * as fs from "fs";
+import { createInterface } from "readline";
+import { Readable } from "stream";
+import { pipeline } from "stream/promises";
+
+import type { Applied, Difference, ListedPoint } from "../../components/etcd-cluster/backup/archive/program/protocol";
+import { clusterIdOf, describePoint, query, resolvePoint } from "../archive/pod";
+import { base64, shown } from "../archive/text";
+import type { Cluster } from "../cluster/cluster";
+import { hasQuorum, readView, type View } from "../cluster/view";
+import { confirm, type SafetyOptions } from "../support/confirm";
+import { EXIT, Refusal } from "../support/errors";
+import { print, say } from "../support/output";
+
+const SHOWN_KEYS = 20;
+const ACTIONS = ["add", "change", "delete", "skip"] as const;
+
+type Plan = Record<(typeof ACTIONS)[number], string[]>;
+
+export async function restorePrefix(
+    cluster: Cluster,
+    options: SafetyOptions,
+    prefix: string,
+    target: string,
+): Promise<number> {
+    const view = await readView(cluster);
+    if (!hasQuorum(view)) {
+        throw new Refusal(
+            `--prefix writes into a serving cluster, and this one has no quorum. Next: ${cluster.command("doctor")}`,
+        );
+    }
+    const id = createHash("sha256")
+        .update(JSON.stringify([clusterIdOf(view), prefix, target]))
+        .digest("hex");
+    const unfinished = `${cluster.name}-unfinished-${id.slice(0, 8)}.jsonl`;
+    const resumes = fs.existsSync(unfinished);
+    const file = resumes ? unfinished : `${unfinished}.part`;
+    try {
+        const point = resumes ? undefined : await resolvePoint(view, target);
+        if (point) {
+            await saveComparison(view, point, prefix, file);
+        }
+        const plan = await planIn(file);
+        const total = plan.add.length + plan.change.length + plan.delete.length;
+        const heading = point
+            ? `This brings the keys below ${prefix} back to ${describePoint(point)}:`
+            : `This continues the interrupted restore in ${file}. To compare again instead, move that file away.`;
+        const lines = [heading, ...describe(plan)];
+        if (total === 0) {
+            say([...lines, "There is nothing to write."].join("\n"));
+        }
+        const warning =
+            "It is not atomic: clients see the keys change in batches. A key that changed since the comparison is left alone.";
+        if (total === 0 || !(await confirm(cluster.name, options, [...lines, warning]))) {
+            print(options, { ...plan, written: 0, conflicts: [] }, "No key was written.");
+            return EXIT.ok;
+        }
+        fs.renameSync(file, unfinished);
+        const { written, conflicts } = await write(view, unfinished, total);
+        const saved = `${cluster.name}-replaced-${new Date().toISOString().replace(/[-:.]/g, "")}.jsonl`;
+        fs.renameSync(unfinished, saved);
+        const text = [
+            `${written} of ${total} keys are restored. The replaced values are in ${saved}.`,
+            ...conflicts.map((key) => `  changed since the comparison, and left alone: ${shown(key)}`),
+        ];
+        print(options, { ...plan, written, conflicts, saved }, text.join("\n"));
+        return conflicts.length > 0 ? EXIT.unhealthy : EXIT.ok;
+    } finally {
+        fs.rmSync(`${unfinished}.part`, { force: true });
+    }
+}
+
+async function saveComparison(view: View, { name }: ListedPoint, prefix: string, file: string): Promise<void> {
+    await pipeline(
+        async function* () {
+            for await (const difference of query<Difference>(view, ["compare", name, base64(prefix)])) {
+                yield `${JSON.stringify(difference)}\n`;
+            }
+        },
+        fs.createWriteStream(file, { mode: 0o600, flush: true }),
+    );
+}
+
+async function* differencesIn(file: string): AsyncGenerator<Difference> {
+    for await (const line of createInterface({ input: fs.createReadStream(file) })) {
+        yield JSON.parse(line) as Difference;
+    }
+}
+
+async function planIn(file: string): Promise<Plan> {
+    const plan: Plan = { add: [], change: [], delete: [], skip: [] };
+    for await (const { key, past, current, hasLease } of differencesIn(file)) {
+        plan[hasLease ? "skip" : current === undefined ? "add" : past === undefined ? "delete" : "change"].push(key);
+    }
+    return plan;
+}
+
+const describe = (plan: Plan): string[] =>
+    ACTIONS.flatMap((action) => {
+        const keys = plan[action];
+        const reason = action === "skip" ? " with a lease, because a lock must not come back" : "";
+        return [
+            `  ${action} ${keys.length} keys${reason}`,
+            ...keys.slice(0, SHOWN_KEYS).map((key) => `    ${shown(key)}`),
+            ...(keys.length > SHOWN_KEYS ? [`    and ${keys.length - SHOWN_KEYS} more, which -o json lists`] : []),
+        ];
+    });
+
+async function write(view: View, file: string, total: number): Promise<Applied> {
+    async function* requests(): AsyncGenerator<string> {
+        for await (const difference of differencesIn(file)) {
+            yield* difference.hasLease ? [] : [`${JSON.stringify({ ...difference, current: undefined })}\n`];
+        }
+    }
+    const result: Applied = { written: 0, conflicts: [] };
+    const progress = setInterval(() => say(`  ${result.written} of ${total} keys`), 5000);
+    try {
+        for await (const { written, conflicts } of query<Applied>(
+            view,
+            ["apply", clusterIdOf(view)],
+            Readable.from(requests()),
+        )) {
+            result.written += written;
+            result.conflicts.push(...conflicts);
+        }
+        // A stream through the API server can end early without an error.
+        if (result.written + result.conflicts.length !== total) {
+            throw new Error("the connection ended early");
+        }
+        return result;
+    } catch (error) {
+        throw new Error(
+            `stopped after ${result.written} of ${total} keys: ${(error as Error).message}\nTo continue, run the same command in this directory.`,
+        );
+    } finally {
+        clearInterval(progress);
+    }
+}

@@ -1,0 +1,101 @@
+/** `compare` and `apply`: bring the keys below a prefix back to a point, in the live cluster. */
+import { createInterface } from "readline";
+
+import type { Connection } from "../etcd/connection";
+import { withMember } from "../etcd/members";
+import { NUL, type KeyValue } from "../etcd/messages";
+import type { Applied, Difference } from "../protocol";
+import { withPoint } from "../replay/point";
+import { listArchive, resolve } from "../replay/target";
+import { log, MINUTE } from "../support";
+import { emit } from "./queries";
+
+/** Well below etcd's default limits of 128 operations and 1.5 MiB. */
+const BATCH = { keys: 32, bytes: 512 << 10 };
+const PAGE = { keys: 5000, bytes: 4 << 20 };
+const MOD_REVISION = 2;
+
+/** Prints each key that differs. */
+export async function compare(pointName: string, encodedPrefix: string): Promise<void> {
+    const point = await resolve(await listArchive(), pointName, "none");
+    const prefix = Buffer.from(encodedPrefix, "base64");
+    // Keys with a lease are skipped, so their TTLs do not matter.
+    await withPoint(point, log, ({ etcd }) => withMember((live) => printDifferences(etcd, live, prefix)), "patient");
+}
+
+async function printDifferences(past: Connection, live: Connection, prefix: Buffer): Promise<void> {
+    const [old, current] = [keysBelow(past, prefix), keysBelow(live, prefix)];
+    const next = async (keys: AsyncGenerator<KeyValue>) => (await keys.next()).value as KeyValue | undefined;
+    for (let [a, b] = [await next(old), await next(current)]; a || b;) {
+        const order = !a ? 1 : !b ? -1 : a.key.compare(b.key);
+        const [then, now] = [order <= 0 ? a : undefined, order >= 0 ? b : undefined];
+        if (!then || !now || !then.value.equals(now.value)) {
+            await emit({
+                key: (then ?? now)!.key.toString("base64"),
+                past: then?.value.toString("base64"),
+                current: now?.value.toString("base64"),
+                modRevision: now?.modRevision ?? "0",
+                hasLease: [then, now].some((kv) => kv !== undefined && kv.lease !== "0") || undefined,
+            } satisfies Difference);
+        }
+        [a, b] = [then ? await next(old) : a, now ? await next(current) : b];
+    }
+}
+
+/** Reads all pages at one revision. The page size follows the size of the values. */
+async function* keysBelow(etcd: Connection, prefix: Buffer): AsyncGenerator<KeyValue> {
+    const request = { key: prefix, rangeEnd: endOf(prefix), limit: 8, revision: (await etcd.position()).revision };
+    for (;;) {
+        const { kvs, more } = await etcd.call("KV/Range", request, MINUTE);
+        yield* kvs;
+        if (!more) {
+            return;
+        }
+        const bytes = kvs.reduce((sum, { key, value }) => sum + key.length + value.length, 0);
+        request.limit = Math.min(PAGE.keys, 2 * request.limit, Math.ceil((PAGE.bytes * kvs.length) / bytes));
+        request.key = Buffer.concat([kvs.at(-1)!.key, NUL]);
+    }
+}
+
+function endOf(prefix: Buffer): Buffer {
+    const end = Buffer.from(prefix.toString("latin1").replace(/\xff*$/, ""), "latin1");
+    return end.length === 0 ? NUL : end.fill(end.at(-1)! + 1, end.length - 1);
+}
+
+/** Writes the differences on standard input, and prints the result of each batch. */
+export function apply(clusterId: string): Promise<void> {
+    return withMember(async (etcd) => {
+        if ((await etcd.position()).clusterId !== clusterId) {
+            throw new Error("the cluster was restored since the comparison");
+        }
+        let [batch, bytes] = [[] as Difference[], 0];
+        for await (const line of createInterface({ input: process.stdin })) {
+            const difference = JSON.parse(line) as Difference;
+            const size = 3 * difference.key.length + (difference.past?.length ?? 0);
+            if (batch.length >= BATCH.keys || (batch.length > 0 && bytes + size > BATCH.bytes)) {
+                await emit(await write(etcd, batch));
+                [batch, bytes] = [[], 0];
+            }
+            batch.push(difference);
+            bytes += size;
+        }
+        await emit(await write(etcd, batch));
+    });
+}
+
+/** Each key has its own condition. A key that already has the old value was written by an interrupted run. */
+async function write(etcd: Connection, batch: Difference[]): Promise<Applied> {
+    const success = batch.map(({ key, past, modRevision }) => ({
+        txn: {
+            compare: [{ target: MOD_REVISION, key, modRevision }],
+            success: [past === undefined ? { remove: { key } } : { put: { key, value: past } }],
+            failure: [{ range: { key } }],
+        },
+    }));
+    const { results } = await etcd.call("KV/Txn", { success }, MINUTE);
+    const conflicts = batch.filter(({ past }, index) => {
+        const { succeeded, results: read } = results[index]!.txn!;
+        return !succeeded && read[0]!.range!.kvs[0]?.value.toString("base64") !== past;
+    });
+    return { written: batch.length - conflicts.length, conflicts: conflicts.map(({ key }) => key) };
+}

@@ -1,0 +1,145 @@
+/** `record`: the archiver. It records the cluster's writes, takes bases, verifies, applies retention, and serves its state. */
+import * as fs from "fs";
+import * as http from "http";
+import { setTimeout as sleep } from "timers/promises";
+
+import type { ArchiveStatus } from "../protocol";
+import { Bases } from "../record/bases";
+import { metricsOf } from "../record/metrics";
+import { Recorder } from "../record/recorder";
+import { applyRetention } from "../record/retention";
+import { Verifier, WrongLease } from "../record/verifier";
+import type { Writer } from "../record/writer";
+import { LeaseExpired } from "../replay/replayer";
+import { tell } from "../store/courier";
+import { REASONS } from "../store/layout";
+import { Damage } from "../store/segments";
+import { log, MINUTE, SECOND, Timer, Trouble, variable, workPath } from "../support";
+
+/** A new pod replaces the old one only once it has caught up. */
+const READY_LAG_SECONDS = 30;
+/** Within the pod's grace period. */
+const FLUSH_TIMEOUT = 20 * SECOND;
+
+export function record(): void {
+    removeLeftovers();
+    const startedAt = Date.now();
+    const verifySeconds = Number(variable("VERIFY_SECONDS"));
+    const [recorder, bases, verifier] = [new Recorder(), new Bases(), new Verifier()];
+    recorder.start();
+    const verify = verification(recorder, bases, verifier);
+    const window = Number(variable("WINDOW_SECONDS")) * SECOND;
+    const mayDelete = variable("RETENTION") === "job";
+    const hasBase = (writer: Writer) => bases.isOf(writer);
+    const troubles = [
+        recorder.trouble,
+        recorder.outbox.trouble,
+        recorder.loginsTrouble,
+        repeat(
+            recorder,
+            "take a base",
+            SECOND,
+            () => true,
+            (writer) => bases.takeIfNeeded(writer, verifier.rate),
+        ),
+        repeat(recorder, "verify the archive", verifySeconds * SECOND, hasBase, verify),
+        ...(mayDelete
+            ? [
+                  repeat(recorder, "delete expired files", 60 * MINUTE, hasBase, ({ history }) =>
+                      applyRetention(history, window),
+                  ),
+              ]
+            : []),
+    ];
+    serve(() => {
+        const { writer } = recorder;
+        const { time = 0, reason = "first" } = writer?.history ?? {};
+        return {
+            lagSeconds: Math.max(0, Date.now() - recorder.archivedUntil) / SECOND,
+            revision: writer?.last.revision,
+            hasBase: writer !== undefined && hasBase(writer),
+            verified: verifier.verified,
+            gap: reason === "first" ? undefined : { time, reason: REASONS[reason] },
+            problems: troubles.flatMap(({ text }) => text ?? []),
+            ...{ startedAt, verifySeconds },
+        };
+    });
+    process.once("SIGTERM", () => {
+        void Promise.race([recorder.flush(), sleep(FLUSH_TIMEOUT)])
+            .then(() => tell("stop", 0))
+            .finally(() => process.exit(0));
+    });
+}
+
+/** The work directory outlives a container. */
+function removeLeftovers(): void {
+    fs.mkdirSync(workPath("courier"), { recursive: true });
+    const requests = fs.readdirSync(workPath("courier")).filter((name) => name !== "pipe");
+    for (const directory of [workPath("archiver"), ...requests.map((name) => workPath("courier", name))]) {
+        fs.rmSync(directory, { recursive: true, force: true, maxRetries: 3 });
+    }
+    fs.mkdirSync(workPath("archiver"));
+}
+
+/** Runs a task at that interval while etcd and the store work, and at once for a new history. After a failure, it backs off. */
+function repeat(
+    recorder: Recorder,
+    name: string,
+    interval: number,
+    isPossible: (writer: Writer) => boolean,
+    task: (writer: Writer) => Promise<void>,
+): Trouble {
+    const trouble = new Trouble(name);
+    const timer = new Timer();
+    void (async () => {
+        for (let failures = 0, previous: Writer | undefined; ; await sleep(200)) {
+            const { writer } = recorder;
+            const isBlocked = Boolean(recorder.trouble.text ?? recorder.outbox.trouble.text);
+            if (!writer || isBlocked || !isPossible(writer) || (!timer.isDue && writer === previous)) {
+                continue;
+            }
+            previous = writer;
+            timer.set(interval);
+            try {
+                await task(writer);
+                trouble.clear();
+                failures = 0;
+            } catch (error) {
+                trouble.report(error);
+                timer.set(Math.min(10 * SECOND * 2 ** failures++, 10 * MINUTE));
+            }
+        }
+    })();
+    return trouble;
+}
+
+/** A history is given up only after a second round has failed too, so that a race with a compaction causes no gap. */
+function verification(recorder: Recorder, bases: Bases, verifier: Verifier): (writer: Writer) => Promise<void> {
+    let suspect: Writer | undefined;
+    return async (writer) => {
+        try {
+            await verifier.verify(writer.history);
+            suspect = undefined;
+            log(`verified revision ${verifier.verified!.revision}`);
+        } catch (error) {
+            if (error instanceof Damage && suspect === writer) {
+                recorder.abandon(writer);
+            } else if (error instanceof Damage) {
+                suspect = writer;
+            } else if (error instanceof WrongLease || error instanceof LeaseExpired) {
+                bases.demand = error.message;
+                verifier.discardCopy();
+            }
+            throw error;
+        }
+    };
+}
+
+function serve(status: () => ArchiveStatus): void {
+    http.createServer(({ url }, response) => {
+        const current = status();
+        const isReady = current.revision !== undefined && current.lagSeconds < READY_LAG_SECONDS;
+        response.writeHead(url === "/ready" && !isReady ? 503 : 200, { "content-type": "text/plain; version=0.0.4" });
+        response.end(url === "/metrics" ? metricsOf(current) : JSON.stringify(current));
+    }).listen(Number(process.env.STATUS_PORT ?? variable("METRICS_PORT")));
+}

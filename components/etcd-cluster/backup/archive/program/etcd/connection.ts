@@ -1,0 +1,182 @@
+/**
+ * A gRPC connection to one etcd. The JSON gateway would cost the members more CPU, and it refuses client certificates that have a
+ * common name. Node's own HTTP/2 is enough, because the callers choose members and retry themselves.
+ */
+import { once } from "events";
+import * as http2 from "http2";
+
+import { SECOND } from "../support";
+import { decode, encode, NUL, typeOf, type Method, type Responses } from "./messages";
+
+const CONNECT_TIMEOUT = 2 * SECOND;
+const CALL_TIMEOUT = 10 * SECOND;
+/** A flag for compression, and the message's length. */
+const PREFIX_BYTES = 5;
+const WINDOW_BYTES = 1 << 20;
+const NEEDS_LOGIN = /invalid auth token|user name is empty|revision of auth store is old/;
+
+export class TooLarge extends Error {}
+
+export interface Stream<M extends Method> extends AsyncIterable<Responses[M]> {
+    send(request: object): void;
+    /** Says that no more requests follow. */
+    end(): void;
+    abort(error?: Error): void;
+}
+
+export class Connection {
+    private token = "";
+
+    private constructor(
+        readonly url: string,
+        private readonly session: http2.ClientHttp2Session,
+        private readonly logIn: (connection: Connection) => Promise<string>,
+    ) {}
+
+    /** `logIn` returns a token. It is called again whenever etcd rejects the last one. */
+    static async open(
+        url: string,
+        logIn: (connection: Connection) => Promise<string>,
+        tls: http2.SecureClientSessionOptions = {},
+    ): Promise<Connection> {
+        const session = http2.connect(url, { ...tls, settings: { initialWindowSize: WINDOW_BYTES } });
+        // Every open stream reports the error too.
+        session.on("error", () => {});
+        // A member that shuts down would wait for the watch to end.
+        session.on("goaway", () => session.destroy());
+        const connection = new Connection(url, session, logIn);
+        try {
+            await once(session, "connect", { signal: AbortSignal.timeout(CONNECT_TIMEOUT) });
+            session.setLocalWindowSize(2 * WINDOW_BYTES);
+            connection.token = await logIn(connection);
+        } catch (error) {
+            connection.close();
+            throw (error as Error).name === "AbortError" ? new Error("the connection timed out") : error;
+        }
+        return connection;
+    }
+
+    close(): void {
+        this.session.destroy();
+    }
+
+    async call<M extends Method>(method: M, request: object = {}, timeout = CALL_TIMEOUT): Promise<Responses[M]> {
+        try {
+            return await this.callOnce(method, request, timeout);
+        } catch (error) {
+            if (method === "Auth/Authenticate" || !NEEDS_LOGIN.test((error as Error).message)) {
+                throw error;
+            }
+            this.token = await this.logIn(this);
+            return this.callOnce(method, request, timeout);
+        }
+    }
+
+    /** The cluster's ID in hex and its revision, from a read that needs a quorum. */
+    async position(timeout?: number): Promise<{ clusterId: string; revision: number }> {
+        const { header } = await this.call("KV/Range", { key: NUL, keysOnly: true }, timeout);
+        return { clusterId: BigInt(header.clusterId).toString(16), revision: Number(header.revision) };
+    }
+
+    /** A member that loses its leader ends the stream. So does a message above `maxBytes`, before it is received. */
+    stream<M extends Method>(method: M, maxBytes = Infinity): Stream<M> {
+        const stream = this.request(method, { hasleader: "true" });
+        const reader = new Reader(method, stream);
+        // The iterator reports it.
+        stream.on("error", () => {});
+        return {
+            send: (request) => void stream.write(frameOf(method, request)),
+            end: () => void stream.end(),
+            abort: (error) => void stream.destroy(error),
+            async *[Symbol.asyncIterator]() {
+                for await (const chunk of stream) {
+                    yield* reader.add(chunk as Buffer);
+                    if (reader.needed > maxBytes) {
+                        throw new TooLarge();
+                    }
+                }
+                if (reader.failure) {
+                    throw reader.failure;
+                }
+            },
+        };
+    }
+
+    private callOnce<M extends Method>(method: M, request: object, timeout: number): Promise<Responses[M]> {
+        return new Promise((resolve, reject) => {
+            const stream = this.request(method);
+            const reader = new Reader(method, stream);
+            const timer = setTimeout(() => stream.destroy(new Error(`${this.url} did not answer in time`)), timeout);
+            stream.on("data", (chunk: Buffer) => reader.add(chunk).forEach(resolve));
+            stream.on("error", reject);
+            stream.on("close", () => {
+                clearTimeout(timer);
+                if (reader.failure) {
+                    reject(reader.failure);
+                }
+            });
+            stream.end(frameOf(method, request));
+        });
+    }
+
+    private request(method: Method, headers: http2.OutgoingHttpHeaders = {}): http2.ClientHttp2Stream {
+        return this.session.request({
+            ":method": "POST",
+            ":path": `/etcdserverpb.${method}`,
+            "content-type": "application/grpc",
+            te: "trailers",
+            ...(this.token !== "" && method !== "Auth/Authenticate" && { token: this.token }),
+            ...headers,
+        });
+    }
+}
+
+function frameOf(method: Method, request: object): Buffer {
+    const message = encode(typeOf(method, "Request"), request);
+    const prefix = Buffer.alloc(PREFIX_BYTES);
+    prefix.writeUInt32BE(message.length, 1);
+    return Buffer.concat([prefix, message]);
+}
+
+/** Splits a response into messages, and notes its status. */
+class Reader<M extends Method> {
+    /** The size of the next message, as far as it is known. */
+    needed = PREFIX_BYTES;
+    private chunks: Buffer[] = [];
+    private length = 0;
+    private status: http2.IncomingHttpHeaders = {};
+
+    constructor(
+        private readonly method: M,
+        stream: http2.ClientHttp2Stream,
+    ) {
+        // An error without a message comes in the headers.
+        stream.on("response", (headers) => (this.status = headers));
+        stream.on("trailers", (trailers) => (this.status = trailers));
+    }
+
+    get failure(): Error | undefined {
+        const { "grpc-status": code, "grpc-message": message = "the connection was closed" } = this.status;
+        return code === "0" ? undefined : new Error(decodeURIComponent(String(message)));
+    }
+
+    add(chunk: Buffer): Responses[M][] {
+        this.chunks.push(chunk);
+        this.length += chunk.length;
+        if (this.length < this.needed) {
+            return [];
+        }
+        const messages: Responses[M][] = [];
+        let rest = Buffer.concat(this.chunks);
+        for (;;) {
+            this.needed = PREFIX_BYTES + (rest.length < PREFIX_BYTES ? 0 : rest.readUInt32BE(1));
+            if (rest.length < this.needed) {
+                break;
+            }
+            messages.push(decode(typeOf(this.method, "Response"), rest.subarray(PREFIX_BYTES, this.needed)));
+            rest = rest.subarray(this.needed);
+        }
+        [this.chunks, this.length] = [[rest], rest.length];
+        return messages;
+    }
+}

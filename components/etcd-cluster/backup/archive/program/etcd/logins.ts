@@ -1,0 +1,39 @@
+/** Users and roles. A watch does not report them, and the API does not reveal passwords, so only a base can restore them. */
+import type { Connection } from "./connection";
+
+export interface Logins {
+    authRevision: number;
+    /** "user NAME" or "role NAME", with its roles or permissions. */
+    entries: Record<string, string>;
+}
+
+export const authRevisionOf = async (etcd: Connection): Promise<number> =>
+    Number((await etcd.call("Auth/AuthStatus")).authRevision);
+
+export async function readLogins(etcd: Connection): Promise<Logins> {
+    const authRevision = await authRevisionOf(etcd);
+    const entries: Logins["entries"] = {};
+    for (const name of (await etcd.call("Auth/UserList")).names) {
+        entries[`user ${name}`] = JSON.stringify((await etcd.call("Auth/UserGet", { name })).roles);
+    }
+    for (const name of (await etcd.call("Auth/RoleList")).names) {
+        const { permissions } = await etcd.call("Auth/RoleGet", { name });
+        entries[`role ${name}`] = permissions.map((each) => each.toString("base64")).join();
+    }
+    return { authRevision, entries };
+}
+
+/** The changes that led from `old` to `current`. */
+export function loginChanges(old: Logins, current: Logins): string[] {
+    if (current.authRevision <= old.authRevision) {
+        return [];
+    }
+    const changes = Object.keys({ ...old.entries, ...current.entries }).flatMap((name) => {
+        const [before, after] = [old.entries[name], current.entries[name]];
+        const change = before === undefined ? "added" : after === undefined ? "deleted" : "changed";
+        return before === after ? [] : [`${name} was ${change}`];
+    });
+    // Each change raises the revision by at least one.
+    const hasOthers = current.authRevision - old.authRevision > changes.length;
+    return [...changes, ...(hasOthers ? ["a password may have been changed"] : [])];
+}

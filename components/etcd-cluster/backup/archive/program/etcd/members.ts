@@ -1,0 +1,54 @@
+/** Connects to the live members as root. The password and certificates are read each time, because they are rotated in place. */
+import * as fs from "fs";
+
+import { messageOf, variable } from "../support";
+import { Connection } from "./connection";
+
+export function connectTo(url: string): Promise<Connection> {
+    const file = (name: string) => fs.readFileSync(variable(`ETCDCTL_${name}`));
+    const tls = url.startsWith("https:") ? { ca: file("CACERT"), cert: file("CERT"), key: file("KEY") } : {};
+    return Connection.open(url, logIn, tls);
+}
+
+async function logIn(connection: Connection): Promise<string> {
+    if (variable("AUTH") === "off") {
+        return "";
+    }
+    // As in the scripts, trailing line breaks are not part of the password.
+    const password = fs.readFileSync(variable("PASSWORD_FILE"), "utf8").replace(/\n+$/, "");
+    return (await connection.call("Auth/Authenticate", { name: "root", password })).token;
+}
+
+let next = 0;
+
+/** Connects to a member that has a quorum. Each call starts with the member after the last one used. */
+export async function connect(): Promise<Connection> {
+    const urls = possibleUrls();
+    let failure = "no member's name resolves";
+    for (let tries = 0; tries < urls.length; tries++) {
+        const url = urls[next++ % urls.length]!;
+        let connection: Connection | undefined;
+        try {
+            connection = await connectTo(url);
+            await connection.position();
+            return connection;
+        } catch (error) {
+            connection?.close();
+            failure = /ENOTFOUND/.test(messageOf(error)) ? failure : `${url}: ${messageOf(error)}`;
+        }
+    }
+    throw new Error(`no member serves: ${failure}`);
+}
+
+/** The pod template does not hold the number of members. */
+function possibleUrls(): string[] {
+    const domain = `${variable("SERVICE_NAME")}.${variable("POD_NAMESPACE")}.svc.${variable("CLUSTER_DOMAIN")}`;
+    return [...Array(Number(variable("MAX_REPLICAS"))).keys()].map(
+        (ordinal) => `${variable("SCHEME")}://${variable("SET_NAME")}-${ordinal}.${domain}:${variable("CLIENT_PORT")}`,
+    );
+}
+
+export async function withMember<T>(work: (etcd: Connection) => Promise<T>, url?: string): Promise<T> {
+    const etcd = await (url === undefined ? connect() : connectTo(url));
+    return work(etcd).finally(() => etcd.close());
+}

@@ -1,0 +1,125 @@
+/** The parts of etcd's public gRPC API that the archiver uses. 64-bit integers are decimal strings, because lease IDs need all bits. */
+import { parse, type Type } from "protobufjs";
+
+/** A method without a message here sends or receives `Empty`. */
+const API = `syntax = "proto3";
+message Empty {}
+message Header { uint64 clusterId = 1; int64 revision = 3; }
+message KeyValue { bytes key = 1; int64 modRevision = 3; bytes value = 5; int64 lease = 6; }
+message Event { bool isDelete = 1; KeyValue kv = 2; }
+
+message RangeRequest { bytes key = 1; bytes rangeEnd = 2; int64 limit = 3; int64 revision = 4; bool keysOnly = 8; }
+message RangeResponse { Header header = 1; repeated KeyValue kvs = 2; bool more = 3; }
+message Put { bytes key = 1; bytes value = 2; int64 lease = 3; }
+message Delete { bytes key = 1; bytes rangeEnd = 2; }
+message Operation { oneof request { RangeRequest range = 1; Put put = 2; Delete remove = 3; TxnRequest txn = 4; } }
+message Compare { int32 target = 2; bytes key = 3; oneof value { int64 modRevision = 6; } }
+message TxnRequest { repeated Compare compare = 1; repeated Operation success = 2; repeated Operation failure = 3; }
+message Result { RangeResponse range = 1; TxnResponse txn = 4; }
+message TxnResponse { Header header = 1; bool succeeded = 2; repeated Result results = 3; }
+message CompactRequest { int64 revision = 1; bool physical = 2; }
+
+message WatchCreate { bytes key = 1; bytes rangeEnd = 2; int64 startRevision = 3; bool fragment = 8; }
+message WatchRequest { WatchCreate create = 1; }
+message WatchResponse {
+    Header header = 1; bool canceled = 4; int64 compactRevision = 5; string cancelReason = 6;
+    bool fragment = 7; repeated bytes events = 11;
+}
+
+message Lease { int64 id = 1; }
+message LeaseGrantRequest { int64 ttl = 1; int64 id = 2; }
+message LeaseRevokeRequest { int64 id = 1; }
+message LeaseKeepAliveRequest { int64 id = 1; }
+message LeaseKeepAliveResponse { int64 id = 2; int64 ttl = 3; }
+message LeaseTimeToLiveRequest { int64 id = 1; bool keys = 2; }
+message LeaseTimeToLiveResponse { int64 grantedTtl = 4; repeated bytes keys = 5; }
+message LeaseLeasesResponse { repeated Lease leases = 2; }
+
+message Member { repeated string clientUrls = 4; bool isLearner = 5; }
+message MemberListResponse { repeated Member members = 2; }
+message HashKVRequest { int64 revision = 1; }
+message HashKVResponse { Header header = 1; uint32 hash = 2; int64 compactRevision = 3; }
+message SnapshotResponse { bytes blob = 3; }
+message AlarmMember { uint64 memberId = 1; int32 alarm = 2; }
+message AlarmRequest { int32 action = 1; uint64 memberId = 2; int32 alarm = 3; }
+message AlarmResponse { repeated AlarmMember alarms = 2; }
+
+message AuthenticateRequest { string name = 1; string password = 2; }
+message AuthenticateResponse { string token = 2; }
+message AuthStatusResponse { bool enabled = 2; uint64 authRevision = 3; }
+message UserListResponse { repeated string names = 2; }
+message UserGetRequest { string name = 1; }
+message UserGetResponse { repeated string roles = 2; }
+message RoleListResponse { repeated string names = 2; }
+message RoleGetRequest { string name = 1; }
+message RoleGetResponse { repeated bytes permissions = 2; }
+`;
+
+export interface Header {
+    clusterId: string;
+    revision: string;
+}
+
+export interface KeyValue {
+    key: Buffer;
+    modRevision: string;
+    value: Buffer;
+    /** "0" for none. */
+    lease: string;
+}
+
+export interface Event {
+    isDelete: boolean;
+    kv: KeyValue;
+}
+
+export interface Responses {
+    "KV/Range": { header: Header; kvs: KeyValue[]; more: boolean };
+    "KV/Txn": {
+        header: Header;
+        succeeded: boolean;
+        results: { range?: Responses["KV/Range"]; txn?: Responses["KV/Txn"] }[];
+    };
+    "KV/Compact": unknown;
+    "Watch/Watch": Record<"canceled" | "fragment", boolean> & {
+        header: Header;
+        compactRevision: string;
+        cancelReason: string;
+        /** Encoded, so that they are stored as etcd sent them. */
+        events: Buffer[];
+    };
+    "Lease/LeaseGrant": unknown;
+    "Lease/LeaseRevoke": unknown;
+    "Lease/LeaseKeepAlive": { id: string; ttl: string };
+    "Lease/LeaseTimeToLive": { grantedTtl: string; keys: Buffer[] };
+    "Lease/LeaseLeases": { leases: { id: string }[] };
+    "Cluster/MemberList": { members: { clientUrls: string[]; isLearner: boolean }[] };
+    "Maintenance/HashKV": { header: Header; hash: number; compactRevision: string };
+    "Maintenance/Snapshot": { blob: Buffer };
+    "Maintenance/Defragment": unknown;
+    "Maintenance/Alarm": { alarms: { memberId: string; alarm: number }[] };
+    "Auth/Authenticate": { token: string };
+    "Auth/AuthStatus": { enabled: boolean; authRevision: string };
+    "Auth/UserList": { names: string[] };
+    "Auth/UserGet": { roles: string[] };
+    "Auth/RoleList": { names: string[] };
+    "Auth/RoleGet": { permissions: Buffer[] };
+}
+
+export type Method = keyof Responses;
+
+const { root } = parse(API);
+
+export const encode = (type: Type, value: object): Buffer => type.encode(type.fromObject(value)).finish() as Buffer;
+
+export const decode = <T>(type: Type, bytes: Buffer): T =>
+    type.toObject(type.decode(bytes), { longs: String, defaults: true }) as T;
+
+export const typeOf = (method: Method, direction: "Request" | "Response"): Type =>
+    (root.get(`${method.split("/")[1]!}${direction}`) ?? root.get("Empty")) as Type;
+
+const EVENT = root.lookupType("Event");
+export const eventIn = (bytes: Buffer): Event => decode<Event>(EVENT, bytes);
+
+/** As a key it is the first one, and as the end of a range it is unbounded. */
+export const NUL = Buffer.from([0]);

@@ -1,0 +1,32 @@
+/**
+ * The program behind continuous backups. ../bundle.ts packs it into one file, which runs in the official Node.js image.
+ * It imports nothing from outside this directory but Node.js and protobufjs.
+ */
+import { apply, compare } from "./commands/prefix";
+import { printHistory, printPoint, printWindows } from "./commands/queries";
+import { record } from "./commands/record";
+import { restore } from "./commands/restore";
+import { EXIT_NOT_RESTORABLE } from "./protocol";
+import { NotRestorable } from "./replay/target";
+import { messageOf } from "./support";
+
+const COMMANDS: Record<string, (...args: string[]) => Promise<void>> = {
+    restore,
+    windows: printWindows,
+    resolve: printPoint,
+    history: printHistory,
+    compare,
+    apply,
+};
+
+const [name = "", ...args] = process.argv.slice(2);
+if (name === "record") {
+    record();
+} else {
+    // Exiting stops the temporary etcd.
+    process.once("SIGTERM", () => process.exit(1));
+    COMMANDS[name]!(...args).catch((error: unknown) => {
+        process.stderr.write(`error: ${messageOf(error)}\n`);
+        process.exitCode = error instanceof NotRestorable ? EXIT_NOT_RESTORABLE : 1;
+    });
+}

@@ -1,0 +1,57 @@
+/** What the archiver's program and the `etcd-cluster` command exchange, as lines of JSON. Keys and values are in base64. */
+
+/** The exit code for a target that the user must change. */
+export const EXIT_NOT_RESTORABLE = 3;
+
+/** Times are in milliseconds. */
+export interface ArchiveStatus {
+    /** Every write that was acknowledged more than this many seconds ago is in the store. */
+    lagSeconds: number;
+    revision?: number;
+    /** Without a base, nothing of the current history can be restored. */
+    hasBase: boolean;
+    verified?: { revision: number; time: number };
+    /** Set if the current history began after a gap. */
+    gap?: { time: number; reason: string };
+    startedAt: number;
+    verifySeconds: number;
+    problems: string[];
+}
+
+export interface ListedPoint {
+    name: string;
+    revision: number;
+    time: number;
+}
+
+export interface ListedWindow {
+    clusterId: string;
+    from: ListedPoint;
+    to: ListedPoint;
+    /** Why its history began. */
+    reason: string;
+}
+
+export interface KeyChange {
+    revision: number;
+    time: number;
+    /** Absent for a deletion. */
+    value?: string;
+    lease?: string;
+}
+
+/** A key that differs between a point and the live cluster. A value is absent if the key does not exist there. */
+export interface Difference {
+    key: string;
+    past?: string;
+    current?: string;
+    /** The live key's mod revision, or "0". */
+    modRevision: string;
+    hasLease?: true;
+}
+
+export interface Applied {
+    written: number;
+    /** The keys that changed since the comparison. */
+    conflicts: string[];
+}

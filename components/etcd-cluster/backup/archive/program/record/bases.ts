@@ -1,0 +1,110 @@
+/** Takes a base when a history needs one. It runs the four steps of a backup in this pod, so the archiver creates no Job. */
+import { spawn } from "child_process";
+import { once } from "events";
+import * as fs from "fs";
+import * as path from "path";
+
+import { ask, failureIn, inDirectory } from "../store/courier";
+import { workOf, type History } from "../store/layout";
+import { listHistories, listSince } from "../store/listing";
+import { DAY, HOUR, log, MINUTE, SECOND, Timer, variable } from "../support";
+import type { Writer } from "./writer";
+
+/** Half of the five minutes that a replay may take. The rest covers the writes during the next base, and a slower node. */
+const REPLAY_SECONDS = 150;
+/** A rollout changes many users in a row. */
+const LOGINS_PAUSE = 10 * SECOND;
+
+export class Bases {
+    /** The newest base of this writer's history: when it began, and the writer's `work` then. */
+    newest?: { time: number; work: number };
+    /** Set when the verification finds that the newest base is not enough. */
+    demand?: string;
+    private writer?: Writer;
+    private readonly loginsLimit = new Timer();
+
+    isOf(writer: Writer): boolean {
+        return this.writer === writer && this.newest !== undefined && this.demand === undefined;
+    }
+
+    /** `rate` is the work that a replay does in a second. */
+    async takeIfNeeded(writer: Writer, rate: number): Promise<void> {
+        if (writer !== this.writer) {
+            this.newest = await newestOf(writer);
+            this.writer = writer;
+        }
+        const reason = this.reasonFor(writer, rate);
+        if (reason !== undefined) {
+            log(`taking a base, because ${reason}`);
+            const began = { time: Date.now(), work: writer.work };
+            await takeBase(writer.history, `archive: ${reason}`);
+            [this.newest, this.demand] = [began, undefined];
+            this.loginsLimit.set(reason === LOGINS_CHANGED ? MINUTE : 0);
+            log("the base is stored and verified");
+        }
+    }
+
+    private reasonFor({ work, logins }: Writer, rate: number): string | undefined {
+        const { newest } = this;
+        if (!newest) {
+            // Otherwise the first logins file would look like a change.
+            return logins && "the history has none";
+        }
+        if (logins && logins.time > newest.time && Date.now() - logins.time > LOGINS_PAUSE && this.loginsLimit.isDue) {
+            return LOGINS_CHANGED;
+        }
+        if (work - newest.work > rate * REPLAY_SECONDS) {
+            return "a replay would take too long";
+        }
+        // Retention can delete segments only up to a base.
+        return this.demand ?? (work > newest.work && Date.now() - newest.time > DAY ? "a day has passed" : undefined);
+    }
+}
+
+const LOGINS_CHANGED = "users or roles changed";
+
+async function newestOf({ history, work }: Writer): Promise<Bases["newest"]> {
+    const base = (await listHistories(history.clusterId)).find(({ id }) => id === history.id)?.bases.at(-1);
+    if (!base) {
+        return undefined;
+    }
+    const later = (await listSince(history, base.time)).segments.filter(({ last }) => last > base.revision);
+    // A base's name has no fraction of a second.
+    return { time: base.time + SECOND, work: later.reduce((rest, segment) => rest - workOf(segment), work) };
+}
+
+const takeBase = ({ id }: History, reason: string): Promise<void> =>
+    inDirectory(async (directory) => {
+        const env = {
+            WORK_DIR: directory,
+            STATE_DIR: path.join(directory, "state"),
+            TERMINATION_LOG: path.join(directory, "error"),
+            POD_UID: id,
+            REASON: reason,
+        };
+        await runStep("save", env);
+        await ask(directory, "copy");
+        await runStep("verify", env);
+        await ask(directory, "publish");
+    });
+
+async function runStep(step: string, env: Record<string, string>): Promise<void> {
+    const output = fs.openSync(path.join(env.WORK_DIR!, "log"), "w");
+    const child = spawn("sh", [path.join(variable("SCRIPTS_DIR"), `backup/${step}.sh`)], {
+        env: { ...process.env, ...env },
+        stdio: ["ignore", output, output],
+        detached: true,
+        timeout: HOUR,
+    });
+    fs.closeSync(output);
+    const [status] = (await once(child, "exit")) as [number | null];
+    try {
+        // verify.sh leaves its etcd to the end of its container.
+        process.kill(-child.pid!, "SIGKILL");
+    } catch {
+        // Nothing was left.
+    }
+    if (status !== 0) {
+        throw failureIn(env.WORK_DIR!);
+    }
+}

@@ -1,0 +1,166 @@
+/** Follows the cluster from member to member, and decides which history its revisions belong to. */
+import { setTimeout as sleep } from "timers/promises";
+
+import type { Connection } from "../etcd/connection";
+import { authRevisionOf, readLogins } from "../etcd/logins";
+import { connect } from "../etcd/members";
+import { read } from "../store/courier";
+import { loginsPath, newHistory, REASONS, type Reason } from "../store/layout";
+import { listHistories, listSince } from "../store/listing";
+import { Damage, unpack } from "../store/segments";
+import { log, SECOND, Trouble } from "../support";
+import { Outbox } from "./outbox";
+import { Compacted, Watch } from "./watch";
+import { Writer } from "./writer";
+
+export const LOGINS_INTERVAL = 5 * SECOND;
+
+export class Recorder {
+    readonly outbox = new Outbox();
+    readonly trouble = new Trouble("watch etcd");
+    readonly loginsTrouble = new Trouble("read the users and roles");
+    writer?: Writer;
+    private etcd?: Connection;
+    /** Why the next connection begins a new history. */
+    private gap?: Reason;
+    /** When the watch was last known to have every revision. */
+    private currentAt = Date.now();
+
+    /** Every write that was acknowledged before this time is in the store. */
+    get archivedUntil(): number {
+        return Math.min(this.currentAt, this.writer?.since ?? Infinity, this.outbox.since ?? Infinity);
+    }
+
+    start(): void {
+        setInterval(() => void this.writer?.sealIfDue(), 200);
+        void this.followCluster();
+        void this.followLogins();
+    }
+
+    /** Gives up that history, unless another has already replaced it. */
+    abandon(writer: Writer): void {
+        if (writer === this.writer) {
+            this.gap = "mismatch";
+            this.etcd?.close();
+        }
+    }
+
+    async flush(): Promise<void> {
+        await this.writer?.seal();
+        await this.outbox.emptied();
+    }
+
+    private async followCluster(): Promise<never> {
+        for (; ; await sleep(200)) {
+            let etcd: Connection | undefined;
+            try {
+                etcd = await connect();
+                await this.record(etcd);
+            } catch (error) {
+                this.trouble.report(error);
+                await sleep(etcd ? 0 : SECOND);
+            }
+            etcd?.close();
+            this.etcd = undefined;
+            if (this.outbox.isFull) {
+                await this.outbox.emptied();
+            }
+        }
+    }
+
+    /** The watch starts at the last archived revision, which shows whether the members still have the same history. */
+    private async record(etcd: Connection): Promise<void> {
+        const { writer, revision: atConnect } = await this.writerFor(etcd);
+        this.etcd = etcd;
+        let notBefore = writer.last.revision < atConnect ? this.currentAt : 0;
+        const watch = new Watch(etcd, writer.last.revision, (time) => {
+            [this.currentAt, notBefore] = [Math.max(this.currentAt, time), 0];
+            this.trouble.clear();
+        });
+        try {
+            for await (const { revision, events } of watch.changes(atConnect - writer.last.revision)) {
+                this.trouble.clear();
+                const each = { revision, events, notBefore, time: Math.max(Date.now(), writer.last.time) };
+                if (this.gap || this.outbox.isFull) {
+                    return;
+                } else if (revision === writer.last.revision + 1) {
+                    await writer.add(each, etcd);
+                } else if (revision !== writer.last.revision || writer.contradicts(each)) {
+                    this.gap = "diverged";
+                    return;
+                }
+            }
+        } catch (error) {
+            if (!(error instanceof Compacted)) {
+                throw error;
+            }
+            this.gap = "compacted";
+        }
+    }
+
+    private async writerFor(etcd: Connection): Promise<{ writer: Writer; revision: number }> {
+        const { clusterId } = await etcd.position();
+        if (this.writer?.history.clusterId !== clusterId) {
+            await this.writer?.seal();
+            this.gap = undefined;
+            this.writer = await this.resume(clusterId);
+        }
+        // Read after the store, to which a second archiver may be adding.
+        const { revision } = await etcd.position();
+        const reason = this.gap ?? (!this.writer ? "first" : revision < this.writer.last.revision && "diverged");
+        if (reason !== false) {
+            await this.writer?.seal();
+            const start = { revision, time: Date.now() };
+            const history = newHistory(clusterId, start, reason);
+            log(`history ${history.id} begins at revision ${revision}: ${REASONS[reason]}`);
+            this.writer = new Writer(history, this.outbox, { ...start, notBefore: 0, events: [] });
+            [this.gap, this.currentAt] = [undefined, start.time];
+        }
+        return { writer: this.writer!, revision };
+    }
+
+    /** Continues the cluster's newest history after its last segment. */
+    private async resume(clusterId: string): Promise<Writer | undefined> {
+        const history = (await listHistories(clusterId)).at(-1);
+        if (!history) {
+            return undefined;
+        }
+        const { segments, logins } = await listSince(history, Date.now());
+        const segment = segments.sort((a, b) => a.last - b.last).at(-1);
+        const writer = new Writer(history, this.outbox, { ...history, notBefore: 0, events: [] });
+        try {
+            writer.last = segment ? unpack(history, segment, await read(segment)).revisions.at(-1)! : writer.last;
+        } catch (error) {
+            if (!(error instanceof Damage)) {
+                throw error;
+            }
+            this.gap = "mismatch";
+        }
+        writer.logins = logins.at(-1);
+        this.currentAt = writer.last.time;
+        log(`continuing history ${history.id} after revision ${writer.last.revision}`);
+        return writer;
+    }
+
+    private async followLogins(): Promise<never> {
+        for (; ; await sleep(this.writer?.logins || this.loginsTrouble.text ? LOGINS_INTERVAL : 200)) {
+            const { etcd, writer } = this;
+            try {
+                if (etcd && writer && (await authRevisionOf(etcd)) !== writer.logins?.authRevision) {
+                    const logins = await readLogins(etcd);
+                    const { authRevision } = logins;
+                    const time = Date.now();
+                    this.outbox.add(
+                        loginsPath(writer.history, time, authRevision),
+                        Buffer.from(JSON.stringify(logins)),
+                        time,
+                    );
+                    writer.logins = { time, authRevision };
+                }
+                this.loginsTrouble.clear();
+            } catch (error) {
+                this.loginsTrouble.report(error);
+            }
+        }
+    }
+}

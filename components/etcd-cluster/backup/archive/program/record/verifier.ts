@@ -1,0 +1,130 @@
+/** Replays what is in the store onto the previous result, and compares that copy with the members. */
+import * as fs from "fs";
+
+import type { Connection } from "../etcd/connection";
+import { withMember } from "../etcd/members";
+import { Replayer } from "../replay/replayer";
+import { PATIENT_TTL, restoreBase, withScratch } from "../replay/scratch";
+import { workOf, type History, type Moment } from "../store/layout";
+import { listHistories, listSince } from "../store/listing";
+import { Damage, endOfRun } from "../store/segments";
+import { MINUTE, SECOND, workPath } from "../support";
+
+const HASH_TIMEOUT = 5 * MINUTE;
+const LEASE_SAMPLE = 100;
+/** A shorter replay mostly measures how long its downloads take to start. */
+const MEASURED_WORK = 20_000;
+
+/** The keys match, but a lease has another TTL than the archiver could find out. */
+export class WrongLease extends Error {}
+
+export class Verifier {
+    verified?: Moment;
+    /** The work that a replay does in a second. */
+    rate = 1000;
+    private copy?: Moment & { history: string };
+    private readonly directory = workPath("archiver", "copy");
+
+    discardCopy(): void {
+        this.copy = undefined;
+        fs.rmSync(this.directory, { recursive: true, force: true });
+    }
+
+    /** Throws a Damage if the store's content is wrong. The copy's etcd runs only meanwhile. */
+    async verify(history: History): Promise<void> {
+        if (this.copy?.history !== history.id) {
+            await this.copyNewestBase(history);
+        }
+        const copy = this.copy!;
+        const { revision: live } = await withMember((etcd) => etcd.position());
+        if (live !== copy.revision || live !== this.verified?.revision) {
+            await withScratch(this.directory, "patient", async (etcd) => {
+                const replayer = await Replayer.on(etcd);
+                // The second pass leaves the members little time to compact beyond the copy.
+                await this.catchUp(history, replayer);
+                await this.catchUp(history, replayer);
+                await replayer.revokeUnusedLeases();
+                await compare(etcd, replayer, history);
+            });
+        }
+        this.verified = { revision: copy.revision, time: Date.now() };
+    }
+
+    private async copyNewestBase(history: History): Promise<void> {
+        this.discardCopy();
+        this.verified = undefined;
+        const base = (await listHistories(history.clusterId)).find(({ id }) => id === history.id)?.bases.at(-1);
+        if (!base) {
+            throw new Damage(`history ${history.id} has lost its bases`);
+        }
+        await restoreBase(base, this.directory);
+        this.copy = { revision: base.revision, time: base.time, history: history.id };
+    }
+
+    private async catchUp(history: History, replayer: Replayer): Promise<void> {
+        const copy = this.copy!;
+        const segments = (await listSince(history, copy.time)).segments.filter(({ last }) => last > replayer.revision);
+        const to = segments.reduce((end, { last }) => Math.max(end, last), endOfRun(segments, replayer.revision));
+        const began = performance.now();
+        await replayer.replay(history, segments, to);
+        const work = segments.reduce((sum, segment) => sum + workOf(segment), 0);
+        if (work >= MEASURED_WORK) {
+            this.rate = Math.min(10_000, Math.max(500, (work * SECOND) / (performance.now() - began)));
+        }
+        [copy.revision, copy.time] = [to, segments.at(-1)?.time ?? copy.time];
+    }
+}
+
+/** A majority of the voters must have the copy's hash. They are asked one at a time, because each reads its whole database. */
+async function compare(copy: Connection, replayer: Replayer, { clusterId }: History): Promise<void> {
+    const { members } = await withMember((etcd) => etcd.call("Cluster/MemberList"));
+    const voters = members.filter(({ isLearner }) => !isLearner);
+    const outcomes: (boolean | Error)[] = [];
+    const isMajority = (outcome: boolean) => outcomes.filter((each) => each === outcome).length > voters.length / 2;
+    for (const { clientUrls } of voters) {
+        const matches = withMember((etcd) => hashesMatch(etcd, copy, replayer, clusterId), clientUrls[0]);
+        outcomes.push(await matches.catch((error: Error) => error));
+        if (isMajority(true)) {
+            return withMember((etcd) => compareLeases(etcd, copy, replayer.leases.slice(-LEASE_SAMPLE)));
+        }
+    }
+    if (isMajority(false)) {
+        throw new Damage(`the replay differs from the members at revision ${replayer.revision}`);
+    }
+    throw outcomes.find((each) => each instanceof Error) ?? new Error("the members' hashes differ from each other");
+}
+
+/** A hash covers the revisions since the last compaction, so the copy is compacted like the member. */
+async function hashesMatch(
+    member: Connection,
+    copy: Connection,
+    replayer: Replayer,
+    clusterId: string,
+): Promise<boolean> {
+    const { revision } = replayer;
+    const position = await member.position();
+    // For its compaction revision, etcd answers with a hash from before the compaction, unless it is asked for the newest.
+    const asked = position.revision === revision ? 0 : revision;
+    const theirs = await member.call("Maintenance/HashKV", { revision: asked }, HASH_TIMEOUT);
+    if (position.clusterId !== clusterId || (asked === 0 && Number(theirs.header.revision) !== revision)) {
+        throw new Error("the cluster changed during the comparison");
+    }
+    await replayer.compact(Number(theirs.compactRevision));
+    const ours = await copy.call("Maintenance/HashKV", {}, HASH_TIMEOUT);
+    await replayer.checkRevision();
+    if (Math.max(0, Number(ours.compactRevision)) !== Math.max(0, Number(theirs.compactRevision))) {
+        throw new Error("the members compacted during the comparison");
+    }
+    return ours.hash === theirs.hash;
+}
+
+/** The hash covers the keys' lease IDs, but not the leases. */
+async function compareLeases(member: Connection, copy: Connection, ids: string[]): Promise<void> {
+    for (const id of ids) {
+        const ttlIn = async (etcd: Connection) => Number((await etcd.call("Lease/LeaseTimeToLive", { id })).grantedTtl);
+        const [theirs, ours] = [await ttlIn(member), await ttlIn(copy)];
+        if (theirs > 0 && Math.max(theirs, PATIENT_TTL) !== Math.max(ours, PATIENT_TTL)) {
+            throw new WrongLease(`a lease has a TTL of ${theirs} s, but of ${ours} s in the archive`);
+        }
+    }
+}

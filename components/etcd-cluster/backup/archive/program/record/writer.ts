@@ -1,0 +1,107 @@
+/** Collects the revisions of one history into segments. */
+import type { Connection } from "../etcd/connection";
+import { eventIn } from "../etcd/messages";
+import { segmentPath, workOf, type History } from "../store/layout";
+import { digestOf, pack, sha256, type Revision } from "../store/segments";
+import { SECOND, Timer } from "../support";
+import type { Outbox } from "./outbox";
+
+/** With the upload, this is the recovery point objective. */
+const SEGMENT_INTERVAL = 5 * SECOND;
+const SEGMENT_BYTES = 2 << 20;
+/** What an event costs in memory, beside its bytes. */
+const EVENT_OVERHEAD = 200;
+const MAX_LOOKUPS = 32;
+
+export class Writer {
+    /** The effort of replaying what this process has written. */
+    work = 0;
+    /** The time and the auth revision of the newest logins file. */
+    logins?: { time: number; authRevision: number };
+    private revisions: Revision[] = [];
+    private leases = new Map<string, Promise<number>>();
+    private lookups = 0;
+    private bytes = 0;
+    private readonly interval = new Timer();
+    private sealing = Promise.resolve();
+    private readonly sealingSince: number[] = [];
+
+    /** `last` is the newest revision so far. It has no events at the start of a history. */
+    constructor(
+        readonly history: History,
+        private readonly outbox: Outbox,
+        public last: Revision,
+    ) {}
+
+    /** When the oldest change was made that is not in the outbox yet. */
+    get since(): number | undefined {
+        return this.sealingSince[0] ?? (this.revisions[0] && earliestOf(this.revisions[0]));
+    }
+
+    /** Whether the members' revision of the same number differs from the one that was archived last. */
+    contradicts(revision: Revision): boolean {
+        return this.last.events.length > 0 && digestOf(revision) !== digestOf(this.last);
+    }
+
+    async add(revision: Revision, etcd: Connection): Promise<void> {
+        for (const event of revision.events) {
+            await this.lookUp(eventIn(event).kv.lease, etcd);
+            this.bytes += event.length + EVENT_OVERHEAD;
+        }
+        if (this.revisions.push(revision) === 1) {
+            this.interval.set(SEGMENT_INTERVAL);
+        }
+        this.last = revision;
+        if (this.bytes >= SEGMENT_BYTES) {
+            await this.seal();
+        }
+    }
+
+    /** While uploads wait, segments grow to their full size, so that an outage leaves few files. */
+    async sealIfDue(): Promise<void> {
+        if (this.interval.isDue && this.outbox.isEmpty) {
+            await this.seal();
+        }
+    }
+
+    seal(): Promise<void> {
+        const { revisions, leases } = this;
+        if (revisions.length > 0) {
+            [this.revisions, this.leases, this.bytes] = [[], new Map<string, Promise<number>>(), 0];
+            this.sealingSince.push(earliestOf(revisions[0]!));
+            this.sealing = this.sealing.then(() => this.write(revisions, leases));
+        }
+        return this.sealing;
+    }
+
+    private async write(revisions: Revision[], lookups: Map<string, Promise<number>>): Promise<void> {
+        const leases: Record<string, number> = {};
+        for (const [id, ttl] of lookups) {
+            leases[id] = await ttl;
+        }
+        const content = await pack({ history: this.history.id, revisions, leases });
+        const { revision: last, time } = revisions.at(-1)!;
+        const segment = { first: revisions[0]!.revision, last, time, hash: sha256(content) };
+        this.work += workOf({ ...segment, size: content.length });
+        this.outbox.add(segmentPath(this.history, segment), content, this.sealingSince.shift()!);
+    }
+
+    /** An event names its lease, but not the TTL. A lease may end soon, so this asks at once. */
+    private async lookUp(id: string, etcd: Connection): Promise<void> {
+        if (id === "0" || this.leases.has(id)) {
+            return;
+        }
+        this.lookups++;
+        const ttl = etcd
+            .call("Lease/LeaseTimeToLive", { id }, 3 * SECOND)
+            .then(({ grantedTtl }) => Number(grantedTtl))
+            .catch(() => 0)
+            .finally(() => this.lookups--);
+        this.leases.set(id, ttl);
+        if (this.lookups >= MAX_LOOKUPS) {
+            await ttl;
+        }
+    }
+}
+
+const earliestOf = ({ notBefore, time }: Revision): number => notBefore || time;

@@ -1,0 +1,135 @@
+/** A temporary etcd on loopback, which starts from a base. */
+import { execFile, spawn, type ChildProcess } from "child_process";
+import { createHmac, randomBytes } from "crypto";
+import { once } from "events";
+import * as fs from "fs";
+import * as net from "net";
+import * as path from "path";
+import { setTimeout as sleep } from "timers/promises";
+import { promisify } from "util";
+
+import { Connection } from "../etcd/connection";
+import { authRevisionOf } from "../etcd/logins";
+import { ask, inDirectory } from "../store/courier";
+import type { Backup } from "../store/layout";
+import { messageOf, MINUTE, Timer } from "../support";
+
+/**
+ * etcd raises every TTL to one and a half election timeouts. `exact` keeps the TTLs. `patient` raises short ones, so that no lease
+ * expires while etcd is busy with a large revision, but takes up to ten seconds to start.
+ */
+export type Mode = "exact" | "patient";
+const ELECTION_TIMEOUTS: Record<Mode, number> = { exact: 1000, patient: 10_000 };
+export const PATIENT_TTL = 15;
+
+const PEER = "http://127.0.0.1:1";
+const DISARM = 2;
+
+const running = new Set<ChildProcess>();
+process.on("exit", () => running.forEach((child) => child.kill("SIGKILL")));
+
+/** Downloads and checks a base, as any restore does, and turns it into a data directory. */
+export const restoreBase = ({ name }: Backup, target: string): Promise<void> =>
+    inDirectory(async (directory) => {
+        fs.writeFileSync(path.join(directory, "facts"), "life none\n");
+        await ask(directory, "fetch", name);
+        const flags = [
+            `--data-dir=${target}/data`,
+            `--initial-cluster=default=${PEER}`,
+            `--initial-advertise-peer-urls=${PEER}`,
+        ];
+        await promisify(execFile)("etcdutl", [
+            "snapshot",
+            "restore",
+            path.join(directory, "snapshot.db"),
+            ...flags,
+        ]).catch((error: unknown) => {
+            throw new Error(`cannot restore base ${name}: ${messageOf(error).trim().split("\n").at(-1)!}`);
+        });
+    });
+
+/** Runs `work` as root, and stops etcd cleanly, so that it can start again from that directory. */
+export async function withScratch<T>(
+    directory: string,
+    mode: Mode,
+    work: (etcd: Connection) => Promise<T>,
+): Promise<T> {
+    const key = randomBytes(32).toString("hex");
+    const url = `http://127.0.0.1:${await freePort()}`;
+    const child = launch(directory, url, key, mode);
+    const exited = once(child, "exit").finally(() => running.delete(child));
+    let etcd: Connection | undefined;
+    try {
+        etcd = await connectWhenReady(child, url, key, directory);
+        // A base may have been taken under alarm NOSPACE.
+        for (const alarm of (await etcd.call("Maintenance/Alarm")).alarms) {
+            await etcd.call("Maintenance/Alarm", { action: DISARM, ...alarm });
+        }
+        return await work(etcd);
+    } finally {
+        etcd?.close();
+        child.kill("SIGTERM");
+        const timer = setTimeout(() => child.kill("SIGKILL"), MINUTE);
+        await exited.finally(() => clearTimeout(timer));
+    }
+}
+
+function launch(directory: string, url: string, key: string, mode: Mode): ChildProcess {
+    fs.writeFileSync(path.join(directory, "key"), key, { mode: 0o600 });
+    const flags = {
+        "data-dir": path.join(directory, "data"),
+        "listen-client-urls": url,
+        "advertise-client-urls": url,
+        "listen-peer-urls": "http://127.0.0.1:0",
+        "auth-token": `jwt,sign-method=HS256,priv-key=${path.join(directory, "key")}`,
+        "election-timeout": ELECTION_TIMEOUTS[mode],
+        // One revision is one transaction, however large.
+        "max-txn-ops": 100_000_000,
+        "max-request-bytes": 1_500_000_000,
+        "quota-backend-bytes": -1,
+        "unsafe-no-fsync": true,
+        "snapshot-count": 5000,
+        "max-wals": 1,
+        // Warnings would quote keys.
+        "log-level": "error",
+    };
+    const output = fs.openSync(path.join(directory, "log"), "w");
+    const args = Object.entries(flags).map(([flag, value]) => `--${flag}=${value}`);
+    const child = spawn("etcd", args, { stdio: ["ignore", output, output] });
+    fs.closeSync(output);
+    running.add(child);
+    return child;
+}
+
+async function connectWhenReady(child: ChildProcess, url: string, key: string, directory: string): Promise<Connection> {
+    const timeout = new Timer();
+    for (timeout.set(10 * MINUTE); child.exitCode === null && !child.signalCode && !timeout.isDue; await sleep(50)) {
+        const revision = await authRevisionAt(url, key).catch(() => undefined);
+        if (revision !== undefined) {
+            return Connection.open(url, () => Promise.resolve(rootToken(key, revision)));
+        }
+    }
+    const lastLine = fs.readFileSync(path.join(directory, "log"), "utf8").trim().split("\n").at(-1)!;
+    throw new Error(`the temporary etcd did not start: ${lastLine.slice(0, 300)}`);
+}
+
+/** Reads need a token of exactly the current auth revision. This request accepts one from the future. */
+async function authRevisionAt(url: string, key: string): Promise<number> {
+    const etcd = await Connection.open(url, () => Promise.resolve(rootToken(key, 1e15)));
+    return authRevisionOf(etcd).finally(() => etcd.close());
+}
+
+/** With its own signing key, the replay needs no password. */
+function rootToken(key: string, revision: number): string {
+    const encoded = (value: object) => Buffer.from(JSON.stringify(value)).toString("base64url");
+    const claims = `${encoded({ alg: "HS256", typ: "JWT" })}.${encoded({ username: "root", revision })}`;
+    return `${claims}.${createHmac("sha256", key).update(claims).digest("base64url")}`;
+}
+
+async function freePort(): Promise<number> {
+    const server = net.createServer().listen(0, "127.0.0.1");
+    await once(server, "listening");
+    const { port } = server.address() as net.AddressInfo;
+    await once(server.close(), "close");
+    return port;
+}

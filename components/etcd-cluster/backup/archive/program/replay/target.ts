@@ -1,0 +1,162 @@
+/** Resolves what a user asks for to one revision of one history, or refuses with the nearest points that can be restored. */
+import { list, read } from "../store/courier";
+import { backupsIn, historiesIn, nameOf, pointIn, type Backup, type Contents, type Moment } from "../store/layout";
+import { unpack } from "../store/segments";
+import { SECOND } from "../support";
+import { windowsOf, type Window } from "./windows";
+
+/** How late the archiver may see a revision, and still claim to know its time. */
+const TOLERANCE = 10 * SECOND;
+
+export interface Point extends Moment {
+    history: Contents;
+    name: string;
+}
+
+export interface Archive {
+    histories: Contents[];
+    backups: Backup[];
+}
+
+/** The user must choose another target. */
+export class NotRestorable extends Error {}
+
+export async function listArchive(): Promise<Archive> {
+    const files = await list("tree");
+    return { histories: historiesIn(files), backups: backupsIn(files) };
+}
+
+const pointAt = (history: Contents, { revision, time }: Moment): Point => ({
+    history,
+    revision,
+    time,
+    name: nameOf({ revision, time }, history.id),
+});
+
+const offer = (points: Point[]): string =>
+    points
+        .map(({ name, time, revision }) => `archive:${name} (${new Date(time).toISOString()}, revision ${revision})`)
+        .join(" or ");
+
+/**
+ * `selector` is `latest`, a revision, a time in RFC 3339 format, or the name of a point. Only a name selects another cluster ID than
+ * `clusterId`, because clusters may share a name. In a new stack, the ID is `none`.
+ */
+export async function resolve(archive: Archive, selector: string, clusterId: string): Promise<Point> {
+    const all = archive.histories.flatMap(windowsOf);
+    if (all.length === 0) {
+        throw new NotRestorable("the store has no continuous backup of this cluster. Use backup:latest instead");
+    }
+    const named = pointIn(selector);
+    if (named) {
+        const own = all.filter(({ history }) => history.id === named.id);
+        const window = own.find((each) => contains(each, "revision", named.revision));
+        if (!window) {
+            throw outside(selector, own.length > 0 ? own : all, "revision", named.revision);
+        }
+        return pointAt(window.history, named);
+    }
+    const ids = [...new Set(all.map(({ history }) => history.clusterId))];
+    const id = clusterId === "none" && ids.length === 1 ? ids[0] : clusterId;
+    const own = all.filter(({ history }) => history.clusterId === id);
+    if (selector === "latest") {
+        return own.length > 0
+            ? latestOf(archive, own)
+            : ambiguous(
+                  selector,
+                  ids.map((each) => endOf(all, each)),
+              );
+    }
+    const [field, value] = /^\d+$/.test(selector)
+        ? (["revision", Number(selector)] as const)
+        : (["time", Date.parse(selector)] as const);
+    const locate = (window: Window) => (field === "time" ? atTime(window, value) : atRevision(window, value));
+    const matching = all.filter((window) => contains(window, field, value));
+    const ownMatching = matching.filter((window) => own.includes(window));
+    // Two archivers may have recorded the same time, but a revision may have been used twice.
+    if (ownMatching.length === 1 || (ownMatching.length > 1 && field === "time")) {
+        return locate(ownMatching.at(-1)!);
+    }
+    if (matching.length === 0) {
+        throw outside(selector, all, field, value);
+    }
+    return ambiguous(selector, await Promise.all(matching.map(locate)));
+}
+
+const contains = ({ from, to }: Window, field: keyof Moment, value: number): boolean =>
+    from[field] <= value && value <= to[field];
+
+function ambiguous(selector: string, points: Point[]): never {
+    throw new NotRestorable(
+        `archive:${selector} belongs to another cluster ID or to several histories. Every restore creates a new ID, and clusters may share a name. Choose ${points.map((point) => `${offer([point])} of cluster ${point.history.clusterId}`).join(" or ")}`,
+    );
+}
+
+function outside(selector: string, windows: Window[], field: keyof Moment, value: number): NotRestorable {
+    const ends = windows.flatMap(({ history, from, to }) => [pointAt(history, from), pointAt(history, to)]);
+    ends.sort((a, b) => a[field] - b[field]);
+    const nearest = [ends.filter((end) => end[field] <= value).at(-1), ends.find((end) => end[field] > value)];
+    return new NotRestorable(
+        `archive:${selector} is outside the windows that can be restored. The nearest is ${offer(nearest.filter((end) => end !== undefined))}`,
+    );
+}
+
+function endOf(windows: Window[], clusterId: string): Point {
+    const own = windows.filter(({ history }) => history.clusterId === clusterId);
+    const { history, to } = own.sort((a, b) => a.to.time - b.to.time).at(-1)!;
+    return pointAt(history, to);
+}
+
+/** Refuses if the store shows that there were later writes. */
+function latestOf({ histories, backups }: Archive, own: Window[]): Point {
+    const end = endOf(own, own[0]!.history.clusterId);
+    const { clusterId } = end.history;
+    const isLater = (time: number, revision: number) => time > end.time + TOLERANCE && revision !== end.revision;
+    const backup = backups.filter((each) => each.clusterId === clusterId && each.revision > end.revision).at(-1);
+    if (backup && isLater(backup.time, backup.revision)) {
+        throw new NotRestorable(
+            `the archive ends before the newest backup. Choose backup:${backup.name} or ${offer([end])}`,
+        );
+    }
+    const isCutOff = histories.some((history) =>
+        history.segments.some(({ time, last }) =>
+            history === end.history ? last > end.revision : history.clusterId === clusterId && isLater(time, last),
+        ),
+    );
+    if (isCutOff) {
+        throw new NotRestorable(
+            `the latest writes cannot be restored, because a segment or a base is missing. The nearest is ${offer([end])}`,
+        );
+    }
+    return end;
+}
+
+async function revisionsAround({ history }: Window, revision: number) {
+    const segment = history.segments.find(({ first, last }) => first <= revision && revision <= last);
+    return segment ? unpack(history, segment, await read(segment)).revisions : [];
+}
+
+async function atRevision(window: Window, revision: number): Promise<Point> {
+    const seen = (await revisionsAround(window, revision)).find((each) => each.revision === revision);
+    return pointAt(window.history, { revision, time: Math.max(seen?.time ?? 0, window.from.time) });
+}
+
+async function atTime(window: Window, time: number): Promise<Point> {
+    const { history, from, to } = window;
+    const ended = history.segments.filter((segment) => segment.time <= time && segment.last <= to.revision);
+    const known = ended.reduce((newest, { last }) => Math.max(newest, last), history.revision);
+    const next = (await revisionsAround(window, known + 1)).find((each) => each.revision > known && each.time > time);
+    const revision = next ? next.revision - 1 : Math.max(known, from.revision);
+    if (revision < from.revision) {
+        throw new NotRestorable(
+            `the oldest base was taken just after that time. The nearest is ${offer([pointAt(history, from)])}`,
+        );
+    }
+    if (next && next.notBefore > 0 && next.notBefore + TOLERANCE < time) {
+        const [since, until] = [next.notBefore, next.time].map((each) => new Date(each).toISOString());
+        throw new NotRestorable(
+            `the archiver was not watching from ${since!} to ${until!}, so it does not know when those revisions were written. Choose a revision, a later time, or ${offer([pointAt(history, { revision, time: next.notBefore })])}`,
+        );
+    }
+    return pointAt(history, { revision, time });
+}

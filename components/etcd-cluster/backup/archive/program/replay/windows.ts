@@ -1,0 +1,30 @@
+/** The ranges of revisions that can be restored: from a base to the end of its unbroken segments. */
+import type { Contents, Moment } from "../store/layout";
+import { endOfRun } from "../store/segments";
+
+export interface Window {
+    history: Contents;
+    from: Moment;
+    to: Moment;
+}
+
+/** Oldest first. */
+export function windowsOf(history: Contents): Window[] {
+    const { bases, segments, logins } = history;
+    const windows: Window[] = [];
+    for (const { revision, time } of bases) {
+        const current = windows.at(-1);
+        if (current && revision <= current.to.revision) {
+            current.to.time = Math.max(current.to.time, time);
+            continue;
+        }
+        const end = endOfRun(segments, revision);
+        const endTime = segments.find(({ last }) => last === end)?.time ?? 0;
+        windows.push({ history, from: { revision, time }, to: { revision: end, time: Math.max(time, endTime) } });
+    }
+    const to = windows.at(-1)?.to;
+    if (to && segments.every(({ last }) => last <= to.revision)) {
+        to.time = Math.max(to.time, logins.at(-1)?.time ?? 0);
+    }
+    return windows;
+}

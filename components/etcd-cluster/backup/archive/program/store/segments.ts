@@ -1,0 +1,121 @@
+/** The content of a segment: a gzipped protobuf message, which holds the watch events as etcd sent them. */
+import { createHash } from "crypto";
+import { promisify } from "util";
+import * as zlib from "zlib";
+
+import { parse } from "protobufjs";
+
+import { decode, encode } from "../etcd/messages";
+import { download, inDirectory } from "./courier";
+import type { History, Segment } from "./layout";
+
+const FORMAT = parse(`syntax = "proto3";
+message Revision { double revision = 1; double time = 2; double notBefore = 3; repeated bytes events = 4; }
+message Segment { string history = 1; repeated Revision revisions = 2; map<string, double> leases = 3; }
+`).root.lookupType("Segment");
+
+export interface Revision {
+    revision: number;
+    /** When the archiver saw it. Events carry no time. */
+    time: number;
+    /** If it was written while the archiver was not watching, the time when that began. Otherwise 0. */
+    notBefore: number;
+    events: Buffer[];
+}
+
+export interface Content {
+    history: string;
+    revisions: Revision[];
+    /** The granted TTL of each lease in the events, or 0 if it had already ended. */
+    leases: Record<string, number>;
+}
+
+/** The archive itself is wrong, so trying again does not help. */
+export class Damage extends Error {}
+
+/** The limits of one download. */
+const BATCH = { bytes: 32 << 20, files: 500 };
+
+export const sha256 = (...parts: Buffer[]): string =>
+    parts.reduce((hash, part) => hash.update(part), createHash("sha256")).digest("hex");
+
+/** Spreading a large revision would overflow the stack. */
+export const digestOf = ({ events }: Revision): string => sha256(Buffer.concat(events));
+
+export const pack = (content: Content): Promise<Buffer> => promisify(zlib.gzip)(encode(FORMAT, content), { level: 1 });
+
+export function unpack(history: History, segment: Segment, bytes: Buffer): Content {
+    if (sha256(bytes) !== segment.hash) {
+        throw new Damage(`segment ${segment.path} is damaged: it does not match the SHA-256 in its name`);
+    }
+    const content = decode<Content>(FORMAT, zlib.gunzipSync(bytes));
+    const { revisions } = content;
+    const isComplete =
+        revisions.length === segment.last - segment.first + 1 &&
+        revisions.every(({ revision }, index) => revision === segment.first + index);
+    if (content.history !== history.id || !isComplete) {
+        throw new Damage(`segment ${segment.path} holds other revisions than its name says`);
+    }
+    return content;
+}
+
+/**
+ * Downloads the revisions after `from` up to `to`, and passes each to `use` once, in order. Segments overlap if two archivers ran
+ * at once. They must then agree.
+ */
+export async function readRevisions(
+    history: History,
+    all: Segment[],
+    { from, to }: { from: number; to: number },
+    use: (revision: Revision, leases: Content["leases"]) => Promise<void> | void,
+): Promise<void> {
+    const segments = all.filter(({ first, last }) => last > from && first <= to && from < to);
+    const missing = endOfRun(segments, from) + 1;
+    if (missing <= to) {
+        throw new Damage(`the segment with revision ${missing} is missing from ${history.directory}`);
+    }
+    const overlapping = new Map<number, string>();
+    let [position, index] = [from, 0];
+    for (const batch of batchesOf(segments)) {
+        await inDirectory(async (directory) => {
+            const read = await download(directory, batch);
+            for (const segment of batch) {
+                const { revisions, leases } = unpack(history, segment, read(segment));
+                const nextFirst = segments[++index]?.first ?? Infinity;
+                for (const each of revisions.filter(({ revision }) => revision > from && revision <= to)) {
+                    if (each.revision > position) {
+                        await use(each, leases);
+                        position = each.revision;
+                    } else if (overlapping.get(each.revision) !== digestOf(each)) {
+                        throw new Damage(
+                            `segment ${segment.path} overlaps another that differs at revision ${each.revision}`,
+                        );
+                    }
+                    if (each.revision >= nextFirst) {
+                        overlapping.set(each.revision, digestOf(each));
+                    } else {
+                        overlapping.delete(each.revision);
+                    }
+                }
+            }
+        });
+    }
+}
+
+/** The last revision that the sorted segments reach from `revision` without a hole. */
+export const endOfRun = (segments: Segment[], revision: number): number =>
+    segments.reduce((end, { first, last }) => (first <= end + 1 ? Math.max(end, last) : end), revision);
+
+function batchesOf(segments: Segment[]): Segment[][] {
+    const batches: Segment[][] = [];
+    let bytes = Infinity;
+    for (const segment of segments) {
+        if (bytes >= BATCH.bytes || batches.at(-1)!.length >= BATCH.files) {
+            batches.push([]);
+            bytes = 0;
+        }
+        batches.at(-1)!.push(segment);
+        bytes += segment.size;
+    }
+    return batches;
+}

@@ -1,0 +1,53 @@
+/** The environment, the log and timers. scripts/backup/archiver.sh and the pod template set the variables. */
+import * as path from "path";
+
+export const [SECOND, MINUTE, HOUR, DAY] = [1000, 60_000, 3_600_000, 86_400_000];
+
+export function variable(name: string): string {
+    const value = process.env[name];
+    if (!value) {
+        throw new Error(`the variable ${name} is not set`);
+    }
+    return value;
+}
+
+/** A path in the directory that the pod's containers share. */
+export const workPath = (...parts: string[]): string => path.join(process.env.WORK_DIR ?? "/work", ...parts);
+
+export function log(text: string): void {
+    process.stderr.write(`${new Date().toISOString()} ${text}\n`);
+}
+
+export const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
+
+/** A timer on the monotonic clock. It is due until it is first set. */
+export class Timer {
+    private end = 0;
+
+    get isDue(): boolean {
+        return performance.now() >= this.end;
+    }
+
+    set(milliseconds: number): void {
+        this.end = performance.now() + milliseconds;
+    }
+}
+
+/** The error of a recurring task. It is logged when it changes, and shown in the status until the task succeeds. */
+export class Trouble {
+    text?: string;
+
+    constructor(private readonly task: string) {}
+
+    report(error: unknown): void {
+        const text = `cannot ${this.task}: ${messageOf(error)}`;
+        if (text !== this.text) {
+            log(text);
+        }
+        this.text = text;
+    }
+
+    clear(): void {
+        this.text = undefined;
+    }
+}

@@ -1,0 +1,104 @@
+// Random histories on real etcd. A replay to a random revision must give exactly what etcd had then.
+// ARCHIVE_SEEDS=4,5,6 chooses other seeds.
+import assert from "assert";
+
+import fc from "fast-check";
+
+import { ETCD, OTHER_ETCDS } from "../../tools/toolchain/pins";
+import { Site } from "../support/archive/archiver";
+import type { Members } from "../support/archive/members";
+import { waitFor } from "../support/shell/wait";
+
+const SEEDS = (process.env.ARCHIVE_SEEDS ?? "1,2").split(",").map(Number);
+const VERSIONS = [undefined, ...Object.keys(OTHER_ETCDS).filter((version) => !version.startsWith("3.4."))];
+const STEPS = 400;
+const TARGETS = 4;
+/** The TTL of each. Their IDs need all 64 bits. */
+const LEASES: Record<string, number> = { "1": 600, "9007199254740993": 700, "9223372036854775807": 800, "-5": 900 };
+
+const encoded = (bytes: ArrayLike<number>) => Buffer.from(bytes as number[]).toString("base64");
+const key = fc.array(fc.constantFrom(0, 1, 47, 128, 255), { minLength: 1, maxLength: 3 }).map(encoded);
+const lease = fc.constantFrom(...Object.keys(LEASES));
+const put = fc.record({
+    key,
+    value: fc.uint8Array({ maxLength: 300 }).map(encoded),
+    lease: fc.option(lease, { freq: 2, nil: undefined }),
+});
+const remove = fc.oneof(
+    fc.record({ key }),
+    fc.record({ key, range_end: key }),
+    fc.record({ key, range_end: fc.constant("AA==") }),
+);
+const { operation } = fc.letrec((tie) => ({
+    operation: fc.oneof(
+        { maxDepth: 2 },
+        { weight: 5, arbitrary: fc.record({ request_put: put }) },
+        fc.record({ request_delete_range: remove }),
+        fc.record({ request_txn: fc.record({ success: fc.array(tie("operation"), { maxLength: 3 }) }) }),
+    ),
+}));
+const step = fc.oneof(
+    { weight: 20, arbitrary: fc.tuple(fc.constant("kv/put"), put) },
+    {
+        weight: 10,
+        arbitrary: fc.tuple(fc.constant("kv/txn"), fc.record({ success: fc.array(operation, { maxLength: 6 }) })),
+    },
+    { weight: 3, arbitrary: fc.tuple(fc.constant("kv/deleterange"), remove) },
+    { weight: 4, arbitrary: lease.map((ID) => ["lease/grant", { ID, TTL: LEASES[ID] }] as const) },
+    { weight: 1, arbitrary: lease.map((ID) => ["lease/revoke", { ID }] as const) },
+    { weight: 1, arbitrary: fc.nat(20).map((behind) => ["compact", { behind }] as const) },
+);
+
+/** Compacted at its revision, as a restored file is. */
+async function stateOf(etcd: Members) {
+    const revision = await etcd.revision();
+    await etcd.call("kv/compaction", { revision, physical: true }).catch(ignoreRefusal);
+    const keys = await etcd.dump();
+    const leases: Record<string, number> = {};
+    for (const ID of new Set(keys.flatMap(({ lease }) => lease ?? []))) {
+        leases[ID] = Number((await etcd.call("lease/timetolive", { ID })).grantedTTL);
+    }
+    return { revision, keys, leases, hash: (await etcd.call("maintenance/hashkv")).hash };
+}
+
+const ignoreRefusal = (error: Error) =>
+    assert.match(error.message, /duplicate key|lease not found|lease already exists|compacted/);
+
+describe("a replay gives the keys, revisions, leases and hash that etcd had", () => {
+    for (const version of VERSIONS) {
+        for (const seed of SEEDS) {
+            it(`on etcd ${version ?? ETCD} with seed ${seed}`, () =>
+                Site.with({ version }, async (site) => {
+                    const { members } = site;
+                    const archiver = site.archiver({ VERIFY_SECONDS: "5" });
+                    await archiver.caughtUp();
+                    const seen = async () => {
+                        const revision = await members.revision();
+                        await archiver.until("the watch", (status) => status.revision === revision);
+                        return revision;
+                    };
+                    const targets = fc.sample(fc.integer({ min: 10, max: STEPS - 1 }), { seed, numRuns: TARGETS });
+                    const states = [];
+                    for (const [index, [method, body]] of fc.sample(step, { seed, numRuns: STEPS }).entries()) {
+                        const request =
+                            method === "compact"
+                                ? members.call("kv/compaction", { revision: Math.max(1, (await seen()) - body.behind) })
+                                : members.call(method, body);
+                        await request.catch(ignoreRefusal);
+                        if (targets.includes(index)) {
+                            await seen();
+                            states.push(await stateOf(members));
+                        }
+                    }
+                    await members.put("expires", "", (await members.call("lease/grant", { TTL: 2 })).ID);
+                    await waitFor("the expiry", async () => !("expires" in (await members.values())));
+                    assert.equal((await archiver.verified()).gap, undefined);
+                    states.push(await stateOf(members));
+                    assert.ok(states.some(({ leases }) => Object.keys(leases).length > 0));
+                    for (const state of states) {
+                        assert.deepEqual(await site.restored(state.revision, stateOf), state);
+                    }
+                }));
+        }
+    }
+});

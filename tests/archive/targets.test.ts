@@ -1,0 +1,171 @@
+// What a restore from the archive selects, includes and refuses.
+import assert from "assert";
+import * as fs from "fs";
+import * as path from "path";
+
+import { pack, sha256, unpack } from "../../components/etcd-cluster/backup/archive/program/store/segments";
+import { historiesIn } from "../../components/etcd-cluster/backup/archive/program/store/layout";
+import { Site } from "../support/archive/archiver";
+import { sleep, waitFor } from "../support/shell/wait";
+
+const now = () => new Date().toISOString();
+const valuesAt = (site: Site, selector: string | number) => site.restored(selector, (etcd) => etcd.values());
+
+describe("a restore from the archive", () => {
+    it("selects a time, a revision or the latest write, across a rotation of the encryption key", () =>
+        Site.with({}, async (site) => {
+            site.rotateKey();
+            const archiver = site.archiver();
+            const tooEarly = new Date(Date.now() - 60_000).toISOString();
+            await archiver.caughtUp();
+            const first = await site.members.put("plain-key", "1");
+            await sleep(500);
+            const between = now();
+            await sleep(500);
+            await site.members.put("plain-key", "2");
+            await archiver.caughtUp();
+            site.rotateKey();
+            const last = await site.members.put("plain-key", "3");
+            await archiver.caughtUp();
+            assert.deepEqual(site.files(/archive.*(?<!\.enc)$/), []);
+            assert.equal(new Set(site.files().map((name) => name.split(".").at(-2))).size, 2);
+            assert.deepEqual(await valuesAt(site, between), { "plain-key": "1" });
+            assert.deepEqual(await valuesAt(site, first + 1), { "plain-key": "2" });
+            assert.deepEqual(await valuesAt(site, "latest"), { "plain-key": "3" });
+            const [oldest] = await site.assertRefused(tooEarly, /outside the windows/);
+            assert.deepEqual(await valuesAt(site, oldest!), {});
+            const [newest] = await site.assertRefused(last + 1, /outside the windows/);
+            assert.match(newest!, new RegExp(`-${last}-`));
+        }));
+
+    it("needs a confirmation for a serving cluster, which pins the latest write", () =>
+        Site.with({}, async (site) => {
+            const archiver = site.archiver();
+            await archiver.caughtUp();
+            const revision = await site.members.put("a", "1");
+            await archiver.caughtUp();
+            const life = `life ${site.files()[0]!.split("/")[0]}\n`;
+            const { text, snapshot } = await site.replay("latest", `${life}confirmation none\n`);
+            assert.equal(snapshot, undefined);
+            await site.members.put("a", "2");
+            await archiver.caughtUp();
+            const confirmed = await site.replay(
+                "latest",
+                `${life}confirmation ${/confirmRollback (\S+)'/.exec(text)![1]}\n`,
+            );
+            assert.match(confirmed.text, new RegExp(`, revision ${revision} at`));
+        }));
+
+    it("keeps short leases during the replay, lets them expire afterwards, and brings no ended lease back", () =>
+        Site.with({}, async (site) => {
+            const { members } = site;
+            const archiver = site.archiver();
+            await archiver.caughtUp();
+            await members.put("ended", "", (await members.call("lease/grant", { TTL: 600, ID: 7 })).ID);
+            await members.call("lease/revoke", { ID: 7 });
+            const revision = await members.put("lock", "", (await members.call("lease/grant", { TTL: 5, ID: 8 })).ID);
+            await archiver.caughtUp();
+            await site.restored(revision, async (etcd) => {
+                assert.deepEqual((await etcd.call("lease/leases")).leases, [{ ID: "8" }]);
+                assert.equal((await etcd.call("lease/timetolive", { ID: 8 })).grantedTTL, "5");
+                assert.deepEqual(await etcd.values(), { lock: "" });
+                await waitFor("the expiry", async () => (await etcd.dump()).length === 0, { limit: 20 });
+            });
+        }));
+
+    it("has the users of that time, or names the changes that it lacks", () =>
+        Site.with({}, async (site) => {
+            const { members } = site;
+            const archiver = site.archiver();
+            await archiver.caughtUp();
+            const usersAt = (selector: string | number) =>
+                site.restored(selector, async (etcd, text) => [
+                    (await etcd.call("auth/user/list")).users,
+                    /lacks.*/.exec(text)?.[0],
+                ]);
+            const before = await members.put("a", "1");
+            await sleep(7000);
+            await members.call("auth/user/add", { name: "orders", password: "secret" });
+            const after = await members.put("a", "2");
+            await members.put("a", "3");
+            await waitFor("a second base", () => site.files(/^[^/]+\/[^/]+\.json$/).length === 2, { limit: 60 });
+            assert.deepEqual(await usersAt(before), [["root"], undefined]);
+            assert.deepEqual(await usersAt(after), [["root"], "lacks these changes: user orders was added"]);
+            assert.deepEqual(await usersAt("latest"), [["orders", "root"], undefined]);
+        }));
+
+    it("refuses a time at which the archiver was not watching, but not those revisions", () =>
+        Site.with({}, async (site) => {
+            const archiver = site.archiver();
+            await archiver.caughtUp();
+            await site.members.put("a", "1");
+            await archiver.caughtUp();
+            archiver.kill();
+            const missed = await site.members.put("a", "2");
+            await sleep(11_000);
+            const time = now();
+            await site.members.put("a", "3");
+            await site.archiver().caughtUp();
+            const [nearest] = await site.assertRefused(time, /the archiver was not watching/);
+            assert.deepEqual(await valuesAt(site, nearest!), { a: "1" });
+            assert.deepEqual(await valuesAt(site, missed), { a: "2" });
+        }));
+
+    it("refuses a damaged, missing, misplaced or contradicting segment", () =>
+        Site.with({}, async (site) => {
+            const archiver = site.archiver();
+            await archiver.caughtUp();
+            for (const value of ["1", "2", "3"]) {
+                await site.members.put("a", value);
+                await archiver.caughtUp();
+            }
+            archiver.kill();
+            const [history] = historiesIn(site.files(/./).map((path) => ({ path, size: 0 })));
+            const [first, second] = history!.segments;
+            const file = site.fileOf(second!.path);
+            const bytes = fs.readFileSync(file);
+            const upload = (name: string, content: Buffer) =>
+                site.store.put(path.join(site.members.name, name), content);
+
+            await upload(second!.path, bytes.subarray(1));
+            await site.assertRefused("latest", /is damaged/);
+
+            fs.rmSync(file);
+            const [nearest] = await site.assertRefused("latest", /a segment or a base is missing/);
+            assert.deepEqual(await valuesAt(site, nearest!), { a: "1" });
+
+            const firstBytes = fs.readFileSync(site.fileOf(first!.path));
+            const misplaced = second!.path.replace(second!.hash, first!.hash);
+            await upload(misplaced, firstBytes);
+            await site.assertRefused("latest", /holds other revisions/);
+            fs.rmSync(site.fileOf(misplaced));
+
+            await upload(second!.path, bytes);
+            await site.assertRestores();
+            const content = unpack(history!, second!, bytes);
+            content.revisions[0]!.events = unpack(history!, first!, firstBytes).revisions[0]!.events;
+            const other = await pack(content);
+            await upload(second!.path.replace(second!.hash, sha256(other)), other);
+            await site.assertRefused("latest", /overlaps another that differs/);
+        }));
+
+    it("starts a new history after a restore, and still restores the old one by name", () =>
+        Site.with({}, async (site) => {
+            const archiver = site.archiver();
+            await archiver.caughtUp();
+            const good = await site.members.put("a", "good");
+            await site.members.put("a", "discarded");
+            await archiver.caughtUp();
+            await site.members.bootstrap((await site.replay(good)).snapshot);
+            await archiver.until("a new history", ({ revision }) => revision === good);
+            await archiver.caughtUp();
+            await site.members.put("a", "new");
+            await archiver.caughtUp();
+            assert.equal((await archiver.query(["windows"])).length, 2);
+            const names = await site.assertRefused("latest", /another cluster ID/);
+            assert.deepEqual(await Promise.all(names.map((name) => valuesAt(site, name))), [
+                { a: "discarded" },
+                { a: "new" },
+            ]);
+        }));
+});

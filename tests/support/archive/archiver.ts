@@ -1,0 +1,238 @@
+// The archiver's pod and the pod of a replay as plain processes: the real bundle and scripts, with a real S3 server.
+import assert from "assert";
+import { type ChildProcess, spawn } from "child_process";
+import { randomBytes } from "crypto";
+import { once } from "events";
+import * as fs from "fs";
+import * as path from "path";
+
+import { bundle } from "../../../components/etcd-cluster/backup/archive/bundle";
+import type { ArchiveStatus } from "../../../components/etcd-cluster/backup/archive/program/protocol";
+import { collect, type Outcome } from "../../../tools/support/run";
+import { signal } from "../../../tools/support/signal";
+import { Store } from "../shell/backup";
+import { SCRIPTS } from "../shell/directory";
+import { waitFor } from "../shell/wait";
+import { Members, newAddress, type Options } from "./members";
+
+let ports = 23_000;
+
+/** Two containers that share a work directory. Only the courier has the store's credentials. */
+export class Pod {
+    readonly work: string;
+    readonly env: NodeJS.ProcessEnv;
+    program!: ChildProcess;
+    log = "";
+    private courier?: ChildProcess;
+    private readonly groups: number[] = [];
+
+    constructor(
+        private readonly site: Site,
+        env: NodeJS.ProcessEnv = {},
+    ) {
+        const { name, directory, bin, ordinals } = site.members;
+        this.work = fs.mkdtempSync(path.join(directory, "pod-"));
+        this.env = {
+            ...{
+                PATH: bin,
+                SCRIPTS_DIR: SCRIPTS,
+                PROGRAM_DIR: directory,
+                WORK_DIR: this.work,
+                STATE_DIR: `${this.work}/state`,
+            },
+            ...{
+                POD_NAME: "archiver",
+                POD_NAMESPACE: "test",
+                SET_NAME: name,
+                SERVICE_NAME: name,
+                CLUSTER_DOMAIN: "cluster.test",
+            },
+            ...{ CLUSTER_STATE_NAME: "unused", REQUEST_NAME: "unused", INITIAL_CLUSTER_TOKEN: "unused" },
+            ...{ MAX_REPLICAS: String(ordinals.length), LOCAL_ADDRESS: newAddress(), STATUS_PORT: String(ports++) },
+            ...{
+                SECRETS_DIR: `${directory}/secrets`,
+                WINDOW_SECONDS: "604800",
+                VERIFY_SECONDS: "900",
+                RETENTION: "job",
+            },
+            ...env,
+        };
+    }
+
+    /** Starts the program again, and the courier if it is not running. */
+    start(command = "record"): this {
+        const { store, storeSecrets } = this.site;
+        this.courier ??= this.spawn(["courier.sh"], { ...this.env, ...store.env, SECRETS_DIR: storeSecrets });
+        this.program = this.spawn(["archiver.sh", command], this.env);
+        return this;
+    }
+
+    async status(): Promise<ArchiveStatus> {
+        return (await fetch(`http://127.0.0.1:${this.env.STATUS_PORT}/status`)).json() as Promise<ArchiveStatus>;
+    }
+
+    async until(what: string, condition: (status: ArchiveStatus) => unknown, limit = 120): Promise<ArchiveStatus> {
+        let last: ArchiveStatus;
+        const report = () => `${JSON.stringify(last)}\n${this.log}`;
+        await waitFor(what, async () => condition((last = await this.status())), { limit, interval: 200, report });
+        return last!;
+    }
+
+    /** Waits until the store has a base and every write so far. */
+    async caughtUp(limit?: number): Promise<ArchiveStatus> {
+        const [revision, since] = [await this.site.members.revision(), Date.now()];
+        const isStored = (status: ArchiveStatus) => Date.now() - status.lagSeconds * 1000 > since + 100;
+        return this.until(
+            "the upload",
+            (status) => status.hasBase && status.revision! >= revision && isStored(status),
+            limit,
+        );
+    }
+
+    /** Waits until a replay of every write so far has matched the members. */
+    async verified(limit?: number): Promise<ArchiveStatus> {
+        const revision = await this.site.members.revision();
+        return this.until("the verification", ({ verified }) => verified && verified.revision >= revision, limit);
+    }
+
+    /** Runs a command of the program, as `etcd-cluster` does. */
+    run(args: string[], input?: string): Promise<Outcome> {
+        return collect([`${this.site.members.bin}/sh`, `${SCRIPTS}/backup/archiver.sh`, ...args], {
+            env: this.env,
+            input,
+        });
+    }
+
+    async query(args: string[], input?: string) {
+        const { status, stdout, stderr } = await this.run(args, input);
+        assert.equal(status, 0, stderr);
+        return stdout.split("\n").flatMap((line) => (line ? [JSON.parse(line)] : []));
+    }
+
+    /** As the kubelet ends a pod. */
+    async terminate(): Promise<void> {
+        const both = [this.program, this.courier!];
+        const exits = both.map((child) => once(child, "exit"));
+        both.forEach((child) => child.kill("SIGTERM"));
+        await Promise.all(exits);
+    }
+
+    kill(): void {
+        this.groups.splice(0).forEach((pid) => signal(-pid, "SIGKILL"));
+        this.courier = undefined;
+    }
+
+    private spawn([script, ...args]: string[], env: NodeJS.ProcessEnv): ChildProcess {
+        const child = spawn("sh", [`${SCRIPTS}/backup/${script}`, ...args], {
+            env,
+            detached: true,
+            stdio: ["ignore", "ignore", "pipe"],
+        });
+        child.stderr.on("data", (text) => (this.log += text));
+        this.groups.push(child.pid!);
+        return child;
+    }
+}
+
+export interface Replayed {
+    /** Absent after a failure. */
+    snapshot?: string;
+    /** The description of the point, or the failure. */
+    text: string;
+}
+
+/** A cluster and a store. */
+export class Site {
+    readonly storeSecrets: string;
+    private readonly pods: Pod[] = [];
+
+    private constructor(
+        readonly members: Members,
+        readonly store: Store,
+        private readonly version?: string,
+    ) {
+        this.storeSecrets = path.join(members.directory, "store-secrets");
+        Object.entries(store.secrets).forEach(([name, text]) => this.setSecret(name, text));
+        fs.writeFileSync(path.join(members.directory, "main.js"), bundle()["main.js"]!);
+    }
+
+    static async with(options: Options, work: (site: Site) => Promise<void>): Promise<void> {
+        const members = await Members.start(options);
+        const site = new Site(members, await Store.start(path.join(members.directory, "store")), options.version);
+        try {
+            await work(site);
+        } catch (error) {
+            (error as Error).stack += `\n${site.pods.map(({ log }) => log).join("---\n")}`;
+            throw error;
+        } finally {
+            site.pods.forEach((pod) => pod.kill());
+            await site.store.stop();
+            await members.remove();
+        }
+    }
+
+    setSecret(name: string, text: string): void {
+        fs.mkdirSync(path.dirname(path.join(this.storeSecrets, name)), { recursive: true });
+        fs.writeFileSync(path.join(this.storeSecrets, name), text);
+    }
+
+    /** Encrypts with a new key from now on. The previous one stays in the Secret. */
+    rotateKey(): void {
+        this.store.backup = { ...this.store.backup, encryptionKeySecret: "keys" };
+        const key = randomBytes(32).toString("base64");
+        this.setSecret("backup-key/key", key);
+        this.setSecret(`backup-key/${randomBytes(4).toString("hex")}`, key);
+    }
+
+    archiver(env: NodeJS.ProcessEnv = {}, command?: string): Pod {
+        const pod = new Pod(this, env);
+        this.pods.push(pod);
+        return pod.start(command);
+    }
+
+    /** The paths of the objects below the cluster's name that match. */
+    files(pattern = /\/\d+-\d+-\d+-[0-9a-f]{64}\.gz/): string[] {
+        const below = `some/where/${this.members.name}/`;
+        const own = this.store.objects().filter((name) => name.startsWith(below));
+        return own.map((name) => name.slice(below.length)).filter((name) => pattern.test(name));
+    }
+
+    /** The place of an object on the store's disk. */
+    fileOf = (name: string) => this.store.file(this.members.name, name);
+
+    /** Runs a restore pod up to its snapshot file. `facts` are those that place.sh would record. */
+    async replay(selector: string | number, facts = "life none\n"): Promise<Replayed> {
+        const pod = new Pod(this, { BACKUP_SELECTOR: String(selector), SECRETS_DIR: "/nowhere" });
+        this.pods.push(pod);
+        fs.writeFileSync(`${pod.work}/facts`, facts);
+        const [status] = await once(pod.start("restore").program, "exit");
+        pod.kill();
+        const text = /^(?:backup|failed) (.*)/m.exec(fs.readFileSync(`${pod.work}/facts`, "utf8"))?.[1] ?? pod.log;
+        return { text, snapshot: status === 0 ? `${pod.work}/snapshot.db` : undefined };
+    }
+
+    /** Replays, starts a plain etcd from the result, and inspects that. */
+    async restored<T>(selector: string | number, inspect: (etcd: Members, text: string) => Promise<T>): Promise<T> {
+        const { snapshot, text } = await this.replay(selector);
+        assert.ok(snapshot, text);
+        const etcd = await Members.start({ version: this.version }, { snapshot, password: this.members.password });
+        return inspect(etcd, text).finally(() => (fs.rmSync(snapshot), etcd.remove()));
+    }
+
+    /** Asserts that the latest point has exactly the members' keys. */
+    async assertRestores(): Promise<void> {
+        assert.deepEqual(await this.restored("latest", (etcd) => etcd.dump()), await this.members.dump());
+    }
+
+    /** Asserts a refusal, and returns the points that it offers. */
+    async assertRefused(selector: string | number, reason: RegExp, facts?: string): Promise<string[]> {
+        const { snapshot, text } = await this.replay(selector, facts);
+        assert.equal(snapshot, undefined, text);
+        assert.match(text, reason);
+        return [...text.matchAll(/archive:(\d{8}T\S+) \(/g)].map(([, name]) => name!);
+    }
+}
+
+/** The most memory that a process has had, in MiB. */
+export const peakMemoryOf = ({ pid }: ChildProcess): number =>
+    Number(/VmHWM:\s*(\d+)/.exec(fs.readFileSync(`/proc/${pid}/status`, "utf8"))![1]) / 1024;

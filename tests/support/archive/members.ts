@@ -1,0 +1,174 @@
+// Plain etcd processes with auth, under the DNS names and ports of a StatefulSet's pods.
+import { type ChildProcess, execFileSync, spawn } from "child_process";
+import { randomBytes } from "crypto";
+import { once } from "events";
+import * as fs from "fs";
+import * as path from "path";
+
+import { must } from "../../../tools/support/run";
+import { find } from "../../../tools/toolchain/packages";
+import { call, login } from "../shell/client";
+import { sandboxRoot } from "../shell/sandbox";
+import { waitFor } from "../shell/wait";
+
+export interface Options {
+    count?: number;
+    /** Another etcd version than the default. */
+    version?: string;
+    flags?: string[];
+}
+
+let addresses = 0;
+/** An address on loopback that nothing else uses. */
+export const newAddress = () => `127.99.${Math.floor(++addresses / 250)}.${(addresses % 250) + 1}`;
+
+/** Only this sandbox sees the mounted file. */
+function publish(host: string, address: string): void {
+    const hosts = path.join(sandboxRoot(), "hosts");
+    if (!fs.existsSync(hosts)) {
+        fs.copyFileSync("/etc/hosts", hosts);
+        execFileSync("mount", ["--bind", hosts, "/etc/hosts"]);
+    }
+    fs.appendFileSync(hosts, `\n${address} ${host}\n`);
+}
+
+export class Members {
+    readonly name = `etcd${randomBytes(3).toString("hex")}`;
+    readonly directory = fs.mkdtempSync(path.join(sandboxRoot(), "members-"));
+    readonly bin = path.join(this.directory, "bin");
+    readonly passwordFile = path.join(this.directory, "secrets/root-password/password");
+    readonly ordinals: number[];
+    readonly processes: ChildProcess[] = [];
+    private readonly addresses: string[];
+    private token?: string;
+
+    private constructor(private readonly options: Options) {
+        this.ordinals = [...Array(options.count ?? 1).keys()];
+        this.addresses = this.ordinals.map(newAddress);
+        this.ordinals.forEach((ordinal) => publish(this.host(ordinal), this.addresses[ordinal]!));
+        fs.mkdirSync(this.bin);
+        execFileSync("busybox", ["--install", "-s", this.bin]);
+        for (const tool of ["etcd", "etcdctl", "etcdutl"]) {
+            fs.symlinkSync(find(options.version ? `${tool}-${options.version}` : tool)!, path.join(this.bin, tool));
+        }
+        fs.symlinkSync(find("rclone")!, path.join(this.bin, "rclone"));
+        fs.symlinkSync(process.execPath, path.join(this.bin, "node"));
+        fs.mkdirSync(path.dirname(this.passwordFile), { recursive: true });
+        fs.writeFileSync(this.passwordFile, randomBytes(12).toString("hex"));
+    }
+
+    /** Starts an empty cluster, or one from a snapshot file. */
+    static async start(options: Options = {}, from?: { snapshot: string; password: string }): Promise<Members> {
+        const members = new Members(options);
+        if (from) {
+            fs.writeFileSync(members.passwordFile, from.password);
+        }
+        await members.bootstrap(from?.snapshot);
+        return members;
+    }
+
+    get password(): string {
+        return fs.readFileSync(this.passwordFile, "utf8");
+    }
+
+    /** Replaces all data. The cluster gets a new ID. */
+    async bootstrap(snapshot?: string): Promise<void> {
+        await this.stop();
+        const token = `--initial-cluster-token=${randomBytes(4).toString("hex")}`;
+        for (const ordinal of this.ordinals) {
+            fs.rmSync(this.dataOf(ordinal), { recursive: true, force: true });
+            if (snapshot) {
+                await must([`${this.bin}/etcdutl`, "snapshot", "restore", snapshot, ...this.identity(ordinal), token]);
+            }
+        }
+        await Promise.all(this.ordinals.map((ordinal) => this.launch(ordinal, token)));
+        if (!snapshot) {
+            await call(this.url(), "auth/user/add", { name: "root", password: this.password });
+            await call(this.url(), "auth/user/grant", { user: "root", role: "root" });
+            await call(this.url(), "auth/enable", {});
+        }
+    }
+
+    dataOf = (ordinal: number) => path.join(this.directory, `data-${ordinal}`);
+
+    url = (ordinal = this.ordinals.find((each) => this.isUp(each))!) => `http://${this.host(ordinal)}:2379`;
+
+    async launch(ordinal: number, ...more: string[]): Promise<void> {
+        const listen = (port: number) => `http://${this.addresses[ordinal]}:${port}`;
+        const flags = [
+            ...[`--listen-client-urls=${listen(2379)}`, `--advertise-client-urls=${this.url(ordinal)}`],
+            ...[`--listen-peer-urls=${listen(2380)}`, `--listen-metrics-urls=${listen(2381)}`, "--bcrypt-cost=4"],
+        ];
+        const args = [...this.identity(ordinal), ...flags, ...(this.options.flags ?? []), ...more];
+        this.processes[ordinal] = spawn(`${this.bin}/etcd`, args, { stdio: "ignore" });
+        const health = `${listen(2381)}/health?exclude=NOSPACE`;
+        await waitFor(`member ${ordinal}`, async () => (await fetch(health)).ok, { limit: 60 });
+    }
+
+    async kill(ordinal: number, signal: NodeJS.Signals = "SIGKILL"): Promise<void> {
+        if (this.isUp(ordinal)) {
+            const exit = once(this.processes[ordinal]!, "exit");
+            this.processes[ordinal]!.kill(signal);
+            await exit;
+        }
+    }
+
+    async stop(): Promise<void> {
+        await Promise.all(this.ordinals.map((ordinal) => this.kill(ordinal)));
+    }
+
+    /** The sandbox's files are in memory. */
+    async remove(): Promise<void> {
+        await this.stop();
+        fs.rmSync(this.directory, { recursive: true, force: true, maxRetries: 5 });
+    }
+
+    /** Calls the JSON gateway as root, so that the tests do not depend on the archiver's own client. */
+    // eslint-disable-next-line @typescript-eslint/no-explicit-any
+    async call(method: string, body: object = {}, url = this.url()): Promise<any> {
+        const send = async () => call(url, method, body, (this.token ??= await login(url, this.password)), 120_000);
+        return send().catch((error: Error) => {
+            if (!/auth token|auth store is old/.test(error.message)) {
+                throw error;
+            }
+            this.token = undefined;
+            return send();
+        });
+    }
+
+    /** Returns the write's revision. */
+    async put(key: string, value: string | Buffer, lease?: string): Promise<number> {
+        const body = { key: btoa(key), value: Buffer.from(value).toString("base64"), lease };
+        return Number((await this.call("kv/put", body)).header.revision);
+    }
+
+    async revision(): Promise<number> {
+        return Number((await this.call("kv/range", { key: "AA==" })).header.revision);
+    }
+
+    /** Every key with its value, version, revisions and lease. */
+    async dump(revision = 0): Promise<Record<string, string>[]> {
+        return (await this.call("kv/range", { key: "AA==", range_end: "AA==", revision })).kvs ?? [];
+    }
+
+    async values(): Promise<Record<string, string>> {
+        return Object.fromEntries((await this.dump()).map(({ key, value = "" }) => [atob(key!), atob(value)]));
+    }
+
+    private isUp = (ordinal: number) =>
+        this.processes[ordinal]?.exitCode === null && !this.processes[ordinal].signalCode;
+
+    private host = (ordinal: number) => `${this.name}-${ordinal}.${this.name}.test.svc.cluster.test`;
+
+    private identity(ordinal: number): string[] {
+        const peer = (each: number) => `http://${this.addresses[each]}:2380`;
+        return [
+            ...[
+                `--name=m${ordinal}`,
+                `--data-dir=${this.dataOf(ordinal)}`,
+                `--initial-advertise-peer-urls=${peer(ordinal)}`,
+            ],
+            `--initial-cluster=${this.ordinals.map((each) => `m${each}=${peer(each)}`).join()}`,
+        ];
+    }
+}

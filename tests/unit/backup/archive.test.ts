@@ -1,0 +1,165 @@
+// Continuous backups: their settings and pods, the names in the store, retention, and what the doctor says.
+import assert from "assert";
+
+import { archiveFinding } from "../../../cli/archive/state";
+import { shown } from "../../../cli/archive/text";
+import type { EtcdClusterArgs } from "../../../components";
+import { bundle } from "../../../components/etcd-cluster/backup/archive/bundle";
+import { basesToKeep } from "../../../components/etcd-cluster/backup/archive/program/record/retention";
+import { windowsOf } from "../../../components/etcd-cluster/backup/archive/program/replay/windows";
+import { historiesIn } from "../../../components/etcd-cluster/backup/archive/program/store/layout";
+import { pointSelector } from "../../../components/etcd-cluster/recovery/points";
+import { member, view } from "../../support/unit/cli-view";
+import { registerCluster } from "../../support/unit/component";
+import { CONFIGURATIONS } from "../../support/unit/configurations";
+import { validated } from "../../support/unit/validation";
+
+/* eslint-disable @typescript-eslint/no-explicit-any -- plain objects, read at any depth */
+const { backup } = CONFIGURATIONS.continuous;
+const [MINUTE, HOUR, DAY] = [60_000, 3_600_000, 86_400_000];
+
+const registered = async (args: EtcdClusterArgs): Promise<any[]> => (await registerCluster(args))[1];
+
+describe("continuous backups", () => {
+    it("leave the StatefulSet as it is", async () => {
+        const specOf = async (args: EtcdClusterArgs) =>
+            (await registered(args)).find(({ type }) => type.endsWith(":StatefulSet")).inputs;
+        assert.deepEqual(await specOf({ backup }), await specOf({ backup: { ...backup, recoveryWindow: undefined } }));
+    });
+
+    it("give no container both the root password and the store's credentials, and no pod the permission to create Jobs", async () => {
+        const all = await registered({
+            ...CONFIGURATIONS.continuous,
+            backup: { ...backup, encryptionKeySecret: "key" },
+        });
+        const secretsIn = (name: string) =>
+            all
+                .find((each) => each.name === name && each.inputs.spec?.template)
+                .inputs.spec.template.spec.containers.map(({ name, volumeMounts }: any) =>
+                    [
+                        name,
+                        ...volumeMounts
+                            .map((mount: any) => mount.name)
+                            .filter((each: string) => /password|store|key|account/.test(each)),
+                    ].join(" "),
+                );
+        assert.deepEqual(secretsIn("etcd-archiver"), ["archive root-password", "courier store backup-key account"]);
+        assert.deepEqual(secretsIn("etcd-restore"), [
+            "replay",
+            "courier store backup-key",
+            "prepare-backup root-password",
+            "place account",
+        ]);
+        const rules = all.filter(({ type }) => type.endsWith(":Role")).flatMap(({ inputs }) => inputs.rules);
+        assert.deepEqual(
+            rules.filter(({ resources, verbs }) => resources.includes("jobs") && verbs.includes("create")),
+            [],
+        );
+    });
+
+    it("ship a program that fits into a ConfigMap and names no path of this machine", () => {
+        assert.ok(Buffer.byteLength(bundle()["main.js"]!) < 2 ** 20 / 4);
+        assert.doesNotMatch(bundle()["main.js"]!, /node_modules|components\//);
+    });
+
+    it("are refused with a volume, with etcd 3.4, and with a window that is no duration", () => {
+        assert.throws(
+            () => validated({ backup: { schedule: "@daily", volume: "a", recoveryWindow: "7d" } }),
+            /need s3, azure or gcs/,
+        );
+        assert.throws(
+            () => validated({ backup, version: "3.4.45", allowVulnerableVersion: true }),
+            /need etcd 3.5 or later/,
+        );
+        for (const recoveryWindow of ["7", "5m", "90d"]) {
+            assert.throws(
+                () => validated({ backup: { ...backup, recoveryWindow } }),
+                /recoveryWindow.*from 1h to 35d/s,
+            );
+        }
+    });
+
+    it("take the ordinary spellings of a time, but none without a zone", () => {
+        for (const text of [
+            "2026-11-27T03:00Z",
+            "2026-11-27 03:00:00 UTC",
+            "2026-11-27t04:00:00.000+01:00",
+            "2026-11-27 04:00 +0100",
+        ]) {
+            assert.equal(pointSelector(text), "2026-11-27T03:00:00.000Z", text);
+        }
+        for (const text of [
+            "2026-11-27T03:00:00",
+            "2026-02-30T03:00Z",
+            "2026-13-01T03:00Z",
+            "0",
+            "-5",
+            "yesterday",
+            "",
+        ]) {
+            assert.equal(pointSelector(text), undefined, text);
+        }
+    });
+
+    it("keep their names in the store, and have a window only from a base to the next hole", () => {
+        const id = "00000000-19c9-44f5-bc46-8f59bd687e34";
+        const segment = (range: string, time: number) =>
+            `ab/archive/20261127T030000Z-10-${id}.first/20261127T03/${range}-${time}-${"f".repeat(64)}.gz`;
+        const start = Date.parse("2026-11-27T03:00:00Z");
+        const paths = [
+            ...[`ab/20261127T030001Z-12-${id}.json`, `ab/20261127T030001Z-12-${id}.db.gz`],
+            ...[`ab/20261127T030020Z-45-${id}.json`, `ab/20261127T030020Z-45-${id}.db.gz.enc`],
+            `ab/20261127T030010Z-35-${id}.db.gz`,
+            ...[segment("11-20", start + 5000), segment("15-25", start + 6000)],
+            `${segment("31-50", start + 25_000)}.0123456789abcdef.enc`,
+        ];
+        const windows = historiesIn(paths.map((path) => ({ path, size: 1 }))).flatMap(windowsOf);
+        assert.deepEqual(
+            windows.map(({ from, to }) => [from.revision, to.revision, to.time - start]),
+            [
+                [12, 25, 6000],
+                [45, 50, 25_000],
+            ],
+        );
+    });
+
+    it("keep a base from before the window at every moment, all of the last day, and one for each older hour", () => {
+        const window = 3 * DAY;
+        let bases: any[] = [];
+        for (let now = 0; now < 5 * DAY; now += 10 * MINUTE) {
+            bases = basesToKeep([...bases, { time: now }], now, window);
+            assert.ok(bases[0].time <= Math.max(0, now - window) && bases[0].time >= now - window - HOUR);
+            assert.equal(bases.filter(({ time }) => time >= now - DAY).length, Math.min(now, DAY) / (10 * MINUTE) + 1);
+        }
+        assert.equal(bases.length, 145 + 48);
+        assert.deepEqual(basesToKeep([{ time: 0 }] as any, 100 * DAY, window), [{ time: 0 }]);
+    });
+
+    it("are diagnosed when they stop, lag or go unverified", () => {
+        const healthy = {
+            lagSeconds: 3,
+            hasBase: true,
+            startedAt: 0,
+            verifySeconds: 900,
+            problems: [],
+            verified: { revision: 5, time: DAY },
+        };
+        const found = (archive: any, now = DAY) => archiveFinding(view([member(0)], { archive }), new Date(now));
+        assert.equal(found(healthy), undefined);
+        assert.equal(found({ silence: "the archiver is not running" })?.id, "archiver-down");
+        assert.match(
+            found({ ...healthy, lagSeconds: 300, problems: ["cannot upload: denied"] })!.problem,
+            /5 min behind: cannot upload/,
+        );
+        assert.equal(found(healthy, DAY + 2 * HOUR)?.id, "archive-unverified");
+        assert.equal(found({ ...healthy, verified: undefined }, 10 * MINUTE), undefined);
+    });
+
+    it("show keys and values without bytes that a terminal would act on", () => {
+        const show = (bytes: string | number[], limit?: number) =>
+            shown(Buffer.from(bytes as string).toString("base64"), limit);
+        assert.equal(show("größe\n\x1b[2J\\"), "größe\\x0a\\x1b[2J\\x5c");
+        assert.equal(show([0xff, 0x41]), "\\xffA");
+        assert.equal(show("abcdef", 3), "abc... (6 bytes)");
+    });
+});
