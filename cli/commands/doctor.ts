@@ -1,5 +1,5 @@
 /** `doctor`: what is wrong, whether the data is safe, and what to run next. It changes nothing. */
-import { readArchive } from "../archive/state";
+import { describeArchive, readArchive } from "../archive/state";
 import type { Cluster } from "../cluster/cluster";
 import { wrongMembers } from "../cluster/hashes";
 import { hasAlarm, readView } from "../cluster/view";
@@ -12,9 +12,10 @@ import { print, type OutputOptions } from "../support/output";
 export async function doctor(cluster: Cluster, options: OutputOptions): Promise<number> {
     const [view, warnings] = await Promise.all([readView(cluster), readWarnings(cluster)]);
     const wrong = hasAlarm(view, "CORRUPT") ? await wrongMembers(view) : undefined;
-    const findings = diagnose({ ...view, wrong, archive: await readArchive(view) }, warnings);
+    const archive = await readArchive(view);
+    const findings = diagnose({ ...view, wrong, archive }, warnings);
     if (findings.length > 0) {
-        print(options, { healthy: false, findings }, describe(findings));
+        print(options, { healthy: false, findings, archive }, describe(findings));
         return EXIT.unhealthy;
     }
     const checklist = await openItems(view);
@@ -25,9 +26,10 @@ export async function doctor(cluster: Cluster, options: OutputOptions): Promise<
     ];
     const lines = [
         `${cluster.name} in namespace ${cluster.namespace} is healthy.`,
+        ...(archive ? [describeArchive(archive)] : []),
         ...(checklist.length > 0 ? open : []),
     ];
-    print(options, { healthy: true, findings, checklist }, lines.join("\n"));
+    print(options, { healthy: true, findings, checklist, archive }, lines.join("\n"));
     return EXIT.ok;
 }
 

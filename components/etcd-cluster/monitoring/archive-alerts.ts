@@ -28,7 +28,7 @@ export function archiveAlerts(cluster: string, namespace: string): Alert[] {
         },
         {
             name: "EtcdArchiveGap",
-            expr: `time() - max(${metric("last_gap_timestamp_seconds")}) < 3600`,
+            expr: `time() - max(${metric("last_gap_timestamp_seconds")} > 0) < 3600`,
             for: "0m",
             summary: "etcd's archive has a gap",
             description:

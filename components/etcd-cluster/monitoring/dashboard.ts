@@ -115,7 +115,7 @@ export function archivePanels(name: string, namespace: string): Panel[] {
             queries: [
                 { expr: `min(${series("lag_seconds")})`, legend: "lag" },
                 { expr: `time() - max(${series("verified_timestamp_seconds")} > 0)`, legend: "since verified" },
-                { expr: `time() - max(${series("last_gap_timestamp_seconds")}) < 3600`, legend: "since a gap" },
+                { expr: `time() - max(${series("last_gap_timestamp_seconds")} > 0) < 3600`, legend: "since a gap" },
             ],
         },
         {

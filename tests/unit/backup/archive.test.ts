@@ -5,6 +5,7 @@ import { archiveFinding } from "../../../cli/archive/state";
 import { shown } from "../../../cli/archive/text";
 import type { EtcdClusterArgs } from "../../../components";
 import { bundle } from "../../../components/etcd-cluster/backup/archive/bundle";
+import { Bases } from "../../../components/etcd-cluster/backup/archive/program/record/bases";
 import { basesToKeep } from "../../../components/etcd-cluster/backup/archive/program/record/retention";
 import { windowsOf } from "../../../components/etcd-cluster/backup/archive/program/replay/windows";
 import { historiesIn } from "../../../components/etcd-cluster/backup/archive/program/store/layout";
@@ -131,8 +132,16 @@ describe("continuous backups", () => {
             assert.ok(bases[0].time <= Math.max(0, now - window) && bases[0].time >= now - window - HOUR);
             assert.equal(bases.filter(({ time }) => time >= now - DAY).length, Math.min(now, DAY) / (10 * MINUTE) + 1);
         }
-        assert.equal(bases.length, 145 + 48);
+        assert.equal(bases.length, 145 + 49);
         assert.deepEqual(basesToKeep([{ time: 0 }] as any, 100 * DAY, window), [{ time: 0 }]);
+    });
+
+    it("take a base before a replay at the measured rate would need half of five minutes", () => {
+        const bases = Object.assign(new Bases(), { newest: { time: Date.now(), work: 5000 } });
+        const reason = (work: number, rate: number) => bases.reasonFor({ work }, rate);
+        assert.equal(reason(155_000, 1000), undefined);
+        assert.equal(reason(155_001, 1000), "a replay would take too long");
+        assert.equal(reason(155_001, 2000), undefined);
     });
 
     it("are diagnosed when they stop, lag or go unverified", () => {

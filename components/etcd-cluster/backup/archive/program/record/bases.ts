@@ -44,7 +44,7 @@ export class Bases {
         }
     }
 
-    private reasonFor({ work, logins }: Writer, rate: number): string | undefined {
+    reasonFor({ work, logins }: Pick<Writer, "work" | "logins">, rate: number): string | undefined {
         const { newest } = this;
         if (!newest) {
             // Otherwise the first logins file would look like a change.
