@@ -5,6 +5,7 @@ import type { Readable } from "stream";
 import type { V1Pod } from "@kubernetes/client-node";
 
 import {
+    END,
     EXIT_NOT_RESTORABLE,
     type ListedPoint,
     type ListedWindow,
@@ -65,12 +66,14 @@ export async function* query<T>(view: Objects, args: string[], input?: Readable)
         failure += progress === undefined ? `${line.replace(/^error: /, "")}\n` : "";
         return progress !== undefined && say(`  ${printable(progress)}`);
     });
+    let isComplete = false;
     for await (const line of createInterface({ input: child.stdout! })) {
-        yield JSON.parse(line) as T;
+        isComplete = line === END;
+        yield* isComplete ? [] : [JSON.parse(line) as T];
     }
     const code = await status;
-    if (code !== 0) {
-        const message = printable(errorIn(failure));
+    if (code !== 0 || !isComplete) {
+        const message = printable(errorIn(failure)) || "the connection to the archiver ended early";
         throw code === EXIT_NOT_RESTORABLE ? new Refusal(`${message}.`) : new Error(message);
     }
 }

@@ -128,7 +128,7 @@ async function write(view: View, file: string, total: number): Promise<Applied> 
             result.written += written;
             result.conflicts.push(...conflicts);
         }
-        // A stream through the API server can end early without an error.
+        // The input can be cut short too.
         if (result.written + result.conflicts.length !== total) {
             throw new Error("the connection ended early");
         }

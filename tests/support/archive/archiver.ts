@@ -106,7 +106,10 @@ export class Pod {
     async query(args: string[], input?: string) {
         const { status, stdout, stderr } = await this.run(args, input);
         assert.equal(status, 0, stderr);
-        return stdout.split("\n").flatMap((line) => (line ? [JSON.parse(line)] : []));
+        return stdout
+            .split("\n")
+            .slice(0, -2)
+            .map((line) => JSON.parse(line));
     }
 
     /** As the kubelet ends a pod. */

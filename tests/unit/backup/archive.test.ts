@@ -110,6 +110,7 @@ describe("continuous backups", () => {
         const paths = [
             ...[`ab/20261127T030001Z-12-${id}.json`, `ab/20261127T030001Z-12-${id}.db.gz`],
             ...[`ab/20261127T030020Z-45-${id}.json`, `ab/20261127T030020Z-45-${id}.db.gz.enc`],
+            ...[`cd/20261127T030030Z-99-${id}.json`, `cd/20261127T030030Z-99-${id}.db.gz`],
             `ab/20261127T030010Z-35-${id}.db.gz`,
             ...[segment("11-20", start + 5000), segment("15-25", start + 6000)],
             `${segment("31-50", start + 25_000)}.0123456789abcdef.enc`,

@@ -6,7 +6,7 @@ import { apply, compare } from "./commands/prefix";
 import { printHistory, printPoint, printWindows } from "./commands/queries";
 import { record } from "./commands/record";
 import { restore } from "./commands/restore";
-import { EXIT_NOT_RESTORABLE } from "./protocol";
+import { END, EXIT_NOT_RESTORABLE } from "./protocol";
 import { NotRestorable } from "./replay/target";
 import { messageOf } from "./support";
 
@@ -25,8 +25,10 @@ if (name === "record") {
 } else {
     // Exiting stops the temporary etcd.
     process.once("SIGTERM", () => process.exit(1));
-    COMMANDS[name]!(...args).catch((error: unknown) => {
-        process.stderr.write(`error: ${messageOf(error)}\n`);
-        process.exitCode = error instanceof NotRestorable ? EXIT_NOT_RESTORABLE : 1;
-    });
+    COMMANDS[name]!(...args)
+        .then(() => process.stdout.write(`${END}\n`))
+        .catch((error: unknown) => {
+            process.stderr.write(`error: ${messageOf(error)}\n`);
+            process.exitCode = error instanceof NotRestorable ? EXIT_NOT_RESTORABLE : 1;
+        });
 }

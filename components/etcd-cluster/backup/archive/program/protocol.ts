@@ -1,5 +1,8 @@
 /** What the archiver's program and the `etcd-cluster` command exchange, as lines of JSON. Keys and values are in base64. */
 
+/** The last line of a complete answer. A stream through the API server can end early without an error. */
+export const END = "end";
+
 /** The exit code for a target that the user must change. */
 export const EXIT_NOT_RESTORABLE = 3;
 

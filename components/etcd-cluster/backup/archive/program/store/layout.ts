@@ -125,8 +125,11 @@ export function historiesIn(files: StoredFile[]): Contents[] {
     }
     for (const backup of backupsIn(files)) {
         const history = found.get(pointIn(backup.name)!.id);
-        // A backup is named after its newest key, which is older than its revision if a deletion was compacted.
-        history?.bases.push({ ...backup, revision: Math.max(backup.revision, history.revision) });
+        // The cluster may have been restored while the base was taken.
+        if (history?.clusterId === backup.clusterId) {
+            // A backup is named after its newest key, which is older than its revision if a deletion was compacted.
+            history.bases.push({ ...backup, revision: Math.max(backup.revision, history.revision) });
+        }
     }
     for (const { segments, logins } of found.values()) {
         segments.sort((a, b) => a.first - b.first || a.last - b.last);
