@@ -211,6 +211,12 @@ function addRecoveries(program: Command): void {
         ),
     )
         .argument("[source]")
-        .option("--to <point>", "instead of a source, a point of the continuous backups: latest, a time or a revision")
-        .option("--prefix <prefix>", "with --to, restore only these keys, while the cluster keeps serving");
+        .option(
+            "--to <point>",
+            "instead of a source, a point of the continuous backups: latest, a time with its zone, a revision, or a name from backup list",
+        )
+        .option(
+            "--prefix <prefix>",
+            "with --to, restore only the keys that start with this, while the cluster keeps serving",
+        );
 }

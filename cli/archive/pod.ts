@@ -102,5 +102,5 @@ export async function resolvePoint(view: View, target: string): Promise<ListedPo
     return (await all(query<ListedPoint>(view, ["resolve", selector, clusterIdOf(view)])))[0]!;
 }
 
-export const describePoint = ({ revision, time }: ListedPoint): string =>
-    `revision ${revision} of ${new Date(time).toISOString()}`;
+export const describePoint = ({ revision, time, warning }: ListedPoint): string =>
+    `revision ${revision} of ${new Date(time).toISOString()}${warning ? ` (WARNING: ${warning})` : ""}`;

@@ -26,7 +26,7 @@ export async function history(
         print(options, changes, table([["TIME", "REVISION", "CHANGE", "VALUE"], ...rows]));
     } else {
         say(
-            `- the archive has no change of this key. For the times that it covers, run: ${cluster.command("backup list")}`,
+            `- the archive has no change of exactly this key since the last restore. For the times that it covers, run: ${cluster.command("backup list")}`,
         );
     }
     return EXIT.ok;

@@ -15,7 +15,7 @@ import type { Cluster } from "../cluster/cluster";
 import { hasQuorum, readView, type View } from "../cluster/view";
 import { confirm, type SafetyOptions } from "../support/confirm";
 import { EXIT, Refusal } from "../support/errors";
-import { print, say } from "../support/output";
+import { print, quoted, say } from "../support/output";
 
 const SHOWN_KEYS = 20;
 const ACTIONS = ["add", "change", "delete", "skip"] as const;
@@ -48,7 +48,7 @@ export async function restorePrefix(
         const plan = await planIn(file);
         const total = plan.add.length + plan.change.length + plan.delete.length;
         const heading = point
-            ? `This brings the keys below ${prefix} back to ${describePoint(point)}:`
+            ? `This brings all keys that start with ${prefix} back to ${describePoint(point)}:`
             : `This continues the interrupted restore in ${file}. To compare again instead, move that file away.`;
         const lines = [heading, ...describe(plan)];
         if (total === 0) {
@@ -66,6 +66,9 @@ export async function restorePrefix(
         fs.renameSync(unfinished, saved);
         const text = [
             `${written} of ${total} keys are restored. The replaced values are in ${saved}.`,
+            ...(point
+                ? [`To undo this: ${cluster.command(`restore --prefix ${quoted(prefix)} --to ${revisionOf(view)}`)}`]
+                : []),
             ...conflicts.map((key) => `  changed since the comparison, and left alone: ${shown(key)}`),
         ];
         print(options, { ...plan, written, conflicts, saved }, text.join("\n"));
@@ -74,6 +77,9 @@ export async function restorePrefix(
         fs.rmSync(`${unfinished}.part`, { force: true });
     }
 }
+
+const revisionOf = ({ members }: View): number =>
+    Math.max(...members.map(({ report }) => report?.metrics?.revision ?? 0));
 
 async function saveComparison(view: View, { name }: ListedPoint, prefix: string, file: string): Promise<void> {
     await pipeline(

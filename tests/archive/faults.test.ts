@@ -183,6 +183,21 @@ describe("the archiver", () => {
             await site.assertRestores();
         }));
 
+    it("continues with a new base after the encryption key was lost", () =>
+        Site.with({}, async (site) => {
+            site.rotateKey();
+            const old = site.archiver();
+            await old.caughtUp();
+            await site.members.put("a", "1");
+            await old.caughtUp();
+            old.kill();
+            fs.rmSync(`${site.storeSecrets}/backup-key`, { recursive: true });
+            site.rotateKey();
+            await site.members.put("a", "2");
+            await site.archiver(OFTEN).verified();
+            await site.assertRestores();
+        }));
+
     it("takes a base and archives deletions under alarm NOSPACE", () =>
         Site.with({ flags: ["--quota-backend-bytes=4000000"] }, async (site) => {
             await assert.rejects(async () => {

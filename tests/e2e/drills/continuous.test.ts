@@ -115,6 +115,7 @@ describe("continuous backups", function () {
         await stack.configureAll({ replicas: 4, tlsCaGenerations: [1, 2] });
         await stack.upped().finally(() => writes.stop());
         await stack.configure({ replicas: 3 });
+        await stack.upped();
         await cliOk(stack, "rotate root-password --yes");
         view = await EtcdView.of(stack);
         assert.equal((await verified()).gap, undefined);

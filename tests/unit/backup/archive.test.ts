@@ -7,6 +7,7 @@ import type { EtcdClusterArgs } from "../../../components";
 import { bundle } from "../../../components/etcd-cluster/backup/archive/bundle";
 import { Bases } from "../../../components/etcd-cluster/backup/archive/program/record/bases";
 import { basesToKeep } from "../../../components/etcd-cluster/backup/archive/program/record/retention";
+import { resolve, warningFor } from "../../../components/etcd-cluster/backup/archive/program/replay/target";
 import { windowsOf } from "../../../components/etcd-cluster/backup/archive/program/replay/windows";
 import { historiesIn } from "../../../components/etcd-cluster/backup/archive/program/store/layout";
 import { pointSelector } from "../../../components/etcd-cluster/recovery/points";
@@ -123,6 +124,39 @@ describe("continuous backups", () => {
                 [45, 50, 25_000],
             ],
         );
+    });
+
+    it("do not pass off an older history as the latest, and warn about one that failed its verification", async () => {
+        const history = (clusterId: string, revision: number, more: object): any => ({
+            ...{
+                id: `${revision}`,
+                clusterId,
+                revision,
+                time: revision * HOUR,
+                reason: "first",
+                bases: [],
+                segments: [],
+                logins: [],
+            },
+            ...more,
+        });
+        const old = history("a", 1, {
+            bases: [{ revision: 1, time: HOUR }],
+            segments: [{ first: 2, last: 3, time: 2 * HOUR }],
+        });
+        const latest = (histories: any[], backups: any[] = []) => resolve({ histories, backups }, "latest", "none");
+        const point = await latest([old]);
+        assert.equal(point.revision, 3);
+        await assert.rejects(latest([old, history("a", 9, {})]), /the latest writes cannot be restored/);
+        await assert.rejects(latest([old], [{ clusterId: "b" }]), /another cluster ID/);
+        await assert.rejects(
+            latest([old], [{ clusterId: "a", revision: 9, time: DAY }]),
+            /ends before the newest backup/,
+        );
+        const warning = (reason: string) =>
+            warningFor({ histories: [old, history("a", 9, { reason })], backups: [] }, point);
+        assert.match(warning("mismatch")!, /failed its verification/);
+        assert.equal(warning("compacted"), undefined);
     });
 
     it("keep a base from before the window at every moment, all of the last day, and one for each older hour", () => {

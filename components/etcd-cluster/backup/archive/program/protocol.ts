@@ -25,6 +25,7 @@ export interface ListedPoint {
     name: string;
     revision: number;
     time: number;
+    warning?: string;
 }
 
 export interface ListedWindow {

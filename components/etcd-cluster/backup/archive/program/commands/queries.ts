@@ -3,7 +3,7 @@ import { once } from "events";
 
 import { eventIn } from "../etcd/messages";
 import type { KeyChange, ListedPoint, ListedWindow } from "../protocol";
-import { listArchive, resolve } from "../replay/target";
+import { listArchive, resolve, warningFor } from "../replay/target";
 import { windowsOf } from "../replay/windows";
 import { nameOf, REASONS, type Moment } from "../store/layout";
 import { readRevisions } from "../store/segments";
@@ -23,8 +23,10 @@ export async function printWindows(): Promise<void> {
 }
 
 export async function printPoint(selector: string, clusterId: string): Promise<void> {
-    const { name, revision, time } = await resolve(await listArchive(), selector, clusterId);
-    await emit({ name, revision, time } satisfies ListedPoint);
+    const archive = await listArchive();
+    const point = await resolve(archive, selector, clusterId);
+    const { name, revision, time } = point;
+    await emit({ name, revision, time, warning: warningFor(archive, point) } satisfies ListedPoint);
 }
 
 /** Reads every segment of the cluster ID from that time on. */

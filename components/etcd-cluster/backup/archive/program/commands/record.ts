@@ -116,18 +116,20 @@ function repeat(
 /** A history is given up only after a second round has failed too, so that a race with a compaction causes no gap. */
 function verification(recorder: Recorder, bases: Bases, verifier: Verifier): (writer: Writer) => Promise<void> {
     let suspect: Writer | undefined;
+    let failures = 0;
     return async (writer) => {
         try {
             await verifier.verify(writer.history);
-            suspect = undefined;
+            [suspect, failures] = [undefined, 0];
             log(`verified revision ${verifier.verified!.revision}`);
         } catch (error) {
             if (error instanceof Damage && suspect === writer) {
                 recorder.abandon(writer);
             } else if (error instanceof Damage) {
                 suspect = writer;
-            } else if (error instanceof WrongLease || error instanceof LeaseExpired) {
-                bases.demand = error.message;
+            } else if (error instanceof WrongLease || error instanceof LeaseExpired || ++failures % 3 === 0) {
+                // The base may be unreadable, or the copy too far behind the members' compaction.
+                bases.demand = "the verification needs one";
                 verifier.discardCopy();
             }
             throw error;

@@ -7,7 +7,7 @@ import { pipeline } from "stream/promises";
 import { setTimeout as sleep } from "timers/promises";
 
 import { withPoint, type Rebuilt } from "../replay/point";
-import { listArchive, resolve, type Point } from "../replay/target";
+import { listArchive, resolve, warningFor, type Archive, type Point } from "../replay/target";
 import { tell } from "../store/courier";
 import { log, messageOf, MINUTE, variable, workPath } from "../support";
 
@@ -32,10 +32,12 @@ export async function restore(): Promise<void> {
         while (fact("life") === "") {
             await sleep(300);
         }
-        const point = await confirmedPoint();
+        record("doing", "listing the archive");
+        const archive = await listArchive();
+        const point = await confirmedPoint(archive);
         const progress = (text: string) => (log(text), record("doing", text));
         const caveats = await withPoint(point, progress, saveSnapshot);
-        record("backup", [describe(point), ...caveats].join(". "));
+        record("backup", [describe(point), warningFor(archive, point) ?? [], caveats].flat().join(". "));
         record("downloaded", "yes");
         record("fetched", "yes");
     } catch (error) {
@@ -47,14 +49,13 @@ export async function restore(): Promise<void> {
 const describe = ({ name, revision, time }: Point): string =>
     `archive:${name}, revision ${revision} at ${new Date(time).toISOString()}`;
 
-async function confirmedPoint(): Promise<Point> {
+async function confirmedPoint(archive: Archive): Promise<Point> {
     const [clusterId, confirmation] = [fact("life"), fact("confirmation")];
     const [confirmed, confirmedCluster] = confirmation.split("@");
     const asked = fact("selector") || variable("BACKUP_SELECTOR");
     // The latest write has moved on since the user confirmed it.
     const selector = asked === "latest" && confirmedCluster === clusterId ? confirmed! : asked;
-    record("doing", `looking for ${selector} in the archive`);
-    const point = await resolve(await listArchive(), selector, clusterId);
+    const point = await resolve(archive, selector, clusterId);
     const expected = `${point.name}@${clusterId}`;
     if (confirmation !== "" && confirmation !== expected) {
         throw new Error(

@@ -56,8 +56,9 @@ export class Bases {
         if (work - newest.work > rate * REPLAY_SECONDS) {
             return "a replay would take too long";
         }
-        // Retention can delete segments only up to a base.
-        return this.demand ?? (work > newest.work && Date.now() - newest.time > DAY ? "a day has passed" : undefined);
+        // Retention can delete segments only up to a base, and a lifecycle rule deletes even the last one.
+        const isUseful = work > newest.work || process.env.RETENTION === "bucket";
+        return this.demand ?? (isUseful && Date.now() - newest.time > DAY ? "a day has passed" : undefined);
     }
 }
 

@@ -7,8 +7,8 @@ import { connect } from "../etcd/members";
 import { read } from "../store/courier";
 import { loginsPath, newHistory, REASONS, type Reason } from "../store/layout";
 import { listHistories, listSince } from "../store/listing";
-import { Damage, unpack } from "../store/segments";
-import { log, SECOND, Trouble } from "../support";
+import { Damage, TOLERANCE, unpack } from "../store/segments";
+import { log, messageOf, SECOND, Trouble } from "../support";
 import { Outbox } from "./outbox";
 import { Compacted, Watch } from "./watch";
 import { Writer } from "./writer";
@@ -72,14 +72,15 @@ export class Recorder {
     private async record(etcd: Connection): Promise<void> {
         const { writer, revision: atConnect } = await this.writerFor(etcd);
         this.etcd = etcd;
-        let notBefore = writer.last.revision < atConnect ? this.currentAt : 0;
+        let isCatchingUp = writer.last.revision < atConnect;
         const watch = new Watch(etcd, writer.last.revision, (time) => {
-            [this.currentAt, notBefore] = [Math.max(this.currentAt, time), 0];
+            [this.currentAt, isCatchingUp] = [Math.max(this.currentAt, time), false];
             this.trouble.clear();
         });
         try {
             for await (const { revision, events } of watch.changes(atConnect - writer.last.revision)) {
                 this.trouble.clear();
+                const notBefore = isCatchingUp || Date.now() - this.currentAt > TOLERANCE ? this.currentAt : 0;
                 const each = { revision, events, notBefore, time: Math.max(Date.now(), writer.last.time) };
                 if (this.gap || this.outbox.isFull) {
                     return;
@@ -131,10 +132,10 @@ export class Recorder {
         try {
             writer.last = segment ? unpack(history, segment, await read(segment)).revisions.at(-1)! : writer.last;
         } catch (error) {
-            if (!(error instanceof Damage)) {
-                throw error;
-            }
-            this.gap = "mismatch";
+            // Its key may be gone. The verification then decides whether the history needs a base or has ended.
+            log(`cannot read the last segment: ${messageOf(error)}`);
+            writer.last = { revision: segment!.last, time: segment!.time, notBefore: 0, events: [] };
+            this.gap = error instanceof Damage ? "mismatch" : undefined;
         }
         writer.logins = logins.at(-1);
         this.currentAt = writer.last.time;

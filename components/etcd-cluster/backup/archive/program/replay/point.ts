@@ -6,7 +6,7 @@ import { loginChanges, readLogins, type Logins } from "../etcd/logins";
 import { LOGINS_INTERVAL } from "../record/recorder";
 import { read } from "../store/courier";
 import type { Backup } from "../store/layout";
-import { SECOND, Timer, workPath } from "../support";
+import { messageOf, SECOND, Timer, workPath } from "../support";
 import { LeaseExpired, Replayer } from "./replayer";
 import { PATIENT_TTL, restoreBase, withScratch, type Mode } from "./scratch";
 import type { Point } from "./target";
@@ -21,10 +21,29 @@ export interface Rebuilt {
     caveats: string[];
 }
 
-/** A later base of the same revision would have later users and roles. */
-export function baseOf({ history, revision, time }: Point): Backup {
+/** The bases to try, best first. A later base of the same revision would have later users and roles. */
+function basesOf({ history, revision, time }: Point): Backup[] {
     const older = history.bases.filter((base) => base.revision <= revision);
-    return older.filter((base) => base.time <= time).at(-1) ?? older[0]!;
+    const inTime = older.filter((base) => base.time <= time);
+    return inTime.length > 0 ? inTime.slice(-2).reverse() : older.slice(0, 1);
+}
+
+async function restoreFirst(
+    [base, ...others]: Backup[],
+    directory: string,
+    progress: (text: string) => void,
+): Promise<number> {
+    progress(`downloading base ${base!.name}`);
+    try {
+        return await restoreBase(base!, directory);
+    } catch (error) {
+        if (others.length === 0) {
+            throw error;
+        }
+        progress(`trying an older base: ${messageOf(error)}`);
+        fs.rmSync(directory, { recursive: true, force: true });
+        return restoreFirst(others, directory, progress);
+    }
 }
 
 export async function withPoint<T>(
@@ -35,12 +54,17 @@ export async function withPoint<T>(
 ): Promise<T> {
     fs.mkdirSync(workPath("archiver"), { recursive: true });
     const directory = fs.mkdtempSync(workPath("archiver", "point-"));
-    const base = baseOf(point);
+    const removeDirectory = () => fs.rmSync(directory, { recursive: true, force: true, maxRetries: 3 });
+    process.once("exit", removeDirectory);
     try {
-        progress(`downloading base ${base.name}`);
-        await restoreBase(base, directory);
+        const start = await restoreFirst(basesOf(point), directory, progress);
         return await withScratch(directory, mode, async (etcd) => {
-            const replayer = await replayTo(etcd, point, progress);
+            const replayer = await Replayer.on(etcd);
+            // A short lease can expire before its first renewal.
+            if (mode === "exact" && replayer.revision !== start) {
+                throw new LeaseExpired();
+            }
+            await replayTo(replayer, point, progress);
             const raised =
                 mode === "patient" ? [`Leases with a TTL under ${PATIENT_TTL} s may now have ${PATIENT_TTL} s`] : [];
             const result = await work({ etcd, replayer, caveats: [...(await missingLogins(etcd, point)), ...raised] });
@@ -52,18 +76,15 @@ export async function withPoint<T>(
             throw error;
         }
     } finally {
-        fs.rmSync(directory, { recursive: true, force: true });
+        removeDirectory();
     }
     return withPoint(point, progress, work, "patient");
 }
 
-async function replayTo(etcd: Connection, point: Point, progress: (text: string) => void): Promise<Replayer> {
+async function replayTo(replayer: Replayer, point: Point, progress: (text: string) => void): Promise<void> {
     const { history, revision } = point;
-    const replayer = await Replayer.on(etcd);
     if (replayer.revision > revision) {
-        throw new Error(
-            `base ${baseOf(point).name} is already at revision ${replayer.revision}. Choose that revision or a later one`,
-        );
+        throw new Error(`the base is already at revision ${replayer.revision}. Choose that revision or a later one`);
     }
     const report = new Timer();
     let bytes = 0;
@@ -79,7 +100,6 @@ async function replayTo(etcd: Connection, point: Point, progress: (text: string)
         }
     });
     await replayer.revokeUnusedLeases();
-    return replayer;
 }
 
 async function missingLogins(etcd: Connection, { history, time }: Point): Promise<string[]> {

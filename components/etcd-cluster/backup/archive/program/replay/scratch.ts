@@ -28,8 +28,8 @@ const DISARM = 2;
 const running = new Set<ChildProcess>();
 process.on("exit", () => running.forEach((child) => child.kill("SIGKILL")));
 
-/** Downloads and checks a base, as any restore does, and turns it into a data directory. */
-export const restoreBase = ({ name }: Backup, target: string): Promise<void> =>
+/** Downloads and checks a base, as any restore does, and turns it into a data directory. Returns its exact revision. */
+export const restoreBase = ({ name }: Backup, target: string): Promise<number> =>
     inDirectory(async (directory) => {
         fs.writeFileSync(path.join(directory, "facts"), "life none\n");
         await ask(directory, "fetch", name);
@@ -46,6 +46,8 @@ export const restoreBase = ({ name }: Backup, target: string): Promise<void> =>
         ]).catch((error: unknown) => {
             throw new Error(`cannot restore base ${name}: ${messageOf(error).trim().split("\n").at(-1)!}`);
         });
+        const manifest = fs.readFileSync(path.join(directory, "manifest.json"), "utf8");
+        return Math.max(1, (JSON.parse(manifest) as { revision: number }).revision);
     });
 
 /** Runs `work` as root, and stops etcd cleanly, so that it can start again from that directory. */

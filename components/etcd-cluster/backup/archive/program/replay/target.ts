@@ -1,12 +1,8 @@
 /** Resolves what a user asks for to one revision of one history, or refuses with the nearest points that can be restored. */
 import { list, read } from "../store/courier";
 import { backupsIn, historiesIn, nameOf, pointIn, type Backup, type Contents, type Moment } from "../store/layout";
-import { unpack } from "../store/segments";
-import { SECOND } from "../support";
+import { TOLERANCE, unpack } from "../store/segments";
 import { windowsOf, type Window } from "./windows";
-
-/** How late the archiver may see a revision, and still claim to know its time. */
-const TOLERANCE = 10 * SECOND;
 
 export interface Point extends Moment {
     history: Contents;
@@ -57,7 +53,9 @@ export async function resolve(archive: Archive, selector: string, clusterId: str
         return pointAt(window.history, named);
     }
     const ids = [...new Set(all.map(({ history }) => history.clusterId))];
-    const id = clusterId === "none" && ids.length === 1 ? ids[0] : clusterId;
+    // A newer cluster may have backups, but no window.
+    const isAlone = [...archive.histories, ...archive.backups].every((each) => each.clusterId === ids[0]);
+    const id = clusterId === "none" && isAlone ? ids[0] : clusterId;
     const own = all.filter(({ history }) => history.clusterId === id);
     if (selector === "latest") {
         return own.length > 0
@@ -81,6 +79,15 @@ export async function resolve(archive: Archive, selector: string, clusterId: str
         throw outside(selector, all, field, value);
     }
     return ambiguous(selector, await Promise.all(matching.map(locate)));
+}
+
+/** The archive was given up because a replay of it failed, so only its bases are known to be right. */
+export function warningFor({ histories }: Archive, { history, revision }: Point): string | undefined {
+    const own = histories.filter(({ clusterId }) => clusterId === history.clusterId);
+    const isSuspect =
+        own[own.indexOf(history) + 1]?.reason === "mismatch" &&
+        !history.bases.some((base) => base.revision === revision);
+    return isSuspect ? "This history later failed its verification, so the result may be wrong" : undefined;
 }
 
 const contains = ({ from, to }: Window, field: keyof Moment, value: number): boolean =>
@@ -119,9 +126,11 @@ function latestOf({ histories, backups }: Archive, own: Window[]): Point {
         );
     }
     const isCutOff = histories.some((history) =>
-        history.segments.some(({ time, last }) =>
-            history === end.history ? last > end.revision : history.clusterId === clusterId && isLater(time, last),
-        ),
+        history === end.history
+            ? history.segments.some(({ last }) => last > end.revision)
+            : history.clusterId === clusterId &&
+              (isLater(history.time, history.revision) ||
+                  history.segments.some(({ time, last }) => isLater(time, last))),
     );
     if (isCutOff) {
         throw new NotRestorable(
@@ -144,7 +153,9 @@ async function atRevision(window: Window, revision: number): Promise<Point> {
 async function atTime(window: Window, time: number): Promise<Point> {
     const { history, from, to } = window;
     const ended = history.segments.filter((segment) => segment.time <= time && segment.last <= to.revision);
-    const known = ended.reduce((newest, { last }) => Math.max(newest, last), history.revision);
+    // Earlier segments may have expired.
+    const start = history.segments.find(({ last }) => last >= from.revision)?.first ?? Infinity;
+    const known = ended.reduce((newest, { last }) => Math.max(newest, last), Math.min(start - 1, from.revision));
     const next = (await revisionsAround(window, known + 1)).find((each) => each.revision > known && each.time > time);
     const revision = next ? next.revision - 1 : Math.max(known, from.revision);
     if (revision < from.revision) {

@@ -6,6 +6,7 @@ import * as zlib from "zlib";
 import { parse } from "protobufjs";
 
 import { decode, encode } from "../etcd/messages";
+import { SECOND } from "../support";
 import { download, inDirectory } from "./courier";
 import type { History, Segment } from "./layout";
 
@@ -14,11 +15,14 @@ message Revision { double revision = 1; double time = 2; double notBefore = 3; r
 message Segment { string history = 1; repeated Revision revisions = 2; map<string, double> leases = 3; }
 `).root.lookupType("Segment");
 
+/** How late the archiver may see a revision, and still claim to know its time. */
+export const TOLERANCE = 10 * SECOND;
+
 export interface Revision {
     revision: number;
     /** When the archiver saw it. Events carry no time. */
     time: number;
-    /** If it was written while the archiver was not watching, the time when that began. Otherwise 0. */
+    /** If it was written while the archiver was behind, the time when that began. Otherwise 0. */
     notBefore: number;
     events: Buffer[];
 }
