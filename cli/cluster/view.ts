@@ -61,12 +61,9 @@ export function objectOf<K extends keyof Kinds>(
     return objects.find((each) => each.kind === kind && each.metadata?.name === name) as Kinds[K] | undefined;
 }
 
-export const readObjects = (cluster: Cluster): Promise<k8s.KubernetesObject[]> =>
-    cluster.list(KINDS, `--selector=k8s-app=${cluster.name}`);
-
 /** A `hurried` reading gives up on a pod that takes much longer than the first one to answer. It is only for display. */
 export async function readView(cluster: Cluster, hurried = false): Promise<View> {
-    const objects = await readObjects(cluster);
+    const objects = await cluster.list<k8s.KubernetesObject>(KINDS, `--selector=k8s-app=${cluster.name}`);
     if (objects.length === 0) {
         throw new UsageError(`namespace ${cluster.namespace} has no etcd cluster named ${cluster.name}`);
     }

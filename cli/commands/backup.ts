@@ -1,11 +1,10 @@
 /** `backup now` and `backup list`. */
-import { archiverOf, isContinuous, listWindows } from "../archive/pod";
+import { archiverOf, isContinuous, listWindows, type Objects } from "../archive/pod";
 import { windowTable } from "../archive/state";
 import { readListing } from "../backup/listing";
 import { runBackup } from "../backup/run";
 import { backupsIn, backupTable } from "../backup/table";
 import type { Cluster } from "../cluster/cluster";
-import { readObjects } from "../cluster/view";
 import { EXIT } from "../support/errors";
 import { print, say, type OutputOptions } from "../support/output";
 
@@ -23,7 +22,8 @@ export async function backUpNow(cluster: Cluster, options: OutputOptions): Promi
 }
 
 export async function listBackups(cluster: Cluster, options: OutputOptions & { windows?: boolean }): Promise<number> {
-    const view = { cluster, objects: await readObjects(cluster) };
+    // Only what the listing needs anyway, so that it takes no further permission.
+    const view: Objects = { cluster, objects: await cluster.list("jobs,pods", `--selector=k8s-app=${cluster.name}`) };
     if (options.windows) {
         const windows = await listWindows(view);
         print(options, windows, windowTable(windows));

@@ -83,7 +83,7 @@ export const FULL_ARGUMENTS = {
             beforeChange: "try",
             recoveryWindow: "7d",
             verifyInterval: "5m",
-            nodeImage: "hush.example/node:22",
+            nodeImage: "hush-node.example/node:22",
             keep: { last: 3 },
             encryptionKeySecret: "hush-encryption",
             serviceAccountAnnotations: { role: "hush-role" },

@@ -100,6 +100,8 @@ describe("names", () => {
             backupIdentity: "etcd-backup-identity",
             backupList: "etcd-backup-list",
             commandRequest: "etcd-recovery-command",
+            archiver: "etcd-archiver",
+            replayTemplate: "etcd-replay-template",
             restoreTemplate: "etcd-restore-template",
             safetyTemplate: "etcd-safety-template",
             restoreNow: "etcd-restore-now",

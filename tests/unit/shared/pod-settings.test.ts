@@ -364,7 +364,7 @@ describe("the pod settings", () => {
     it("reserve exactly the names, paths and ports that the pods use", async () => {
         const all = [
             ...(await templates(EVERY_POD)).all,
-            ...(await templates({ backup: IN_BUCKET })).jobs.slice(1),
+            ...(await templates({ backup: { ...IN_BUCKET, recoveryWindow: "7d" } })).jobs.slice(1),
             (await templates(ADOPTED)).members,
             ...(await templates(MIGRATING)).all,
         ];

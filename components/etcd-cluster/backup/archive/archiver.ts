@@ -44,7 +44,7 @@ export function registerArchiver(
     }
 }
 
-export function archiver(options: Options, token: pulumi.Input<string>): k8s.apps.v1.DeploymentArgs {
+function archiver(options: Options, token: pulumi.Input<string>): k8s.apps.v1.DeploymentArgs {
     const labels = archiverLabelsOf(options.name);
     return {
         metadata: {
@@ -101,7 +101,7 @@ function archiverPod(options: RestoringOptions, token: pulumi.Input<string>): k8
 }
 
 /** Admits only the monitoring namespace. */
-export function archiverPolicy(options: Options): k8s.networking.v1.NetworkPolicyArgs {
+function archiverPolicy(options: Options): k8s.networking.v1.NetworkPolicyArgs {
     return {
         metadata: metadata(options, namesOf(options.name).archiver),
         spec: {

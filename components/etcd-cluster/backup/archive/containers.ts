@@ -8,7 +8,7 @@ import { PROGRAM_MOUNT } from "./bundle";
 
 type Container = k8s.types.input.core.v1.Container;
 
-export const PROGRAM_SCRIPT = "backup/archiver.sh";
+const PROGRAM_SCRIPT = "backup/archiver.sh";
 
 /** Copies etcd's static binaries into the toolbox, so that the program can run them in the Node.js image. */
 export function etcdTools(options: RestoringOptions): Container {

@@ -16,20 +16,22 @@ main() {
     trap : TERM
     mkdir -p "$COURIER_DIR"
     if [ ! -p "$COURIER_DIR/pipe" ]; then mkfifo "$COURIER_DIR/pipe"; fi
-    exec 3<>"$COURIER_DIR/pipe"
     if [ -n "${BACKUP_SELECTOR:-}" ]; then stop_with_restore & fi
+    # This waits for the first request. Holding the other end too keeps the pipe open between requests.
+    exec 3<"$COURIER_DIR/pipe"
+    exec 4>"$COURIER_DIR/pipe"
     while :; do
         if ! read -r directory action path fingerprint <&3; then continue; fi
         if [ "$directory" = stop ]; then return 0; fi
         # The shell would remember a job of its own for ever.
-        (serve "$COURIER_DIR/${directory##*/}" "$action" "$path" "$fingerprint" 3<&- &)
+        (serve "$COURIER_DIR/${directory##*/}" "$action" "$path" "$fingerprint" 3<&- 4>&- &)
     done
 }
 
 # stop_with_restore: ends this container once place.sh has ended.
 stop_with_restore() {
     until [ -n "$(facts_get ended)" ]; do sleep 1; done
-    echo stop >&3
+    echo stop >"$COURIER_DIR/pipe"
 }
 
 # serve DIRECTORY ACTION PATH FINGERPRINT: runs one step of a backup or restore, or transfer.sh. A new process rereads the Secrets.

@@ -4,7 +4,7 @@ import * as fs from "fs";
 import { messageOf, variable } from "../support";
 import { Connection } from "./connection";
 
-export function connectTo(url: string): Promise<Connection> {
+function connectTo(url: string): Promise<Connection> {
     const file = (name: string) => fs.readFileSync(variable(`ETCDCTL_${name}`));
     const tls = url.startsWith("https:") ? { ca: file("CACERT"), cert: file("CERT"), key: file("KEY") } : {};
     return Connection.open(url, logIn, tls);

@@ -7,7 +7,7 @@ import { Replayer } from "../replay/replayer";
 import { PATIENT_TTL, restoreBase, withScratch } from "../replay/scratch";
 import { workOf, type History, type Moment } from "../store/layout";
 import { listHistories, listSince } from "../store/listing";
-import { Damage, endOfRun } from "../store/segments";
+import { Damage } from "../store/segments";
 import { MINUTE, SECOND, workPath } from "../support";
 
 const HASH_TIMEOUT = 5 * MINUTE;
@@ -64,7 +64,7 @@ export class Verifier {
     private async catchUp(history: History, replayer: Replayer): Promise<void> {
         const copy = this.copy!;
         const segments = (await listSince(history, copy.time)).segments.filter(({ last }) => last > replayer.revision);
-        const to = segments.reduce((end, { last }) => Math.max(end, last), endOfRun(segments, replayer.revision));
+        const to = segments.reduce((end, { last }) => Math.max(end, last), replayer.revision);
         const began = performance.now();
         await replayer.replay(history, segments, to);
         const work = segments.reduce((sum, segment) => sum + workOf(segment), 0);

@@ -90,7 +90,7 @@ const operationOf = ({ isDelete, kv: { key, value, lease } }: Event): object =>
  * etcd refuses a transaction that changes a key twice, but overlooks two cases, which a client can therefore have used: a put before
  * a delete in separate nested transactions, and a put after a delete from some key to the end.
  */
-export function operationsOf(events: Event[]): object[] {
+function operationsOf(events: Event[]): object[] {
     const keys = events.map(({ kv }) => kv.key.toString("latin1"));
     if (new Set(keys).size === keys.length) {
         return events.map(operationOf);

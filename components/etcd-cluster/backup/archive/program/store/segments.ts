@@ -40,10 +40,8 @@ export class Damage extends Error {}
 /** The limits of one download. */
 const BATCH = { bytes: 32 << 20, files: 500 };
 
-export const sha256 = (...parts: Buffer[]): string =>
-    parts.reduce((hash, part) => hash.update(part), createHash("sha256")).digest("hex");
+export const sha256 = (bytes: Buffer): string => createHash("sha256").update(bytes).digest("hex");
 
-/** Spreading a large revision would overflow the stack. */
 export const digestOf = ({ events }: Revision): string => sha256(Buffer.concat(events));
 
 export const pack = (content: Content): Promise<Buffer> => promisify(zlib.gzip)(encode(FORMAT, content), { level: 1 });
