@@ -32,7 +32,7 @@ case $* in
     *'create --filename -') cat >"$HOME/job" ;;
     *job-name=db-list-*) echo '{"items":[{"metadata":{"name":"a"},"status":{"phase":"Succeeded"}}]}' ;;
     *' logs '*) cat "$HOME/log" ;;
-    *'get job'*) echo '{"status":{"conditions":[{"type":"Complete","status":"True"}]}}' ;;
+    *'get job '*) echo '{"status":{"conditions":[{"type":"Complete","status":"True"}]}}' ;;
     *) echo '{"items":[]}' ;;
 esac
 `;
