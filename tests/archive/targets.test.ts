@@ -92,7 +92,7 @@ describe("a restore from the archive", () => {
             assert.deepEqual(await usersAt(before), [["root"], undefined]);
             assert.deepEqual(await usersAt(after), [["root"], "lacks these changes: user orders was added"]);
             assert.deepEqual(await usersAt("latest"), [["orders", "root"], undefined]);
-            fs.writeFileSync(site.fileOf(site.files(/\.db\.gz$/).at(-1)!), "damaged");
+            fs.writeFileSync(site.fileOf(site.files(/\.db$/).at(-1)!), "damaged");
             assert.deepEqual(await usersAt("latest"), [["root"], "lacks these changes: user orders was added"]);
         }));
 

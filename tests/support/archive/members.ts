@@ -94,6 +94,8 @@ export class Members {
     url = (ordinal = this.ordinals.find((each) => this.isUp(each))!) => `http://${this.host(ordinal)}:2379`;
 
     async launch(ordinal: number, ...more: string[]): Promise<void> {
+        // After a rollback, etcd waits for ever on a simple token from its future.
+        this.token = undefined;
         const listen = (port: number) => `http://${this.addresses[ordinal]}:${port}`;
         const flags = [
             ...[`--listen-client-urls=${listen(2379)}`, `--advertise-client-urls=${this.url(ordinal)}`],

@@ -25,9 +25,6 @@ export async function readLogins(etcd: Connection): Promise<Logins> {
 
 /** The changes that led from `old` to `current`. */
 export function loginChanges(old: Logins, current: Logins): string[] {
-    if (current.authRevision <= old.authRevision) {
-        return [];
-    }
     const changes = Object.keys({ ...old.entries, ...current.entries }).flatMap((name) => {
         const [before, after] = [old.entries[name], current.entries[name]];
         const change = before === undefined ? "added" : after === undefined ? "deleted" : "changed";

@@ -105,10 +105,13 @@ async function replayTo(replayer: Replayer, point: Point, progress: (text: strin
 async function missingLogins(etcd: Connection, { history, time }: Point): Promise<string[]> {
     // The archiver polls, and a point's name has no fraction of a second.
     const file = history.logins.filter((each) => each.time <= time + LOGINS_INTERVAL + SECOND).at(-1);
-    const changes = file
-        ? loginChanges(await readLogins(etcd), JSON.parse((await read(file)).toString()) as Logins)
-        : [];
-    return changes.length === 0
-        ? []
-        : [`Users and roles are those of the base, which lacks these changes: ${changes.join(", ")}`];
+    const restored = await readLogins(etcd);
+    if (!file || file.authRevision <= restored.authRevision) {
+        return [];
+    }
+    // The file only words a warning, so losing it or its key must not stop a restore.
+    const changes = await read(file)
+        .then((bytes) => loginChanges(restored, JSON.parse(bytes.toString()) as Logins))
+        .catch((error: unknown) => [`unknown ones (${messageOf(error)})`]);
+    return [`Users and roles are those of the base, which lacks these changes: ${changes.join(", ")}`];
 }
