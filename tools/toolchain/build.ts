@@ -118,7 +118,8 @@ async function go(args: string[], cwd: string, report?: Report): Promise<string>
     const onLine = () => report?.(args[0] === "build" ? `${++packages} packages compiled` : "fetching modules");
     return must(["go", ...args], {
         cwd,
-        env: { ...process.env, CGO_ENABLED: "0", GOFLAGS: "", GOWORK: "off" },
+        // The compiler is short of CPU, not of memory.
+        env: { GOGC: "400", ...process.env, CGO_ENABLED: "0", GOFLAGS: "", GOWORK: "off" },
         onLine,
     });
 }

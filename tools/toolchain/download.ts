@@ -1,5 +1,5 @@
 /**
- * Downloads the published archive of the Pulumi CLI. If the site is unreachable, the attempt fails within seconds and
+ * Downloads published binaries and checks their SHA-256. If the site is unreachable, the attempt fails within seconds and
  * is not repeated for some hours.
  */
 import * as crypto from "crypto";
@@ -8,7 +8,8 @@ import * as path from "path";
 
 import { must } from "../support/run";
 import { cacheDirectory } from "../support/paths";
-import { step } from "../support/progress";
+import { say, step, type Report } from "../support/progress";
+import { systemTools } from "./packages";
 
 const TIMEOUT_MS = 8_000;
 const REMEMBER_MS = 6 * 3600_000;
@@ -24,45 +25,49 @@ export function rememberUnreachable(site: string): void {
     fs.writeFileSync(cacheDirectory("unreachable", site), "");
 }
 
-/** The URLs of the CLI's archives and checksums. */
-export const PULUMI_SITES = {
-    archive: (version: string, file: string) =>
-        `https://get.pulumi.com/releases/sdk/${file.replace("@", `v${version}`)}`,
-    checksums: (version: string) =>
-        `https://github.com/pulumi/pulumi/releases/download/v${version}/pulumi-${version}-checksums.txt`,
-};
+/** A .tar.gz, .zip or .conda file, with its checksum or the URL of a file in the format of sha256sum. */
+export type Archive = { url: string } & ({ sha256: string } | { checksums: string });
 
 /**
- * Downloads the CLI and its language hosts into `directory`. Returns false if a site is unreachable. Throws if the
- * checksum is wrong.
+ * Puts the archives' programs into `directory`, together with their helpers, such as `pulumi-language-nodejs`. Returns
+ * false if there is no archive or a site is unreachable. Throws if a checksum is wrong.
  */
-export async function downloadPulumi(version: string, directory: string, sites = PULUMI_SITES): Promise<boolean> {
-    const name = archiveName();
-    const url = sites.archive(version, name);
-    const site = new URL(url).hostname;
-    if (isKnownUnreachable(site)) {
+export async function download(archives: Archive[], programs: string[], directory: string): Promise<boolean> {
+    const sites = archives.map(({ url }) => new URL(url).hostname);
+    if (archives.length === 0 || sites.some(isKnownUnreachable)) {
         return false;
     }
-    return step(`downloading the Pulumi CLI ${version} from ${site}`, async (report) => {
-        const fetched = await fetchBoth(url, sites.checksums(version), report).catch(() => undefined);
-        if (!fetched) {
-            rememberUnreachable(site);
-            return false;
+    const work = `${directory}.downloading`;
+    fs.rmSync(work, { recursive: true, force: true });
+    fs.mkdirSync(path.join(work, "unpacked"), { recursive: true });
+    try {
+        for (const [index, archive] of archives.entries()) {
+            const name = path.posix.basename(archive.url);
+            const fetched = await step(`downloading ${name} from ${sites[index]}`, (report) =>
+                fetchArchive(archive, report).catch((error: Error) => say(`  cannot download it: ${error.message}`)),
+            );
+            if (!fetched) {
+                rememberUnreachable(sites[index]!);
+                return false;
+            }
+            verify(fetched.content, fetched.checksums, name);
+            fs.writeFileSync(path.join(work, name), fetched.content);
+            await unpack(path.join(work, name), path.join(work, "unpacked"));
         }
-        verify(fetched.archive, fetched.checksums, name.replace("@", `v${version}`));
-        await unpack(fetched.archive, directory);
+        gather(path.join(work, "unpacked"), programs, path.join(work, "bin"));
+        fs.renameSync(path.join(work, "bin"), directory);
         return true;
-    });
+    } finally {
+        fs.rmSync(work, { recursive: true, force: true });
+    }
 }
 
-/** The archive's name, with @ in place of the version. */
-function archiveName(): string {
-    return `pulumi-@-${process.platform}-${process.arch}.tar.gz`;
-}
-
-async function fetchBoth(archive: string, checksums: string, report: (text: string) => void) {
-    const sums = await (await request(checksums)).text();
-    const response = await request(archive);
+async function fetchArchive(archive: Archive, report: Report): Promise<{ content: Buffer; checksums: string }> {
+    const checksums =
+        "sha256" in archive
+            ? `${archive.sha256}  ${path.posix.basename(archive.url)}`
+            : await (await request(archive.checksums)).text();
+    const response = await request(archive.url);
     const total = Number(response.headers.get("content-length"));
     const parts: Uint8Array[] = [];
     let size = 0;
@@ -71,7 +76,7 @@ async function fetchBoth(archive: string, checksums: string, report: (text: stri
         size += part.length;
         report(`${size >> 20} of ${total >> 20} MiB`);
     }
-    return { archive: Buffer.concat(parts), checksums: sums };
+    return { content: Buffer.concat(parts), checksums };
 }
 
 /** Fetches `url`. The timeout covers only the response headers. */
@@ -96,13 +101,25 @@ function verify(archive: Buffer, checksums: string, name: string): void {
     }
 }
 
-async function unpack(archive: Buffer, directory: string): Promise<void> {
-    const work = `${directory}.downloading`;
-    fs.rmSync(work, { recursive: true, force: true });
-    fs.mkdirSync(work, { recursive: true });
-    const file = path.join(work, "archive.tar.gz");
-    fs.writeFileSync(file, archive);
-    await must(["tar", "-xzf", file, "-C", work, "--strip-components=1"]);
-    fs.rmSync(file);
-    fs.renameSync(work, directory);
+async function unpack(file: string, directory: string): Promise<void> {
+    if (/\.t?gz$/.test(file)) {
+        await must(["tar", "-xzf", file, "-C", directory]);
+        return;
+    }
+    const { unzip, zstd } = await systemTools(["unzip", "zstd"]);
+    await must([unzip!, "-qo", file, "-d", directory]);
+    // A conda package is a zip file around a tarball.
+    if (file.endsWith(".conda")) {
+        const tarball = path.join(directory, `pkg-${path.basename(file, ".conda")}.tar.zst`);
+        await must(["tar", `--use-compress-program=${zstd}`, "-xf", tarball, "-C", directory]);
+    }
+}
+
+function gather(unpacked: string, programs: string[], bin: string): void {
+    fs.mkdirSync(bin);
+    for (const entry of fs.readdirSync(unpacked, { recursive: true, withFileTypes: true })) {
+        if (entry.isFile() && programs.some((each) => entry.name === each || entry.name.startsWith(`${each}-`))) {
+            fs.renameSync(path.join(entry.parentPath, entry.name), path.join(bin, entry.name));
+        }
+    }
 }

@@ -1,7 +1,7 @@
 /**
  * Finds or installs every program. A suitable version on PATH comes first, then the cache, which is keyed by name and
- * version. A missing program is downloaded (only the Pulumi CLI), or built from its published Go module or from the
- * checkout.
+ * version. A missing program is downloaded if releases.ts lists it and its site answers. Otherwise it is built from its
+ * published Go module or from the checkout.
  */
 import * as fs from "fs";
 import * as path from "path";
@@ -11,9 +11,10 @@ import { withLock } from "../support/lock";
 import { cacheDirectory } from "../support/paths";
 import { say } from "../support/progress";
 import { build } from "./build";
-import { downloadPulumi } from "./download";
+import { download } from "./download";
 import { find } from "./packages";
 import { versionArgsOf, RECIPES, type Recipe } from "./recipes";
+import { RELEASES } from "./releases";
 
 /** Returns the absolute paths of the named recipes' programs. */
 export async function resolveTools(names: string[]): Promise<Record<string, string>> {
@@ -71,8 +72,7 @@ async function hasAcceptedVersion(file: string, versionArgs: string[], recipe: R
 async function install(name: string): Promise<Record<string, string>> {
     const directory = directoryOf(name);
     fs.rmSync(directory, { recursive: true, force: true });
-    const downloaded = name === "pulumi" && (await downloadPulumi(RECIPES[name]!.version, directory));
-    if (!downloaded) {
+    if (!(await download(RELEASES[name] ?? [], Object.keys(RECIPES[name]!.programs), directory))) {
         await build(name, RECIPES[name]!, directory);
     }
     return inCache(name)!;

@@ -29,6 +29,8 @@ const PACKAGES: Record<string, string> = {
     losetup: "mount",
     "mkfs.xfs": "xfsprogs",
     xfs_growfs: "xfsprogs",
+    unzip: "unzip",
+    zstd: "zstd",
     shellcheck: "shellcheck",
     prometheus: "prometheus",
     promtool: "prometheus",

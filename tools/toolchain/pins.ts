@@ -18,8 +18,8 @@ export const PULUMI = "3.259.0";
 export const PULUMI_YAML = "1.36.0";
 /** The version of the program's default kubectl image. */
 export const KUBECTL = "1.34.4";
-/** `TEST_KUBERNETES` selects another Kubernetes version to test on. */
-export const KUBERNETES = process.env.TEST_KUBERNETES ?? KUBECTL;
+/** A version that releases.ts has binaries of. `TEST_KUBERNETES` selects another one to test on. */
+export const KUBERNETES = process.env.TEST_KUBERNETES ?? "1.34.3";
 export const ETCD = "3.6.16";
 /**
  * One release of each other supported minor version, with the version of its Go module, for the upgrade from the oldest
@@ -41,6 +41,7 @@ export const RCLONE = required("rclone", "github.com/rclone/rclone");
 export const VERSITYGW = "1.8.0";
 /** etcd's load generator, from the newest release that publishes it. */
 export const BENCHMARK = "3.6.14";
+export const ACTIONLINT = "1.7.12";
 /** The Azure Storage emulator, for a drill. */
 export const AZURITE = "3.37.0";
 /** Enforces NetworkPolicies, which the local cluster's network plugin does not. */

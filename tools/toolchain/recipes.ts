@@ -7,6 +7,7 @@ import * as path from "path";
 import { CHECKOUT } from "../support/paths";
 import { hashOfSource } from "./checkout";
 import {
+    ACTIONLINT,
     ADOPTED_ETCD,
     BENCHMARK,
     COREDNS,
@@ -169,6 +170,13 @@ export const RECIPES: Record<string, Recipe> = {
         version: BENCHMARK,
         programs: { benchmark: "go.etcd.io/etcd/v3/tools/benchmark" },
         modules: [`go.etcd.io/etcd/v3/tools/benchmark@v${BENCHMARK}`],
+    },
+    actionlint: {
+        version: ACTIONLINT,
+        programs: { actionlint: "github.com/rhysd/actionlint/cmd/actionlint" },
+        versionArgs: ["-version"],
+        accepts: mentions(ACTIONLINT),
+        modules: [`github.com/rhysd/actionlint/cmd/actionlint@v${ACTIONLINT}`],
     },
     "volume-driver": addon("local", "volume-driver", "addons/volume-driver"),
     // It prints no usable version, so a copy on PATH cannot be checked.

@@ -12,7 +12,7 @@ import { isSupportedVersion, versionOfImage } from "../../../components/etcd-clu
 import { IMAGES, otherTag } from "../../../tools/dev-cluster/kubernetes/images";
 import { identityOf, withLock } from "../../../tools/support/lock";
 import { hashOfSource } from "../../../tools/toolchain/checkout";
-import { downloadPulumi, isKnownUnreachable } from "../../../tools/toolchain/download";
+import { download, isKnownUnreachable } from "../../../tools/toolchain/download";
 import { pulumiEnvironment } from "../../../tools/toolchain/pulumi";
 import { OTHER_ETCDS } from "../../../tools/toolchain/pins";
 import { atLeast, otherEtcd, RECIPES } from "../../../tools/toolchain/recipes";
@@ -31,63 +31,59 @@ afterEach(() => {
     Object.assign(process.env, PULUMI_ETCD_CACHE && { PULUMI_ETCD_CACHE });
 });
 
-/** An archive in Pulumi's layout that contains one program. */
+const sha256 = (data: Buffer) => crypto.createHash("sha256").update(data).digest("hex");
+
+/** An archive in Pulumi's layout, with a program, its helper and a file of no use. */
 function archive(): Buffer {
     const content = path.join(directory, "content/pulumi");
     fs.mkdirSync(content, { recursive: true });
-    fs.writeFileSync(path.join(content, "pulumi"), "#!/bin/sh\n", { mode: 0o755 });
+    for (const name of ["pulumi", "pulumi-language-nodejs", "README"]) {
+        fs.writeFileSync(path.join(content, name), "#!/bin/sh\n", { mode: 0o755 });
+    }
     return execFileSync("tar", ["-cz", "-C", path.dirname(content), "pulumi"]);
 }
 
-/** Runs `work` with a site that serves the archive and the checksum that `sum` returns. */
-async function published(sum: (archive: Buffer) => string, work: (sites: Sites) => Promise<void>): Promise<void> {
+/** Downloads from a site that serves the archive, and the checksum that `sum` returns. Returns the installed files. */
+async function installed(sum: (archive: Buffer) => string, isPinned = false): Promise<string[] | false> {
     const body = archive();
-    const name = `pulumi-v1.2.3-${process.platform}-${process.arch}.tar.gz`;
     const server = http.createServer((request, response) => {
-        response.end(request.url === "/sums" ? `${"0".repeat(64)}  other\n${sum(body)}  ${name}\n` : body);
+        response.end(request.url === "/sums" ? `${"0".repeat(64)}  other\n${sum(body)}  p.tar.gz\n` : body);
     });
     await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
     const base = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-    try {
-        await work({ archive: (_, file) => `${base}/${file}`, checksums: () => `${base}/sums` });
-    } finally {
-        server.close();
-    }
+    const checksum = isPinned ? { sha256: sum(body) } : { checksums: `${base}/sums` };
+    const target = path.join(directory, "tools/pulumi-1.2.3");
+    const archives = [{ url: `${base}/p.tar.gz`, ...checksum }];
+    return (await download(archives, ["pulumi"], target).finally(() => server.close())) && fs.readdirSync(target);
 }
 
-type Sites = NonNullable<Parameters<typeof downloadPulumi>[2]>;
-const sha256 = (data: Buffer) => crypto.createHash("sha256").update(data).digest("hex");
+describe("the download of a tool", () => {
+    for (const [kind, isPinned] of [
+        ["published", false],
+        ["pinned", true],
+    ] as const) {
+        it(`unpacks the programs of an archive with the ${kind} checksum`, async () => {
+            assert.deepEqual(await installed(sha256, isPinned), ["pulumi", "pulumi-language-nodejs"]);
+        });
 
-describe("the download of the CLI", () => {
-    it("unpacks an archive with the published checksum", () =>
-        published(sha256, async (sites) => {
-            const target = path.join(directory, "pulumi-1.2.3");
-            assert.equal(await downloadPulumi("1.2.3", target, sites), true);
-            assert.deepEqual(fs.readdirSync(target), ["pulumi"]);
-        }));
-
-    it("refuses an archive with another checksum, and leaves no files", () =>
-        published(
-            () => "f".repeat(64),
-            async (sites) => {
-                const target = path.join(directory, "pulumi-1.2.3");
-                await assert.rejects(downloadPulumi("1.2.3", target, sites), /does not match its published checksum/);
-                assert.equal(fs.existsSync(target), false);
-            },
-        ));
+        it(`refuses an archive without the ${kind} checksum, and leaves no files`, async () => {
+            await assert.rejects(
+                installed(() => "f".repeat(64), isPinned),
+                /does not match its published checksum/,
+            );
+            assert.deepEqual(fs.readdirSync(path.join(directory, "tools")), []);
+        });
+    }
 
     it("gives up when the site is unreachable, and remembers that", async () => {
         const server = http.createServer((request) => request.destroy()).unref();
         await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
-        const url = () => `http://127.0.0.1:${(server.address() as AddressInfo).port}/`;
-        const broken = { archive: url, checksums: url };
+        const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/p.tar.gz`;
         assert.equal(isKnownUnreachable("127.0.0.1"), false);
-        assert.equal(await downloadPulumi("1.2.3", path.join(directory, "p"), broken), false);
+        assert.equal(await download([{ url, checksums: url }], ["pulumi"], path.join(directory, "p")), false);
         server.close();
         assert.equal(isKnownUnreachable("127.0.0.1"), true);
-        await published(sha256, async (sites) => {
-            assert.equal(await downloadPulumi("1.2.3", path.join(directory, "p"), sites), false);
-        });
+        assert.equal(await installed(sha256), false);
     });
 });
 
@@ -149,8 +145,8 @@ describe("a program on PATH", () => {
         assert.ok(accepts("pulumi", "v3.259.0"));
         assert.ok(accepts("pulumi", "v4.0.0"));
         assert.ok(!accepts("pulumi", "v3.99.0"));
-        assert.ok(accepts("kubernetes", "Kubernetes v1.34.4"));
-        assert.ok(accepts("kubernetes", "Client Version: v1.34.4\nKustomize Version: v5.7.1"));
+        assert.ok(accepts("kubernetes", "Kubernetes v1.34.3"));
+        assert.ok(accepts("kubernetes", "Client Version: v1.34.3\nKustomize Version: v5.7.1"));
         assert.ok(!accepts("kubernetes", "Client Version: v1.32.4"));
         assert.ok(!accepts("etcd", "etcd Version: 3.6.1"));
         assert.ok(!accepts("etcd", "etcd Version: 13.6.16"));
