@@ -1,6 +1,7 @@
 /** The command line of `etcd-cluster`. docs/commands.md is generated from it. */
 import { Argument, Command, Option } from "commander";
 
+import { addCheck } from "./check/command-line";
 import { backUpNow, listBackups } from "./commands/backup";
 import { COMPLETION_SCRIPTS, completionsAfter } from "./commands/completion";
 import { connect } from "./commands/connect";
@@ -18,6 +19,7 @@ import { status } from "./commands/status";
 import { addProcedures } from "./procedures/command-line";
 import { add, confirmed, duration, onMember, ordinal, port } from "./support/arguments";
 import { EXIT, EXIT_MEANINGS } from "./support/errors";
+import { packageVersion } from "./support/version";
 
 export const EXIT_CODES = Object.entries(EXIT).map(
     ([key, code]) => `${code}  ${EXIT_MEANINGS[key as keyof typeof EXIT]}`,
@@ -31,6 +33,7 @@ export function createProgram(): Command {
         .option("-n, --namespace <name>", "the cluster's namespace")
         .option("--name <name>", "the cluster's name, if there are several")
         .addOption(new Option("-o, --output <format>", "the format of the result").choices(["text", "json"]))
+        .version(packageVersion(), "--version", "print the package's version")
         .configureHelp({ showGlobalOptions: true })
         .showHelpAfterError("For the options and examples, add --help.")
         .addHelpText("after", ["", "Exit codes:", ...EXIT_CODES.map((line) => `  ${line}`)].join("\n"))
@@ -41,6 +44,7 @@ export function createProgram(): Command {
     addRepairs(program);
     addRecoveries(program);
     addProcedures(program);
+    addCheck(program);
     program
         .command("completion")
         .summary("Prints the completion script for a shell")

@@ -26,10 +26,15 @@ export class Cluster {
         this.names = namesOf(name);
     }
 
+    /** The options that select the same cluster. */
+    get flags(): string[] {
+        return flagsOf(this.selection);
+    }
+
     /** A command line for the user, which selects the same cluster. */
     command(words: string): string {
         const [own, ...rest] = words.split(" -- ");
-        return [["etcd-cluster", own, ...flagsOf(this.selection).map(quoted)].join(" "), ...rest].join(" -- ");
+        return [["etcd-cluster", own, ...this.flags.map(quoted)].join(" "), ...rest].join(" -- ");
     }
 
     kubectlCommand(words: string): string {

@@ -1,6 +1,7 @@
 // What `etcd-cluster` concludes from a reading of the cluster.
 import assert from "assert";
 
+import { setting } from "../../../cli/check/command-line";
 import { findCluster } from "../../../cli/cluster/cluster";
 import type { Kubectl } from "../../../cli/cluster/kubectl";
 import { parseMembership } from "../../../cli/cluster/membership";
@@ -172,6 +173,27 @@ describe("shell completion", () => {
         assert.ok(after().includes("doctor") && !after().includes("__complete"));
         assert.ok(["--dry-run", "--context"].every((option) => after("member", "replace").includes(option)));
         assert.deepEqual(after("status", "-o"), ["text", "json"]);
+    });
+});
+
+describe("a setting for the check", () => {
+    it("is text, or JSON for a list or a map", () => {
+        const given = [" StorageClass = fast ", 'nodeSelector={"a":"b=c"}', "imageRegistry="];
+        assert.deepEqual(
+            given.reduce((earlier, text) => setting(text, earlier), {}),
+            {
+                storageClass: "fast",
+                nodeSelector: { a: "b=c" },
+                imageRegistry: undefined,
+            },
+        );
+        assert.throws(() => setting("nodeSelector={a:b}"), /as JSON/);
+    });
+
+    it("cannot lead out of the check's namespace", () => {
+        for (const text of ["namespace=default", "joinExisting=https://etcd:2379", "clients={}", "storageClass"]) {
+            assert.throws(() => setting(text), /one of these keys: storageClass/);
+        }
     });
 });
 

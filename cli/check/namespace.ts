@@ -1,0 +1,44 @@
+/** The check's namespace, which holds everything that it creates. */
+import type { V1PersistentVolume } from "@kubernetes/client-node";
+
+import type { Cluster } from "../cluster/cluster";
+import { succeeding } from "../cluster/kubectl";
+import { Refusal } from "../support/errors";
+import { say } from "../support/output";
+
+/** Longer than the members' grace period, plus the time to detach their volumes. */
+const DELETION_SECONDS = 600;
+
+/** Returns the version of Kubernetes. */
+export async function createNamespace(cluster: Cluster): Promise<string> {
+    const version = await succeeding(cluster.kubectl.run(["get", "--raw", "/version"]), "reach Kubernetes");
+    const metadata = { name: cluster.namespace, labels: { "app.kubernetes.io/created-by": "etcd-cluster-check" } };
+    try {
+        await cluster.write({ apiVersion: "v1", kind: "Namespace", metadata });
+    } catch (error) {
+        const { message } = error as Error;
+        if (message.includes("(Forbidden)")) {
+            throw new Refusal(`${message}\nThe check needs permission to create and delete a namespace.`);
+        }
+        // A call that was interrupted or timed out may have taken effect.
+        await deleteNamespace(cluster);
+        throw error;
+    }
+    return (JSON.parse(version) as { gitVersion: string }).gitVersion;
+}
+
+export async function deleteNamespace(cluster: Cluster): Promise<void> {
+    const words = `delete namespace ${cluster.namespace} --ignore-not-found`;
+    if ((await cluster.kubectl.run(words.split(" "), { seconds: DELETION_SECONDS })).status !== 0) {
+        throw new Error(`the namespace may still exist. Next: ${cluster.kubectlCommand(words)}`);
+    }
+    // Volumes are outside the namespace, so they are only reported, and only to a user who may list them.
+    const volumes = await cluster.list<V1PersistentVolume>("persistentvolumes").catch(() => []);
+    const kept = volumes
+        .filter(({ spec }) => spec?.claimRef?.namespace === cluster.namespace)
+        .filter(({ spec }) => spec?.persistentVolumeReclaimPolicy === "Retain")
+        .map(({ metadata }) => metadata!.name);
+    if (kept.length > 0) {
+        say(`The StorageClass retains volumes. Delete these PersistentVolumes and their disks: ${kept.join(" ")}`);
+    }
+}

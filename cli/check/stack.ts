@@ -1,0 +1,73 @@
+/** A Pulumi stack in a temporary directory. It shares only the downloaded providers with the user's stacks. */
+import { randomBytes } from "crypto";
+import * as fs from "fs";
+import * as os from "os";
+import * as path from "path";
+
+import { LocalWorkspace, type Stack } from "@pulumi/pulumi/automation";
+
+import { EtcdCluster, type EtcdClusterArgs } from "../../components";
+import type { Selection } from "../cluster/cluster";
+import { sayOnce } from "../support/output";
+
+/** These would select the user's own stack, configuration file or secrets. */
+const USERS_STACK = /^PULUMI_(STACK|CONFIG.*|OPTION_.*)$/;
+
+export class ThrowawayStack {
+    private constructor(
+        private readonly stack: Stack,
+        private readonly signal: AbortSignal,
+    ) {}
+
+    static async create({ kubeconfig, context }: Selection, signal: AbortSignal): Promise<ThrowawayStack> {
+        const workDir = fs.mkdtempSync(path.join(os.tmpdir(), "etcd-check-"));
+        process.once("exit", () => fs.rmSync(workDir, { recursive: true, force: true, maxRetries: 3 }));
+        for (const name of Object.keys(process.env).filter((each) => USERS_STACK.test(each))) {
+            delete process.env[name];
+        }
+        // Pulumi runs in another directory, so paths must be absolute.
+        const files = (kubeconfig ?? process.env.KUBECONFIG)?.split(path.delimiter).filter(Boolean);
+        if (files) {
+            process.env.KUBECONFIG = files.map((file) => path.resolve(file)).join(path.delimiter);
+        }
+        const envVars = {
+            PULUMI_BACKEND_URL: "file://.",
+            PULUMI_CONFIG_PASSPHRASE: randomBytes(32).toString("hex"),
+            PULUMI_SKIP_UPDATE_CHECK: "true",
+        };
+        const identity = { projectName: "etcd-check", stackName: "check", program: async () => {} };
+        const stack = await LocalWorkspace.createStack(identity, { workDir, envVars }).catch((error: Error) => {
+            throw error.message.includes("ENOENT") ? new Error(NO_PULUMI) : error;
+        });
+        await stack.setConfig("kubernetes:context", { value: context! });
+        return new ThrowawayStack(stack, signal);
+    }
+
+    get version(): string {
+        return this.stack.workspace.pulumiVersion;
+    }
+
+    /** Reports Pulumi's warnings as progress, and throws its errors. */
+    async up(args: EtcdClusterArgs): Promise<void> {
+        const report = sayOnce();
+        const errors = new Set<string>();
+        await this.stack
+            .up({
+                program: async () => void new EtcdCluster("etcd", args),
+                color: "never",
+                signal: this.signal,
+                onEvent: ({ diagnosticEvent: { severity, message } = {} }) => {
+                    if (severity === "error") {
+                        errors.add(message!.trim());
+                    } else if (severity === "warning" && !this.signal.aborted) {
+                        report(message!.trim());
+                    }
+                },
+            })
+            .catch((error: Error) => {
+                throw errors.size > 0 ? new Error([...errors].join("\n")) : error;
+            });
+    }
+}
+
+const NO_PULUMI = "pulumi is not on PATH; install it (https://www.pulumi.com/docs/install/)";

@@ -1,0 +1,95 @@
+/** `check`: takes a throwaway etcd cluster through its whole life on the user's Kubernetes cluster. */
+import { randomBytes } from "crypto";
+import { once } from "events";
+
+import type { EtcdClusterArgs } from "../../components";
+import { Journey, type Measured } from "../check/journey";
+import { createNamespace, deleteNamespace } from "../check/namespace";
+import { ThrowawayStack } from "../check/stack";
+import { findCluster, type Selection } from "../cluster/cluster";
+import { EXIT, UsageError } from "../support/errors";
+import { print, say, table, type OutputOptions } from "../support/output";
+
+export interface CheckOptions extends Selection, OutputOptions {
+    set?: EtcdClusterArgs;
+}
+
+/** The JSON output, so the field names are public. */
+export interface StepResult extends Measured {
+    step: string;
+    result: "passed" | "failed" | "interrupted" | "not run";
+    seconds?: number;
+    error?: string;
+}
+
+export async function check(options: CheckOptions): Promise<number> {
+    const { kubeconfig, context, namespace, name, set = {} } = options;
+    if (!context) {
+        throw new UsageError("name the Kubernetes cluster with --context. For the names: kubectl config get-contexts");
+    }
+    if (namespace !== undefined || name !== undefined) {
+        throw new UsageError("the check creates its own namespace and cluster, so it takes neither -n nor --name.");
+    }
+    const signal = interruption();
+    const place = { name: "check", namespace: `etcd-check-${randomBytes(4).toString("hex")}` };
+    const cluster = await findCluster({ kubeconfig, context, ...place });
+    const stack = await ThrowawayStack.create({ kubeconfig, context }, signal);
+    const kubernetes = await createNamespace(cluster);
+    say(`- created namespace ${place.namespace} on Kubernetes ${kubernetes}. Ctrl-C stops the check and deletes it.`);
+    const journey = new Journey(cluster, stack, { ...set, ...place }, signal);
+    const steps: StepResult[] = [];
+    for (const [step, work] of Object.entries(journey.steps)) {
+        const isDue = steps.every(({ result }) => result === "passed");
+        steps.push(isDue ? await timed(step, work, signal) : { step, result: "not run" });
+    }
+    if (steps.some(({ result }) => result === "failed")) {
+        await journey.explain();
+    }
+    steps.push(await timed("clean up", () => deleteNamespace(cluster)));
+    const passed = steps.every(({ result }) => result === "passed");
+    const versions = `Kubernetes ${kubernetes}, Pulumi ${stack.version}`;
+    const text = `${describe(steps)}\nThe check has ${passed ? "" : "not "}passed (${versions}).`;
+    print(options, { passed, kubernetes, pulumi: stack.version, steps }, text);
+    return passed ? EXIT.ok : EXIT.failed;
+}
+
+/** Further signals are ignored, because a shell and npm each forward the first one. */
+function interruption(): AbortSignal {
+    const controller = new AbortController();
+    for (const name of ["SIGINT", "SIGTERM", "SIGHUP"]) {
+        process.on(name, () => controller.abort());
+    }
+    // The terminal may be gone after SIGHUP.
+    process.stderr.on("error", () => {});
+    return controller.signal;
+}
+
+/** Does not wait for an interrupted step: it can create nothing in a namespace that is being deleted. */
+async function timed(step: string, work: () => Promise<Measured | void>, signal?: AbortSignal): Promise<StepResult> {
+    const began = performance.now();
+    const seconds = () => Math.round((performance.now() - began) / 1000);
+    try {
+        signal?.throwIfAborted();
+        say(`- ${step}`);
+        const measured = await Promise.race([work(), ...(signal ? [once(signal, "abort").then(() => {})] : [])]);
+        signal?.throwIfAborted();
+        return { step, result: "passed", seconds: seconds(), ...measured };
+    } catch (error) {
+        return signal?.aborted
+            ? { step, result: "interrupted", seconds: seconds() }
+            : { step, result: "failed", seconds: seconds(), error: (error as Error).message.trim() };
+    }
+}
+
+function describe(steps: StepResult[]): string {
+    const cell = (value: number | undefined, digits = 0) => value?.toFixed(digits) ?? "-";
+    const rows = steps.map((each) => [
+        each.step,
+        each.result,
+        cell(each.seconds),
+        cell(each.writes),
+        cell(each.gap, 1),
+    ]);
+    const errors = steps.flatMap(({ step, error }) => (error ? `\n${step}: ${error}\n` : []));
+    return table([["STEP", "RESULT", "SECONDS", "WRITES", "LONGEST-GAP"], ...rows]) + errors.join("");
+}
