@@ -1,10 +1,11 @@
-/** The part of `npm run lint` that ESLint and Prettier cannot do: shellcheck for shell files, gofmt for Go files. */
+/** The part of `npm run lint` that ESLint and Prettier cannot do: shellcheck, gofmt and actionlint. */
 import * as fs from "fs";
 import * as path from "path";
 
 import { CHECKOUT } from "../support/paths";
 import { say } from "../support/progress";
 import { collect } from "../support/run";
+import { resolveTools } from "../toolchain";
 import { find, systemTools } from "../toolchain/packages";
 import { sourceFiles } from "./source-files";
 
@@ -39,11 +40,19 @@ async function checkGo(files: string[]): Promise<string> {
     return status === 0 && stdout === "" ? "" : `gofmt failed. Run gofmt -w on these files:\n${stdout}${stderr}`;
 }
 
+/** Returns the findings, or "" if there are none. */
+async function checkWorkflows(files: string[]): Promise<string> {
+    const { actionlint } = await resolveTools(["actionlint"]);
+    const { status, stdout, stderr } = await collect([actionlint!, ...files], { cwd: CHECKOUT });
+    return status === 0 ? "" : `actionlint failed:\n${stdout}${stderr}`;
+}
+
 async function main(): Promise<number> {
     const files = sourceFiles(CHECKOUT, ".");
     const findings = [
         await checkShell(files.filter(isShell)),
         await checkGo(files.filter((file) => file.endsWith(".go"))),
+        await checkWorkflows(sourceFiles(CHECKOUT, ".github/workflows")),
     ].filter(Boolean);
     findings.forEach(say);
     return findings.length === 0 ? 0 : 1;
