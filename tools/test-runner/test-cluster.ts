@@ -45,7 +45,9 @@ export class TestCluster {
         // One start at a time: a start needs all of a small machine and times out with less.
         const { kubeconfig, enter } = await withLock(homeOf("starts"), "the start of a cluster", () => {
             this.refuseIfRemoved();
-            return startLocalCluster({ home, tools, nodes, progress: (line) => say(`  ${name}: ${line}`) });
+            // The three-node tiers test restarts behind a DNS cache. In the others it would only double their time.
+            const dnsCache = nodes > 1;
+            return startLocalCluster({ home, tools, nodes, dnsCache, progress: (line) => say(`  ${name}: ${line}`) });
         });
         const test = { TEST_KUBECONFIG: kubeconfig, KUBECONFIG: kubeconfig, TEST_WORK: work, TEST_CLUSTER_HOME: home };
         return { argv: enter, env: { ...env, ...test } };

@@ -12,6 +12,7 @@ export interface Context {
     home: string;
     tools: Record<string, string>;
     sandbox: Sandbox;
+    dnsCache?: boolean;
 }
 
 const PER_CLUSTER = ["etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler", "coredns", "volume-driver"];

@@ -7,9 +7,9 @@ import { CLUSTER_DOMAIN, NODE_ADDRESS, nodesOf } from "./network";
 import { kubeconfigOf } from "./pki";
 import { findSandbox } from "./sandbox";
 
-/** Starts CoreDNS with the TTL and the cache of the standard manifest, unless `LOCAL_CLUSTER_DNS_CACHE=no`. */
+/** Starts CoreDNS with the TTL and the cache of the standard manifest, unless the context or `LOCAL_CLUSTER_DNS_CACHE=no` turns it off. */
 export function startDns(context: Context): void {
-    const cached = process.env.LOCAL_CLUSTER_DNS_CACHE !== "no";
+    const cached = context.dnsCache !== false && process.env.LOCAL_CLUSTER_DNS_CACHE !== "no";
     startDaemon(context, "coredns", ["-conf", writeCorefile(context.home, cached)]);
 }
 

@@ -34,6 +34,8 @@ export interface StartOptions extends ClusterLocation {
     tools: Record<string, string>;
     /** The number of nodes, 1 to 3. An existing cluster keeps the number that it was created with. */
     nodes?: number;
+    /** Whether DNS answers are cached for 30 s, which is the default. */
+    dnsCache?: boolean;
     progress?: (line: string) => void;
 }
 
@@ -45,6 +47,7 @@ export async function startLocalCluster({
     home,
     tools,
     nodes: desired = 1,
+    dnsCache,
     progress = () => {},
 }: StartOptions): Promise<LocalCluster> {
     return withLock(`${home}.lock`, "the local cluster", async () => {
@@ -60,7 +63,7 @@ export async function startLocalCluster({
             nodes.map(({ name }) => name),
         );
         fs.writeFileSync(nodeCountFile(home), String(count));
-        const context = { home, tools, sandbox };
+        const context = { home, tools, sandbox, dnsCache };
         await ensurePki(home);
         progress("Kubernetes: control plane");
         await startControlPlane(context);
