@@ -167,6 +167,9 @@ config:
   memberServices:
     default: {}
     description: "One Service per member. {} means none. A change is applied in place. Example: pulumi config set --path memberServices.type LoadBalancer; pulumi config set --path memberServices.host etcd-%d.example.org."
+  stableAddresses:
+    default: false
+    description: Give the members addresses that survive a restart, which shortens restarts. A change restarts one member at a time and changes the output endpoints; after you unset it, the earlier endpoints stop working.
   clientNamespaces:
     default: []
     description: "Namespaces that may reach the client port. Requires ClusterIP or clientCidrs. [] means any namespace. A change is applied in place. Example: pulumi config set --path 'clientNamespaces[0]' apps."

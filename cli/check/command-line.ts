@@ -11,7 +11,7 @@ const PLATFORM_KEYS: (keyof EtcdClusterArgs)[] = [
     ...(["image", "toolboxImage", "kubectlImage", "imageRegistry", "imagePullPolicy"] as const),
     ...(["affinity", "topologySpread", "nodeSelector", "tolerations", "priorityClassName"] as const),
     ...(["podSecurity", "pod", "podLabels", "podAnnotations", "commonLabels"] as const),
-    ...(["clusterDomain", "egress", "apiServerCidrs"] as const),
+    ...(["clusterDomain", "egress", "apiServerCidrs", "stableAddresses"] as const),
 ];
 
 export function setting(text: string, earlier: object = {}): object {
@@ -21,7 +21,10 @@ export function setting(text: string, earlier: object = {}): object {
         throw new InvalidArgumentError(`Use KEY=VALUE with one of these keys: ${PLATFORM_KEYS.join(", ")}.`);
     }
     try {
-        return { ...earlier, [key]: /^[[{]/.test(value!) ? (JSON.parse(value!) as object) : value || undefined };
+        return {
+            ...earlier,
+            [key]: /^[[{]|^(true|false)$/.test(value!) ? (JSON.parse(value!) as object) : value || undefined,
+        };
     } catch {
         throw new InvalidArgumentError('Write a list or a map as JSON, such as nodeSelector=\'{"pool":"etcd"}\'.');
     }

@@ -156,19 +156,16 @@ export const backupMetricsLabelsOf = appLabels("etcd-backup-metrics");
 
 export const defragmentationLabelsOf = appLabels("etcd-defrag");
 
-/** DNS name of a member's pod. It is stable across restarts. */
+export const podName = (name: string, ordinal: number): string => `${name}-${ordinal}`;
+
+/** DNS name of a member's pod. Its address changes with each restart. */
 export function memberHost(name: string, ordinal: number, namespace: string, clusterDomain: string): string {
-    return `${name}-${ordinal}.${name}.${namespace}.svc.${clusterDomain}`;
+    return `${podName(name, ordinal)}.${name}.${namespace}.svc.${clusterDomain}`;
 }
 
-export function memberUrl(
-    scheme: string,
-    name: string,
-    ordinal: number,
-    namespace: string,
-    clusterDomain: string,
-): string {
-    return `${scheme}://${memberHost(name, ordinal, namespace, clusterDomain)}:${CLIENT_PORT}`;
+/** DNS name of a member's Service, with `stableAddresses`. Must match pod_host in scripts/lib/pod.sh. */
+export function stableHost(name: string, ordinal: number, namespace: string, clusterDomain: string): string {
+    return `${podName(name, ordinal)}.${namespace}.svc.${clusterDomain}`;
 }
 
 /** Client URL of the cluster. It balances over the Ready members. */

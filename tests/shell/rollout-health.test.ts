@@ -107,10 +107,20 @@ describe("the rollout's health check", () => {
     });
 
     it("reports a restarted member whose peer URL still has the old scheme", () => {
-        assert.equal(problems(three, "SCHEME=https"), "set-0 has not changed its peer URL to https yet;");
+        assert.match(problems(three, "SCHEME=https"), /^set-0 has not changed its peer URL to https:\S+ yet;$/);
         const switched = [voter(0).replaceAll("http:", "https:"), voter(1), voter(2)];
         assert.equal(problems(switched, "SCHEME=https"), "");
-        assert.equal(problems(switched), "set-0 has not changed its peer URL to http yet;");
+        assert.match(problems(switched), /^set-0 has not changed its peer URL to http:\S+ yet;$/);
+    });
+
+    it("waits for the hosts of the peer URLs only after the last restart", () => {
+        const restarted = [0, 1, 2].map((ordinal) => `${ordinal} u${ordinal} new True`);
+        assert.equal(problems(three, "", restarted), "");
+        assert.equal(problems(three, "STABLE_ADDRESSES=yes"), "");
+        assert.match(
+            problems(three, "STABLE_ADDRESSES=yes", restarted),
+            /^set-0 has not changed its peer URL to http:..set-0\.\w+\.svc.* set-2 has not/,
+        );
     });
 
     it("reports a surplus member that has not left", () => {

@@ -7,9 +7,9 @@ import type { Credentials } from "../credentials";
 import type { EtcdAuthTokenType } from "../credentials/args";
 import { registerTokenType } from "../credentials/login-tokens";
 import { jwtKeySecret, registerRootPasswordSecret } from "../credentials/secrets";
-import { jwtKeyName } from "../names";
+import { jwtKeyName, ordinalsOf } from "../names";
 import { registerNetworkPolicies } from "../network/policies";
-import { headlessService } from "../network/services";
+import { headlessService, stableService } from "../network/services";
 import { hasMigrated } from "../preflight";
 import { allOf, type After, type Context, type Stage } from "../shared/context";
 import { PERMANENT } from "../shared/protection";
@@ -58,6 +58,10 @@ export function registerPrerequisites(
     const jwtKey = jwtKeySecret(options, credentials.jwtKey);
     const prepared = [
         new k8s.core.v1.Service(`${name}-headless`, headlessService(options), opts),
+        // One for every possible member, because `kubectl scale` creates no Service.
+        ...(options.stableAddresses ? ordinalsOf() : []).map(
+            (ordinal) => new k8s.core.v1.Service(`${name}-stable-${ordinal}`, stableService(options, ordinal), opts),
+        ),
         ...registerRootPasswordSecret(context, credentials),
         registerScripts(context, "member"),
         ...((options.confirmStorageMigration ?? options.tlsMigration) === undefined

@@ -75,6 +75,14 @@ export interface NetworkArgs {
      */
     memberServices?: EtcdMemberServices;
     /**
+     * Reach each member through a ClusterIP Service, whose address survives a restart, so that nothing waits for DNS caches.
+     * It creates nine Services, and requires certificates that the program defines, or `tls: off`.
+     * Changing it restarts one member at a time, and changes the output `endpoints`.
+     * It cannot be an Output, because it decides whether the Services are created.
+     * @default false
+     */
+    stableAddresses?: boolean;
+    /**
      * Namespaces that the NetworkPolicy allows to reach the client port, if the network enforces policies. The members and the
      * rollout always have access. Requires Services of type ClusterIP, or `clientCidrs`.
      * Changing it updates the NetworkPolicy in place.

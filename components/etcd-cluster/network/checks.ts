@@ -1,5 +1,6 @@
 import { conflict, warning, type FeatureCheck } from "../config/findings";
 import type { Options, OptionsIn } from "../config/options";
+import { certificateSources } from "../shared/tls-sources";
 import { isRestricted } from "./load-balancer";
 
 const BALANCER_KEYS = [
@@ -43,6 +44,18 @@ export const NETWORK_CHECKS: FeatureCheck[] = [
                 !typesOf(options).includes("LoadBalancer") &&
                 `It requires clientServiceType or memberServices.type LoadBalancer. Change the type, or unset ${key}.`,
         ),
+    ),
+    conflict(
+        ["stableAddresses", "tls", "tlsIssuer", "tlsMigration"],
+        (options) =>
+            options.stableAddresses &&
+            certificateSources(options).some(({ tls, tlsIssuer }) => tls === "secret" || tlsIssuer !== undefined) &&
+            "It needs names in the members' certificate that tls secret and tlsIssuer do not provide. Unset stableAddresses, in a pulumi up of its own.",
+    ),
+    conflict(
+        ["stableAddresses", "adopt"],
+        ({ stableAddresses, adopt }) =>
+            stableAddresses && adopt && "Finish the adoption first, and set stableAddresses afterwards.",
     ),
     warning(BALANCER_KEYS, loadBalancerWarnings),
 ];

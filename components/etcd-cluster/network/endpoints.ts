@@ -3,7 +3,7 @@ import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 
 import { input, resolved, type Options } from "../config/options";
-import { CLIENT_PORT, clusterUrl, memberUrl, ordinalsOf } from "../names";
+import { CLIENT_PORT, clusterUrl, memberHost, ordinalsOf, stableHost } from "../names";
 import { allOf, type After, type Context } from "../shared/context";
 import { schemeOf } from "../shared/tls-sources";
 import { derive } from "../util/unresolved";
@@ -25,11 +25,12 @@ export function registerEndpoints({ name, options, parent }: Context, after: Aft
     const client = new k8s.core.v1.Service(`${name}-client`, clientService(options), opts);
     const scheme = schemeOf(options);
     const ordinals = ordinalsOf(options.replicas);
+    const hostOf = options.stableAddresses ? stableHost : memberHost;
     const domain = pulumi.all([input(options, "namespace"), input(options, "clusterDomain")]);
     return {
         endpoint: domain.apply((parts) => clusterUrl(scheme, options.name, ...parts)),
         endpoints: domain.apply((parts) =>
-            ordinals.map((ordinal) => memberUrl(scheme, options.name, ordinal, ...parts)),
+            ordinals.map((ordinal) => `${scheme}://${hostOf(options.name, ordinal, ...parts)}:${CLIENT_PORT}`),
         ),
         externalEndpoint: asOutput(
             resolved(options, ["clientServiceType", "externalHost"], (plain) =>

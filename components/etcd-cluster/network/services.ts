@@ -2,11 +2,21 @@
 import type * as k8s from "@pulumi/kubernetes";
 
 import { resolved, type Options, type OptionsIn } from "../config/options";
-import { CLIENT_PORT, labelsOf, memberServiceName, namesOf, PEER_PORT } from "../names";
+import { CLIENT_PORT, labelsOf, memberServiceName, METRICS_PORT, namesOf, PEER_PORT, podName } from "../names";
 import { metadata } from "../shared/metadata";
 import type { Plain } from "../util/unresolved";
 import type { ClientServiceType, EtcdMemberServices } from "./args";
 import { withOrdinal } from "./member-services";
+
+const MEMBER_PORTS = [
+    { name: "client", port: CLIENT_PORT, targetPort: "client" },
+    { name: "peer", port: PEER_PORT, targetPort: "peer" },
+];
+
+const selectorOfMember = (name: string, ordinal: number): Record<string, string> => ({
+    ...labelsOf(name),
+    "statefulset.kubernetes.io/pod-name": podName(name, ordinal),
+});
 
 /** Publishes unready addresses, because members must find each other before any of them is Ready. */
 export function headlessService(options: Options): k8s.core.v1.ServiceArgs {
@@ -16,10 +26,19 @@ export function headlessService(options: Options): k8s.core.v1.ServiceArgs {
             clusterIP: "None",
             publishNotReadyAddresses: true,
             selector: labelsOf(options.name),
-            ports: [
-                { name: "client", port: CLIENT_PORT, targetPort: "client" },
-                { name: "peer", port: PEER_PORT, targetPort: "peer" },
-            ],
+            ports: MEMBER_PORTS,
+        },
+    };
+}
+
+/** With `stableAddresses`, this Service takes the place of the pod's record in the headless Service. */
+export function stableService(options: Options, ordinal: number): k8s.core.v1.ServiceArgs {
+    return {
+        metadata: { ...metadata(options, podName(options.name, ordinal)), annotations: awaitAnnotations("ClusterIP") },
+        spec: {
+            publishNotReadyAddresses: true,
+            selector: selectorOfMember(options.name, ordinal),
+            ports: [...MEMBER_PORTS, { name: "metrics", port: METRICS_PORT, targetPort: "metrics" }],
         },
     };
 }
@@ -73,7 +92,7 @@ export function memberService(options: Options, ordinal: number): k8s.core.v1.Se
         },
         spec: resolved(options, [...TYPE_KEYS, "memberServices"], (plain) => ({
             ...typeSettings(plain, plain.memberServices!.type),
-            selector: { ...labelsOf(plain.name), "statefulset.kubernetes.io/pod-name": `${plain.name}-${ordinal}` },
+            selector: selectorOfMember(plain.name, ordinal),
             ports: [clientPort()],
         })),
     };

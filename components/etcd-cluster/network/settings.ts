@@ -2,7 +2,7 @@
 import { isIP } from "net";
 
 import { isDnsLabel, isDomain, isHost, isInteger, isLabelName, isListOf, isOneOf, type Check } from "../config/checks";
-import { ANNOTATIONS, IN_PLACE, RESTARTS, type Settings } from "../config/setting";
+import { ANNOTATIONS, BOOLEAN, IN_PLACE, RESTARTS, type Settings } from "../config/setting";
 import { hostName } from "../config/spelling/scalars";
 import { ClientServiceType, Egress } from "./args";
 import { MEMBER_SERVICES } from "./member-services";
@@ -62,6 +62,14 @@ export const NETWORK = {
         description: "[One Service per member](docs/clients.md#clients-outside-the-kubernetes-cluster)",
         example: { "memberServices.type": "LoadBalancer", "memberServices.host": "etcd-%d.example.org" },
         change: IN_PLACE,
+    },
+    stableAddresses: {
+        ...BOOLEAN,
+        default: false,
+        plain: "decides whether the Services are created",
+        description:
+            "Give the members addresses that survive a restart, which [shortens restarts](docs/operations.md#dns-caches)",
+        change: `${RESTARTS} and changes the output \`endpoints\`; after you unset it, the earlier endpoints stop working`,
     },
     clientNamespaces: {
         kind: "texts",

@@ -101,6 +101,7 @@ export function scriptEnvironment(
         ...variables({
             SET_NAME: names.statefulSet,
             SERVICE_NAME: names.headlessService,
+            STABLE_ADDRESSES: options.stableAddresses && "yes",
             CLUSTER_DOMAIN: options.clusterDomain,
             CLUSTER_STATE_NAME: names.clusterState,
             REQUEST_NAME: names.recoveryRequest,

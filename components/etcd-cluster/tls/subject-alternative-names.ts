@@ -6,7 +6,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import { isIP } from "net";
 
 import { isSet, resolved, type Options, type OptionsIn } from "../config/options";
-import { memberServiceName, namesOf, ordinalsOf } from "../names";
+import { memberServiceName, namesOf, ordinalsOf, stableHost } from "../names";
 import { hostsOfMembers } from "../network/member-services";
 
 export interface CertificateNames {
@@ -82,6 +82,8 @@ function otherClusterNames({
         `*.${headlessService}.${namespace}`,
         // OpenSSL and Node.js ignore a wildcard that is followed by a single label.
         ...ordinalsOf().map((ordinal) => `${name}-${ordinal}.${headlessService}`),
+        // Also without `stableAddresses`, because the members use both kinds of names while that setting changes.
+        ...ordinalsOf().map((ordinal) => stableHost(name, ordinal, namespace, clusterDomain)),
         ...services.flatMap((service) => suffixes.map((suffix) => service + suffix)),
     ];
 }

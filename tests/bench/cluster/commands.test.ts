@@ -5,14 +5,17 @@ import * as path from "path";
 
 import { resolve } from "../../../components/etcd-cluster/validation/options";
 import { CHECKOUT } from "../../../tools/support/paths";
+import { EtcdView } from "../../support/e2e/etcd";
 import { kubectl } from "../../support/e2e/kubectl";
 import { EtcdStack } from "../../support/e2e/stack";
+import { watchGap } from "../../support/e2e/write-gap";
 import { waitFor } from "../../support/shell/wait";
 import { besideEtcd } from "../performance/figures";
 import { Figures, type Side } from "../performance/report";
 
 const ROUNDS = Number(process.env.BENCH_ROUNDS ?? 1);
 const PREVIEWS = 3;
+const VARIANTS = ["", ", with `stableAddresses`"];
 
 /** Writes the baseline's project, which shares the checkout's packages and compiler settings, and returns its directory. */
 function plainProject(): string {
@@ -46,43 +49,71 @@ async function scaleOurs(stack: EtcdStack): Promise<void> {
     await stack.upped();
 }
 
+/** The longest write gap during `work`, for a client of the output `endpoints`. */
+async function gapDuring(stack: EtcdStack, work: (view: EtcdView) => Promise<unknown>): Promise<number> {
+    const view = await EtcdView.of(stack);
+    const stop = watchGap(view.endpoints, view.password);
+    await work(view);
+    return stop();
+}
+
 describe("the everyday commands", () => {
     const figures = new Figures();
 
-    async function measure(side: Side, stack: EtcdStack, scale: typeof scaleOurs): Promise<void> {
-        await figures.seconds("first `pulumi up`", side, () => stack.upped());
+    /** Notes the baseline's figures under each of these variants. */
+    async function measure(side: Side, variants: string[], stack: EtcdStack, scale: typeof scaleOurs): Promise<void> {
+        const timed = async (what: string, work: () => Promise<unknown>) => {
+            const begun = performance.now();
+            await work();
+            variants.forEach((each) => figures.note(what + each, "s", side, (performance.now() - begun) / 1000));
+        };
+        await timed("first `pulumi up`", () => stack.upped());
         for (let run = 0; run < PREVIEWS; run++) {
-            await figures.seconds("`pulumi preview` without changes", side, async () => {
+            await timed("`pulumi preview` without changes", async () => {
                 const { ok, text } = await stack.preview("--expect-no-changes");
                 assert.ok(ok, text);
             });
         }
         await stack.configure({ autoCompaction: "2h" });
-        await figures.seconds("rolling change of three members", side, () => stack.upped());
-        await figures.seconds("scaling from 3 to 5", side, () => scale(stack));
+        await timed("rolling change of three members", () => stack.upped());
+        await timed("scaling from 3 to 5", () => scale(stack));
     }
 
-    const sides = {
-        // Empty flags undo the tests' cheap password hashing.
-        ours: () =>
-            EtcdStack.with({ etcdFlags: {} }, async (stack) => {
-                await measure("ours", stack, scaleOurs);
-                for (const share of await Promise.all([0, 1, 2].map((ordinal) => besideEtcd(stack, ordinal, 60)))) {
-                    figures.note("idle CPU use of a member, excluding etcd", "%", "ours", share);
-                }
-                await kubectl("delete", "namespace", stack.namespace);
-            }),
-        plain: () =>
-            EtcdStack.with({ image: resolve({}).image }, async (stack) => {
-                stack.programIs(plainProject());
-                await measure("plain", stack, scalePlain);
-                await kubectl("delete", "namespace", stack.namespace);
-            }),
-    };
+    // Empty flags undo the tests' cheap password hashing.
+    const ours = (variant: string) => () =>
+        EtcdStack.with({ etcdFlags: {}, stableAddresses: String(variant !== "") }, async (stack) => {
+            await measure("ours", [variant], stack, scaleOurs);
+            await stack.configure({ replicas: 3 });
+            await stack.upped();
+            for (const share of await Promise.all([0, 1, 2].map((ordinal) => besideEtcd(stack, ordinal, 120)))) {
+                figures.note("idle CPU use of a member, excluding etcd", "%", "ours", share);
+            }
+            await stack.configure({ autoCompaction: "3h" });
+            figures.note(
+                `write gap in a rolling change${variant}`,
+                "s",
+                "ours",
+                await gapDuring(stack, () => stack.upped()),
+            );
+            const gap = await gapDuring(stack, async (view) => {
+                await stack.kubectl("delete", "pod", "--selector=app=etcd");
+                await view.settled(3);
+            });
+            figures.note(`write gap when all pods are deleted${variant}`, "s", "ours", gap);
+            await kubectl("delete", "namespace", stack.namespace);
+        });
+
+    const plain = () =>
+        EtcdStack.with({ image: resolve({}).image }, async (stack) => {
+            stack.programIs(plainProject());
+            await measure("plain", VARIANTS, stack, scalePlain);
+            await kubectl("delete", "namespace", stack.namespace);
+        });
 
     it("are measured", async () => {
-        for (let round = 0; round < ROUNDS; round++) {
-            for (const side of round % 2 === 0 ? [sides.plain, sides.ours] : [sides.ours, sides.plain]) {
+        const sides = [plain, ...VARIANTS.map(ours)];
+        for (let round = 0; round < ROUNDS; round++, sides.reverse()) {
+            for (const side of sides) {
                 await side();
             }
         }

@@ -1,37 +1,12 @@
 // `npm run bench:dns` measures how much a DNS cache slows planned changes, for docs/performance.md. It asserts no
 // figure.
 import { setDnsCache } from "../../../tools/dev-cluster/kubernetes/dns";
-import { asRoot } from "../../chaos/faults/logins";
-import { Session } from "../../chaos/faults/session";
 import { seed } from "../../support/e2e/data";
 import { EtcdView } from "../../support/e2e/etcd";
 import { home } from "../../support/e2e/processes";
 import { EtcdStack } from "../../support/e2e/stack";
 import { drainAllNodes, restartAll } from "../../support/e2e/planned-restarts";
-import { Gap } from "../../support/shell/client";
-
-/**
- * Starts a write every 50 ms, round-robin over the URLs, without waiting for earlier writes. Returns a function that
- * stops writing and returns the longest gap in seconds.
- */
-function watchGap(urls: string[], password: string): () => number {
-    // A member forgets its tokens when it restarts. With a session per URL, a login delays no writes to the others.
-    const sessions = urls.map((url) => new Session(() => url, asRoot([password]), 2000));
-    const write = (session: Session) => session.ready().then(() => session.put("gap", "x"));
-    const gap = new Gap();
-    let turn = 0;
-    const timer = setInterval(() => {
-        write(sessions[turn++ % sessions.length]!).then(
-            () => gap.mark(),
-            () => {},
-        );
-    }, 50);
-    return () => {
-        clearInterval(timer);
-        gap.mark();
-        return gap.longest / 1000;
-    };
-}
+import { watchGap } from "../../support/e2e/write-gap";
 
 describe("planned changes", () => {
     const uncached = new Map<string, number>();

@@ -10,7 +10,7 @@ import {
     isSupportedVersion,
     versionOfImage,
 } from "../../../components/etcd-cluster/images/supported-versions";
-import { caName, clusterUrl, labelsOf, memberUrl, namesOf, tlsName } from "../../../components/etcd-cluster/names";
+import { caName, clusterUrl, labelsOf, memberHost, namesOf, tlsName } from "../../../components/etcd-cluster/names";
 import { resolve } from "../../../components/etcd-cluster/validation/options";
 import { DEFAULTS } from "../../support/unit/argument-cases";
 
@@ -112,7 +112,7 @@ describe("names", () => {
             defragmentation: "etcd-defrag",
         });
         assert.deepEqual(labelsOf("etcd"), { "k8s-app": "etcd", app: "etcd" });
-        assert.equal(memberUrl("http", "e", 4, "n", "d.local"), "http://e-4.e.n.svc.d.local:2379");
+        assert.equal(memberHost("e", 4, "n", "d.local"), "e-4.e.n.svc.d.local");
         assert.equal(clusterUrl("https", "e", "n", "d.local"), "https://e-client.n.svc.d.local:2379");
     });
 });

@@ -3,9 +3,11 @@
 #
 # Sets: no globals
 
-# pod_host ORDINAL: prints the stable DNS name of that pod.
+# pod_host ORDINAL: prints the DNS name of that pod, or with STABLE_ADDRESSES that of its own Service.
 pod_host() {
-    printf '%s-%s.%s.%s.svc.%s' "$SET_NAME" "$1" "$SERVICE_NAME" "$POD_NAMESPACE" "$CLUSTER_DOMAIN"
+    local subdomain="$SERVICE_NAME."
+    if [ -n "${STABLE_ADDRESSES:-}" ]; then subdomain=''; fi
+    printf '%s-%s.%s%s.svc.%s' "$SET_NAME" "$1" "$subdomain" "$POD_NAMESPACE" "$CLUSTER_DOMAIN"
 }
 
 # pod_peer_url ORDINAL, pod_client_url ORDINAL, pod_metrics_url ORDINAL: print URLs that are byte-identical everywhere, so etcd

@@ -44,8 +44,8 @@ health_problems() {
         entry=$(membership_by_name "$SET_NAME-$i")
         if ! membership_is_started "$entry" || [ "$(membership_get learner "$entry")" != false ]; then
             printf '%s-%s is not a started voter in the member list; ' "$SET_NAME" "$i"
-        elif ! pods_is_outdated "$i" && [ "$(membership_get peer-urls "$entry" | sed 's/:.*//')" != "$SCHEME" ]; then
-            printf '%s-%s has not changed its peer URL to %s yet; ' "$SET_NAME" "$i" "$SCHEME"
+        elif ! pods_is_outdated "$i" && health_peer_url_is_due "$i" "$(membership_get peer-urls "$entry")"; then
+            printf '%s-%s has not changed its peer URL to %s yet; ' "$SET_NAME" "$i" "$(pod_peer_url "$i")"
         fi
     done
     membership_own_members | while read -r i entry; do
@@ -55,6 +55,12 @@ health_problems() {
     version_unreadable_data $(pods_outdated)
     # shellcheck disable=SC2046 # one word per ordinal
     version_v2_blockers $(pods_outdated)
+}
+
+# health_peer_url_is_due ORDINAL URL: whether this restarted member must change that URL before the rollout continues. It changes
+# the scheme at once, but the host only after the lower ordinals, which restart last.
+health_peer_url_is_due() {
+    [ "${2%%:*}" != "$SCHEME" ] || { [ "$2" != "$(pod_peer_url "$1")" ] && [ -z "$(pods_outdated)" ]; }
 }
 
 # health_split_brain: prints the members that return no member list or a different one than ordinal 0. Two recovery generations

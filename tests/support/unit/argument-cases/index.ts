@@ -51,6 +51,7 @@ export const DEFAULTS: EtcdOptions = {
     loadBalancerSourceRanges: [],
     loadBalancerClass: undefined,
     memberServices: undefined,
+    stableAddresses: false,
     initialClusterSize: 3,
     storageClass: undefined,
     storageSize: "1Gi",

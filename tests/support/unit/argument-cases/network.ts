@@ -66,6 +66,7 @@ export const NETWORK = {
         type: [1, null, ["monitoring"]],
         range: ["", "Monitoring", "a.b", "x".repeat(64)],
     },
+    stableAddresses: { good: [true, false], type: ["true", 1, null], range: [""] },
     egress: { good: ["open", "restricted"], type: [true, null, ["open"]], range: ["", "closed", "Open"] },
     apiServerCidrs: {
         good: [[]],
