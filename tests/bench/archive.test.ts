@@ -50,20 +50,23 @@ describe("continuous backups with encryption", function () {
         Site.with({ count: 3 }, async (site) => {
             const print = (text: string) => console.log(`      ${text}`);
             site.rotateKey();
-            const rounds: Record<"without" | "with", PacedWrites[]> = { without: [], with: [] };
+            const rounds: Record<string, PacedWrites[]> = { without: [], with: [], "with it at a low priority": [] };
             for (let round = 0; round < ROUNDS; round++) {
-                rounds.without.push(await load(site, SECONDS));
+                rounds.without!.push(await load(site, SECONDS));
                 const archiver = site.archiver();
                 await archiver.caughtUp();
                 await archiver.until("the first verification", ({ verified }) => verified, 600);
-                rounds.with.push(await load(site, SECONDS));
+                rounds.with!.push(await load(site, SECONDS));
+                archiver.lowerPriority();
+                rounds["with it at a low priority"]!.push(await load(site, SECONDS));
                 await archiver.terminate();
             }
             for (const figure of ["rate", "p99"] as const) {
-                const [off, on] = [rounds.without, rounds.with].map((all) => all.map((each) => each[figure]));
-                print(
-                    `${figure}: ${spread(off!)} without, ${spread(on!)} with, ratio ${(median(on!) / median(off!)).toFixed(2)}`,
-                );
+                const off = median(rounds.without!.map((each) => each[figure]));
+                for (const [arm, all] of Object.entries(rounds)) {
+                    const values = all.map((each) => each[figure]);
+                    print(`${figure} ${arm}: ${spread(values)}, ratio ${(median(values) / off).toFixed(2)}`);
+                }
             }
 
             const archiver = site.archiver();

@@ -120,6 +120,12 @@ export class Pod {
         await Promise.all(exits);
     }
 
+    /** Leaves the pod only the CPU time that nothing else wants, as when the members' CPU requests cover their load. */
+    lowerPriority(): void {
+        // Each container is a session of its own, which Linux schedules as one group.
+        this.groups.forEach((pid) => fs.writeFileSync(`/proc/${pid}/autogroup`, "19"));
+    }
+
     kill(): void {
         this.groups.splice(0).forEach((pid) => signal(-pid, "SIGKILL"));
         this.courier = undefined;
