@@ -14,6 +14,8 @@ import { sayOnce } from "../support/output";
 const USERS_STACK = /^PULUMI_(STACK|CONFIG.*|OPTION_.*)$/;
 
 export class ThrowawayStack {
+    private readonly report = sayOnce();
+
     private constructor(
         private readonly stack: Stack,
         private readonly signal: AbortSignal,
@@ -49,7 +51,6 @@ export class ThrowawayStack {
 
     /** Reports Pulumi's warnings as progress, and throws its errors. */
     async up(args: EtcdClusterArgs): Promise<void> {
-        const report = sayOnce();
         const errors = new Set<string>();
         await this.stack
             .up({
@@ -60,7 +61,7 @@ export class ThrowawayStack {
                     if (severity === "error") {
                         errors.add(message!.trim());
                     } else if (severity === "warning" && !this.signal.aborted) {
-                        report(message!.trim());
+                        this.report(message!.trim());
                     }
                 },
             })

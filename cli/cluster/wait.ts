@@ -26,7 +26,7 @@ export async function awaitView(
         }
         for (const member of view?.members.filter((each) => !isHealthy(each)) ?? []) {
             // The advice after the first sentence is for a reader who is not already waiting.
-            const reason = reasonOf(member).split(". ")[0]!;
+            const reason = member.silence ? "the pod does not answer" : reasonOf(member).split(". ")[0]!;
             report(`${member.name}: ${IN_PASSING.test(reason) ? "waiting for its turn" : reason}`);
         }
         await sleep(POLL_MS);

@@ -1,6 +1,6 @@
 /** `check`: takes a throwaway etcd cluster through its whole life on the user's Kubernetes cluster. */
 import { randomBytes } from "crypto";
-import { once } from "events";
+import { once, setMaxListeners } from "events";
 
 import type { EtcdClusterArgs } from "../../components";
 import { Journey, type Measured } from "../check/journey";
@@ -56,6 +56,8 @@ export async function check(options: CheckOptions): Promise<number> {
 /** Further signals are ignored, because a shell and npm each forward the first one. */
 function interruption(): AbortSignal {
     const controller = new AbortController();
+    // Every step and every Pulumi call adds one.
+    setMaxListeners(0, controller.signal);
     for (const name of ["SIGINT", "SIGTERM", "SIGHUP"]) {
         process.on(name, () => controller.abort());
     }

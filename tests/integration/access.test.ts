@@ -80,6 +80,7 @@ describe("the component's service accounts", () => {
         assert.deepEqual(await granted(NAME), [
             `get configmaps ${NAME}-formation`,
             `get configmaps ${NAME}-recovery`,
+            `get configmaps ${NAME}-recovery-command`,
             ...PODS.map((pod) => `get persistentvolumeclaims datadir-${pod}`),
             `get statefulsets.apps ${NAME}`,
             `patch configmaps ${NAME}-formation`,
@@ -102,6 +103,7 @@ describe("the component's service accounts", () => {
                 ...["get", "patch"].map((verb) => `${verb} jobs.batch ${NAME}-rollout`),
                 ...["get", "patch"].map((verb) => `${verb} configmaps ${NAME}-formation`),
                 `get configmaps ${NAME}-recovery`,
+                `get configmaps ${NAME}-recovery-command`,
                 `get statefulsets.apps ${NAME}`,
             ].sort(),
         );

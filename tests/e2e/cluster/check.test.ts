@@ -39,10 +39,11 @@ describe("etcd-cluster check", () => {
 
     it("passes every step under load, and leaves nothing behind", async () => {
         const settings = fs.readFileSync(stack.environment.PULUMI_OPTION_CONFIG_FILE!, "utf8");
-        const check = start(["--set", "storageSize=512Mi"]);
+        const check = start(["--set", "stableAddresses=true"]);
         const { status, stdout, stderr } = await check.ended;
         console.log(stderr, stdout);
         assert.equal(status, 0);
+        assert.doesNotMatch(stderr, /MaxListeners/);
         for (const step of ["create", "load", "restore", "clean up"]) {
             assert.match(stdout, new RegExp(`^${step} +passed +\\d+ `, "m"));
         }
