@@ -1,5 +1,5 @@
-// The two systems under comparison: this program's members, and a StatefulSet that runs etcd directly with the same
-// flags, certificates, volumes and images. They take turns under the same names, so that nothing else differs.
+// The two systems under comparison: this program's members, and a StatefulSet that runs etcd directly with its default
+// flags and the same certificates, volumes and images. They take turns under the same names, so that nothing else differs.
 import { AppsV1Api, KubeConfig } from "@kubernetes/client-node";
 
 import { loseDiskOf } from "../../support/e2e/disks";
@@ -51,6 +51,8 @@ export class Systems {
             /^--initial-cluster=/.test(flag) ? flag : flag.replaceAll(own, "$(POD_NAME)"),
         );
         etcd.command = ["etcd", ...flags];
+        // The program's tuning and checks are part of its overhead. The command line has only addresses and certificates.
+        etcd.env = etcd.env.filter(({ name }: { name: string }) => !name.startsWith("ETCD_"));
         for (const key of ["lifecycle", "startupProbe", "livenessProbe"]) {
             delete etcd[key];
         }
