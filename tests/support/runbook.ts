@@ -53,5 +53,6 @@ export async function typedIn(
     const shell = run("/bin/sh", ["-euc", BEFORE + blocks.join("")], { cwd, env, maxBuffer: 1 << 24 });
     // The answer to a command that asks for the cluster's name.
     feed(shell.child, `${name}\n`);
-    return (await shell).stdout;
+    const withOutput = (error: Error & { stdout?: string }) => Promise.reject(new Error(error.message + error.stdout));
+    return (await shell.catch(withOutput)).stdout;
 }

@@ -30,7 +30,7 @@ describe("the program compared with a plain StatefulSet", function () {
     const figures = new Figures();
 
     it("is measured", async () => {
-        await EtcdStack.with({ replicas: 3 }, async (stack) => {
+        await EtcdStack.with({ replicas: 3, etcdFlags: {} }, async (stack) => {
             await stack.upped();
             const { endpoints, rootPassword, caCert } = await stack.outputs();
             const ca = path.join(process.env.TEST_WORK!, "performance-ca.crt");

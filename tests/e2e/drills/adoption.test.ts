@@ -9,7 +9,7 @@ import { legacyManifests } from "../../support/e2e/plain-yaml";
 import { EtcdView } from "../../support/e2e/etcd";
 import { kubectlWith } from "../../support/e2e/kubectl";
 import { EtcdStack } from "../../support/e2e/stack";
-import { runbook, typedIn, typedUntilPause } from "../../support/runbook";
+import { runbook, typed, typedIn, typedUntilPause } from "../../support/runbook";
 import { Gap, login, readPrefix } from "../../support/shell/client";
 import { sleep, waitFor } from "../../support/shell/wait";
 
@@ -126,7 +126,7 @@ async function keptAll({ client }: Old, url: string): Promise<void> {
 }
 
 /** The end of the guide. Asserts that the writes from before and during the adoption are still there. */
-async function upgradeAndTurnOnTls({ stack, type, client }: Old, plain: EtcdView): Promise<void> {
+async function upgradeAndTurnOnTls({ stack, client }: Old, plain: EtcdView): Promise<void> {
     await stack.unset("image");
     await stack.unset("allowVulnerableVersion");
     for (const version of [Object.keys(OTHER_ETCDS).find((each) => each.startsWith("3.5."))!, ETCD]) {
@@ -136,7 +136,7 @@ async function upgradeAndTurnOnTls({ stack, type, client }: Old, plain: EtcdView
     const [migrate] = runbook("Change TLS on a running cluster", "docs/tls-and-secrets.md") as [string];
     await typedUntilPause(stack, migrate);
     await typedUntilPause(stack, migrate);
-    await type(migrate);
+    await typed(stack, migrate);
     const view = await EtcdView.of(stack);
     await view.complete(3);
     for (const url of view.endpoints) {
