@@ -34,10 +34,11 @@ export function addCheck(program: Command): void {
     described(
         program,
         "check",
-        "Tests this package on your Kubernetes cluster, in a new namespace that it deletes afterwards. It needs --context and the Pulumi CLI.",
+        "Tests this package on your Kubernetes cluster, in a new namespace that it deletes afterwards. It needs --context and the Pulumi CLI, and takes neither -n nor --name.",
         ["check --context staging", "check --context staging --set storageClass=fast --set podSecurity=platform"],
     )
         .option("--set <key=value>", "a setting that your platform needs; lists and maps are JSON", setting)
+        .addHelpText("after", `\nKeys for --set:\n  ${PLATFORM_KEYS.join(", ").replace(/(.{70,}?,) /g, "$1\n  ")}`)
         .action(async function (this: Command) {
             // No other command needs Pulumi's packages, which take seconds to load.
             // eslint-disable-next-line @typescript-eslint/no-require-imports

@@ -2,16 +2,24 @@
 import type { V1PersistentVolume } from "@kubernetes/client-node";
 
 import type { Cluster } from "../cluster/cluster";
-import { succeeding } from "../cluster/kubectl";
+import { errorIn } from "../cluster/kubectl";
 import { Refusal } from "../support/errors";
 import { say } from "../support/output";
 
 /** Longer than the members' grace period, plus the time to detach their volumes. */
 const DELETION_SECONDS = 600;
 
-/** Returns the version of Kubernetes. */
-export async function createNamespace(cluster: Cluster): Promise<string> {
-    const version = await succeeding(cluster.kubectl.run(["get", "--raw", "/version"]), "reach Kubernetes");
+export async function versionOfKubernetes({ kubectl }: Cluster): Promise<string> {
+    const { status, stdout, stderr } = await kubectl.run(["get", "--raw", "/version"]);
+    if (status !== 0) {
+        throw new Error(
+            `cannot reach Kubernetes: ${errorIn(stderr)}\nCheck your login, and the context's name with: kubectl config get-contexts`,
+        );
+    }
+    return (JSON.parse(stdout) as { gitVersion: string }).gitVersion;
+}
+
+export async function createNamespace(cluster: Cluster): Promise<void> {
     const metadata = { name: cluster.namespace, labels: { "app.kubernetes.io/created-by": "etcd-cluster-check" } };
     try {
         await cluster.write({ apiVersion: "v1", kind: "Namespace", metadata });
@@ -24,7 +32,6 @@ export async function createNamespace(cluster: Cluster): Promise<string> {
         await deleteNamespace(cluster);
         throw error;
     }
-    return (JSON.parse(version) as { gitVersion: string }).gitVersion;
 }
 
 export async function deleteNamespace(cluster: Cluster): Promise<void> {

@@ -13,6 +13,9 @@ import { sayOnce } from "../support/output";
 /** These would select the user's own stack, configuration file or secrets. */
 const USERS_STACK = /^PULUMI_(STACK|CONFIG.*|OPTION_.*)$/;
 
+/** The provider warns about each pod of a Job that is starting. The Job itself reports any wait that lasts. */
+const STARTING = /containers with (incomplete|unready) status|PodInitializing/;
+
 export class ThrowawayStack {
     private readonly report = sayOnce();
 
@@ -21,7 +24,7 @@ export class ThrowawayStack {
         private readonly signal: AbortSignal,
     ) {}
 
-    static async create({ kubeconfig, context }: Selection, signal: AbortSignal): Promise<ThrowawayStack> {
+    static async create({ kubeconfig, context, namespace }: Selection, signal: AbortSignal): Promise<ThrowawayStack> {
         const workDir = fs.mkdtempSync(path.join(os.tmpdir(), "etcd-check-"));
         process.once("exit", () => fs.rmSync(workDir, { recursive: true, force: true, maxRetries: 3 }));
         for (const name of Object.keys(process.env).filter((each) => USERS_STACK.test(each))) {
@@ -37,7 +40,7 @@ export class ThrowawayStack {
             PULUMI_CONFIG_PASSPHRASE: randomBytes(32).toString("hex"),
             PULUMI_SKIP_UPDATE_CHECK: "true",
         };
-        const identity = { projectName: "etcd-check", stackName: "check", program: async () => {} };
+        const identity = { projectName: "etcd-check", stackName: namespace!, program: async () => {} };
         const stack = await LocalWorkspace.createStack(identity, { workDir, envVars }).catch((error: Error) => {
             throw error.message.includes("ENOENT") ? new Error(NO_PULUMI) : error;
         });
@@ -60,15 +63,25 @@ export class ThrowawayStack {
                 onEvent: ({ diagnosticEvent: { severity, message } = {} }) => {
                     if (severity === "error") {
                         errors.add(message!.trim());
-                    } else if (severity === "warning" && !this.signal.aborted) {
+                    } else if (severity === "warning" && !STARTING.test(message!) && !this.signal.aborted) {
                         this.report(message!.trim());
                     }
                 },
             })
             .catch((error: Error) => {
-                throw errors.size > 0 ? new Error([...errors].join("\n")) : error;
+                throw errors.size > 0 ? new Error([...errors].join("\n")) : new Error(lastErrorOf(error));
             });
     }
+
+    /** Removes what Pulumi remembers of the stack outside the temporary directory. */
+    async forget(): Promise<void> {
+        // An interrupted update may still hold the lock.
+        await this.stack.workspace.removeStack(this.stack.name, { force: true }).catch(() => {});
+    }
 }
+
+/** The Automation API's message repeats the command and its whole output. */
+const lastErrorOf = ({ message }: Error): string =>
+    `pulumi up failed: ${/^error: (.*)/m.exec(message)?.[1] ?? message}`;
 
 const NO_PULUMI = "pulumi is not on PATH; install it (https://www.pulumi.com/docs/install/)";

@@ -4,7 +4,7 @@ import { once, setMaxListeners } from "events";
 
 import type { EtcdClusterArgs } from "../../components";
 import { Journey, type Measured } from "../check/journey";
-import { createNamespace, deleteNamespace } from "../check/namespace";
+import { createNamespace, deleteNamespace, versionOfKubernetes } from "../check/namespace";
 import { ThrowawayStack } from "../check/stack";
 import { findCluster, type Selection } from "../cluster/cluster";
 import { EXIT, UsageError } from "../support/errors";
@@ -33,19 +33,30 @@ export async function check(options: CheckOptions): Promise<number> {
     const signal = interruption();
     const place = { name: "check", namespace: `etcd-check-${randomBytes(4).toString("hex")}` };
     const cluster = await findCluster({ kubeconfig, context, ...place });
-    const stack = await ThrowawayStack.create({ kubeconfig, context }, signal);
-    const kubernetes = await createNamespace(cluster);
-    say(`- created namespace ${place.namespace} on Kubernetes ${kubernetes}. Ctrl-C stops the check and deletes it.`);
+    const kubernetes = await versionOfKubernetes(cluster);
+    const stack = await ThrowawayStack.create({ kubeconfig, context, ...place }, signal);
+    await createNamespace(cluster).catch(async (error: Error) => {
+        await stack.forget();
+        throw error;
+    });
+    say(`- created namespace ${place.namespace} on Kubernetes ${kubernetes}.`);
+    say("  The check takes several minutes, and stops members on purpose. Ctrl-C ends it and deletes the namespace.");
     const journey = new Journey(cluster, stack, { ...set, ...place }, signal);
     const steps: StepResult[] = [];
-    for (const [step, work] of Object.entries(journey.steps)) {
-        const isDue = steps.every(({ result }) => result === "passed");
-        steps.push(isDue ? await timed(step, work, signal) : { step, result: "not run" });
+    const plan = Object.entries(journey.steps);
+    for (const [step, work] of plan) {
+        if (steps.every(({ result }) => result === "passed")) {
+            say(`- step ${steps.length + 1} of ${plan.length}: ${step}`);
+            steps.push(await timed(step, work, signal));
+        } else {
+            steps.push({ step, result: "not run" });
+        }
     }
     if (steps.some(({ result }) => result === "failed")) {
         await journey.explain();
     }
-    steps.push(await timed("clean up", () => deleteNamespace(cluster)));
+    say(`- deleting namespace ${place.namespace}`);
+    steps.push(await timed("clean up", () => deleteNamespace(cluster).finally(() => stack.forget())));
     const passed = steps.every(({ result }) => result === "passed");
     const versions = `Kubernetes ${kubernetes}, Pulumi ${stack.version}`;
     const text = `${describe(steps)}\nThe check has ${passed ? "" : "not "}passed (${versions}).`;
@@ -72,7 +83,6 @@ async function timed(step: string, work: () => Promise<Measured | void>, signal?
     const seconds = () => Math.round((performance.now() - began) / 1000);
     try {
         signal?.throwIfAborted();
-        say(`- ${step}`);
         const measured = await Promise.race([work(), ...(signal ? [once(signal, "abort").then(() => {})] : [])]);
         signal?.throwIfAborted();
         return { step, result: "passed", seconds: seconds(), ...measured };

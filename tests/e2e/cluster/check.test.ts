@@ -89,6 +89,12 @@ describe("etcd-cluster check", () => {
         await isGone(check.namespace());
     });
 
+    it("says how to find the name of a context", async () => {
+        const { status, stderr } = await start(["--context", "locl"]).ended;
+        assert.equal(status, 1);
+        assert.match(stderr, /"locl".*\n.*kubectl config get-contexts/);
+    });
+
     it("is refused to a user who may not create a namespace", async () => {
         const { status, stderr } = await start([], stack.environment.KUBECONFIG).ended;
         assert.equal(status, 3, stderr);
