@@ -1,4 +1,6 @@
 /** The published binaries of the tools. A tool without one for this version and machine is built from source. */
+import * as fs from "fs";
+
 import type { Archive } from "./download";
 import { ACTIONLINT, COREDNS, ETCD, KUBERNETES, PULUMI, RCLONE } from "./pins";
 
@@ -18,6 +20,9 @@ const CONDA: Record<string, string> = {
     "kubernetes-server-1.33.4-hc050d84_0": "a961963d4f91b4763933e3ca79fe67572a9a3a3826b1dfea4e159d0aca2f4cb9",
     "actionlint-1.7.12-h8bc977c_0": "1fff5ee0d83045ef90104ca83f52b4c44feb4ab2036fc7903fe9733f50721209",
 };
+
+/** The files that every container needs. conda-forge's kubectl uses no library, but unlike the official one a loader. */
+export const KUBECTL_NEEDS: string[] = ["/lib64/ld-linux-x86-64.so.2"].filter((file) => fs.existsSync(file));
 
 function fromConda(name: string, version: string): Archive[] {
     return Object.entries(isLinux && process.arch === "x64" ? CONDA : {})

@@ -4,6 +4,7 @@ import { execFileSync } from "child_process";
 import * as fs from "fs";
 import * as path from "path";
 
+import { KUBECTL_NEEDS } from "../../../tools/toolchain/releases";
 import { ApiServer } from "./api";
 import { DnsServer } from "./dns";
 import { scriptNames, SCRIPTS } from "./directory";
@@ -93,6 +94,9 @@ function buildImage(root: string): string {
         }
         fs.copyFileSync(which(tool), path.join(image, place));
         fs.chmodSync(path.join(image, place), 0o755);
+    }
+    for (const file of KUBECTL_NEEDS) {
+        fs.cpSync(file, path.join(image, file), { dereference: true });
     }
     for (const applet of execFileSync("busybox", ["--list"], { encoding: "utf8" }).trim().split("\n")) {
         const place = path.join(image, "toolbox", applet);

@@ -12,6 +12,7 @@ import { pack, type Pack } from "tar-stream";
 
 import { NODE_IMAGE } from "../../../components/etcd-cluster/names";
 import { ADOPTED_ETCD, ETCD, KUBECTL, OTHER_ETCDS, RCLONE, VERSITYGW } from "../../toolchain/pins";
+import { KUBECTL_NEEDS } from "../../toolchain/releases";
 import { must } from "../../support/run";
 import type { Context } from "./daemons";
 
@@ -127,13 +128,10 @@ async function writeArchive(image: Image, tools: Record<string, string>, file: s
     fs.writeFileSync(file, archive);
 }
 
-/** The pods copy kubectl into every container. conda-forge's build needs no library, but unlike the official one a loader. */
-const LOADER = "/lib64/ld-linux-x86-64.so.2";
-
 function addFiles(tar: Pack, { files, links = {}, isDynamic }: Image, tools: Record<string, string>): void {
     const programs = Object.entries(files).map(([file, tool]) => [file, tools[tool]!] as const);
     const own = isDynamic ? programs.flatMap(([, source]) => librariesOf(source)) : [];
-    const libraries = [...own, ...(fs.existsSync(LOADER) ? [LOADER] : [])];
+    const libraries = [...own, ...KUBECTL_NEEDS];
     const sources = new Map([...programs, ...libraries.map((library) => [library.slice(1), library] as const)]);
     const paths = [...sources.keys(), ...Object.keys(links), "tmp/x", "etc/x"];
     const directories = new Set(paths.flatMap((file) => parents(file)));
