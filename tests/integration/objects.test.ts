@@ -9,7 +9,7 @@ import { normalized } from "../../components/etcd-cluster/validation/normalize";
 import { problemsOf } from "../../components/etcd-cluster/validation/validate";
 import { plausibleArgs, SEED } from "../support/unit/arbitrary-args";
 import { borderlineArgs, borderlineTimes } from "../support/unit/borderline-args";
-import { madeByControllers, registeredObjects } from "../support/registered-objects";
+import { madeByControllers, registeredObjects, type KubernetesObject } from "../support/registered-objects";
 import { environment } from "../support/shell/environment";
 
 const RUNS = 40;
@@ -47,6 +47,16 @@ function everyField(schema: Schema, schemas: Record<string, Schema>, side: 0 | 1
     return schema.items ? [of(schema.items)] : MISTYPED[schema.type!]![side];
 }
 
+/** `etcd-cluster restore` creates this ServiceAccount when it copies a template. */
+const accountsOfRestores = (objects: KubernetesObject[]) =>
+    objects
+        .filter(({ spec }) => spec?.suspend && spec.template?.spec.serviceAccountName.endsWith("-restore-now"))
+        .map(({ metadata: { namespace }, spec }) => ({
+            apiVersion: "v1",
+            kind: "ServiceAccount",
+            metadata: { name: spec.template.spec.serviceAccountName, namespace },
+        }));
+
 describe("the program's manifests", () => {
     const made = new Set<string>();
 
@@ -69,6 +79,7 @@ describe("the program's manifests", () => {
                 metadata: { name, labels: labelsOf(name) },
             })),
             ...objects.filter(({ kind }) => kind === "ServiceAccount"),
+            ...accountsOfRestores(objects),
         ].filter((object) => !made.has(JSON.stringify(object)));
         if (needed.length > 0) {
             await environment().api.kubectl(["apply", "--server-side", "-f", "-"], listOf(needed));

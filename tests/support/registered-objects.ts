@@ -5,7 +5,7 @@ import { EtcdCluster, type EtcdClusterArgs } from "../../components";
 import { mockEngine, settled } from "./unit/mocks";
 
 /* eslint-disable @typescript-eslint/no-explicit-any -- plain objects, read at any depth */
-type KubernetesObject = Record<string, any>;
+export type KubernetesObject = Record<string, any>;
 
 export async function registeredObjects(args: EtcdClusterArgs): Promise<KubernetesObject[]> {
     const registered = mockEngine();

@@ -53,6 +53,7 @@ export async function typedIn(
     const shell = run("/bin/sh", ["-euc", BEFORE + blocks.join("")], { cwd, env, maxBuffer: 1 << 24 });
     // The answer to a command that asks for the cluster's name.
     feed(shell.child, `${name}\n`);
-    const withOutput = (error: Error & { stdout?: string }) => Promise.reject(new Error(error.message + error.stdout));
+    const withOutput = ({ message, stdout }: Error & { stdout: string }) =>
+        Promise.reject(Object.assign(new Error(message + stdout), { stdout }));
     return (await shell.catch(withOutput)).stdout;
 }

@@ -1,6 +1,8 @@
 /** Observes a rollout from outside: when each pod restarted, and which client failures the restarts explain. */
+import type { V1PodTemplateSpec } from "@kubernetes/client-node";
 import assert from "assert";
 
+import { STAMP } from "../../../components/etcd-cluster/names";
 import { underBusyClient } from "../../support/e2e/busy-client";
 import { sleep } from "../../support/shell/wait";
 import { clock } from "./history";
@@ -84,10 +86,21 @@ export function unexplained(failures: readonly Failure[], restarts: Restart[]): 
     return left;
 }
 
-/** Asserts that all members run the newest revision of the StatefulSet. */
+/** A revision's pod template. Revisions that differ only by the stamp are the same to a rollout. */
+async function templateOf({ stack }: Pick<World, "stack">, revision: string): Promise<V1PodTemplateSpec> {
+    const json = await stack.kubectl("get", "controllerrevision", revision, "-o", "jsonpath={.data.spec.template}");
+    const { metadata, spec } = JSON.parse(json) as V1PodTemplateSpec;
+    return { metadata: { ...metadata, annotations: { ...metadata?.annotations, [STAMP]: "" } }, spec };
+}
+
+/** Asserts that all members run the newest template of the StatefulSet. */
 export async function allUpdated({ stack, replicas }: World): Promise<void> {
     const revision = await stack.kubectl("get", "statefulset", stack.name, "-o", "jsonpath={.status.updateRevision}");
     const label = "jsonpath={.items[*].metadata.labels.controller-revision-hash}";
     const running = await stack.kubectl("get", "pods", "-l", "app=etcd", "-o", label);
-    assert.equal(running, Array(replicas).fill(revision).join(" "));
+    const revisions = running.split(" ");
+    assert.equal(revisions.length, replicas, running);
+    for (const other of new Set(revisions.filter((each) => each !== revision))) {
+        assert.deepEqual(await templateOf({ stack }, other), await templateOf({ stack }, revision), running);
+    }
 }

@@ -74,14 +74,15 @@ describe("backups", () => {
 
 /** A version that does not exist reaches neither the members nor the CronJobs. */
 async function keepsItsImageAfterATypo(stack: EtcdStack): Promise<void> {
-    const images = () => stack.kubectl("get", "cronjobs", "-o", "jsonpath={..image}");
+    // kubectl's recursive search has no fixed order.
+    const images = async () => (await stack.kubectl("get", "cronjobs", "-o", "jsonpath={..image}")).split(" ").sort();
     const before = await images();
     // An unreachable registry would be retried for ten minutes.
     await stack.configureAll({ version: "3.6.99", imagePullPolicy: "Never", backup: { beforeChange: "off" } });
     const { ok, text } = await stack.up();
     assert.equal(ok, false, text);
     assert.match(text, /the etcd image cannot be pulled: .*3\.6\.99/);
-    assert.equal(await images(), before);
+    assert.deepEqual(await images(), before);
 }
 
 /** Turns the volume into one that is shared with another user, who owns its root directory. */
