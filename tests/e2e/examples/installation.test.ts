@@ -79,6 +79,24 @@ describe("the npm package", function () {
         assert.ok(filesOf("git").includes("README.md"));
     });
 
+    it("has every example and page that its manual links to", () => {
+        const root = path.join(projectOf("tarball"), PACKAGE);
+        const pages = fs
+            .readdirSync(root, { recursive: true, encoding: "utf8" })
+            .filter((file) => file.endsWith(".md"));
+        const targets = pages.flatMap((page) =>
+            [...fs.readFileSync(path.join(root, page), "utf8").matchAll(/\]\(([^):#]+)[#)]/g)].map(([, target]) =>
+                path.join(path.dirname(page), target!),
+            ),
+        );
+        assert.ok(targets.includes("examples/deployer-role.yaml"));
+        const forUsers = targets.filter((target) => !/^(tests|tools|components)\/|^CONTRIBUTING/.test(target));
+        assert.deepEqual(
+            forUsers.filter((target) => !fs.existsSync(path.join(root, target))),
+            [],
+        );
+    });
+
     it("has type declarations that need no other package", async () => {
         await must([process.execPath, "node_modules/typescript/bin/tsc", "--noEmit"], { cwd: projectOf("git") });
     });
