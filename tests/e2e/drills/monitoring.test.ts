@@ -14,6 +14,8 @@ import { onSharedStack } from "../../support/e2e/shared-stack";
 const ELSEWHERE = /^kube(let)?_/;
 /** Alerts that may correctly fire on a busy test machine. */
 const SLOW_MACHINE_ALERTS = /^EtcdSlow/;
+/** Without kube-state-metrics, this alert cannot tell that scaling gave these pods a new member ID. */
+const SCALED = /^EtcdMemberReplaced .*-[34]$/;
 
 describe("monitoring", () => {
     beforeEach(() => undefine(PROMETHEUS_TYPES));
@@ -53,12 +55,10 @@ describe("monitoring", () => {
                 await stack.upped();
                 assert.deepEqual(await view.settled(3), members);
                 await writer.stop();
-                const fired = await prometheus.query(
-                    `max by (alertname) (max_over_time(ALERTS{alertstate="firing"}[1h]))`,
-                );
-                const names = fired.map(({ metric }) => metric.alertname!);
+                const fired = await prometheus.query(`max_over_time(ALERTS{alertstate="firing"}[1h])`);
+                const names = fired.map(({ metric }) => `${metric.alertname} ${metric.pod}`);
                 assert.deepEqual(
-                    names.filter((name) => !SLOW_MACHINE_ALERTS.test(name)),
+                    names.filter((name) => !SLOW_MACHINE_ALERTS.test(name) && !SCALED.test(name)),
                     [],
                 );
                 await everyMetricWasThere(prometheus);
@@ -67,7 +67,11 @@ describe("monitoring", () => {
                 assert.ok(rules.length > 10);
                 for (const { alert, expr } of rules) {
                     await waitFor(`${alert} to clear`, async () => {
-                        assert.deepEqual(await prometheus.query(String(expr)), []);
+                        const active = await prometheus.query(String(expr));
+                        assert.deepEqual(
+                            active.filter(({ metric }) => !SCALED.test(`${alert} ${metric.pod}`)),
+                            [],
+                        );
                         return true;
                     });
                 }
