@@ -76,8 +76,9 @@ export const ROTATION: Case[] = [
                 await assert.rejects(login(url, before), /authentication failed/);
             }
             const { failures, figures } = world.load;
-            const refused = failures.filter(({ reason }) => /auth/.test(reason));
-            assert.deepEqual(refused, [], "operations failed because of their password or token");
+            // A login can also fail because the leader is gone, like any other request.
+            const refused = failures.filter(({ reason }) => /authentication failed|auth token|auth store/.test(reason));
+            assert.deepEqual(refused, [], `operations failed because of their login: ${JSON.stringify(refused)}`);
             const { balanced, pinned } = figures.renewed;
             assert.ok(balanced > 0 && pinned > 0, "the rotation did not affect both kinds of client");
             await stack.unset("previousRootPassword");
