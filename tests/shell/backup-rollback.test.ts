@@ -33,6 +33,10 @@ describe("what the restore Job passes to fetch.sh", () => {
         assert.deepEqual(facts([key("recovery-begun"), key("rollback", "1 earlier a.db")], serving), []);
     });
 
+    it("is nothing once a command has superseded the request", () => {
+        assert.deepEqual(facts([key("superseded")], serving), []);
+    });
+
     it("is the confirmed backup, without a second safety backup, when a claimed rollback is resumed", () => {
         for (const members of [serving, { confirmation: CONFIRMATION }]) {
             assert.deepEqual(facts([key("rollback"), key("recovery-begun")], members), [`selector ${STEM}`, "life a1"]);

@@ -32,6 +32,13 @@ describe("pods of an older revision", () => {
         assert.equal(outdated("ERROR: (Forbidden)", "ERROR: (Forbidden)"), "0");
     });
 
+    it("cost one read of each template, however often they are compared", () => {
+        const { out } = new Shell(["rollout/rollout"]).run(
+            `kube() { echo "reads $3" >&5; }; exec 5>&1; pods_read_template old; pods_read_template old`,
+        );
+        assert.deepEqual(out, ["reads old"]);
+    });
+
     it("are not judged while the API server does not answer", () => {
         assert.equal(outdated("ERROR: timeout", env()), "unknown");
         assert.equal(outdated(env(), "ERROR: timeout"), "unknown");

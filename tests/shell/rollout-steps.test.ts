@@ -279,6 +279,12 @@ describe("a rollout during a recovery", () => {
         assert.match(verdict ?? "", /^refused to recover from ordinal 2: .* Run pulumi config rm recoverFrom/);
     });
 
+    it("goes on if a command has superseded the vetoed recovery", () => {
+        const vetoed = ["formed id", `recover-from ${REQUEST}`, `recovery-refused ${REQUEST}`];
+        const shell = new Shell(["rollout/rollout"]).clusterState(...vetoed, "commanded yes");
+        assert.deepEqual(shell.run("cluster_state_read; abort_if_vetoed; echo again").out, ["again"]);
+    });
+
     /** Runs a step during a recovery at `second`. Returns "again" or the termination message. */
     const stepAt = (shell: Shell, second: number, obstacle?: string) => {
         const clusterState = [

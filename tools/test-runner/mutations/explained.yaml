@@ -71,3 +71,15 @@
 - id: member/writes.sh:alarms:3:true
   line: list=$(sh "$SCRIPTS_DIR/etcdctl.sh" alarm list) && printf '%s\n' "$list" | sed 's/ *$//'
   why: printf and sed write into a command substitution, and do not fail
+- id: backup/archiver.sh:main:1:true
+  line: if [ $$ != 1 ]; then exec "$@"; fi
+  why: a test's shell is never PID 1; the continuous backup drill runs the other branch in a pod
+- id: job/causes-file.sh:causes_file_get:3:always
+  line: text) printf '%s' "$2" | cut -d ' ' -f 4- ;;
+  why: it is the last field, and a static test shows that no caller asks for an unknown one
+- id: job/observe.sh:observe_get:6:always
+  line: text:*) observe_quoted 6 "$2" ;;
+  why: it is the last branch, and callers ask for the other fields only of lines that have them
+- id: lib/env.sh:env_use_state_dir:1:true
+  line: if [ ! -d "$SCRATCH_DIR" ]; then mkdir -p "$SCRATCH_DIR"; fi
+  why: only saves a process; mkdir -p does nothing to a directory that exists
