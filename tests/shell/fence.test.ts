@@ -60,6 +60,10 @@ describe("a fenced member", () => {
         }
     });
 
+    it("leaves a new ConfigMap to the member that has begun a recovery, and does not refuse its request", () => {
+        assert.deepEqual(publish(fenced(INITIALIZED, "recover-from 1 b", "recovery-begun 1 b")), []);
+    });
+
     it("refuses a leftover request, but not a later one or the one that started its own generation", () => {
         assert.deepEqual(publish(fenced(INITIALIZED, "recover-from 2 c")), [
             'cluster_state_compare_and_set "formed":"unknown","recovery-refused":"2 c","recovered":"1 b"',

@@ -97,10 +97,10 @@ fence_publish() {
     cluster_state_compare_and_set "$data" || true
 }
 
-# fence_is_published GENERATION: whether the ConfigMap records a cluster ID or a generation. With an empty GENERATION,
-# `formed: unknown` is enough.
+# fence_is_published GENERATION: whether the ConfigMap records a cluster ID or a generation, or a recovering member is about to.
+# With an empty GENERATION, `formed: unknown` is enough.
 fence_is_published() {
-    generation_is_recorded || { [ -n "$(cluster_state_get formed)" ] && [ -z "$1" ]; }
+    generation_is_recorded || [ -n "$(cluster_state_get recovery-begun)" ] || { [ -n "$(cluster_state_get formed)" ] && [ -z "$1" ]; }
 }
 
 # fence_report_generation: sets the status of a member that is fenced for another generation.
