@@ -17,7 +17,7 @@ import { restore } from "./commands/restore";
 import { saveSnapshot, uploadSnapshot } from "./commands/snapshot";
 import { status } from "./commands/status";
 import { addProcedures } from "./procedures/command-line";
-import { add, confirmed, duration, onMember, ordinal, port } from "./support/arguments";
+import { add, clusterId, confirmed, duration, onMember, ordinal, port } from "./support/arguments";
 import { EXIT, EXIT_MEANINGS } from "./support/errors";
 import { packageVersion } from "./support/version";
 
@@ -122,7 +122,8 @@ function addBackups(program: Command): void {
         history,
     )
         .argument("<key>")
-        .option("--since <duration>", "read only that far back, which is faster", duration);
+        .option("--since <duration>", "read only that far back, which is faster", duration)
+        .option("--cluster-id <id>", "read the time before a restore; backup list shows the IDs", clusterId);
     const snapshot = program.command("snapshot").description("Saves or uploads a snapshot file");
     onMember(
         add(

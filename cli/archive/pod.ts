@@ -93,14 +93,15 @@ export const clusterIdOf = ({ state }: View): string =>
 
 /** Takes what `recoverSnapshot` takes, with or without `archive:`. */
 export async function resolvePoint(view: View, target: string): Promise<ListedPoint> {
-    const selector = pointSelector(target.trim().replace(/^archive:/, ""));
+    const text = target.trim().replace(/^archive:/, "");
+    const selector = pointSelector(text);
     if (selector === undefined) {
         throw new UsageError(
-            `${target} is neither latest, nor a revision, nor a time with its zone such as 2026-11-27T03:00:00Z, nor the name of a point. For the possible ones, run: ${view.cluster.command("backup list")}`,
+            `${text} is neither latest, nor a revision, nor a time with its zone such as 2026-11-27T03:00:00Z, nor the name of a point. For the possible ones, run: ${view.cluster.command("backup list")}`,
         );
     }
     return (await all(query<ListedPoint>(view, ["resolve", selector, clusterIdOf(view)])))[0]!;
 }
 
 export const describePoint = ({ revision, time, warning }: ListedPoint): string =>
-    `revision ${revision} of ${new Date(time).toISOString()}${warning ? ` (WARNING: ${warning})` : ""}`;
+    `revision ${revision}, as of ${new Date(time).toISOString()}${warning ? ` (WARNING: ${warning})` : ""}`;

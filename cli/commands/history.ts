@@ -10,12 +10,13 @@ import { print, say, table, type OutputOptions } from "../support/output";
 /** `since` is in milliseconds before now. */
 export async function history(
     cluster: Cluster,
-    options: OutputOptions & { since?: number },
+    options: OutputOptions & { since?: number; clusterId?: string },
     key: string,
 ): Promise<number> {
     const view = await readView(cluster);
     const since = options.since === undefined ? 0 : Date.now() - options.since;
-    const changes = await all(query<KeyChange>(view, ["history", base64(key), clusterIdOf(view), String(since)]));
+    const id = options.clusterId ?? clusterIdOf(view);
+    const changes = await all(query<KeyChange>(view, ["history", base64(key), id, String(since)]));
     const rows = changes.map(({ time, revision, value, lease }) => [
         new Date(time).toISOString(),
         String(revision),
@@ -26,7 +27,7 @@ export async function history(
         print(options, changes, table([["TIME", "REVISION", "CHANGE", "VALUE"], ...rows]));
     } else {
         say(
-            `- the archive has no change of exactly this key since the last restore. For the times that it covers, run: ${cluster.command("backup list")}`,
+            `- the archive has no change of exactly this key in cluster ${id}. For the time before a restore, pass the earlier --cluster-id from: ${cluster.command("backup list")}`,
         );
     }
     return EXIT.ok;

@@ -52,7 +52,11 @@ export async function restorePrefix(
             : `This continues the interrupted restore in ${file}. To compare again instead, move that file away.`;
         const lines = [heading, ...describe(plan)];
         if (total === 0) {
-            say([...lines, "There is nothing to write."].join("\n"));
+            say(
+                [...lines, `There is nothing to write: the keys are as they were, or none starts with ${prefix}.`].join(
+                    "\n",
+                ),
+            );
         }
         const warning =
             "It is not atomic: clients see the keys change in batches. A key that changed since the comparison is left alone.";
@@ -107,11 +111,11 @@ async function planIn(file: string): Promise<Plan> {
 }
 
 const describe = (plan: Plan): string[] =>
-    ACTIONS.flatMap((action) => {
+    ACTIONS.filter((action) => plan[action].length > 0).flatMap((action) => {
         const keys = plan[action];
         const reason = action === "skip" ? " with a lease, because a lock must not come back" : "";
         return [
-            `  ${action} ${keys.length} keys${reason}`,
+            `  ${action} ${keys.length} ${keys.length === 1 ? "key" : "keys"}${reason}`,
             ...keys.slice(0, SHOWN_KEYS).map((key) => `    ${shown(key)}`),
             ...(keys.length > SHOWN_KEYS ? [`    and ${keys.length - SHOWN_KEYS} more, which -o json lists`] : []),
         ];

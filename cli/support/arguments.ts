@@ -20,6 +20,13 @@ export function port(text: string): number {
     return Number(text);
 }
 
+export function clusterId(text: string): string {
+    if (!/^[0-9a-f]{1,16}$/i.test(text.trim())) {
+        throw new InvalidArgumentError("Use a value from the column CLUSTER-ID of backup list.");
+    }
+    return text.trim().toLowerCase();
+}
+
 export function duration(text: string): number {
     if (Number.isNaN(millisecondsIn(text.trim()))) {
         throw new InvalidArgumentError("Use a duration such as 30m, 2h or 1d.");

@@ -137,6 +137,7 @@ describe("continuous backups", function () {
             ...(await view.pods()).map((pod) => pod.containerId),
         ];
         const writes = new PacedWrites(500, (key) => put(view.endpoint, key, "x".repeat(256), root));
+        const lostId = BigInt(await view.clusterId()).toString(16);
         await sleep(43_000);
         all.forEach(killContainer);
         await Promise.all([writes.stop(), loseAllVolumes(stack)]);
@@ -150,6 +151,7 @@ describe("continuous backups", function () {
         assert.match((await diagnosed(stack, "all-volumes-lost")).next, /restore --to latest/);
         await cliOk(stack, "restore --to latest --yes");
         await view.complete(3);
+        assert.match(await cliOk(stack, `history /orders/17 --cluster-id ${lostId}`), / delete\n/);
         const loss = writes.lossIn(await readPrefix(view.endpoint, writes.prefix, await token()));
         console.log(
             `      at ${writes.rate.toFixed(0)} writes/s, ${loss.count} writes of the last ${loss.seconds.toFixed(1)} s were lost`,
@@ -170,7 +172,7 @@ describe("continuous backups", function () {
     it("restore the first history into a new stack that has only the bucket and the key", async () => {
         stack = await EtcdStack.create({ ...SIZE, replicas: 1, recoverFrom: 0, recoverSnapshot: "archive:latest" });
         await withStore(stack);
-        assert.match((await stack.up()).text, /belongs to another cluster ID or to several histories/);
+        assert.match((await stack.up()).text, /belongs to another cluster ID/);
         await stack.configure({ recoverSnapshot: `archive:${beforeTheLoss}` });
         await stack.upped();
         view = await EtcdView.of(stack);

@@ -153,6 +153,11 @@ describe("continuous backups", () => {
             latest([old], [{ clusterId: "a", revision: 9, time: DAY }]),
             /ends before the newest backup/,
         );
+        const at = (selector: string, clusterId: string) =>
+            resolve({ histories: [old], backups: [] }, selector, clusterId);
+        await assert.rejects(at("4", "a"), /outside the windows that can be restored: no later write is archived\./);
+        await assert.rejects(at("0", "a"), /outside the windows that can be restored: it is before the oldest base\./);
+        await assert.rejects(at("1", "b"), /archive:1 belongs to another cluster ID, so it needs a point's name/);
         const warning = (reason: string) =>
             warningFor({ histories: [old, history("a", 9, { reason })], backups: [] }, point);
         assert.match(warning("mismatch")!, /failed its verification/);

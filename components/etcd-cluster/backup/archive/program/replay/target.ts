@@ -62,6 +62,7 @@ export async function resolve(archive: Archive, selector: string, clusterId: str
             ? latestOf(archive, own)
             : ambiguous(
                   selector,
+                  id,
                   ids.map((each) => endOf(all, each)),
               );
     }
@@ -78,7 +79,7 @@ export async function resolve(archive: Archive, selector: string, clusterId: str
     if (matching.length === 0) {
         throw outside(selector, all, field, value);
     }
-    return ambiguous(selector, await Promise.all(matching.map(locate)));
+    return ambiguous(selector, id, await Promise.all(matching.map(locate)));
 }
 
 /** The archive was given up because a replay of it failed, so only its bases are known to be right. */
@@ -93,18 +94,22 @@ export function warningFor({ histories }: Archive, { history, revision }: Point)
 const contains = ({ from, to }: Window, field: keyof Moment, value: number): boolean =>
     from[field] <= value && value <= to[field];
 
-function ambiguous(selector: string, points: Point[]): never {
+function ambiguous(selector: string, ownId: string | undefined, points: Point[]): never {
+    const cause = points.some(({ history }) => history.clusterId === ownId)
+        ? "is in several histories, so it needs a point's name"
+        : "belongs to another cluster ID, so it needs a point's name: every restore creates a new ID, and clusters may share a name";
     throw new NotRestorable(
-        `archive:${selector} belongs to another cluster ID or to several histories. Every restore creates a new ID, and clusters may share a name. Choose ${points.map((point) => `${offer([point])} of cluster ${point.history.clusterId}`).join(" or ")}`,
+        `archive:${selector} ${cause}. Choose ${points.map((point) => `${offer([point])} of cluster ${point.history.clusterId}`).join(" or ")}`,
     );
 }
 
 function outside(selector: string, windows: Window[], field: keyof Moment, value: number): NotRestorable {
     const ends = windows.flatMap(({ history, from, to }) => [pointAt(history, from), pointAt(history, to)]);
     ends.sort((a, b) => a[field] - b[field]);
-    const nearest = [ends.filter((end) => end[field] <= value).at(-1), ends.find((end) => end[field] > value)];
+    const [before, after] = [ends.filter((end) => end[field] <= value).at(-1), ends.find((end) => end[field] > value)];
+    const cause = !before ? "it is before the oldest base" : !after ? "no later write is archived" : "it is in a gap";
     return new NotRestorable(
-        `archive:${selector} is outside the windows that can be restored. The nearest is ${offer(nearest.filter((end) => end !== undefined))}`,
+        `archive:${selector} is outside the windows that can be restored: ${cause}. The nearest is ${offer([before, after].filter((end) => end !== undefined))}`,
     );
 }
 
