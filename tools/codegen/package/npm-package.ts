@@ -20,7 +20,8 @@ export function npmPackage(directory: string): string {
             files: string[];
         };
         compile(path.join(work, "dist"));
-        for (const name of [...ALWAYS_PACKED, ...manifest.files.filter((each) => !each.startsWith("dist/"))]) {
+        // npm applies the entries that exclude files.
+        for (const name of [...ALWAYS_PACKED, ...manifest.files.filter((each) => !/^(dist\/|!)/.test(each))]) {
             fs.cpSync(path.join(CHECKOUT, name), path.join(work, name), { recursive: true });
         }
         const fields = Object.entries(manifest).filter(([field]) => !CHECKOUT_FIELDS.includes(field));
