@@ -52,11 +52,8 @@ export async function restorePrefix(
             : `This continues the interrupted restore in ${file}. To compare again instead, move that file away.`;
         const lines = [heading, ...describe(plan)];
         if (total === 0) {
-            say(
-                [...lines, `There is nothing to write: the keys are as they were, or none starts with ${prefix}.`].join(
-                    "\n",
-                ),
-            );
+            const cause = plan.skip.length > 0 ? "" : `: the keys are as they were, or none starts with ${prefix}`;
+            say([...lines, `There is nothing to write${cause}.`].join("\n"));
         }
         const warning =
             "It is not atomic: clients see the keys change in batches. A key that changed since the comparison is left alone.";

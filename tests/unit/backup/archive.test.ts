@@ -155,7 +155,7 @@ describe("continuous backups", () => {
         );
         const at = (selector: string, clusterId: string) =>
             resolve({ histories: [old], backups: [] }, selector, clusterId);
-        await assert.rejects(at("4", "a"), /outside the windows that can be restored: no later write is archived\./);
+        await assert.rejects(at("4", "a"), /outside the windows that can be restored: it is after their last write\./);
         await assert.rejects(at("0", "a"), /outside the windows that can be restored: it is before the oldest base\./);
         await assert.rejects(at("1", "b"), /archive:1 belongs to another cluster ID, so it needs a point's name/);
         const warning = (reason: string) =>

@@ -107,7 +107,7 @@ function outside(selector: string, windows: Window[], field: keyof Moment, value
     const ends = windows.flatMap(({ history, from, to }) => [pointAt(history, from), pointAt(history, to)]);
     ends.sort((a, b) => a[field] - b[field]);
     const [before, after] = [ends.filter((end) => end[field] <= value).at(-1), ends.find((end) => end[field] > value)];
-    const cause = !before ? "it is before the oldest base" : !after ? "no later write is archived" : "it is in a gap";
+    const cause = !before ? "it is before the oldest base" : !after ? "it is after their last write" : "it is in a gap";
     return new NotRestorable(
         `archive:${selector} is outside the windows that can be restored: ${cause}. The nearest is ${offer([before, after].filter((end) => end !== undefined))}`,
     );
