@@ -1,4 +1,4 @@
-import { ageOf, printable } from "../support/output";
+import { ageOf, printable, sizeOf } from "../support/output";
 
 /** The results that backup pods record in a ConfigMap: see components/etcd-cluster/scripts/backup/lib/results.sh. */
 export type Results = Record<string, string>;
@@ -11,10 +11,10 @@ export function describeResults(results: Results | undefined, now = Date.now()):
     const ago = (seconds: string) => `${ageOf(now / 1000 - Number(seconds))} ago`;
     const [verified, failed] = [results.proven, failureOf(results)];
     const [verifiedTime = "0", failedTime = "0"] = [results["proven-time"], results["failed-time"]];
-    const size = (Number(results["proven-size"]) / 1e6).toFixed(1);
+    const size = sizeOf(Number(results["proven-size"]));
     return [
         verified
-            ? `newest verified backup: ${verified}, revision ${results["proven-revision"]}, ${size} MB, taken ${ago(verifiedTime)}`
+            ? `newest verified backup: ${verified}, revision ${results["proven-revision"]}, ${size}, taken ${ago(verifiedTime)}`
             : "newest verified backup: none yet; etcd-cluster backup now takes one",
         ...(failed ? [`the last backup failed ${ago(failedTime)}: ${failed}`] : []),
     ].join("\n");

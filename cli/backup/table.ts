@@ -2,7 +2,7 @@
  * Formats the output of scripts/backup/list.sh. Anyone who can write to the store chooses its paths and manifests, so no value
  * reaches the terminal unchecked.
  */
-import { table } from "../support/output";
+import { sizeOf, table } from "../support/output";
 
 /** "backup NAME/CLUSTER_ID/STEM MANIFEST". A stem consists of a time, a revision and a pod's UID. */
 const LINE = /^backup ([^ /]+)\/([0-9a-f]+)\/((\d{8}T\d{6}Z)-(\d+)-[0-9a-f-]{36})(?: (.*))?$/s;
@@ -47,14 +47,14 @@ function word(value: unknown, absent = UNKNOWN): string {
     return text.length > MAX_CELL_LENGTH ? `${text.slice(0, MAX_CELL_LENGTH)}...` : text;
 }
 
-const megabytes = (bytes: unknown): string =>
-    Number.isSafeInteger(bytes) && Number(bytes) >= 0 ? `${(Number(bytes) / 1e6).toFixed(1)}MB` : UNKNOWN;
+const sizeCell = (bytes: unknown): string =>
+    Number.isSafeInteger(bytes) && Number(bytes) >= 0 ? sizeOf(Number(bytes)) : UNKNOWN;
 
 const COLUMNS: Record<string, (backup: ListedBackup) => string> = {
     TIME: ({ time }) => time.replace(/^(....)(..)(..T..)(..)/, "$1-$2-$3:$4:"),
-    "DB-SIZE": ({ manifest }) => megabytes(manifest?.size),
+    "DB-SIZE": ({ manifest }) => sizeCell(manifest?.size),
     // Older backups are not compressed, and record only one size.
-    STORED: ({ manifest }) => megabytes(manifest?.storedSize ?? manifest?.size),
+    STORED: ({ manifest }) => sizeCell(manifest?.storedSize ?? manifest?.size),
     REVISION: ({ revision }) => word(revision),
     ETCD: ({ manifest }) => word(manifest?.etcdVersion),
     NAMESPACE: ({ manifest }) => word(manifest?.namespace),

@@ -4,7 +4,7 @@ import { isRollbackAlarm } from "../cluster/membership";
 import { hasAlarm, memberAt, quotaOf, readView, reasonOf, type View } from "../cluster/view";
 import { confirm, type SafetyOptions } from "../support/confirm";
 import { EXIT, Refusal } from "../support/errors";
-import { megabytes, print, say } from "../support/output";
+import { print, say, sizeOf } from "../support/output";
 import { RESERVE_BYTES } from "./snapshot";
 
 /** Above this share of the quota, the alarm would return at once. The defragmentation Job uses the same limit. */
@@ -50,7 +50,7 @@ export async function reclaim(cluster: Cluster, options: SafetyOptions): Promise
 async function disarm(view: View, options: SafetyOptions): Promise<number> {
     const size = Math.max(...view.members.map(({ report }) => report!.metrics!.dbSize));
     const quota = quotaOf(view) ?? Infinity;
-    const summary = `the largest database has ${megabytes(size)}, and the quota is ${megabytes(quota)}`;
+    const summary = `the largest database has ${sizeOf(size)}, and the quota is ${sizeOf(quota)}`;
     if (size > FULL * quota) {
         const remedy = `Delete keys with ${view.cluster.command("etcdctl -- del --prefix PREFIX")}, or raise the quota, and run this again. See docs/troubleshooting.md, 'The database is full'.`;
         print(

@@ -8,7 +8,7 @@ import { errorIn, statusOf, succeeding } from "../cluster/kubectl";
 import { DATA_ROOT } from "../cluster/pod-report";
 import { memberAt, readView, type Member, type View } from "../cluster/view";
 import { EXIT, Refusal, UsageError } from "../support/errors";
-import { megabytes, print, say, type OutputOptions } from "../support/output";
+import { print, say, sizeOf, type OutputOptions } from "../support/output";
 
 type Options = OutputOptions & { member?: number };
 
@@ -43,17 +43,17 @@ export async function saveSnapshot(cluster: Cluster, options: Options, file: str
     const part = `${file}.part`;
     const descriptor = fs.openSync(part, "w", 0o600);
     try {
-        say(`- saving ${megabytes(report.metrics!.dbSize)} from ${name}`);
+        say(`- saving ${sizeOf(report.metrics!.dbSize)} from ${name}`);
         await transfer(
             cluster,
             execArguments(name, ["-c", SAVE]),
             ["ignore", descriptor],
-            () => `${megabytes(fs.fstatSync(descriptor).size)} received`,
+            () => `${sizeOf(fs.fstatSync(descriptor).size)} received`,
         );
         fs.fsyncSync(descriptor);
         const saved = await checkSnapshot(part);
         fs.renameSync(part, file);
-        print(options, { file, ...saved }, `saved ${file}: ${megabytes(saved.size)}, SHA-256 ${saved.sha256}`);
+        print(options, { file, ...saved }, `saved ${file}: ${sizeOf(saved.size)}, SHA-256 ${saved.sha256}`);
         say("A restore of this file needs today's root password, so keep that with it.");
         return EXIT.ok;
     } finally {
@@ -97,7 +97,7 @@ export async function upload(
             `the volume of ${name} is too small for this file. See docs/disaster-recovery.md, 'The backup does not fit'.`,
         );
     }
-    say(`- uploading ${megabytes(size)} to ${name}`);
+    say(`- uploading ${sizeOf(size)} to ${name}`);
     const descriptor = fs.openSync(file, "r");
     await transfer(
         cluster,

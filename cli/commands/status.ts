@@ -22,7 +22,7 @@ import {
     type View,
 } from "../cluster/view";
 import { EXIT } from "../support/errors";
-import { ageOf, megabytes, print, printable, table, type OutputOptions } from "../support/output";
+import { ageOf, print, printable, sizeOf, table, type OutputOptions } from "../support/output";
 
 /** The JSON output, so the field names are public. */
 export interface Status {
@@ -117,7 +117,7 @@ function rowsOf({ members, membership }: View): Row[] {
         const alarm = membership?.alarms.find(({ memberId }) => memberId === id)?.type;
         const serves = report.hasQuorum && !membership?.alarms.some(({ type }) => type === "CORRUPT");
         const health = alarm ?? (role === "learner" ? role : serves ? "healthy" : "unhealthy");
-        const figures = { dbSize: megabytes(dbSize), dbBytes: dbSize, raftIndex, lag: newest - raftIndex };
+        const figures = { dbSize: sizeOf(dbSize), dbBytes: dbSize, raftIndex, lag: newest - raftIndex };
         return { name, id, role, version, ...figures, health, reason };
     };
     const rows = members.map(rowOf);

@@ -34,7 +34,9 @@ export function table(rows: string[][]): string {
     return lines.map((line) => `${line.trimEnd()}\n`).join("");
 }
 
-export const megabytes = (bytes: number): string => `${(bytes / 1e6).toFixed(1)}MB`;
+/** Small sizes are rounded up, so that only nothing looks empty. */
+export const sizeOf = (bytes: number): string =>
+    bytes < 1e6 ? `${Math.ceil(bytes / 1e3)}kB` : `${(bytes / 1e6).toFixed(1)}MB`;
 
 /** Formats a duration in the largest unit that fits at least twice. */
 export function ageOf(seconds: number): string {

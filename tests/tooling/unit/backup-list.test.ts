@@ -36,6 +36,10 @@ describe("the table of backups", () => {
         rows.forEach((row) => assert.equal(row.indexOf("backup:"), header!.indexOf("recoverSnapshot")));
     });
 
+    it("shows a small backup in kB, so that it does not look empty", () => {
+        assert.match(rowsOf(line(stem(27, 1), { size: 28_704, storedSize: 412 }))[1]!, /Z 29kB 1kB 1 /);
+    });
+
     it("has no key column if nothing is encrypted", () => {
         assert.match(rowsOf(line(stem(27, 1), { ...NEW, keyFingerprint: "" }))[0]!, /CLUSTER-ID recoverSnapshot$/);
     });
