@@ -63,7 +63,9 @@ export const REVERTED: readonly Reverted[] = [
         fault: 8,
         again: "a completed recovery is not checked again, and is recorded over a newer one",
         edits: [
+            // The node may be lost before or after `recovering` is removed, and each case has its own check.
             only("member/recovery/recovery.sh", "recovery_claim", `if [ -e "$DATA_ROOT/unnoted" ]; then return 0; fi`),
+            only("member/recovery/fence.sh", "fence_is_required", `if [ -e "$DATA_ROOT/unnoted" ]; then return 1; fi`),
             [
                 "member/recovery/recovery.sh",
                 `if [ "$generation" != "$(generation_current)" ] && [ "$generation" != "$(request_pending)" ] && [ -n "$(cluster_state_get formed)" ]; then`,
