@@ -11,9 +11,9 @@ import { sleep, waitFor } from "../../support/shell/wait";
 /* eslint-disable @typescript-eslint/no-explicit-any -- objects as kubectl prints them */
 
 /** The fields of a live object that are needed to recreate it. */
-function template({ apiVersion, kind, metadata, spec, data }: any): any {
+function template({ apiVersion, kind, metadata, spec }: any): any {
     const { name, namespace, labels } = metadata;
-    return { apiVersion, kind, metadata: { name, namespace, labels }, ...(spec && { spec }), ...(data && { data }) };
+    return { apiVersion, kind, metadata: { name, namespace, labels }, spec };
 }
 
 export class Systems {
@@ -85,13 +85,10 @@ export class Systems {
     /** Deletes the pods and volumes, and empties the cluster-state ConfigMap. */
     private async clear(): Promise<void> {
         const { stack } = this;
-        const clusterState = template(
-            JSON.parse(await stack.kubectl("get", "configmap", `${stack.name}-formation`, "-o", "json")),
-        );
         await stack.kubectl("delete", "statefulset", stack.name, "--cascade=foreground", "--wait=true");
         await stack.kubectl("delete", "pvc", "--all", "--wait=true");
-        await stack.kubectl("delete", "configmap", clusterState.metadata.name);
-        await kubectlWith(JSON.stringify({ ...clusterState, data: undefined }), "create", "-f", "-");
+        // In a recreated ConfigMap, the pods would ask for a confirmation before they bootstrap.
+        await stack.kubectl("patch", "configmap", `${stack.name}-formation`, "--type=merge", '--patch={"data":null}');
         await sleep(3000);
     }
 
