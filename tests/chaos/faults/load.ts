@@ -112,8 +112,8 @@ export class Load {
     /** Stops all clients and waits for requests in flight. */
     async stop(): Promise<void> {
         this.running = false;
-        await this.work;
         this.tally.end();
+        await this.work;
         this.history.flush();
     }
 

@@ -36,6 +36,7 @@ export class Tally {
     readonly failures: Failure[] = [];
     private readonly renewed: ByKind = { balanced: 0, pinned: 0 };
     private gap = new Gap();
+    private ended = false;
 
     /** `ordinalOf` returns the member that a client is currently pinned to, if any. */
     constructor(private readonly ordinalOf: (client: number) => number | undefined) {}
@@ -47,7 +48,7 @@ export class Tally {
 
     succeeded(wrote: boolean): void {
         this.acknowledged++;
-        if (wrote) {
+        if (wrote && !this.ended) {
             this.gap.mark();
         }
     }
@@ -66,9 +67,12 @@ export class Tally {
         this.gap = new Gap();
     }
 
-    /** Counts a gap that is still open. */
+    /** Counts a gap that is still open. Call it when no more writes start: the wait for the last requests is no gap. */
     end(): void {
-        this.gap.mark();
+        if (!this.ended) {
+            this.gap.mark();
+        }
+        this.ended = true;
     }
 }
 

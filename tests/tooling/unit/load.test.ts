@@ -79,6 +79,16 @@ describe("the write gap", () => {
         tally.end();
         assert.ok(tally.figures.gap >= 45);
     });
+
+    it("does not grow after the end, while the last requests finish", async () => {
+        const tally = new Tally(() => undefined);
+        tally.end();
+        const { gap } = tally.figures;
+        await sleep(gap + 50);
+        tally.succeeded(true);
+        tally.end();
+        assert.equal(tally.figures.gap, gap);
+    });
 });
 
 describe("a history that is rewound to a snapshot", () => {
