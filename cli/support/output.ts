@@ -34,7 +34,7 @@ export function table(rows: string[][]): string {
     return lines.map((line) => `${line.trimEnd()}\n`).join("");
 }
 
-/** Small sizes are rounded up, so that only nothing looks empty. */
+/** Kilobytes are rounded up, so that a small file does not look empty. */
 export const sizeOf = (bytes: number): string =>
     bytes < 1e6 ? `${Math.ceil(bytes / 1e3)}kB` : `${(bytes / 1e6).toFixed(1)}MB`;
 
