@@ -5,6 +5,8 @@ import { call, login, Writer } from "../shell/client";
 import { waitFor } from "../shell/wait";
 import { trust } from "../trust";
 
+const WRITER_PAUSE_MS = 50;
+
 export interface Member {
     id: string;
     name: string;
@@ -185,8 +187,8 @@ export class EtcdView {
             .sort((a, b) => (a.name < b.name ? -1 : 1));
     }
 
-    /** Starts a client that writes continuously to the client Service. */
+    /** Starts a client that writes to the client Service. At full speed, it would starve the tests that run beside it. */
     writer(): Writer {
-        return new Writer(() => [this.endpoint], this.password);
+        return new Writer(() => [this.endpoint], this.password, "writer/", "root", WRITER_PAUSE_MS);
     }
 }
