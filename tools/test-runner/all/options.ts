@@ -1,6 +1,8 @@
 /** The options of `npm run test:all`. */
+import * as os from "os";
 
-const DEFAULT_JOBS = 3;
+/** A cluster test keeps about one core busy. With more lanes than cores, polling takes the CPU and the run gets slower. */
+const DEFAULT_JOBS = Math.min(3, os.availableParallelism());
 /** Far more than there are test files; a typo must not allocate billions of lists. */
 const MAX_COUNT = 1000;
 
