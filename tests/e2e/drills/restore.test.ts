@@ -101,7 +101,7 @@ async function rollsBack(stack: EtcdStack, view: EtcdView, hash: string): Promis
         typed(stack, confirm.replace("BACKUP-NAME@CLUSTER-ID", first)),
         waitFor("the alarm", isStopped, { limit: 600, interval: 500 }).then(() => writer.stop()),
     ]);
-    await view.complete(MEMBERS);
+    await hasRolledBack(view);
     assert.equal(await hashOfData(view), hash);
     assert.ok(writer.acknowledged.size > 100);
     assert.equal((await writer.lost(view.endpoint)).length, writer.acknowledged.size);
@@ -116,7 +116,7 @@ async function rollsBack(stack: EtcdStack, view: EtcdView, hash: string): Promis
 
     await stack.configure({ recoverSnapshot: `backup:${safety}`, confirmRollback: `${safety}@${id}` });
     await stack.upped();
-    await view.complete(MEMBERS);
+    await hasRolledBack(view);
     assert.deepEqual(await writer.lost(view.endpoint), []);
     await put(
         view.endpoint,
@@ -125,6 +125,16 @@ async function rollsBack(stack: EtcdStack, view: EtcdView, hash: string): Promis
         await login(view.endpoint, view.password),
     );
     return first.split("@")[0]!;
+}
+
+/**
+ * All members vote when `up` ends. Their pods were not recreated, so a probe that failed during a fast rollback can still
+ * make one unready until the next probe.
+ */
+async function hasRolledBack(view: EtcdView): Promise<void> {
+    const members = await view.members();
+    assert.equal(members.filter(({ name, learner }) => name && !learner).length, MEMBERS);
+    assert.deepEqual(await view.settled(MEMBERS), members);
 }
 
 const confirmationIn = (output: string) =>
