@@ -245,6 +245,15 @@ describe("copying a backup to a member", () => {
         );
     });
 
+    it("says what it waits for before the download has reported a step", () => {
+        const { said } = placing().run(`${LOCAL_EXEC}
+            facts_set begun yes
+            facts_set begun-prepare yes
+            sleep() { facts_set prepared yes; }
+            await_backup`);
+        assert.match(said, /waiting: starting the download/);
+    });
+
     it("fails with the reason when the backup cannot be downloaded", () => {
         const shell = placing();
         const { status, out } = shell.run(`${LOCAL_EXEC}

@@ -141,16 +141,18 @@ is_settled() {
 
 # await_backup: waits for fetch.sh and prepare.sh, which have their own timeouts and report their failures, unless they are killed.
 await_backup() {
-    local since failure
+    local since failure doing
     await 'the other containers to start' client_runs
     since=$(clock_now)
     until [ -n "$(facts_get prepared)" ]; do
         failure=$(facts_get failed)
         if [ -n "$failure" ]; then give_up "${failure%%:*}" "${failure#* }"; fi
+        doing=$(facts_get doing)
+        doing=${doing:-starting the download}
         if clock_elapsed "$since" "$CLIENT_SECONDS"; then
-            give_up client "the backup was not ready within $CLIENT_SECONDS s and no error was reported while $(facts_get doing). A container may have run out of memory; see kubectl describe pod $POD_NAME"
+            give_up client "the backup was not ready within $CLIENT_SECONDS s and no error was reported while $doing. A container may have run out of memory; see kubectl describe pod $POD_NAME"
         fi
-        log_status "waiting: $(facts_get doing)"
+        log_status "waiting: $doing"
         event_report_status
         sleep 1
     done
