@@ -6,8 +6,8 @@ import { Shell } from "../support/shell/functions";
 const active = (value: number, id = "a0") => `etcd_network_active_peers{Local="b",Remote="${id}"} ${value}`;
 
 /** The second at which ordinal 0 counts as reachable. `metrics`: shell code that prints the metrics of set-2 at $NOW. */
-function reachableAt(metrics: string): number {
-    const { out } = new Shell(["member/start"]).run(`
+function reachableAt(metrics: string, shell = new Shell(["member/start"])): number {
+    const { out } = shell.run(`
         second=0 REACHABLE=no
         clock_read() { NOW=$second; }
         etcd_http_get() { clock_read; case $1 in *set-2.*) ${metrics} ;; *) echo '${active(1)}' ;; esac; }
@@ -31,8 +31,36 @@ describe("a member counts as reachable", () => {
         assert.equal(reachableAt("return 1"), 3);
     });
 
-    it("after 45 s, even if a peer never connects", () => {
-        assert.equal(reachableAt(`echo '${active(1, "a01")}'`), 45);
+    it("10 s after a restart to reconnect, even if a peer never connects", () => {
+        const shell = new Shell(["member/start"]).has("state/reconnecting");
+        assert.equal(reachableAt(`echo '${active(1, "a01")}'`, shell), 10);
+        assert.equal(shell.file("state/reconnecting"), undefined);
+    });
+});
+
+describe("a member that a peer counts as disconnected", () => {
+    const loop = (code: string) => {
+        const shell = new Shell(["member/start"]);
+        const { out, said } = shell.run(`
+            clock_read() { NOW=$second; }
+            etcd_http_get() { echo '${active(0)}'; }
+            ${code}
+            (
+                second=0 REACHABLE=no
+                trap 'echo "$second"' EXIT
+                until address_is_reachable || [ "$second" = 99 ]; do second=$((second + 1)); done
+            )`);
+        return { endedAt: Number(out[0]), said, marked: shell.file("state/reconnecting") !== undefined };
+    };
+
+    it("ends the reconcile loop after 45 s, which restarts etcd", () => {
+        const { said, ...rest } = loop("");
+        assert.deepEqual(rest, { endedAt: 45, marked: true });
+        assert.match(said, /restarting etcd once to reconnect/);
+    });
+
+    it("does not restart etcd if it cannot record that, because it would do so again and again", () => {
+        assert.equal(loop("file_write() { return 1; }").endedAt, 99);
     });
 });
 

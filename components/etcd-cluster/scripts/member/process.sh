@@ -11,7 +11,7 @@
 #                                                                             etcd transfers leadership and exits
 #   TERM arrived during a fork  process_run_child  TERM    CHILD              reaches a child that process_on_term missed
 #   etcd has exited             launch_etcd        TERM    RECONCILER         the loop belongs to that etcd process
-#   a recovery needs a restart  RECONCILER         TERM    etcd               process 1 decides again
+#   etcd must be restarted      RECONCILER         TERM    etcd               process 1 decides again
 #   180 s after preStop began   kubelet            KILL    everything         after 60 s if the liveness probe failed
 #
 # Two shell quirks matter. A trapped signal interrupts `wait` although the process still runs, so process_wait waits again. Right

@@ -19,10 +19,23 @@ address_is_reachable() {
     fi
     CHECKING_SINCE=${CHECKING_SINCE:-$(clock_now)}
     if ! clock_elapsed "$REACHED_SINCE" "$CONFIRM_SECONDS"; then
-        if ! clock_elapsed "$CHECKING_SINCE" 45; then return 1; fi
+        if [ ! -e "$STATE_DIR/reconnecting" ]; then
+            if clock_elapsed "$CHECKING_SINCE" 45; then address_reconnect; fi
+            return 1
+        fi
+        if ! clock_elapsed "$CHECKING_SINCE" 10; then return 1; fi
         log "a member still cannot reach $POD_NAME by name; continuing anyway. Check DNS and the NetworkPolicies for port $PEER_PORT."
     fi
+    rm -f "$STATE_DIR/reconnecting"
     REACHABLE=yes
+}
+
+# address_reconnect: ends the reconcile loop, which restarts etcd. If a dial to the old address times out after the new one has
+# answered, the peer counts this member as inactive until it reconnects, and meanwhile refuses to add or remove members.
+address_reconnect() {
+    file_write "$STATE_DIR/reconnecting" yes || return 1
+    log "a member counts $POD_NAME as disconnected; restarting etcd once to reconnect"
+    exit 0
 }
 
 # address_peer_cannot_reach_us ORDINAL: whether that member responds but does not list this one as an active peer. etcd marks a

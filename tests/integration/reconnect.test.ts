@@ -1,0 +1,59 @@
+// etcd keeps one "active" flag per peer. A failed request clears it, and only a new connection sets it again.
+import assert from "assert";
+import { once } from "events";
+import { createServer, type AddressInfo, type Socket } from "net";
+
+import { Cluster } from "../support/shell/cluster";
+import type { FakePod } from "../support/shell/pod";
+
+/** How many raft messages etcd posts to a peer at a time while it has no stream to it. */
+const PARALLEL_POSTS = 4;
+
+/** Stands for a pod's previous address: posts to it hang until the test makes them fail. */
+async function deadAddress() {
+    const posts: Socket[] = [];
+    const server = createServer((socket) => {
+        socket.on("error", () => undefined);
+        socket.once("data", (request) => (String(request).startsWith("POST") ? posts.push(socket) : socket.destroy()));
+    });
+    await once(server.listen(0, "127.0.0.1").unref(), "listening");
+    return { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`, posts };
+}
+
+async function seesAsActive(pod: FakePod, id: string): Promise<boolean> {
+    const metrics = await (await fetch(`${pod.metricsUrl}/metrics`)).text();
+    return new RegExp(`^etcd_network_active_peers\\{.*Remote="${id}"\\} 1$`, "m").test(metrics);
+}
+
+describe("a member whose old address fails after its new one has answered", () => {
+    it("reconnects before it is Ready, so that the leader still adds members", () =>
+        Cluster.with({ replicas: 3, tls: false, env: { CONFIRM_SECONDS: "8" } }, async (cluster) => {
+            await cluster.createPods();
+            await cluster.allReady();
+            const members = await cluster.settledAt(3);
+            const leader = await cluster.leader();
+            const pod = cluster.pods.find((each) => each !== leader)!;
+            const { id } = members.find(({ name }) => name === pod.name)!;
+            const { url, posts } = await deadAddress();
+
+            await cluster.etcdctl(leader, ["member", "update", id, `--peer-urls=${url}`]);
+            await pod.vanish();
+            await cluster.waitFor("hanging posts", async () => posts.length >= PARALLEL_POSTS);
+            await pod.create();
+            await cluster.waitFor("the new URL", async () =>
+                (await cluster.memberList(leader)).every(({ peerUrl }) => peerUrl !== url),
+            );
+            // The first failure frees a sender, which delivers the queued messages to the new URL.
+            posts.pop()!.destroy();
+            await cluster.waitFor("the leader to connect", () => seesAsActive(leader, id));
+            await cluster.etcdctl(pod, ["get", "any-key"]);
+            posts.forEach((post) => post.destroy());
+
+            await cluster.allReady();
+            assert.ok(await seesAsActive(leader, id), "the leader counts a Ready member as inactive");
+            assert.match(pod.said, /restarting etcd once to reconnect/);
+            assert.deepEqual(await cluster.settledAt(3), members);
+            const add = ["member", "add", "next", "--learner", "--peer-urls=http://next.example:2380"];
+            await cluster.waitFor("the leader to add a member", () => cluster.etcdctl(leader, add), 30);
+        }));
+});
