@@ -45,7 +45,9 @@ class Application {
     private async run(): Promise<void> {
         await Promise.resolve();
         while (this.running) {
-            const answer = await this.write();
+            // etcd fails the logins that are under way when the leadership moves, and etcdctl does not repeat them.
+            const first = await this.write();
+            const answer = first.endsWith("etcdserver: leader changed") ? await this.write() : first;
             if (answer === "OK") {
                 this.written++;
             } else {
