@@ -20,7 +20,7 @@ import { registerMemberCertificate } from "../tls";
 import type { Certificates } from "../tls/generated-certificates";
 import { registerBootstrapPermit } from "./bootstrap-permit";
 import { registerClusterState } from "./cluster-state";
-import { disruptionBudget } from "./disruption-budget";
+import { registerDisruptionBudget } from "./disruption-budget";
 import { memberAccess } from "./rbac";
 import { requestConfigMap } from "./request";
 import { podTemplate, statefulSet, TEMPLATE_KEYS } from "./stateful-set";
@@ -73,7 +73,7 @@ export function registerPrerequisites(
         request,
         ...registerAccess(name, memberAccess(options, pvcVerbs), parent),
         ...registerNetworkPolicies(context),
-        new k8s.policy.v1.PodDisruptionBudget(name, disruptionBudget(options), opts),
+        registerDisruptionBudget(context),
     ];
     return { prepared, request, volumes, tokenType: registerTokenType(context) };
 }

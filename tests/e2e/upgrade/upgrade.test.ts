@@ -2,6 +2,8 @@
 import assert from "assert";
 import * as path from "path";
 
+import { CHECKOUT } from "../../../tools/support/paths";
+import { collect } from "../../../tools/support/run";
 import { allUpdated, watched } from "../../chaos/faults/rollouts";
 import { World } from "../../chaos/faults/world";
 import { Bucket } from "../../support/bucket";
@@ -13,6 +15,15 @@ import { EtcdView } from "../../support/e2e/etcd";
 import { changed, EtcdStack } from "../../support/e2e/stack";
 import { makeClusterAdmin } from "../../support/e2e/team";
 import { login } from "../../support/shell/client";
+import { waitFor } from "../../support/shell/wait";
+
+/** Whether the upgrade changes the members' scripts, and so their pod template. */
+async function restartsMembers(commit: string): Promise<boolean> {
+    const scripts = ["lib", "member", "etcdctl.sh", "members.sh"].map(
+        (each) => `components/etcd-cluster/scripts/${each}`,
+    );
+    return (await collect(["git", "diff", "--quiet", commit, "--", ...scripts], { cwd: CHECKOUT })).status !== 0;
+}
 
 async function commandsOnFormat3(stack: EtcdStack): Promise<void> {
     const file = path.join(process.env.TEST_WORK!, stack.namespace);
@@ -43,18 +54,19 @@ describe("an upgrade of the program", () => {
         it(`from format ${format} restarts one member at a time, and keeps members, data and every write`, async () => {
             const world = await World.make({ replicas: 3 }, await programOf(commit));
             const { stack, view } = world;
+            stack.previews = true;
             try {
                 const hash = await hashOfData(view);
                 stack.programIs(undefined);
                 await world.judged(`format-${format}`, false, async () => {
                     const { fewest, order } = await watched(world, () => stack.upped());
-                    assert.deepEqual([fewest, order.length], [2, 3]);
+                    assert.deepEqual([fewest, order.length], (await restartsMembers(commit)) ? [2, 3] : [3, 0]);
                     await allUpdated(world);
                     await world.kept();
                 });
                 assert.equal(await hashOfData(view), hash);
                 const isJwt = (await login(view.endpoint, view.password)).startsWith("eyJ");
-                assert.equal(isJwt, format !== "3", "the stack must keep its token type");
+                assert.equal(isJwt, Number(format) < 3, "the stack must keep its token type");
                 assert.deepEqual(changed(await stack.upped()), {});
             } catch (error) {
                 throw new Error(`${(error as Error).stack}\n${await stack.report()}`);
@@ -64,9 +76,32 @@ describe("an upgrade of the program", () => {
         });
     }
 
+    for (const [from, to] of [
+        [1, 3],
+        [3, 1],
+    ] as const) {
+        it(`scales a stack that format 4 created and never updated from ${from} to ${to}`, () =>
+            EtcdStack.with({ replicas: from }, async (stack) => {
+                stack.programIs(await programOf(FORMATS[4]));
+                await stack.upped();
+                const view = await EtcdView.of(stack);
+                const hash = await seed(view, 1);
+
+                stack.programIs(undefined);
+                stack.previews = true;
+                await stack.configure({ replicas: to });
+                await stack.upped();
+                await view.complete(to);
+                assert.equal(await hashOfData(view), hash);
+                const allowed = () => stack.kubectl("get", "pdb", "-o", "jsonpath={..disruptionsAllowed}");
+                await waitFor("the budget to allow one eviction", async () => (await allowed()) === "1");
+            }));
+    }
+
     it("restores a backup that format 3 took, where each command works or asks for the upgrade", () =>
         Bucket.with((bucket) =>
             EtcdStack.with({ replicas: 1 }, async (stack) => {
+                stack.previews = true;
                 // Format 3 needs a PodTemplate for backups, which a namespace's admin may not create.
                 await makeClusterAdmin(stack.namespace);
                 stack.programIs(await programOf(FORMATS[3]));

@@ -40,6 +40,8 @@ export class EtcdStack {
     readonly kubeconfig = path.join(this.directory, "kubeconfig");
     private env: NodeJS.ProcessEnv;
     private program = PROGRAM;
+    /** Whether `upped` previews first, as `pulumi up` does for users. Other tests save that time. */
+    previews = false;
 
     private constructor(
         readonly namespace: string,
@@ -204,7 +206,8 @@ export class EtcdStack {
 
     /** Runs `up`, and throws if it fails. */
     async upped(...args: string[]): Promise<Outcome> {
-        const outcome = await this.up(...args);
+        const preview = this.previews ? await this.preview(...args) : undefined;
+        const outcome = preview?.ok === false ? preview : await this.up(...args);
         if (!outcome.ok) {
             throw new Error(`pulumi up failed:\n${outcome.text}`);
         }
