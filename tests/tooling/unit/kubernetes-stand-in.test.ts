@@ -1,15 +1,18 @@
-// The stand-in Kubernetes provider's decisions in a refresh and a deletion, against an API server in memory. The cases
-// follow the official provider's source code.
+// The stand-in Kubernetes provider's decisions, against an API server in memory. The cases follow
+// the official provider's source code.
 import assert from "node:assert/strict";
 
+import { check } from "../../../tools/dev-cluster/providers/kubernetes/check";
 import { parseSettings } from "../../../tools/dev-cluster/providers/kubernetes/config";
-import type { Context } from "../../../tools/dev-cluster/providers/kubernetes/context";
+import { awaitReady, type Context, targetOf } from "../../../tools/dev-cluster/providers/kubernetes/context";
+import { diff } from "../../../tools/dev-cluster/providers/kubernetes/diff";
 import { read } from "../../../tools/dev-cluster/providers/kubernetes/read";
 import { remove } from "../../../tools/dev-cluster/providers/kubernetes/remove";
 import { ApiError, type Rest } from "../../../tools/dev-cluster/providers/kubernetes/rest";
 import { findType, objectPath } from "../../../tools/dev-cluster/providers/kubernetes/types";
+import { ownReadiness } from "../../../tools/dev-cluster/providers/kubernetes/wait-for";
 import { InitializationError, type Request } from "../../../tools/dev-cluster/providers/shared/provider";
-import type { PlainObject } from "../../../tools/dev-cluster/providers/shared/values";
+import { type PlainObject, type Properties, Secret, Unknown } from "../../../tools/dev-cluster/providers/shared/values";
 
 const JOB = "kubernetes:batch/v1:Job";
 const STATEFUL_SET = "kubernetes:apps/v1:StatefulSet";
@@ -146,12 +149,15 @@ describe("a refresh with the stand-in Kubernetes provider", () => {
 
 describe("a deletion with the stand-in Kubernetes provider", () => {
     /** Returns the propagation policy that the provider sent, and whether it then checked that the object is gone. */
-    async function deletion(type: string, annotations: PlainObject, fields?: PlainObject) {
+    async function deletion(type: string, annotations: PlainObject, fields?: PlainObject, allowed = true) {
         const seen = { policy: "", awaited: false };
-        const rest: Rest = async ({ method, path, body }) => {
+        const rest: Rest = async ({ method, path, body }): Promise<PlainObject> => {
             if (method === "DELETE") {
                 seen.policy = (body as { propagationPolicy: string }).propagationPolicy;
                 return {};
+            }
+            if (method === "POST") {
+                return { status: { allowed } };
             }
             seen.awaited = true;
             throw new ApiError(404, "NotFound", path);
@@ -176,8 +182,128 @@ describe("a deletion with the stand-in Kubernetes provider", () => {
         }
     });
 
+    it("needs permission to list and watch the kind, unless it is not awaited", async () => {
+        await assert.rejects(deletion("kubernetes:core/v1:Secret", {}, {}, false), /may not list secrets/);
+        await deletion(DEPLOYMENT, SKIP_AWAIT, {}, false);
+    });
+
     it("follows the annotations in the recorded inputs, not those that others added", async () => {
         const live = { metadata: { annotations: { ...SKIP_AWAIT, ...BACKGROUND } } };
         assert.deepEqual(await deletion(JOB, {}, live), { policy: "Foreground", awaited: true });
+    });
+});
+
+const METADATA = { name: "it", namespace: "ns" };
+const noServer: Rest = () => Promise.reject(new Error("unexpected request"));
+
+function checked(type: string, news: Properties): Properties {
+    const request = { ...recorded(type, {}).request, olds: {}, news: { metadata: METADATA, ...news } };
+    return check(request, contextOf(noServer).cluster).inputs;
+}
+
+describe("the inputs that the stand-in Kubernetes provider records", () => {
+    const podWith = (memory: string, more: Properties = {}) => ({
+        containers: [{ name: "main", resources: { limits: { memory } }, ...more }],
+        volumes: [{ name: "scratch", emptyDir: {} }],
+        automountServiceAccountToken: false,
+    });
+    const given = { ...podWith("1024Mi", { workingDirectory: "/", args: [] }), nodeSelector: {} };
+    const POD = "kubernetes:core/v1:Pod";
+
+    it("lack misspelled fields and empty lists and maps, and have canonical quantities, even inside a secret", () => {
+        assert.deepEqual(checked(POD, { spec: given })["spec"], podWith("1Gi"));
+        assert.deepEqual(checked(POD, { spec: new Secret(given) })["spec"], new Secret(podWith("1Gi")));
+    });
+
+    it("are not normalized for a custom resource, or while any value is unknown", () => {
+        assert.deepEqual(checked("kubernetes:cert-manager.io/v1:Issuer", { spec: given })["spec"], given);
+        const metadata = { ...METADATA, labels: new Unknown() };
+        assert.deepEqual(checked(POD, { metadata, spec: given })["spec"], given);
+    });
+
+    it("have the default namespace in place of an unknown one", () => {
+        const metadata = { name: "it", namespace: new Unknown() };
+        assert.deepEqual(checked(POD, { metadata })["metadata"], { name: "it", namespace: "default" });
+    });
+
+    it("keep a Secret's data secret, but not its metadata", () => {
+        const metadata = { ...METADATA, name: new Secret("it") };
+        const inputs = checked("kubernetes:core/v1:Secret", { metadata, data: { key: "" } });
+        assert.deepEqual([inputs["metadata"], inputs["data"]], [METADATA, new Secret({ key: "" })]);
+    });
+});
+
+describe("a diff with the stand-in Kubernetes provider", () => {
+    /** Returns "same", "update" or "replace". `drift` overrides fields of the live object. */
+    async function operation(type: string, before: Properties, after: Properties, drift: Properties = {}) {
+        const inputs = checked(type, before);
+        const olds = { ...inputs, ...drift, __inputs: inputs };
+        const request = { ...recorded(type, {}).request, olds, news: checked(type, after) };
+        const { changes, replaceFor = [] } = await diff(
+            contextOf(async () => ({})),
+            request,
+        );
+        const found = Object.values(changes);
+        const isReplaced = replaceFor.length > 0 || found.some((change) => change.replace);
+        return isReplaced ? "replace" : found.length > 0 ? "update" : "same";
+    }
+
+    it("replaces for an unknown object only if that had an immutable field", async () => {
+        const unknown = { spec: new Unknown() };
+        assert.equal(await operation(SERVICE, { spec: { type: "NodePort" } }, unknown), "update");
+        assert.equal(await operation(SERVICE, { spec: { clusterIP: "None" } }, unknown), "replace");
+    });
+
+    it("does not replace a Job for an added empty list", async () => {
+        const job = (pod: Properties) => ({ spec: { template: { spec: { restartPolicy: "Never", ...pod } } } });
+        assert.equal(await operation(JOB, job({}), job({ initContainers: [] })), "same");
+    });
+
+    it("overlooks strings that another writer appended to a list", async () => {
+        const role = (...verbs: string[]) => ({ rules: [{ verbs }] });
+        const withLive = (live: Properties) =>
+            operation("kubernetes:rbac.authorization.k8s.io/v1:Role", role("get"), role("get"), live);
+        assert.equal(await withLive(role("get", "delete")), "same");
+        assert.equal(await withLive(role("delete", "get")), "update");
+    });
+
+    it("ignores replaceUnready while another annotation is unknown", async () => {
+        const job = (note: string | Unknown) => ({
+            metadata: { ...METADATA, annotations: { "pulumi.com/replaceUnready": "true", note } },
+        });
+        assert.equal(await operation(JOB, job("old"), job("new")), "replace");
+        assert.equal(await operation(JOB, job("old"), job(new Unknown())), "update");
+    });
+});
+
+describe("a wait with the stand-in Kubernetes provider", () => {
+    it("accepts a JSONPath only once the controller has observed the current generation", async () => {
+        const annotations = { "pulumi.com/waitFor": "jsonpath={.status.observedGeneration}" };
+        const judge = ownReadiness({ metadata: { annotations } })!;
+        const isDone = async (observedGeneration: number) =>
+            (await judge({ metadata: { generation: 2 }, status: { observedGeneration } })).done;
+        assert.deepEqual([await isDone(1), await isDone(2)], [false, true]);
+    });
+
+    it("outlasts a Job's timeout unless that is short", async () => {
+        const now = Date.now;
+        /** The Job is still running after an hour, and complete at the next poll. */
+        function wait(seconds: number) {
+            const { live, request } = recorded(JOB, { "pulumi.com/timeoutSeconds": String(seconds) });
+            const status = { startTime: "2026-01-01T00:00:00Z", conditions: [{ type: "Complete", status: "True" }] };
+            let hours = 0;
+            Date.now = () => now() + hours * 3600_000;
+            const context = contextOf(async ({ path }): Promise<PlainObject> => {
+                const isJob = path.endsWith("/jobs/it");
+                return !isJob ? { status: { allowed: true } } : hours++ === 0 ? live : { ...live, status };
+            });
+            return awaitReady(context, request, targetOf(context, request, "ns", "it"), live);
+        }
+        try {
+            await wait(1800);
+            await assert.rejects(wait(20), /timed out/);
+        } finally {
+            Date.now = now;
+        }
     });
 });

@@ -1,6 +1,13 @@
 // The pulumi.com/ annotations that control the provider for a single object, and auto-naming.
 import { createHash, randomBytes } from "node:crypto";
-import { isPlainObject, isProperties, type PlainObject, type Properties, Unknown } from "../shared/values";
+import {
+    containsUnknown,
+    isPlainObject,
+    isProperties,
+    type PlainObject,
+    type Properties,
+    Unknown,
+} from "../shared/values";
 
 const PREFIX = "pulumi.com/";
 const AUTONAMED = `${PREFIX}autonamed`;
@@ -20,9 +27,10 @@ export function namespaceOf(object: PlainObject): string {
     return String(metadata(object)["namespace"] ?? "");
 }
 
+/** The official provider sees no annotation at all while one of them is unknown. */
 export function annotation(object: PlainObject, name: string): string | undefined {
     const annotations = metadata(object)["annotations"];
-    const value = isPlainObject(annotations) ? annotations[name] : undefined;
+    const value = isPlainObject(annotations) && !containsUnknown(annotations) ? annotations[name] : undefined;
     return value === undefined || value === null ? undefined : String(value);
 }
 

@@ -14,7 +14,7 @@ interface Found {
 }
 
 /**
- * Returns the changes from `base` to `news`. A change at, below or above a path in `replaceOn` replaces the object. An
+ * Returns the changes from `base` to `news`. A change at or below a path in `replaceOn` replaces the object. An
  * ignored change is still reported if the engine and the official provider quote its path differently, because the
  * official provider then fails to match it.
  */
@@ -26,8 +26,7 @@ export function compare(base: Value, news: Value, replaceOn: readonly string[], 
         if (ignoring.some((one) => covers(one, path)) && formatPath(path) === engineFormat(path)) {
             continue;
         }
-        const plain = withoutIndexes(path);
-        const replace = replacing.some((one) => covers(one, plain) || covers(plain, one));
+        const replace = replacing.some((one) => covers(one, withoutIndexes(path)));
         changes[formatPath(path)] = { kind, replace, inputDiff: kind === "delete" };
     }
     return changes;
@@ -39,6 +38,9 @@ function* walk(path: Path, base: Value | undefined, news: Value | undefined): Ge
     }
     if (base === undefined || news === undefined) {
         yield { path, kind: base === undefined ? "add" : "delete" };
+    } else if (isProperties(base) && news instanceof Unknown) {
+        // The official provider reports an unknown object as the deletion of its old fields.
+        yield* walk(path, base, {});
     } else if (isProperties(base) && isProperties(news)) {
         for (const key of new Set([...Object.keys(base), ...Object.keys(news)])) {
             yield* walk([...path, key], base[key], news[key]);
@@ -47,7 +49,7 @@ function* walk(path: Path, base: Value | undefined, news: Value | undefined): Ge
         for (let at = 0; at < Math.max(base.length, news.length); at++) {
             yield* walk([...path, at], base[at], news[at]);
         }
-    } else if (news instanceof Unknown || base !== news) {
+    } else if (base !== news) {
         yield { path, kind: "update" };
     }
 }

@@ -9,9 +9,16 @@ import { readiness } from "./ready";
 import { buildState } from "./state";
 import { findType } from "./types";
 import { waitFor, WaitError } from "./wait";
+import { ownReadiness } from "./wait-for";
 import { requireWatchAccess } from "./watch-access";
 
 const READY_SECONDS = 600;
+
+/**
+ * The official provider restarts a Job's timeout at every event of its informer. The informer repeats each Job every minute
+ * or two, so a longer timeout never expires.
+ */
+const LONGEST_JOB_TIMEOUT_SECONDS = 120;
 
 export interface Context {
     readonly cluster: Cluster;
@@ -60,7 +67,9 @@ export async function awaitReady(
         return;
     }
     await requireWatchAccess(target);
-    const seconds = timeoutSeconds(request.timeout, inputs, READY_SECONDS);
+    const timeout = timeoutSeconds(request.timeout, inputs, READY_SECONDS);
+    const isEndless = target.type.kind === "Job" && !ownReadiness(inputs) && timeout > LONGEST_JOB_TIMEOUT_SECONDS;
+    const seconds = isEndless ? Infinity : timeout;
     const waiting = { urn: request.urn, log: context.log, seconds, cancelled: context.cancelled };
     const subject = {
         timedOut: `'${target.name}' timed out waiting to be Ready`,

@@ -7,6 +7,7 @@ import { type Changes, compare } from "./compare";
 import type { Settings } from "./config";
 import { type Context, targetOf } from "./context";
 import { isJobReady } from "./job";
+import { normalize } from "./normalize";
 import { pruneTo, withoutStringData } from "./shape";
 import { parseState } from "./state";
 import { findType, type ResourceType } from "./types";
@@ -28,7 +29,8 @@ export async function diff(context: Context, request: Request): Promise<Differen
     const type = findType(request.type);
     const { inputs: oldInputs, live } = parseState(request.olds);
     const news = withoutStringData(reveal(request.news) as PlainObject);
-    const base = inNamespaceOf(pruneTo(live, withoutStringData(oldInputs)), live, type);
+    const shape = withoutStringData(normalize(oldInputs) as PlainObject);
+    const base = inNamespaceOf(pruneTo(live, shape), live, type);
     const replaceOn = replacingPaths(type, news, context.cluster.settings);
     const changes: Changes = compare(base as Value, news as Value, replaceOn, request.ignoreChanges);
     const replaceFor = await unready(context, request, news);

@@ -1,10 +1,10 @@
 // A stand-in for the official Kubernetes provider, for machines that cannot download it. It copies the official
 // behavior for a few resource types, and rejects everything else with an explicit error.
 import { isDeepStrictEqual } from "node:util";
-import type { Change, Checked, Difference, Provider, Request } from "../shared/provider";
+import type { Change, Difference, Provider } from "../shared/provider";
 import { serveProvider } from "../shared/serve-provider";
-import { isProperties, omit, type PlainObject, type Properties, reveal } from "../shared/values";
-import { withName } from "./annotations";
+import { type Properties, reveal } from "../shared/values";
+import { check } from "./check";
 import { type Cluster, connect } from "./cluster";
 import { configFailures, parseSettings, storedClusterOf, type Settings } from "./config";
 import type { Context } from "./context";
@@ -13,31 +13,6 @@ import { diff } from "./diff";
 import { read } from "./read";
 import { remove } from "./remove";
 import { update } from "./update";
-import { canonicalQuantities } from "./quantity";
-import { markSecrets } from "./state";
-import { findType, type ResourceType } from "./types";
-import { checkWaitFor } from "./wait-for";
-
-function withNamespace(inputs: Properties, type: ResourceType, fallback: string): Properties {
-    const metadata = inputs["metadata"];
-    if (!type.namespaced || !isProperties(metadata) || metadata["namespace"] !== undefined) {
-        return inputs;
-    }
-    return { ...inputs, metadata: { ...metadata, namespace: fallback } };
-}
-
-function check(request: Request, cluster: Cluster): Checked {
-    const type = findType(request.type);
-    const given = omit(request.news, "status");
-    const named = withName(given, reveal(request.olds) as Properties, request.name, request.seed);
-    const complete: Properties = {
-        ...withNamespace(named, type, cluster.defaultNamespace),
-        apiVersion: type.apiVersion,
-        kind: type.kind,
-    };
-    checkWaitFor(reveal(complete) as PlainObject);
-    return { inputs: markSecrets(canonicalQuantities(complete), request.news) };
-}
 
 /**
  * Like the official provider, replaces every resource if anything in the selected cluster entry of a stored kubeconfig changes,

@@ -7,6 +7,7 @@ import { type Context, splitId, targetOf } from "./context";
 import { isNotFound } from "./rest";
 import { nested, parseState } from "./state";
 import { waitFor } from "./wait";
+import { requireWatchAccess } from "./watch-access";
 
 const DELETE_SECONDS = 600;
 
@@ -30,6 +31,7 @@ export async function remove(context: Context, request: Request): Promise<void> 
         throw error;
     }
     if (!skipsAwait(inputs) || !SKIPPABLE.has(target.type.kind)) {
+        await requireWatchAccess(target, "gone");
         await awaitGone(context, request, target, inputs);
     }
 }

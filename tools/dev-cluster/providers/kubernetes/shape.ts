@@ -33,8 +33,8 @@ function pruneValue(live: Plain, shape: Plain, keepsEmpty: boolean): Plain {
     if (isPlainObject(live) && isPlainObject(shape)) {
         return pruneTo(live, shape, keepsEmpty);
     }
-    if (Array.isArray(live) && Array.isArray(shape) && shape.some(isPlainObject)) {
-        // Another writer added the surplus elements, and applying the inputs would not remove them.
+    if (Array.isArray(live) && Array.isArray(shape)) {
+        // The official provider overlooks elements that another writer appended, even in a list of strings.
         return live.slice(0, shape.length).map((item, at) => pruneValue(item, shape[at] ?? null, false));
     }
     return live;

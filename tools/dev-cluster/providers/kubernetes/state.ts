@@ -27,12 +27,15 @@ export function parseState(state: Properties): Stored {
     return { inputs: isPlainObject(inputs) ? inputs : {}, live };
 }
 
-/** Marks each value in `target` as secret if it is secret in `source`. */
+/**
+ * Marks each value in `target` as secret if it is secret in `source`. Of a Secret, the official provider marks all the data
+ * and nothing else, not even secret metadata.
+ */
 export function markSecrets(target: Properties, source: Properties): Properties {
-    const marked = markNested(target, source);
-    if (marked["kind"] !== "Secret") {
-        return marked;
+    if (target["kind"] !== "Secret") {
+        return markNested(target, source);
     }
+    const marked = { ...target };
     for (const key of ["data", "stringData"]) {
         const value = marked[key];
         if (value !== undefined && !(value instanceof Secret)) {

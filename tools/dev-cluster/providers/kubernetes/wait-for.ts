@@ -38,7 +38,7 @@ export function ownReadiness(inputs: PlainObject): ((live: PlainObject) => Promi
 
 function hasField(live: PlainObject, path: string, value: string | undefined): boolean {
     const found = nested(live, ...path.split(".").slice(1));
-    return value === undefined ? found !== undefined : String(found) === value;
+    return !isOutdated(live) && (value === undefined ? found !== undefined : String(found) === value);
 }
 
 const same = (a: unknown, b: string) => String(a).toLowerCase() === b.toLowerCase();
@@ -50,10 +50,12 @@ function conditionOf(live: PlainObject, type: string): PlainObject | undefined {
         : undefined;
 }
 
-/** A condition observed for an earlier generation of the object does not count. */
 function hasStatus(live: PlainObject, condition: PlainObject | undefined, status: string): boolean {
-    const generation = Number(nested(live, "metadata", "generation") ?? 0);
+    return condition !== undefined && !isOutdated(live, condition) && same(condition["status"], status);
+}
+
+/** A status or condition that was observed for an earlier generation of the object does not count. */
+function isOutdated(live: PlainObject, condition?: PlainObject): boolean {
     const observed = condition?.["observedGeneration"] ?? nested(live, "status", "observedGeneration");
-    const isOutdated = observed !== undefined && Number(observed) < generation;
-    return condition !== undefined && !isOutdated && same(condition["status"], status);
+    return observed !== undefined && Number(observed) < Number(nested(live, "metadata", "generation") ?? 0);
 }

@@ -9,9 +9,12 @@ const ALSO_WATCHED: Record<string, string[]> = { Job: ["pods"], Service: ["endpo
 /** A provider process talks to one cluster, as one user. */
 const granted = new Set<string>();
 
-export async function requireWatchAccess({ rest, type, namespace }: Target): Promise<void> {
+export async function requireWatchAccess(target: Target, until: "ready" | "gone" = "ready"): Promise<void> {
+    const { rest, type } = target;
+    const namespace = type.namespaced ? target.namespace : "";
     const group = type.apiVersion.includes("/") ? type.apiVersion.split("/")[0]! : "";
-    const others = ["events", ...(ALSO_WATCHED[type.kind] ?? [])].map((resource) => ({ group: "", resource }));
+    const also = until === "ready" ? ["events", ...(ALSO_WATCHED[type.kind] ?? [])] : [];
+    const others = also.map((resource) => ({ group: "", resource }));
     const needed = [{ group, resource: type.plural }, ...others].flatMap((each) =>
         ["list", "watch"].map((verb) => ({ ...each, verb, namespace })),
     );
