@@ -1,8 +1,8 @@
-// Writes to the cluster. Each object is applied server-side under its own field manager, so fields that other managers
-// own are never silently overwritten.
+// Writes to the cluster. An object is created with a plain create, and updated with a server-side apply under its own
+// field manager.
 import { isPlainObject, omit, type Plain, type PlainObject } from "../shared/values";
 import { nameOf } from "./annotations";
-import { ownership, takeOverPatch } from "./managed-fields";
+import { CREATOR, isOwnedByCreator, ownership, takeOverPatch } from "./managed-fields";
 import { isPlainKey, parsePath, type Path } from "./paths";
 import { ApiError, isNotFound, type Rest } from "./rest";
 import { withoutStringData } from "./shape";
@@ -81,35 +81,36 @@ function explainConflict(error: unknown, manager: string): unknown {
     return new ApiError(error.status, error.reason, message);
 }
 
-/** Checks first that the object does not exist, because an apply would silently adopt it. */
-export async function createObject(
-    target: Target,
-    inputs: PlainObject,
-    write: Write,
-    upsert: boolean,
-): Promise<PlainObject> {
-    if (!upsert && (await findLive(target))) {
-        const { plural, apiVersion } = target.type;
-        const group = apiVersion.includes("/") ? `.${apiVersion.split("/")[0]}` : "";
-        throw new ApiError(409, "AlreadyExists", `${plural}${group} "${target.name}" already exists`);
+/** With `upsert`, an existing object is adopted. Its preview is forced, because it may be about to be replaced. */
+export function createObject(target: Target, inputs: PlainObject, write: Write, upsert: boolean): Promise<PlainObject> {
+    if (upsert) {
+        return apply(target, inputs, { ...write, force: write.force || write.dryRun });
     }
-    return apply(target, inputs, write);
+    return target.rest({
+        method: "POST",
+        path: objectPath(target.type, target.namespace),
+        query: { fieldManager: CREATOR, ...(write.dryRun ? { dryRun: "All" } : {}) },
+        body: bodyOf(target, inputs),
+    });
 }
 
 /**
- * Returns the inputs that an update sends and the state records. An ignored field is omitted if only other managers own
- * it, and takes its live value if Pulumi owns it. Owning one key of an ignored map counts as owning the whole map.
+ * Returns the inputs that an update sends and the state records, and how to send them. An ignored field is omitted if
+ * only other managers own it, and takes its live value if Pulumi owns it. Owning one key of an ignored map counts as
+ * owning the whole map.
  */
-export async function resolveIgnored(
+export async function prepareUpdate(
     target: Target,
     inputs: PlainObject,
     write: Write,
     ignoreChanges: readonly string[],
-): Promise<PlainObject> {
+): Promise<[PlainObject, Write]> {
     const live = await takeOver(target, await getLive(target), write);
-    return ignoreChanges
+    const sent = ignoreChanges
         .map(parsePath)
-        .reduce((object, path) => resolvePath(object, live, path, write.manager), inputs);
+        .reduce((all, path) => resolvePath(all, live, path, write.manager), inputs);
+    // A preview takes over nothing, so it would conflict with the creator of the object.
+    return [sent, { ...write, force: write.force || (write.dryRun && isOwnedByCreator(live)) }];
 }
 
 async function takeOver(target: Target, live: PlainObject, write: Write): Promise<PlainObject> {

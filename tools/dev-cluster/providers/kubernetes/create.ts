@@ -1,49 +1,14 @@
 // Creates an object, or previews the result with a server-side dry run.
 import { setTimeout as sleep } from "node:timers/promises";
 import { InitializationError, type Request } from "../shared/provider";
-import {
-    containsUnknown,
-    isProperties,
-    omit,
-    type Plain,
-    type PlainObject,
-    type Properties,
-    reveal,
-    Unknown,
-    type Value,
-} from "../shared/values";
+import { containsUnknown, omit, type PlainObject, type Properties, reveal } from "../shared/values";
 import { nameOf, namespaceOf } from "./annotations";
 import { createObject, findLive, type Target, type Write } from "./apply";
 import { awaitReady, type Context, idOf, messageOf, problemsOf, stateOf, targetOf, writeOf } from "./context";
 import { ApiError, isNotFound } from "./rest";
-import { nested, redact } from "./state";
+import { redact } from "./state";
 
 const CREATE_RETRIES_MS = [1000, 2000, 4000, 8000, 16_000];
-
-/** Marks server-generated fields as unknown, because the object does not exist yet. */
-function previewState(state: Properties, inputs: PlainObject, live: PlainObject): Properties {
-    const rest = withoutUid(omit(state, "status"), nested(live, "metadata", "uid")) as Properties;
-    const metadata: Properties = { ...(rest["metadata"] as Properties) };
-    for (const key of ["uid", "resourceVersion", "creationTimestamp"]) {
-        metadata[key] = new Unknown();
-    }
-    const spec = rest["spec"];
-    if (inputs["kind"] === "Service" && isProperties(spec) && nested(inputs, "spec", "clusterIP") === undefined) {
-        rest["spec"] = { ...spec, clusterIP: new Unknown(), clusterIPs: new Unknown() };
-    }
-    return { ...rest, metadata };
-}
-
-/** Replaces every copy of the UID with an unknown value. A Job repeats its UID in its selector and labels. */
-function withoutUid(value: Value, uid: Plain | undefined): Value {
-    if (Array.isArray(value)) {
-        return value.map((item) => withoutUid(item, uid));
-    }
-    if (isProperties(value)) {
-        return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, withoutUid(item, uid)]));
-    }
-    return value === uid ? new Unknown() : value;
-}
 
 /** Whether the API server does not know the resource type, as when a CRD is missing. */
 function isUnknownType(error: unknown): boolean {
@@ -94,7 +59,8 @@ export async function create(context: Context, request: Request): Promise<{ id: 
         );
     }
     if (request.preview) {
-        return { id: "", state: previewState(stateOf(request, inputs, live, write.manager), inputs, live) };
+        // The UID, addresses and ports of a dry run are known values, although the real object will get others.
+        return { id: "", state: stateOf(request, inputs, omit(live, "status"), write.manager) };
     }
     try {
         await awaitReady(context, request, target, inputs);

@@ -4,6 +4,9 @@ import { isPlainObject, type Plain, type PlainObject } from "../shared/values";
 import type { Path } from "./paths";
 import { nested } from "./state";
 
+/** The field manager of a plain create. It owns the object's fields until the first real update. */
+export const CREATOR = "pulumi-kubernetes";
+
 /**
  * Name prefixes of the field managers that are taken over before an update. Pulumi then solely owns what `kubectl
  * patch` or `kubectl edit` wrote, and the update removes it unless it is in the inputs. Subresources (`kubectl scale`)
@@ -13,13 +16,17 @@ const TAKEN_OVER: readonly (readonly [manager: string, operation: string])[] = [
     ["kubectl", "Apply"],
     ["kubectl", "Update"],
     ["before-first-apply", "Update"],
-    ["pulumi-kubernetes", "Update"],
+    [CREATOR, "Update"],
     ["pulumi-resource-kubernetes", "Update"],
 ];
 
 function entries(live: PlainObject): PlainObject[] {
     const list = nested(live, "metadata", "managedFields");
     return Array.isArray(list) ? list.filter(isPlainObject) : [];
+}
+
+export function isOwnedByCreator(live: PlainObject): boolean {
+    return entries(live).some((entry) => entry["manager"] === CREATOR && entry["operation"] === "Update");
 }
 
 function isTakenOver(entry: PlainObject): boolean {
@@ -56,14 +63,7 @@ export function takeOverPatch(live: PlainObject, manager: string): PlainObject[]
     );
     const rest = all.filter((entry) => entry !== own && !taken.includes(entry));
     const merged = { ...(own ?? first), manager, operation: "Apply", fieldsV1: fields };
-    return [
-        { op: "replace", path: "/metadata/managedFields", value: [...rest, merged] },
-        {
-            op: "replace",
-            path: "/metadata/resourceVersion",
-            value: nested(live, "metadata", "resourceVersion") ?? null,
-        },
-    ];
+    return [{ op: "replace", path: "/metadata/managedFields", value: [...rest, merged] }];
 }
 
 function owns(entry: PlainObject, path: Path): boolean {

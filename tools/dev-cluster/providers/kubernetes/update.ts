@@ -3,7 +3,7 @@
 import { InitializationError, type Request } from "../shared/provider";
 import { containsUnknown, type PlainObject, type Properties, reveal } from "../shared/values";
 import { nameOf, namespaceOf } from "./annotations";
-import { apply, findLive, getLive, resolveIgnored } from "./apply";
+import { apply, findLive, getLive, prepareUpdate } from "./apply";
 import { awaitReady, type Context, idOf, messageOf, problemsOf, stateOf, targetOf, writeOf } from "./context";
 import { ApiError } from "./rest";
 import { redact } from "./state";
@@ -17,8 +17,9 @@ export async function update(context: Context, request: Request): Promise<Proper
     const write = writeOf(context, request, inputs);
     let sent = inputs;
     try {
-        sent = await resolveIgnored(target, inputs, write, request.ignoreChanges);
-        const live = await apply(target, sent, write);
+        const [resolved, how] = await prepareUpdate(target, inputs, write, request.ignoreChanges);
+        sent = resolved;
+        const live = await apply(target, sent, how);
         if (request.preview) {
             return stateOf(request, sent, live, write.manager);
         }
