@@ -30,6 +30,7 @@ export class Journey {
         create: () => this.create(),
         load: () => this.load(),
         "scale to 5": () => this.underLoad(() => this.change({ replicas: 5 })),
+        "scale to 1": () => this.underLoad(() => this.change({ replicas: 1 })),
         "scale to 3": () => this.underLoad(() => this.change({ replicas: 3 })),
         "rolling change": () => this.underLoad(() => this.restartAll()),
         "lost disk": () => this.underLoad(() => this.loseDisk()),

@@ -4,7 +4,7 @@ import * as fs from "fs";
 import * as os from "os";
 import * as path from "path";
 
-import { LocalWorkspace, type Stack } from "@pulumi/pulumi/automation";
+import { LocalWorkspace, type Stack, type UpOptions } from "@pulumi/pulumi/automation";
 
 import { EtcdCluster, type EtcdClusterArgs } from "../../components";
 import type { Selection } from "../cluster/cluster";
@@ -52,25 +52,29 @@ export class ThrowawayStack {
         return this.stack.workspace.pulumiVersion;
     }
 
-    /** Reports Pulumi's warnings as progress, and throws its errors. */
+    /** Previews and updates, as `pulumi up` does. Reports Pulumi's warnings as progress, and throws its errors. */
     async up(args: EtcdClusterArgs): Promise<void> {
         const errors = new Set<string>();
-        await this.stack
-            .up({
-                program: async () => void new EtcdCluster("etcd", args),
-                color: "never",
-                signal: this.signal,
-                onEvent: ({ diagnosticEvent: { severity, message } = {} }) => {
-                    if (severity === "error") {
-                        errors.add(message!.trim());
-                    } else if (severity === "warning" && !STARTING.test(message!) && !this.signal.aborted) {
-                        this.report(message!.trim());
-                    }
-                },
-            })
-            .catch((error: Error) => {
-                throw errors.size > 0 ? new Error([...errors].join("\n")) : new Error(lastErrorOf(error));
+        const options: UpOptions = {
+            program: async () => void new EtcdCluster("etcd", args),
+            color: "never",
+            signal: this.signal,
+            onEvent: ({ diagnosticEvent: { severity, message } = {} }) => {
+                if (severity === "error") {
+                    errors.add(message!.trim());
+                } else if (severity === "warning" && !STARTING.test(message!) && !this.signal.aborted) {
+                    this.report(message!.trim());
+                }
+            },
+        };
+        for (const command of ["preview", "up"] as const) {
+            this.signal.throwIfAborted();
+            await this.stack[command](options).catch((error: Error) => {
+                throw new Error(
+                    errors.size > 0 ? [...errors].join("\n") : `pulumi ${command} failed: ${lastErrorOf(error)}`,
+                );
             });
+        }
     }
 
     /** Removes what Pulumi remembers of the stack outside the temporary directory. */
@@ -81,7 +85,6 @@ export class ThrowawayStack {
 }
 
 /** The Automation API's message repeats the command and its whole output. */
-const lastErrorOf = ({ message }: Error): string =>
-    `pulumi up failed: ${/^error: (.*)/m.exec(message)?.[1] ?? message}`;
+const lastErrorOf = ({ message }: Error): string => /^error: (.*)/m.exec(message)?.[1] ?? message;
 
 const NO_PULUMI = "pulumi is not on PATH; install it (https://www.pulumi.com/docs/install/)";

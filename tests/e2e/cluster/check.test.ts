@@ -47,7 +47,7 @@ describe("etcd-cluster check", () => {
         for (const step of ["create", "load", "restore", "clean up"]) {
             assert.match(stdout, new RegExp(`^${step} +passed +\\d+ `, "m"));
         }
-        for (const step of ["scale to 5", "scale to 3", "rolling change", "lost disk", "backup"]) {
+        for (const step of ["scale to 5", "scale to 1", "scale to 3", "rolling change", "lost disk", "backup"]) {
             assert.match(stdout, new RegExp(`^${step} +passed +\\d+ +[1-9]\\d* +[\\d.]+$`, "m"));
         }
         await isGone(check.namespace());
@@ -62,7 +62,7 @@ describe("etcd-cluster check", () => {
         process.kill(-check.pid, "SIGINT");
         const { status, stdout } = await check.ended;
         assert.equal(status, 1);
-        assert.deepEqual(resultsIn(stdout), ["interrupted", ...Array(7).fill("not run"), "passed"]);
+        assert.deepEqual(resultsIn(stdout), ["interrupted", ...Array(8).fill("not run"), "passed"]);
         await isGone(check.namespace());
         assert.deepEqual(files(), []);
     });
@@ -75,7 +75,7 @@ describe("etcd-cluster check", () => {
         await inIt("exec", "check-0", "-c", "etcd", "--", "etcdctl", "del", key);
         const { status, stdout } = await check.ended;
         assert.equal(status, 1);
-        assert.deepEqual(resultsIn(stdout), ["passed", "passed", "failed", ...Array(5).fill("not run"), "passed"]);
+        assert.deepEqual(resultsIn(stdout), ["passed", "passed", "failed", ...Array(6).fill("not run"), "passed"]);
         assert.equal(JSON.parse(stdout).steps[2].error, `1 acknowledged writes are missing, such as ${key}`);
         await isGone(check.namespace());
         assert.deepEqual(files(), [`${check.namespace()}-report.json`]);

@@ -1,5 +1,5 @@
 // The lifecycle of one cluster with real data, using the documented commands. Each step builds on the previous one.
-// Pulumi has exactly the permissions of examples/deployer-role.yaml.
+// Pulumi previews each update, and has exactly the permissions of examples/deployer-role.yaml.
 import assert from "assert";
 import * as fs from "fs";
 import * as path from "path";
@@ -57,6 +57,7 @@ describe("a cluster with 60 MB of data", function () {
             EtcdStack.create({ clients: { orders: ORDERS, leaked: ORDERS } }, "etcd-deployer"),
             bucket.start(),
         ]);
+        stack.previews = true;
         await bucket.giveKeysTo(stack.namespace);
     });
 
@@ -69,8 +70,6 @@ describe("a cluster with 60 MB of data", function () {
     after(() => Promise.all([application?.stop(), stack?.remove(), bucket.remove()]));
 
     it("is created", async () => {
-        const preview = await stack.preview();
-        assert.ok(preview.ok, preview.text);
         await stack.upped();
         view = await EtcdView.of(stack);
         await view.complete(3);
