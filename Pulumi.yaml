@@ -118,7 +118,7 @@ config:
     description: Partial PodSpec merged last into all pods. Fields that the scripts depend on are refused. {} means none. A change restarts one member at a time.
   preflightChecks:
     default: true
-    description: Check that the namespace exists and that Kubernetes admits the pods. A change has no effect on the cluster.
+    description: Check that the namespace exists, that no other stack owns the cluster, and that Kubernetes admits the pods. A change has no effect on the cluster.
   storageClass:
     default: ""
     description: StorageClass of the volumes. Empty means the Kubernetes cluster's default class, or no class with storageSelector. A change moves the members to new volumes, after a confirmation.

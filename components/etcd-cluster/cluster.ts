@@ -14,6 +14,7 @@ import { preflight } from "./preflight";
 import { warnIfRendering } from "./preflight/provider-settings";
 import { registerRecoveryRequest } from "./recovery/request";
 import { registerRollout } from "./rollout";
+import { watchDryRuns } from "./shared/applied";
 import { trackChildren } from "./shared/children";
 import type { Context } from "./shared/context";
 import { extended } from "./shared/extension";
@@ -86,11 +87,26 @@ export class EtcdCluster extends pulumi.ComponentResource {
         const options = optionsFrom(args, checked);
         const history = watchHistory(name);
         const children = trackChildren(name);
-        const extensions = [changeGuards(name, args), history, children, preflight(name, () => context), PROTECTION];
+        const dryRuns = watchDryRuns(name);
+        const extensions = [
+            changeGuards(name, args),
+            history,
+            children,
+            dryRuns,
+            preflight(name, () => context),
+            PROTECTION,
+        ];
         const problems = isUnresolved(args) ? awaited.then((found) => found.problems) : undefined;
         super(TYPE, name, frozenInputs(args, options, problems), extended(TYPE, opts, extensions));
         const secrets = awaited.then((found) => found.secrets);
-        const context: Context = { name, options, parent: this, history: history.of(this), secrets };
+        const context: Context = {
+            name,
+            options,
+            parent: this,
+            history: history.of(this),
+            applied: dryRuns.applied,
+            secrets,
+        };
         logWarnings(context, checked);
         void warnIfRendering(this);
 

@@ -49,6 +49,7 @@ describe("EtcdCluster", () => {
             "pulumi:index:Stash etcd-first-state",
             "pulumi:index:Stash etcd-knows-first-state",
             "pulumi:index:Stash etcd-rolled-out",
+            "pulumi:index:Stash etcd-single-member",
             "pulumi:index:Stash etcd-storage-migration",
             "pulumi:index:Stash etcd-storage-size",
             "pulumi:index:Stash etcd-token-type",
@@ -207,7 +208,7 @@ describe("EtcdCluster", () => {
         const [, registered] = await registerCluster();
         const of = (type: string) => registered.filter((each) => each.type.endsWith(type)).map((each) => each.options);
         const [component] = of("EtcdCluster");
-        assert.match(component!.beforeCreate.join(), /^etcd-new(-\d+)?,etcd-namespace(-\d+)?$/);
+        assert.match(component!.beforeCreate.join(), /^etcd-new(-\d+)?,etcd-owner(-\d+)?,etcd-namespace(-\d+)?$/);
         assert.match(component!.beforeUpdate.join(), /^etcd-frozen(-\d+)?,etcd-history(-\d+)?$/);
         // A second cluster can have the same name under a parent of another type.
         const [, again] = await registerCluster();
@@ -326,7 +327,10 @@ describe("EtcdCluster's arguments", () => {
         const set = shown.find(({ type }) => type.endsWith(":StatefulSet"))!;
         assert.equal((set.inputs.metadata as { name: string }).name, "infra-etcd-cluster");
         const { options } = shown.find(({ type }) => type === "etcd:index:EtcdCluster")!;
-        assert.match(options.beforeCreate.join(), /^etcd-problems(-\d+)?,etcd-new(-\d+)?,etcd-namespace(-\d+)?$/);
+        assert.match(
+            options.beforeCreate.join(),
+            /^etcd-problems(-\d+)?,etcd-new(-\d+)?,etcd-owner(-\d+)?,etcd-namespace(-\d+)?$/,
+        );
         assert.match(options.beforeUpdate.join(), /^etcd-problems(-\d+)?,etcd-frozen(-\d+)?,etcd-history(-\d+)?$/);
         assert.equal((set.inputs.spec as { replicas: number }).replicas, 3);
     });
@@ -349,7 +353,7 @@ describe("EtcdCluster's arguments", () => {
         const [cluster, registered] = await registerCluster({ replicas: 5 }, {}, true);
         assert.equal(await isKnown(cluster.rootPassword), false);
         assert.equal(await isKnown(cluster.initialClusterToken), false);
-        assert.equal(registered.length, 35);
+        assert.equal(registered.length, 36);
         assert.equal((await valueOf(cluster.endpoints)).length, 5);
     });
 });

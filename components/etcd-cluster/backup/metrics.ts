@@ -12,7 +12,7 @@ import { JOB_KEYS, scriptContainer } from "../pods/job-pod";
 import { initContainers, podSecurity, scriptEnvironment } from "../pods/pod";
 import { jobTemplate } from "../pods/templates";
 import { podVolumes, scriptMounts } from "../pods/volumes";
-import { metadata, NOT_AWAITED } from "../shared/metadata";
+import { FORCED, metadata, NOT_AWAITED } from "../shared/metadata";
 import { ingressRule, namespacePeers } from "../shared/network-policy";
 import { scriptsFor } from "../shared/scripts";
 import { hasIdentity } from "./store";
@@ -26,7 +26,7 @@ export function backupMetrics(options: Options, token: pulumi.Input<string>): k8
         // Nothing depends on this pod, so `pulumi up` does not wait for it.
         metadata: {
             ...metadata(options, namesOf(options.name).backupMetrics, labels, "backup-metrics"),
-            annotations: NOT_AWAITED,
+            annotations: { ...NOT_AWAITED, ...FORCED },
         },
         spec: {
             replicas: 1,

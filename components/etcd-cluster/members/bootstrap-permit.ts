@@ -25,7 +25,9 @@ export function registerBootstrapPermit(context: Context, clusterState: Promise<
         "knows-first-state",
         context.history.then(({ isNew }) => isNew),
     );
-    const uid = pulumi.output(clusterState).apply(({ metadata }) => metadata.uid as pulumi.Output<string | undefined>);
+    const uid = pulumi
+        .output(clusterState)
+        .apply((map): pulumi.Output<string | undefined> => context.applied(map).metadata.uid);
     const first = remember(
         context,
         "first-state",

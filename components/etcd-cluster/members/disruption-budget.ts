@@ -9,7 +9,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { Options } from "../config/options";
 import { labelsOf, namesOf } from "../names";
 import type { Context } from "../shared/context";
-import { metadata } from "../shared/metadata";
+import { FORCED, metadata } from "../shared/metadata";
 import { derive } from "../util/unresolved";
 
 /** The budget's limit is unknown as long as `awaited` is. */
@@ -22,7 +22,7 @@ export function disruptionBudget(
             ? { maxUnavailable: derive(awaited, () => 1) }
             : { minAvailable: derive(awaited, () => "51%") };
     return {
-        metadata: metadata(options, namesOf(options.name).disruptionBudget),
+        metadata: { ...metadata(options, namesOf(options.name).disruptionBudget), annotations: FORCED },
         spec: { ...limit, selector: { matchLabels: labelsOf(options.name) } },
     };
 }

@@ -79,7 +79,7 @@ export function registerPrerequisites(
 }
 
 export function registerStatefulSet(
-    { name, options, parent }: Context,
+    { name, options, parent, history }: Context,
     { credentials, certificates }: GeneratedValues,
     { volumes, tokenType }: Prerequisites,
     after: After<"prepared" | "backedUp" | "secretChecked" | "storageChecked">,
@@ -87,8 +87,9 @@ export function registerStatefulSet(
     const template = resolved(options, TEMPLATE_KEYS, (plain) =>
         podTemplate(plain, scriptsFor("member"), credentials.initialClusterToken, certificates?.ca, tokenType),
     );
+    const owner = history.then(({ urn }) => urn);
     const register = (isMigrating: boolean): k8s.apps.v1.StatefulSet =>
-        new k8s.apps.v1.StatefulSet(name, statefulSet(options, template, volumes), {
+        new k8s.apps.v1.StatefulSet(name, statefulSet(options, template, volumes, owner), {
             parent,
             dependsOn: allOf(after),
             ...PERMANENT,

@@ -8,12 +8,12 @@ import { createHash } from "crypto";
 import { ownershipContainers } from "../adoption/ownership";
 import { resolved, type Options, type OptionsIn } from "../config/options";
 import type { EtcdAuthTokenType } from "../credentials/args";
-import { labelsOf, namesOf } from "../names";
+import { labelsOf, namesOf, OWNER } from "../names";
 import { initContainers, podSecurity } from "../pods/pod";
 import { GRACE_SECONDS } from "../pods/reserved-names";
 import { MEMBER_POD_KEYS, memberTemplate } from "../pods/templates";
 import { etcdMounts, podVolumes } from "../pods/volumes";
-import { metadata } from "../shared/metadata";
+import { FORCED, metadata } from "../shared/metadata";
 import type { Scripts } from "../shared/scripts";
 import { pvcTemplate, type Volumes } from "../storage/template";
 import { CONTAINER_KEYS, etcdContainer } from "./etcd-container";
@@ -25,14 +25,15 @@ export function statefulSet(
     options: Options,
     template: pulumi.Input<k8s.types.input.core.v1.PodTemplateSpec>,
     volumes?: Volumes,
+    owner?: pulumi.Input<string>,
 ): k8s.apps.v1.StatefulSetArgs {
     const names = namesOf(options.name);
     return {
         metadata: {
             ...metadata(options, names.statefulSet),
             annotations: {
-                // `kubectl scale` takes ownership of spec.replicas. Without this, the next `up --refresh` conflicts.
-                "pulumi.com/patchForce": "true",
+                ...FORCED,
+                ...(owner && { [OWNER]: owner }),
                 // Do not wait for the pods here: they may need the rollout in order to become Ready.
                 "pulumi.com/waitFor": "jsonpath={.status.observedGeneration}",
                 // Kept outside the pod template, so that a resize restarts no member.

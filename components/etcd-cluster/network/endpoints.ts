@@ -20,7 +20,8 @@ export interface Endpoints {
 }
 
 /** The Services wait for the pods' prerequisites, so that no load balancer is paid for if the pods cannot start. */
-export function registerEndpoints({ name, options, parent }: Context, after: After<"prepared">): Endpoints {
+export function registerEndpoints(context: Context, after: After<"prepared">): Endpoints {
+    const { name, options, parent, applied } = context;
     const opts = { parent, dependsOn: allOf(after) };
     const client = new k8s.core.v1.Service(`${name}-client`, clientService(options), opts);
     const scheme = schemeOf(options);
@@ -34,17 +35,16 @@ export function registerEndpoints({ name, options, parent }: Context, after: Aft
         ),
         externalEndpoint: asOutput(
             resolved(options, ["clientServiceType", "externalHost"], (plain) =>
-                urlOf(plain, plain.clientServiceType, client, plain.externalHost),
+                urlOf(plain, plain.clientServiceType, applied(client), plain.externalHost),
             ),
         ),
-        externalEndpoints: registerMemberServices(name, options, opts),
+        externalEndpoints: registerMemberServices(context, opts),
     };
 }
 
 /** Returns the URLs by ordinal. ClusterIP Services have none: the gateway in front of them has its own address. */
 function registerMemberServices(
-    name: string,
-    options: Options,
+    { name, options, applied }: Context,
     opts: pulumi.CustomResourceOptions,
 ): pulumi.Output<string[]> {
     if (!options.layout.memberServices) {
@@ -52,14 +52,16 @@ function registerMemberServices(
     }
     const urls = ordinalsOf(options.replicas).map((ordinal) => {
         const service = new k8s.core.v1.Service(`${name}-member-${ordinal}`, memberService(options, ordinal), opts);
-        return asOutput(resolved(options, ["memberServices"], (plain) => memberServiceUrl(plain, service, ordinal)));
+        return asOutput(
+            resolved(options, ["memberServices"], (plain) => memberServiceUrl(plain, applied(service), ordinal)),
+        );
     });
     return pulumi.all(urls).apply((all) => all.filter((url) => url !== undefined));
 }
 
 function memberServiceUrl(
     options: Options<"memberServices">,
-    service: k8s.core.v1.Service,
+    service: pulumi.Output<k8s.core.v1.Service>,
     ordinal: number,
 ): pulumi.Output<string | undefined> {
     const { type, host } = options.memberServices!;
@@ -81,7 +83,7 @@ const urlHost = (host: string) => (host.includes(":") && !host.startsWith("[") ?
 function urlOf(
     options: Options,
     type: ClientServiceType,
-    service: k8s.core.v1.Service,
+    service: pulumi.Output<k8s.core.v1.Service>,
     externalHost: string | undefined,
 ): pulumi.Output<string | undefined> {
     const scheme = schemeOf(options);

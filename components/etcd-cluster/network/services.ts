@@ -3,7 +3,7 @@ import type * as k8s from "@pulumi/kubernetes";
 
 import { resolved, type Options, type OptionsIn } from "../config/options";
 import { CLIENT_PORT, labelsOf, memberServiceName, METRICS_PORT, namesOf, PEER_PORT, podName } from "../names";
-import { metadata } from "../shared/metadata";
+import { FORCED, metadata } from "../shared/metadata";
 import type { Plain } from "../util/unresolved";
 import type { ClientServiceType, EtcdMemberServices } from "./args";
 import { withOrdinal } from "./member-services";
@@ -21,7 +21,7 @@ const selectorOfMember = (name: string, ordinal: number): Record<string, string>
 /** Publishes unready addresses, because members must find each other before any of them is Ready. */
 export function headlessService(options: Options): k8s.core.v1.ServiceArgs {
     return {
-        metadata: metadata(options, namesOf(options.name).headlessService),
+        metadata: { ...metadata(options, namesOf(options.name).headlessService), annotations: FORCED },
         spec: {
             clusterIP: "None",
             publishNotReadyAddresses: true,
@@ -34,7 +34,10 @@ export function headlessService(options: Options): k8s.core.v1.ServiceArgs {
 /** With `stableAddresses`, this Service takes the place of the pod's record in the headless Service. */
 export function stableService(options: Options, ordinal: number): k8s.core.v1.ServiceArgs {
     return {
-        metadata: { ...metadata(options, podName(options.name, ordinal)), annotations: awaitAnnotations("ClusterIP") },
+        metadata: {
+            ...metadata(options, podName(options.name, ordinal)),
+            annotations: providerAnnotations("ClusterIP"),
+        },
         spec: {
             publishNotReadyAddresses: true,
             selector: selectorOfMember(options.name, ordinal),
@@ -47,10 +50,10 @@ export function stableService(options: Options, ordinal: number): k8s.core.v1.Se
  * By default the provider waits up to ten minutes for pods behind a Service. That would keep `pulumi up` running long
  * after the rollout has reported why there are none, so it waits only for a load balancer's address.
  */
-const awaitAnnotations = (type: ClientServiceType): Record<string, string> =>
+const providerAnnotations = (type: ClientServiceType): Record<string, string> =>
     type === "LoadBalancer"
-        ? { "pulumi.com/waitFor": "jsonpath={.status.loadBalancer.ingress}" }
-        : { "pulumi.com/skipAwait": "true" };
+        ? { ...FORCED, "pulumi.com/waitFor": "jsonpath={.status.loadBalancer.ingress}" }
+        : { ...FORCED, "pulumi.com/skipAwait": "true" };
 
 const clientPort = (nodePort?: number) => ({
     name: "client",
@@ -68,7 +71,7 @@ export function clientService(options: Options): k8s.core.v1.ServiceArgs {
                 options,
                 ["clientServiceType", "serviceAnnotations"],
                 ({ clientServiceType, serviceAnnotations }) => ({
-                    ...awaitAnnotations(clientServiceType),
+                    ...providerAnnotations(clientServiceType),
                     ...serviceAnnotations,
                 }),
             ),
@@ -103,7 +106,7 @@ function memberAnnotations(
     ordinal: number,
 ): Record<string, string> {
     const perMember = Object.entries(annotations).map(([name, text]) => [name, withOrdinal(text, ordinal)] as const);
-    return { ...awaitAnnotations(type), ...Object.fromEntries(perMember) };
+    return { ...providerAnnotations(type), ...Object.fromEntries(perMember) };
 }
 
 const TYPE_KEYS = ["loadBalancerClass", "loadBalancerSourceRanges"] as const;

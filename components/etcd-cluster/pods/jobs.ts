@@ -3,7 +3,7 @@ import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 
 import type { Options } from "../config/options";
-import { metadata, NOT_AWAITED, type Metadata } from "../shared/metadata";
+import { FORCED, metadata, NOT_AWAITED, type Metadata } from "../shared/metadata";
 import { JOB_ROLES, type JobRole } from "./job-pod";
 
 type Template = pulumi.Input<k8s.types.input.core.v1.PodTemplateSpec>;
@@ -70,7 +70,7 @@ export function backgroundJob(
     state?: "suspended",
 ): k8s.batch.v1.JobArgs {
     // That pod writes `suspend` too.
-    const annotations = { ...NOT_AWAITED, ...(state && { "pulumi.com/patchForce": "true" }) };
+    const annotations = { ...NOT_AWAITED, ...(state && FORCED) };
     return {
         metadata: { ...metadataOf(options, role, name), annotations },
         spec: { ...(state && { suspend: true }), backoffLimit: ENDLESS_RETRIES, template },
@@ -86,5 +86,8 @@ export function cronJob(
 ): k8s.batch.v1.CronJobArgs {
     const own = metadataOf(options, role, name);
     const jobTemplate = { metadata: { labels: own.labels }, spec: job };
-    return { metadata: own, spec: { ...schedule, startingDeadlineSeconds: STARTING_DEADLINE_SECONDS, jobTemplate } };
+    return {
+        metadata: { ...own, annotations: FORCED },
+        spec: { ...schedule, startingDeadlineSeconds: STARTING_DEADLINE_SECONDS, jobTemplate },
+    };
 }

@@ -3,7 +3,7 @@
  * permissions of the user who runs `pulumi up`. Callers must tolerate failure: a permission may be missing, or only the provider
  * may understand the kubeconfig.
  */
-import type { AppsV1Api, BatchV1Api, CoreV1Api, KubeConfig, V1Pod } from "@kubernetes/client-node";
+import type { AppsV1Api, BatchV1Api, CoreV1Api, KubeConfig, KubernetesObjectApi, V1Pod } from "@kubernetes/client-node";
 import * as fs from "fs";
 import * as path from "path";
 
@@ -15,6 +15,7 @@ export interface ApiServer {
     core: CoreV1Api;
     apps: AppsV1Api;
     batch: BatchV1Api;
+    objects: KubernetesObjectApi;
     /** The namespace of the kubeconfig's context, if it names one. */
     namespace?: string;
 }
@@ -29,7 +30,8 @@ export async function apiServerOf(
     { kubeconfig = process.env.KUBECONFIG, context, cluster }: ProviderSettings,
     timeoutMs = TIMEOUT_MS,
 ): Promise<ApiServer> {
-    const { AppsV1Api, BatchV1Api, CoreV1Api, KubeConfig } = await import("@kubernetes/client-node");
+    const { AppsV1Api, BatchV1Api, CoreV1Api, KubeConfig, KubernetesObjectApi } =
+        await import("@kubernetes/client-node");
     if (cluster !== undefined) {
         throw new Error("kubernetes:cluster is set, which only the provider supports");
     }
@@ -59,6 +61,7 @@ export async function apiServerOf(
         core: config.makeApiClient(CoreV1Api),
         apps: config.makeApiClient(AppsV1Api),
         batch: config.makeApiClient(BatchV1Api),
+        objects: config.makeApiClient(KubernetesObjectApi),
         namespace: config.getContextObject(config.currentContext)?.namespace,
     };
 }

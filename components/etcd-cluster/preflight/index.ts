@@ -15,8 +15,10 @@ import { redacted } from "../util/redact";
 import { awaitValue, isUnresolved } from "../util/unresolved";
 import { checkAdmission } from "./admission";
 import { apiServerOf, tryRequest, type Connect } from "./api-server";
+import { HAS_EXCLUSIVE_FIELDS, moveFields, type Created } from "./field-manager";
 import { reportIgnoredRestart, stampRevision } from "./kubectl-rollout";
 import { checkNamespace, warnIfOtherNamespace } from "./namespace";
+import { refuseSecondOwner } from "./owner";
 import { providerSettingsOf, providerValuesOf } from "./provider-settings";
 import { raisedRequestsWarning } from "./raised-requests";
 import { watchJob } from "./refused-job";
@@ -44,7 +46,7 @@ async function connectFor(options: Options, component: pulumi.Resource): ReturnT
 export function preflight(name: string, context: () => Context): Extension {
     const connect: Connect = () => connectFor(context().options, context().parent);
     const names = (): Names => namesOf(context().options.name);
-    // A new stack may adopt existing objects.
+    // For a new component, the hook `owner` has checked the existing objects.
     const isNew = async (): Promise<boolean> => (await context().history).isNew;
     const hook = (role: string, onDryRun: boolean, run: pulumi.ResourceHookFunction) =>
         resourceHook(`${name}-${role}`, run, onDryRun);
@@ -77,6 +79,15 @@ export function preflight(name: string, context: () => Context): Extension {
             (await providerValuesOf(context().parent))?.namespace || (await connect())?.namespace,
         );
         await checkNamespace(connect, found, redacted(found, await context().secrets));
+    });
+    const owner = hook("owner", true, async ({ urn }) => {
+        const found = await known<string>(input(context().options, "namespace"));
+        const api = found === undefined ? undefined : await connect();
+        await (api && refuseSecondOwner(api, names(), found!, urn, await context().secrets));
+    });
+    const fields = hook("fields", false, async ({ newOutputs }) => {
+        const [api, created] = [await connect(), await known<Created>(newOutputs)];
+        await (api && created && tryRequest(moveFields(api, created)));
     });
     const clusterState = onOwn<V1ConfigMap>(
         "cluster-state",
@@ -127,11 +138,11 @@ export function preflight(name: string, context: () => Context): Extension {
         "kubernetes:batch/v1:Job": { beforeCreate: [job], beforeUpdate: [deletedJob], afterCreate: [afterwards] },
     };
     return {
-        hooks: { beforeCreate: [namespace] },
-        forChild: (child) =>
+        hooks: { beforeCreate: [owner, namespace] },
+        forChild: ({ name: child, type, opts }) =>
             withHooks(
-                child.opts,
-                child.name === namesOf(name).clusterState ? { beforeCreate: [clusterState] } : byType[child.type],
+                withHooks(opts, HAS_EXCLUSIVE_FIELDS.test(type) ? { afterCreate: [fields] } : {}),
+                child === namesOf(name).clusterState ? { beforeCreate: [clusterState] } : byType[type],
             ),
     };
 }

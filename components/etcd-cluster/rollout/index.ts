@@ -8,6 +8,7 @@ import { STAMP } from "../names";
 import { allOf, type After, type Context, type Stage } from "../shared/context";
 import { registerAccess } from "../shared/rbac";
 import { registerScripts } from "../shared/scripts";
+import { unknownOutput } from "../util/sdk-internals";
 import { rolloutJob } from "./job";
 import { rolloutAccess } from "./rbac";
 import { runningVersion } from "./running-version";
@@ -23,15 +24,14 @@ export function registerRollout(
     after: After<"applied" | "restored">,
 ): { rolledOut: Stage; version: pulumi.Output<string> } {
     const { name, options, parent } = context;
-    // Pulumi sees the generation that the stamp causes only after a refresh, which must not rerun the rollout.
     const generation = statefulSet.apply(({ metadata }) =>
         pulumi
             .all([metadata.generation, metadata.annotations[STAMP]])
-            .apply(([current, stamped]) => (stamped === String(current) ? current - 1 : current)),
+            .apply(([current, stamped]) => generationToRollOut(current, stamped)),
     );
     const trigger = {
         generation,
-        request: request.metadata.resourceVersion,
+        request: context.applied(request).metadata.resourceVersion,
         recovery,
         storageSize: volumes.resizedTo,
         rotation: credentials.rotation,
@@ -48,4 +48,13 @@ export function registerRollout(
         deleteBeforeReplace: true,
     });
     return { rolledOut: [job], version: runningVersion(context, job) };
+}
+
+function generationToRollOut(current: number | undefined, stamped: string | undefined): pulumi.Output<number> {
+    // The provider skips the dry run of a StatefulSet with an unknown input.
+    if (current === undefined && pulumi.runtime.isDryRun()) {
+        return unknownOutput();
+    }
+    // Pulumi sees the generation that the stamp causes only after a refresh, which must not rerun the rollout.
+    return pulumi.output(stamped === String(current) ? current! - 1 : current!);
 }

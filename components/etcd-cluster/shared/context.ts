@@ -1,6 +1,7 @@
 import type * as pulumi from "@pulumi/pulumi";
 
 import type { Options } from "../config/options";
+import type { Applied } from "./applied";
 import type { History } from "./history";
 
 /** What every feature needs in order to register its resources. */
@@ -10,6 +11,7 @@ export interface Context {
     options: Options;
     parent: pulumi.Resource;
     history: Promise<History>;
+    applied: Applied;
     /** The strings that came from secret Outputs, to keep them out of messages. */
     secrets: Promise<string[]>;
 }

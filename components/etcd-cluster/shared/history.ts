@@ -7,6 +7,8 @@ import { unwrap } from "../util/unresolved";
 import type { Extension, Hooks } from "./extension";
 
 export interface History {
+    /** The component's URN. Its Output would depend on all of the component's children. */
+    urn: string;
     /** Whether this run creates the component. */
     isNew: boolean;
     /** The inputs that the previous `pulumi up` recorded. Undefined if the component is new or its inputs are unchanged. */
@@ -15,7 +17,7 @@ export interface History {
 
 export function watchHistory(name: string): Extension & { of(component: pulumi.Resource): Promise<History> } {
     const hooks: Hooks = {};
-    const reported = new Promise<History>((resolve) => {
+    const reported = new Promise<Omit<History, "urn">>((resolve) => {
         hooks.beforeCreate = [resourceHook(`${name}-new`, () => resolve({ isNew: true }))];
         hooks.beforeUpdate = [
             resourceHook(`${name}-history`, async ({ oldInputs = {} }) =>
@@ -23,9 +25,10 @@ export function watchHistory(name: string): Extension & { of(component: pulumi.R
             ),
         ];
     });
-    // Once the component is registered, its hooks have run. An unchanged component runs none. The result is a Promise, because
-    // an Output would depend on all of the component's children.
-    const of = (component: pulumi.Resource): Promise<History> =>
-        new Promise((resolve) => component.urn.apply(() => resolve(Promise.race([reported, { isNew: false }]))));
+    // Once the component is registered, its hooks have run. An unchanged component runs none.
+    const of = async (component: pulumi.Resource): Promise<History> => {
+        const urn = await new Promise<string>((resolve) => component.urn.apply(resolve));
+        return { urn, ...(await Promise.race([reported, { isNew: false }])) };
+    };
     return { hooks, of };
 }

@@ -49,3 +49,9 @@ export const WRITTEN_BY_PODS = { ignoreChanges: ["data", "metadata"], deleteBefo
  * must disappear at once instead of after its pods.
  */
 export const NOT_AWAITED = { "pulumi.com/skipAwait": "true", "pulumi.com/deletionPropagationPolicy": "background" };
+
+/**
+ * Lets an update take back a field that `kubectl scale` or `kubectl edit` has changed. Otherwise the preview of the next
+ * `up --refresh` conflicts with kubectl's field manager.
+ */
+export const FORCED = { "pulumi.com/patchForce": "true" };

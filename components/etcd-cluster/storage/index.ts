@@ -36,7 +36,7 @@ export function registerStorageMigration(
         parent,
         dependsOn: [pvc, ...access, ...allOf(after)],
     });
-    const manifest = storageCheckJob(options, initialClusterToken, request.metadata.resourceVersion);
+    const manifest = storageCheckJob(options, initialClusterToken, context.applied(request).metadata.resourceVersion);
     const check = new k8s.batch.v1.Job(`${name}-storage`, manifest, { parent, dependsOn: [written, ...allOf(after)] });
     const succeeded = whenSucceeded(check, target);
     return [

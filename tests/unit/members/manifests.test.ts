@@ -27,9 +27,13 @@ describe("the Services", () => {
         );
         const client = clientService(options) as any;
         // The rollout waits for the pods. The provider waits only for a load balancer's address.
-        assert.deepEqual(client.metadata.annotations, { "pulumi.com/skipAwait": "true" });
+        assert.deepEqual(client.metadata.annotations, {
+            "pulumi.com/patchForce": "true",
+            "pulumi.com/skipAwait": "true",
+        });
         const loadBalancer = clientService(optionsOf({ clientServiceType: "LoadBalancer" })) as any;
         assert.deepEqual(loadBalancer.metadata.annotations, {
+            "pulumi.com/patchForce": "true",
             "pulumi.com/waitFor": "jsonpath={.status.loadBalancer.ingress}",
         });
         assert.equal(client.metadata.name, "infra-etcd-cluster-client");

@@ -7,7 +7,9 @@ import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 
 import { EtcdCluster, type EtcdClusterArgs } from "../../../components";
+import { namesOf } from "../../../components/etcd-cluster/names";
 import { apiServerOf } from "../../../components/etcd-cluster/preflight/api-server";
+import { refuseSecondOwner } from "../../../components/etcd-cluster/preflight/owner";
 import { watchJob } from "../../../components/etcd-cluster/preflight/refused-job";
 import { unknownOutput } from "../../../components/etcd-cluster/util/sdk-internals";
 import { SCOPES_REFUSAL } from "../../support/admission-texts";
@@ -126,6 +128,30 @@ describe("the preflight checks", () => {
             await check({}, { provider: { context: unknownOutput() }, preview: true });
             assert.deepEqual(lines(), []);
         });
+    });
+
+    describe("of the owner", () => {
+        const URN = "urn:pulumi:dev::infra::etcd:index:EtcdCluster::store";
+        const check = async (clusterState: object, owner?: string) => {
+            const set = { metadata: { annotations: { "etcd-cluster/owner": owner } } };
+            server.answer = ({ line }) => (line.includes("configmaps") ? clusterState : set);
+            const api = await apiServerOf({ kubeconfig: server.kubeconfig, context: "stub" });
+            return warningsDuring(() => refuseSecondOwner(api, namesOf(NAME), "apps", URN, []));
+        };
+
+        it("admit a StatefulSet that is to be adopted", async () => assert.deepEqual(await check(MISSING), []));
+
+        it("refuse a cluster that has lost its cluster-state ConfigMap", () =>
+            assert.rejects(check(MISSING, URN.replace("store", "etcd")), /aliases: \[".*EtcdCluster::etcd"\]/));
+
+        it("offer no alias for the component of another stack", () =>
+            assert.rejects(check({}, URN.replace("dev", "prod")), ({ message }: Error) => {
+                assert.match(message, /owner is urn:pulumi:prod::[^]*pulumi state move/);
+                return !message.includes("aliases");
+            }));
+
+        it("warn if they cannot find out", async () =>
+            assert.match((await check(failure(403, "Forbidden"))).join(), /^could not check whether the etcd cluster/));
     });
 
     describe("of the members' pod", () => {

@@ -395,7 +395,7 @@ describe("the pod settings", () => {
         const client = services.find(({ name }) => name === "etcd-client")!.inputs;
         const { "pulumi.com/waitFor": waitFor, ...annotations } = client.metadata.annotations;
         assert.match(waitFor, /loadBalancer/);
-        assert.deepEqual(annotations, args.serviceAnnotations);
+        assert.deepEqual(annotations, { "pulumi.com/patchForce": "true", ...args.serviceAnnotations });
         const { loadBalancerClass, loadBalancerSourceRanges } = client.spec;
         assert.deepEqual(
             { loadBalancerClass, loadBalancerSourceRanges },

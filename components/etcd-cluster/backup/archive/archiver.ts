@@ -17,7 +17,7 @@ import { scriptEnvironment } from "../../pods/pod";
 import { variables } from "../../pods/variables";
 import { TOKEN_MOUNT, tokenVolume } from "../../pods/volumes";
 import type { Context, Stage } from "../../shared/context";
-import { metadata, NOT_AWAITED } from "../../shared/metadata";
+import { FORCED, metadata, NOT_AWAITED } from "../../shared/metadata";
 import { ingressRule, namespacePeers } from "../../shared/network-policy";
 import { programVolume } from "./bundle";
 import { courier, etcdTools, programContainer } from "./containers";
@@ -49,7 +49,7 @@ function archiver(options: Options, token: pulumi.Input<string>): k8s.apps.v1.De
     return {
         metadata: {
             ...metadata(options, namesOf(options.name).archiver, labels, "archiver"),
-            annotations: NOT_AWAITED,
+            annotations: { ...NOT_AWAITED, ...FORCED },
         },
         spec: {
             replicas: 1,
