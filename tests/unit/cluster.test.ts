@@ -6,6 +6,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { EtcdCluster, type EtcdClusterArgs } from "../../components";
 import { hashOf, scriptsFor } from "../../components/etcd-cluster/shared/scripts";
 import { registerCluster } from "../support/unit/component";
+import { CONFIGURATIONS } from "../support/unit/configurations";
 import { mockEngine, valueOf, warningsDuring, type Answers, type Registered } from "../support/unit/mocks";
 
 /** Sorts the keys of an object at every level. */
@@ -202,6 +203,17 @@ describe("EtcdCluster", () => {
         ]);
         const job = registered.find(({ type }) => type.endsWith(":Job"))!;
         assert.equal(job.options.retainOnDelete, false);
+    });
+
+    it("gives a deadline to every Job that pulumi up waits for", async () => {
+        for (const args of Object.values(CONFIGURATIONS)) {
+            const [, registered] = await registerCluster(args);
+            const awaited = registered.filter(({ inputs }) =>
+                JSON.stringify(inputs.metadata ?? "").includes("replaceUnready"),
+            );
+            assert.ok(awaited.length > 0);
+            awaited.forEach(({ name, inputs }) => assert.ok("activeDeadlineSeconds" in (inputs.spec as object), name));
+        }
     });
 
     it("sets parents, hooks, ignored changes and dependencies", async () => {

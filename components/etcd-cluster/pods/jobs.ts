@@ -9,8 +9,8 @@ import { JOB_ROLES, type JobRole } from "./job-pod";
 type Template = pulumi.Input<k8s.types.input.core.v1.PodTemplateSpec>;
 type Annotations = Record<string, pulumi.Input<string>>;
 
-/** How long `pulumi up` waits by default. The scripts give up sooner if they see no progress. */
-export const TIMEOUT_SECONDS = 1800;
+/** A backstop for a pod that never starts. The scripts give up sooner if they see no progress. */
+const DEADLINE_SECONDS = 1800;
 
 /** A scheduled run that is later than this is skipped. The next one does the same work. */
 const STARTING_DEADLINE_SECONDS = 600;
@@ -22,9 +22,8 @@ const metadataOf = (options: Options, role: JobRole, name: string): Metadata =>
     metadata(options, name, JOB_ROLES[role].labels(options.name), role);
 
 interface Waiting {
+    /** Only this ends a long wait: the provider's own timeout starts again whenever its cache resyncs. */
     deadlineSeconds?: number;
-    /** How long `pulumi up` waits. Defaults to the deadline, if there is one. */
-    timeoutSeconds?: number;
     annotations?: Annotations;
 }
 
@@ -36,14 +35,14 @@ export function awaitedJob(
     template: Template,
     waiting: Waiting = {},
 ): k8s.batch.v1.JobArgs {
-    const { deadlineSeconds, timeoutSeconds = deadlineSeconds ?? TIMEOUT_SECONDS, annotations } = waiting;
+    const { deadlineSeconds = DEADLINE_SECONDS, annotations } = waiting;
     return {
         metadata: {
             ...metadataOf(options, role, name),
             // The next `pulumi up` reruns a failed Job.
             annotations: {
                 "pulumi.com/replaceUnready": "true",
-                "pulumi.com/timeoutSeconds": String(timeoutSeconds),
+                "pulumi.com/timeoutSeconds": String(deadlineSeconds),
                 ...annotations,
             },
         },
@@ -55,7 +54,7 @@ export function awaitedJob(
             podFailurePolicy: {
                 rules: [{ action: "Ignore", onPodConditions: [{ type: "DisruptionTarget", status: "True" }] }],
             },
-            ...(deadlineSeconds !== undefined && { activeDeadlineSeconds: deadlineSeconds }),
+            activeDeadlineSeconds: deadlineSeconds,
             template,
         },
     };

@@ -1,4 +1,4 @@
-/** Checks the shape of `pod`, `tolerations` and the affinities. The API server validates the contents of PodSpec fields. */
+/** Checks the shape of `pod`, `tolerations` and the affinities. The API server validates the values of nested fields. */
 import {
     isDnsLabel,
     isInteger,

@@ -11,7 +11,7 @@ import type { Logins } from "../clients";
 import { resolved, type Options, type OptionsIn } from "../config/options";
 import { MAX_REPLICAS, namesOf } from "../names";
 import { JOB_KEYS, jobPod, scriptContainer, volumesOf } from "../pods/job-pod";
-import { awaitedJob, TIMEOUT_SECONDS } from "../pods/jobs";
+import { awaitedJob } from "../pods/jobs";
 import { jobEnvironment, POD_UID, scriptEnvironment, WITH_KUBECTL } from "../pods/pod";
 import { withDefaultResources } from "../pods/resources";
 import { variables } from "../pods/variables";
@@ -65,7 +65,6 @@ export function rolloutJob(
     const pod = resolved(options, ROLLOUT_KEYS, (plain) => rolloutPod(plain, token, trigger, logins));
     const waiting = {
         deadlineSeconds: DEADLINE_SECONDS,
-        timeoutSeconds: TIMEOUT_SECONDS,
         annotations: { ...targetAnnotation(options), ...settingsAnnotation(options) },
     };
     return awaitedJob(options, "rollout", namesOf(options.name).rollout, pod, waiting);
