@@ -107,8 +107,11 @@ export class EtcdCluster extends pulumi.ComponentResource {
             applied: dryRuns.applied,
             secrets,
         };
-        logWarnings(context, checked);
-        void warnIfRendering(this);
+        // A message about a component that is then refused would block all later ones in an Automation API process.
+        void context.history.then(() => {
+            logWarnings(context, checked);
+            return warnIfRendering(this);
+        });
 
         const credentials = registerCredentials(context, args);
         const token = credentials.initialClusterToken;

@@ -27,7 +27,7 @@ export async function refuseSecondOwner(
     const exists = (await tryRequest(state)) !== undefined;
     if (!exists && (await rejectionOf(state))?.reason !== "NotFound") {
         const warning = `could not check whether ${cluster} exists already. If you renamed or moved the component, add an alias first.`;
-        await pulumi.log.warn(redacted(warning, secrets));
+        void pulumi.log.warn(redacted(warning, secrets));
         return;
     }
     const set = await tryRequest(apps.readNamespacedStatefulSet({ name: names.statefulSet, namespace }));
