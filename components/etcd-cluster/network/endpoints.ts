@@ -8,6 +8,7 @@ import { allOf, type After, type Context } from "../shared/context";
 import { schemeOf } from "../shared/tls-sources";
 import { derive } from "../util/unresolved";
 import type { ClientServiceType } from "./args";
+import { refuseOtherClass } from "./class-guard";
 import { withOrdinal } from "./member-services";
 import { clientService, memberService } from "./services";
 
@@ -22,7 +23,7 @@ export interface Endpoints {
 /** The Services wait for the pods' prerequisites, so that no load balancer is paid for if the pods cannot start. */
 export function registerEndpoints(context: Context, after: After<"prepared">): Endpoints {
     const { name, options, parent, applied } = context;
-    const opts = { parent, dependsOn: allOf(after) };
+    const opts = { parent, dependsOn: allOf(after), hooks: { beforeUpdate: [refuseOtherClass(name)] } };
     const client = new k8s.core.v1.Service(`${name}-client`, clientService(options), opts);
     const scheme = schemeOf(options);
     const ordinals = ordinalsOf(options.replicas);

@@ -36,9 +36,12 @@ export async function hasMigrated(options: Options, component: pulumi.Resource):
 }
 
 async function connectFor(options: Options, component: pulumi.Resource): ReturnType<Connect> {
-    const settings = (await known<boolean>(resolved(options, ["preflightChecks"], (plain) => plain.preflightChecks)))
-        ? await providerSettingsOf(component)
-        : undefined;
+    const isOn = await known<boolean>(resolved(options, ["preflightChecks"], (plain) => plain.preflightChecks));
+    return isOn ? connectTo(component) : undefined;
+}
+
+async function connectTo(component: pulumi.Resource): ReturnType<Connect> {
+    const settings = await providerSettingsOf(component);
     return settings && tryRequest(apiServerOf(settings));
 }
 
@@ -86,7 +89,8 @@ export function preflight(name: string, context: () => Context): Extension {
         await (api && refuseSecondOwner(api, names(), found!, urn, await context().secrets));
     });
     const fields = hook("fields", false, async ({ newOutputs }) => {
-        const [api, created] = [await connect(), await known<Created>(newOutputs)];
+        // It is no check, so preflightChecks does not turn it off.
+        const [api, created] = [await connectTo(context().parent), await known<Created>(newOutputs)];
         await (api && created && tryRequest(moveFields(api, created)));
     });
     const clusterState = onOwn<V1ConfigMap>(

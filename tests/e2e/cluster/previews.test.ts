@@ -1,11 +1,10 @@
 // Previews a change of every setting as the first update of a fresh stack, when a dry run can differ from the update.
 // Each change must pass, or be refused by one of the program's guards.
 import assert from "assert";
-import { isDeepStrictEqual } from "util";
 
 import type { PlainArgs } from "../../../components/etcd-cluster/config/setting";
 import { KEYS } from "../../../components/etcd-cluster/features";
-import { argsOf, byPreview, byStack, CHANGES, type Change } from "../../support/changes/batches";
+import { alters, argsOf, byPreview, byStack, CHANGES, type Change } from "../../support/changes/batches";
 import { installDefinitions, removeDefinitions } from "../../support/e2e/cert-manager";
 import { define, PROMETHEUS_TYPES, undefine } from "../../support/e2e/definitions";
 import { operations, type TestStack } from "../../support/e2e/engine";
@@ -26,9 +25,12 @@ async function preview(stack: TestStack, namespace: string, base: PlainArgs, cha
         return;
     }
     const errors = errorsOf(outcome);
-    const [, refusals = ""] = errors.split("refused, nothing was changed:");
-    const named = [...refusals.matchAll(/^ {2}(\w+)/gm)].map(([, key]) => key as keyof PlainArgs);
-    const refused = changes.filter(({ from, to }) => named.some((key) => !isDeepStrictEqual(from[key], to[key])));
+    const refusals = errors
+        .split(/refused, (?:nothing was|the Service was not) changed:/)
+        .slice(1)
+        .join("");
+    const named = [...refusals.matchAll(/^ {2}(\w+)/gm)].map(([, word]) => word!);
+    const refused = changes.filter((change) => named.some((word) => alters(change, word)));
     assert.ok(refused.length > 0, `${titles(changes)}:\n${errors}`);
     console.log(`      refused: ${titles(refused)}`);
     const rest = changes.filter((change) => !refused.includes(change));

@@ -45,6 +45,14 @@ function agree(changes: Change[], side: "from" | "to"): boolean {
     return changes.every((change) => isDeepStrictEqual({ ...all, ...change[side] }, all));
 }
 
+const TLS_SOURCE: Key[] = ["tls", "tlsSecret", "tlsIssuer", "tlsCaGenerations", "tlsMigration"];
+
+/** Whether a refusal that starts with `word` concerns the change. That of TLS does not say which of its settings it means. */
+export const alters = ({ from, to }: Change, word: string): boolean =>
+    (word.toLowerCase().startsWith("tls") ? TLS_SOURCE : [word as Key]).some(
+        (key) => !isDeepStrictEqual(from[key], to[key]),
+    );
+
 /** Puts each change into the first group that it fits. */
 function grouped(changes: Change[], fits: (group: Change[]) => boolean): Change[][] {
     const groups: Change[][] = [];
@@ -68,4 +76,10 @@ export const byStack = (changes: Change[]): Change[][] =>
 
 /** The changes to the stack with the arguments `base` that can share a preview. */
 export const byPreview = (changes: Change[], base: PlainArgs): Change[][] =>
-    grouped(changes, (group) => agree(group, "to") && isValid(argsOf(group, "to", base)));
+    grouped(
+        changes,
+        (group) =>
+            agree(group, "to") &&
+            group.filter((change) => alters(change, "tls")).length <= 1 &&
+            isValid(argsOf(group, "to", base)),
+    );
