@@ -33,7 +33,7 @@ export function statefulSet(
             ...metadata(options, names.statefulSet),
             annotations: {
                 ...FORCED,
-                ...(owner && { [OWNER]: owner }),
+                ...(owner !== undefined && { [OWNER]: owner }),
                 // Do not wait for the pods here: they may need the rollout in order to become Ready.
                 "pulumi.com/waitFor": "jsonpath={.status.observedGeneration}",
                 // Kept outside the pod template, so that a resize restarts no member.

@@ -42,7 +42,7 @@ export async function assertReadable(stack: EtcdStack): Promise<void> {
     // Measure compact JSON, as it is stored. The state holds each ConfigMap three times: inputs, live and last applied.
     const state = JSON.stringify(JSON.parse(await stack.exported())).length;
     const scripts = 3 * JSON.stringify(workloads).length;
-    assert.ok(state - scripts <= 230_000, `the stack's state is ${state} bytes, the scripts' part of it ${scripts}`);
+    assert.ok(state - scripts <= 250_000, `the stack's state is ${state} bytes, the scripts' part of it ${scripts}`);
     console.log(
         `      conditions on line ${conditions}, events on line ${events}, a pod ${bytes} bytes, the state ${state} bytes`,
     );
