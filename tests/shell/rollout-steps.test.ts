@@ -144,7 +144,7 @@ describe("a rollout step", () => {
 
     it("fails with a remedy when there are more replicas than supported", () => {
         const many = (count: number) =>
-            runStep(`pods_read() { STS_REPLICAS=${count}; KUBE_ERROR='(Forbidden)'; return 1; }`, []);
+            runStep(`pods_read() { STS_REPLICAS=${count}; KUBE_ERROR='(Forbidden)'; return 1; }`);
         const { status, out, verdict } = many(10);
         assert.deepEqual([status, out], [1, ""]);
         assert.match(

@@ -175,11 +175,12 @@ describe("script text", () => {
 
         it(`${name} uses the wall clock only for logs, backups, restores and certificate expiry`, () => {
             const code = text.replaceAll(/^\s*#.*$/gm, "").replaceAll("date -u +%Y-%m-%dT%H:%M:%SZ", "");
-            // Backup times and certificate expiry are compared with other machines' clocks. A restore also derives its
+            // Backup times and the expiry of certificates and requests are compared with other machines' clocks. A restore also derives its
             // first revision from the time.
             const others = {
                 "backup/": "date -u +%s",
                 "restore.sh": "date -u +%s",
+                "request.sh": "date -u +%s",
                 "expiry.sh": "date -u +%Y%m%d%H%M%S",
             };
             const allowed = Object.entries(others).find(([topic]) => name.includes(topic))?.[1];

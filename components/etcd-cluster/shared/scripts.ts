@@ -10,7 +10,7 @@ import * as fs from "fs";
 import * as path from "path";
 
 import type { Options } from "../config/options";
-import { scriptsName } from "../names";
+import { SCRIPTS_VERSION, scriptsName } from "../names";
 import type { Context } from "./context";
 import { metadata } from "./metadata";
 
@@ -56,7 +56,10 @@ const keyOf = (file: string) => file.replaceAll("/", ".");
 
 export function scriptsConfigMap(options: Options, scripts: Scripts): k8s.core.v1.ConfigMapArgs {
     return {
-        metadata: metadata(options, scriptsName(options.name, hashOf(scripts))),
+        metadata: {
+            ...metadata(options, scriptsName(options.name, hashOf(scripts))),
+            annotations: { [SCRIPTS_VERSION]: "5" },
+        },
         immutable: true,
         data: Object.fromEntries(Object.entries(scripts).map(([file, content]) => [keyOf(file), content])),
     };

@@ -31,6 +31,9 @@ export const LIMIT = { seconds: 60 };
 
 const LIBRARY = scriptNames().filter((name) => name.startsWith("lib/"));
 
+/** The lock is free unless a test sets WITH_LOCK. */
+const NO_LOCK = "lock_take() { :; }; lock_rewrite() { :; }; renew_lock() { :; }";
+
 let toolbox = "";
 let count = 0;
 
@@ -122,6 +125,7 @@ export class Shell {
             }
             cluster_state_set() { echo "cluster_state_set $*"; }
             cluster_state_compare_and_set() { echo "cluster_state_compare_and_set $*"; }
+            ${this.env.WITH_LOCK ? "" : NO_LOCK}
             disk_query_cluster_id() { echo id; }
             CLUSTER_STATE_SEEN=yes STS_SEEN=yes REACHABLE=yes
             STS_UID=uid STS_LIVE=yes STS_REPLICAS=3 STS_PODS=3 STS_SETTLED=yes IS_LEADER=1

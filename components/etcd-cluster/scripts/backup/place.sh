@@ -59,6 +59,7 @@ main() {
         delete_file
         return
     fi
+    if request_has_expired "$RECOVERY"; then give_up patience 'the request expired before this pod started'; fi
     await_backup
     place
     if [ -n "$(facts_get confirmation)" ]; then roll_back; fi

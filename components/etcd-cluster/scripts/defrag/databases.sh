@@ -13,6 +13,11 @@ LEAST_GAIN=0.1                            # fraction of the quota that defragmen
 # databases_read: writes the databases file and sets LIST, VOTER and ALARMS. Fails with WHY if no member may pause.
 databases_read() {
     local i
+    if ! cluster_state_read; then
+        WHY="cannot read the lock: $KUBE_ERROR"
+        return 1
+    fi
+    lock_observe
     WHY='no member is serving'
     VOTER=''
     : >"$STATE_DIR/databases"

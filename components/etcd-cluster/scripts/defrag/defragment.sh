@@ -19,11 +19,13 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/lib/log.sh"
 . "$SCRIPTS_DIR/lib/pod.sh"
 . "$SCRIPTS_DIR/lib/kube.sh"
+. "$SCRIPTS_DIR/lib/cluster-state.sh"
 . "$SCRIPTS_DIR/lib/etcd.sh"
 . "$SCRIPTS_DIR/lib/membership.sh"
 . "$SCRIPTS_DIR/job/json.sh"
 . "$SCRIPTS_DIR/job/event.sh"
 . "$SCRIPTS_DIR/job/query.sh"
+. "$SCRIPTS_DIR/job/lock.sh"
 . "$SCRIPTS_DIR/defrag/databases.sh"
 
 LONGEST=${LONGEST:-600}                   # seconds allowed per database; member/probes/live.sh allows the same
@@ -79,15 +81,34 @@ transfer_leadership() {
     log "$SET_NAME-$CANDIDATE has transferred leadership"
 }
 
-# defragment: defragments the database of CANDIDATE.
+# defragment: defragments the database of CANDIDATE under the lock. Without the lock it does nothing, and the caller checks again.
 defragment() {
+    local renewal code=0
+    if ! lock_take; then
+        log_status "waiting: $KUBE_ERROR"
+        if clock_elapsed "$(clock_first_seen "$STATE_DIR/blocked-since" "$CANDIDATE")" "$CATCH_UP_SECONDS"; then fail unhealthy "$KUBE_ERROR. The next run will check again"; fi
+        sleep 2
+        return
+    fi
     log "defragmenting $SET_NAME-$CANDIDATE: $((TOTAL / 1000000)) MB, of which $((USED / 1000000)) MB are in use"
-    if ! query_etcd "$LONGEST" "$(pod_client_url "$CANDIDATE")" defrag >/dev/null; then
+    renew_lock &
+    renewal=$!
+    query_etcd "$LONGEST" "$(pod_client_url "$CANDIDATE")" defrag >/dev/null || code=$?
+    kill "$renewal" 2>/dev/null || true
+    lock_rewrite
+    if [ "$code" != 0 ]; then
         fail defragment "$SET_NAME-$CANDIDATE was not defragmented: $CTL_ERROR. Its data is unchanged, and the remaining members were skipped"
     fi
     add_to_summary "defragmented $SET_NAME-$CANDIDATE (was $((TOTAL / 1000000)) MB, $((USED / 1000000)) MB in use)"
     FULL=$(printf '%s' "$FULL" | sed "s/ $CANDIDATE / /")
     SINCE=$(clock_now)
+}
+
+# renew_lock: keeps the lock from expiring, until it is killed or the longest defragmentation has ended.
+renew_lock() {
+    local began
+    began=$(clock_now)
+    while sleep 10 && ! clock_elapsed "$began" "$LONGEST"; do lock_rewrite "pod $POD_NAME"; done
 }
 
 # await_healthy: waits until another member may pause and PAUSE seconds have passed since the previous one.

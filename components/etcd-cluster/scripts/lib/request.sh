@@ -20,6 +20,14 @@ request_pending() {
     fi
 }
 
+# request_has_expired REQUEST: whether it is a request of the etcd-cluster command that has not begun in time. Only the pod that
+# would carry it out asks: a member whose clock is ahead must still veto it.
+request_has_expired() {
+    local expires
+    expires=$(cluster_state_get expires)
+    [ "$(cluster_state_get recover-from)" = "$1" ] && [ "$(cluster_state_get recovery-begun)" != "$1" ] && text_is_number "$expires" && [ "$(date -u +%s)" -gt "$expires" ]
+}
+
 # request_ordinal_of REQUEST, request_nonce REQUEST: print that part of a request.
 request_ordinal_of() {
     printf '%s' "${1%% *}"

@@ -83,7 +83,7 @@ restart_unready_pod() {
     ordinal=$(restart_pick_unready "$@")
     if [ -z "$ordinal" ]; then return 1; fi
     log_status "replacing $SET_NAME-$ordinal, which is outdated and not Ready: $(cause_text_or_hint "$ordinal")"
-    kube delete pod "$SET_NAME-$ordinal" --wait=false >/dev/null || log "cannot delete the pod: $KUBE_ERROR"
+    lock_run kube delete pod "$SET_NAME-$ordinal" --wait=false >/dev/null || log "cannot delete the pod: $KUBE_ERROR"
     # Reset the other pods' timers so that pods are replaced one at a time.
     rm -f "$STATE_DIR"/unready-*
 }

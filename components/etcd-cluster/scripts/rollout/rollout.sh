@@ -13,7 +13,7 @@
 #   healthy, nothing outdated       reconcile the client users, turn auth off if AUTH is off, and exit
 #
 # Healthy means that every desired pod is Ready and that the member list holds exactly these pods, all as started voters. A Ready
-# pod is evicted rather than deleted, so that the API server checks the PodDisruptionBudget at that instant.
+# pod is evicted rather than deleted, so that the API server checks the PodDisruptionBudget at that instant. Each stop takes the lock.
 set -eu
 
 SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
@@ -39,6 +39,7 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/job/cause.sh"
 . "$SCRIPTS_DIR/job/terminal.sh"
 . "$SCRIPTS_DIR/job/capacity.sh"
+. "$SCRIPTS_DIR/job/lock.sh"
 . "$SCRIPTS_DIR/rollout/version.sh"
 . "$SCRIPTS_DIR/rollout/health.sh"
 . "$SCRIPTS_DIR/rollout/restart.sh"
@@ -99,13 +100,14 @@ step() {
         abort_if_terminal
         return 1
     fi
-    if ! pods_read; then
-        abort_if_deleted
-        abort_if_too_many_replicas
+    if ! cluster_state_read; then
         log_status "waiting: $KUBE_ERROR"
         return 1
     fi
-    if ! cluster_state_read; then
+    lock_observe
+    if ! pods_read; then
+        abort_if_deleted
+        abort_if_too_many_replicas
         log_status "waiting: $KUBE_ERROR"
         return 1
     fi
@@ -162,12 +164,17 @@ restart_next() {
         finish
         return
     fi
-    if volumes_release "$ordinal" && restart_evict "$ordinal"; then
+    if lock_run restart_member "$ordinal"; then
         log_status "restarting $SET_NAME-$ordinal${outdated:+ with a new volume}"
     else
         log_status "waiting to restart $SET_NAME-$ordinal: $KUBE_ERROR"
     fi
     return 1
+}
+
+# restart_member ORDINAL: stops that member, and in a storage migration gives up its volume.
+restart_member() {
+    volumes_others_stay "$1" && volumes_release "$1" && restart_evict "$1"
 }
 
 # members_are_unchanged: whether an earlier rollout has finished with the same settings, apart from the clients.

@@ -4,7 +4,7 @@
 # volume was never expanded to that size. A member that loses its volume joins again by itself. The old PersistentVolumes are
 # retained until all members have moved.
 #
-# Sets: no globals
+# Sets: KUBE_ERROR
 
 STORAGE_MIGRATION=${STORAGE_MIGRATION:-}
 
@@ -94,11 +94,29 @@ volumes_replace_unready() {
     others=$(pods_ready "$ordinal")
     # shellcheck disable=SC2086 # one word per ordinal
     if [ "$STS_REPLICAS" -lt 3 ] || [ "$(etcd_serving $others | wc -l)" -lt $((STS_REPLICAS - 1)) ]; then return 1; fi
-    if volumes_release "$ordinal" && kube delete pod "$SET_NAME-$ordinal" --wait=false >/dev/null; then
+    if lock_run volumes_replace "$ordinal"; then
         log_status "replacing the volume of $SET_NAME-$ordinal, which is not Ready"
     else
         log_status "waiting to replace the volume of $SET_NAME-$ordinal: $KUBE_ERROR"
     fi
+}
+
+# volumes_replace ORDINAL: deletes that member's outdated PVC and its pod.
+volumes_replace() {
+    volumes_release "$1" && kube delete pod "$SET_NAME-$1" --wait=false >/dev/null
+}
+
+# volumes_others_stay ORDINAL: whether no other member's PVC is being deleted, as after a `member replace` that was killed. Such a
+# member counts as missing. A storage migration restarts it first. Fails with KUBE_ERROR.
+volumes_others_stay() {
+    local i names=''
+    if [ -n "$STORAGE_MIGRATION" ]; then return 0; fi
+    for i in $(pod_ordinals "$STS_REPLICAS"); do names="$names datadir-$SET_NAME-$i"; done
+    # shellcheck disable=SC2086 # one word per PVC
+    kube get persistentvolumeclaims $names --ignore-not-found --no-headers -o custom-columns=NAME:.metadata.name,GOING:.metadata.deletionTimestamp >"$SCRATCH_DIR/pvcs" || return 1
+    i=$(awk -v own="$1" '{ sub(/^.*-/, "", $1) } $1 != own && $2 ~ /Z$/ { print $1; exit }' "$SCRATCH_DIR/pvcs")
+    KUBE_ERROR="the PVC of $SET_NAME-$i is being deleted. To finish that, run: etcd-cluster member replace $i"
+    [ -z "$i" ]
 }
 
 # volumes_reclaim VOLUME: restores the reclaim policy Delete. Members can write the list of retained volumes, so the volume itself

@@ -19,6 +19,11 @@ preflight_recovery() {
         rm -f "$STATE_DIR/recovery-since"
         return 1
     fi
+    # The restore Job checks its request before it downloads the backup, which may take longer.
+    if ! text_contains ' backup-' "$REQUEST" && request_has_expired "$REQUEST"; then
+        cluster_state_compare_and_set "\"recovery-refused\":\"$REQUEST\"" || true
+        return 1
+    fi
     if ! preflight_disks_are_empty; then return 1; fi
     obstacle=$(preflight_obstacle)
     preflight_publish_obstacle "$obstacle"

@@ -1,0 +1,90 @@
+// The lock of the Jobs, and the expiry of the command's requests.
+import assert from "assert";
+
+import { Shell } from "../support/shell/functions";
+import { at } from "../support/shell/stubs";
+
+/** A ConfigMap that takes the writes. `before` runs between the observation and the attempt. */
+function attempt(
+    lock: string | undefined,
+    { before = "", second = 1000, shell = new Shell(["rollout/rollout"]) } = {},
+) {
+    shell.with({ WITH_LOCK: "yes" }).clusterState("version 5", ...(lock ? [`lock ${lock}`] : []));
+    return shell.run(`${at(second)}
+        cluster_state_set() { echo "set $2 if $3"; printf 'version %s\\nlock %s\\n' $(($3 + 1)) "$2" >"$STATE_DIR/cluster-state"; }
+        cluster_state_read; lock_observe
+        ${before}
+        lock_run echo disrupted || echo "not: $KUBE_ERROR"`).out;
+}
+
+const TAKEN = ["set 5 pod set-0 if 5", "disrupted", "set 6 if 6"];
+
+describe("the lock", () => {
+    it("is held for one disruption if it is free, new, or this pod's own", () => {
+        for (const lock of [undefined, "3", "3 pod set-0"]) {
+            assert.deepEqual(attempt(lock), TAKEN);
+        }
+    });
+
+    it("is not taken if someone has held it since the members were checked", () => {
+        const before = `printf 'version 9\\nlock 8\\n' >"$STATE_DIR/cluster-state"`;
+        assert.deepEqual(attempt("3", { before }), ["not: another disruption holds the lock, or has just held it"]);
+    });
+
+    it("is not taken if it cannot be read or written", () => {
+        assert.deepEqual(attempt("3", { before: 'rm "$STATE_DIR/cluster-state"' }), ["not: unreadable"]);
+        assert.deepEqual(attempt("3", { before: "cluster_state_set() { KUBE_ERROR=conflict; return 1; }" }), [
+            "not: conflict",
+        ]);
+    });
+
+    it("names its holder, and expires a minute after its last renewal", () => {
+        const shell = new Shell(["rollout/rollout"]);
+        const held = ["not: etcd-cluster restart holds the lock, or has just held it"];
+        assert.deepEqual(attempt("3 etcd-cluster restart", { shell }), held);
+        assert.deepEqual(attempt("4 etcd-cluster restart", { shell, second: 1050 }), held);
+        assert.deepEqual(attempt("4 etcd-cluster restart", { shell, second: 1109 }), held);
+        assert.deepEqual(attempt("4 etcd-cluster restart", { shell, second: 1110 }), TAKEN);
+    });
+
+    it("is not released by a pod that has lost it", () => {
+        const shell = new Shell(["rollout/rollout"])
+            .with({ WITH_LOCK: "yes" })
+            .clusterState("version 5", "lock 4 another");
+        assert.deepEqual(shell.run("lock_rewrite").out, []);
+    });
+});
+
+describe("a member whose PVC is being deleted", () => {
+    it("keeps the rollout from stopping any other", () => {
+        const stays = (ordinal: number) =>
+            new Shell(["rollout/rollout"]).run(`
+                kube() { printf 'datadir-set-0 <none>\\ndatadir-set-1 2026-01-01T00:00:00Z\\n'; }
+                if volumes_others_stay ${ordinal}; then echo yes; else echo "$KUBE_ERROR"; fi`).out[0]!;
+        assert.match(stays(0), /PVC of set-1 is being deleted.* member replace 1$/);
+        assert.equal(stays(1), "yes");
+    });
+});
+
+describe("a request of the command", () => {
+    const preflight = (request: string, ...state: string[]) =>
+        new Shell(["member/start"]).clusterState("formed id", `recover-from ${request}`, ...state).run(`
+            date() { echo 2001; }
+            etcd_others_have_quorum() { return 1; }
+            preflight_obstacle() { :; }
+            veto_period_is_over() { echo proceeds; }
+            preflight_recovery || true`).out;
+
+    it("is refused by its member once it has expired", () =>
+        assert.deepEqual(preflight("0 n", "expires 2000"), ['cluster_state_compare_and_set "recovery-refused":"0 n"']));
+
+    it("does not expire early, after it has begun, during a download, or without a time", () => {
+        const results = [
+            preflight("0 n", "expires 2001"),
+            preflight("0 n", "expires 2000", "recovery-begun 0 n"),
+            preflight("0 n backup-n.db", "expires 2000"),
+            preflight("0 n"),
+        ];
+        assert.deepEqual(results.flat(), Array(4).fill("proceeds"));
+    });
+});
