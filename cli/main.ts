@@ -5,17 +5,22 @@ import { createProgram } from "./program";
 import { EXIT, exitCodeOf } from "./support/errors";
 import { say } from "./support/output";
 
-// A reader such as `head` may close the pipe early.
-process.stdout.on("error", () => process.exit());
+process.stdout.on("error", ({ code, message }: NodeJS.ErrnoException) => {
+    // A reader such as `head` may close the pipe early.
+    if (code !== "EPIPE") {
+        say(`error: cannot write the output: ${message}`);
+        process.exitCode = EXIT.failed;
+    }
+    process.exit();
+});
 
-createProgram()
-    .parseAsync()
-    .catch((error: Error) => {
-        if (error instanceof CommanderError) {
-            // The parser has printed the help or the error.
-            process.exitCode = error.exitCode === 0 ? EXIT.ok : EXIT.usage;
-            return;
-        }
-        say(process.env.DEBUG ? (error.stack ?? String(error)) : `error: ${error.message}`);
-        process.exitCode = exitCodeOf(error);
-    });
+const program = createProgram();
+program.parseAsync().catch((error: Error) => {
+    if (error instanceof CommanderError) {
+        // The parser has printed the help or the error.
+        process.exitCode = error.exitCode === 0 ? EXIT.ok : EXIT.usage;
+        return;
+    }
+    say(process.env.DEBUG ? (error.stack ?? String(error)) : `error: ${error.message}`);
+    process.exitCode = exitCodeOf(error, program.args[0]);
+});

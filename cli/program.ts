@@ -32,6 +32,10 @@ export function createProgram(): Command {
         .option("--context <name>", "the context, as for kubectl")
         .option("-n, --namespace <name>", "the cluster's namespace")
         .option("--name <name>", "the cluster's name, if there are several")
+        .option(
+            "-s, --stack <name>",
+            "the Pulumi stack whose cluster to use; rotate and migrate default to the selected one",
+        )
         .addOption(new Option("-o, --output <format>", "the format of the result").choices(["text", "json"]))
         .version(packageVersion(), "--version", "print the package's version")
         .configureHelp({ showGlobalOptions: true })
@@ -62,7 +66,7 @@ function addInspection(program: Command): void {
     add(
         program,
         "status",
-        "Shows the members, alarms, rollout, certificate and backups. Exits with 1 if no member has a quorum.",
+        "Shows the members, alarms, rollout, certificate and backups. Exits with 1 unless a member confirms a quorum.",
         ["status --watch", "status -n data -o json"],
         status,
     ).option("-w, --watch", "keep showing changes");

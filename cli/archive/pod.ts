@@ -12,7 +12,9 @@ import {
 } from "../../components/etcd-cluster/backup/archive/program/protocol";
 import { ARCHIVER_CONTAINER } from "../../components/etcd-cluster/names";
 import { pointSelector } from "../../components/etcd-cluster/recovery/points";
+import { endingWithInput } from "../cluster/cluster";
 import { errorIn, statusOf } from "../cluster/kubectl";
+import { isReady } from "../cluster/pods";
 import { objectOf, type View } from "../cluster/view";
 import { Refusal, UsageError } from "../support/errors";
 import { printable, say } from "../support/output";
@@ -29,8 +31,6 @@ export function archiverOf({ objects }: Objects): string | undefined {
     const running = (objects as V1Pod[]).filter(
         (pod) => pod.kind === "Pod" && containerOf(pod)?.state?.running && !pod.metadata?.deletionTimestamp,
     );
-    const isReady = ({ status }: V1Pod) =>
-        status?.conditions?.some((each) => each.type === "Ready" && each.status === "True");
     return (running.find(isReady) ?? running[0])?.metadata?.name;
 }
 
@@ -51,12 +51,9 @@ export async function* query<T>(view: Objects, args: string[], input?: Readable)
     if (!pod) {
         throw new Error(`the archiver is not running. Next: ${cluster.command("doctor")}`);
     }
-    const command = ["/toolbox/sh", "/scripts/backup/archiver.sh", ...args];
-    const child = cluster.kubectl.start(inArchiver(pod, command, input ? ["--stdin"] : []), [
-        input ? "pipe" : "ignore",
-        "pipe",
-        "pipe",
-    ]);
+    const script = ["/scripts/backup/archiver.sh", ...args];
+    const command = ["/toolbox/sh", ...(input ? script : endingWithInput(script))];
+    const child = cluster.kubectl.start(inArchiver(pod, command, ["--stdin"]), "pipe");
     const status = statusOf(child);
     // The exit status reports why kubectl did not read its input.
     input?.pipe(child.stdin!.on("error", () => {}));

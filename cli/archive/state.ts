@@ -22,9 +22,11 @@ export async function readArchive(view: View): Promise<ArchiveState | undefined>
     }
     const command = ["/toolbox/wget", "-q", "-Y", "off", "-O", "-", `http://127.0.0.1:${METRICS_PORT}/status`];
     const { status, stdout, stderr } = await view.cluster.kubectl.run(inArchiver(pod, command), { seconds: 10 });
-    return status === 0
-        ? (JSON.parse(stdout) as ArchiveStatus)
-        : { silence: `the archiver does not answer: ${printable(errorIn(stderr))}` };
+    try {
+        return JSON.parse(status === 0 ? stdout : "") as ArchiveStatus;
+    } catch {
+        return { silence: `the archiver does not answer: ${printable(errorIn(stderr)) || "its reply was cut short"}` };
+    }
 }
 
 export function describeArchive(archive: ArchiveState, now = Date.now()): string {

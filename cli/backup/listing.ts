@@ -4,11 +4,12 @@
  */
 import { setTimeout as sleep } from "timers/promises";
 
-import type { CoreV1Event, V1ContainerStatus, V1Job, V1Pod, V1PodTemplate } from "@kubernetes/client-node";
+import type { V1Job, V1Pod, V1PodTemplate } from "@kubernetes/client-node";
 
 import type { Cluster } from "../cluster/cluster";
 import { succeeding, type Outcome } from "../cluster/kubectl";
-import { ageOf, printable, say } from "../support/output";
+import { failureOf, pollJob } from "../cluster/pods";
+import { ageOf, say, sayOnce } from "../support/output";
 import { podOf } from "./template";
 
 type Kubectl = (...args: string[]) => Promise<Outcome>;
@@ -33,7 +34,7 @@ export async function readListing(cluster: Cluster, limits = LIMITS): Promise<st
         const input = JSON.stringify(jobOf(name, template, limits));
         await succeeding(cluster.kubectl.run(["create", "--filename", "-"], { input }), `create Job ${name}`);
         say(`- Job ${name} is reading the store`);
-        const pod = await waitForPod(kubectl, name, limits, interrupted.signal);
+        const pod = await waitForPod(cluster, name, limits, interrupted.signal);
         return await succeeding(kubectl("logs", pod, "--container", CONTAINER), `read the log of pod ${pod}`);
     } finally {
         const { status, stderr } = await kubectl("delete", "job", name, "--ignore-not-found", "--wait=false");
@@ -73,74 +74,32 @@ function jobOf(name: string, { metadata, template }: V1PodTemplate, limits: Limi
 }
 
 /** Returns the name of the Job's pod once it has succeeded. Reports each obstacle when it appears. */
-async function waitForPod(kubectl: Kubectl, job: string, limits: Limits, interrupted: AbortSignal): Promise<string> {
+async function waitForPod(cluster: Cluster, job: string, limits: Limits, interrupted: AbortSignal): Promise<string> {
     const began = performance.now();
-    const shown = new Set<string>();
+    const report = sayOnce();
     let pod: V1Pod | undefined;
-    while (!interrupted.aborted) {
-        const pods = await list<V1Pod>(kubectl, "pods", `--selector=job-name=${job}`);
-        if (/\((Forbidden|Unauthorized)\)/.test(pods.error ?? "")) {
-            throw new Error(`cannot read the pod of Job ${job}: ${pods.error}`);
-        }
-        if (pod && pods.items?.length === 0) {
+    for (; !interrupted.aborted; await sleep(limits.poll)) {
+        const { pods, obstacle } = await pollJob(cluster, job);
+        if (pod && pods?.length === 0) {
             throw new Error(`the pod of Job ${job} was deleted before it finished`);
         }
-        pod = pods.items?.[0] ?? pod;
+        pod = pods?.[0] ?? pod;
         const phase = pod?.status?.phase;
         if (phase === "Succeeded") {
             return pod!.metadata!.name!;
         }
         if (phase === "Failed") {
-            throw new Error(`cannot list the backups: ${failureOf(pod!)}`);
+            throw new Error(`cannot list the backups: ${failureOf(pod!) ?? "the pod failed without a message"}`);
         }
-        const isRunning = phase === "Running";
-        const obstacle = pods.error ?? (isRunning ? undefined : await obstacleOf(kubectl, job, pod));
-        const limit = isRunning ? limits.finish : limits.start;
+        const [goal, limit] = phase === "Running" ? ["finish", limits.finish] : ["start", limits.start];
         if (performance.now() - began >= limit) {
-            const what = `the pod of Job ${job} did not ${isRunning ? "finish" : "start"} within ${ageOf(limit / 1000)}`;
-            throw new Error(obstacle ? `${what}: ${obstacle}` : what);
+            throw new Error(
+                `the pod of Job ${job} did not ${goal} within ${ageOf(limit / 1000)}${obstacle ? `: ${obstacle}` : ""}`,
+            );
         }
-        if (obstacle && !shown.has(obstacle)) {
-            shown.add(obstacle);
-            say(`  waiting: ${obstacle}`);
+        if (obstacle) {
+            report(`waiting: ${obstacle}`);
         }
-        await sleep(limits.poll);
     }
     throw new Error("interrupted");
-}
-
-/** An error is returned, not thrown, because the API server may be briefly unavailable. */
-async function list<T>(kubectl: Kubectl, ...args: string[]): Promise<{ items?: T[]; error?: string }> {
-    const { status, stdout, stderr } = await kubectl("get", ...args, "--output", "json");
-    return status === 0 ? (JSON.parse(stdout) as { items: T[] }) : { error: stderr.trim() || "kubectl timed out" };
-}
-
-const containersOf = ({ status }: V1Pod): V1ContainerStatus[] => [
-    ...(status?.initContainerStatuses ?? []),
-    ...(status?.containerStatuses ?? []),
-];
-
-/** A container's termination message is what its script reported, or else the end of its log. */
-function failureOf(pod: V1Pod): string {
-    const failed = containersOf(pod).find(({ state }) => state?.terminated?.exitCode);
-    const { message, reason, exitCode } = failed?.state?.terminated ?? {};
-    const exit = failed && `container ${failed.name} exited with code ${exitCode} (${reason})`;
-    // The pod has a message of its own if it was evicted.
-    const text = pod.status?.message || message?.trim() || exit || "the pod failed without a message";
-    return text.split("\n").map(printable).join("\n");
-}
-
-/** Why the pod has not started. Only events show a refused pod or a volume that does not mount. */
-async function obstacleOf(kubectl: Kubectl, job: string, pod?: V1Pod): Promise<string | undefined> {
-    const waiting = pod && containersOf(pod).find(({ state }) => state?.waiting?.message)?.state?.waiting;
-    const unscheduled = pod?.status?.conditions?.find(({ type, message }) => type === "PodScheduled" && message);
-    const cause = waiting ?? unscheduled ?? (await latestWarning(kubectl, pod?.metadata?.name ?? job));
-    return cause && printable(`${cause.reason}: ${cause.message}`);
-}
-
-async function latestWarning(kubectl: Kubectl, name: string): Promise<CoreV1Event | undefined> {
-    const selector = `--field-selector=involvedObject.name=${name},type=Warning`;
-    const { items = [] } = await list<CoreV1Event>(kubectl, "events", selector);
-    const time = ({ lastTimestamp }: CoreV1Event) => new Date(lastTimestamp ?? 0).getTime();
-    return items.sort((a, b) => time(a) - time(b)).at(-1);
 }

@@ -1,16 +1,23 @@
-/** Finds the cluster that a command works on, and reads and changes its objects. */
+/** Reads and changes the objects of the cluster that a command works on. */
 import type { KubernetesObject, V1Pod } from "@kubernetes/client-node";
 
 import { CONTAINER, namesOf, type Names } from "../../components/etcd-cluster/names";
-import { UsageError } from "../support/errors";
 import { quoted } from "../support/output";
-import { kubectlWith, succeeding, type Kubectl, type Outcome, type RunOptions } from "./kubectl";
+import { succeeding, type Kubectl, type Outcome, type RunOptions } from "./kubectl";
 
 export interface Selection {
     kubeconfig?: string;
     context?: string;
     namespace?: string;
     name?: string;
+    stack?: string;
+}
+
+/** What the kubeconfig said when the command started. All of it is absent in a pod that has none. */
+export interface Connection {
+    context?: string;
+    /** The path in the server's URL, which a proxy such as Rancher has. */
+    path?: string;
 }
 
 export class Cluster {
@@ -22,8 +29,13 @@ export class Cluster {
         readonly namespace: string,
         readonly kubectl: Kubectl,
         private readonly selection: Selection = {},
+        private readonly connection: Connection = {},
     ) {
         this.names = namesOf(name);
+    }
+
+    get context(): string | undefined {
+        return this.connection.context;
     }
 
     /** The options that select the same cluster. */
@@ -43,8 +55,8 @@ export class Cluster {
     }
 
     /** Reads one object, or returns undefined if it does not exist. */
-    async get<T>(kind: string, name: string): Promise<T | undefined> {
-        const call = this.kubectl.run(["get", kind, name, "--ignore-not-found", "--output=json"]);
+    async get<T>(kind: string, name: string, ...flags: string[]): Promise<T | undefined> {
+        const call = this.kubectl.run(["get", kind, name, "--ignore-not-found", "--output=json", ...flags]);
         const text = await succeeding(call, `read ${kind} ${name}`);
         return text.trim() === "" ? undefined : (JSON.parse(text) as T);
     }
@@ -63,11 +75,11 @@ export class Cluster {
 
     /** Deletes exactly this object, never a successor of the same name. Does not wait. */
     async remove(resource: string, { metadata }: KubernetesObject, gracePeriodSeconds?: number): Promise<void> {
-        const input = JSON.stringify({ preconditions: { uid: metadata!.uid }, gracePeriodSeconds });
-        const path = `/api/v1/namespaces/${this.namespace}/${resource}/${metadata!.name}`;
-        const outcome = await this.kubectl.run(["delete", "--raw", path, "--filename=-"], { input });
-        if (!/\((NotFound|Conflict)\)/.test(outcome.stderr)) {
-            await succeeding(Promise.resolve(outcome), `delete ${metadata!.name}`);
+        const { name, uid } = metadata!;
+        const outcome = await this.raw("delete", `${resource}/${name}`, { preconditions: { uid }, gracePeriodSeconds });
+        // A proxy can answer 404 too, so an error counts as success only if the object is gone.
+        if (outcome.status !== 0 && (await this.get<KubernetesObject>(resource, name!))?.metadata?.uid === uid) {
+            await succeeding(Promise.resolve(outcome), `delete ${name}`);
         }
     }
 
@@ -75,9 +87,18 @@ export class Cluster {
     evict({ metadata }: V1Pod): Promise<Outcome> {
         const { name, uid } = metadata!;
         const eviction = { apiVersion: "policy/v1", kind: "Eviction", metadata: { name } };
-        const input = JSON.stringify({ ...eviction, deleteOptions: { preconditions: { uid } } });
-        const path = `/api/v1/namespaces/${this.namespace}/pods/${name}/eviction`;
-        return this.kubectl.run(["create", "--raw", path, "--filename=-"], { input });
+        return this.raw("create", `pods/${name}/eviction`, { ...eviction, deleteOptions: { preconditions: { uid } } });
+    }
+
+    /** With --raw, some versions of kubectl drop the path of the server's URL. */
+    private async raw(verb: string, object: string, body: object): Promise<Outcome> {
+        const send = (prefix = "") =>
+            this.kubectl.run(
+                [verb, "--raw", `${prefix}/api/v1/namespaces/${this.namespace}/${object}`, "--filename=-"],
+                { input: JSON.stringify(body) },
+            );
+        const outcome = await send();
+        return this.connection.path && outcome.stderr.includes("(NotFound)") ? send(this.connection.path) : outcome;
     }
 
     /** Runs a shell script in a member's container. */
@@ -100,51 +121,22 @@ export function execArguments(pod: string, args: string[], flags: string[] = [])
     return ["exec", ...flags, pod, `--container=${CONTAINER}`, "--", "/toolbox/sh", ...args];
 }
 
-function flagsOf({ kubeconfig, context, namespace, name }: Selection): string[] {
+export function flagsOf({ kubeconfig, context, namespace, name }: Selection): string[] {
     const flags = Object.entries({ "--kubeconfig": kubeconfig, "--context": context, "-n": namespace, "--name": name });
     return flags.flatMap(([flag, value]) => (value === undefined ? [] : [flag, value]));
 }
 
-/** Without a namespace, tries that of the context, and then all namespaces if the user may list them. */
-export async function findCluster(selection: Selection, connect = kubectlWith): Promise<Cluster> {
-    const { kubeconfig, context, namespace, name } = selection;
-    const inNamespace = (chosen?: string) => connect(flagsOf({ kubeconfig, context, namespace: chosen }));
-    if (name !== undefined && namespace !== undefined) {
-        return new Cluster(name, namespace, inNamespace(namespace), selection);
-    }
-    // The cluster-state ConfigMap outlives the StatefulSet in a storage migration.
-    const list = ["get", "statefulsets,configmaps", "--selector=app=etcd,k8s-app", `--output=jsonpath=${LOCATIONS}`];
-    const named = (text: string) => clustersIn(text).filter((each) => name === undefined || each.name === name);
-    const here = await inNamespace(namespace).run(list);
-    if (namespace === undefined && /\(Forbidden\)/.test(here.stderr)) {
-        throw new UsageError(
-            "you have no permissions in the context's namespace. Add -n with the cluster's namespace.",
-        );
-    }
-    let found = named(await succeeding(Promise.resolve(here), "look for etcd clusters"));
-    if (found.length === 0 && namespace === undefined) {
-        found = named((await inNamespace().run([...list, "--all-namespaces"])).stdout);
-    }
-    const [only, ...others] = found;
-    if (!only) {
-        const where = namespace === undefined ? "this context" : `namespace ${namespace}`;
-        throw new UsageError(
-            `found no etcd cluster${name ? ` named ${name}` : ""} in ${where}. Choose another place with -n NAMESPACE or --context NAME. If its namespace was deleted, see docs/disaster-recovery.md, 'The namespace was deleted'.`,
-        );
-    }
-    if (others.length > 0) {
-        const choices = found.map((each) => `  -n ${each.namespace} --name ${each.name}`);
-        throw new UsageError(["found several etcd clusters. Add one of:", ...choices].join("\n"));
-    }
-    return new Cluster(only.name, only.namespace, inNamespace(only.namespace), selection);
-}
+/**
+ * The shell's arguments for a script that reads no input. The container runtime keeps a process running after kubectl has gone, so
+ * this one ends it when kubectl's input does. The caller must keep that open.
+ */
+export const endingWithInput = (args: string[]): string[] => ["-c", END_WITH_INPUT, "sh", "/toolbox/sh", ...args];
 
-const LOCATIONS = '{range .items[*]}{.metadata.namespace} {.metadata.labels.k8s-app} {.metadata.name}{"\\n"}{end}';
-
-function clustersIn(text: string): { namespace: string; name: string }[] {
-    const places = text.split("\n").flatMap((line) => {
-        const [namespace, name = "", object] = line.split(" ");
-        return object === name || object === namesOf(name).clusterState ? [`${namespace} ${name}`] : [];
-    });
-    return [...new Set(places)].map((place) => ({ namespace: place.split(" ")[0]!, name: place.split(" ")[1]! }));
-}
+const END_WITH_INPUT = `exec 3<&0
+"$@" </dev/null 3<&- &
+child=$!
+{ read -r line <&3; kill "$child"; } >/dev/null 2>&1 &
+wait "$child" 2>/dev/null
+code=$?
+kill $! 2>/dev/null
+exit "$code"`;

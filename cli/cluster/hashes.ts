@@ -1,15 +1,27 @@
 /** Finds the members whose data differs, under alarm CORRUPT. Writes are refused then, so good members are at one revision. */
-import type { View } from "./view";
+import { hasAlarm, type View } from "./view";
 
-/** The names of the answering members that differ from a majority. Undefined if no majority agrees. */
-export async function wrongMembers({ cluster, members }: View): Promise<string[] | undefined> {
-    const hashOf = async (name: string) => {
-        const text = await cluster.etcdctl(name, ["endpoint", "hashkv", "--command-timeout=2m"], { seconds: 150 });
-        // The first field is the endpoint.
-        return text.slice(text.indexOf(","));
-    };
-    const names = members.filter(({ report }) => report?.hasQuorum).map(({ name }) => name);
-    const hashes = await Promise.all(names.map(hashOf)).catch(() => []);
-    const common = hashes.find((hash) => hashes.filter((each) => each === hash).length > members.length / 2);
-    return common === undefined ? undefined : names.filter((_, index) => hashes[index] !== common);
+/** Adds the hash of each member that computes one, if that alarm is raised. */
+export async function withHashes(view: View): Promise<View> {
+    if (!hasAlarm(view, "CORRUPT")) {
+        return view;
+    }
+    const hashOf = (name: string) =>
+        view.cluster.etcdctl(name, ["endpoint", "hashkv", "--command-timeout=2m"], { seconds: 150 }).then(
+            // The first field is the endpoint.
+            (text) => text.slice(text.indexOf(",")),
+            () => undefined,
+        );
+    const members = view.members.map(async (each) => ({
+        ...each,
+        hash: each.report?.hasQuorum ? await hashOf(each.name) : undefined,
+    }));
+    return { ...view, members: await Promise.all(members) };
+}
+
+/** The names of the members whose hash differs from that of a majority. Undefined if no majority agrees. */
+export function wrongMembers({ members }: View): string[] | undefined {
+    const hashed = members.filter(({ hash }) => hash !== undefined);
+    const common = hashed.find(({ hash }) => hashed.filter((each) => each.hash === hash).length > members.length / 2);
+    return common && hashed.filter(({ hash }) => hash !== common.hash).map(({ name }) => name);
 }

@@ -37,6 +37,8 @@ export async function collect(child: ChildProcess, { input, seconds = 60, signal
     const stop = () => {
         outcome.stderr += "no answer in time";
         child.kill("SIGKILL");
+        // A credential plugin may outlive kubectl, and keep these open.
+        [child.stdout, child.stderr].forEach((stream) => stream!.destroy());
     };
     const timer = setTimeout(stop, seconds * 1000);
     signal?.addEventListener("abort", stop);

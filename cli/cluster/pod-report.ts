@@ -8,6 +8,7 @@ export const DATA_ROOT = "/var/run/etcd";
 export interface Metrics {
     id: string;
     role: "leader" | "follower" | "learner";
+    hasLeader: boolean;
     version: string;
     /** The last committed entry that this member knows of. */
     raftIndex: number;
@@ -29,6 +30,8 @@ export interface PodReport {
     isJoining: boolean;
     freeBytes: number;
     certificateEnds?: Date;
+    /** The Unix time on its node. Requests expire by the cluster's clock, not by that of this machine. */
+    time: number;
 }
 
 /** It uses only files and ports that the pods of earlier versions have too. */
@@ -37,6 +40,7 @@ get() { timeout "$1" wget -Y off -q -O - "http://127.0.0.1:2381/$2" 2>/dev/null;
 metrics=$(get 10 metrics | grep -E '^etcd_(server_(id|version|is_le|has_leader|proposals_)|mvcc_db_total|debugging_mvcc_current)')
 echo "$metrics"
 case $metrics in *'has_leader 1'*) get 5 'readyz?exclude=data_corruption' >/dev/null && echo quorum ;; esac
+echo "time $(date -u +%s)"
 echo "status $(head -n 1 /state/status 2>/dev/null)"
 cd ${DATA_ROOT} && df -Pk . | awk 'NR == 2 { print "free", $4 }'
 ls default.etcd/member/wal/*.wal >/dev/null 2>&1 && echo data
@@ -55,6 +59,7 @@ export function parseReport(text: string): PodReport {
     const metrics = (): Metrics => ({
         id: id!,
         role,
+        hasLeader: number("etcd_server_has_leader") === 1,
         version: label("etcd_server_version") ?? "-",
         raftIndex: Math.max(
             number("etcd_server_proposals_committed_total"),
@@ -71,6 +76,16 @@ export function parseReport(text: string): PodReport {
         hasData: lines.includes("data"),
         isJoining: lines.includes("joining"),
         freeBytes: number("free") * 1024,
-        certificateEnds: certificate ? new Date(new X509Certificate(certificate).validTo) : undefined,
+        certificateEnds: certificate === undefined ? undefined : expiryOf(certificate),
+        time: number("time"),
     };
+}
+
+/** Undefined for a damaged certificate, which must not hide the rest of the report. */
+function expiryOf(certificate: string): Date | undefined {
+    try {
+        return new Date(new X509Certificate(certificate).validTo);
+    } catch {
+        return undefined;
+    }
 }

@@ -3,11 +3,12 @@ import type * as k8s from "@kubernetes/client-node";
 
 import { CONTAINER, ordinalsOf, PVC_TEMPLATE } from "../../components/etcd-cluster/names";
 import type { ArchiveState } from "../archive/state";
-import { UsageError } from "../support/errors";
+import { NoCluster, UsageError } from "../support/errors";
 import { printable } from "../support/output";
 import type { Cluster } from "./cluster";
 import { errorIn } from "./kubectl";
 import { readMembership, type Membership } from "./membership";
+import { isReady, obstacleOf } from "./pods";
 import { parseReport, REPORT_SCRIPT, type PodReport } from "./pod-report";
 
 export interface Member {
@@ -19,6 +20,8 @@ export interface Member {
     report?: PodReport;
     /** Why a running container gave no report. */
     silence?: string;
+    /** The hash of its data; see hashes.ts. */
+    hash?: string;
 }
 
 export interface View {
@@ -33,8 +36,6 @@ export interface View {
     membership?: Membership;
     /** Why there is no membership. */
     problem?: string;
-    /** Only the doctor reads this, under alarm CORRUPT; see hashes.ts. */
-    wrong?: string[];
     /** Only `status` and the doctor read this. */
     archive?: ArchiveState;
 }
@@ -48,7 +49,8 @@ interface Kinds {
     CronJob: k8s.V1CronJob;
 }
 
-const KINDS = "statefulsets,pods,persistentvolumeclaims,configmaps,jobs,cronjobs";
+/** kubectl lists them in this order. The ConfigMaps come first, because the lock must be older than the rest; see lock.ts. */
+const KINDS = "configmaps,statefulsets,pods,persistentvolumeclaims,jobs,cronjobs";
 /** How long a pod may take to report. A pod on a dead node never does. */
 const REPORT_SECONDS = 20;
 const HURRIED_MS = 1500;
@@ -61,11 +63,11 @@ export function objectOf<K extends keyof Kinds>(
     return objects.find((each) => each.kind === kind && each.metadata?.name === name) as Kinds[K] | undefined;
 }
 
-/** A `hurried` reading gives up on a pod that takes much longer than the first one to answer. It is only for display. */
+/** A `hurried` reading gives up on a pod that takes much longer than the first one with a quorum. It is only for display. */
 export async function readView(cluster: Cluster, hurried = false): Promise<View> {
     const objects = await cluster.list<k8s.KubernetesObject>(KINDS, `--selector=k8s-app=${cluster.name}`);
     if (objects.length === 0) {
-        throw new UsageError(`namespace ${cluster.namespace} has no etcd cluster named ${cluster.name}`);
+        throw new NoCluster(`namespace ${cluster.namespace} has no etcd cluster named ${cluster.name}`);
     }
     const statefulSet = objectOf({ objects }, "StatefulSet", cluster.name);
     const members = ordinalsOf()
@@ -81,8 +83,7 @@ function memberOf(cluster: Cluster, objects: k8s.KubernetesObject[], ordinal: nu
     const name = `${cluster.name}-${ordinal}`;
     const pod = objectOf({ objects }, "Pod", name);
     const claim = objectOf({ objects }, "PersistentVolumeClaim", `${PVC_TEMPLATE}-${name}`);
-    const isReady = pod?.status?.conditions?.some(({ type, status }) => type === "Ready" && status === "True");
-    return { ordinal, name, pod, claim, isReady: Boolean(isReady) && !pod?.metadata?.deletionTimestamp };
+    return { ordinal, name, pod, claim, isReady: pod !== undefined && isReady(pod) };
 }
 
 /** Fills in the reports, and asks the first member with a quorum for the membership. */
@@ -102,7 +103,7 @@ async function askMembers(cluster: Cluster, members: Member[], hurried: boolean)
         if (member.report.hasQuorum) {
             membership ??= readMembership(cluster, member.name);
         }
-        if (hurried) {
+        if (hurried && member.report.hasQuorum) {
             timer ??= setTimeout(() => stragglers.abort(), Math.max(HURRIED_MS, 2 * (performance.now() - began)));
         }
     };
@@ -112,7 +113,7 @@ async function askMembers(cluster: Cluster, members: Member[], hurried: boolean)
     if (forbidden) {
         throw new Error(`this command needs the permission pods/exec: ${forbidden.silence}`);
     }
-    return membership ?? "no member has a quorum";
+    return membership ?? "no member confirms a quorum";
 }
 
 export const containerOf = ({ pod }: Member): k8s.V1ContainerStatus | undefined =>
@@ -129,11 +130,7 @@ export const quotaOf = (view: View): number | undefined =>
 
 export const replicasOf = ({ statefulSet }: View): number => statefulSet?.spec?.replicas ?? 0;
 
-export const isHealthy = ({ isReady, report }: Member): boolean => isReady && report?.hasQuorum === true;
-
 export const isFenced = ({ report }: Member): boolean => /^(HELD|REFUSED)/.test(report?.status ?? "");
-
-export const hasQuorum = ({ members }: View): boolean => members.some(({ report }) => report?.hasQuorum);
 
 export const hasAlarm = ({ membership }: View, type: string): boolean =>
     membership?.alarms.some((alarm) => alarm.type === type) ?? false;
@@ -141,16 +138,6 @@ export const hasAlarm = ({ membership }: View, type: string): boolean =>
 /** The earliest expiry among the certificates that the pods have mounted. */
 export const certificateEndsOf = ({ members }: View): Date | undefined =>
     members.flatMap(({ report }) => report?.certificateEnds ?? []).sort((a, b) => +a - +b)[0];
-
-/** Whether the voters other than this member are a majority that serves. Without the member list, that is unknown. */
-export function quorumSurvives({ members, membership }: View, { name }: Member): boolean {
-    const voters = membership?.members.filter(({ isLearner }) => !isLearner) ?? [];
-    const serving = members.filter(
-        (each) =>
-            each.name !== name && each.report?.hasQuorum && voters.some(({ id }) => id === each.report?.metrics?.id),
-    );
-    return serving.length > voters.length / 2;
-}
 
 /** The member with this ordinal. */
 export function memberAt({ members, cluster }: View, ordinal: number): Member {
@@ -161,6 +148,8 @@ export function memberAt({ members, cluster }: View, ordinal: number): Member {
     }
     return member;
 }
+
+export const memberNamed = (view: View, name: string): Member => memberAt(view, Number(name.split("-").at(-1)));
 
 /** Why the member is not healthy, as its pod or Kubernetes reports it. */
 export function reasonOf(member: Member): string {
@@ -174,11 +163,7 @@ export function reasonOf(member: Member): string {
     if (silence !== undefined) {
         return `the pod on node ${pod.spec?.nodeName} does not answer: ${silence}`;
     }
-    const containers = [...(pod.status?.initContainerStatuses ?? []), ...(pod.status?.containerStatuses ?? [])];
-    const waiting = containers.find(({ state }) => state?.waiting?.message)?.state?.waiting;
-    const cause = waiting ?? pod.status?.conditions?.find(({ type, message }) => type === "PodScheduled" && message);
-    const phase = pod.metadata?.deletionTimestamp ? "being deleted" : "starting";
-    return cause ? printable(`${cause.reason}: ${cause.message}`) : `the pod is ${phase}`;
+    return obstacleOf(pod) ?? `the pod is ${pod.metadata?.deletionTimestamp ? "being deleted" : "starting"}`;
 }
 
 /** The condition with which a Job has ended, if it has. */

@@ -3,11 +3,12 @@ import { setTimeout as sleep } from "timers/promises";
 
 import { sayOnce } from "../support/output";
 import type { Cluster } from "./cluster";
-import { isHealthy, readView, reasonOf, type Member, type View } from "./view";
+import { byState, isHealthy } from "./evidence";
+import { readView, reasonOf, type Member, type View } from "./view";
 
 const POLL_MS = 2000;
 /** A member may have to receive a database of many gigabytes. */
-const LIMIT_MINUTES = 30;
+export const LIMIT_MINUTES = 30;
 /** Members pass through these states in every recovery, and the caller reports those that last. */
 const IN_PASSING = /is blocked: .* does not exist|with status 143|too many voters are down|it is removed after/;
 
@@ -40,12 +41,17 @@ export function awaitSuccessor(cluster: Cluster, { name, pod }: Member, isDone =
     return awaitView(cluster, `the new pod ${name}`, ({ members }) => members.filter(isSuccessor).some(isDone));
 }
 
-/** Deletes a member's PVC and pod. The StatefulSet recreates both. A pod on a dead node would never finish stopping. */
-export async function deleteVolume(cluster: Cluster, { claim, pod, report }: Member): Promise<void> {
+/**
+ * Deletes a member's PVC and pod. The StatefulSet recreates both. A pod on a dead node would never finish stopping, but one that is
+ * Ready gets its grace period even if it does not answer.
+ */
+export async function deleteVolume(cluster: Cluster, member: Member): Promise<void> {
+    const { claim, pod, report, isReady } = member;
     if (claim) {
         await cluster.remove("persistentvolumeclaims", claim);
     }
     if (pod) {
-        await cluster.remove("pods", pod, report ? undefined : 0);
+        const canStop = byState(member, { serving: true, down: report !== undefined, unknown: isReady });
+        await cluster.remove("pods", pod, canStop ? undefined : 0);
     }
 }

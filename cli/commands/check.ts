@@ -6,7 +6,8 @@ import type { EtcdClusterArgs } from "../../components";
 import { Journey, type Measured } from "../check/journey";
 import { createNamespace, deleteNamespace, versionOfKubernetes } from "../check/namespace";
 import { ThrowawayStack } from "../check/stack";
-import { findCluster, type Selection } from "../cluster/cluster";
+import type { Selection } from "../cluster/cluster";
+import { findCluster } from "../cluster/select";
 import { EXIT, UsageError } from "../support/errors";
 import { print, say, table, type OutputOptions } from "../support/output";
 
@@ -27,8 +28,10 @@ export async function check(options: CheckOptions): Promise<number> {
     if (!context) {
         throw new UsageError("name the Kubernetes cluster with --context. For the names: kubectl config get-contexts");
     }
-    if (namespace !== undefined || name !== undefined) {
-        throw new UsageError("the check creates its own namespace and cluster, so it takes neither -n nor --name.");
+    if (namespace !== undefined || name !== undefined || options.stack !== undefined) {
+        throw new UsageError(
+            "the check creates its own namespace and cluster, so it takes neither -n nor --name nor --stack.",
+        );
     }
     const signal = interruption();
     const place = { name: "check", namespace: `etcd-check-${randomBytes(4).toString("hex")}` };

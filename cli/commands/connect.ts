@@ -4,8 +4,8 @@ import * as fs from "fs";
 import * as os from "os";
 import * as path from "path";
 
-import { CLIENT_PORT } from "../../components/etcd-cluster/names";
 import type { Cluster } from "../cluster/cluster";
+import { Forward } from "../cluster/forward";
 import { statusOf, succeeding } from "../cluster/kubectl";
 import { readView, variableOf } from "../cluster/view";
 import { EXIT } from "../support/errors";
@@ -31,20 +31,15 @@ export async function connect(
         say("This cluster requires a client certificate: set ETCDCTL_CERT and ETCDCTL_KEY too.");
     }
     const directory = fs.mkdtempSync(path.join(os.tmpdir(), "etcd-cluster-"));
-    const ports = `${options.port ?? ""}:${CLIENT_PORT}`;
-    const forward = cluster.kubectl.start(
-        ["port-forward", "--address=127.0.0.1", `pod/${name}`, ports],
-        ["ignore", "pipe", "inherit"],
-    );
-    const ended = statusOf(forward);
+    const forward = new Forward(cluster, async () => bestMember(await readView(cluster, true)).name);
     let client: ChildProcess | undefined;
-    const stop = (signal: NodeJS.Signals) => (client ?? forward).kill(signal);
+    const stop = (signal: NodeJS.Signals) => (client ? client.kill(signal) : forward.stop());
     SIGNALS.forEach((signal) => process.on(signal, stop));
     try {
         const caFile = path.join(directory, "ca.crt");
         fs.writeFileSync(caFile, ca.join("\n"));
         const variables = {
-            ETCDCTL_ENDPOINTS: `${scheme}://127.0.0.1:${await portOf(forward, ended)}`,
+            ETCDCTL_ENDPOINTS: `${scheme}://127.0.0.1:${await forward.start(name, options.port)}`,
             ETCDCTL_USER: "root",
             ETCDCTL_PASSWORD: password!,
             ...(scheme === "https" && { ETCDCTL_CACERT: caFile }),
@@ -58,25 +53,13 @@ export async function connect(
         const lines = Object.entries(variables).map(([key, value]) => `export ${key}=${quoted(value)}\n`);
         fs.writeFileSync(file, lines.join(""), { mode: 0o600 });
         say(
-            `${variables.ETCDCTL_ENDPOINTS} leads to ${name} until you press Ctrl-C. To log in as root in another shell:`,
+            `${variables.ETCDCTL_ENDPOINTS} leads to a member until you press Ctrl-C. To log in as root in another shell:`,
         );
         print(options, { endpoint: variables.ETCDCTL_ENDPOINTS, variables: file }, `. ${quoted(file)}`);
-        await ended;
-        return forward.killed ? EXIT.ok : EXIT.failed;
+        await forward.stopped;
+        return EXIT.ok;
     } finally {
-        forward.kill();
+        forward.stop();
         fs.rmSync(directory, { recursive: true, force: true });
     }
-}
-
-function portOf(forward: ChildProcess, ended: Promise<number>): Promise<string> {
-    return new Promise((resolve, reject) => {
-        forward.stdout!.on("data", (data: Buffer) => {
-            const port = /Forwarding from 127\.0\.0\.1:(\d+)/.exec(String(data))?.[1];
-            if (port) {
-                resolve(port);
-            }
-        });
-        ended.then(() => reject(new Error("kubectl could not forward the port")), reject);
-    });
 }

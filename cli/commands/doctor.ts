@@ -1,8 +1,8 @@
 /** `doctor`: what is wrong, whether the data is safe, and what to run next. It changes nothing. */
 import { describeArchive, readArchive } from "../archive/state";
 import type { Cluster } from "../cluster/cluster";
-import { wrongMembers } from "../cluster/hashes";
-import { hasAlarm, readView } from "../cluster/view";
+import { withHashes } from "../cluster/hashes";
+import { readView } from "../cluster/view";
 import { openItems } from "../doctor/checklist";
 import { diagnose, readWarnings } from "../doctor/diagnose";
 import type { Finding } from "../doctor/finding";
@@ -11,9 +11,8 @@ import { print, type OutputOptions } from "../support/output";
 
 export async function doctor(cluster: Cluster, options: OutputOptions): Promise<number> {
     const [view, warnings] = await Promise.all([readView(cluster), readWarnings(cluster)]);
-    const wrong = hasAlarm(view, "CORRUPT") ? await wrongMembers(view) : undefined;
     const archive = await readArchive(view);
-    const findings = diagnose({ ...view, wrong, archive }, warnings);
+    const findings = diagnose({ ...(await withHashes(view)), archive }, warnings);
     if (findings.length > 0) {
         print(options, { healthy: false, findings, archive }, describe(findings));
         return EXIT.unhealthy;

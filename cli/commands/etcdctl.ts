@@ -1,5 +1,5 @@
 /** `etcdctl -- ARGS`: runs etcdctl as root in a member's pod. */
-import { ETCDCTL, execArguments, type Cluster } from "../cluster/cluster";
+import { endingWithInput, ETCDCTL, execArguments, type Cluster } from "../cluster/cluster";
 import { statusOf } from "../cluster/kubectl";
 import { memberAt, readView, type Member, type View } from "../cluster/view";
 
@@ -7,15 +7,39 @@ export async function etcdctl(cluster: Cluster, options: { member?: number }, ar
     const view = await readView(cluster, true);
     const { name } = options.member === undefined ? bestMember(view) : memberAt(view, options.member);
     // Password prompts need a terminal, but a terminal would alter piped data.
-    const flags = ["--stdin", "--quiet", ...(process.stdin.isTTY && process.stdout.isTTY ? ["--tty"] : [])];
-    return statusOf(cluster.kubectl.start(execArguments(name, [ETCDCTL, ...args], flags), "inherit"));
+    const hasTerminal = process.stdin.isTTY && process.stdout.isTTY;
+    const flags = ["--stdin", "--quiet", ...(hasTerminal && readsInput(args) ? ["--tty"] : [])];
+    const script = [ETCDCTL, ...args];
+    // kubectl would swallow the input of a shell loop. The pipe ends with this process, however that ends.
+    const [command, input] = readsInput(args)
+        ? [script, "inherit" as const]
+        : [endingWithInput(script), "pipe" as const];
+    return statusOf(cluster.kubectl.start(execArguments(name, command, flags), [input, "inherit", "inherit"]));
+}
+
+/** The options of put, and the global ones, that take no value. */
+const SWITCH = /=|^--(prev-kv|ignore-\w+|debug|hex|insecure-[\w-]+)$/;
+
+/** Whether etcdctl reads a value, a password or commands from standard input. */
+export function readsInput(args: string[]): boolean {
+    const end = args.includes("--") ? args.indexOf("--") : args.length;
+    const options = args.slice(0, end);
+    const takesValue = (word = "") => /^(--|-.$)/.test(word) && !SWITCH.test(word);
+    const operands = options.filter((word, index) => !word.startsWith("-") && !takesValue(options[index - 1]));
+    const [command, ...rest] = [...operands, ...args.slice(end + 1)];
+    const line = options.join(" ");
+    const asksPassword = /(^| )--user[ =][^: ]+( |$)/.test(line) && !/(^| )--password[ =]/.test(line);
+    const isInteractive = options.some((word) => /^(-i|--interactive(=.*)?)$/.test(word));
+    const setsPassword = command === "user" && ["add", "passwd"].includes(rest[0] ?? "");
+    const lacksValue = command === "put" && rest.length < 2 && !options.includes("--ignore-value");
+    return command === "txn" || lacksValue || setsPassword || isInteractive || asksPassword;
 }
 
 /** A member with a quorum, or else any whose etcd runs. */
 export function bestMember({ members, cluster }: View): Member {
     const member = members.find(({ report }) => report?.hasQuorum) ?? members.find(({ report }) => report?.metrics);
     if (!member) {
-        throw new Error(`etcd runs in no pod. Next: ${cluster.command("doctor")}`);
+        throw new Error(`no pod answers with a running etcd. Next: ${cluster.command("doctor")}`);
     }
     return member;
 }

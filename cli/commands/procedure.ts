@@ -1,25 +1,23 @@
 /** `rotate` and `migrate`: runs a procedure on the stack, or prints its next step for the user's own program. */
-import type { V1ConfigMap } from "@kubernetes/client-node";
-
-import { findCluster, type Cluster, type Selection } from "../cluster/cluster";
+import { type Cluster, type Selection } from "../cluster/cluster";
+import { clusterOfStack, selectCluster } from "../cluster/select";
 import { readView } from "../cluster/view";
 import { appliedSettings } from "../procedures/applied";
 import { ownSecretOf, rotateOwnSecret } from "../procedures/own-secret";
 import { changesOf, type Procedure } from "../procedures/procedure";
 import { runProcedure } from "../procedures/run";
 import { hasStack, Stack } from "../procedures/stack";
-import type { SafetyOptions } from "../support/confirm";
-import { EXIT, UsageError } from "../support/errors";
+import type { SafetyOptions } from "../plans/plan";
+import { EXIT } from "../support/errors";
 import { print } from "../support/output";
 
 export interface ProcedureOptions extends SafetyOptions, Selection {
-    stack?: string;
     print?: boolean;
 }
 
 export async function perform(procedure: Procedure, options: ProcedureOptions): Promise<number> {
-    const stack = options.print || !hasStack() ? undefined : new Stack(options.stack);
-    const cluster = stack ? await clusterOf(stack, options) : await findCluster(options);
+    const stack = options.print || !hasStack() ? undefined : await Stack.select(options.stack);
+    const cluster = stack ? await clusterOfStack(stack, options) : await selectCluster(options, !options.print);
     if (procedure.subject === "root-password") {
         const view = await readView(cluster);
         const secret = ownSecretOf(view);
@@ -30,29 +28,6 @@ export async function perform(procedure: Procedure, options: ProcedureOptions): 
     const flags = [...(options.stack ? ["--stack", options.stack] : []), ...(options.print ? ["--print"] : [])];
     const asTyped = { ...procedure, command: [procedure.command, ...flags].join(" ") };
     return stack ? runProcedure({ cluster, stack, procedure: asTyped }, options) : printStep(cluster, asTyped, options);
-}
-
-/** The stack decides which cluster this is. Options that name another one are an error. */
-async function clusterOf(stack: Stack, selection: Selection): Promise<Cluster> {
-    const [place, config] = await Promise.all([stack.place(), stack.config()]);
-    const remedy = "Choose another stack with --stack, or add --print for a cluster of your own program.";
-    if (!place) {
-        throw new UsageError(`the stack has no etcd cluster. ${remedy}`);
-    }
-    const {
-        kubeconfig,
-        context = config["kubernetes:context"],
-        namespace = place.namespace,
-        name = place.name,
-    } = selection;
-    const cluster = await findCluster({ kubeconfig, context, namespace, name });
-    const state = await cluster.get<V1ConfigMap>("configmap", cluster.names.clusterState);
-    if (!state || state.metadata?.uid !== place.uid) {
-        throw new UsageError(
-            `the stack's cluster, ${place.name} in namespace ${place.namespace}, is not the one that kubectl reaches. Check --kubeconfig, --context, -n and --name. ${remedy}`,
-        );
-    }
-    return cluster;
 }
 
 async function printStep(cluster: Cluster, procedure: Procedure, options: ProcedureOptions): Promise<number> {

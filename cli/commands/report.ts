@@ -21,18 +21,22 @@ export async function report(
     options: OutputOptions,
     file = `${cluster.name}-report.json`,
 ): Promise<number> {
-    const [view, warnings] = await Promise.all([readView(cluster), readWarnings(cluster)]);
+    const [view, warnings] = await Promise.all([readView(cluster), readWarnings(cluster).catch(() => [])]);
     const pods = view.objects.filter(({ kind }) => kind === "Pod") as V1Pod[];
     const content = {
         created: new Date(),
-        status: statusOf(view),
-        findings: diagnose(view, warnings),
+        status: attempt(() => statusOf(view)),
+        findings: attempt(() => diagnose(view, warnings)),
         clusterState: view.state,
         objects: view.objects.map(summaryOf),
         warnings: warnings.map(warningOf),
         logs: Object.fromEntries(await Promise.all(pods.map((pod) => logOf(cluster, pod)))),
     };
-    fs.writeFileSync(file, `${withoutLogins(JSON.stringify(content, undefined, 2))}\n`, { mode: 0o600 });
+    fs.writeFileSync(
+        file,
+        `${withoutLogins(JSON.stringify(content, (_, value: unknown) => (typeof value === "string" ? withoutCrashDetails(value) : value), 2))}\n`,
+        { mode: 0o600 },
+    );
     print(
         options,
         { file },
@@ -40,6 +44,19 @@ export async function report(
     );
     return EXIT.ok;
 }
+
+/** A report is most needed when something is broken, so one part that fails must leave the others. */
+function attempt<T>(part: () => T): T | { error: string } {
+    try {
+        return part();
+    } catch (error) {
+        return { error: (error as Error).message };
+    }
+}
+
+/** The status of a crashed member quotes etcd's last words, which may quote a key. Logs, events and findings repeat it. */
+export const withoutCrashDetails = (text: string): string =>
+    text.replace(/(CRASHED: [^(]*)\((?!exit \d+\))[^]*/, "$1(details omitted)");
 
 function summaryOf(object: KubernetesObject): object {
     const { kind, metadata, spec, status } = object as V1Pod;

@@ -12,15 +12,16 @@ import type { Applied, Difference, ListedPoint } from "../../components/etcd-clu
 import { clusterIdOf, describePoint, query, resolvePoint } from "../archive/pod";
 import { base64, shown } from "../archive/text";
 import type { Cluster } from "../cluster/cluster";
-import { hasQuorum, readView, type View } from "../cluster/view";
-import { confirm, type SafetyOptions } from "../support/confirm";
+import { byQuorum, cannotSee } from "../cluster/evidence";
+import { readView, type View } from "../cluster/view";
+import { carryOut, type SafetyOptions } from "../plans/plan";
 import { EXIT, Refusal } from "../support/errors";
 import { print, quoted, say } from "../support/output";
 
 const SHOWN_KEYS = 20;
 const ACTIONS = ["add", "change", "delete", "skip"] as const;
 
-type Plan = Record<(typeof ACTIONS)[number], string[]>;
+type Changes = Record<(typeof ACTIONS)[number], string[]>;
 
 export async function restorePrefix(
     cluster: Cluster,
@@ -29,10 +30,10 @@ export async function restorePrefix(
     target: string,
 ): Promise<number> {
     const view = await readView(cluster);
-    if (!hasQuorum(view)) {
-        throw new Refusal(
-            `--prefix writes into a serving cluster, and this one has no quorum. Next: ${cluster.command("doctor")}`,
-        );
+    const down = "--prefix writes into a serving cluster, and this one has no quorum.";
+    const problem = byQuorum(view, { serving: undefined, down, unknown: cannotSee(view) });
+    if (problem) {
+        throw new Refusal(`${problem} Next: ${cluster.command("doctor")}`);
     }
     const id = createHash("sha256")
         .update(JSON.stringify([clusterIdOf(view), prefix, target]))
@@ -51,29 +52,40 @@ export async function restorePrefix(
             ? `This brings all keys that start with ${prefix} back to ${describePoint(point)}:`
             : `This continues the interrupted restore in ${file}. To compare again instead, move that file away.`;
         const lines = [heading, ...describe(plan)];
+        const unwritten = { ...plan, written: 0, conflicts: [] };
         if (total === 0) {
             const cause = plan.skip.length > 0 ? "" : `: the keys are as they were, or none starts with ${prefix}`;
             say([...lines, `There is nothing to write${cause}.`].join("\n"));
+            print(options, unwritten, "No key was written.");
+            return EXIT.ok;
         }
         const warning =
             "It is not atomic: clients see the keys change in batches. A key that changed since the comparison is left alone.";
-        if (total === 0 || !(await confirm(cluster.name, options, [...lines, warning]))) {
-            print(options, { ...plan, written: 0, conflicts: [] }, "No key was written.");
-            return EXIT.ok;
-        }
-        fs.renameSync(file, unfinished);
-        const { written, conflicts } = await write(view, unfinished, total);
-        const saved = `${cluster.name}-replaced-${new Date().toISOString().replace(/[-:.]/g, "")}.jsonl`;
-        fs.renameSync(unfinished, saved);
-        const text = [
-            `${written} of ${total} keys are restored. The replaced values are in ${saved}.`,
-            ...(point
-                ? [`To undo this: ${cluster.command(`restore --prefix ${quoted(prefix)} --to ${revisionOf(view)}`)}`]
-                : []),
-            ...conflicts.map((key) => `  changed since the comparison, and left alone: ${shown(key)}`),
-        ];
-        print(options, { ...plan, written, conflicts, saved }, text.join("\n"));
-        return conflicts.length > 0 ? EXIT.unhealthy : EXIT.ok;
+        const apply = async () => {
+            fs.renameSync(file, unfinished);
+            const { written, conflicts } = await write(view, unfinished, total);
+            const saved = `${cluster.name}-replaced-${new Date().toISOString().replace(/[-:.]/g, "")}.jsonl`;
+            fs.renameSync(unfinished, saved);
+            const text = [
+                `${written} of ${total} keys are restored. The replaced values are in ${saved}.`,
+                ...(point
+                    ? [
+                          `To undo this: ${cluster.command(`restore --prefix ${quoted(prefix)} --to ${revisionOf(view)}`)}`,
+                      ]
+                    : []),
+                ...conflicts.map((key) => `  changed since the comparison, and left alone: ${shown(key)}`),
+            ];
+            const code = conflicts.length > 0 ? EXIT.unhealthy : EXIT.ok;
+            return { value: { ...plan, written, conflicts, saved }, text: text.join("\n"), code };
+        };
+        const steps = [{ action: "restore" as const, source: point?.name ?? file, clusterId: clusterIdOf(view) }];
+        return await carryOut(
+            cluster,
+            options,
+            { text: [...lines, warning], steps, risks: ["data-loss"] },
+            apply,
+            unwritten,
+        );
     } finally {
         fs.rmSync(`${unfinished}.part`, { force: true });
     }
@@ -99,15 +111,15 @@ async function* differencesIn(file: string): AsyncGenerator<Difference> {
     }
 }
 
-async function planIn(file: string): Promise<Plan> {
-    const plan: Plan = { add: [], change: [], delete: [], skip: [] };
+async function planIn(file: string): Promise<Changes> {
+    const plan: Changes = { add: [], change: [], delete: [], skip: [] };
     for await (const { key, past, current, hasLease } of differencesIn(file)) {
         plan[hasLease ? "skip" : current === undefined ? "add" : past === undefined ? "delete" : "change"].push(key);
     }
     return plan;
 }
 
-const describe = (plan: Plan): string[] =>
+const describe = (plan: Changes): string[] =>
     ACTIONS.filter((action) => plan[action].length > 0).flatMap((action) => {
         const keys = plan[action];
         const reason = action === "skip" ? " with a lease, because a lock must not come back" : "";

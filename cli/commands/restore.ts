@@ -3,13 +3,15 @@ import { describePoint, resolvePoint } from "../archive/pod";
 import { readListing } from "../backup/listing";
 import { backupsIn, type ListedBackup } from "../backup/table";
 import type { Cluster } from "../cluster/cluster";
-import { endOf, hasAlarm, hasQuorum, memberAt, objectOf, readView, type Member, type View } from "../cluster/view";
+import { disrupt } from "../cluster/lock";
+import { memberAt, readView, type View } from "../cluster/view";
 import { awaitSuccessor, deleteVolume } from "../cluster/wait";
-import { isLost } from "../doctor/quorum";
-import { follow, replacementPlan, resumable, type RecoveryOptions } from "../recovery/follow";
-import { isCompleted, makeRequest, newNonce, refuseUnlessSupported, type Request } from "../recovery/request";
-import { confirm } from "../support/confirm";
-import { EXIT, Refusal, UsageError } from "../support/errors";
+import { carryOut, refuseIfChanged } from "../plans/plan";
+import { checkRestore, planRestore, resumable, type RecoveryOptions, type Source } from "../plans/recoveries";
+import { follow, resume } from "../recovery/follow";
+import { makeRequest, newNonce, type Request } from "../recovery/request";
+import { startRestoreJob } from "../recovery/restore-job";
+import { afterFirstChange, Refusal, UsageError } from "../support/errors";
 import { say } from "../support/output";
 import { restorePrefix } from "./restore-prefix";
 import { checkSnapshot, upload, UPLOADED } from "./snapshot";
@@ -39,128 +41,66 @@ export function restore(cluster: Cluster, options: RestoreOptions, given?: strin
     return restorePrefix(cluster, options, prefix, source);
 }
 
-/** What a source in the store resolves to. `name` is for the restore Job. */
-async function lookUp(view: View, source: string): Promise<{ name: string; text: string }> {
+/** What a source in the store resolves to. */
+async function lookUp(view: View, source: string): Promise<Source> {
     if (source.startsWith(FROM_ARCHIVE)) {
         const point = await resolvePoint(view, source);
-        return { name: point.name, text: describePoint(point) };
+        return { name: point.name, text: describePoint(point), isFile: false };
     }
     const { name } = choose(view, backupsIn(await readListing(view.cluster)), source.slice(FROM_BACKUP.length));
-    return { name, text: `the backup ${name}` };
+    return { name, text: `the backup ${name}`, isFile: false };
 }
 
-async function restoreAll(cluster: Cluster, options: RecoveryOptions, source: string): Promise<number> {
-    const replays = source.startsWith(FROM_ARCHIVE);
-    const snapshot = replays || source.startsWith(FROM_BACKUP) ? undefined : await checkSnapshot(source);
-    const purpose = `restore ${snapshot?.sha256 ?? source}`;
+async function restoreAll(cluster: Cluster, options: RecoveryOptions, given: string): Promise<number> {
+    const replays = given.startsWith(FROM_ARCHIVE);
+    const snapshot = replays || given.startsWith(FROM_BACKUP) ? undefined : await checkSnapshot(given);
+    const purpose = `restore ${snapshot?.sha256 ?? given}`;
     const view = await readView(cluster);
     const earlier = resumable(view, purpose, options);
     if (earlier) {
-        const state = isCompleted(view, earlier)
-            ? "which has already replaced the data. To restore once more, run this again afterwards"
-            : "which is pending";
-        const plan = [`This finishes the earlier restore, ${state}.`, ...replacementPlan(view, options)];
-        const goesOn = await confirm(cluster.name, { ...options, yes: options.yes || !options.replace }, plan);
-        return goesOn ? follow(cluster, earlier, options) : EXIT.ok;
+        return resume(view, earlier, options);
     }
-    refuseImpossible(view, snapshot !== undefined);
-    let target = targetOf(view, options);
-    const backup = snapshot ? undefined : await lookUp(view, source);
-    const isRollback = hasQuorum(view);
-    const plan = [
-        `This replaces all data with ${backup?.text ?? source}. All later writes are lost.`,
-        ...(isRollback
-            ? [
-                  "The cluster is serving. Client writes are stopped and a safety backup is taken, and then all members restart.",
-              ]
-            : survivorWarning(view)),
-        ...(target.report
-            ? []
-            : [`No pod runs, so the PVC of ${target.name} is deleted first, with any newer writes on it.`]),
-        ...replacementPlan(view, options),
-    ];
-    if (!(await confirm(cluster.name, options, plan))) {
-        return EXIT.ok;
-    }
-    const recheck = async () => {
-        const current = await readView(cluster);
-        if (hasQuorum(current) !== isRollback || current.state?.formed !== view.state?.formed) {
-            throw new Refusal("the cluster's state has just changed. Run the command again.");
+    checkRestore(view, snapshot !== undefined);
+    const source = snapshot ? { name: snapshot.sha256, text: given, isFile: true } : await lookUp(view, given);
+    const plan = planRestore(view, source, options);
+    const { ordinal, report } = plan.target;
+    const planFor = (current: View) => planRestore(current, source, { ...options, member: ordinal });
+    return carryOut(cluster, options, plan, async () => {
+        let [target, remaining] = [plan.target, plan];
+        if (!report) {
+            await disrupt(cluster, "restore", (current) => {
+                refuseIfChanged(plan, planFor(current));
+                target = memberAt(current, ordinal);
+                return () => deleteVolume(cluster, target);
+            });
+            target = memberAt(await awaitSuccessor(cluster, target, (each) => each.report !== undefined), ordinal);
+            remaining = {
+                ...plan,
+                steps: plan.steps.filter((step) => step.action !== "delete-volume" || step.member !== target.name),
+            };
         }
-        return current;
-    };
-    if (!target.report) {
-        target = memberAt(await recheck(), target.ordinal);
-        if (!target.report) {
-            await deleteVolume(cluster, target);
-            target = memberAt(
-                await awaitSuccessor(cluster, target, ({ report }) => report !== undefined),
-                target.ordinal,
-            );
-        }
-    }
-    if (snapshot) {
-        await upload(cluster, target, source, snapshot);
-    }
-    const nonce = newNonce();
-    const request: Request = {
-        request: `${target.ordinal} ${nonce} ${backup ? `backup-${nonce}.db` : UPLOADED}`,
-        purpose,
-        backup: backup?.name,
-        replays: replays ? "yes" : undefined,
-        confirmation: isRollback ? `${backup!.name}@${view.state!.formed}` : undefined,
-    };
-    await makeRequest(await recheck(), request);
-    say("- requested. Ctrl-C does not stop the restore.");
-    return follow(cluster, request, options);
-}
-
-function survivorWarning({ members, cluster }: View): string[] {
-    const survivor = members.find((member) => member.report && !isLost(member));
-    return survivor
-        ? [
-              `${survivor.name} still has data, which is probably newer. To use that instead: ${cluster.command("recover")}`,
-          ]
-        : [];
-}
-
-function refuseImpossible(view: View, isFile: boolean): void {
-    const { names } = view.cluster;
-    refuseUnlessSupported(view, "docs/disaster-recovery.md, 'Restore a backup'");
-    const pulumis = objectOf(view, "Job", names.restore);
-    if (pulumis && !endOf(pulumis)) {
-        throw new Refusal(`pulumi up has started a restore, in Job ${names.restore}. Wait for it, or delete that Job.`);
-    }
-    if (isFile && hasQuorum(view)) {
-        throw new Refusal(
-            "the cluster has a quorum, and only a backup can replace a serving cluster's data. Restore the file into a new stack.",
-        );
-    }
-    if (!isFile && !objectOf(view, "Job", names.restoreTemplate)) {
-        throw new Refusal("backups are not enabled for this cluster. See docs/backups.md, 'Enable backups'.");
-    }
-    if (hasAlarm(view, "CORRUPT")) {
-        throw new Refusal(
-            "under alarm CORRUPT no safety backup is possible. See docs/troubleshooting.md, 'Alarm CORRUPT'.",
-        );
-    }
-}
-
-/** A running member, by preference one with an empty volume. A pod that cannot run must get a new volume first. */
-function targetOf(view: View, { member, replace = [] }: RecoveryOptions): Member {
-    const running = view.members.filter(({ report }) => report);
-    const chosen =
-        member === undefined ? (running.find(({ report }) => !report!.hasData) ?? running[0]) : memberAt(view, member);
-    if (chosen?.report) {
-        return chosen;
-    }
-    const ordinal = member ?? replace[0];
-    if (running.length > 0 || ordinal === undefined || !replace.includes(ordinal)) {
-        throw new Refusal(
-            "a restore needs a running pod. If no pod runs because the volumes are lost for good, name them with --replace, such as --replace 0,1,2.",
-        );
-    }
-    return memberAt(view, ordinal);
+        const nonce = newNonce();
+        const request: Request = {
+            request: `${ordinal} ${nonce} ${snapshot ? UPLOADED : `backup-${nonce}.db`}`,
+            purpose,
+            backup: snapshot ? undefined : source.name,
+            replays: replays ? "yes" : undefined,
+            confirmation: plan.isRollback ? `${source.name}@${view.state!.formed}` : undefined,
+        };
+        const send = async () => {
+            await (snapshot && upload(cluster, target, given, snapshot));
+            await disrupt(cluster, "restore", (current) => {
+                refuseIfChanged(remaining, planFor(current));
+                return async () => {
+                    await makeRequest(current, request);
+                    await (request.backup && startRestoreJob(current, request));
+                };
+            });
+        };
+        await send().catch(afterFirstChange(!report));
+        say("- requested. Ctrl-C does not stop the restore.");
+        return follow(cluster, request, remaining);
+    });
 }
 
 /** Follows scripts/backup/lib/choice.sh: a name selects a backup of any cluster, and a time only one of this cluster ID. */

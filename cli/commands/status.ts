@@ -2,16 +2,16 @@
 import { setTimeout as sleep } from "timers/promises";
 
 import type { V1CronJob } from "@kubernetes/client-node";
-import { CronExpressionParser } from "cron-parser";
 
+import { nextRunOf } from "../../components/etcd-cluster/config/cron";
 import { describeArchive, readArchive, type ArchiveState } from "../archive/state";
 import { describeResults, NOT_SCHEDULED, type Results } from "../backup/results";
 import type { Cluster } from "../cluster/cluster";
+import { byQuorum, cannotSee, isHealthy } from "../cluster/evidence";
 import { isRollbackAlarm } from "../cluster/membership";
 import {
     certificateEndsOf,
     hasAlarm,
-    isHealthy,
     objectOf,
     quotaOf,
     readView,
@@ -21,13 +21,17 @@ import {
     type Member,
     type View,
 } from "../cluster/view";
+import { describeRequest, pendingRequestOf } from "../recovery/request";
 import { EXIT } from "../support/errors";
 import { ageOf, print, printable, sizeOf, table, type OutputOptions } from "../support/output";
 
 /** The JSON output, so the field names are public. */
 export interface Status {
     members: Row[];
+    quorum?: "serving" | "down" | "unknown";
     alarms: string[];
+    /** A recovery or restore of this command that may still replace the data. */
+    request?: string;
     /** Why no member could list the members. The rows then come from the pods alone. */
     problem?: string;
     /** `outdated` pods run an older revision of the StatefulSet. */
@@ -73,7 +77,7 @@ export async function status(cluster: Cluster, options: OutputOptions & { watch?
         }
         shown = text;
         if (!options.watch) {
-            return (current as Status).problem ? EXIT.failed : EXIT.ok;
+            return (current as Status).quorum === "serving" ? EXIT.ok : EXIT.failed;
         }
     }
 }
@@ -88,10 +92,14 @@ export function statusOf(view: View, now = new Date()): Status {
     const { replicas = 0, updatedReplicas = 0 } = view.statefulSet?.status ?? {};
     const results = objectOf(view, "ConfigMap", names.backup);
     const ready = view.members.filter(({ isReady }) => isReady).length;
+    const request = pendingRequestOf(view);
+    const problem = view.problem && `no member could show the member table: ${view.problem}`;
     return {
         members: rowsOf(view),
+        quorum: byQuorum(view, { serving: "serving", down: "down", unknown: "unknown" } as const),
         alarms: alarmsOf(view, now),
-        problem: view.problem && `no member could show the member table: ${view.problem}`,
+        request: request && describeRequest(request),
+        problem: byQuorum(view, { serving: problem, down: problem, unknown: cannotSee(view) }),
         pods: { wanted: replicasOf(view), ready, outdated: replicas - updatedReplicas },
         rollout: rolloutOf(view),
         quota: quotaOf(view),
@@ -111,7 +119,13 @@ function rowsOf({ members, membership }: View): Row[] {
         const { name, report } = member;
         const reason = isHealthy(member) ? undefined : reasonOf(member);
         if (!report?.metrics) {
-            return { name, id: membership?.members.find((each) => each.name === name)?.id ?? "-", ...unknown, reason };
+            return {
+                name,
+                id: membership?.members.find((each) => each.name === name)?.id ?? "-",
+                ...unknown,
+                ...(report && { health: "stopped" }),
+                reason,
+            };
         }
         const { id, role, version, dbSize, raftIndex } = report.metrics;
         const alarm = membership?.alarms.find(({ memberId }) => memberId === id)?.type;
@@ -138,9 +152,8 @@ function alarmsOf(view: View, now: Date): string[] {
 
 function nextRun(job: V1CronJob | undefined, now: Date): Date | undefined {
     const { schedule, timeZone = "Etc/UTC", suspend } = job?.spec ?? {};
-    return schedule && !suspend
-        ? CronExpressionParser.parse(schedule, { tz: timeZone, currentDate: now }).next().toDate()
-        : undefined;
+    const last = job?.status?.lastScheduleTime ?? job?.metadata?.creationTimestamp;
+    return schedule && !suspend ? nextRunOf(schedule, timeZone, now, new Date(last ?? now)) : undefined;
 }
 
 export function describe(status: Status, cluster: Cluster, now = Date.now()): string {
@@ -151,8 +164,16 @@ export function describe(status: Status, cluster: Cluster, now = Date.now()): st
         const used = dbBytes !== undefined && quota ? `${Math.round((100 * dbBytes) / quota)}%` : "-";
         return [name, id, role, version, dbSize, used, String(raftIndex ?? "-"), String(lag ?? "-"), health];
     });
-    const reasons = members.flatMap(({ name, reason }) => (reason ? `${name}: ${reason}` : []));
-    const trouble = [...alarms, ...(problem ? [problem] : []), ...reasons];
+    const namesWith = (reason: string) => members.filter((each) => each.reason === reason).map(({ name }) => name);
+    const reasons = [...new Set(members.flatMap(({ reason }) => reason ?? []))].map(
+        (reason) => `${namesWith(reason).join(", ")}: ${reason}`,
+    );
+    const trouble = [
+        ...alarms,
+        ...(status.request ? [`pending: ${status.request}`] : []),
+        ...(problem ? [problem] : []),
+        ...reasons,
+    ];
     const lines = [
         table([["NAME", "ID", "ROLE", "VERSION", "DB-SIZE", "QUOTA", "RAFT-INDEX", "LAG", "HEALTH"], ...cells]),
         trouble.length > 0 && `${trouble.join("\n")}\nNext: ${cluster.command("doctor")}\n`,
@@ -175,7 +196,7 @@ export function coloured(text: string): string {
     const colours: [RegExp, number][] = [
         [/\b(healthy)$/gm, GREEN],
         [/\b(learner)$/gm, YELLOW],
-        [/\b(unhealthy|unreachable|NOSPACE|CORRUPT|EXPIRED)$/gm, RED],
+        [/\b(unhealthy|unreachable|stopped|NOSPACE|CORRUPT|EXPIRED)$/gm, RED],
         [/^(alarm .*|no member .*)$/gm, RED],
     ];
     return colours.reduce((all, [pattern, colour]) => all.replace(pattern, `\x1b[${colour}m$1\x1b[0m`), text);

@@ -4,54 +4,49 @@ import type { CoreV1Event, V1Pod } from "@kubernetes/client-node";
 import { archiveFinding } from "../archive/state";
 import { failureOf, NOT_SCHEDULED } from "../backup/results";
 import type { Cluster } from "../cluster/cluster";
+import { byQuorum, isHealthy, isUnseen } from "../cluster/evidence";
+import { wrongMembers } from "../cluster/hashes";
 import { isRollbackAlarm } from "../cluster/membership";
-import {
-    certificateEndsOf,
-    hasAlarm,
-    hasQuorum,
-    isHealthy,
-    objectOf,
-    quotaOf,
-    replicasOf,
-    rolloutOf,
-    type View,
-} from "../cluster/view";
+import { failureOf as failureOfPod, oldestFirst } from "../cluster/pods";
+import { certificateEndsOf, hasAlarm, objectOf, quotaOf, replicasOf, rolloutOf, type View } from "../cluster/view";
 import { requestOf } from "../recovery/request";
-import { ageOf, printable, quoted } from "../support/output";
-import { SAFE, type Advice, type Finding } from "./finding";
+import { ageOf, printable } from "../support/output";
+import { SAFE, type Advice, type Finding, type Found } from "./finding";
 import { compareHashes, explainMember } from "./members";
 import { explainQuorum } from "./quorum";
+import { abandoned, commandOf, halfReplaced, pending, unseen } from "./unfinished";
 
 /** The thresholds of the alerts EtcdQuotaLow and EtcdCertificateEnds. */
 const QUOTA_LOW = 0.75;
 const EXPIRY_DAYS = 30;
-
-type Found = Finding | false | undefined;
 
 /** The Warning events of the cluster's objects, oldest first. */
 export async function readWarnings(cluster: Cluster): Promise<CoreV1Event[]> {
     const events = await cluster.list<CoreV1Event>("events", "--field-selector=type=Warning");
     const isOwn = ({ involvedObject: { name = "" } }: CoreV1Event) =>
         `${name.replace(/^datadir-/, "")}-`.startsWith(`${cluster.name}-`);
-    const time = ({ lastTimestamp }: CoreV1Event) => new Date(lastTimestamp ?? 0).getTime();
-    return events.filter(isOwn).sort((a, b) => time(a) - time(b));
+    return oldestFirst(events.filter(isOwn));
 }
 
 export function diagnose(view: View, warnings: CoreV1Event[], now = new Date()): Finding[] {
     const down = view.members.filter(
-        (member) => !isHealthy(member) && !(hasAlarm(view, "CORRUPT") && member.report?.hasQuorum),
+        (member) => !isHealthy(member) && !isUnseen(member) && !(hasAlarm(view, "CORRUPT") && member.report?.hasQuorum),
     );
     const members = down.map((member) => explainMember(view, member, warnings));
     const all: Found[] = [
         ...missingObjects(view),
         certificate(view, now, 0),
         ...alarms(view),
+        byQuorum(view, { serving: pending(view), down: abandoned(view), unknown: unseen(view) }),
         ...members.map(({ finding, outranksQuorum }) => outranksQuorum && finding),
-        replicasOf(view) > 0 && !hasQuorum(view) && explainQuorum(view),
+        byQuorum(view, { serving: undefined, down: pending(view), unknown: pending(view) }),
+        byQuorum(view, { serving: false, down: replicasOf(view) > 0, unknown: false }) && explainQuorum(view),
         ...members.map(({ finding, outranksQuorum }) => !outranksQuorum && finding),
+        byQuorum(view, { serving: unseen(view), down: undefined, unknown: undefined }),
+        ...view.members.map((member) => halfReplaced(view, member)),
         staleLogins(view),
         ...jobs(view, warnings),
-        hasQuorum(view) && archiveFinding(view, now),
+        byQuorum(view, { serving: true, down: false, unknown: false }) && archiveFinding(view, now),
         quotaLow(view),
         certificate(view, now, EXPIRY_DAYS),
     ];
@@ -104,7 +99,7 @@ function certificate(view: View, now: Date, days: number): Found {
 }
 
 function alarms(view: View): Found[] {
-    const { cluster, membership } = view;
+    const { membership } = view;
     const full = membership?.alarms.filter(({ type }) => type === "NOSPACE") ?? [];
     return [
         hasAlarm(view, "CORRUPT") && {
@@ -119,7 +114,7 @@ function alarms(view: View): Found[] {
             ...(requestOf(view)?.backup
                 ? {
                       advice: "This follows the rollback to its end.",
-                      next: cluster.command(requestOf(view)!.purpose.split(" ").map(quoted).join(" ")),
+                      next: commandOf(view, requestOf(view)!),
                   }
                 : {
                       advice: "If no pulumi up is running, this finishes the rollback. To abandon it, unset confirmRollback, recoverSnapshot and recoverFrom first.",
@@ -135,9 +130,11 @@ function alarms(view: View): Found[] {
     ];
 }
 
-function corruption({ cluster, members, wrong }: View): Advice {
+function corruption(view: View): Advice {
+    const { cluster, members } = view;
+    const wrong = wrongMembers(view);
     const unknown = compareHashes((words) => cluster.command(words));
-    if (!wrong) {
+    if (!wrong || (wrong.length === 0 && members.some(({ report, hash }) => report?.hasQuorum && !hash))) {
         return unknown;
     }
     const member = members.find(({ name }) => name === wrong[0]);
@@ -244,6 +241,5 @@ function lastWords({ objects }: View, job: string): string {
     const pods = objects.filter(
         ({ kind, metadata }) => kind === "Pod" && metadata?.labels?.["job-name"] === job,
     ) as V1Pod[];
-    const ends = pods.flatMap(({ status }) => status?.containerStatuses ?? []).map(({ state }) => state?.terminated);
-    return printable(ends.find((end) => end?.message)?.message?.trim() ?? "its pod left no message");
+    return printable(pods.map((pod) => failureOfPod(pod, "rollout")).find(Boolean) ?? "its pod left no message");
 }

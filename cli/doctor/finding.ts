@@ -16,5 +16,7 @@ export interface Finding extends Advice {
     problem: string;
 }
 
+export type Found = Finding | false | undefined;
+
 export const SAFE = "The data is safe.";
 export const UNCHANGED = "Nothing on the volumes was changed.";

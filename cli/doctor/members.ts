@@ -1,7 +1,8 @@
 /** Explains one unhealthy member. The pods and Kubernetes have already found the cause; this adds the command. */
 import type { CoreV1Event } from "@kubernetes/client-node";
 
-import { containerOf, hasQuorum, quorumSurvives, reasonOf, type Member, type View } from "../cluster/view";
+import { byQuorum, quorumSurvives } from "../cluster/evidence";
+import { containerOf, reasonOf, type Member, type View } from "../cluster/view";
 import { printable } from "../support/output";
 import { SAFE, UNCHANGED, type Advice, type Finding } from "./finding";
 
@@ -244,7 +245,10 @@ export function explainMember(
         kubectl: (words) => cluster.kubectlCommand(words),
     });
     const problem = `${member.name}: ${reason.replace(/ See docs\/.*/, "")}`;
-    return { finding: { id: rule[0], problem, ...advice }, outranksQuorum: CAUSES.includes(rule) && !hasQuorum(view) };
+    return {
+        finding: { id: rule[0], problem, ...advice },
+        outranksQuorum: CAUSES.includes(rule) && byQuorum(view, { serving: false, down: true, unknown: false }),
+    };
 }
 
 /** Adds what only Kubernetes knows: why a pod was not created, and how a container ended that is not running. */

@@ -1,8 +1,8 @@
 /** Explains a cluster without a quorum. */
 import { archiverOf } from "../archive/pod";
 import { describeResults } from "../backup/results";
+import { takesRequests } from "../cluster/versions";
 import { isFenced, objectOf, type Member, type View } from "../cluster/view";
-import { takesRequests } from "../recovery/request";
 import type { Finding } from "./finding";
 
 /** The voters with data that are not fenced, newest first. */

@@ -44,7 +44,6 @@ function add(
     create: (options: Options, argument: string) => Procedure,
 ): Command {
     return confirmed(described(parent, name, description, examples))
-        .option("-s, --stack <name>", "the stack, instead of the selected one")
         .option("--print", "only print the next change for your own program")
         .addHelpText("after", HOW)
         .action(async function (this: Command) {

@@ -3,11 +3,12 @@ import type { V1Secret } from "@kubernetes/client-node";
 
 import { PASSWORD_KEY } from "../../components/etcd-cluster/names";
 import { ETCDCTL } from "../cluster/cluster";
-import { isHealthy, readView, variableOf, type View } from "../cluster/view";
+import { isHealthy } from "../cluster/evidence";
+import { readView, variableOf, type View } from "../cluster/view";
 import { awaitView } from "../cluster/wait";
-import { confirm, type SafetyOptions } from "../support/confirm";
-import { EXIT, Refusal } from "../support/errors";
-import { print, say } from "../support/output";
+import { carryOut, type SafetyOptions } from "../plans/plan";
+import { Refusal } from "../support/errors";
+import { say } from "../support/output";
 import { newPassword, OLD_PASSWORD_IS_LOST } from "./root-password";
 
 /** Succeeds if the pod's Secret has the password on standard input, and etcd accepts it. */
@@ -25,34 +26,59 @@ export function ownSecretOf({ cluster, statefulSet }: View): string | undefined 
 export async function rotateOwnSecret(view: View, name: string, options: SafetyOptions): Promise<number> {
     const { cluster } = view;
     const key = variableOf(view, "PASSWORD_KEY") ?? PASSWORD_KEY;
-    let secret = await rotatable(view, name, key);
-    const plan = secret.data!.previous
-        ? [`This finishes the rotation in the Secret ${name}, and removes the old password from it.`]
-        : [`This puts a new, random root password into the Secret ${name}. No member restarts.`];
-    if (!(await confirm(cluster.name, options, [...plan, OLD_PASSWORD_IS_LOST]))) {
-        return EXIT.ok;
-    }
-    secret = await rotatable(await readView(cluster), name, key);
-    if (!secret.data!.previous) {
-        const data = { ...secret.data, [key]: btoa(newPassword()), previous: secret.data![key]! };
-        secret = await cluster.write({ ...secret, data });
-    }
-    say("- waiting a minute or two, until every member has the new password");
-    await awaitView(cluster, "the new password", (current) => hasPassword(current, secret.data![key]!));
-    // It fails if someone else has changed the Secret meanwhile.
-    delete secret.data!.previous;
-    await cluster.write(secret);
-    print(options, { finished: true }, `rotate root-password: finished. The new password is in the Secret ${name}.`);
-    return EXIT.ok;
+    const text = (await rotatable(view, name, key)).data!.previous
+        ? `This finishes the rotation in the Secret ${name}, and removes the old password from it.`
+        : `This puts a new, random root password into the Secret ${name}. No member restarts.`;
+    return carryOut(
+        cluster,
+        options,
+        { text: [text, OLD_PASSWORD_IS_LOST], steps: [{ action: "update" }], risks: [] },
+        async () => {
+            let secret = await rotatable(await readView(cluster), name, key);
+            if (!secret.data!.previous) {
+                const data = { ...secret.data, [key]: btoa(newPassword()), previous: secret.data![key]! };
+                secret = await cluster.write({ ...secret, data });
+            }
+            say("- waiting a minute or two, until every member has the new password");
+            await awaitView(cluster, "the new password", (current) => hasPassword(current, secret.data![key]!));
+            // It fails if someone else has changed the Secret meanwhile.
+            delete secret.data!.previous;
+            await cluster.write(secret);
+            return {
+                value: { finished: true },
+                text: `rotate root-password: finished. The new password is in the Secret ${name}.`,
+            };
+        },
+    );
+}
+
+/** What each tool leaves in the labels, annotations or field managers of its objects. */
+const MANAGERS: Record<string, RegExp> = {
+    Flux: /^\w+\.toolkit\.fluxcd\.io\/|^manager=(kustomize|helm)-controller$/,
+    "Argo CD": /^argocd\.argoproj\.io\/(instance|tracking-id)=|^manager=argocd/,
+    Helm: /^meta\.helm\.sh\/|^(manager|app\.kubernetes\.io\/managed-by)=helm$/i,
+    Pulumi: /^(manager|app\.kubernetes\.io\/managed-by)=pulumi/,
+};
+
+/** The controller or tool that would revert a change to the Secret. */
+export function managerOf({ metadata = {} }: V1Secret): string | undefined {
+    const { ownerReferences: [owner] = [], labels, annotations, managedFields = [] } = metadata;
+    const marks = [
+        ...Object.entries({ ...labels, ...annotations }).map((pair) => pair.join("=")),
+        ...managedFields.map(({ manager }) => `manager=${manager}`),
+    ];
+    return owner
+        ? `${owner.kind} ${owner.name}`
+        : Object.keys(MANAGERS).find((tool) => marks.some((mark) => MANAGERS[tool]!.test(mark)));
 }
 
 async function rotatable(view: View, name: string, key: string): Promise<V1Secret> {
     const { cluster } = view;
-    const secret = await cluster.get<V1Secret>("secret", name);
-    const owner = secret?.metadata?.ownerReferences?.[0];
+    const secret = await cluster.get<V1Secret>("secret", name, "--show-managed-fields");
+    const owner = secret && managerOf(secret);
     if (owner) {
         throw new Refusal(
-            `${owner.kind} ${owner.name} manages the Secret ${name}, and would revert it. Rotate it there: see docs/tls-and-secrets.md, 'Supply your own root password Secret'.`,
+            `${owner} manages the Secret ${name}, and would revert it. Rotate it there: see docs/tls-and-secrets.md, 'Supply your own root password Secret'.`,
         );
     }
     if (!secret?.data?.[key] || !(secret.data.previous ?? (await hasPassword(view, secret.data[key])))) {

@@ -1,7 +1,7 @@
 /** Takes a stack through a procedure's steps. Its config records the progress, so the same command continues after a pause or a kill. */
 import type { Cluster } from "../cluster/cluster";
 import { succeeding } from "../cluster/kubectl";
-import { confirm, type SafetyOptions } from "../support/confirm";
+import { carryOut, type Plan, type Result, type SafetyOptions } from "../plans/plan";
 import { EXIT, Refusal } from "../support/errors";
 import { print, say } from "../support/output";
 import { appliedSettings } from "./applied";
@@ -29,7 +29,7 @@ interface Run {
 
 export async function runProcedure(run: Run, options: SafetyOptions): Promise<number> {
     const { cluster, stack, procedure } = run;
-    let progress = await progressOf(stack);
+    const progress = await progressOf(stack);
     if (progress && progress.subject !== procedure.subject) {
         throw new Refusal(
             `another procedure is unfinished. Finish it first: ${cluster.command(progress.command)}\nIf you have finished it with config keys, run: pulumi config rm ${PROGRESS_KEY}`,
@@ -41,23 +41,24 @@ export async function runProcedure(run: Run, options: SafetyOptions): Promise<nu
         print(options, { finished: true }, "The cluster has these settings already.");
         return EXIT.ok;
     }
-    if (!(await confirm(cluster.name, options, planOf(procedure, steps)))) {
-        return EXIT.ok;
-    }
+    return carryOut(cluster, options, planOf(procedure, steps), () => takeAll(run, start, steps, progress));
+}
+
+async function takeAll(run: Run, start: Settings, steps: Step[], progress?: Progress): Promise<Result> {
+    const { cluster, stack, procedure } = run;
     await prepare(run, progress);
     for (const step of steps) {
         if (step.first && step !== steps[0]) {
             const next = cluster.command(procedure.command);
-            print(options, { finished: false, first: step.first, next }, `Paused. ${step.first}\nThen run: ${next}`);
-            return EXIT.unhealthy;
+            const text = `Paused. ${step.first}\nThen run: ${next}`;
+            return { value: { finished: false, first: step.first, next }, text, code: EXIT.unhealthy };
         }
         say(`- ${step.effect}`);
         const from = progress?.step.settings ?? start;
         progress = step === progress?.step ? await repeat(run, progress) : await take(run, from, step, progress);
     }
     await record(stack, undefined);
-    print(options, { finished: true }, `${procedure.command}: finished`);
-    return EXIT.ok;
+    return { value: { finished: true }, text: `${procedure.command}: finished` };
 }
 
 function remainingSteps({ cluster, procedure }: Run, start: Settings, progress?: Progress): Step[] {
@@ -69,16 +70,20 @@ function remainingSteps({ cluster, procedure }: Run, start: Settings, progress?:
     return [...(isApplied ? [] : [step]), ...(step.isLast ? [] : stepsOf(procedure, start, cluster))];
 }
 
-function planOf({ warning }: Procedure, steps: Step[]): string[] {
+function planOf({ warning }: Procedure, steps: Step[]): Plan {
     const lines = steps.flatMap(({ effect, first }, index) => [
         ...(first ? [`     ${index === 0 ? "Continue only if you have done this" : "Pause"}: ${first}`] : []),
         `  ${index + 1}. ${effect}`,
     ]);
-    return [
-        "This changes the stack's config, and runs pulumi up for each step:",
-        ...lines,
-        ...(warning ? [warning] : []),
-    ];
+    return {
+        text: [
+            "This changes the stack's config, and runs pulumi up for each step:",
+            ...lines,
+            ...(warning ? [warning] : []),
+        ],
+        steps: steps.map(() => ({ action: "update" })),
+        risks: [],
+    };
 }
 
 /** Makes sure that an update applies only this procedure's change, and that an interrupted one has left nothing in the way. */
@@ -94,7 +99,7 @@ async function prepare({ cluster, stack }: Run, progress?: Progress): Promise<vo
         const args = ["delete", "job", rollout, storageCheck, tlsCheck, "--ignore-not-found", "--cascade=foreground"];
         await succeeding(cluster.kubectl.run(args, { seconds: 300 }), "delete the unfinished Jobs");
         await stack.refresh();
-    } else if (!progress) {
+    } else {
         const { status, stdout, stderr } = await stack.preview(["--expect-no-changes"]);
         if (status !== 0) {
             throw new Refusal(

@@ -26,14 +26,22 @@ interface Resource {
 export function hasStack(directory = process.cwd()): boolean {
     const project = path.join(directory, "Pulumi.yaml");
     if (fs.existsSync(project)) {
-        return /^ +confirmStorageMigration:/m.test(fs.readFileSync(project, "utf8"));
+        // A Pulumi YAML program has the same word among its resources.
+        const config = /^config:.*(?:\n(?:[ #].*)?)*/m.exec(fs.readFileSync(project, "utf8").replaceAll("\r", ""))?.[0];
+        return /^ +confirmStorageMigration:/m.test(config ?? "");
     }
     return path.dirname(directory) !== directory && hasStack(path.dirname(directory));
 }
 
 export class Stack {
-    /** Without a name, it is the selected stack. */
-    constructor(private readonly name?: string) {}
+    private constructor(private readonly name?: string) {}
+
+    /** Without a name, it is the stack that is selected now, whatever another terminal selects later. */
+    static async select(name?: string): Promise<Stack> {
+        return new Stack(
+            name ?? (await new Stack().read(["stack", "--show-name", "--fully-qualify-stack-names"])).trim(),
+        );
+    }
 
     /** Undefined if no update has created a cluster. */
     async place(): Promise<Place | undefined> {

@@ -1,54 +1,55 @@
 /** Follows a request until the cluster serves again. The pods decide; this only watches, and deletes the volumes that the user named. */
 import type { Cluster } from "../cluster/cluster";
-import { endOf, hasQuorum, isHealthy, memberAt, readView, type Member, type View } from "../cluster/view";
+import { isHealthy, quorumSurvives } from "../cluster/evidence";
+import { disrupt } from "../cluster/lock";
+import { failureOf, pollJob } from "../cluster/pods";
+import { endOf, memberAt, memberNamed, readView, type Member, type View } from "../cluster/view";
 import { awaitView, deleteVolume } from "../cluster/wait";
-import type { SafetyOptions } from "../support/confirm";
-import { EXIT, Refusal } from "../support/errors";
-import { print, printable, say, sayOnce } from "../support/output";
-import { isCompleted, ordinalOf, requestOf, withdraw, type Request } from "./request";
-import { failureOf, deleteRestoreJob, progressOf, restoreJobOf, startRestoreJob } from "./restore-job";
-
-export interface RecoveryOptions extends SafetyOptions {
-    member?: number;
-    /** The members whose volumes are lost for good. */
-    replace?: number[];
-}
+import { carryOut, type Plan, type Result, type Step } from "../plans/plan";
+import { planContinuation, type RecoveryOptions } from "../plans/recoveries";
+import { afterFirstChange, EXIT, Refusal } from "../support/errors";
+import { printable, say, sayOnce } from "../support/output";
+import {
+    hasBegun,
+    hasExpired,
+    isCompleted,
+    isRefused,
+    ordinalOf,
+    requestOf,
+    restoreJobOf,
+    withdraw,
+    type Request,
+} from "./request";
+import { deleteRestoreJob, progressOf, startRestoreJob } from "./restore-job";
 
 /** A pod reports an obstacle that may be seconds old, and a new pod needs a moment to be scheduled. */
 const GRACE_MS = 45_000;
 
-/** The unfinished request that the same command has made earlier. */
-export function resumable(view: View, purpose: string, { member }: RecoveryOptions): Request | undefined {
-    const request = requestOf(view);
-    if (request?.purpose !== purpose || (member !== undefined && member !== ordinalOf(request))) {
-        return undefined;
-    }
-    return !isCompleted(view, request) || hasQuorum(view) ? request : undefined;
-}
-
-/** The lines of a plan that concern --replace. */
-export function replacementPlan(view: View, { replace = [] }: RecoveryOptions): string[] {
-    const names = replace.map((ordinal) => memberAt(view, ordinal).name);
-    return names.length === 0
-        ? []
-        : [`Once the cluster serves, the PVCs of ${names.join(" and ")} are deleted, with any newer writes on them.`];
-}
-
-export async function follow(cluster: Cluster, request: Request, options: RecoveryOptions): Promise<number> {
-    if (request.backup) {
-        const view = await readView(cluster);
-        if (!isCompleted(view, request)) {
-            await startRestoreJob(view, request);
+/** Continues the request of an earlier command. `alreadyDone` means that the data was replaced before this one started. */
+export function resume(view: View, request: Request, options: RecoveryOptions): Promise<number> {
+    const plan = planContinuation(view, request, options);
+    const alreadyDone = isCompleted(view, request);
+    return carryOut(view.cluster, options, plan, async () => {
+        // A restore that has begun cannot be given up, so it gets a new Job if it has lost its own.
+        const current = await readView(view.cluster);
+        const job = restoreJobOf(current, request);
+        if (
+            request.backup &&
+            hasBegun(current, request) &&
+            !isCompleted(current, request) &&
+            (!job || endOf(job)?.type === "Failed")
+        ) {
+            await startRestoreJob(current, request);
         }
-    }
+        return follow(view.cluster, request, plan, alreadyDone);
+    });
+}
+
+export async function follow(cluster: Cluster, request: Request, plan: Plan, alreadyDone = false): Promise<Result> {
     const serving = await awaitRecovery(cluster, request);
     say(`- ${memberAt(serving, ordinalOf(request)).name} serves, and the others may join`);
-    // A member that has answered needs no new volume: it quarantines its data and joins by itself.
-    for (const member of serving.members.filter(
-        ({ ordinal, report }) => options.replace?.includes(ordinal) && !report,
-    )) {
-        say(`- deleting the PVC and pod of ${member.name}`);
-        await deleteVolume(cluster, member);
+    for (const step of plan.steps.filter(({ action }) => action === "delete-volume")) {
+        await replaceLostVolume(cluster, step).catch(afterFirstChange());
     }
     const since = performance.now();
     const isStuck = (member: Member) => isLost(member) && performance.now() - since > GRACE_MS;
@@ -57,37 +58,51 @@ export async function follow(cluster: Cluster, request: Request, options: Recove
     );
     const lost = view.members.find((member) => !isHealthy(member));
     if (request.backup) {
-        await deleteRestoreJob(cluster);
+        await (restoreJobOf(view, request) && deleteRestoreJob(cluster));
         say("Restart the applications that log in with a password. See docs/disaster-recovery.md, 'After a restore'.");
     }
+    const value = { recovered: true, alreadyDone };
     if (lost) {
         // The request stays, because it fences an old member that returns.
         const next = cluster.command(`member replace ${lost.ordinal}`);
-        print(
-            options,
-            { recovered: true, next },
-            `The cluster serves, but ${lost.name} has not returned. If its volume is lost for good, run: ${next}`,
-        );
-        return EXIT.unhealthy;
+        const text = `The cluster serves, but ${lost.name} has not returned. If its volume is lost for good, run: ${next}`;
+        return { value: { ...value, next }, text, code: EXIT.unhealthy };
     }
     await withdraw(view, request);
-    print(options, { recovered: true }, `recovered: all ${view.members.length} members are Ready`);
-    return EXIT.ok;
+    return { value, text: `recovered: all ${view.members.length} members are Ready` };
 }
 
-const isLost = ({ pod, silence }: Member): boolean =>
-    silence !== undefined || (pod?.status?.conditions?.some(({ reason }) => reason === "Unschedulable") ?? false);
+/** A member that answers needs no new volume: it quarantines its data and joins by itself. */
+const replaceLostVolume = (cluster: Cluster, { member: name, claim }: Step): Promise<void> =>
+    disrupt(cluster, `--replace ${name}`, (view) => {
+        const member = memberNamed(view, name!);
+        if (member.report || member.isReady || member.claim?.metadata?.uid !== claim) {
+            return async () => {};
+        }
+        if (!quorumSurvives(view, member)) {
+            return `the other members must confirm a quorum without ${name}`;
+        }
+        return () => {
+            say(`- deleting the PVC and pod of ${name}`);
+            return deleteVolume(cluster, member);
+        };
+    });
+
+const isLost = ({ pod, silence, isReady }: Member): boolean =>
+    (silence !== undefined && !isReady) ||
+    (pod?.status?.conditions?.some(({ reason }) => reason === "Unschedulable") ?? false);
 
 async function awaitRecovery(cluster: Cluster, request: Request): Promise<View> {
     const report = sayOnce();
     let blockedSince = Infinity;
     return awaitView(cluster, "the recovery", async (view) => {
         const job = restoreJobOf(view, request);
-        (job ? await progressOf(cluster) : []).forEach(report);
+        const { pods = [], obstacle: stuck } = job ? await pollJob(cluster, cluster.names.restoreNow) : {};
+        [...(stuck ? [`waiting: ${stuck}`] : []), ...(job ? await progressOf(cluster) : [])].forEach(report);
         if (isCompleted(view, request)) {
             return memberAt(view, ordinalOf(request)).report?.hasQuorum === true;
         }
-        if (view.state?.["recovery-begun"] === request.request) {
+        if (hasBegun(view, request)) {
             return false;
         }
         if (requestOf(view)?.request !== request.request) {
@@ -99,11 +114,17 @@ async function awaitRecovery(cluster: Cluster, request: Request): Promise<View> 
         const decides = !request.backup || endOf(job)?.type === "Complete";
         const hold = view.state?.["recovery-hold"] ?? "";
         blockedSince = hold.startsWith(`${request.request}: `) ? Math.min(blockedSince, performance.now()) : Infinity;
+        const end = endOf(job);
+        const failure =
+            end?.type === "Failed" &&
+            ((pods.at(-1) && failureOf(pods.at(-1)!, "place")) ?? printable(end.message ?? "the Job failed"));
+        const refusal = hasExpired(view, requestOf(view)!)
+            ? "the request has expired"
+            : "a quorum exists, and has vetoed the request";
         const obstacle =
-            (job && failureOf(view, job)) ??
-            (decides &&
-                view.state?.["recovery-refused"] === request.request &&
-                "a quorum exists, and has vetoed the request");
+            failure ||
+            (request.backup && !job && `Job ${cluster.names.restoreNow} was deleted`) ||
+            (decides && isRefused(view, request) && refusal);
         const problem =
             obstacle ||
             (decides &&
@@ -114,6 +135,6 @@ async function awaitRecovery(cluster: Cluster, request: Request): Promise<View> 
         }
         await withdraw(view, request);
         await deleteRestoreJob(cluster);
-        throw job ? new Error(`not restored: ${problem}`) : new Refusal(`${problem}.`);
+        throw request.backup ? new Error(`not restored: ${problem}`) : new Refusal(`${problem}.`);
     });
 }

@@ -6,11 +6,12 @@
  */
 import { randomBytes } from "crypto";
 
-import type { V1ConfigMap, V1OwnerReference, KubernetesObject } from "@kubernetes/client-node";
+import type { V1ConfigMap, V1Job, V1OwnerReference, KubernetesObject } from "@kubernetes/client-node";
 
 import { labelsOf, RECOVER_FROM } from "../../components/etcd-cluster/names";
-import { objectOf, type View } from "../cluster/view";
-import { Refusal } from "../support/errors";
+import { expiresRequests } from "../cluster/versions";
+import { endOf, objectOf, type View } from "../cluster/view";
+import { printable } from "../support/output";
 
 export interface Request {
     /** "ORDINAL NONCE" or "ORDINAL NONCE FILE"; see scripts/lib/request.sh. */
@@ -22,9 +23,15 @@ export interface Request {
     confirmation?: string;
     /** Set if `backup` names a point of the continuous backups. */
     replays?: "yes";
+    /** The Unix time by which it must have begun. The member or the restore Job checks that too. */
+    expires?: string;
 }
 
 const WITHDRAWN = "withdrawn";
+/** Enough for the veto period and the check of a large snapshot, or for the restore Job to start. */
+const EXPIRY_SECONDS = 600;
+/** The restore Job's annotation with its request. */
+export const REQUEST = "etcd-cluster/request";
 
 const ownOf = (view: View) => objectOf(view, "ConfigMap", view.cluster.names.commandRequest);
 const pulumisOf = (view: View) => objectOf(view, "ConfigMap", view.cluster.names.recoveryRequest);
@@ -43,36 +50,62 @@ export function requestOf(view: View): Request | undefined {
         : undefined;
 }
 
-/** Whether every pod reads the request. One that does not could not veto it. */
-export function takesRequests(view: View): boolean {
-    const reads = (scripts = "") =>
-        objectOf(view, "ConfigMap", scripts)?.data?.["lib.env.sh"]?.includes("COMMAND_NAME");
-    const pods = [view.statefulSet?.spec?.template.spec, ...view.members.flatMap(({ pod }) => pod?.spec ?? [])];
-    return pods.every((pod) => reads(pod?.volumes?.find(({ name }) => name === "scripts")?.configMap?.name));
+export const hasBegun = ({ state }: View, { request }: Request): boolean => state?.["recovery-begun"] === request;
+
+export const isRefused = ({ state }: View, { request }: Request): boolean => state?.["recovery-refused"] === request;
+
+/** Undefined if no pod answers. */
+function timeOf({ members }: View): number | undefined {
+    const times = members.flatMap(({ report }) => report?.time ?? []);
+    return times.length === 0 ? undefined : Math.max(...times);
 }
 
-export function refuseUnlessSupported(view: View, manual: string): void {
-    if (!view.statefulSet || !view.state || !pulumisOf(view)) {
-        throw new Refusal("the StatefulSet or one of its ConfigMaps does not exist. Run pulumi up --refresh first.");
-    }
-    if (!takesRequests(view)) {
-        throw new Refusal(
-            `this command needs an upgrade of the cluster's Pulumi program. Until then, use the config keys: see ${manual}.`,
-        );
-    }
+export const hasExpired = (view: View, { expires }: Request): boolean =>
+    (timeOf(view) ?? 0) > Number(expires ?? Infinity);
+
+export function restoreJobOf(view: View, { request }: Request): V1Job | undefined {
+    const job = objectOf(view, "Job", view.cluster.names.restoreNow);
+    return job?.metadata?.annotations?.[REQUEST] === request ? job : undefined;
 }
 
-/** Fails if someone else has made a request since the view was read. */
+/** This command's request, if it may still replace the data. One for a backup does nothing without its Job. */
+export function pendingRequestOf(view: View): Request | undefined {
+    const request = requestOf(view);
+    if (!request || isCompleted(view, request)) {
+        return undefined;
+    }
+    const job = restoreJobOf(view, request);
+    const hasRunningJob = job?.spec?.suspend === false && !endOf(job);
+    // The members veto a rollback, and its Job overrides them. A complete Job has left the backup on the member's volume.
+    const hasSource = request.backup ? endOf(job)?.type === "Complete" : !hasExpired(view, request);
+    return hasBegun(view, request) || hasRunningJob || (hasSource && !isRefused(view, request)) ? request : undefined;
+}
+
+export const describeRequest = (request: Request): string =>
+    printable(
+        request.purpose.startsWith("restore")
+            ? `a restore of ${request.backup ?? "a snapshot file"}`
+            : `a recovery from the data of member ${ordinalOf(request)}`,
+    );
+
+/** Fails if someone else has made a request since the view was read. The view must have the report of a pod. */
 export async function makeRequest(view: View, request: Request): Promise<void> {
     const pulumis = pulumisOf(view)!;
     const supersedes = pulumis.metadata?.annotations?.[RECOVER_FROM] ?? "";
-    await write(view, { ...request, supersedes, "valid-for": pulumis.metadata!.resourceVersion! });
+    // Earlier pods would carry it out at any time, so it must stay visible as pending.
+    const expiry = expiresRequests(view) && { expires: String(timeOf(view)! + EXPIRY_SECONDS) };
+    await write(view, { ...request, ...expiry, supersedes, "valid-for": pulumis.metadata!.resourceVersion! });
 }
 
 export async function withdraw(view: View, { request }: Request): Promise<void> {
     const data = ownOf(view)?.data;
     if (data?.request === request) {
-        await write(view, { ...data, "valid-for": WITHDRAWN });
+        // After a conflict, another command has withdrawn or replaced it.
+        await write(view, { ...data, "valid-for": WITHDRAWN }).catch((error: Error) => {
+            if (!error.message.includes("(Conflict)")) {
+                throw error;
+            }
+        });
     }
 }
 

@@ -1,39 +1,30 @@
 /** Creates the restore Job from the templates that the program publishes. The Job owns its permissions, so they end with it. */
-import type { KubernetesObject, V1Job, V1Pod } from "@kubernetes/client-node";
+import type { KubernetesObject, V1Job } from "@kubernetes/client-node";
 
 import { podOf } from "../backup/template";
 import type { Cluster } from "../cluster/cluster";
 import { succeeding } from "../cluster/kubectl";
-import { endOf, objectOf, type View } from "../cluster/view";
+import { objectOf, type View } from "../cluster/view";
 import { printable } from "../support/output";
-import { ownedBy, type Request } from "./request";
+import { ownedBy, REQUEST, type Request } from "./request";
 
 /** Removes a finished Job whose command was killed. */
 const TTL_SECONDS = 3600;
-const REQUEST = "etcd-cluster/request";
 
-export const restoreJobOf = (view: View, { request }: Request): V1Job | undefined => {
-    const job = objectOf(view, "Job", view.cluster.names.restoreNow);
-    return job?.metadata?.annotations?.[REQUEST] === request ? job : undefined;
-};
-
-/** It is created suspended, so that its pod never starts without its permissions. Every step can be repeated. */
+/** It is created suspended, so that its pod never starts without its permissions. If this is killed, the Job never runs. */
 export async function startRestoreJob(view: View, request: Request): Promise<void> {
     const { cluster } = view;
     const { restoreNow: name, restoreTemplate, replayTemplate, safetyNow, safetyTemplate } = cluster.names;
     const { backup, confirmation = "" } = request;
-    let job = restoreJobOf(view, request);
-    if (!job) {
-        await deleteRestoreJob(cluster);
-        const copy = copyOf(view, request.replays ? replayTemplate : restoreTemplate, name, {
-            RECOVERY: request.request,
-            BACKUP_SELECTOR: backup!,
-            CONFIRMATION: confirmation,
-        });
-        copy.metadata!.annotations = { [REQUEST]: request.request };
-        copy.spec!.ttlSecondsAfterFinished = TTL_SECONDS;
-        job = await cluster.write(copy);
-    }
+    await deleteRestoreJob(cluster);
+    const copy = copyOf(view, request.replays ? replayTemplate : restoreTemplate, name, {
+        RECOVERY: request.request,
+        BACKUP_SELECTOR: backup!,
+        CONFIRMATION: confirmation,
+    });
+    copy.metadata!.annotations = { [REQUEST]: request.request };
+    copy.spec!.ttlSecondsAfterFinished = TTL_SECONDS;
+    const job = await cluster.write(copy);
     const account = job.spec!.template.spec!.serviceAccountName;
     const rbac = "rbac.authorization.k8s.io";
     const owned = [
@@ -50,13 +41,9 @@ export async function startRestoreJob(view: View, request: Request): Promise<voi
             ? [copyOf(view, safetyTemplate, safetyNow, { REASON: `before a rollback to ${confirmation}` })]
             : []),
     ] as KubernetesObject[];
-    for (const object of job.spec?.suspend ? owned : []) {
+    for (const object of owned) {
         const metadata = { name, labels: job.metadata!.labels, ...object.metadata, ownerReferences: ownedBy(job) };
-        await cluster.write({ ...object, metadata }).catch((error: Error) => {
-            if (!/AlreadyExists/.test(error.message)) {
-                throw error;
-            }
-        });
+        await cluster.write({ ...object, metadata });
     }
     await succeeding(
         cluster.kubectl.run(["patch", "job", name, "--type=merge", '--patch={"spec":{"suspend":false}}']),
@@ -100,14 +87,4 @@ export async function progressOf({ kubectl, names }: Cluster): Promise<string[]>
         .split("\n")
         .map((line) => printable(line.replace(/^\S+Z \S+: /, "")))
         .filter((line) => !/^(waiting: *)?$|was completed or refused$/.test(line));
-}
-
-/** Why the Job has failed, if it has. */
-export function failureOf({ objects }: View, job: V1Job): string | undefined {
-    const end = endOf(job);
-    const pods = objects.filter(({ metadata }) => metadata?.ownerReferences?.[0]?.uid === job.metadata?.uid) as V1Pod[];
-    const place = pods.flatMap(({ status }) => status?.containerStatuses ?? []).find(({ name }) => name === "place");
-    return end?.type === "Failed"
-        ? printable(place?.state?.terminated?.message?.trim() || (end.message ?? ""))
-        : undefined;
 }

@@ -2,7 +2,8 @@
 import { InvalidArgumentError, type Command } from "commander";
 
 import { millisecondsIn } from "../../components/etcd-cluster/config/spelling/durations";
-import { findCluster, type Cluster, type Selection } from "../cluster/cluster";
+import type { Cluster, Selection } from "../cluster/cluster";
+import { selectCluster } from "../cluster/select";
 
 /** Takes a number, or a pod's name. */
 export function ordinal(text: string): number {
@@ -41,6 +42,8 @@ export const described = (parent: Command, name: string, description: string, ex
         .description(description)
         .addHelpText("after", ["", "Examples:", ...examples.map((example) => `  etcd-cluster ${example}`)].join("\n"));
 
+const CAN_LOSE_DATA = ["replace", "reclaim", "recover", "restore"];
+
 /** Adds a command that works on a cluster. `run` gets the options and the command's arguments, and returns the exit code. */
 export function add<Options, Arguments extends unknown[]>(
     parent: Command,
@@ -52,7 +55,7 @@ export function add<Options, Arguments extends unknown[]>(
     return described(parent, name, description, examples).action(async function (this: Command) {
         const options = this.optsWithGlobals<Selection>();
         process.exitCode = await run(
-            await findCluster(options),
+            await selectCluster(options, CAN_LOSE_DATA.includes(name)),
             options as Options,
             ...(this.processedArgs as Arguments),
         );

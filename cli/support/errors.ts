@@ -11,12 +11,24 @@ export const EXIT_MEANINGS: Record<keyof typeof EXIT, string> = {
 };
 
 export class Refusal extends Error {
-    constructor(reason: string) {
+    constructor(readonly reason: string) {
         super(`${reason}\nNothing was changed.`);
     }
 }
 
 export class UsageError extends Error {}
 
-export const exitCodeOf = (error: unknown): number =>
-    error instanceof Refusal ? EXIT.refused : error instanceof UsageError ? EXIT.usage : EXIT.failed;
+/** No such cluster exists. That is an answer for `status`, and a wrong command line for the other commands. */
+export class NoCluster extends UsageError {}
+
+/** For `catch`. Once a command has changed something, a refusal is a failure. */
+export const afterFirstChange =
+    (hasChanged = true) =>
+    (error: unknown): never => {
+        throw hasChanged && error instanceof Refusal ? new Error(error.reason) : error;
+    };
+
+export function exitCodeOf(error: unknown, command?: string): number {
+    const isUsage = error instanceof UsageError && !(error instanceof NoCluster && command === "status");
+    return error instanceof Refusal ? EXIT.refused : isUsage ? EXIT.usage : EXIT.failed;
+}

@@ -1,8 +1,10 @@
 // What `etcd-cluster backup now` and `etcd-cluster status` print about backups.
 import assert from "assert";
 
+import type { V1Pod } from "@kubernetes/client-node";
+
 import { describeResults } from "../../cli/backup/results";
-import { progressOf, runBackup, type PodOfBackup } from "../../cli/backup/run";
+import { progressOf, runBackup } from "../../cli/backup/run";
 import { Cluster } from "../../cli/cluster/cluster";
 import type { Kubectl } from "../../cli/cluster/kubectl";
 import { describe as describeStatus } from "../../cli/commands/status";
@@ -15,16 +17,13 @@ const ended = (name: string, seconds: number, exitCode = 0, message = "") => ({
 });
 const running = (name: string) => ({ name, state: { running: { startedAt: at(0) } } });
 const waiting = (name: string, reason: string, message?: string) => ({ name, state: { waiting: { reason, message } } });
-const pod = (created: number, ...all: PodOfBackup["status"]["initContainerStatuses"] & object[]): PodOfBackup => ({
-    metadata: { name: `pod-${created}`, creationTimestamp: at(created) },
-    status: { initContainerStatuses: all.slice(0, -1), containerStatuses: all.slice(-1) },
-});
+const pod = (...all: object[]) =>
+    ({ status: { initContainerStatuses: all.slice(0, -1), containerStatuses: all.slice(-1) } }) as V1Pod;
 
 describe("etcd-cluster backup now", () => {
     it("reports when each step starts and ends, except those that install tools", () => {
         const lines = progressOf([
             pod(
-                0,
                 ended("toolbox", 1),
                 ended("save", 2),
                 running("copy"),
@@ -39,19 +38,15 @@ describe("etcd-cluster backup now", () => {
         ]);
     });
 
-    it("reports the verified backup, and why a step fails or waits in each attempt", () => {
-        const second = pod(
-            9,
-            waiting("save", "ImagePullBackOff", "no such image"),
-            waiting("publish", "PodInitializing"),
-        );
-        const first = pod(1, ended("save", 3, 1, "login: wrong password"), waiting("publish", "PodInitializing"));
-        assert.deepEqual(progressOf([second, first]), [
+    it("reports the verified backup, and why a step fails in each attempt", () => {
+        const second = pod(running("save"), waiting("publish", "PodInitializing"));
+        const first = pod(ended("save", 3, 1, "login: wrong password"), waiting("publish", "PodInitializing"));
+        assert.deepEqual(progressOf([first, second]), [
             "save: takes a snapshot from a follower",
             "save FAILED after 3 s: login: wrong password",
-            "attempt 2: save is waiting: ImagePullBackOff: no such image",
+            "attempt 2: save: takes a snapshot from a follower",
         ]);
-        const done = pod(1, ended("publish", 1, 0, "proven: store:a/b.db.gz.enc\n"));
+        const done = pod(ended("publish", 1, 0, "proven: store:a/b.db.gz.enc\n"));
         assert.equal(progressOf([done]).at(-1), "publish: 1 s; proven: store:a/b.db.gz.enc");
     });
 

@@ -74,25 +74,65 @@ export function longestInterval(schedule: string): number {
     if (EVERY.test(schedule)) {
         return fixedInterval(schedule);
     }
+    let longest = 0;
+    let last: number | undefined;
+    for (const minute of runsOf(schedule, Date.UTC(2024, 0, 1))) {
+        longest = Math.max(longest, minute - (last ?? minute));
+        last = minute;
+    }
+    return longest * 60;
+}
+
+/** The next run after `now`. `@every` counts from the `last` one. Undefined for a schedule or zone that is not understood. */
+export function nextRunOf(schedule: string, timeZone: string, now: Date, last: Date): Date | undefined {
+    if (!isCronSchedule(schedule) || !isKnownZone(timeZone)) {
+        return undefined;
+    }
+    if (EVERY.test(schedule)) {
+        const interval = fixedInterval(schedule) * 1000;
+        return new Date(+last + (Math.floor((+now - +last) / interval) + 1) * interval);
+    }
+    const clock = new Intl.DateTimeFormat("sv-SE", { timeZone, dateStyle: "short", timeStyle: "medium" });
+    const wallTime = (instant: number) => Date.parse(`${clock.format(instant).replace(" ", "T")}Z`);
+    const start = wallTime(+now);
+    for (const minute of runsOf(schedule, start)) {
+        const wall = minute * 60_000;
+        // The zone's offset differs between two days if daylight saving time begins or ends. It may skip or repeat this time.
+        const instants =
+            wall < start - 3_600_000
+                ? []
+                : [-DAY, DAY].map((shift) => 2 * wall + shift * 60_000 - wallTime(wall + shift * 60_000));
+        const next = instants.find((instant) => instant > +now && wallTime(instant) === wall);
+        if (next !== undefined) {
+            return new Date(next);
+        }
+    }
+    return undefined;
+}
+
+function isKnownZone(timeZone: string): boolean {
+    try {
+        return Boolean(new Intl.DateTimeFormat("en", { timeZone }));
+    } catch {
+        return false;
+    }
+}
+
+/** The runs from the day of `start` on, as minutes since 1970 on the schedule's own clock. */
+function* runsOf(schedule: string, start: number): Generator<number> {
     const fields = (MACROS[schedule] ?? schedule).split(" ");
     const [minutes, hours, days, months, weekdays] = fields.map((field, index) => numbersOf(field, FIELDS[index]!));
     const inDay = hours!.flatMap((hour) => minutes!.map((minute) => hour * 60 + minute));
     // Cron matches the day of month or the day of week, unless one of them is a wildcard.
     const any = [fields[2]!, fields[4]!].some(hasPlainWildcard);
-    let longest = 0;
-    let last: number | undefined;
-    for (let day = 0; day < DAYS; day++) {
-        const date = new Date(Date.UTC(2024, 0, 1 + day));
+    const first = Math.floor(start / 60_000 / DAY);
+    for (let day = first; day < first + DAYS; day++) {
+        const date = new Date(day * DAY * 60_000);
         const matches = [days!.includes(date.getUTCDate()), weekdays!.includes(date.getUTCDay())];
         if (months!.includes(date.getUTCMonth() + 1) && (any ? matches.every(Boolean) : matches.some(Boolean))) {
-            for (const minute of inDay) {
-                const moment = day * DAY + minute;
-                longest = Math.max(longest, moment - (last ?? moment));
-                last = moment;
-            }
+            yield* inDay.map((minute) => day * DAY + minute);
         }
     }
-    return longest * 60;
 }
 
 /** The numbers that a field matches, in ascending order. */

@@ -4,10 +4,11 @@ import * as fs from "fs";
 import * as path from "path";
 
 import { loseAllVolumes } from "../../support/e2e/backups";
-import { cli, cliOk, diagnosed, repaired } from "../../support/e2e/cli";
+import { cli, cliOk, diagnosed, repaired, shell } from "../../support/e2e/cli";
 import { EtcdView } from "../../support/e2e/etcd";
 import { EtcdStack } from "../../support/e2e/stack";
 import { Writer } from "../../support/shell/client";
+import { waitFor } from "../../support/shell/wait";
 
 describe("etcd-cluster", () => {
     let stack: EtcdStack;
@@ -46,6 +47,30 @@ describe("etcd-cluster", () => {
         assert.equal(await cliOk(stack, "etcdctl -- put private-key", "private-value"), "OK\n");
         assert.equal((await cli(stack, "etcdctl -- get")).status, 128);
         assert.equal(await cliOk(stack, "connect -- etcdctl get private-key --print-value-only"), "private-value\n");
+    });
+
+    it("leaves a shell loop its input, and no process in the pod", async () => {
+        const etcdctl = `etcd-cluster -n ${stack.namespace} etcdctl --`;
+        assert.equal(
+            (await shell(stack, `printf 'a\\nb\\nc\\n' | while read k; do ${etcdctl} put /$k 1; done`)).stdout,
+            "OK\n".repeat(3),
+        );
+        assert.match((await shell(stack, `timeout 20 ${etcdctl} lock /lock`)).stdout, /^\/lock\//);
+        await waitFor("the release", async () => (await cliOk(stack, "etcdctl -- get --prefix /lock")) === "", {
+            limit: 30,
+        });
+    });
+
+    it("finds the cluster of a stack", async () => {
+        const { stdout, stderr } = await shell(stack, "etcd-cluster restart --stack test --dry-run -o json");
+        assert.equal(JSON.parse(stdout).plan.namespace, stack.namespace, stderr);
+    });
+
+    it("connects again after the pod behind the forward has restarted", async () => {
+        const restart = `kubectl -n ${stack.namespace} delete pod ${stack.name}-0`;
+        const retry = "for try in $(seq 20); do etcdctl get /a --keys-only && exit; sleep 1; done; exit 1";
+        assert.match(await cliOk(stack, `connect -- sh -c '${restart} >&2; ${retry}'`), /^\/a$/m);
+        await view.settled(3);
     });
 
     it("saves and uploads a snapshot, and refuses a damaged one", async () => {

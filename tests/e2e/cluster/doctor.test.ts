@@ -60,9 +60,9 @@ describe("etcd-cluster doctor", function () {
         await cliOk(stack, "backup now");
         await cliOk(stack, "etcdctl -- put greeting mistake");
         assert.equal((await cli(stack, "recover --yes")).status, 3);
-        await killedWhen(stack, "restore backup:latest --yes", () =>
-            stack.kubectl("get", "job", `${stack.name}-restore-now`),
-        );
+        const suspended = () =>
+            stack.kubectl("get", "job", `${stack.name}-restore-now`, "-o", "jsonpath={.spec.suspend}");
+        await killedWhen(stack, "restore backup:latest --yes", async () => (await suspended()) === "false");
         await cliOk(stack, "restore backup:latest --yes");
         const backups = JSON.parse(await cliOk(stack, "backup list -o json"));
         assert.equal(backups.length, 3);
@@ -74,7 +74,13 @@ describe("etcd-cluster doctor", function () {
         const read = (suffix: string, field: string) =>
             stack.kubectl("get", "configmap", `${stack.name}-${suffix}`, "-o", `jsonpath={${field}}`);
         const request = (data: object) =>
-            stack.kubectl("patch", "configmap", `${stack.name}-recovery-command`, "-p", JSON.stringify({ data }));
+            stack.kubectl(
+                "patch",
+                "configmap",
+                `${stack.name}-recovery-command`,
+                "-p",
+                JSON.stringify({ data: { ...data, expires: null } }),
+            );
         const superseded = await read("recovery", ".metadata.resourceVersion");
         await stack.unset("recoverFrom");
         await stack.upped("--refresh");

@@ -12,7 +12,7 @@ import type { EtcdStack } from "./stack";
 
 /** Runs a command line that may start with `etcd-cluster`, `kubectl` or `pulumi`. */
 export function shell(stack: EtcdStack, line: string, input?: string): Promise<Outcome> {
-    const PATH = [CLI_BIN, process.env.PATH].join(path.delimiter);
+    const PATH = [CLI_BIN, stack.environment.PATH].join(path.delimiter);
     return collect(["/bin/sh", "-c", line], {
         env: { ...stack.environment, PATH, PULUMI_SKIP_CONFIRMATIONS: "true" },
         input,

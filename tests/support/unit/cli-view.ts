@@ -1,4 +1,6 @@
 // Readings of a cluster, for the tests of the commands' decisions.
+import type { V1ContainerStatus } from "@kubernetes/client-node";
+
 import { Cluster } from "../../../cli/cluster/cluster";
 import type { Kubectl } from "../../../cli/cluster/kubectl";
 import type { PodReport } from "../../../cli/cluster/pod-report";
@@ -10,17 +12,32 @@ export function member(ordinal: number, report: Partial<PodReport> = {}, raftInd
     const metrics = {
         id: `a${ordinal}`,
         role: "follower",
+        hasLeader: report.hasQuorum ?? true,
         version: "3.6.16",
         raftIndex,
         revision: 5,
         dbSize: 1e6,
         dbInUse: 1e6,
     } as const;
-    const all = { status: "", metrics, hasQuorum: true, hasData: true, isJoining: false, freeBytes: 1e9, ...report };
+    const all = {
+        status: "",
+        metrics,
+        hasQuorum: true,
+        hasData: true,
+        isJoining: false,
+        freeBytes: 1e9,
+        time: 1000,
+        ...report,
+    };
     return {
         ordinal,
         name: `db-${ordinal}`,
-        pod: { spec: { nodeName: "n", containers: [] } },
+        pod: {
+            metadata: { uid: `pod-${ordinal}` },
+            spec: { nodeName: "n", containers: [], volumes: [{ name: "scripts", configMap: { name: "scripts" } }] },
+            status: { containerStatuses: [{ name: "etcd", state: { running: {} } } as V1ContainerStatus] },
+        },
+        claim: { metadata: { uid: `claim-${ordinal}` } },
         isReady: all.hasQuorum,
         report: all,
     };
@@ -38,9 +55,19 @@ export function view(members: Member[], more: Partial<View> = {}): View {
     const spec = {
         replicas: members.length,
         selector: {},
-        template: { spec: { containers: [{ name: "etcd", env }] } },
+        template: { spec: { containers: [{ name: "etcd", env }], volumes: member(0).pod!.spec!.volumes } },
     };
     const listed = members.map(({ ordinal, name }) => ({ id: `a${ordinal}`, name, isLearner: false }));
     const membership = members.some(({ report }) => report?.hasQuorum) ? { members: listed, alarms: [] } : undefined;
     return { cluster, objects: [], statefulSet: { spec }, state: {}, members, membership, ...more };
 }
+
+/** The objects without which the command makes no request. */
+export const SUPPORTED = [
+    { kind: "ConfigMap", metadata: { name: "scripts", annotations: { "etcd-cluster/scripts-version": "5" } } },
+    { kind: "ConfigMap", metadata: { name: "db-recovery", resourceVersion: "7" } },
+    { kind: "Job", metadata: { name: "db-restore-template" } },
+];
+
+/** Its pod is Ready, but kubectl exec fails. */
+export const unseen = (ordinal: number): Member => ({ ...silent(ordinal), isReady: true });

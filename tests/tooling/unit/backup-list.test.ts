@@ -182,7 +182,7 @@ describe("the Job that lists the backups", () => {
     it("reports a refused call at once", async () => {
         const refused = [error("Error from server (Forbidden): no")];
         assert.match((await run({ create: refused })).result, /^error: cannot create Job .*\(Forbidden\): no$/);
-        assert.match((await run({ "get pods": refused })).result, /^error: cannot read the pod .*\(Forbidden\): no$/);
+        assert.match((await run({ "get pods": refused })).result, /^error: cannot list pods: .*\(Forbidden\): no$/);
         assert.match((await run({ logs: refused })).result, /^error: cannot read the log .*\(Forbidden\): no$/);
         const { result, said } = await run({ delete: refused });
         assert.equal(result, "the log");

@@ -2,10 +2,11 @@
 import assert from "assert";
 
 import { setting } from "../../../cli/check/command-line";
-import { findCluster } from "../../../cli/cluster/cluster";
+import { quorumSurvives } from "../../../cli/cluster/evidence";
 import type { Kubectl } from "../../../cli/cluster/kubectl";
 import { parseMembership } from "../../../cli/cluster/membership";
-import { quorumSurvives, type View } from "../../../cli/cluster/view";
+import { findCluster } from "../../../cli/cluster/select";
+import type { View } from "../../../cli/cluster/view";
 import { completionsAfter } from "../../../cli/commands/completion";
 import { safeLines, withoutLogins } from "../../../cli/commands/report";
 import { choose } from "../../../cli/commands/restore";
@@ -130,16 +131,31 @@ describe("the status", () => {
 });
 
 describe("the search for the cluster", () => {
-    const connect =
-        (here: string, everywhere = "") =>
-        () =>
+    const calls: string[] = [];
+    const connect = (here: string, everywhere = "", namespace?: string) => ({
+        connect: (flags: string[]) =>
             ({
-                run: async (args: string[]) => ({
-                    status: 0,
-                    stdout: args.includes("--all-namespaces") ? everywhere : here,
-                    stderr: "",
-                }),
-            }) as Kubectl;
+                run: async (args: string[]) => {
+                    calls.push([...flags, ...args].join(" "));
+                    const config = JSON.stringify({ contexts: [{ name: "current", context: { namespace } }] });
+                    const stdout =
+                        args[0] === "config" ? config : args.includes("--all-namespaces") ? everywhere : here;
+                    return { status: 0, stdout, stderr: "" };
+                },
+            }) as Kubectl,
+    });
+
+    it("fixes the context at the start", async () => {
+        await (await findCluster({}, connect("a db db\n"))).kubectl.run(["version"]);
+        assert.equal(calls.at(-1), "--context current -n a version");
+    });
+
+    it("does not leave the context's namespace for a command that can lose data", async () => {
+        const from = (namespace?: string) =>
+            findCluster({}, { ...connect("", "prod db db\n", namespace), canLoseData: true });
+        await assert.rejects(from("staging"), /namespace, staging, has no etcd cluster.* -n prod$/);
+        assert.deepEqual([(await from()).namespace, (await from("default")).namespace], ["prod", "prod"]);
+    });
 
     it("finds the only one, also in another namespace or without its StatefulSet", async () => {
         assert.equal((await findCluster({}, connect("a db db\na db db-formation\na db db-recovery\n"))).name, "db");

@@ -1,0 +1,48 @@
+/**
+ * What a view proves. A member that cannot be asked may be serving, so no function here answers "is it down?" with a boolean:
+ * a caller gives one result for each of the three states.
+ */
+import { containerOf, type Member, type View } from "./view";
+
+export type Cases<T> = Record<"serving" | "down" | "unknown", T>;
+
+/** The case for the member's state. A pod that is Ready contradicts a report whose check has merely timed out. */
+export function byState<T>(member: Member, { serving, down, unknown }: Cases<T>): T {
+    const { report, isReady } = member;
+    if (!report) {
+        return isReady || containerOf(member)?.state?.running ? unknown : down;
+    }
+    return report.hasQuorum ? serving : isReady && report.metrics?.hasLeader !== false ? unknown : down;
+}
+
+/** Kubernetes considers it Ready, but this command could not confirm that. A pod on a dead node is not Ready. */
+export const isUnseen = (member: Member): boolean =>
+    byState(member, { serving: false, down: false, unknown: member.isReady });
+
+/** The case for the cluster's state. It is down if neither a member's report nor a pod's readiness says otherwise. */
+export function byQuorum<T>({ members }: Pick<View, "members">, { serving, down, unknown }: Cases<T>): T {
+    return members.some(({ report }) => report?.hasQuorum) ? serving : members.some(isUnseen) ? unknown : down;
+}
+
+/** It is known to serve. The opposite proves nothing. */
+export const isHealthy = ({ isReady, report }: Member): boolean => isReady && report?.hasQuorum === true;
+
+/** Its pod or its PVC is being deleted, for example by a command that was killed halfway. */
+export const isLeaving = ({ pod, claim }: Member): boolean =>
+    Boolean(pod?.metadata?.deletionTimestamp ?? claim?.metadata?.deletionTimestamp);
+
+/** Whether the voters other than this member are known to be a majority that serves and stays. */
+export function quorumSurvives({ members, membership }: View, { name }: Member): boolean {
+    const voters = membership?.members.filter(({ isLearner }) => !isLearner) ?? [];
+    const staying = members.filter((each) => each.name !== name && each.report?.hasQuorum && !isLeaving(each));
+    return (
+        voters.filter(({ id }) => staying.some(({ report }) => report!.metrics?.id === id)).length > voters.length / 2
+    );
+}
+
+/** The sentence for a cluster whose state is unknown. */
+export function cannotSee({ members }: Pick<View, "members">): string {
+    const unseen = members.filter(isUnseen);
+    const why = unseen.find(({ silence }) => silence)?.silence ?? "their checks timed out";
+    return `Cannot see the members ${unseen.map(({ name }) => name).join(", ")}. Their pods are Ready, so they are probably serving, but they do not answer: ${why}.`;
+}

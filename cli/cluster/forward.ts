@@ -1,0 +1,57 @@
+/** A local port that leads to a member, and to another one when that member's pod has gone. */
+import type { ChildProcess } from "child_process";
+import { once } from "events";
+import { setTimeout as sleep } from "timers/promises";
+
+import { CLIENT_PORT } from "../../components/etcd-cluster/names";
+import { say } from "../support/output";
+import type { Cluster } from "./cluster";
+import { statusOf } from "./kubectl";
+
+export class Forward {
+    private readonly stopping = new AbortController();
+    readonly stopped = once(this.stopping.signal, "abort");
+    private kubectl?: ChildProcess;
+
+    constructor(
+        private readonly cluster: Cluster,
+        private readonly choosePod: () => Promise<string>,
+    ) {}
+
+    /** Returns the local port once it listens. kubectl exits when a connection to its pod fails. */
+    start(pod: string, port?: number): Promise<number> {
+        const args = ["port-forward", "--address=127.0.0.1", `pod/${pod}`, `${port ?? ""}:${CLIENT_PORT}`];
+        const kubectl = (this.kubectl = this.cluster.kubectl.start(args, ["ignore", "pipe", "inherit"]));
+        return new Promise((resolve, reject) => {
+            let listening: number | undefined;
+            kubectl.stdout!.on("data", (data: Buffer) => {
+                const found = /Forwarding from 127\.0\.0\.1:(\d+)/.exec(String(data))?.[1];
+                if (found) {
+                    resolve((listening = Number(found)));
+                }
+            });
+            const ended = () =>
+                listening ? this.reconnect(listening) : reject(new Error("kubectl could not forward the port"));
+            statusOf(kubectl).then(ended, reject);
+        });
+    }
+
+    stop(): void {
+        this.stopping.abort();
+        this.kubectl?.kill();
+    }
+
+    private async reconnect(port: number): Promise<void> {
+        const { signal } = this.stopping;
+        while (!signal.aborted) {
+            try {
+                const pod = await this.choosePod();
+                signal.throwIfAborted();
+                await this.start(pod, port);
+                return say(`- reconnected to ${pod}`);
+            } catch {
+                await sleep(1000, undefined, { signal }).catch(() => {});
+            }
+        }
+    }
+}

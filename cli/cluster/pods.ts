@@ -1,0 +1,64 @@
+/** Why a pod is stuck or has failed, as Kubernetes reports it. */
+import type { CoreV1Event, V1ContainerStatus, V1Pod } from "@kubernetes/client-node";
+
+import { printable } from "../support/output";
+import type { Cluster } from "./cluster";
+
+export const containersOf = ({ status }: V1Pod): V1ContainerStatus[] => [
+    ...(status?.initContainerStatuses ?? []),
+    ...(status?.containerStatuses ?? []),
+];
+
+export const isReady = ({ metadata, status }: V1Pod): boolean =>
+    !metadata?.deletionTimestamp &&
+    (status?.conditions ?? []).some((each) => each.type === "Ready" && each.status === "True");
+
+const describe = (cause?: { reason?: string; message?: string }): string | undefined =>
+    cause && printable(`${cause.reason}: ${cause.message}`);
+
+/** Why the pod does not start. A container that only waits for an earlier one has no message. */
+export const obstacleOf = (pod: V1Pod): string | undefined =>
+    describe(
+        containersOf(pod).find(({ state }) => state?.waiting?.message)?.state?.waiting ??
+            pod.status?.conditions?.find(({ type, message }) => type === "PodScheduled" && message),
+    );
+
+/** The pod's own message if it was evicted, or else that of a failed container, by preference the one named `reporter`. */
+export function failureOf(pod: V1Pod, reporter?: string): string | undefined {
+    const all = containersOf(pod).filter(({ state }) => state?.terminated?.exitCode);
+    const failed = all.find(({ name }) => name === reporter) ?? all[0];
+    const { message, reason, exitCode } = failed?.state?.terminated ?? {};
+    const exit = failed && `container ${failed.name} exited with code ${exitCode} (${reason})`;
+    return (pod.status?.message || message?.trim() || exit)?.split("\n").map(printable).join("\n");
+}
+
+export const oldestFirst = (events: CoreV1Event[]): CoreV1Event[] =>
+    [...events].sort((a, b) => +new Date(a.lastTimestamp ?? 0) - +new Date(b.lastTimestamp ?? 0));
+
+export interface JobPods {
+    /** Oldest first. Absent if they could not be read, because the API server may be briefly unavailable. */
+    pods?: V1Pod[];
+    /** Why the Job does not get on. */
+    obstacle?: string;
+}
+
+/** One poll of a Job that a command follows. Only events show a refused pod or a volume that does not mount. */
+export async function pollJob(cluster: Cluster, job: string): Promise<JobPods> {
+    let pods: V1Pod[];
+    try {
+        pods = await cluster.list<V1Pod>("pods", `--selector=job-name=${job}`);
+    } catch (error) {
+        if (/\((Forbidden|Unauthorized)\)/.test((error as Error).message)) {
+            throw error;
+        }
+        return { obstacle: (error as Error).message };
+    }
+    pods.sort((a, b) => +new Date(a.metadata?.creationTimestamp ?? 0) - +new Date(b.metadata?.creationTimestamp ?? 0));
+    const pod = pods.at(-1);
+    if (pod && (pod.status?.phase !== "Pending" || containersOf(pod).some(({ state }) => state?.running))) {
+        return { pods, obstacle: obstacleOf(pod) };
+    }
+    const selector = `--field-selector=involvedObject.name=${pod?.metadata?.name ?? job},type=Warning`;
+    const warnings = () => cluster.list<CoreV1Event>("events", selector).catch(() => []);
+    return { pods, obstacle: (pod && obstacleOf(pod)) ?? describe(oldestFirst(await warnings()).at(-1)) };
+}

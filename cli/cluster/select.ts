@@ -1,0 +1,117 @@
+/** Finds the cluster that a command works on. Its context is fixed here, whatever another terminal selects later. */
+import type { V1ConfigMap } from "@kubernetes/client-node";
+
+import { namesOf } from "../../components/etcd-cluster/names";
+import { Stack } from "../procedures/stack";
+import { NoCluster, UsageError } from "../support/errors";
+import { Cluster, flagsOf, type Connection, type Selection } from "./cluster";
+import { kubectlWith, statusOf, succeeding, type Kubectl } from "./kubectl";
+
+export async function selectCluster(selection: Selection, canLoseData: boolean): Promise<Cluster> {
+    return selection.stack === undefined
+        ? findCluster(selection, { canLoseData })
+        : clusterOfStack(await Stack.select(selection.stack), selection);
+}
+
+/** The stack decides which cluster this is. Options that name another one are an error. */
+export async function clusterOfStack(stack: Stack, selection: Selection): Promise<Cluster> {
+    const [place, config] = await Promise.all([stack.place(), stack.config()]);
+    const remedy =
+        "Choose another stack with --stack. For a cluster of your own program, rotate and migrate take --print.";
+    if (!place) {
+        throw new NoCluster(`the stack has no etcd cluster. ${remedy}`);
+    }
+    const {
+        kubeconfig,
+        context = config["kubernetes:context"],
+        namespace = place.namespace,
+        name = place.name,
+    } = selection;
+    const cluster = await findCluster({ kubeconfig, context, namespace, name });
+    const state = await cluster.get<V1ConfigMap>("configmap", cluster.names.clusterState);
+    if (!state || state.metadata?.uid !== place.uid) {
+        throw new NoCluster(
+            `the stack's cluster, ${place.name} in namespace ${place.namespace}, is not the one that kubectl reaches, or its ConfigMap ${cluster.names.clusterState} was deleted. Check --kubeconfig, --context, -n and --name. ${remedy}`,
+        );
+    }
+    return cluster;
+}
+
+interface Kubeconfig {
+    contexts?: { name: string; context: { namespace?: string } }[];
+    clusters?: { cluster: { server?: string } }[];
+    users?: { user: { exec?: object } }[];
+}
+
+/** A credential plugin may print a login code and wait. So it first runs once on the terminal, without a time limit. */
+async function connectionOf(kubectl: Kubectl): Promise<Connection & { namespace?: string }> {
+    const { status, stdout } = await kubectl.run(["config", "view", "--minify", "--output=json"]);
+    const { contexts, clusters, users } = (status === 0 ? JSON.parse(stdout) : {}) as Kubeconfig;
+    if (users?.[0]?.user.exec) {
+        await statusOf(
+            kubectl.start(
+                ["get", "--raw", "/version"],
+                [process.stdin.isTTY ? "inherit" : "ignore", "ignore", "inherit"],
+            ),
+        );
+    }
+    const path = /^\w+:\/\/[^/]+(\/.*[^/])/.exec(clusters?.[0]?.cluster.server ?? "")?.[1];
+    return { context: contexts?.[0]?.name, namespace: contexts?.[0]?.context.namespace, path };
+}
+
+/** Without a namespace, tries that of the context, and then all namespaces if the user may list them. */
+export async function findCluster(
+    selection: Selection,
+    { canLoseData = false, connect = kubectlWith } = {},
+): Promise<Cluster> {
+    const { kubeconfig, namespace, name } = selection;
+    const connection = await connectionOf(connect(flagsOf({ kubeconfig, context: selection.context })));
+    const context = selection.context ?? connection.context;
+    const inNamespace = (chosen?: string) => connect(flagsOf({ kubeconfig, context, namespace: chosen }));
+    const clusterAt = (place: { name: string; namespace: string }) =>
+        new Cluster(place.name, place.namespace, inNamespace(place.namespace), selection, { ...connection, context });
+    if (name !== undefined && namespace !== undefined) {
+        return clusterAt({ name, namespace });
+    }
+    // The cluster-state ConfigMap outlives the StatefulSet in a storage migration.
+    const list = ["get", "statefulsets,configmaps", "--selector=app=etcd,k8s-app", `--output=jsonpath=${LOCATIONS}`];
+    const named = (text: string) => clustersIn(text).filter((each) => name === undefined || each.name === name);
+    const here = await inNamespace(namespace).run(list);
+    if (namespace === undefined && /\(Forbidden\)/.test(here.stderr)) {
+        throw new UsageError(
+            "you have no permissions in the context's namespace. Add -n with the cluster's namespace.",
+        );
+    }
+    let found = named(await succeeding(Promise.resolve(here), "look for etcd clusters"));
+    if (found.length === 0 && namespace === undefined) {
+        found = named((await inNamespace().run([...list, "--all-namespaces"])).stdout);
+    }
+    const [only, ...others] = found;
+    if (!only) {
+        const where = namespace === undefined ? "this context" : `namespace ${namespace}`;
+        throw new NoCluster(
+            `found no etcd cluster${name ? ` named ${name}` : ""} in ${where}. Choose another place with -n NAMESPACE or --context NAME. If its namespace was deleted, see docs/disaster-recovery.md, 'The namespace was deleted'.`,
+        );
+    }
+    if (others.length > 0) {
+        const choices = found.map((each) => `  -n ${each.namespace} --name ${each.name}`);
+        throw new UsageError(["found several etcd clusters. Add one of:", ...choices].join("\n"));
+    }
+    const own = namespace ?? connection.namespace ?? "default";
+    if (canLoseData && own !== "default" && own !== only.namespace) {
+        throw new UsageError(
+            `the context's namespace, ${own}, has no etcd cluster, and this command can lose data. For ${only.name} in another namespace, add: -n ${only.namespace}`,
+        );
+    }
+    return clusterAt(only);
+}
+
+const LOCATIONS = '{range .items[*]}{.metadata.namespace} {.metadata.labels.k8s-app} {.metadata.name}{"\\n"}{end}';
+
+function clustersIn(text: string): { namespace: string; name: string }[] {
+    const places = text.split("\n").flatMap((line) => {
+        const [namespace, name = "", object] = line.split(" ");
+        return object === name || object === namesOf(name).clusterState ? [`${namespace} ${name}`] : [];
+    });
+    return [...new Set(places)].map((place) => ({ namespace: place.split(" ")[0]!, name: place.split(" ")[1]! }));
+}

@@ -1,0 +1,41 @@
+/** What the pods can do, by the version that their scripts' ConfigMap publishes. */
+import type { V1Job, V1PodSpec } from "@kubernetes/client-node";
+
+import { defragmentationLabelsOf, SCRIPTS_VERSION } from "../../components/etcd-cluster/names";
+import { endOf, objectOf, type View } from "./view";
+
+const READS_COMMAND_REQUESTS = 4;
+const TAKES_THE_LOCK = 5;
+const EXPIRES_REQUESTS = 5;
+
+function versionOf(view: View, pod?: V1PodSpec): number {
+    const scripts = objectOf(
+        view,
+        "ConfigMap",
+        pod?.volumes?.find(({ name }) => name === "scripts")?.configMap?.name ?? "",
+    );
+    // Versions up to 4 publish nothing, and their scripts no longer change.
+    const unpublished = scripts?.data?.["lib.env.sh"]?.includes("COMMAND_NAME") ? 4 : 3;
+    return Number(scripts?.metadata?.annotations?.[SCRIPTS_VERSION] ?? unpublished);
+}
+
+function oldestMember(view: View): number {
+    const pods = [view.statefulSet?.spec?.template.spec, ...view.members.flatMap(({ pod }) => pod?.spec ?? [])];
+    return Math.min(...pods.map((pod) => versionOf(view, pod)));
+}
+
+/** Whether every pod reads this command's recovery request. One that does not could not veto it. */
+export const takesRequests = (view: View): boolean => oldestMember(view) >= READS_COMMAND_REQUESTS;
+
+export const expiresRequests = (view: View): boolean => oldestMember(view) >= EXPIRES_REQUESTS;
+
+/** The name of a running rollout or defragmentation that disrupts members without the lock. */
+export function unlockedJobOf(view: View): string | undefined {
+    const { name, names } = view.cluster;
+    const disrupts = ({ kind, metadata }: V1Job) =>
+        kind === "Job" &&
+        (metadata?.name === names.rollout || metadata?.labels?.app === defragmentationLabelsOf(name).app);
+    return (view.objects as V1Job[]).find(
+        (job) => disrupts(job) && !endOf(job) && versionOf(view, job.spec?.template.spec) < TAKES_THE_LOCK,
+    )?.metadata?.name;
+}

@@ -1,0 +1,107 @@
+/**
+ * A command that changes something gathers a view, computes a plan from it, has the plan confirmed, and applies it. The other
+ * files here compute the plans. They are pure, and throw a Refusal if there is no safe one.
+ */
+import { createInterface } from "readline/promises";
+import { isDeepStrictEqual } from "util";
+
+import type { Cluster } from "../cluster/cluster";
+import type { Member } from "../cluster/view";
+import { EXIT, Refusal } from "../support/errors";
+import { print, say, type OutputOptions } from "../support/output";
+
+export interface SafetyOptions extends OutputOptions {
+    yes?: boolean;
+    dryRun?: boolean;
+}
+
+/** Part of the JSON output, so the field names are public. */
+export interface Step {
+    action:
+        | "restart"
+        | "delete-volume"
+        | "compact"
+        | "defragment"
+        | "recover"
+        | "restore"
+        | "roll-back"
+        | "continue"
+        | "cancel"
+        | "update";
+    member?: string;
+    /** The UIDs that the step is for. */
+    pod?: string;
+    claim?: string;
+    /** The backup, point, revision or request that it uses. */
+    source?: string;
+    /** The ID of the cluster whose data it replaces. */
+    clusterId?: string;
+}
+
+export interface Plan {
+    /** The plan in sentences. */
+    text: string[];
+    steps: Step[];
+    /** What the user accepts by confirming it, beyond the steps. */
+    risks: ("outage" | "data-loss")[];
+    /** It is carried out without a question. */
+    isHarmless?: boolean;
+}
+
+export const volumeDeletion = ({ name, claim }: Member): Step => ({
+    action: "delete-volume",
+    member: name,
+    claim: claim?.metadata?.uid,
+});
+
+export interface Result {
+    /** The fields of the JSON output. */
+    value: object;
+    text: string;
+    code?: number;
+}
+
+/** Shows the plan, asks for the cluster's name, applies the plan, and prints the result. Returns the exit code. */
+export async function carryOut(
+    { context, namespace, name }: Cluster,
+    options: SafetyOptions,
+    plan: Plan,
+    apply: () => Promise<Result>,
+    dryRun: object = {},
+): Promise<number> {
+    const place = `${name} in namespace ${namespace}${context ? ` of context ${context}` : ""}`;
+    const shown = { context, namespace, cluster: name, text: plan.text, steps: plan.steps, risks: plan.risks };
+    say([`The plan for ${place}:`, ...plan.text].join("\n"));
+    if (options.dryRun) {
+        say("This was a dry run. Nothing was changed.");
+        if (options.output === "json") {
+            print(options, { ...dryRun, dryRun: true, plan: shown }, "");
+        }
+        return EXIT.ok;
+    }
+    if (!options.yes && !plan.isHarmless && (await ask(`To change ${place}, type the cluster's name: `)) !== name) {
+        throw new Refusal(`not confirmed. Type ${name} at the prompt, or add --yes.`);
+    }
+    const { value, text, code = EXIT.ok } = await apply();
+    print(options, { ...value, plan: shown }, text);
+    return code;
+}
+
+/** A confirmation is for one plan. `current` was computed again, just before the change. */
+export function refuseIfChanged(confirmed: Plan, current: Plan): void {
+    const isRiskier = current.risks.some((risk) => !confirmed.risks.includes(risk));
+    if (isRiskier || !isDeepStrictEqual(confirmed.steps, current.steps)) {
+        throw new Refusal("the cluster has changed since the plan was shown. Run the command again.");
+    }
+}
+
+/** The answer is empty if standard input ends first. */
+async function ask(question: string): Promise<string> {
+    const terminal = createInterface({ input: process.stdin, output: process.stderr });
+    const closed = new Promise<string>((resolve) => terminal.once("close", () => setImmediate(resolve, "")));
+    try {
+        return (await Promise.race([terminal.question(question), closed])).trim();
+    } finally {
+        terminal.close();
+    }
+}

@@ -1,0 +1,232 @@
+/** The plans that replace the cluster's data: `recover` and `restore`. */
+import { byQuorum, byState, cannotSee } from "../cluster/evidence";
+import { takesRequests } from "../cluster/versions";
+import { endOf, hasAlarm, memberAt, objectOf, type Member, type View } from "../cluster/view";
+import { diagnose } from "../doctor/diagnose";
+import { isLost, survivorsOf } from "../doctor/quorum";
+import {
+    describeRequest,
+    isCompleted,
+    ordinalOf,
+    pendingRequestOf,
+    requestOf,
+    type Request,
+} from "../recovery/request";
+import { Refusal, UsageError } from "../support/errors";
+import { volumeDeletion, type Plan, type SafetyOptions, type Step } from "./plan";
+
+export interface RecoveryOptions extends SafetyOptions {
+    member?: number;
+    /** The members whose volumes are lost for good. */
+    replace?: number[];
+}
+
+export const RECOVER = "recover";
+
+/** These look like a lost quorum, but their remedies lose nothing. */
+const HARMLESS = ["certificate-expired", "certificate-refused", "scaled-down-too-far", "scaled-to-zero"];
+/** The data of such a member is intact, but its etcd cannot report how new it is. */
+const REPAIRABLE = ["out-of-memory", "volume-full", "bad-flag", "wrong-version"];
+
+const namesOf = (members: Member[]): string => members.map(({ name }) => name).join(" and ");
+
+function hasQuorum(view: View): boolean {
+    const answer = byQuorum(view, { serving: true, down: false, unknown: undefined });
+    if (answer === undefined) {
+        throw new Refusal(`${cannotSee(view)} Next: ${view.cluster.command("doctor")}`);
+    }
+    return answer;
+}
+
+function refuseUnlessSupported(view: View, manual: string): void {
+    if (!view.statefulSet || !view.state || !objectOf(view, "ConfigMap", view.cluster.names.recoveryRequest)) {
+        throw new Refusal("the StatefulSet or one of its ConfigMaps does not exist. Run pulumi up --refresh first.");
+    }
+    if (!takesRequests(view)) {
+        throw new Refusal(
+            `this command needs an upgrade of the cluster's Pulumi program. Until then, use the config keys: see ${manual}.`,
+        );
+    }
+}
+
+/** Completes a plan with the volumes that --replace names, and with any other request that it ends. */
+function completed(view: View, { replace = [] }: RecoveryOptions, text: string[], steps: Step[]): Plan {
+    const named = replace.map((ordinal) => memberAt(view, ordinal));
+    const ready = named.filter((member) => byState(member, { serving: false, down: false, unknown: member.isReady }));
+    if (ready.length > 0) {
+        throw new Refusal(`--replace names ${namesOf(ready)}, whose pod is Ready and may be serving.`);
+    }
+    const pending = pendingRequestOf(view);
+    const other = steps[0]?.action === "continue" ? undefined : pending;
+    return {
+        text: [
+            ...text,
+            ...(other ? [`It cancels this request: ${describeRequest(other)}.`] : []),
+            ...(named.length > 0
+                ? [`Once the cluster serves, the PVCs of ${namesOf(named)} are deleted, with any newer writes on them.`]
+                : []),
+        ],
+        steps: [
+            ...(other ? [{ action: "cancel" as const, source: other.request }] : []),
+            ...steps,
+            ...named.map(volumeDeletion),
+        ],
+        risks: ["outage", "data-loss"],
+    };
+}
+
+/** The earlier request of the same command. A finished restore is never one, because the user may want to restore again. */
+export function resumable(view: View, purpose: string, { member }: RecoveryOptions): Request | undefined {
+    const last = requestOf(view);
+    const isRejoining =
+        last?.purpose === RECOVER &&
+        isCompleted(view, last) &&
+        byQuorum(view, { serving: true, down: false, unknown: false });
+    const request = isRejoining ? last : pendingRequestOf(view);
+    return request?.purpose === purpose && (member ?? ordinalOf(request)) === ordinalOf(request) ? request : undefined;
+}
+
+export function planContinuation(view: View, request: Request, options: RecoveryOptions): Plan {
+    const isDone = isCompleted(view, request);
+    const text = isDone
+        ? `This waits for the members to rejoin after the finished request: ${describeRequest(request)}.`
+        : `This continues an earlier request: ${describeRequest(request)}. All later writes are lost.`;
+    const plan = completed(view, options, [text], [{ action: "continue", source: request.request }]);
+    return { ...plan, isHarmless: isDone && !options.replace };
+}
+
+export function planRecovery(view: View, options: RecoveryOptions): Plan & { target: Member } {
+    if (hasQuorum(view)) {
+        throw new Refusal(
+            `the cluster has a quorum, so a recovery could only lose writes. Next: ${view.cluster.command("doctor")}`,
+        );
+    }
+    const findings = diagnose(view, []);
+    const harmless = findings.find(({ id }) => HARMLESS.includes(id));
+    if (harmless) {
+        throw new Refusal(`no recovery is needed. ${harmless.problem} Next: ${harmless.next}`);
+    }
+    const repair = findings.find(({ id }) => REPAIRABLE.includes(id));
+    if (repair && options.member === undefined) {
+        throw new Refusal(
+            `a member that may have the newest writes can be repaired. ${repair.problem} Next: ${repair.next}\nTo give up its writes instead, name the member to recover from with --member.`,
+        );
+    }
+    refuseUnlessSupported(view, "docs/disaster-recovery.md, 'Quorum lost'");
+    const target = sourceOf(view, options);
+    const indexOf = ({ report }: Member) => report?.metrics?.raftIndex;
+    const newer = view.members.filter(
+        (each) => each !== target && !isLost(each) && (indexOf(each) ?? Infinity) > (indexOf(target) ?? 0),
+    );
+    const text = [
+        `This restarts the cluster from ${target.name}. Every write that it had not received is lost.`,
+        ...(newer.length > 0
+            ? [`Newer writes may be on ${namesOf(newer)}, so make sure that they are gone for good, and stopped.`]
+            : []),
+    ];
+    return {
+        ...completed(view, options, text, [
+            { action: "recover", member: target.name, claim: target.claim?.metadata?.uid },
+        ]),
+        target,
+    };
+}
+
+function sourceOf(view: View, { member, replace }: RecoveryOptions): Member {
+    const source = member === undefined ? survivorsOf(view)[0] : memberAt(view, member);
+    if (!source) {
+        const fenced = view.members.some(({ report }) => report?.hasData)
+            ? "Choose a member with data by --member ORDINAL, or restore"
+            : "Restore";
+        throw new Refusal(
+            `no running voter has data. ${fenced} a backup: ${view.cluster.command("restore backup:latest")}`,
+        );
+    }
+    if (!source.report?.hasData || source.report.isJoining) {
+        throw new Refusal(
+            `${source.name} does not answer, has no data, or never became a voter. Choose another member.`,
+        );
+    }
+    if (replace?.includes(source.ordinal)) {
+        throw new UsageError(`--replace names ${source.name}, which is the member to recover from`);
+    }
+    return source;
+}
+
+/** A backup, a point of the continuous backups, or the hash of a local file. */
+export interface Source {
+    name: string;
+    text: string;
+    isFile: boolean;
+}
+
+/** What can be refused before the store is read. Returns whether the restore is a rollback. */
+export function checkRestore(view: View, isFile: boolean): boolean {
+    const { names } = view.cluster;
+    const isRollback = hasQuorum(view);
+    refuseUnlessSupported(view, "docs/disaster-recovery.md, 'Restore a backup'");
+    const pulumis = objectOf(view, "Job", names.restore);
+    if (pulumis && !endOf(pulumis)) {
+        throw new Refusal(`pulumi up has started a restore, in Job ${names.restore}. Wait for it, or delete that Job.`);
+    }
+    if (isFile && isRollback) {
+        throw new Refusal(
+            "the cluster has a quorum, and only a backup can replace a serving cluster's data. Restore the file into a new stack.",
+        );
+    }
+    if (!isFile && !objectOf(view, "Job", names.restoreTemplate)) {
+        throw new Refusal("backups are not enabled for this cluster. See docs/backups.md, 'Enable backups'.");
+    }
+    if (hasAlarm(view, "CORRUPT")) {
+        throw new Refusal(
+            "under alarm CORRUPT no safety backup is possible. See docs/troubleshooting.md, 'Alarm CORRUPT'.",
+        );
+    }
+    return isRollback;
+}
+
+export function planRestore(
+    view: View,
+    source: Source,
+    options: RecoveryOptions,
+): Plan & { target: Member; isRollback: boolean } {
+    const isRollback = checkRestore(view, source.isFile);
+    const target = targetOf(view, options);
+    const survivor = view.members.find((member) => member.report && !isLost(member));
+    const text = [
+        `This replaces all data with ${source.text}. All later writes are lost.`,
+        isRollback
+            ? "The cluster is serving. Client writes are stopped and a safety backup is taken, and then all members restart."
+            : survivor &&
+              `${survivor.name} still has data, which is probably newer. To use that instead: ${view.cluster.command("recover")}`,
+        !target.report && `No pod answers, so the PVC of ${target.name} is deleted first, with any newer writes on it.`,
+    ].filter((line) => typeof line === "string");
+    const steps: Step[] = [
+        ...(target.report ? [] : [volumeDeletion(target)]),
+        {
+            action: isRollback ? "roll-back" : "restore",
+            member: target.name,
+            source: source.name,
+            clusterId: view.state?.formed,
+        },
+    ];
+    const replace = options.replace?.filter((ordinal) => ordinal !== target.ordinal);
+    return { ...completed(view, { replace }, text, steps), target, isRollback };
+}
+
+/** A running member, by preference one with an empty volume. A pod that cannot run must get a new volume first. */
+function targetOf(view: View, { member, replace = [] }: RecoveryOptions): Member {
+    const running = view.members.filter(({ report }) => report);
+    const chosen =
+        member === undefined ? (running.find(({ report }) => !report!.hasData) ?? running[0]) : memberAt(view, member);
+    if (chosen?.report) {
+        return chosen;
+    }
+    const ordinal = member ?? replace[0];
+    if (running.length > 0 || ordinal === undefined || !replace.includes(ordinal)) {
+        throw new Refusal(
+            "a restore needs a pod that answers. If the volumes or their nodes are lost for good, name them with --replace, such as --replace 0,1,2.",
+        );
+    }
+    return memberAt(view, ordinal);
+}

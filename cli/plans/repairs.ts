@@ -1,0 +1,170 @@
+/** The plans that disrupt one member at a time: `restart`, `member replace` and `reclaim`. */
+import { CONTAINER } from "../../components/etcd-cluster/names";
+import { byQuorum, byState, cannotSee, isHealthy, isLeaving, quorumSurvives } from "../cluster/evidence";
+import { wrongMembers } from "../cluster/hashes";
+import { isRollbackAlarm } from "../cluster/membership";
+import { unlockedJobOf } from "../cluster/versions";
+import { hasAlarm, memberAt, reasonOf, rolloutOf, type Member, type View } from "../cluster/view";
+import { pendingRequestOf } from "../recovery/request";
+import { Refusal } from "../support/errors";
+import { volumeDeletion, type Plan } from "./plan";
+
+const refusal = ({ cluster }: View, why: string): Refusal => new Refusal(`${why} Next: ${cluster.command("doctor")}`);
+
+export const isSmall = ({ members }: View): boolean => members.length <= 2;
+
+/** The followers, highest ordinal first, and then the leader. */
+export function leaderLast({ members }: View): Member[] {
+    const leads = ({ report }: Member) => Number(report?.metrics?.role === "leader");
+    return [...members].sort((a, b) => leads(a) - leads(b) || b.ordinal - a.ordinal);
+}
+
+/** A member that is down may always be repaired: whatever else is under way is probably waiting for it. */
+function refuseIfBusy(view: View, member: Member): void {
+    const job = unlockedJobOf(view);
+    const activity = job ? `Job ${job}` : pendingRequestOf(view) && "a recovery or restore";
+    if (activity && !isLeaving(member) && byState(member, { serving: true, unknown: member.isReady, down: false })) {
+        throw refusal(view, `${activity} is under way, and may stop a member at any moment. Wait until it has ended.`);
+    }
+}
+
+export function planRestart(view: View, ordinal?: number): Plan {
+    const chosen = ordinal === undefined ? everyMember(view) : [memberAt(view, ordinal)];
+    const interrupts = chosen.map((member) => restartInterrupts(view, member)).includes(true);
+    const outage = isSmall(view)
+        ? "With fewer than three members, each restart interrupts service."
+        : "It does not answer. If it still serves, this interrupts service.";
+    return {
+        text: [
+            `This restarts ${chosen.map(({ name }) => name).join(", then ")}. No data is lost.`,
+            ...(interrupts ? [outage] : []),
+        ],
+        steps: chosen.map(({ name, pod }) => ({ action: "restart", member: name, pod: pod!.metadata?.uid })),
+        risks: interrupts ? ["outage"] : [],
+        isHarmless: !interrupts,
+    };
+}
+
+function everyMember(view: View): Member[] {
+    if (rolloutOf(view) === "running") {
+        throw new Refusal("a rollout is running. Wait until it has finished, or restart one member by its ordinal.");
+    }
+    const unhealthy = view.members.find((member) => !isHealthy(member));
+    if (unhealthy || view.members.length === 0) {
+        throw refusal(
+            view,
+            unhealthy ? `${unhealthy.name} is not healthy (${reasonOf(unhealthy)}).` : "there are no pods.",
+        );
+    }
+    return leaderLast(view);
+}
+
+/** Whether a restart of this member may interrupt service. Throws if it is not even worth a question. */
+function restartInterrupts(view: View, member: Member): boolean {
+    const imageOf = (spec?: { containers: { name: string; image?: string }[] }) =>
+        spec?.containers.find(({ name }) => name === CONTAINER)?.image;
+    const { name, ordinal, pod, claim, isReady } = member;
+    if (!pod || !view.statefulSet) {
+        throw refusal(view, `the pod ${name} or its StatefulSet does not exist.`);
+    }
+    if (claim?.metadata?.deletionTimestamp) {
+        throw new Refusal(
+            `the PVC of ${name} is being deleted, so a restart would delete its data. If you want that: ${view.cluster.command(`member replace ${ordinal}`)}`,
+        );
+    }
+    const isOutdated = pod.metadata?.labels?.["controller-revision-hash"] !== view.statefulSet.status?.updateRevision;
+    if (isOutdated && imageOf(pod.spec) !== imageOf(view.statefulSet.spec?.template.spec)) {
+        throw new Refusal(
+            `${name} would return with another etcd image, without the rollout's checks. Finish or revert that change with pulumi up.`,
+        );
+    }
+    refuseIfBusy(view, member);
+    if (quorumSurvives(view, member)) {
+        return false;
+    }
+    if (!isSmall(view) && byState(member, { serving: true, unknown: isReady, down: false })) {
+        throw refusal(view, `the other members cannot confirm a quorum without ${name}.`);
+    }
+    return byState(member, { serving: true, unknown: true, down: false });
+}
+
+/** Under alarm CORRUPT, the view must have the hashes. */
+export function planReplacement(view: View, ordinal: number): Plan {
+    const member = memberAt(view, ordinal);
+    const { name } = member;
+    if (!view.statefulSet) {
+        throw new Refusal(
+            "the StatefulSet does not exist, so nothing would recreate the pod. Run pulumi up --refresh.",
+        );
+    }
+    if (!quorumSurvives(view, member)) {
+        const why = `the other members cannot confirm a quorum without ${name}${view.problem ? ` (${view.problem})` : ""}, so this volume may hold the only copy of some writes.`;
+        throw refusal(view, byQuorum(view, { serving: why, down: why, unknown: cannotSee(view) }));
+    }
+    refuseIfBusy(view, member);
+    if (hasAlarm(view, "CORRUPT")) {
+        refuseGoodMember(view, name);
+    }
+    return {
+        text: [
+            `This deletes the pod ${name} and its PVC, and with it this member's copy of the data and any quarantined data.`,
+            "The other members have a quorum, and the new member copies the data from them.",
+        ],
+        steps: [volumeDeletion(member)],
+        risks: [],
+    };
+}
+
+function refuseGoodMember(view: View, name: string): void {
+    const wrong = wrongMembers(view) ?? [];
+    if (wrong.includes(name)) {
+        return;
+    }
+    if (wrong.length > 0) {
+        throw refusal(view, `the wrong data is not on ${name}, but on ${wrong.join(" and ")}.`);
+    }
+    const unhashed = view.members.find((each) => each.name !== name && !each.hash && each.report?.hasData !== false);
+    if (unhashed) {
+        throw refusal(
+            view,
+            `${unhashed.name} gave no hash of its data, so it may be the one that caused alarm CORRUPT.`,
+        );
+    }
+}
+
+export function planReclaim(view: View): Plan {
+    refuseReclaim(view);
+    const revision = Math.min(...view.members.map(({ report }) => report!.metrics!.revision));
+    return {
+        text: [
+            `This discards the history before revision ${revision}. Current keys and values stay.`,
+            "Watchers and readers of older revisions must read again. Each member then pauses while it is defragmented.",
+        ],
+        steps: [
+            { action: "compact", source: String(revision) },
+            ...leaderLast(view).map(({ name }) => ({ action: "defragment" as const, member: name })),
+        ],
+        risks: isSmall(view) ? ["outage"] : [],
+    };
+}
+
+/** Throws unless all members serve, and every alarm is about a full database. */
+export function refuseReclaim(view: View): void {
+    if (hasAlarm(view, "CORRUPT")) {
+        throw refusal(view, "alarm CORRUPT is raised, and a compaction would discard the evidence.");
+    }
+    if (view.membership?.alarms.some(isRollbackAlarm)) {
+        throw refusal(view, "a rollback has stopped client writes, and they must stay stopped until it ends.");
+    }
+    const other = view.members.find(
+        (member) => !member.report?.hasQuorum || !member.report.metrics || isLeaving(member),
+    );
+    if (other || !view.membership) {
+        const why = other && `${other.name} does not (${isLeaving(other) ? "it is being deleted" : reasonOf(other)})`;
+        throw refusal(view, `every member must serve, but ${why ?? view.problem}.`);
+    }
+    if (!isSmall(view) && !quorumSurvives(view, view.members[0]!)) {
+        throw refusal(view, "the member list has too many voters without a pod.");
+    }
+    refuseIfBusy(view, view.members[0]!);
+}

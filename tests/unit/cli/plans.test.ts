@@ -1,0 +1,252 @@
+// The plans of the commands that change something. They are pure, so any view can be tried.
+import assert from "assert";
+
+import fc from "fast-check";
+
+import type { Member, View } from "../../../cli/cluster/view";
+import { statusOf } from "../../../cli/commands/status";
+import { diagnose } from "../../../cli/doctor/diagnose";
+import { refuseIfChanged, type Plan } from "../../../cli/plans/plan";
+import { planContinuation, planRecovery, planRestore, resumable } from "../../../cli/plans/recoveries";
+import { planReclaim, planReplacement, planRestart } from "../../../cli/plans/repairs";
+import { Refusal, UsageError } from "../../../cli/support/errors";
+import { member, silent, SUPPORTED, unseen, view } from "../../support/unit/cli-view";
+
+const BACKUP = { name: "b1", text: "the backup b1", isFile: false };
+const LEADERLESS = { hasQuorum: false, status: "NOT READY: member a0 has no leader" };
+const supported = (members: Member[], more: Partial<View> = {}) =>
+    view(members, { ...more, objects: [...SUPPORTED, ...(more.objects ?? [])] });
+const deleting = (each: Member, part: "pod" | "claim"): Member => ({
+    ...each,
+    [part]: { ...each[part], metadata: { ...each[part]!.metadata, deletionTimestamp: new Date(0) } },
+});
+const healthy = () => [0, 1, 2].map((n) => member(n));
+
+/** What a member can look like. */
+const KINDS = {
+    serving: (n: number) => member(n),
+    "serving, PVC deleted": (n: number) => deleting(member(n), "claim"),
+    "serving, pod deleted": (n: number) => ({ ...deleting(member(n), "pod"), isReady: false }),
+    "unknown, Ready": unseen,
+    "unknown, check timed out": (n: number) => ({
+        ...member(n, { hasQuorum: false, metrics: undefined }),
+        isReady: true,
+    }),
+    "unknown, not Ready": silent,
+    "down, leaderless": (n: number) => member(n, LEADERLESS),
+    "down, empty": (n: number) => member(n, { hasQuorum: false, hasData: false, metrics: undefined }),
+    "down, no pod": (n: number) => ({ ...silent(n), pod: undefined, silence: undefined }),
+};
+type Kind = keyof typeof KINDS;
+
+describe("any plan", () => {
+    const ordinal = fc.nat(4);
+    const situations = fc.record({
+        kinds: fc.array(fc.oneof(fc.constant<Kind>("serving"), fc.constantFrom(...(Object.keys(KINDS) as Kind[]))), {
+            minLength: 1,
+            maxLength: 5,
+        }),
+        isBroken: fc.boolean(),
+        votersWithoutPod: fc.oneof(fc.constant(0), fc.nat(2)),
+        hasList: fc.oneof(fc.constant(true), fc.boolean()),
+        target: fc.option(ordinal, { nil: undefined }),
+        replace: fc.uniqueArray(ordinal, { maxLength: 3 }),
+    });
+
+    it("stops a member or deletes a volume only if a quorum is known to remain, or if it names the risk", () => {
+        const seen = new Set<string>();
+        const holds = fc.property(situations, ({ isBroken, votersWithoutPod, hasList, target, replace, ...given }) => {
+            const kinds = given.kinds.map((kind): Kind =>
+                isBroken && kind.startsWith("serving") ? "unknown, not Ready" : kind,
+            );
+            const reading = supported(kinds.map((kind, n) => KINDS[kind](n)));
+            reading.membership?.members.push(
+                ...Array.from({ length: votersWithoutPod }, (_, n) => ({ id: `b${n}`, name: "", isLearner: false })),
+            );
+            reading.membership = hasList ? reading.membership : undefined;
+            const remainsWithout = (n: number) =>
+                hasList &&
+                kinds.filter((kind, other) => other !== n && kind === "serving").length >
+                    (kinds.length + votersWithoutPod) / 2;
+            const planners = {
+                restart: () => planRestart(reading, target),
+                replace: () => planReplacement(reading, target ?? 0),
+                reclaim: () => planReclaim(reading),
+                recover: () => planRecovery(reading, { member: target, replace }),
+                restore: () => planRestore(reading, BACKUP, { member: target, replace }),
+            };
+            for (const [command, planner] of Object.entries(planners)) {
+                let plan: Plan;
+                try {
+                    plan = planner();
+                } catch (error) {
+                    assert.ok(error instanceof Refusal || error instanceof UsageError, error as Error);
+                    continue;
+                }
+                assert.ok(plan.risks.length === 0 || !plan.isHarmless, "a risk needs a question");
+                for (const { action, member: name } of plan.steps) {
+                    const n = Number(name?.at(-1));
+                    seen.add(`${command} ${action}`);
+                    if (action === "delete-volume" && !remainsWithout(n)) {
+                        assert.ok(
+                            plan.risks.includes("data-loss") && replace.includes(n),
+                            `${command} deletes ${name}`,
+                        );
+                        assert.ok(
+                            !(kinds[n]!.startsWith("unknown") && reading.members[n]!.isReady),
+                            `${name} is Ready`,
+                        );
+                    } else if (action === "restart" || action === "defragment") {
+                        assert.ok(
+                            remainsWithout(n) || kinds[n]!.startsWith("down") || plan.risks.includes("outage"),
+                            `${command} stops ${name}`,
+                        );
+                        assert.notEqual(kinds[n], "serving, PVC deleted");
+                    } else if (action === "recover" || action === "restore") {
+                        assert.ok(
+                            !reading.members.some(({ isReady }) => isReady),
+                            `${command} although a pod is Ready`,
+                        );
+                    }
+                }
+            }
+        });
+        fc.assert(holds, { seed: 1, numRuns: 5000 });
+        assert.equal(seen.size, 9, `some kind of step was never planned: ${[...seen].join()}`);
+    });
+
+    it("is refused if its member has got another PVC, or if it has become riskier", () => {
+        const plan = planReplacement(view(healthy()), 1);
+        refuseIfChanged(plan, planReplacement(view(healthy()), 1));
+        const other = view([member(0), { ...member(1), claim: { metadata: { uid: "new" } } }, member(2)]);
+        assert.throws(() => refuseIfChanged(plan, planReplacement(other, 1)), /has changed since the plan/);
+        assert.throws(() => refuseIfChanged(plan, { ...plan, risks: ["outage"] }), /has changed since the plan/);
+    });
+});
+
+describe("Ready members that cannot be asked", () => {
+    const blind = supported([0, 1, 2].map(unseen));
+
+    it("are not taken for a lost quorum", () => {
+        assert.deepEqual(
+            diagnose(blind, []).map(({ id }) => id),
+            ["cannot-see"],
+        );
+        assert.equal(statusOf(blind).quorum, "unknown");
+        assert.throws(() => planRestore(blind, BACKUP, { replace: [0, 1, 2] }), /Cannot see the members/);
+        assert.throws(() => planRecovery(blind, {}), /Cannot see the members/);
+        assert.throws(() => planReplacement(blind, 0), /Cannot see the members/);
+    });
+
+    it("are not restarted while another member is down", () =>
+        assert.throws(
+            () => planRestart(view([member(0), unseen(1), silent(2)]), 1),
+            /cannot confirm a quorum without db-1/,
+        ));
+
+    it("can be replaced once Kubernetes has noticed that their nodes are dead", () => {
+        const { steps } = planRestore(supported([0, 1, 2].map(silent)), BACKUP, { replace: [0, 1, 2] });
+        assert.deepEqual(
+            steps.map(({ action, member: name }) => `${action} ${name}`),
+            ["delete-volume db-0", "restore db-0", "delete-volume db-1", "delete-volume db-2"],
+        );
+        planReplacement(view([member(0), silent(1), member(2)]), 1);
+    });
+});
+
+describe("the replacement of a member", () => {
+    it("counts a half-replaced member as missing, but can finish that member", () => {
+        const reading = view([member(0), deleting(member(1), "claim"), member(2)]);
+        assert.throws(() => planReplacement(reading, 2), /cannot confirm a quorum without db-2/);
+        planReplacement(reading, 1);
+        assert.match(diagnose(reading, [])[0]!.next, /member replace 1/);
+    });
+
+    it("is refused beside a Job that takes no lock, unless the member is down", () => {
+        const job = (name: string, app: string) => ({ kind: "Job", metadata: { name, labels: { app } } });
+        for (const old of [job("db-rollout", "etcd-rollout"), job("db-defrag-1", "etcd-defrag")]) {
+            assert.throws(() => planReplacement(supported(healthy(), { objects: [old] }), 1), /Job db-.* is under way/);
+            planReplacement(supported([member(0), silent(1), member(2)], { objects: [old] }), 1);
+            const current = { ...old, spec: { template: member(0).pod } };
+            planReplacement(supported(healthy(), { objects: [current] }), 1);
+        }
+    });
+
+    it("needs to know whose data is wrong under alarm CORRUPT", () => {
+        const plan = (hashes: (string | undefined)[]) => () => {
+            const reading = view(hashes.map((hash, n) => ({ ...member(n), hash })));
+            reading.membership!.alarms.push({ memberId: "a2", type: "CORRUPT" });
+            return planReplacement(reading, 0);
+        };
+        assert.throws(plan(["a", "a", undefined]), /db-2 gave no hash/);
+        assert.throws(plan(["a", "a", "b"]), /not on db-0, but on db-2/);
+        plan(["b", "a", "a"])();
+        plan([undefined, "a", "a"])();
+    });
+});
+
+describe("a recovery while members with data have crashed", () => {
+    const crashed = (n: number) =>
+        member(n, { hasQuorum: false, metrics: undefined, status: "CRASHED: etcd was killed (exit 137)" });
+    const reading = supported([crashed(0), crashed(1), member(2, LEADERLESS)]);
+
+    it("names their repair, and warns of their writes if the user insists", () => {
+        assert.throws(() => planRecovery(reading, {}), /resources\.limits\.memory[^]*--member/);
+        assert.match(planRecovery(reading, { member: 2 }).text.join(), /Newer writes may be on db-0 and db-1/);
+    });
+});
+
+describe("an earlier request", () => {
+    const REQUEST = "0 n backup-n.db";
+    const PURPOSE = "restore backup:latest";
+    const own = (data: object) => ({
+        kind: "ConfigMap",
+        metadata: { name: "db-recovery-command" },
+        data: { "valid-for": "7", ...data },
+    });
+    const restore = own({ request: REQUEST, purpose: PURPOSE, backup: "old" });
+    const job = (suspend: boolean) => ({
+        kind: "Job",
+        metadata: { name: "db-restore-now", annotations: { "etcd-cluster/request": REQUEST } },
+        spec: { suspend },
+    });
+    const vetoed = { "recovery-refused": REQUEST };
+
+    it("for a backup is never continued if its Job was not started", () => {
+        for (const objects of [[restore], [restore, job(true)]]) {
+            assert.equal(resumable(supported(healthy(), { objects, state: vetoed }), PURPOSE, {}), undefined);
+            assert.equal(diagnose(supported([member(0, LEADERLESS)], { objects }), [])[0]!.id, "request-abandoned");
+        }
+    });
+
+    it("is shown while its Job runs, blocks other disruptions, and is continued only after a question", () => {
+        const reading = supported(healthy(), { objects: [restore, job(false)], state: vetoed });
+        const plan = planContinuation(reading, resumable(reading, PURPOSE, {})!, {});
+        assert.ok(!plan.isHarmless && plan.text.join().includes("a restore of old"));
+        assert.deepEqual(
+            [statusOf(reading).request, diagnose(reading, [])[0]!.id],
+            ["a restore of old", "request-pending"],
+        );
+        assert.throws(() => planRestart(reading, 1), /a recovery or restore is under way/);
+        assert.match(planRestore(reading, BACKUP, {}).text.join(), /cancels this request: a restore of old/);
+    });
+
+    it("does not stand in for a new restore once it has finished", () =>
+        assert.equal(
+            resumable(
+                supported(healthy(), { objects: [restore, job(false)], state: { recovered: REQUEST } }),
+                PURPOSE,
+                {},
+            ),
+            undefined,
+        ));
+
+    it("expires by the pods' clock, unless it has begun", () => {
+        const at = (time: number, state = {}) => {
+            const objects = [own({ request: "0 n", purpose: "recover", expires: "2000" })];
+            return resumable(supported([member(0, { ...LEADERLESS, time })], { objects, state }), "recover", {})
+                ?.request;
+        };
+        assert.deepEqual([at(2000), at(2001), at(2001, { "recovery-begun": "0 n" })], ["0 n", undefined, "0 n"]);
+    });
+});
