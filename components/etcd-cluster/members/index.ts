@@ -20,7 +20,7 @@ import { registerMemberCertificate } from "../tls";
 import type { Certificates } from "../tls/generated-certificates";
 import { registerBootstrapPermit } from "./bootstrap-permit";
 import { registerClusterState } from "./cluster-state";
-import { registerDisruptionBudget } from "./disruption-budget";
+import { disruptionBudget } from "./disruption-budget";
 import { memberAccess } from "./rbac";
 import { requestConfigMap } from "./request";
 import { podTemplate, statefulSet, TEMPLATE_KEYS } from "./stateful-set";
@@ -38,6 +38,8 @@ export interface Prerequisites {
     request: k8s.core.v1.ConfigMap;
     volumes: Volumes;
     tokenType: pulumi.Output<EtcdAuthTokenType>;
+    /** See registerDryRunSwitch. */
+    awaited: pulumi.Output<string>;
 }
 
 /**
@@ -55,6 +57,7 @@ export function registerPrerequisites(
     const clusterState = registerClusterState(context);
     const permit = registerBootstrapPermit(context, clusterState);
     const request = new k8s.core.v1.ConfigMap(`${name}-recovery`, requestConfigMap(options, recovery, permit), opts);
+    const awaited = registerDryRunSwitch(context);
     const jwtKey = jwtKeySecret(options, credentials.jwtKey);
     const prepared = [
         new k8s.core.v1.Service(`${name}-headless`, headlessService(options), opts),
@@ -73,21 +76,33 @@ export function registerPrerequisites(
         request,
         ...registerAccess(name, memberAccess(options, pvcVerbs), parent),
         ...registerNetworkPolicies(context),
-        registerDisruptionBudget(context),
+        new k8s.policy.v1.PodDisruptionBudget(name, disruptionBudget(options, awaited), opts),
     ];
-    return { prepared, request, volumes, tokenType: registerTokenType(context) };
+    return { prepared, request, volumes, awaited, tokenType: registerTokenType(context) };
 }
+
+/**
+ * The dry run of an object's first update keeps the fields that the update removes. That gives a disruption budget both limits, and
+ * a volume of an earlier format two types. The provider skips the dry run of an object that awaits an unknown value, and the ID of
+ * this Stash is unknown in two previews: that of the upgrade from 0.2.0 or earlier, and that of a change to or from one member.
+ */
+const registerDryRunSwitch = ({ name, options, parent }: Context): pulumi.Output<string> =>
+    new pulumi.Stash(
+        `${name}-single-member`,
+        { input: options.replicas === 1 },
+        { parent, replaceOnChanges: ["input"] },
+    ).id;
 
 export function registerStatefulSet(
     { name, options, parent, history }: Context,
     { credentials, certificates }: GeneratedValues,
-    { volumes, tokenType }: Prerequisites,
+    { volumes, tokenType, awaited }: Prerequisites,
     after: After<"prepared" | "backedUp" | "secretChecked" | "storageChecked">,
 ): pulumi.Output<k8s.apps.v1.StatefulSet> {
     const template = resolved(options, TEMPLATE_KEYS, (plain) =>
         podTemplate(plain, scriptsFor("member"), credentials.initialClusterToken, certificates?.ca, tokenType),
     );
-    const owner = history.then(({ urn }) => urn);
+    const owner = awaited.apply(async () => (await history).urn);
     const register = (isMigrating: boolean): k8s.apps.v1.StatefulSet =>
         new k8s.apps.v1.StatefulSet(name, statefulSet(options, template, volumes, owner), {
             parent,

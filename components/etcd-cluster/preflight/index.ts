@@ -2,17 +2,17 @@
  * Attaches the checks that ask the API server directly. They are resource hooks, so they run only for resources that change, and
  * never in a program's unit tests.
  */
-import type { V1ConfigMap, V1Job, V1StatefulSet } from "@kubernetes/client-node";
+import type { KubernetesObject, V1ConfigMap, V1Job, V1StatefulSet } from "@kubernetes/client-node";
 import * as pulumi from "@pulumi/pulumi";
 import { isDeepStrictEqual } from "util";
 
 import { input, resolved, type Options } from "../config/options";
-import { namesOf, type Names } from "../names";
+import { namesOf, OWNER, type Names } from "../names";
 import type { Context } from "../shared/context";
 import { withHooks, type Extension, type Hooks } from "../shared/extension";
 import { resourceHook } from "../util/hooks";
 import { redacted } from "../util/redact";
-import { awaitValue, isUnresolved } from "../util/unresolved";
+import { awaitValue, derive, isUnresolved } from "../util/unresolved";
 import { checkAdmission } from "./admission";
 import { apiServerOf, tryRequest, type Connect } from "./api-server";
 import { HAS_EXCLUSIVE_FIELDS, moveFields, type Created } from "./field-manager";
@@ -60,7 +60,7 @@ export function preflight(name: string, context: () => Context): Extension {
         run: (next: T, args: pulumi.ResourceHookArgs) => Promise<unknown>,
     ) =>
         hook(role, onDryRun, async (args) => {
-            const next = await known<T>(args.newInputs);
+            const next = await known<T>(withoutOwner(args.newInputs));
             if (next && Object.values(names()).some((own) => own === next.metadata?.name)) {
                 await run(next, args);
             }
@@ -158,4 +158,13 @@ const hasTemplateOf = async (inputs: unknown, { spec }: V1StatefulSet): Promise<
 async function known<T>(input: unknown): Promise<T | undefined> {
     const { value } = await awaitValue(input);
     return isUnresolved(value) ? undefined : (value as T);
+}
+
+/** The owner is unknown in some previews, in which the checks must still run. None of them reads it. */
+function withoutOwner(inputs: KubernetesObject = {}): object {
+    const metadata = derive(inputs.metadata, (plain) => {
+        const { [OWNER]: owner, ...annotations } = plain?.annotations ?? {};
+        return owner === undefined ? plain : { ...plain, annotations };
+    });
+    return { ...inputs, metadata };
 }
