@@ -5,7 +5,7 @@ import { client, Shell, voter } from "../support/shell/functions";
 
 /** Reads three healthy members led by set-0, except for what `code` overrides. */
 function read(code = "") {
-    const shell = new Shell(["defrag/defragment"]);
+    const shell = new Shell(["defrag/defragment"]).clusterState("lock 1");
     const { out } = shell.run(
         `etcd_serving() { printf '%s\\n' 0 1 2; }
         etcd_http_get() {

@@ -110,6 +110,10 @@ describe("the health check before defragmentation", () => {
                 /^cannot check for a running rollout: away/,
                 problem(ALL, VOTERS, "kube() { KUBE_ERROR=away; return 1; }"),
             ],
+            [
+                /^a pod is being deleted/,
+                problem(ALL, VOTERS, 'kube() { [ "$2" = job ] || echo 2026-01-01T00:00:00Z; }'),
+            ],
             [/^the cluster does not have exactly one leader/, problem([{}, {}, {}])],
             [/^the cluster does not have exactly one leader/, problem([LEADER, LEADER, {}])],
             [/^set-2 is sending a snapshot/, problem([LEADER, {}, { sending: 1 }])],

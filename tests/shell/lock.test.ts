@@ -51,7 +51,7 @@ describe("the lock", () => {
         const shell = new Shell(["rollout/rollout"])
             .with({ WITH_LOCK: "yes" })
             .clusterState("version 5", "lock 4 another");
-        assert.deepEqual(shell.run("lock_rewrite").out, []);
+        assert.deepEqual(shell.run("lock_rewrite ''").out, []);
     });
 });
 

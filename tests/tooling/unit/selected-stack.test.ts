@@ -179,7 +179,7 @@ describe("a stack that pulumi up created", () => {
         it("status and backup use its context, and install nothing", async () => {
             const status = await run("status");
             assert.match(status.stderr, /^- using stack live: context prod, server https:\/\/prod.invalid\n/);
-            assert.match(calls(), /-n infra get statefulsets,\S+ --selector=k8s-app=db /);
+            assert.match(calls(), /-n infra get \S*statefulsets,\S+ --selector=k8s-app=db /);
             assert.equal((await run("backup")).status, 0);
             assert.match(calls(), /-n infra create job db-backup-\w+ --from=cronjob\/db-backup/);
             assert.deepEqual(calls().match(/^kubectl (?!.*"current-context":"prod").*/gm), null);

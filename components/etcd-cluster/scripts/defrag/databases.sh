@@ -78,6 +78,8 @@ databases_problem() {
         echo "cannot check for a running rollout: $KUBE_ERROR"
     elif [ "$(cat "$SCRATCH_DIR/answer.$$")" = 1 ]; then
         echo 'members are being restarted'
+    elif ! databases_pods_stay; then
+        echo 'a pod is being deleted, or the pods cannot be read'
     else
         awk -v set="$SET_NAME" -v most="$MAX_LAG" '
             $2 == "leader" { leaders++ }
@@ -90,6 +92,14 @@ databases_problem() {
                 else if (newest - least >= most) printf "%s-%s is %.0f entries behind\n", set, last, newest - least
             }' "$STATE_DIR/databases"
     fi
+}
+
+# databases_pods_stay: whether no member's pod is terminating. Such a member still serves, but is about to stop.
+databases_pods_stay() {
+    local i names=''
+    for i in $(pod_ordinals "$STS_REPLICAS"); do names="$names pod/$SET_NAME-$i"; done
+    # shellcheck disable=SC2086 # one word per pod
+    kube get $names --ignore-not-found --no-headers -o custom-columns=GOING:.metadata.deletionTimestamp >"$SCRATCH_DIR/going" && ! grep -q Z "$SCRATCH_DIR/going"
 }
 
 # databases_next_candidate: sets CANDIDATE (an ordinal), ROLE, TOTAL and USED for the next database to defragment, followers

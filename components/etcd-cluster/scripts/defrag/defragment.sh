@@ -95,7 +95,7 @@ defragment() {
     renewal=$!
     query_etcd "$LONGEST" "$(pod_client_url "$CANDIDATE")" defrag >/dev/null || code=$?
     kill "$renewal" 2>/dev/null || true
-    lock_rewrite
+    lock_rewrite ''
     if [ "$code" != 0 ]; then
         fail defragment "$SET_NAME-$CANDIDATE was not defragmented: $CTL_ERROR. Its data is unchanged, and the remaining members were skipped"
     fi

@@ -33,17 +33,18 @@ lock_take() {
     lock_write "pod $POD_NAME"
 }
 
-# lock_write [HOLDER]: sets the holder, unless the ConfigMap has changed since the last cluster_state_read.
+# lock_write HOLDER: sets the holder, unless the ConfigMap has changed since the last cluster_state_read.
 lock_write() {
     cluster_state_set lock "$(cluster_state_get version)${1:+ $1}" "$(cluster_state_get version)"
 }
 
-# lock_rewrite [HOLDER]: renews or releases this pod's lock. The members write other keys, so it retries. A lock that stays expires.
+# lock_rewrite HOLDER: renews this pod's lock, or releases it if HOLDER is empty. The members write other keys, so it retries.
+# A lock that cannot be released expires.
 lock_rewrite() {
     local try
     # shellcheck disable=SC2034 # only counts
     for try in 1 2 3; do
-        if cluster_state_read && { [ "$(lock_holder)" != "pod $POD_NAME" ] || lock_write "${1:-}"; }; then return 0; fi
+        if cluster_state_read && { [ "$(lock_holder)" != "pod $POD_NAME" ] || lock_write "$1"; }; then return 0; fi
     done
 }
 
@@ -53,7 +54,7 @@ lock_run() {
     lock_take || return 1
     "$@" || code=$?
     error=$KUBE_ERROR
-    lock_rewrite
+    lock_rewrite ''
     KUBE_ERROR=$error
     return "$code"
 }
