@@ -24,5 +24,5 @@ export const PLAN: Plan = {
         tiers.upgrade,
         tiers.availability,
     ],
-    apart: [tiers.performance],
+    apart: [tiers.commands, tiers.performance],
 };

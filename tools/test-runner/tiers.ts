@@ -194,6 +194,7 @@ interface ClusterOptions {
 const DIRECTORIES: Record<string, string> = {
     plugins: "tooling/providers",
     faults: "chaos/faults",
+    commands: "chaos/commands",
     performance: "bench/performance",
 };
 
@@ -272,6 +273,9 @@ export const clients: Tier = {
     }),
     inputs: ["examples"],
 };
+
+/** Each command of `etcd-cluster` that changes something, under faults. */
+export const commands = onCluster("commands", { nodes: 1, tools: STORE, timeoutSeconds: 0 });
 
 /** The program compared with a plain StatefulSet. It needs an otherwise idle machine. */
 export const performance = onCluster("performance", {

@@ -1,21 +1,48 @@
-// Puts a kubectl in front of the real one, so that `etcd-cluster` meets a fault at an exact call.
+// Puts a kubectl and a pulumi in front of the real ones, so that `etcd-cluster` meets a fault at an exact call.
 import * as fs from "fs";
 import * as path from "path";
 
 import type { EtcdStack } from "./stack";
 
-/** `cases` are arms of a shell `case` over kubectl's arguments. */
-function withKubectl(stack: EtcdStack, cases: string): EtcdStack {
-    const directory = fs.mkdtempSync(path.join(process.env.TEST_WORK!, "kubectl-"));
-    const script = `#!/bin/sh\nPATH=\${PATH#*${directory}:}\ncase " $* " in\n${cases}\nesac\nexec kubectl "$@"\n`;
-    fs.writeFileSync(path.join(directory, "kubectl"), script, { mode: 0o755 });
+const newDirectory = () => fs.mkdtempSync(path.join(process.env.TEST_WORK!, "kubectl-"));
+
+/** `cases` are arms of a shell `case` over the program's name and arguments. */
+function wrapped(stack: EtcdStack, cases: string, directory = newDirectory()): EtcdStack {
+    for (const program of ["kubectl", "pulumi"]) {
+        const script = `#!/bin/sh\nPATH=\${PATH#*${directory}:}\nset -- ${program} "$@"\ncase " $* " in\n${cases}\nesac\nexec "$@"\n`;
+        fs.writeFileSync(path.join(directory, program), script, { mode: 0o755 });
+    }
     return stack.withEnvironment({ PATH: `${directory}:${process.env.PATH}` });
 }
 
-/** As in an outage of the API server's tunnel to the nodes. */
-export const withoutExec = (stack: EtcdStack): EtcdStack =>
-    withKubectl(stack, `*" exec "*) echo 'error dialing backend: No agent available' >&2; exit 1 ;;`);
+/** As in an outage of the API server's tunnel to the nodes. It ends after `seconds`, because a command may wait for that. */
+export function withoutExec(stack: EtcdStack, pod = "", seconds = 86_400): EtcdStack {
+    const lasts = `[ "$(date +%s)" -lt ${Math.round(Date.now() / 1000) + seconds} ]`;
+    return wrapped(
+        stack,
+        `*" exec "*"${pod}"*) ${lasts} && echo 'error dialing backend: No agent available' >&2 && exit 1 ;;`,
+    );
+}
 
 /** Kills the command right after the first call that matches the shell pattern. */
 export const killedAfter = (stack: EtcdStack, pattern: string): EtcdStack =>
-    withKubectl(stack, `${pattern}) kubectl "$@"; kill -KILL $PPID; exit ;;`);
+    wrapped(stack, `${pattern}) "$@"; kill -KILL $PPID; exit ;;`);
+
+/** Calls that change something. An exec with input uploads a file or writes keys. */
+const CHANGES =
+    "create,replace,patch,delete,compact,defrag,disarm,exec --stdin,up,config set,config set-all,config rm,config rm-all"
+        .split(",")
+        .map((words) => `*" ${words} "*`)
+        .join("|");
+
+/** Kills the command right after its nth changing call, if it makes that many. */
+export function killedAfterChange(stack: EtcdStack, n: number): { stack: EtcdStack; hasKilled(): boolean } {
+    const directory = newDirectory();
+    const calls = path.join(directory, "calls");
+    fs.writeFileSync(calls, "");
+    const count = `echo >>${calls}; [ "$(wc -l <${calls})" -lt ${n} ] || kill -KILL $PPID`;
+    return {
+        stack: wrapped(stack, `${CHANGES}) "$@"; code=$?; ${count}; exit $code ;;`, directory),
+        hasKilled: () => fs.statSync(calls).size >= n,
+    };
+}
