@@ -1,8 +1,6 @@
 /** What a member's pod knows about itself. Reading it needs neither a login nor a quorum, and changes nothing. */
 import { X509Certificate } from "crypto";
 
-import { printable } from "../support/output";
-
 export const DATA_ROOT = "/var/run/etcd";
 
 export interface Metrics {
@@ -19,7 +17,7 @@ export interface Metrics {
 }
 
 export interface PodReport {
-    /** The scripts' last status line. It is stale while the pod is Ready. */
+    /** The scripts' last status; see parseReason. It is stale while the pod is Ready. */
     status: string;
     /** Absent while etcd does not run. */
     metrics?: Metrics;
@@ -41,7 +39,7 @@ metrics=$(get 10 metrics | grep -E '^etcd_(server_(id|version|is_le|has_leader|p
 echo "$metrics"
 case $metrics in *'has_leader 1'*) get 5 'readyz?exclude=data_corruption' >/dev/null && echo quorum ;; esac
 echo "time $(date -u +%s)"
-echo "status $(head -n 1 /state/status 2>/dev/null)"
+sed 's/^/status /' /state/status 2>/dev/null
 cd ${DATA_ROOT} && df -Pk . | awk 'NR == 2 { print "free", $4 }'
 ls default.etcd/member/wal/*.wal >/dev/null 2>&1 && echo data
 [ -e joining ] && echo joining
@@ -70,7 +68,7 @@ export function parseReport(text: string): PodReport {
         dbInUse: number("etcd_mvcc_db_total_size_in_use_in_bytes"),
     });
     return {
-        status: printable(value("status") ?? ""),
+        status: lines.flatMap((line) => /^status (.*)/.exec(line)?.[1] ?? []).join("\n"),
         metrics: id === undefined ? undefined : metrics(),
         hasQuorum: lines.includes("quorum"),
         hasData: lines.includes("data"),

@@ -10,6 +10,7 @@ import { errorIn } from "./kubectl";
 import { readMembership, type Membership } from "./membership";
 import { isReady, obstacleOf } from "./pods";
 import { parseReport, REPORT_SCRIPT, type PodReport } from "./pod-report";
+import { isFence, parseReason, type Code, type Reason } from "./reason";
 
 export interface Member {
     ordinal: number;
@@ -130,7 +131,7 @@ export const quotaOf = (view: View): number | undefined =>
 
 export const replicasOf = ({ statefulSet }: View): number => statefulSet?.spec?.replicas ?? 0;
 
-export const isFenced = ({ report }: Member): boolean => /^(HELD|REFUSED)/.test(report?.status ?? "");
+export const isFenced = ({ report }: Member): boolean => isFence(parseReason(report?.status ?? ""));
 
 export const hasAlarm = ({ membership }: View, type: string): boolean =>
     membership?.alarms.some((alarm) => alarm.type === type) ?? false;
@@ -151,19 +152,38 @@ export function memberAt({ members, cluster }: View, ordinal: number): Member {
 
 export const memberNamed = (view: View, name: string): Member => memberAt(view, Number(name.split("-").at(-1)));
 
+/** Codes for the reasons that Kubernetes gives a pod or container that does not start. */
+const OBSTACLES: Record<string, Code> = {
+    CrashLoopBackOff: "crash-unknown",
+    ErrImageNeverPull: "image",
+    ErrImagePull: "image",
+    ImagePullBackOff: "image",
+    InvalidImageName: "image",
+    Unschedulable: "unschedulable",
+};
+
 /** Why the member is not healthy, as its pod or Kubernetes reports it. */
-export function reasonOf(member: Member): string {
+export function reasonOf(member: Member): Reason {
     const { pod, report, silence } = member;
     if (!pod) {
-        return "the pod does not exist";
+        return { code: "other", text: "the pod does not exist" };
     }
-    if (report) {
-        return member.isReady ? "etcd has no quorum" : report.status || "the pod is starting";
+    if (report && member.isReady) {
+        return { code: "unready-no-leader", text: "etcd has no quorum" };
+    }
+    if (report?.status) {
+        return parseReason(report.status);
     }
     if (silence !== undefined) {
-        return `the pod on node ${pod.spec?.nodeName} does not answer: ${silence}`;
+        return { code: "silent", text: `the pod on node ${pod.spec?.nodeName} does not answer: ${silence}` };
     }
-    return obstacleOf(pod) ?? `the pod is ${pod.metadata?.deletionTimestamp ? "being deleted" : "starting"}`;
+    const obstacle = obstacleOf(pod);
+    if (obstacle) {
+        return { code: OBSTACLES[obstacle.split(":")[0]!] ?? "other", text: obstacle };
+    }
+    return pod.metadata?.deletionTimestamp
+        ? { code: "leaving", text: "the pod is being deleted" }
+        : { code: "starting", text: "the pod is starting" };
 }
 
 /** The condition with which a Job has ended, if it has. */

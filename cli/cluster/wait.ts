@@ -4,13 +4,14 @@ import { setTimeout as sleep } from "timers/promises";
 import { sayOnce } from "../support/output";
 import type { Cluster } from "./cluster";
 import { byState, isHealthy } from "./evidence";
+import type { Code } from "./reason";
 import { readView, reasonOf, type Member, type View } from "./view";
 
 const POLL_MS = 2000;
 /** A member may have to receive a database of many gigabytes. */
 export const LIMIT_MINUTES = 30;
 /** Members pass through these states in every recovery, and the caller reports those that last. */
-const IN_PASSING = /is blocked: .* does not exist|with status 143|too many voters are down|it is removed after/;
+const IN_PASSING: Code[] = ["wait-recovery-blocked", "wait-voters", "queued"];
 
 /** Returns the first view for which `isDone` holds. A failed reading is retried, because the API server may be down briefly. */
 export async function awaitView(
@@ -27,8 +28,9 @@ export async function awaitView(
         }
         for (const member of view?.members.filter((each) => !isHealthy(each)) ?? []) {
             // The advice after the first sentence is for a reader who is not already waiting.
-            const reason = member.silence ? "the pod does not answer" : reasonOf(member).split(". ")[0]!;
-            report(`${member.name}: ${IN_PASSING.test(reason) ? "waiting for its turn" : reason}`);
+            const { code, text } = reasonOf(member);
+            const reason = code === "silent" ? "the pod does not answer" : text.split(". ")[0]!;
+            report(`${member.name}: ${IN_PASSING.includes(code) ? "waiting for its turn" : reason}`);
         }
         await sleep(POLL_MS);
     }

@@ -29,6 +29,6 @@ export async function recover(cluster: Cluster, options: RecoveryOptions): Promi
 
 function rowOf(member: Member): string[] {
     const { name, report } = member;
-    const state = report && !report.hasData ? "empty volume" : reasonOf(member).split(/[.;] /)[0]!;
+    const state = report && !report.hasData ? "empty volume" : reasonOf(member).text.split(/[.;] /)[0]!;
     return [name, String(report?.metrics?.raftIndex ?? "-"), String(report?.metrics?.revision ?? "-"), state];
 }

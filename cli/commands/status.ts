@@ -117,7 +117,7 @@ function rowsOf({ members, membership }: View): Row[] {
     const unknown = { role: "-", version: "-", dbSize: "-", health: "unreachable" };
     const rowOf = (member: Member): Row => {
         const { name, report } = member;
-        const reason = isHealthy(member) ? undefined : reasonOf(member);
+        const reason = isHealthy(member) ? undefined : reasonOf(member).text;
         if (!report?.metrics) {
             return {
                 name,

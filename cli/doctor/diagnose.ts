@@ -11,8 +11,9 @@ import { failureOf as failureOfPod, oldestFirst } from "../cluster/pods";
 import { certificateEndsOf, hasAlarm, objectOf, quotaOf, replicasOf, rolloutOf, type View } from "../cluster/view";
 import { requestOf } from "../recovery/request";
 import { ageOf, printable } from "../support/output";
+import { compareHashes } from "./advice";
 import { SAFE, type Advice, type Finding, type Found } from "./finding";
-import { compareHashes, explainMember } from "./members";
+import { explainMember } from "./members";
 import { explainQuorum } from "./quorum";
 import { abandoned, commandOf, halfReplaced, pending, unseen } from "./unfinished";
 

@@ -1,6 +1,7 @@
 /** Explains a cluster without a quorum. */
 import { archiverOf } from "../archive/pod";
 import { describeResults } from "../backup/results";
+import { parseReason } from "../cluster/reason";
 import { takesRequests } from "../cluster/versions";
 import { isFenced, objectOf, type Member, type View } from "../cluster/view";
 import type { Finding } from "./finding";
@@ -18,7 +19,7 @@ export function survivorsOf({ members }: View): Member[] {
 /** A pod that does not answer is not known to be lost. */
 export const isLost = ({ report }: Member): boolean =>
     report !== undefined &&
-    (!report.hasData || (!report.metrics && report.status.startsWith("CRASHED: the WAL or database")));
+    (!report.hasData || (!report.metrics && parseReason(report.status).code === "crash-corrupt"));
 
 export function explainQuorum(view: View): Finding {
     const { members, cluster } = view;

@@ -53,7 +53,7 @@ function everyMember(view: View): Member[] {
     if (unhealthy || view.members.length === 0) {
         throw refusal(
             view,
-            unhealthy ? `${unhealthy.name} is not healthy (${reasonOf(unhealthy)}).` : "there are no pods.",
+            unhealthy ? `${unhealthy.name} is not healthy (${reasonOf(unhealthy).text}).` : "there are no pods.",
         );
     }
     return leaderLast(view);
@@ -160,7 +160,8 @@ export function refuseReclaim(view: View): void {
         (member) => !member.report?.hasQuorum || !member.report.metrics || isLeaving(member),
     );
     if (other || !view.membership) {
-        const why = other && `${other.name} does not (${isLeaving(other) ? "it is being deleted" : reasonOf(other)})`;
+        const why =
+            other && `${other.name} does not (${isLeaving(other) ? "it is being deleted" : reasonOf(other).text})`;
         throw refusal(view, `every member must serve, but ${why ?? view.problem}.`);
     }
     if (!isSmall(view) && !quorumSurvives(view, view.members[0]!)) {

@@ -48,6 +48,19 @@ describe("the cause reported for a pod", () => {
         );
     });
 
+    it("goes by the reason code, and by the sentence only for a pod that reports none", () => {
+        const coded = (text: string, code: string) =>
+            causeOf("False yes", probe(`${text}\\nreason-code: ${code}\\n`), { code: "etcd_http_get() { return 1; }" });
+        assert.equal(coded("not ours", "refused-clone"), "0 foreign final not ours");
+        assert.equal(coded("REFUSED: nothing", "starting"), "0 member wait REFUSED: nothing");
+        assert.equal(coded("alone", "wait-quorum"), "0 empty wait alone");
+        assert.equal(coded("too big", "crash-memory"), "0 crash final too big");
+        assert.equal(
+            causeOf("False yes", probe("WAITING to join: no voter")),
+            "0 empty wait WAITING to join: no voter",
+        );
+    });
+
     it("is a wrong cluster domain rather than the wait that it causes", () => {
         assert.match(
             causeOf("False yes", probe("joining"), { code: "timeout() { echo NXDOMAIN; }" }),
@@ -63,14 +76,14 @@ describe("a cluster in which no pod has data", () => {
             .clusterState("size-at-formation 3", "formed id", ...clusterState)
             .run(
                 `clock_elapsed() { :; }; observe_events() { :; }; observe_conditions() { :; }
-                cause_of_pod() { echo "$1 member wait WAITING to join: no voter answers"; }
+                cause_of_pod() { echo "$1 empty wait WAITING to join: no voter answers"; }
                 cluster_state_read; cause_refresh; tail -n 1 "$STATE_DIR/causes"`,
             )
             .out.join();
 
     it("is reported as down, unless a restore is requested", () => {
         assert.match(lastCause(), /^- data final the cluster is down: no pod has data/);
-        assert.match(lastCause("recover-from 0 nonce b.db"), /^2 member wait /);
+        assert.match(lastCause("recover-from 0 nonce b.db"), /^2 empty wait /);
     });
 });
 

@@ -86,7 +86,7 @@ describe("a reconcile round", () => {
             round("SERVER_ID=a0", shell);
             return shell.file("state/status");
         };
-        assert.equal(status(new Shell(START)), "member a0 is up");
+        assert.equal(status(new Shell(START)), "member a0 is up\nreason-code: starting");
         assert.equal(status(new Shell(START).has("state/leaving")), undefined);
     });
 

@@ -46,7 +46,7 @@ describe("a member without a leader", () => {
     it("reports rejected certificates, which it checks twice a minute", () => {
         const { out } = pod().run(`cluster_state_read
             expiry_tls_error() { echo "x509 at $NOW"; }
-            log_status() { echo "$*"; }
+            log_reason() { echo "$2"; }
             ${[1000, 1029, 1030].map((second) => `${at(second)}\nreconcile_report_leaderless`).join("\n")}`);
         assert.deepEqual(
             out.map((line) => /members refuse certificates \(x509 at (\d+)\).*nothing to recover/.exec(line)?.[1]),

@@ -149,7 +149,7 @@ describe("the names that outlive a release", () => {
             writtenKeys,
             `initialClusterSize formation member-N formed root epoch-N repair downgrade storage-N v2-N
             recovery-begun recovered recovered-members recovery-refused recovery-hold
-            rolled-out logins logins-recovered rollback empty-N storage-migration retained-volumes pvc-metadata`,
+            rolled-out logins logins-recovered rollback empty-N storage-migration retained-volumes pvc-metadata lock`,
         );
     });
 
@@ -168,12 +168,8 @@ describe("the names that outlive a release", () => {
         );
     });
 
-    it("include the status prefixes that members print and job/cause.sh parses", () => {
-        const pinned = ["WAITING", "HELD", "REFUSED", "RECOVERY", "CRASHED", "WAITING to join: no voter"];
-        const parser = codeOf("job/cause.sh");
-        const parsed = [...captures(parser, /\b([A-Z]{4,})\*/g), ...captures(parser, /grep -c '([A-Z][^']+)'/g)];
-        assertSameNames(parsed, pinned);
-        for (const prefix of pinned) {
+    it("include the status prefixes that the Jobs and the command of version 0.2.0 parse", () => {
+        for (const prefix of ["WAITING", "HELD", "REFUSED", "RECOVERY", "CRASHED", "WAITING to join: no voter"]) {
             assert.ok(new RegExp(`["']${prefix}\\b`).test(codeIn(/^member\//)), `no member prints ${prefix}`);
         }
     });

@@ -2,10 +2,10 @@
 - id: defrag/databases.sh:databases_next_candidate:1:false
   line: if [ ! -s "$SCRATCH_DIR/candidates" ]; then return 1; fi
   why: the `read` after it fails with 1 on an empty file as well, and nothing reads what it empties once there is no candidate
-- id: job/cause.sh:cause_of_running_pod:2:true
-  line: REFUSED*) printf 'foreign final %s' "$output" && return ;;
+- id: job/cause.sh:cause_of_running_pod:3:true
+  line: refused-*) printf 'foreign final %s' "$output" && return ;;
   why: printf writes into a command substitution, and does not fail
-- id: job/cause.sh:cause_of_running_pod:5:true
+- id: job/cause.sh:cause_of_running_pod:6:true
   line: '''foreign ''*) printf ''foreign final REFUSED: its volume holds data of another cluster (identity %s). Nothing was changed. For details, run kubectl describe pod %s'' "$(cluster_state_get "member-$1" | sed ''s/^foreign //'')" "$2" && return ;;'
   why: printf writes into a command substitution, and does not fail
 - id: lib/text.sh:text_is_older_minor:3:true

@@ -23,6 +23,7 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/job/causes-file.sh"
 . "$SCRIPTS_DIR/job/dns.sh"
 . "$SCRIPTS_DIR/job/pods.sh"
+. "$SCRIPTS_DIR/job/reason.sh"
 . "$SCRIPTS_DIR/job/cause.sh"
 . "$SCRIPTS_DIR/job/terminal.sh"
 . "$SCRIPTS_DIR/backup/lib/facts.sh"

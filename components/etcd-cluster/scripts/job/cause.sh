@@ -21,7 +21,7 @@ cause_refresh() {
     # shellcheck disable=SC2086 # one word per ordinal
     observe_conditions $unhealthy
     for i in $unhealthy; do cause_of_pod "$i"; done >"$SCRATCH_DIR/causes-new"
-    if [ "$(grep -c 'WAITING to join: no voter' "$SCRATCH_DIR/causes-new")" = "$STS_REPLICAS" ] && [ -z "$(request_pending)" ]; then
+    if [ "$(grep -c '^[0-9]* empty ' "$SCRATCH_DIR/causes-new")" = "$STS_REPLICAS" ] && [ -z "$(request_pending)" ]; then
         echo "- data final the cluster is down: no pod has data, no other member answers, and no restore is requested. See docs/troubleshooting.md, 'No leader'" >>"$SCRATCH_DIR/causes-new"
     fi
     mv -f "$SCRATCH_DIR/causes-new" "$STATE_DIR/causes"
@@ -96,18 +96,18 @@ cause_of_crash() {
     local ended output class=final
     ended=$(observe_condition ended "$2")
     output=$(cause_probe_output "$2" "$3")
-    case $output in
-        CRASHED*) ;;
+    case $(reason_code "$output") in
+        crash-*) ;;
         # Any crash is in the past: the pod is waiting for something else.
-        WAITING* | HELD* | REFUSED* | RECOVERY*) return 0 ;;
+        wait-* | held-* | refused-*) return 0 ;;
         *) output=$(observe_get text "$ended") ;;
     esac
     if [ -z "$output" ] && [ "$(observe_get reason "$ended")" = OOMKilled ]; then
-        output="CRASHED: the container ran out of memory and was killed. The data is safe. Raise resources.limits.memory and run pulumi up. See docs/troubleshooting.md, 'etcd keeps crashing'."
+        output="CRASHED: the container ran out of memory and was killed. The data is safe. Raise resources.limits.memory and run pulumi up. See docs/troubleshooting.md, 'etcd keeps crashing'. reason-code: crash-memory"
     fi
-    if [ "${output%%:*}" != CRASHED ] || etcd_http_get "$(pod_metrics_url "$1")/metrics" >/dev/null; then return 0; fi
+    if ! text_contains crash- "$(reason_code "$output")" || etcd_http_get "$(pod_metrics_url "$1")/metrics" >/dev/null; then return 0; fi
     if pods_is_outdated "$1"; then class='wait'; fi
-    printf 'crash %s %s' "$class" "${output%% }"
+    printf 'crash %s %s' "$class" "$(reason_sentence "${output%% }")"
 }
 
 # cause_probe_output POD UID: prints the output of the last failed readiness probe, or else of the startup probe.
@@ -120,10 +120,12 @@ cause_probe_output() {
 
 # cause_of_running_pod ORDINAL POD UID: the cause that a running pod reports itself, or a wrong cluster domain.
 cause_of_running_pod() {
-    local output why
-    output=$(cause_probe_output "$2" "$3")
-    case $output in
-        REFUSED*) printf 'foreign final %s' "$output" && return ;;
+    local status output why kind=member
+    status=$(cause_probe_output "$2" "$3")
+    output=$(reason_sentence "$status")
+    case $(reason_code "$status") in
+        refused-*) printf 'foreign final %s' "$output" && return ;;
+        wait-quorum) kind=empty ;;
     esac
     if [ -z "$(cluster_state_get formed)" ]; then
         case $(cluster_state_get "member-$1") in
@@ -131,7 +133,7 @@ cause_of_running_pod() {
         esac
     fi
     why=$(cause_of_no_answer "$1")
-    if [ -z "$why" ] && [ -n "$output" ]; then why="member wait $output"; fi
+    if [ -z "$why" ] && [ -n "$output" ]; then why="$kind wait $output"; fi
     printf '%s' "$why"
 }
 

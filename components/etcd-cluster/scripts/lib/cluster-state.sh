@@ -22,11 +22,11 @@ cluster_state_read_with_statefulset() {
     [ "$CLUSTER_STATE_SEEN" = yes ] && [ "$STS_SEEN" = yes ]
 }
 
-# cluster_state_await STATUS: retries cluster_state_read_with_statefulset until it succeeds, and reports STATUS meanwhile.
+# cluster_state_await CODE STATUS: retries cluster_state_read_with_statefulset until it succeeds, and reports that meanwhile.
 cluster_state_await() {
     until cluster_state_read_with_statefulset; do
         log_phase waiting
-        log_status "$1; ConfigMap $CLUSTER_STATE_NAME or the StatefulSet cannot be read: $KUBE_ERROR. If it was deleted, run pulumi up --refresh to recreate it."
+        log_reason "$1" "$2; ConfigMap $CLUSTER_STATE_NAME or the StatefulSet cannot be read: $KUBE_ERROR. If it was deleted, run pulumi up --refresh to recreate it."
         sleep 2
     done
 }

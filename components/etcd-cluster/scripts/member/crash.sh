@@ -88,7 +88,7 @@ crash_report() {
     # shellcheck disable=SC2034 # the cause before the previous one drops out
     if [ "$2" -lt 600 ] && [ -e "$STATE_DIR/crashes" ]; then read -r count previous earlier <"$STATE_DIR/crashes"; fi
     file_write "$STATE_DIR/crashes" "$((count + 1)) $cause $previous"
-    log_status "$(crash_message "$cause" "$1")"
+    log_reason "crash-$cause" "$(crash_message "$cause" "$1")"
     if [ "$count" -ge "$VISIBLE_CRASHES" ]; then return 0; fi
     file_read "$STATE_DIR/status" >"$TERMINATION_LOG" || true
     exit "$1"

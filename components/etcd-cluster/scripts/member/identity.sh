@@ -23,7 +23,7 @@ identity_is_cloned() {
 identity_refuse_foreign_data() {
     while identity_is_foreign; do
         log_phase waiting
-        log_status "REFUSED: the volume of $POD_NAME holds data of another cluster (identity $(file_read "$DATA_ROOT/identity" | cut -c 1-12), expected $(disk_expected_identity | cut -c 1-12)). Nothing was changed. To use that data, run pulumi destroy (the volumes are kept), set initialClusterToken and rootPassword to the values of the stack that created it, and run pulumi up. To start empty, delete the PVCs. See docs/operations.md, 'Destroy and recreate'."
+        log_reason refused-other-cluster "REFUSED: the volume of $POD_NAME holds data of another cluster (identity $(file_read "$DATA_ROOT/identity" | cut -c 1-12), expected $(disk_expected_identity | cut -c 1-12)). Nothing was changed. To use that data, run pulumi destroy (the volumes are kept), set initialClusterToken and rootPassword to the values of the stack that created it, and run pulumi up. To start empty, delete the PVCs. See docs/operations.md, 'Destroy and recreate'."
         report_write "foreign $(file_read "$DATA_ROOT/identity" | cut -c 1-12)" || true
         sleep 5
     done
@@ -33,7 +33,7 @@ identity_refuse_foreign_data() {
             return
         fi
         log_phase waiting
-        log_status "REFUSED: the volume of $POD_NAME holds a copy of the data of $SET_NAME-$(file_read "$DATA_ROOT/ordinal"), and one member cannot run twice. Nothing was changed. The copy is quarantined once the other members have a quorum. Without one it may be the last copy: move it to the volume of that ordinal. See docs/disaster-recovery.md, 'Cloned volume'."
+        log_reason refused-clone "REFUSED: the volume of $POD_NAME holds a copy of the data of $SET_NAME-$(file_read "$DATA_ROOT/ordinal"), and one member cannot run twice. Nothing was changed. The copy is quarantined once the other members have a quorum. Without one it may be the last copy: move it to the volume of that ordinal. See docs/disaster-recovery.md, 'Cloned volume'."
         sleep 5
     done
 }

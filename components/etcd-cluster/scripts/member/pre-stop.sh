@@ -114,7 +114,7 @@ leave() {
     id=$(file_read "$DATA_ROOT/member-id")
     while has_time_left; do
         if ! ask_cluster; then
-            log_status "cannot leave the cluster yet: $CTL_ERROR"
+            log_reason unready-cannot-leave "cannot leave the cluster yet: $CTL_ERROR"
             # etcd exits once it is removed, and there may be no other member left to confirm the removal.
             if [ "$(file_read "$STATE_DIR/phase")" = waiting ]; then return 0; fi
         else
@@ -146,7 +146,7 @@ remove_next() {
         return 0
     fi
     if ! membership_remove "$VOTER" "$LEAVER_ID"; then
-        log_status "cannot leave the cluster yet: $CTL_ERROR. Bring back the remaining members that are down, or scale up again."
+        log_reason unready-cannot-leave "cannot leave the cluster yet: $CTL_ERROR. Bring back the remaining members that are down, or scale up again."
     fi
 }
 
@@ -164,7 +164,7 @@ stop_member() {
         return
     fi
     file_write "$STATE_DIR/leaving" "$(clock_now)"
-    log_status "leaving the cluster: the StatefulSet asks for $STS_REPLICAS replicas"
+    log_reason leaving "leaving the cluster: the StatefulSet asks for $STS_REPLICAS replicas"
     leave
 }
 

@@ -164,7 +164,7 @@ should_restore_snapshot() {
 start_without_data() {
     if ! volume_is_writable; then return 1; fi
     if ! cluster_state_read; then
-        log_status "WAITING: cannot read ConfigMap $CLUSTER_STATE_NAME: $KUBE_ERROR. This pod has no data and cannot tell whether a cluster exists, so etcd is not started."
+        log_reason wait-api "WAITING: cannot read ConfigMap $CLUSTER_STATE_NAME: $KUBE_ERROR. This pod has no data and cannot tell whether a cluster exists, so etcd is not started."
         return 1
     fi
     if ! cluster_state_is_initialized; then
@@ -195,7 +195,7 @@ handle_exit() {
     if [ "$2" -ge 60 ]; then PAUSE=1; fi
     data_prune_quarantine || true
     log_phase waiting
-    log_status "etcd exited on its own with status $1 after $2 s"
+    log_reason queued "etcd exited on its own with status $1 after $2 s"
     if crash_is_failure "$1"; then crash_report "$1" "$2"; fi
     sleep "$PAUSE" &
     process_run_child $! || true
@@ -217,7 +217,7 @@ count_failed_join() {
 # idle_after_leaving: keeps etcd stopped until the kubelet ends the pod. That may never happen: if only the container restarted
 # while `replicas` was briefly lower, the pod lives on with the `leaving` flag set.
 idle_after_leaving() {
-    log_status 'left the cluster; waiting for the pod to be stopped'
+    log_reason leaving 'left the cluster; waiting for the pod to be stopped'
     log_phase waiting
     while [ "$TERMINATING" = no ] && [ -e "$STATE_DIR/leaving" ]; do
         sleep 10 &

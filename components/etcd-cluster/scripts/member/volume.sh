@@ -17,7 +17,7 @@ volume_await_readable() {
         problem=$(volume_read_problem)
         if [ -z "$problem" ]; then return 0; fi
         log_phase waiting
-        log_status "WAITING: the volume of $POD_NAME cannot be read as user $(id -u): $problem. It is not treated as empty, and nothing was changed. etcd starts once it is readable. $REMOUNT_HINT"
+        log_reason wait-volume-unusable "WAITING: the volume of $POD_NAME cannot be read as user $(id -u): $problem. It is not treated as empty, and nothing was changed. etcd starts once it is readable. $REMOUNT_HINT"
         sleep 2
     done
 }
@@ -69,12 +69,12 @@ volume_is_writable() {
     if [ -n "${WRITABLE_AT:-}" ] && ! clock_elapsed "$WRITABLE_AT" 10; then return 0; fi
     WRITABLE_AT=''
     if ! volume_test_write 2>"$SCRATCH_DIR/volume-error"; then
-        log_status "WAITING: cannot write to the volume at $DATA_ROOT as user $(id -u) ($(sed -n 1p "$SCRATCH_DIR/volume-error" | cut -c 1-200)); is it full, read-only, or owned by another user? Nothing was changed. $REMOUNT_HINT"
+        log_reason wait-volume-unusable "WAITING: cannot write to the volume at $DATA_ROOT as user $(id -u) ($(sed -n 1p "$SCRATCH_DIR/volume-error" | cut -c 1-200)); is it full, read-only, or owned by another user? Nothing was changed. $REMOUNT_HINT"
         return 1
     fi
     free=$(df -Pk "$DATA_ROOT" | awk 'NR == 2 { print $4 }')
     if text_is_number "$free" && [ "$free" -lt "$WAL_KB" ]; then
-        log_status "WAITING: the volume at $DATA_ROOT has $((free / 1024)) MB free, and etcd needs $((WAL_KB / 1024)) MB for its write-ahead log alone. Nothing was changed. Free some space (set-aside may hold quarantined data) or use larger volumes. See docs/troubleshooting.md, 'Unreadable or unwritable volume'."
+        log_reason wait-volume-full "WAITING: the volume at $DATA_ROOT has $((free / 1024)) MB free, and etcd needs $((WAL_KB / 1024)) MB for its write-ahead log alone. Nothing was changed. Free some space (set-aside may hold quarantined data) or use larger volumes. See docs/troubleshooting.md, 'Unreadable or unwritable volume'."
         return 1
     fi
     WRITABLE_AT=$(clock_now)

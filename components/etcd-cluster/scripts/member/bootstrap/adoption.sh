@@ -48,6 +48,6 @@ adoption_is_compatible() {
     case $((${own#*.} - ${theirs#*.})) in
         0 | 1) return 0 ;;
     esac
-    log_status "WAITING: this is etcd $own, but the existing cluster runs $theirs. etcd must be upgraded one minor version at a time, so it was not started. Set version to that minor version or the next one."
+    log_reason wait-version "WAITING: this is etcd $own, but the existing cluster runs $theirs. etcd must be upgraded one minor version at a time, so it was not started. Set version to that minor version or the next one."
     return 1
 }

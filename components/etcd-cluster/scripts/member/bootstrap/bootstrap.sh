@@ -40,7 +40,7 @@ bootstrap_step() {
     case $(cluster_state_get "member-$ORDINAL") in
         "started ${nonce:-none}") bootstrap_plan "$size" ;;
         'started '*)
-            log_status "WAITING: the volume of $POD_NAME was replaced after the bootstrap began. No write was ever acknowledged. The pod joins once the other members have bootstrapped the cluster. If they cannot, see docs/troubleshooting.md, 'Bootstrap is stuck'."
+            log_reason wait-bootstrap-stuck "WAITING: the volume of $POD_NAME was replaced after the bootstrap began. No write was ever acknowledged. The pod joins once the other members have bootstrapped the cluster. If they cannot, see docs/troubleshooting.md, 'Bootstrap is stuck'."
             return 1
             ;;
         *) report_empty && bootstrap_when_all_empty "$size" "$nonce" ;;
@@ -54,7 +54,7 @@ bootstrap_no_restore_running() {
     begun=$(cluster_state_get recovery-begun)
     if [ -z "$begun" ]; then return 0; fi
     if request_names_this_pod "$begun"; then cluster_state_compare_and_set '"recovery-begun":null' || true; fi
-    log_status "WAITING to bootstrap until ordinal $(request_ordinal_of "$begun") finishes or cancels its recovery"
+    log_reason wait-bootstrap "WAITING to bootstrap until ordinal $(request_ordinal_of "$begun") finishes or cancels its recovery"
     return 1
 }
 
@@ -62,24 +62,24 @@ bootstrap_no_restore_running() {
 bootstrap_when_all_empty() {
     local missing
     if [ "$ORDINAL" -ge "$1" ]; then
-        log_status "waiting for ordinals 0 to $(($1 - 1)) to bootstrap the cluster; $POD_NAME joins afterwards"
+        log_reason starting "waiting for ordinals 0 to $(($1 - 1)) to bootstrap the cluster; $POD_NAME joins afterwards"
         return 1
     fi
     missing=$(report_missing "$1")
     if [ -z "$missing" ]; then
         if ! kube_read_statefulset; then
-            log_status "WAITING to bootstrap: cannot read StatefulSet $SET_NAME: $KUBE_ERROR"
+            log_reason wait-api "WAITING to bootstrap: cannot read StatefulSet $SET_NAME: $KUBE_ERROR"
             return 1
         fi
         missing=$(report_missing "$(cluster_state_max_members)")
     fi
     if [ -z "$missing" ]; then missing=$(report_unreported_pvcs); fi
     if [ -n "$missing" ]; then
-        log_status "WAITING to bootstrap a cluster of $1: ${missing%; }. No new cluster is created while data may exist. See docs/troubleshooting.md, 'Bootstrap is waiting'."
+        log_reason wait-bootstrap "WAITING to bootstrap a cluster of $1: ${missing%; }. No new cluster is created while data may exist. See docs/troubleshooting.md, 'Bootstrap is waiting'."
         return 1
     fi
     if ! cluster_state_may_bootstrap; then
-        log_status "WAITING: all volumes are empty, but this stack has had a cluster, so none is bootstrapped. Restore a backup or confirm an empty cluster. See docs/disaster-recovery.md, 'The namespace was deleted'."
+        log_reason wait-all-empty "WAITING: all volumes are empty, but this stack has had a cluster, so none is bootstrapped. Restore a backup or confirm an empty cluster. See docs/disaster-recovery.md, 'The namespace was deleted'."
         return 1
     fi
     # A concurrent write may have reported data.
@@ -96,7 +96,7 @@ bootstrap_init_cluster_state() {
     local size request data
     size=$(cluster_state_get size-at-formation)
     if ! text_is_number "$size"; then
-        log_status "WAITING: ConfigMap $REQUEST_NAME has no size-at-formation annotation; was it created by Pulumi?"
+        log_reason wait-api "WAITING: ConfigMap $REQUEST_NAME has no size-at-formation annotation; was it created by Pulumi?"
         return 1
     fi
     data="\"initialClusterSize\":\"$size\",\"formation\":\"$(head -c 8 /dev/urandom | sha256sum | cut -c 1-16)\""
@@ -104,13 +104,13 @@ bootstrap_init_cluster_state() {
     request=$(cluster_state_get recover-from)
     if [ -n "$request" ] && [ -z "$(request_snapshot_name "$request")" ]; then data="$data,\"recovery-refused\":\"$request\""; fi
     if cluster_state_compare_and_set "$data" || kube_is_conflict; then return 0; fi
-    log_status "WAITING: cannot record the cluster size in ConfigMap $CLUSTER_STATE_NAME: $KUBE_ERROR"
+    log_reason wait-api "WAITING: cannot record the cluster size in ConfigMap $CLUSTER_STATE_NAME: $KUBE_ERROR"
     return 1
 }
 
 # bootstrap_plan SIZE: plans a start with the static member list.
 bootstrap_plan() {
-    log_status "bootstrapping a new cluster of $1 members"
+    log_reason starting "bootstrapping a new cluster of $1 members"
     disk_record_member "$(bootstrap_member_id)" || return 1
     plan_write new "$(bootstrap_initial_cluster "$1")" "$(bootstrap_token)"
 }

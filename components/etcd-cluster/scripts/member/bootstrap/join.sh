@@ -9,12 +9,12 @@
 join_step() {
     local mine
     if ! kube_read_statefulset; then
-        log_status "WAITING to join: cannot read StatefulSet $SET_NAME: $KUBE_ERROR"
+        log_reason wait-api "WAITING to join: cannot read StatefulSet $SET_NAME: $KUBE_ERROR"
         return 1
     fi
     kube_remember_statefulset
     if ! join_is_desired; then
-        log_status "not joining: StatefulSet $SET_NAME asks for $STS_REPLICAS replicas, so $POD_NAME is surplus"
+        log_reason leaving "not joining: StatefulSet $SET_NAME asks for $STS_REPLICAS replicas, so $POD_NAME is surplus"
         return 1
     fi
     if [ -n "$(request_pending)" ]; then
@@ -24,14 +24,14 @@ join_step() {
     if ! join_volume_is_expanded; then return 1; fi
     if ! etcd_ask_others "$(cluster_state_max_members)" "$(cluster_state_cluster_id)"; then
         if [ -z "$(cluster_state_get formed)" ]; then
-            log_status "WAITING to join the cluster that joinExisting names: $CTL_ERROR. Nothing was changed there."
+            log_reason wait-existing-cluster "WAITING to join the cluster that joinExisting names: $CTL_ERROR. Nothing was changed there."
             return 1
         fi
-        log_status "WAITING to join: no voter with a quorum answers ($CTL_ERROR). A cluster already exists, so no new one is created and no data is changed. etcd-cluster doctor says why the other pods are down. See docs/troubleshooting.md, 'No leader'."
+        log_reason wait-quorum "WAITING to join: no voter with a quorum answers ($CTL_ERROR). A cluster already exists, so no new one is created and no data is changed. etcd-cluster doctor says why the other pods are down. See docs/troubleshooting.md, 'No leader'."
         return 1
     fi
     if [ -n "${JOIN_EXISTING:-}" ] && [ -n "$(adoption_name_conflicts)" ]; then
-        log_status "WAITING to join: the cluster that joinExisting names already has members named $(adoption_name_conflicts | tr '\n' ' ')like the pods of this stack. Nothing was changed there. Recreate this stack with another name."
+        log_reason wait-name-conflict "WAITING to join: the cluster that joinExisting names already has members named $(adoption_name_conflicts | tr '\n' ' ')like the pods of this stack. Nothing was changed there. Recreate this stack with another name."
         return 1
     fi
     if ! adoption_is_compatible "$VOTER"; then return 1; fi
@@ -61,7 +61,7 @@ join_volume_is_expanded() {
     if pvc_expand "$ORDINAL"; then
         rm -f "$STATE_DIR/growing"
     elif ! clock_elapsed "$(clock_first_seen "$STATE_DIR/growing")" 60; then
-        log_status "WAITING to join: $EXPANSION_STATUS"
+        log_reason wait-expansion "WAITING to join: $EXPANSION_STATUS"
         return 1
     fi
 }
@@ -85,7 +85,7 @@ join_was_reported_empty() {
 
 # join_plan_late_start: plans a start in the existing cluster with this ordinal's bootstrap ID.
 join_plan_late_start() {
-    log_status 'the other members have bootstrapped the cluster; starting as one of its initial members'
+    log_reason starting 'the other members have bootstrapped the cluster; starting as one of its initial members'
     disk_record_member "$(bootstrap_member_id)" || return 1
     plan_write existing "$(membership_initial_cluster)"
 }
@@ -101,11 +101,11 @@ join_replace_member() {
     local id
     id=$(membership_get id "$1")
     if ! learner_slot_is_free "$id"; then return 0; fi
-    log_status "the data of member $id at $POD_NAME's address is lost; replacing the member"
+    log_reason starting "the data of member $id at $POD_NAME's address is lost; replacing the member"
     if membership_remove "$VOTER" "$id"; then
         AGAIN=yes
     else
-        log_status "WAITING to replace member $id of $POD_NAME, whose data is lost: $CTL_ERROR. The other members keep the data."
+        log_reason wait-voters "WAITING to replace member $id of $POD_NAME, whose data is lost: $CTL_ERROR. The other members keep the data."
     fi
 }
 
@@ -118,8 +118,8 @@ join_add_learner() {
     # shellcheck disable=SC2046 # one flag, or none
     if ! etcd_ctl "$VOTER" member add "$POD_NAME" $(adoption_learner_flag) --peer-urls="$(pod_peer_url "$ORDINAL")" >/dev/null; then
         case $CTL_ERROR in
-            *'unhealthy cluster'*) log_status "WAITING to join: too many voters are down for etcd to add a member ($CTL_ERROR). Bring them back, or delete the PVC and pod of a voter that is lost. See docs/operations.md, 'Scale up while a member is down'." ;;
-            *) log_status "waiting for a turn to join: $CTL_ERROR" ;;
+            *'unhealthy cluster'*) log_reason wait-voters "WAITING to join: too many voters are down for etcd to add a member ($CTL_ERROR). Bring them back, or delete the PVC and pod of a voter that is lost. See docs/operations.md, 'Scale up while a member is down'." ;;
+            *) log_reason queued "waiting for a turn to join: $CTL_ERROR" ;;
         esac
         return 1
     fi
@@ -132,7 +132,7 @@ join_add_learner() {
 
 # join_plan ID: plans a start as that new member. It rereads the recovery generation, which the leader may have corrected.
 join_plan() {
-    log_status "joining the cluster as member $1"
+    log_reason starting "joining the cluster as member $1"
     file_write "$DATA_ROOT/unlaunched" "$1" && cluster_state_read && file_write_durable "$DATA_ROOT/life" "$(generation_current)" &&
         file_write "$DATA_ROOT/formed" yes && file_write "$DATA_ROOT/joining" 0 &&
         disk_record_member "$1" || return 1
@@ -143,7 +143,7 @@ join_plan() {
 # not published its name, and so count a voter that does not serve.
 join_promote() {
     local mine url
-    if [ "${ORPHANED:-no}" = no ]; then log_status "member $SERVER_ID is a learner, catching up"; fi
+    if [ "${ORPHANED:-no}" = no ]; then log_reason starting "member $SERVER_ID is a learner, catching up"; fi
     if ! etcd_http_get "$LOCAL_METRICS_URL/readyz?exclude=non_learner" >/dev/null; then return 1; fi
     if ! cluster_state_read_with_statefulset || ! join_is_desired || ! etcd_ask_others "$(cluster_state_max_members)" "$(cluster_state_cluster_id)"; then return 1; fi
     mine=$(membership_by_id "$SERVER_ID")

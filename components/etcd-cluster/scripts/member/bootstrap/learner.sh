@@ -13,11 +13,11 @@ learner_slot_is_free() {
     if [ -z "$line" ] || [ -z "$i" ] || etcd_http_get "$(pod_metrics_url "$i")/metrics" >/dev/null; then
         rm -f "$STATE_DIR/silent-learner"
         if [ -z "$line" ]; then return 0; fi
-        log_status "waiting for a turn to join: member $id is joining"
+        log_reason queued "waiting for a turn to join: member $id is joining"
         return 1
     fi
     since=$(clock_first_seen "$STATE_DIR/silent-learner" "$id")
-    log_status "waiting for a turn to join: learner $id of $SET_NAME-$i holds the learner slot and does not answer; it is removed after a minute of silence"
+    log_reason queued "waiting for a turn to join: learner $id of $SET_NAME-$i holds the learner slot and does not answer; it is removed after a minute of silence"
     if clock_elapsed "$since" 60; then
         membership_remove "$VOTER" "$id" || log "not removed: $CTL_ERROR"
         rm -f "$STATE_DIR/silent-learner"

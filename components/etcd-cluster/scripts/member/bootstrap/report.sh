@@ -22,7 +22,7 @@ report_empty() {
     local nonce
     nonce=$(disk_nonce) || true
     if [ -z "$nonce" ]; then
-        log_status "WAITING: cannot write to the volume at $DATA_ROOT as user $(id -u); is it full, read-only, or owned by another user?"
+        log_reason wait-volume-unusable "WAITING: cannot write to the volume at $DATA_ROOT as user $(id -u); is it full, read-only, or owned by another user?"
         return 1
     fi
     case $(cluster_state_get "member-$ORDINAL") in
@@ -31,7 +31,7 @@ report_empty() {
     if cluster_state_set "member-$ORDINAL" "empty $nonce"; then
         AGAIN=yes
     else
-        log_status "WAITING: cannot report to ConfigMap $CLUSTER_STATE_NAME: $KUBE_ERROR"
+        log_reason wait-api "WAITING: cannot report to ConfigMap $CLUSTER_STATE_NAME: $KUBE_ERROR"
     fi
     return 1
 }

@@ -13,7 +13,7 @@ address_is_reachable() {
     if [ "$REACHABLE" = yes ]; then return 0; fi
     if [ -n "$(pod_other_ordinals "${STS_REPLICAS:-5}" | text_filter_parallel address_peer_cannot_reach_us)" ]; then
         REACHED_SINCE=''
-        log_status "NOT READY: waiting until the other members can reach $POD_NAME by name. With a DNS cache this takes up to 30 s."
+        log_reason starting "NOT READY: waiting until the other members can reach $POD_NAME by name. With a DNS cache this takes up to 30 s."
     else
         REACHED_SINCE=${REACHED_SINCE:-$(clock_now)}
     fi

@@ -10,7 +10,7 @@
 auth_verify() {
     local secret
     if ! secret=$(sha256sum "$PASSWORD_FILE"); then
-        log_status "NOT READY: the Secret with the root password ($SET_NAME-root-password, or the one that rootPasswordSecret names) has no key '$PASSWORD_KEY'"
+        log_reason unready-password-unusable "NOT READY: the Secret with the root password ($SET_NAME-root-password, or the one that rootPasswordSecret names) has no key '$PASSWORD_KEY'"
         return 1
     fi
     file_first_line "$STATE_DIR/auth-verified"
@@ -29,7 +29,7 @@ auth_verify() {
             ;;
         refused) ;;
         *)
-            log_status "NOT READY: cannot tell yet whether auth is on: $(etcd_ctl_error)"
+            log_reason starting "NOT READY: cannot tell yet whether auth is on: $(etcd_ctl_error)"
             return 1
             ;;
     esac
@@ -37,11 +37,11 @@ auth_verify() {
     if ! address_is_reachable; then return 1; fi
     if ! etcd_ctl "$LOCAL_CLIENT_URL" get --limit=1 --keys-only / >/dev/null; then
         if ! text_contains 'authentication failed' "$CTL_ERROR"; then
-            log_status "NOT READY: cannot tell yet whether the root user accepts its password: $CTL_ERROR"
+            log_reason starting "NOT READY: cannot tell yet whether the root user accepts its password: $CTL_ERROR"
             return 1
         fi
         if auth_rotate_password; then return 1; fi
-        log_status "NOT READY: auth is on, but the root user does not accept the password in Secret $SET_NAME-root-password, or the one that rootPasswordSecret names ($CTL_ERROR). The data is safe. Restore the password that the cluster knows. See docs/troubleshooting.md, 'Wrong root password'."
+        log_reason unready-password "NOT READY: auth is on, but the root user does not accept the password in Secret $SET_NAME-root-password, or the one that rootPasswordSecret names ($CTL_ERROR). The data is safe. Restore the password that the cluster knows. See docs/troubleshooting.md, 'Wrong root password'."
         return 1
     fi
     if ! v2_verify_auth; then return 1; fi
@@ -81,16 +81,16 @@ auth_enable() {
     foreign=$(printf '%s\n' "$users" | auth_unknown_user)
     root=$(printf '%s\n' "$users" | grep -x root || true)
     if [ -n "$foreign" ]; then
-        log_status "NOT READY: auth is off and there is a user '$foreign' that this program did not create. Nothing was changed. Find out who created it. If it is legitimate, run 'etcdctl auth enable'; otherwise delete it. See docs/troubleshooting.md, 'Unknown users'."
+        log_reason "unready-unknown-user user=$foreign" "NOT READY: auth is off and there is a user '$foreign' that this program did not create. Nothing was changed. Find out who created it. If it is legitimate, run 'etcdctl auth enable'; otherwise delete it. See docs/troubleshooting.md, 'Unknown users'."
         return 1
     fi
     if ! cluster_state_read; then
-        log_status "NOT READY: auth is off, and ConfigMap $CLUSTER_STATE_NAME cannot be read: $KUBE_ERROR"
+        log_reason wait-api "NOT READY: auth is off, and ConfigMap $CLUSTER_STATE_NAME cannot be read: $KUBE_ERROR"
         return 1
     fi
     if [ -z "$(cluster_state_get root)" ]; then
         if [ -n "$root" ]; then
-            log_status "NOT READY: auth is off and there is a user 'root' that this program did not create. Nothing was changed. Find out who created it. Then run 'etcdctl user delete root', or run 'etcdctl auth enable' if it has the password in Secret $SET_NAME-root-password (or the one that rootPasswordSecret names). See docs/troubleshooting.md, 'Unknown users'."
+            log_reason 'unready-unknown-user user=root' "NOT READY: auth is off and there is a user 'root' that this program did not create. Nothing was changed. Find out who created it. Then run 'etcdctl user delete root', or run 'etcdctl auth enable' if it has the password in Secret $SET_NAME-root-password (or the one that rootPasswordSecret names). See docs/troubleshooting.md, 'Unknown users'."
             return 1
         fi
         cluster_state_set root made "$(cluster_state_get version)" || return 1
@@ -128,7 +128,7 @@ auth_set_password() {
     timeout 5 wget -q -O /dev/null --post-file="$body" "$LOCAL_CLIENT_URL/v3/auth/user/$1" 2>"$SCRATCH_DIR/ctl-error.$$" || result=1
     rm -f "$body"
     if [ "$result" = 1 ]; then
-        log_status "NOT READY: etcd has not accepted the root password yet ($(etcd_ctl_error)). The limit is 72 bytes; the password in the Secret has $(wc -c <"$PASSWORD_FILE")."
+        log_reason unready-password-unusable "NOT READY: etcd has not accepted the root password yet ($(etcd_ctl_error)). The limit is 72 bytes; the password in the Secret has $(wc -c <"$PASSWORD_FILE")."
     fi
     return "$result"
 }

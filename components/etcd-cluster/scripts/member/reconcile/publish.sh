@@ -26,7 +26,7 @@ publish_bootstrapped() {
     fi
     if [ -e "$DATA_ROOT/formed" ]; then return 0; fi
     if ! round_is_my_turn || kube_is_conflict; then return 1; fi
-    log_status "WAITING: the cluster is bootstrapped, but ConfigMap $CLUSTER_STATE_NAME cannot be written: $KUBE_ERROR"
+    log_reason wait-api "WAITING: the cluster is bootstrapped, but ConfigMap $CLUSTER_STATE_NAME cannot be written: $KUBE_ERROR"
     return 1
 }
 

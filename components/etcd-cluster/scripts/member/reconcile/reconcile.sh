@@ -58,7 +58,7 @@ reconcile_round() {
         crash_release_repair
     fi
     # The preStop hook owns the status of a leaving member.
-    if [ ! -e "$STATE_DIR/leaving" ]; then log_status "member $SERVER_ID is up"; fi
+    if [ ! -e "$STATE_DIR/leaving" ]; then log_reason starting "member $SERVER_ID is up"; fi
     address_update_peer_url || return 1
     data_prune_quarantine
     surplus_reconcile
@@ -124,14 +124,14 @@ reconcile_report_leaderless() {
     if [ -e "$STATE_DIR/recovery-since" ] || [ -e "$STATE_DIR/leaving" ]; then return 0; fi
     if clock_every 30 check-tls; then TLS_FAILURE=$(expiry_tls_error "${STS_REPLICAS:-$((ORDINAL + 1))}"); fi
     if [ -n "$TLS_FAILURE" ]; then
-        log_status "NOT READY: member $SERVER_ID has no leader, and members refuse certificates ($TLS_FAILURE). The data is safe and there is nothing to recover. See docs/tls-and-secrets.md, 'Expired certificates'."
+        log_reason unready-certificate "NOT READY: member $SERVER_ID has no leader, and members refuse certificates ($TLS_FAILURE). The data is safe and there is nothing to recover. See docs/tls-and-secrets.md, 'Expired certificates'."
         return
     fi
     if reconcile_was_scaled_down; then
-        log_status "NOT READY: member $SERVER_ID has no leader: the cluster has $PEERS members, but StatefulSet $SET_NAME was scaled to $STS_REPLICAS before the surplus members could leave. No data is lost. Scale up again, to $PEERS or the previous size: kubectl scale statefulset $SET_NAME --replicas=$PEERS (or pulumi config set replicas $PEERS and pulumi up). Once all pods are Ready, scale down again."
+        log_reason "unready-scaled-down members=$PEERS" "NOT READY: member $SERVER_ID has no leader: the cluster has $PEERS members, but StatefulSet $SET_NAME was scaled to $STS_REPLICAS before the surplus members could leave. No data is lost. Scale up again, to $PEERS or the previous size: kubectl scale statefulset $SET_NAME --replicas=$PEERS (or pulumi config set replicas $PEERS and pulumi up). Once all pods are Ready, scale down again."
         return
     fi
-    log_status "NOT READY: member $SERVER_ID has no leader; fewer than a quorum of the members are up. The data is safe. etcd-cluster doctor says why the other pods are down; this one becomes Ready when they return. See docs/troubleshooting.md, 'No leader'.$(reconcile_stale_request_hint)"
+    log_reason unready-no-leader "NOT READY: member $SERVER_ID has no leader; fewer than a quorum of the members are up. The data is safe. etcd-cluster doctor says why the other pods are down; this one becomes Ready when they return. See docs/troubleshooting.md, 'No leader'.$(reconcile_stale_request_hint)"
 }
 
 # reconcile_stale_request_hint: prints a hint if an earlier request is still set, since setting the same value again has no

@@ -58,7 +58,7 @@ v2_verify_auth() {
             return
         fi
     done
-    log_status "NOT READY: the v2 API's root user does not accept the password in Secret $SET_NAME-root-password, or the one that rootPasswordSecret names. The data is safe. Log in with its current password and set the one from the Secret. See docs/migration.md, 'The v2 API'."
+    log_reason unready-v2-password "NOT READY: the v2 API's root user does not accept the password in Secret $SET_NAME-root-password, or the one that rootPasswordSecret names. The data is safe. Log in with its current password and set the one from the Secret. See docs/migration.md, 'The v2 API'."
     return 1
 }
 
@@ -71,7 +71,7 @@ v2_enable_auth() {
         foreign=$(printf '%s' "$ANSWER" | grep -o '"user":"[^"]*"' | grep -vxF '"user":"root"' | head -n 1 | cut -d '"' -f 4)
         v2_request GET /v2/auth/enable
         if text_contains false "$ANSWER" && [ -n "$foreign" ]; then
-            log_status "NOT READY: v2 API auth is off and there is a user '$foreign' that this program did not create. Nothing was changed. Delete the user, or enable v2 auth yourself. See docs/migration.md, 'The v2 API'."
+            log_reason unready-v2-user "NOT READY: v2 API auth is off and there is a user '$foreign' that this program did not create. Nothing was changed. Delete the user, or enable v2 auth yourself. See docs/migration.md, 'The v2 API'."
             return 1
         fi
         v2_request DELETE /v2/auth/roles/guest "$1"

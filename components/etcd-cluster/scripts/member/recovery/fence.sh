@@ -11,7 +11,7 @@
 # Returns when the data is superseded or a restore has begun.
 fence_await_namespace() {
     while [ ! -e "$STATE_DIR/superseded" ] && disk_is_from_other_namespace; do
-        cluster_state_await "HELD: the volume of $POD_NAME comes from another namespace, so etcd stays stopped"
+        cluster_state_await held-other-namespace "HELD: the volume of $POD_NAME comes from another namespace, so etcd stays stopped"
         if generation_disk_is_replaceable; then
             data_mark_superseded "the volume of $POD_NAME comes from another namespace and the other members have a quorum; replacing the member"
             return
@@ -23,7 +23,7 @@ fence_await_namespace() {
 
 # fence_report_namespace: sets the status of a member whose data comes from another namespace.
 fence_report_namespace() {
-    log_status "HELD: the volume of $POD_NAME was copied from namespace $(file_read "$DATA_ROOT/namespace"). etcd would connect to the members there, so it stays stopped. No data was changed. Restore a backup, or a snapshot of this volume. See docs/disaster-recovery.md, 'Volumes from another namespace'."
+    log_reason held-other-namespace "HELD: the volume of $POD_NAME was copied from namespace $(file_read "$DATA_ROOT/namespace"). etcd would connect to the members there, so it stays stopped. No data was changed. Restore a backup, or a snapshot of this volume. See docs/disaster-recovery.md, 'Volumes from another namespace'."
 }
 
 # fence_await_generation: reads the ConfigMap before etcd starts, if the API server answers (STATE_WAS_READ), and waits while it
@@ -54,7 +54,7 @@ fence_await_generation() {
 fence_is_required() {
     if ! cluster_state_read_with_statefulset; then
         if [ ! -e "$STATE_DIR/fenced" ] && [ ! -e "$DATA_ROOT/newer-life" ]; then return 1; fi
-        cluster_state_await "HELD: the cluster was recovered from another member's disk, so etcd stays stopped on $POD_NAME"
+        cluster_state_await held-generation "HELD: the cluster was recovered from another member's disk, so etcd stays stopped on $POD_NAME"
     fi
     STATE_WAS_READ=yes
     generation_adopt || true
@@ -105,7 +105,7 @@ fence_is_published() {
 
 # fence_report_generation: sets the status of a member that is fenced for another generation.
 fence_report_generation() {
-    log_status "HELD: ConfigMap $CLUSTER_STATE_NAME says that the cluster was recovered from another member's disk ($(generation_current), cluster $(cluster_state_get formed)), and no recovered member answers. etcd stays stopped to prevent split brain. No data was changed. $POD_NAME rejoins once the recovered cluster serves. If that cluster is lost or never existed, correct the ConfigMap or recover from this ordinal. See docs/disaster-recovery.md, 'Fenced members after a recovery'."
+    log_reason held-generation "HELD: ConfigMap $CLUSTER_STATE_NAME says that the cluster was recovered from another member's disk ($(generation_current), cluster $(cluster_state_get formed)), and no recovered member answers. etcd stays stopped to prevent split brain. No data was changed. $POD_NAME rejoins once the recovered cluster serves. If that cluster is lost or never existed, correct the ConfigMap or recover from this ordinal. See docs/disaster-recovery.md, 'Fenced members after a recovery'."
 }
 
 # fence_await_rollback: runs after fence_await_generation and waits while the volume is rolled back. Returns when etcd may start,
@@ -123,14 +123,14 @@ fence_await_rollback() {
             if epoch_rollback_accepted || fence_try_recovery fence_report_rollback; then return; fi
             sleep 2
         fi
-        cluster_state_await "HELD: the volume of $POD_NAME was rolled back, so etcd stays stopped"
+        cluster_state_await held-rolled-back "HELD: the volume of $POD_NAME was rolled back, so etcd stays stopped"
         STATE_WAS_READ=yes
     done
 }
 
 # fence_report_rollback: sets the status of a member with a rolled-back volume, and appends FENCE_HINT.
 fence_report_rollback() {
-    log_status "HELD: the volume of $POD_NAME was rolled back: it is at epoch $(epoch_on_volume) but was last seen at $(epoch_last_seen). It may lack writes that this member acknowledged, so etcd stays stopped. No data was changed. The member is replaced as soon as the others have a quorum. If you restored all volumes on purpose, set acceptVolumes to a new value and run pulumi up. See docs/disaster-recovery.md, 'Volume rollback'.$FENCE_HINT"
+    log_reason held-rolled-back "HELD: the volume of $POD_NAME was rolled back: it is at epoch $(epoch_on_volume) but was last seen at $(epoch_last_seen). It may lack writes that this member acknowledged, so etcd stays stopped. No data was changed. The member is replaced as soon as the others have a quorum. If you restored all volumes on purpose, set acceptVolumes to a new value and run pulumi up. See docs/disaster-recovery.md, 'Volume rollback'.$FENCE_HINT"
 }
 
 # fence_confirm_recovery: runs before etcd starts alone. Returns once the request is claimed, cancelled, or replaced by a restore.
@@ -165,7 +165,7 @@ fence_after_veto() {
     fi
     log_phase waiting
     if [ ! -e "$STATE_DIR/recovery-since" ]; then
-        log_status "HELD: the recovery from $POD_NAME was refused after it had begun. Its data would shut down the members that vetoed it, so etcd stays stopped. The data is kept. The pod rejoins once those members have a quorum ($CTL_ERROR). If they are permanently lost, request a new recovery from this ordinal. See docs/disaster-recovery.md, 'Quorum lost'."
+        log_reason held-generation "HELD: the recovery from $POD_NAME was refused after it had begun. Its data would shut down the members that vetoed it, so etcd stays stopped. The data is kept. The pod rejoins once those members have a quorum ($CTL_ERROR). If they are permanently lost, request a new recovery from this ordinal. See docs/disaster-recovery.md, 'Quorum lost'."
     fi
     sleep 2
 }

@@ -144,7 +144,7 @@ generation_reconcile() {
     if generation_matches_request || clock_elapsed "$(clock_first_seen "$STATE_DIR/mismatch-since")" $((VETO_SECONDS / 2)); then
         generation_stop_etcd
     else
-        log_status "NOT READY: ConfigMap $CLUSTER_STATE_NAME says that the cluster was recovered from another member's disk; $POD_NAME is checking with the other members"
+        log_reason unready-generation "NOT READY: ConfigMap $CLUSTER_STATE_NAME says that the cluster was recovered from another member's disk; $POD_NAME is checking with the other members"
     fi
     return 1
 }

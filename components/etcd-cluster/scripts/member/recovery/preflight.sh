@@ -29,7 +29,7 @@ preflight_recovery() {
     preflight_publish_obstacle "$obstacle"
     if [ -n "$obstacle" ]; then
         file_write "$STATE_DIR/recovery-since" held
-        log_status "$(request_blocked_message "$REQUEST" "$obstacle")"
+        log_reason wait-recovery-blocked "$(request_blocked_message "$REQUEST" "$obstacle")"
         return 1
     fi
     veto_period_is_over
@@ -43,7 +43,7 @@ preflight_disks_are_empty() {
     missing=$(report_missing "$(cluster_state_max_members)")$(report_unreported_pvcs)$(report_started)
     if [ -z "$missing" ]; then return 0; fi
     file_write "$STATE_DIR/recovery-since" held
-    log_status "WAITING to restore $(request_snapshot_name "$REQUEST"): ${missing%; }. No new cluster is created while data may exist. See docs/troubleshooting.md, 'Bootstrap is waiting'."
+    log_reason wait-bootstrap "WAITING to restore $(request_snapshot_name "$REQUEST"): ${missing%; }. No new cluster is created while data may exist. See docs/troubleshooting.md, 'Bootstrap is waiting'."
     return 1
 }
 
@@ -81,8 +81,8 @@ preflight_publish_obstacle() {
 # preflight_report_waiting REQUEST: sets the status of a pod without data while REQUEST is pending.
 preflight_report_waiting() {
     if request_names_this_pod "$1" && [ -z "$(request_snapshot_name "$1")" ]; then
-        log_status "WAITING: a recovery from the data of $POD_NAME was requested, but it has no data. Choose an ordinal that has data, or a snapshot. See docs/disaster-recovery.md, 'Quorum lost'."
+        log_reason wait-recovery-without-data "WAITING: a recovery from the data of $POD_NAME was requested, but it has no data. Choose an ordinal that has data, or a snapshot. See docs/disaster-recovery.md, 'Quorum lost'."
     else
-        log_status "WAITING to join until the recovery from ordinal $(request_ordinal_of "$1") is done or refused"
+        log_reason wait-recovery "WAITING to join until the recovery from ordinal $(request_ordinal_of "$1") is done or refused"
     fi
 }

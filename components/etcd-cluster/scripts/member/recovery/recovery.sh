@@ -32,7 +32,7 @@ recovery_begin() {
 # member refuses the request itself.
 recovery_claim() {
     while :; do
-        cluster_state_await 'WAITING to continue the requested recovery'
+        cluster_state_await wait-api 'WAITING to continue the requested recovery'
         if [ "$(cluster_state_get recovery-begun)" = "$REQUEST" ] && [ "$(generation_current)" = "$REQUEST" ]; then
             if etcd_others_have_quorum "$(cluster_state_max_members)"; then
                 # The quorum returned before this member accepted any write.

@@ -32,7 +32,7 @@ restore_or_wait() {
 # restore_to_staging FILE: creates the new data directory beside the old one.
 restore_to_staging() {
     local bump paths
-    log_status "restoring the snapshot $1"
+    log_reason restoring "restoring the snapshot $1"
     rm -rf "$DATA_ROOT/restored.part"
     if [ "$(snapshot_file_space_left "$1" keep)" -lt 0 ]; then rm -rf "$DATA_ROOT/set-aside"; fi
     bump=$(restore_revision_bump "$1")

@@ -27,7 +27,7 @@ snapshot_file_problem() {
         return
     fi
     if snapshot_file_should_recheck || ! snapshot_file_is_checked "$1"; then
-        log_status "checking the snapshot $file"
+        log_reason restoring "checking the snapshot $file"
         fingerprint=$(snapshot_file_fingerprint "$file")
         file_write "$STATE_DIR/snapshot-problem" "$(snapshot_check "$file")"
         file_write "$STATE_DIR/snapshot-mark" "$fingerprint"

@@ -34,13 +34,13 @@ veto_period_is_over() {
         # A leader that runs older scripts can only veto an announced request.
         if [ "$(cluster_state_get announced)" != "$REQUEST" ] && ! veto_announce "$REQUEST"; then
             file_write "$STATE_DIR/recovery-since" held
-            log_status "RECOVERY from $subject is waiting: it cannot be announced in ConfigMap $CLUSTER_STATE_NAME: $KUBE_ERROR"
+            log_reason wait-recovery-blocked "RECOVERY from $subject is waiting: it cannot be announced in ConfigMap $CLUSTER_STATE_NAME: $KUBE_ERROR"
             return 1
         fi
         since=$(clock_now)
         file_write "$STATE_DIR/recovery-since" "$since $REQUEST"
     fi
-    log_status "RECOVERY from $subject was requested; it begins unless a quorum vetoes it within $VETO_SECONDS s"
+    log_reason wait-recovery "RECOVERY from $subject was requested; it begins unless a quorum vetoes it within $VETO_SECONDS s"
     clock_elapsed "$since" "$VETO_SECONDS"
 }
 

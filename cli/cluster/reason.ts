@@ -1,0 +1,87 @@
+/** Why a member is not healthy: a code to decide by, beside the sentence for people. */
+import * as fs from "fs";
+import * as path from "path";
+
+import { printable } from "../support/output";
+
+/** What a member's scripts report. The Jobs decide by the first word, so a code keeps its name. */
+export const POD_CODES = [
+    "crash-corrupt",
+    "crash-disk",
+    "crash-flag",
+    "crash-inconsistent",
+    "crash-memory",
+    "crash-unknown",
+    "crash-version",
+    "held-generation",
+    "held-other-namespace",
+    "held-rolled-back",
+    "leaving",
+    "queued",
+    "refused-clone",
+    "refused-other-cluster",
+    "restoring",
+    "starting",
+    "unready-cannot-leave",
+    "unready-certificate",
+    "unready-generation",
+    "unready-no-leader",
+    "unready-password",
+    "unready-password-unusable",
+    "unready-scaled-down",
+    "unready-unknown-user",
+    "unready-v2-password",
+    "unready-v2-user",
+    "wait-all-empty",
+    "wait-api",
+    "wait-bootstrap",
+    "wait-bootstrap-stuck",
+    "wait-existing-cluster",
+    "wait-expansion",
+    "wait-name-conflict",
+    "wait-other",
+    "wait-quorum",
+    "wait-recovery",
+    "wait-recovery-blocked",
+    "wait-recovery-without-data",
+    "wait-version",
+    "wait-voters",
+    "wait-volume-full",
+    "wait-volume-unusable",
+] as const;
+
+/** The other codes are what Kubernetes reports. */
+export type Code = (typeof POD_CODES)[number] | "image" | "pod-refused" | "silent" | "unschedulable" | "other";
+
+export interface Reason {
+    code: Code;
+    text: string;
+    fields?: Record<string, string>;
+}
+
+const TABLE = path.join(__dirname, "../../components/etcd-cluster/scripts/job/reason.sh");
+
+/** The code line that a pod of version 0.2.0 or earlier would have added to this sentence. */
+function earlierCodeLine(text: string): string {
+    const table = /^EARLIER_STATUSES='([^']*)'/m.exec(fs.readFileSync(TABLE, "utf8"))![1]!;
+    for (const [, code, field, pattern] of table.matchAll(/^([a-z0-9-]+)(?::(\w+))? (.+)$/gm)) {
+        const match = new RegExp(pattern!).exec(text);
+        if (match) {
+            return field ? `${code} ${field}=${match[1]}` : code!;
+        }
+    }
+    return "other";
+}
+
+/** Parses a member's status file or termination message. A newer pod may report a code that this version does not know. */
+export function parseReason(status: string): Reason {
+    const lines = status.trim().split("\n").map(printable);
+    const text = lines[0]!;
+    const line = /^reason-code: (.*)/.exec(lines.at(-1)!)?.[1] ?? earlierCodeLine(text);
+    const [, word, field, value] = /^(\S*)(?: (\w+)=(.*))?/.exec(line)!;
+    const code = POD_CODES.find((each) => each === word) ?? "other";
+    return { code, text, ...(field && { fields: { [field]: value! } }) };
+}
+
+/** The scripts keep etcd stopped to protect the cluster from this member's data. */
+export const isFence = ({ code }: Reason): boolean => /^(held|refused)-/.test(code);

@@ -1,0 +1,264 @@
+/** The advice for each reason code. The pods and Kubernetes have already found the cause; this adds the command. */
+import { quorumSurvives } from "../cluster/evidence";
+import type { Code } from "../cluster/reason";
+import type { Member, View } from "../cluster/view";
+import { SAFE, UNCHANGED, type Advice } from "./finding";
+
+interface Case {
+    view: View;
+    member: Member;
+    fields: Record<string, string>;
+    command(words: string): string;
+    kubectl(words: string): string;
+}
+
+/** Several codes may share a finding's ID, because programs rely on the IDs. */
+type Rule = [id: string, advise: (found: Case) => Advice];
+
+const CRASHES = "docs/troubleshooting.md, 'etcd keeps crashing'";
+const DOWN = "docs/troubleshooting.md, 'A member is down'";
+const NO_LEADER = "docs/troubleshooting.md, 'No leader'";
+const PASSWORD = "docs/troubleshooting.md, 'Wrong root password'";
+const QUORUM_LOST = "docs/disaster-recovery.md, 'Quorum lost'";
+const FENCED = "docs/disaster-recovery.md, 'Fenced members after a recovery'";
+const V2 = "docs/migration.md, 'The v2 API'";
+const JOINING = "docs/migration.md, 'Migrate without downtime'";
+const RESIZE = "docs/operations.md, 'Resize volumes'";
+const LOSS = "The recovery loses the writes that its source lacks.";
+
+const setting =
+    (next: string, manual: string, advice?: string, data = SAFE) =>
+    (): Advice => ({ data, advice, next, manual });
+
+const inspect =
+    (manual: string, advice?: string, data = UNCHANGED) =>
+    ({ member, kubectl }: Case): Advice => ({ data, advice, next: kubectl(`describe pod ${member.name}`), manual });
+
+const run =
+    (words: string, manual: string, advice: string, data = SAFE) =>
+    ({ command }: Case): Advice => ({ data, advice, next: command(words), manual });
+
+/** A new volume repairs the member, but only a quorum can fill it. */
+const replace =
+    (advice: string, manual: string) =>
+    (found: Case): Advice =>
+        (quorumSurvives(found.view, found.member)
+            ? run(
+                  `member replace ${found.member.ordinal}`,
+                  manual,
+                  advice,
+                  "The data is safe: the other members have a quorum.",
+              )
+            : inspect(manual, undefined, "Keep this volume: it may hold the only copy of some writes."))(found);
+
+export const compareHashes = (command: Case["command"]): Advice => ({
+    data: "One member's data is wrong, and clients may read it.",
+    advice: "The member whose hash differs from the majority's, at the same revision, is the wrong one. Save a snapshot from a good member, then replace the wrong one.",
+    next: command("etcdctl -- endpoint hashkv --cluster -w table"),
+    manual: "docs/troubleshooting.md, 'Alarm CORRUPT'",
+});
+
+const volumeFull: Rule = ["volume-full", setting("pulumi config set storageSize SIZE && pulumi up", RESIZE)];
+const wrongVersion: Rule = ["wrong-version", setting("pulumi config set version VERSION && pulumi up", CRASHES)];
+const recovering: Rule = ["recovering", run("status --watch", QUORUM_LOST, "A recovery is pending.", LOSS)];
+const passing: Rule = ["starting", run("status --watch", DOWN, "This normally ends by itself within minutes.")];
+
+/** Causes that outrank a missing quorum, because a recovery would be the wrong remedy. */
+export const CAUSES = {
+    "crash-disk": volumeFull,
+    "crash-flag": ["bad-flag", setting("pulumi up", CRASHES, "Correct etcdFlags first.")],
+    "crash-inconsistent": ["inconsistent-member", ({ command }) => compareHashes(command)],
+    "crash-memory": [
+        "out-of-memory",
+        setting("pulumi config set --path resources.limits.memory SIZE && pulumi up", CRASHES),
+    ],
+    "crash-version": wrongVersion,
+    "held-generation": ["fenced", inspect(FENCED)],
+    "held-other-namespace": ["other-namespace", inspect("docs/disaster-recovery.md, 'Volumes from another namespace'")],
+    "held-rolled-back": [
+        "volume-rolled-back",
+        setting(
+            "pulumi config set acceptVolumes NEW-VALUE && pulumi up",
+            "docs/disaster-recovery.md, 'Volume rollback'",
+            "Continue only if you rolled back all volumes on purpose.",
+            "The writes since the volume snapshot are missing from this volume.",
+        ),
+    ],
+    image: [
+        "image",
+        setting(
+            "pulumi up",
+            "docs/production.md, 'Private registries'",
+            "Correct version, image or imageRegistry first.",
+        ),
+    ],
+    "pod-refused": [
+        "pod-refused",
+        setting(
+            "pulumi up",
+            "docs/troubleshooting.md, 'Kubernetes refuses a pod'",
+            "Fix what Kubernetes names first, or revert the setting.",
+        ),
+    ],
+    "refused-clone": ["cloned-volume", inspect("docs/disaster-recovery.md, 'Cloned volume'")],
+    "refused-other-cluster": ["other-cluster", inspect("docs/operations.md, 'Destroy and recreate'")],
+    restoring: recovering,
+    "unready-certificate": [
+        "certificate-refused",
+        setting(
+            "pulumi up",
+            "docs/tls-and-secrets.md, 'Expired certificates'",
+            "Renew the certificate. Do not start a recovery.",
+        ),
+    ],
+    "unready-generation": ["fenced", inspect(FENCED)],
+    "unready-password": [
+        "wrong-root-password",
+        setting(
+            "pulumi config set --secret previousRootPassword && pulumi up",
+            PASSWORD,
+            "Enter the password that etcd knows.",
+        ),
+    ],
+    "unready-scaled-down": [
+        "scaled-down-too-far",
+        ({ view, fields, kubectl }) => ({
+            data: SAFE,
+            advice: "Do not start a recovery: the stopped members may have newer writes.",
+            next: kubectl(`scale statefulset ${view.cluster.name} --replicas=${Number(fields.members) || "SIZE"}`),
+            manual: "docs/troubleshooting.md, 'No leader after a scale-down'",
+        }),
+    ],
+    "unready-unknown-user": [
+        "unknown-user",
+        ({ fields, command }) => ({
+            data: "Someone else may have written to the cluster while auth was off.",
+            advice: "Find out who created the user before you delete it.",
+            next: command(`etcdctl -- user delete ${/^\w[\w.@-]*$/.exec(fields.user ?? "")?.[0] ?? "USER"}`),
+            manual: "docs/troubleshooting.md, 'Unknown users'",
+        }),
+    ],
+    "unready-v2-password": [
+        "wrong-root-password",
+        inspect(V2, "Give the v2 API's root user the password from the Secret.", SAFE),
+    ],
+    "wait-api": [
+        "member-down",
+        setting(
+            "pulumi up --refresh",
+            "docs/troubleshooting.md, 'Interrupted or failed pulumi up'",
+            "This recreates a deleted object or Role. If none is missing, check that the pod can reach the Kubernetes API server.",
+            UNCHANGED,
+        ),
+    ],
+    "wait-bootstrap": ["bootstrap-waiting", inspect("docs/troubleshooting.md, 'Bootstrap is waiting'")],
+    "wait-bootstrap-stuck": [
+        "bootstrap-stuck",
+        inspect("docs/troubleshooting.md, 'Bootstrap is stuck'", undefined, "No client has written anything yet."),
+    ],
+    "wait-existing-cluster": [
+        "member-down",
+        setting(
+            "pulumi up",
+            JOINING,
+            "Correct joinExisting, or the network, certificates or password for that cluster, first.",
+            UNCHANGED,
+        ),
+    ],
+    "wait-name-conflict": ["member-down", inspect(JOINING, "Recreate this stack with another name.")],
+    "wait-recovery": recovering,
+    "wait-recovery-blocked": [
+        "recovering",
+        run("status --watch", QUORUM_LOST, "Fix what blocks the recovery. It then continues by itself.", UNCHANGED),
+    ],
+    "wait-recovery-without-data": [
+        "recovering",
+        setting(
+            "pulumi config set recoverFrom ORDINAL && pulumi up",
+            QUORUM_LOST,
+            "This recovery can never begin. Choose an ordinal that has data, or restore a backup.",
+            UNCHANGED,
+        ),
+    ],
+    "wait-version": wrongVersion,
+    "wait-volume-full": volumeFull,
+    "wait-volume-unusable": [
+        "volume-unusable",
+        (found) =>
+            run(
+                `restart ${found.member.ordinal}`,
+                "docs/troubleshooting.md, 'Unreadable or unwritable volume'",
+                "A new pod mounts the volume again. If the disk is broken, replace the member instead.",
+                UNCHANGED,
+            )(found),
+    ],
+} satisfies Partial<Record<Code, Rule>>;
+
+/** Causes that only matter once the cluster has a quorum. The type makes every code need a rule. */
+export const LESSER: Record<Exclude<Code, keyof typeof CAUSES>, Rule> = {
+    "crash-corrupt": [
+        "corrupt-volume",
+        replace(
+            "It is rebuilt automatically, up to three times. After that, replace it.",
+            "docs/troubleshooting.md, 'A corrupt WAL or database'",
+        ),
+    ],
+    "crash-unknown": [
+        "crashed",
+        ({ member, kubectl }) => ({
+            data: UNCHANGED,
+            next: kubectl(`logs ${member.name} -c etcd --tail=50`),
+            manual: CRASHES,
+        }),
+    ],
+    leaving: passing,
+    other: ["member-down", inspect(DOWN)],
+    queued: passing,
+    silent: [
+        "member-unreachable",
+        replace("If the node returns, so does the member. If it is gone for good, replace the member.", DOWN),
+    ],
+    starting: passing,
+    "unready-cannot-leave": [
+        "member-down",
+        run(
+            "status --watch",
+            "docs/operations.md, 'Scale'",
+            "Bring back the members that are down, or scale up again.",
+        ),
+    ],
+    "unready-no-leader": [
+        "member-down",
+        inspect(NO_LEADER, "If the other members are up, check the network between them and this one."),
+    ],
+    "unready-password-unusable": [
+        "member-down",
+        inspect(PASSWORD, "Put a password of at most 72 bytes into the Secret.", SAFE),
+    ],
+    "unready-v2-user": ["member-down", inspect(V2, "Find out who created the user before you delete it.")],
+    unschedulable: [
+        "member-unschedulable",
+        replace("Add or uncordon a node that fits. If the volume's node is gone for good, replace the member.", DOWN),
+    ],
+    "wait-all-empty": [
+        "member-down",
+        run(
+            "restore backup:latest",
+            "docs/disaster-recovery.md, 'The namespace was deleted'",
+            "No cluster starts until you restore a backup or confirm an empty one.",
+            "No volume has data.",
+        ),
+    ],
+    "wait-expansion": [
+        "member-down",
+        ({ member, kubectl }) => ({
+            data: SAFE,
+            advice: "The member joins once its volume has the new size.",
+            next: kubectl(`describe pvc ${member.claim?.metadata?.name ?? "PVC"}`),
+            manual: RESIZE,
+        }),
+    ],
+    "wait-other": ["member-down", inspect(DOWN)],
+    "wait-quorum": ["member-down", inspect(NO_LEADER, "It joins once it reaches members that have a quorum.")],
+    "wait-voters": ["join-blocked", inspect("docs/operations.md, 'Scale up while a member is down'", undefined, SAFE)],
+};

@@ -1,0 +1,70 @@
+// The reason codes: members report them, and the Jobs and the command read them alike.
+import assert from "assert";
+import * as fs from "fs";
+import * as path from "path";
+
+import { parseReport } from "../../cli/cluster/pod-report";
+import { parseReason, POD_CODES } from "../../cli/cluster/reason";
+import { diagnose } from "../../cli/doctor/diagnose";
+import { scriptNames, SCRIPTS } from "../support/shell/directory";
+import { Shell } from "../support/shell/functions";
+import { member, view } from "../support/unit/cli-view";
+
+const textOf = (name: string) => fs.readFileSync(path.join(SCRIPTS, name), "utf8");
+const members = scriptNames()
+    .filter((name) => name.startsWith("member/"))
+    .map(textOf)
+    .join("\n");
+const calls = [
+    ...members.matchAll(/(?:log_reason|cluster_state_await) (?:["']([\w$-]+)[^"']*["']|(\S+)) ["'](.*)/g),
+].map(([, quoted, plain, sentence]) => ({ code: (quoted ?? plain)!, sentence: sentence! }));
+
+const findingFor = (status: string) =>
+    diagnose(view([member(0), member(1), member(2, { hasQuorum: false, status })]), [])[0]!;
+
+describe("reason codes", () => {
+    it("come with every status of a member, and are those that the command knows", () => {
+        assert.doesNotMatch(members, /log_status/);
+        const causes = /crash_cause STATUS: prints (.*?)\./.exec(members)![1]!.split(/, | or /);
+        const reported = calls.flatMap(({ code }) => causes.map((cause) => code.replace("$cause", cause)));
+        assert.deepEqual([...new Set([...reported, "wait-other"])].sort(), [...POD_CODES].sort());
+    });
+
+    it("each have more advice than an unknown code", () => {
+        const adviceFor = (code: string) => JSON.stringify(findingFor(`text\nreason-code: ${code}`));
+        assert.deepEqual(
+            POD_CODES.filter((code) => adviceFor(code) === adviceFor("from-a-later-version")),
+            ["wait-other"],
+        );
+    });
+
+    it("reach the command with their field", () => {
+        const shell = new Shell(["member/start"]);
+        const { out } = shell.run(
+            `log_reason 'unready-unknown-user user=a b' 'for people'; sed 's/^/status /' "$STATE_DIR/status"`,
+        );
+        assert.deepEqual(parseReason(parseReport(out.join("\n")).status), {
+            code: "unready-unknown-user",
+            text: "for people",
+            fields: { user: "a b" },
+        });
+    });
+
+    it("are the same in the Jobs and the command for a sentence without a code", () => {
+        const sentences = calls.map(({ sentence }) => sentence.replaceAll(/\$\w+/g, "3"));
+        const { out } = new Shell(["rollout/rollout"])
+            .has("state/sentences", sentences.join("\n"))
+            .run(`while IFS= read -r line; do echo "=$(reason_code "$line")"; done <"$STATE_DIR/sentences"`);
+        assert.deepEqual(
+            out.map((line) => line.slice(1) || "other"),
+            sentences.map((sentence) => parseReason(sentence).code),
+        );
+    });
+
+    it("do not advise waiting for a recovery from an ordinal without data", () => {
+        const sentence = "WAITING: a recovery from the data of db-2 was requested, but it has no data";
+        for (const status of [sentence, "text\nreason-code: wait-recovery-without-data"]) {
+            assert.match(findingFor(status).next, /recoverFrom ORDINAL/);
+        }
+    });
+});
