@@ -1,4 +1,6 @@
 /** Takes a stack through a procedure's steps. Its config records the progress, so the same command continues after a pause or a kill. */
+import { createHash } from "crypto";
+
 import type { Cluster } from "../cluster/cluster";
 import { succeeding } from "../cluster/kubectl";
 import { carryOut, type Plan, type Result, type SafetyOptions } from "../plans/plan";
@@ -19,6 +21,8 @@ interface Progress {
     from: Settings;
     step: Step;
     isApplied: boolean;
+    /** A digest of the config that the step's update applies. It is added once the settings are written. */
+    config?: string;
 }
 
 interface Run {
@@ -99,7 +103,9 @@ async function prepare({ cluster, stack }: Run, progress?: Progress): Promise<vo
         const args = ["delete", "job", rollout, storageCheck, tlsCheck, "--ignore-not-found", "--cascade=foreground"];
         await succeeding(cluster.kubectl.run(args, { seconds: 300 }), "delete the unfinished Jobs");
         await stack.refresh();
-    } else {
+    }
+    // An unfinished step is a change itself, so a preview alone cannot show whether there are others.
+    if (!progress || progress.isApplied || (progress.config && progress.config !== (await digestOf(stack)))) {
         const { status, stdout, stderr } = await stack.preview(["--expect-no-changes"]);
         if (status !== 0) {
             throw new Refusal(
@@ -116,9 +122,11 @@ async function take(run: Run, from: Settings, step: Step, before?: Progress): Pr
     if (before && !before.isApplied) {
         await write(run, before.from, from);
     }
-    const progress = { subject, command, goal: procedure.goal?.(from), from, step, isApplied: false };
+    const progress: Progress = { subject, command, goal: procedure.goal?.(from), from, step, isApplied: false };
     await record(stack, progress);
     const flags = await write(run, from, step.settings);
+    progress.config = await digestOf(stack);
+    await record(stack, progress);
     const { status, stdout, stderr } = await stack.preview(flags);
     if (status !== 0) {
         await write(run, step.settings, from);
@@ -145,6 +153,12 @@ async function apply({ cluster, stack }: Run, progress: Progress, flags: string[
 async function write({ cluster, stack, procedure }: Run, from: Settings, to: Settings): Promise<string[]> {
     await stack.change(changesOf(from, to));
     return (await procedure.writeSecrets?.(stack, to, cluster)) ?? [];
+}
+
+/** Without the values of secrets, because it is stored as plain text. */
+async function digestOf(stack: Stack): Promise<string> {
+    const entries = Object.entries(await stack.config()).filter(([key, value]) => key !== PROGRESS_KEY && value);
+    return createHash("sha256").update(JSON.stringify(entries.sort())).digest("hex").slice(0, 16);
 }
 
 async function progressOf(stack: Stack): Promise<Progress | undefined> {

@@ -54,6 +54,9 @@ describe("etcd-cluster's procedures", function () {
             stack.kubectl("get", "job", "-o", "jsonpath={.items[*].status.active}"),
         );
         const generated = await secret(name, "password");
+        await stack.configure({ replicas: 3 });
+        assert.match(await exits(3, "rotate root-password --yes"), /has other changes/);
+        await stack.configure({ replicas: 1 });
         const output = await exits(0, "rotate root-password --yes");
         const old = view.password;
         view = await EtcdView.of(stack);
