@@ -63,7 +63,7 @@ export function archiveFinding({ cluster, archive }: View, now: Date): Finding |
             ...shared,
         };
     }
-    const { lagSeconds, verified, startedAt, verifySeconds, problems } = archive;
+    const { lagSeconds, hasBase, verified, startedAt, verifySeconds, problems } = archive;
     const cause = problems.length > 0 ? `: ${printable(problems.join("; "))}` : "";
     const repair = {
         advice: "Fix the cause. The archiver then catches up by itself.",
@@ -72,6 +72,9 @@ export function archiveFinding({ cluster, archive }: View, now: Date): Finding |
     };
     if (lagSeconds > MAX_LAG_SECONDS) {
         return { id: "archive-behind", problem: `The archive is ${ageOf(lagSeconds)} behind${cause}.`, ...repair };
+    }
+    if (!hasBase && problems.length > 0) {
+        return { id: "archive-unverified", problem: `The newest writes cannot be restored${cause}.`, ...repair };
     }
     const age = (now.getTime() - (verified?.time ?? startedAt)) / 1000;
     return age > FIRST_VERIFICATION_SECONDS + (verified ? 2 * verifySeconds : 0)

@@ -14,7 +14,7 @@ export function describeResults(results: Results | undefined, now = Date.now()):
     const size = sizeOf(Number(results["proven-size"]));
     return [
         verified
-            ? `newest verified backup: ${verified}, revision ${results["proven-revision"]}, ${size}, taken ${ago(verifiedTime)}`
+            ? `newest verified backup: ${verified}, revision ${results["proven-revision"]}, ${size}, taken and last seen in the store ${ago(verifiedTime)}`
             : "newest verified backup: none yet; etcd-cluster backup now takes one",
         ...(failed ? [`the last backup failed ${ago(failedTime)}: ${failed}`] : []),
     ].join("\n");

@@ -23,7 +23,7 @@ async function underLoad({ members }: Site, work: () => Promise<void>): Promise<
 }
 
 describe("the archiver", () => {
-    it("uploads nothing and downloads no base again while the cluster is idle", () =>
+    it("only lists the store, and downloads no base again, while the cluster is idle", () =>
         Site.with({}, async (site) => {
             const archiver = site.archiver(OFTEN);
             await archiver.verified();
@@ -31,7 +31,10 @@ describe("the archiver", () => {
             site.store.intercept = ({ method, url }) => void requests.push(`${method} ${url}`);
             const since = Date.now();
             await archiver.until("later rounds", ({ verified }) => verified!.time > since + 10_000);
-            assert.deepEqual(requests, []);
+            assert.deepEqual(
+                requests.filter((each) => !/^GET [^?]*\?.*prefix=/.test(each)),
+                [],
+            );
             await site.members.put("a", "1");
             await archiver.verified();
             assert.equal(requests.filter((each) => each.startsWith("PUT")).length, 1);

@@ -75,7 +75,9 @@ describe("etcd-cluster status", () => {
     const linesOf = (results?: Record<string, string>) => describeResults(results, now * 1000).split("\n");
 
     it("shows the newest verified backup and its age, or that there is none", () => {
-        assert.deepEqual(linesOf(verified), ["newest verified backup: b.db.gz.enc, revision 7, 1.5MB, taken 2 h ago"]);
+        assert.deepEqual(linesOf(verified), [
+            "newest verified backup: b.db.gz.enc, revision 7, 1.5MB, taken and last seen in the store 2 h ago",
+        ]);
         assert.match(linesOf({})[0]!, /none yet; etcd-cluster backup now/);
         assert.match(linesOf()[0]!, /not enabled/);
     });

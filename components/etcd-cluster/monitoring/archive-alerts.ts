@@ -32,7 +32,7 @@ export function archiveAlerts(cluster: string, namespace: string): Alert[] {
             for: "0m",
             summary: "etcd's archive has a gap",
             description:
-                "The archiver could not continue and began a new history. Points in the gap cannot be restored.",
+                "The archiver could not continue, or the store has lost files. Points in the gap cannot be restored.",
             ...shared,
         },
     ];

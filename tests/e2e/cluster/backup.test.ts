@@ -65,7 +65,7 @@ describe("backups", () => {
             );
             assert.match(
                 describeResults(made),
-                /^newest verified backup: .* taken \d+ (s|min) ago$/,
+                /^newest verified backup: .* taken and last seen in the store \d+ (s|min) ago$/,
                 "no failure is reported after the verified backup",
             );
             await keepsItsImageAfterATypo(stack);

@@ -159,7 +159,7 @@ describe("continuous backups", () => {
         await assert.rejects(at("0", "a"), /outside the windows that can be restored: it is before the oldest base\./);
         await assert.rejects(at("1", "b"), /archive:1 belongs to another cluster ID, so it needs a point's name/);
         const warning = (reason: string) =>
-            warningFor({ histories: [old, history("a", 9, { reason })], backups: [] }, point);
+            warningFor({ ...point, history: { ...old, successor: history("a", 9, { reason }) } });
         assert.match(warning("mismatch")!, /failed its verification/);
         assert.equal(warning("compacted"), undefined);
     });
@@ -199,6 +199,10 @@ describe("continuous backups", () => {
         assert.match(
             found({ ...healthy, lagSeconds: 300, problems: ["cannot upload: denied"] })!.problem,
             /5 min behind: cannot upload/,
+        );
+        assert.match(
+            found({ ...healthy, hasBase: false, problems: ["cannot verify the archive: base b is gone"] })!.problem,
+            /newest writes cannot be restored: .*base b is gone/,
         );
         assert.equal(found(healthy, DAY + 2 * HOUR)?.id, "archive-unverified");
         assert.equal(found({ ...healthy, verified: undefined }, 10 * MINUTE), undefined);

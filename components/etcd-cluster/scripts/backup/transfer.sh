@@ -29,6 +29,7 @@ main() {
     case $1 in
         list) list ;;
         tree) list --recursive --files-only ;;
+        keys) list_keys ;;
         put) put ;;
         get) get "$3" ;;
         delete) store_rclone 1200 delete --no-traverse --files-from-raw "$WORK_DIR/names" "$REMOTE" ;;
@@ -42,6 +43,14 @@ list() {
         *'directory not found'*) ;;
         *) return 1 ;;
     esac
+}
+
+# list_keys: writes the fingerprint of each encryption key to `names`.
+list_keys() {
+    local file
+    for file in "$KEY_DIR"/*; do
+        if [ -f "$file" ]; then archive_fingerprint "$file"; fi
+    done >"$WORK_DIR/names"
 }
 
 # put: uploads `files/` with one request each, and no other. The verification reads them back.

@@ -14,7 +14,7 @@ export interface ArchiveStatus {
     /** Without a base, nothing of the current history can be restored. */
     hasBase: boolean;
     verified?: { revision: number; time: number };
-    /** Set if the current history began after a gap. */
+    /** The last gap in the history, or loss in the store. */
     gap?: { time: number; reason: string };
     startedAt: number;
     verifySeconds: number;

@@ -26,7 +26,7 @@ export async function printPoint(selector: string, clusterId: string): Promise<v
     const archive = await listArchive();
     const point = await resolve(archive, selector, clusterId);
     const { name, revision, time } = point;
-    await emit({ name, revision, time, warning: warningFor(archive, point) } satisfies ListedPoint);
+    await emit({ name, revision, time, warning: warningFor(point) } satisfies ListedPoint);
 }
 
 /** Reads every segment of the cluster ID from that time on. */

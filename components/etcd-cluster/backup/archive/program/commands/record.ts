@@ -4,6 +4,7 @@ import * as http from "http";
 import { setTimeout as sleep } from "timers/promises";
 
 import type { ArchiveStatus } from "../protocol";
+import { Audit, Lost } from "../record/audit";
 import { Bases } from "../record/bases";
 import { metricsOf } from "../record/metrics";
 import { Recorder } from "../record/recorder";
@@ -13,7 +14,7 @@ import type { Writer } from "../record/writer";
 import { LeaseExpired } from "../replay/replayer";
 import { tell } from "../store/courier";
 import { REASONS } from "../store/layout";
-import { Damage } from "../store/segments";
+import { BrokenSegment, Damage } from "../store/segments";
 import { log, MINUTE, SECOND, Timer, Trouble, variable, workPath } from "../support";
 
 /** A new pod replaces the old one only once it has caught up. */
@@ -27,8 +28,9 @@ export function record(): void {
     const verifySeconds = Number(variable("VERIFY_SECONDS"));
     const [recorder, bases, verifier] = [new Recorder(), new Bases(), new Verifier()];
     recorder.start();
-    const verify = verification(recorder, bases, verifier);
     const window = Number(variable("WINDOW_SECONDS")) * SECOND;
+    const audit = new Audit(recorder.outbox, window, verifySeconds * SECOND);
+    const verify = verification(recorder, bases, verifier, audit);
     const mayDelete = variable("RETENTION") === "job";
     const hasBase = (writer: Writer) => bases.isOf(writer);
     const troubles = [
@@ -43,6 +45,11 @@ export function record(): void {
             (writer) => bases.takeIfNeeded(writer, verifier.rate),
         ),
         repeat(recorder, "verify the archive", verifySeconds * SECOND, hasBase, verify),
+        repeat(recorder, "check the older files", verifySeconds * SECOND, hasBase, async ({ history }) => {
+            for (const { first, last } of await audit.checkOlder(history)) {
+                audit.loss = { time: Date.now(), reason: `the store has lost the revisions ${first} to ${last}` };
+            }
+        }),
         ...(mayDelete
             ? [
                   repeat(recorder, "delete expired files", 60 * MINUTE, hasBase, ({ history }) =>
@@ -54,12 +61,13 @@ export function record(): void {
     serve(() => {
         const { writer } = recorder;
         const { time = 0, reason = "first" } = writer?.history ?? {};
+        const gaps = [reason === "first" ? undefined : { time, reason: REASONS[reason] }, audit.loss];
         return {
             lagSeconds: Math.max(0, Date.now() - recorder.archivedUntil) / SECOND,
             revision: writer?.last.revision,
             hasBase: writer !== undefined && hasBase(writer),
             verified: verifier.verified,
-            gap: reason === "first" ? undefined : { time, reason: REASONS[reason] },
+            gap: gaps.filter((gap) => gap !== undefined).sort((a, b) => b.time - a.time)[0],
             problems: troubles.flatMap(({ text }) => text ?? []),
             ...{ startedAt, verifySeconds },
         };
@@ -114,22 +122,36 @@ function repeat(
 }
 
 /** A history is given up only after a second round has failed too, so that a race with a compaction causes no gap. */
-function verification(recorder: Recorder, bases: Bases, verifier: Verifier): (writer: Writer) => Promise<void> {
+function verification(
+    recorder: Recorder,
+    bases: Bases,
+    verifier: Verifier,
+    audit: Audit,
+): (writer: Writer) => Promise<void> {
     let suspect: Writer | undefined;
     let failures = 0;
     return async (writer) => {
         try {
-            await verifier.verify(writer.history);
+            await verifier.verify(writer.history, await audit.checkNewest(writer));
             [suspect, failures] = [undefined, 0];
             log(`verified revision ${verifier.verified!.revision}`);
         } catch (error) {
-            if (error instanceof Damage && suspect === writer) {
+            if (error instanceof Lost) {
+                bases.demand = { reason: "the store has lost a file" };
+                verifier.discardCopy();
+            } else if (error instanceof BrokenSegment) {
+                // The next round finds out whether the newest base needs that segment.
+                verifier.discardCopy();
+                if (error.segment) {
+                    audit.markDamaged(error.segment);
+                }
+            } else if (error instanceof Damage && suspect === writer) {
                 recorder.abandon(writer);
             } else if (error instanceof Damage) {
                 suspect = writer;
             } else if (error instanceof WrongLease || error instanceof LeaseExpired || ++failures % 3 === 0) {
                 // The base may be unreadable, or the copy too far behind the members' compaction.
-                bases.demand = "the verification needs one";
+                bases.demand = { reason: "the verification needs one" };
                 verifier.discardCopy();
             }
             throw error;

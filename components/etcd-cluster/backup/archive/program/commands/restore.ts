@@ -37,7 +37,7 @@ export async function restore(): Promise<void> {
         const point = await confirmedPoint(archive);
         const progress = (text: string) => (log(text), record("doing", text));
         const caveats = await withPoint(point, progress, saveSnapshot);
-        record("backup", [describe(point), warningFor(archive, point) ?? [], caveats].flat().join(". "));
+        record("backup", [describe(point), warningFor(point) ?? [], caveats].flat().join(". "));
         record("downloaded", "yes");
         record("fetched", "yes");
     } catch (error) {

@@ -6,8 +6,8 @@ import * as path from "path";
 
 import { ask, failureIn, inDirectory } from "../store/courier";
 import { workOf, type History } from "../store/layout";
-import { listHistories, listSince } from "../store/listing";
 import { DAY, HOUR, log, MINUTE, SECOND, Timer, variable } from "../support";
+import { Lost, newestOf } from "./audit";
 import type { Writer } from "./writer";
 
 /** Half of the five minutes that a replay may take. The rest covers the writes during the next base, and a slower node. */
@@ -18,8 +18,8 @@ const LOGINS_PAUSE = 10 * SECOND;
 export class Bases {
     /** The newest base of this writer's history: when it began, and the writer's `work` then. */
     newest?: { time: number; work: number };
-    /** Set when the verification finds that the newest base is not enough. */
-    demand?: string;
+    /** Set when the verification finds that the newest base is not enough. Only a base that begins later meets it. */
+    demand?: { reason: string };
     private writer?: Writer;
     private readonly loginsLimit = new Timer();
 
@@ -30,15 +30,15 @@ export class Bases {
     /** `rate` is the work that a replay does in a second. */
     async takeIfNeeded(writer: Writer, rate: number): Promise<void> {
         if (writer !== this.writer) {
-            this.newest = await newestOf(writer);
+            this.newest = await findNewest(writer);
             this.writer = writer;
         }
         const reason = this.reasonFor(writer, rate);
         if (reason !== undefined) {
             log(`taking a base, because ${reason}`);
-            const began = { time: Date.now(), work: writer.work };
+            const [began, { demand }] = [{ time: Date.now(), work: writer.work }, this];
             await takeBase(writer.history, `archive: ${reason}`);
-            [this.newest, this.demand] = [began, undefined];
+            [this.newest, this.demand] = [began, this.demand === demand ? undefined : this.demand];
             this.loginsLimit.set(reason === LOGINS_CHANGED ? MINUTE : 0);
             log("the base is stored and verified");
         }
@@ -48,7 +48,7 @@ export class Bases {
         const { newest } = this;
         if (!newest) {
             // Otherwise the first logins file would look like a change.
-            return logins && "the history has none";
+            return logins && "the store has none that leads to the newest writes";
         }
         if (logins && logins.time > newest.time && Date.now() - logins.time > LOGINS_PAUSE && this.loginsLimit.isDue) {
             return LOGINS_CHANGED;
@@ -58,20 +58,25 @@ export class Bases {
         }
         // Retention can delete segments only up to a base, and a lifecycle rule deletes even the last one.
         const isUseful = work > newest.work || process.env.RETENTION === "bucket";
-        return this.demand ?? (isUseful && Date.now() - newest.time > DAY ? "a day has passed" : undefined);
+        return this.demand?.reason ?? (isUseful && Date.now() - newest.time > DAY ? "a day has passed" : undefined);
     }
 }
 
 const LOGINS_CHANGED = "users or roles changed";
 
-async function newestOf({ history, work }: Writer): Promise<Bases["newest"]> {
-    const base = (await listHistories(history.clusterId)).find(({ id }) => id === history.id)?.bases.at(-1);
-    if (!base) {
-        return undefined;
+async function findNewest(writer: Writer): Promise<Bases["newest"]> {
+    try {
+        const { work } = writer;
+        const { bases, segments } = await newestOf(writer);
+        const later = segments.filter(({ last }) => last > bases[0]!.revision);
+        // A base's name has no fraction of a second.
+        return { time: bases[0]!.time + SECOND, work: later.reduce((rest, segment) => rest - workOf(segment), work) };
+    } catch (error) {
+        if (error instanceof Lost) {
+            return undefined;
+        }
+        throw error;
     }
-    const later = (await listSince(history, base.time)).segments.filter(({ last }) => last > base.revision);
-    // A base's name has no fraction of a second.
-    return { time: base.time + SECOND, work: later.reduce((rest, segment) => rest - workOf(segment), work) };
 }
 
 const takeBase = ({ id }: History, reason: string): Promise<void> =>

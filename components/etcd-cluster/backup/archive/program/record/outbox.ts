@@ -14,6 +14,7 @@ interface Item {
     size: number;
     /** When the oldest change in it was made. */
     since: number;
+    onStored?: () => void;
 }
 
 export class Outbox {
@@ -33,10 +34,10 @@ export class Outbox {
         return this.items[0]?.since;
     }
 
-    add(target: string, content: Buffer, since: number): void {
+    add(target: string, content: Buffer, since: number, onStored?: () => void): void {
         const file = workPath("archiver", `outbox-${this.count++}`);
         fs.writeFileSync(file, content);
-        if (this.items.push({ file, target, size: content.length, since }) === 1) {
+        if (this.items.push({ file, target, size: content.length, since, onStored }) === 1) {
             void this.drain();
         }
     }
@@ -49,11 +50,12 @@ export class Outbox {
 
     private async drain(): Promise<void> {
         while (!this.isEmpty) {
-            const { file, target } = this.items[0]!;
+            const { file, target, onStored } = this.items[0]!;
             try {
                 await upload(file, target);
                 this.trouble.clear();
                 this.items.shift();
+                onStored?.();
                 fs.rmSync(file);
             } catch (error) {
                 this.trouble.report(error);

@@ -7,7 +7,7 @@ import { connect } from "../etcd/members";
 import { read } from "../store/courier";
 import { loginsPath, newHistory, REASONS, type Reason } from "../store/layout";
 import { listHistories, listSince } from "../store/listing";
-import { Damage, TOLERANCE, unpack } from "../store/segments";
+import { TOLERANCE, unpack } from "../store/segments";
 import { log, messageOf, SECOND, Trouble } from "../support";
 import { Outbox } from "./outbox";
 import { Compacted, Watch } from "./watch";
@@ -128,14 +128,16 @@ export class Recorder {
         }
         const { segments, logins } = await listSince(history, Date.now());
         const segment = segments.sort((a, b) => a.last - b.last).at(-1);
-        const writer = new Writer(history, this.outbox, { ...history, notBefore: 0, events: [] });
+        // A lifecycle rule may have deleted all segments of an idle cluster.
+        const { revision, time } = segment
+            ? { revision: segment.last, time: segment.time }
+            : (history.bases.at(-1) ?? history);
+        const writer = new Writer(history, this.outbox, { revision, time, notBefore: 0, events: [] });
         try {
             writer.last = segment ? unpack(history, segment, await read(segment)).revisions.at(-1)! : writer.last;
         } catch (error) {
             // Its key may be gone. The verification then decides whether the history needs a base or has ended.
             log(`cannot read the last segment: ${messageOf(error)}`);
-            writer.last = { revision: segment!.last, time: segment!.time, notBefore: 0, events: [] };
-            this.gap = error instanceof Damage ? "mismatch" : undefined;
         }
         writer.logins = logins.at(-1);
         this.currentAt = writer.last.time;

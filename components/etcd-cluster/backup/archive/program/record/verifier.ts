@@ -5,8 +5,8 @@ import type { Connection } from "../etcd/connection";
 import { withMember } from "../etcd/members";
 import { Replayer } from "../replay/replayer";
 import { PATIENT_TTL, restoreBase, withScratch } from "../replay/scratch";
-import { workOf, type History, type Moment } from "../store/layout";
-import { listHistories, listSince } from "../store/listing";
+import { workOf, type Backup, type History, type Moment } from "../store/layout";
+import { listSince } from "../store/listing";
 import { Damage } from "../store/segments";
 import { MINUTE, SECOND, workPath } from "../support";
 
@@ -26,16 +26,18 @@ export class Verifier {
     private readonly directory = workPath("archiver", "copy");
 
     discardCopy(): void {
-        this.copy = undefined;
+        [this.copy, this.verified] = [undefined, undefined];
         fs.rmSync(this.directory, { recursive: true, force: true });
     }
 
     /** Throws a Damage if the store's content is wrong. The copy's etcd runs only meanwhile. */
-    async verify(history: History): Promise<void> {
+    async verify(history: History, newest: Backup): Promise<void> {
         if (this.copy?.history !== history.id) {
-            await this.copyNewestBase(history);
+            this.discardCopy();
+            await restoreBase(newest, this.directory);
+            this.copy = { revision: newest.revision, time: newest.time, history: history.id };
         }
-        const copy = this.copy!;
+        const { copy } = this;
         const { revision: live } = await withMember((etcd) => etcd.position());
         if (live !== copy.revision || live !== this.verified?.revision) {
             await withScratch(this.directory, "patient", async (etcd) => {
@@ -48,17 +50,6 @@ export class Verifier {
             });
         }
         this.verified = { revision: copy.revision, time: Date.now() };
-    }
-
-    private async copyNewestBase(history: History): Promise<void> {
-        this.discardCopy();
-        this.verified = undefined;
-        const base = (await listHistories(history.clusterId)).find(({ id }) => id === history.id)?.bases.at(-1);
-        if (!base) {
-            throw new Damage(`history ${history.id} has lost its bases`);
-        }
-        await restoreBase(base, this.directory);
-        this.copy = { revision: base.revision, time: base.time, history: history.id };
     }
 
     private async catchUp(history: History, replayer: Replayer): Promise<void> {

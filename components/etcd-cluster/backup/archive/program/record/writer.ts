@@ -18,6 +18,8 @@ export class Writer {
     work = 0;
     /** The time and the auth revision of the newest logins file. */
     logins?: { time: number; authRevision: number };
+    /** The store should have the history up to this revision. */
+    stored: number;
     private revisions: Revision[] = [];
     private leases = new Map<string, Promise<number>>();
     private lookups = 0;
@@ -31,7 +33,9 @@ export class Writer {
         readonly history: History,
         private readonly outbox: Outbox,
         public last: Revision,
-    ) {}
+    ) {
+        this.stored = last.revision;
+    }
 
     /** When the oldest change was made that is not in the outbox yet. */
     get since(): number | undefined {
@@ -83,7 +87,12 @@ export class Writer {
         const { revision: last, time } = revisions.at(-1)!;
         const segment = { first: revisions[0]!.revision, last, time, hash: sha256(content) };
         this.work += workOf({ ...segment, size: content.length });
-        this.outbox.add(segmentPath(this.history, segment), content, this.sealingSince.shift()!);
+        this.outbox.add(
+            segmentPath(this.history, segment),
+            content,
+            this.sealingSince.shift()!,
+            () => (this.stored = last),
+        );
     }
 
     /** An event names its lease, but not the TTL. A lease may end soon, so this asks at once. */

@@ -2,6 +2,8 @@
 import { list, read } from "../store/courier";
 import { backupsIn, historiesIn, nameOf, pointIn, type Backup, type Contents, type Moment } from "../store/layout";
 import { TOLERANCE, unpack } from "../store/segments";
+import { usable } from "../store/usable";
+import { messageOf } from "../support";
 import { windowsOf, type Window } from "./windows";
 
 export interface Point extends Moment {
@@ -12,6 +14,8 @@ export interface Point extends Moment {
 export interface Archive {
     histories: Contents[];
     backups: Backup[];
+    /** Why files of the store were left out. */
+    flaws?: string[];
 }
 
 /** The user must choose another target. */
@@ -19,7 +23,8 @@ export class NotRestorable extends Error {}
 
 export async function listArchive(): Promise<Archive> {
     const files = await list("tree");
-    return { histories: historiesIn(files), backups: backupsIn(files) };
+    const histories = await usable(historiesIn(files));
+    return { histories, backups: backupsIn(files), flaws: [...new Set(histories.flatMap(({ flaws }) => flaws))] };
 }
 
 const pointAt = (history: Contents, { revision, time }: Moment): Point => ({
@@ -38,7 +43,13 @@ const offer = (points: Point[]): string =>
  * `selector` is `latest`, a revision, a time in RFC 3339 format, or the name of a point. Only a name selects another cluster ID than
  * `clusterId`, because clusters may share a name. In a new stack, the ID is `none`.
  */
-export async function resolve(archive: Archive, selector: string, clusterId: string): Promise<Point> {
+export const resolve = (archive: Archive, selector: string, clusterId: string): Promise<Point> =>
+    find(archive, selector, clusterId).catch((error: unknown) => {
+        const flaws = error instanceof NotRestorable ? (archive.flaws ?? []).slice(0, 3) : [];
+        throw flaws.length > 0 ? new NotRestorable(`${messageOf(error)}. In the store, ${flaws.join("; ")}`) : error;
+    });
+
+async function find(archive: Archive, selector: string, clusterId: string): Promise<Point> {
     const all = archive.histories.flatMap(windowsOf);
     if (all.length === 0) {
         throw new NotRestorable("the store has no continuous backup of this cluster. Use backup:latest instead");
@@ -83,11 +94,9 @@ export async function resolve(archive: Archive, selector: string, clusterId: str
 }
 
 /** The archive was given up because a replay of it failed, so only its bases are known to be right. */
-export function warningFor({ histories }: Archive, { history, revision }: Point): string | undefined {
-    const own = histories.filter(({ clusterId }) => clusterId === history.clusterId);
+export function warningFor({ history, revision }: Point): string | undefined {
     const isSuspect =
-        own[own.indexOf(history) + 1]?.reason === "mismatch" &&
-        !history.bases.some((base) => base.revision === revision);
+        history.successor?.reason === "mismatch" && !history.bases.some((base) => base.revision === revision);
     return isSuspect ? "This history later failed its verification, so the result may be wrong" : undefined;
 }
 

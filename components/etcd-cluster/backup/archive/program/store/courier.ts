@@ -7,6 +7,7 @@ import { HOUR, MINUTE, Timer, workPath } from "../support";
 
 /** They exceed the scripts' own timeouts, and matter only if that container was restarted. */
 const TIMEOUTS = {
+    keys: 1.5 * MINUTE,
     put: 1.5 * MINUTE,
     list: 11 * MINUTE,
     tree: 11 * MINUTE,
@@ -85,6 +86,16 @@ export const list = (action: "list" | "tree", below = ""): Promise<StoredFile[]>
         return Array.from(lines, ([, size, name]) => ({ path: path.join(below, name!), size: Number(size) }));
     });
 
+/** The fingerprints of the encryption keys that the Secret has now. */
+export const listKeys = (): Promise<string[]> =>
+    inDirectory(async (directory) => {
+        await ask(directory, "keys", ".");
+        return fs.readFileSync(path.join(directory, "names"), "utf8").match(/\S+/g) ?? [];
+    });
+
+/** The fingerprint in the name of an encrypted file, or "". */
+export const keyOf = (file: StoredFile): string => ENCRYPTED.exec(file.path)?.[1] ?? "";
+
 /** If backups are encrypted, the stored name gets a suffix. */
 export const upload = (file: string, target: string): Promise<void> =>
     inDirectory((directory) => {
@@ -96,7 +107,6 @@ export const upload = (file: string, target: string): Promise<void> =>
 /** Downloads the files into `directory`, and returns a function that reads one. */
 export async function download(directory: string, files: StoredFile[]): Promise<(file: StoredFile) => Buffer> {
     const plainPathOf = (file: StoredFile) => file.path.replace(ENCRYPTED, "");
-    const keyOf = (file: StoredFile) => ENCRYPTED.exec(file.path)?.[1] ?? "";
     for (const key of new Set(files.map(keyOf))) {
         writeNames(directory, files.filter((file) => keyOf(file) === key).map(plainPathOf));
         await ask(directory, "get", ".", key);

@@ -4,6 +4,7 @@
  *     CLUSTER-ID/TIME-REVISION-HISTORY.db.gz, .json             a base: an ordinary backup, with the history's ID as its UID
  *     CLUSTER-ID/archive/TIME-REVISION-HISTORY.REASON/          a history: where and why it began
  *         HOUR/FIRST-LAST-MILLISECONDS-HASH.gz                  a segment: its revisions, when it ends, and its SHA-256
+ *         HOUR/FIRST-LAST-MILLISECONDS-HASH.damaged             says that this segment does not count
  *         logins/MILLISECONDS-AUTH-REVISION.json                the users and roles from that time on
  *
  * A history is one unbroken line of revisions. Even under one cluster ID, a revision may be used twice after a volume rollback, so
@@ -24,6 +25,7 @@ export interface Backup extends Moment {
     clusterId: string;
     /** The manifest comes first. */
     files: string[];
+    sizes: number[];
 }
 
 export interface Segment extends StoredFile {
@@ -59,6 +61,8 @@ export interface Contents extends History {
     bases: Backup[];
     segments: Segment[];
     logins: LoginsFile[];
+    /** The next history of the same cluster ID. */
+    successor?: History;
 }
 
 const STEM = String.raw`(\d{8}T\d{6}Z)-(\d+)-([0-9a-f-]{36})`;
@@ -66,6 +70,7 @@ const SUFFIX = String.raw`(?:\.[0-9a-f]{16}\.enc)?$`;
 const BACKUP = new RegExp(String.raw`^([0-9a-f]+)/(${STEM})\.(json|db(?:\.gz)?(?:\.enc)?)$`);
 const HISTORY = new RegExp(String.raw`^([0-9a-f]+)/archive/${STEM}\.(${Object.keys(REASONS).join("|")})(?=/)`);
 const SEGMENT = new RegExp(String.raw`/\d{8}T\d\d/(\d+)-(\d+)-(\d+)-([0-9a-f]{64})\.gz${SUFFIX}`);
+const DAMAGED = new RegExp(String.raw`-([0-9a-f]{64})\.damaged${SUFFIX}`);
 const LOGINS = new RegExp(String.raw`/logins/(\d+)-(\d+)\.json${SUFFIX}`);
 
 const stampOf = (time: number): string => new Date(time).toISOString().replace(/[-:]|\.\d+/g, "");
@@ -89,18 +94,21 @@ export function newHistory(clusterId: string, start: Moment, reason: Reason): Hi
 export const segmentPath = (history: History, { first, last, time, hash }: Omit<Segment, keyof StoredFile>): string =>
     `${history.directory}/${hourOf(time)}/${first}-${last}-${time}-${hash}.gz`;
 
+export const damagePath = ({ path }: Segment): string => path.replace(/\.gz[^/]*$/, ".damaged");
+
 export const loginsPath = (history: History, time: number, authRevision: number): string =>
     `${history.directory}/logins/${time}-${authRevision}.json`;
 
 /** The backups that have both a snapshot and a manifest, oldest first. */
 export function backupsIn(files: StoredFile[]): Backup[] {
     const found = new Map<string, Backup>();
-    for (const { path } of files) {
+    for (const { path, size } of files) {
         const [, clusterId, name, , , , extension] = BACKUP.exec(path) ?? [];
         if (name !== undefined) {
             const { time, revision } = pointIn(name)!;
-            const backup = found.get(name) ?? { name, clusterId: clusterId!, time, revision, files: [] };
-            backup.files[extension === "json" ? 0 : 1] = path;
+            const backup = found.get(name) ?? { name, clusterId: clusterId!, time, revision, files: [], sizes: [] };
+            const index = extension === "json" ? 0 : 1;
+            [backup.files[index], backup.sizes[index]] = [path, size];
             found.set(name, backup);
         }
     }
@@ -131,11 +139,15 @@ export function historiesIn(files: StoredFile[]): Contents[] {
             history.bases.push({ ...backup, revision: Math.max(backup.revision, history.revision) });
         }
     }
-    for (const { segments, logins } of found.values()) {
-        segments.sort((a, b) => a.first - b.first || a.last - b.last);
-        logins.sort((a, b) => a.authRevision - b.authRevision || a.time - b.time);
+    const damaged = new Set(files.flatMap(({ path }) => DAMAGED.exec(path)?.[1] ?? []));
+    const histories = [...found.values()].sort((a, b) => a.time - b.time || a.revision - b.revision);
+    for (const [index, history] of histories.entries()) {
+        history.segments = history.segments.filter(({ hash }) => !damaged.has(hash));
+        history.segments.sort((a, b) => a.first - b.first || a.last - b.last);
+        history.logins.sort((a, b) => a.authRevision - b.authRevision || a.time - b.time);
+        history.successor = histories.slice(index + 1).find(({ clusterId }) => clusterId === history.clusterId);
     }
-    return [...found.values()].sort((a, b) => a.time - b.time || a.revision - b.revision);
+    return histories;
 }
 
 function addFile({ segments, logins }: Contents, file: StoredFile): void {

@@ -20,11 +20,16 @@ export async function listHours({ directory }: History): Promise<string[]> {
 export const isBefore = (hour: string, time: number): boolean => path.basename(hour) < hourOf(time - 10 * MINUTE);
 
 /** The history with its logins, its segments from `since` on, and at least its last segment. */
-export async function listSince(history: History, since: number): Promise<Omit<Contents, "bases">> {
+export async function listSince(history: History, since: number): Promise<Contents> {
     const hours = await listHours(history);
     const needed = hours.filter((hour) => hour === hours.at(-1) || !isBefore(hour, since));
+    return listIn(history, [...needed, `${history.directory}/logins`]);
+}
+
+/** The history with the files in these directories, and without bases. */
+export async function listIn(history: History, directories: string[]): Promise<Contents> {
     let files: StoredFile[] = [{ path: `${history.directory}/`, size: 0 }];
-    for (const directory of [...needed, `${history.directory}/logins`]) {
+    for (const directory of directories) {
         files = files.concat(await list("list", directory));
     }
     return historiesIn(files)[0]!;

@@ -37,6 +37,16 @@ export interface Content {
 /** The archive itself is wrong, so trying again does not help. */
 export class Damage extends Error {}
 
+/** Only one segment is missing, or the given one is damaged. The rest of the history stays right. */
+export class BrokenSegment extends Damage {
+    constructor(
+        message: string,
+        readonly segment?: Segment,
+    ) {
+        super(message);
+    }
+}
+
 /** The limits of one download. */
 const BATCH = { bytes: 32 << 20, files: 500 };
 
@@ -48,7 +58,10 @@ export const pack = (content: Content): Promise<Buffer> => promisify(zlib.gzip)(
 
 export function unpack(history: History, segment: Segment, bytes: Buffer): Content {
     if (sha256(bytes) !== segment.hash) {
-        throw new Damage(`segment ${segment.path} is damaged: it does not match the SHA-256 in its name`);
+        throw new BrokenSegment(
+            `segment ${segment.path} is damaged: it does not match the SHA-256 in its name`,
+            segment,
+        );
     }
     const content = decode<Content>(FORMAT, zlib.gunzipSync(bytes));
     const { revisions } = content;
@@ -74,7 +87,7 @@ export async function readRevisions(
     const segments = all.filter(({ first, last }) => last > from && first <= to && from < to);
     const missing = endOfRun(segments, from) + 1;
     if (missing <= to) {
-        throw new Damage(`the segment with revision ${missing} is missing from ${history.directory}`);
+        throw new BrokenSegment(`the segment with revision ${missing} is missing from ${history.directory}`);
     }
     const overlapping = new Map<number, string>();
     let [position, index] = [from, 0];

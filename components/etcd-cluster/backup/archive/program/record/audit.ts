@@ -1,0 +1,181 @@
+/**
+ * Checks that the store still has what the archiver put there, by listings alone. A lifecycle rule or a person may have deleted
+ * files, or a key. A listing that fails throws an ordinary error, so it never counts as a loss.
+ */
+import { damagePath, type Backup, type Contents, type History, type Segment } from "../store/layout";
+import { listHistories, listHours, listIn, listSince, isBefore } from "../store/listing";
+import { endOfRun } from "../store/segments";
+import { usable, type Usable } from "../store/usable";
+import { HOUR, log, MINUTE } from "../support";
+import type { Outbox } from "./outbox";
+import { basesToKeep } from "./retention";
+import type { Writer } from "./writer";
+
+/** Leaves room for late rounds within a day. */
+const PASS = 20 * HOUR;
+
+/** A restore of the newest writes would fail, or would lack its newest base. */
+export class Lost extends Error {}
+
+export interface Gap {
+    time: number;
+    reason: string;
+}
+
+/** Revisions that have no segment, and the segments around them. */
+export interface Missing {
+    history: History;
+    first: number;
+    last: number;
+    before?: Segment;
+    after: Segment;
+}
+
+/** One hour's directory, and the one that leads up to it. */
+interface Hour {
+    history: Contents;
+    /** The window starts at this base. */
+    start: Backup;
+    previous?: string;
+    hour: string;
+}
+
+/** The newest base and the segments from there on. Throws a Lost unless they reach the last uploaded revision. */
+export async function newestOf(writer: Writer, check = (history: Usable) => history): Promise<Usable> {
+    const { history, stored } = writer;
+    const base = (await listHistories(history.clusterId)).find(({ id }) => id === history.id)?.bases.at(-1);
+    const [listed] = await usable([
+        { ...(await listSince(history, base?.time ?? Date.now())), bases: base ? [base] : [] },
+    ]);
+    const found = check(listed!);
+    if (!found.bases[0]) {
+        throw new Lost(found.flaws[0] ?? `the store has no base of history ${history.id}`);
+    }
+    const end = endOfRun(found.segments, found.bases[0].revision);
+    if (end < stored) {
+        throw new Lost(found.flaws[0] ?? `the store has no intact segment with revision ${end + 1}`);
+    }
+    return found;
+}
+
+export class Audit {
+    /** The last loss that was found. */
+    loss?: Gap;
+    /** The segments since the newest base, with the sizes at which the verification read them. */
+    private sizes = new Map<string, number>();
+    private newest?: Backup;
+    private bases: Contents[] = [];
+    private remaining: Hour[] = [];
+    private perRound = 0;
+    private readonly reported = new Set<string>();
+
+    constructor(
+        private readonly outbox: Outbox,
+        private readonly window: number,
+        private readonly interval: number,
+    ) {}
+
+    /** Returns the newest base, or throws a Lost. */
+    async checkNewest(writer: Writer): Promise<Backup> {
+        const [known, hadLogins] = [this.newest, this.outbox.isEmpty && writer.logins];
+        try {
+            const { bases } = await newestOf(writer, (history) => {
+                // Without any file, a history has no directory. The recorder uploads this one again.
+                writer.logins = hadLogins && history.logins.length === 0 ? undefined : writer.logins;
+                return this.withoutResized(history);
+            });
+            this.newest = bases[0]!;
+            if (known && known.time > this.newest.time && known.name.endsWith(writer.history.id)) {
+                throw new Lost(`base ${known.name} is no longer in the store`);
+            }
+            return this.newest;
+        } catch (error) {
+            if (error instanceof Lost) {
+                this.loss = { time: Date.now(), reason: error.message };
+            }
+            throw error;
+        }
+    }
+
+    /** The store may forbid a deletion, so a file beside the segment takes it out of the listings. */
+    markDamaged(segment: Segment): void {
+        log(`segment ${segment.path} is damaged`);
+        this.outbox.add(damagePath(segment), Buffer.from("damaged\n"), Date.now());
+    }
+
+    /** Checks the next hours of the window, newest first. Returns the holes that it has not returned before. */
+    async checkOlder({ clusterId }: History): Promise<Missing[]> {
+        if (this.remaining.length === 0) {
+            this.remaining = await this.hoursOf(await this.checkBases(clusterId));
+            this.perRound = Math.ceil((this.remaining.length * this.interval) / PASS);
+        }
+        const found: Missing[] = [];
+        for (const hour of this.remaining.slice(-this.perRound)) {
+            found.push(...(await missingIn(hour, Date.now() - this.window)));
+        }
+        this.remaining.splice(-this.perRound);
+        return found.filter(({ history, last }) => this.isNews(`${history.id} ${last}`));
+    }
+
+    private isNews(text: string): boolean {
+        return !this.reported.has(text) && Boolean(this.reported.add(text));
+    }
+
+    private withoutResized(history: Usable): Usable {
+        const resized = history.segments.filter(({ path, size }) => size !== (this.sizes.get(path) ?? size));
+        resized.forEach((segment) => this.markDamaged(segment));
+        this.sizes = new Map(history.segments.map(({ path, size }) => [path, this.sizes.get(path) ?? size]));
+        return { ...history, segments: history.segments.filter((segment) => !resized.includes(segment)) };
+    }
+
+    /** Returns the histories that reach into the window, with the bases that it needs. */
+    private async checkBases(clusterId: string): Promise<Contents[]> {
+        const histories = await usable(await listHistories(clusterId));
+        // By then, another archiver's retention may have run.
+        const soon = Date.now() + 10 * MINUTE;
+        const needed = (all: Contents[]) =>
+            all
+                .filter(({ successor }) => (successor?.time ?? soon) > soon - this.window)
+                .map((history) => ({ ...history, bases: basesToKeep(history.bases, soon, this.window) }));
+        const names = new Set(histories.flatMap(({ bases }) => bases).map(({ name }) => name));
+        for (const { id, bases } of needed(this.bases.filter((history) => history.clusterId === clusterId))) {
+            for (const { name } of bases.filter((base) => !names.has(base.name))) {
+                const flaw = histories.find((history) => history.id === id)?.flaws[0];
+                this.loss = { time: Date.now(), reason: flaw ?? `base ${name} is no longer in the store` };
+                log(this.loss.reason);
+            }
+        }
+        this.bases = histories;
+        return needed(histories);
+    }
+
+    private async hoursOf(histories: Contents[]): Promise<Hour[]> {
+        const all: Hour[] = [];
+        for (const history of histories.filter(({ bases }) => bases.length > 0)) {
+            const start = history.bases[0]!;
+            const hours = (await listHours(history)).filter((hour) => !isBefore(hour, start.time));
+            all.push(...hours.map((hour, index) => ({ history, start, previous: hours[index - 1], hour })));
+        }
+        return all;
+    }
+}
+
+/** The holes that end in this hour, and within the window. */
+async function missingIn({ history, start, previous, hour }: Hour, since: number): Promise<Missing[]> {
+    const earlier = previous === undefined ? [] : (await listIn(history, [previous])).segments;
+    const listed = await listIn(history, [hour]);
+    const readable = new Set((await usable([listed]))[0]!.segments);
+    let before = earlier.sort((a, b) => a.last - b.last).at(-1);
+    let end = Math.max(start.revision, before?.last ?? 0);
+    const found: Missing[] = [];
+    for (const after of listed.segments) {
+        const last = readable.has(after) ? after.first - 1 : after.last;
+        if (last > end) {
+            found.push({ history, first: end + 1, last, before, after });
+        }
+        [before, end] = after.last > end ? [after, after.last] : [before, end];
+    }
+    // Retention has emptied the previous hour since the pass began.
+    const hasExpired = previous !== undefined && earlier.length === 0 && isBefore(previous, since);
+    return found.filter(({ after }) => after.time > since && !hasExpired);
+}
