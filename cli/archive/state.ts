@@ -33,11 +33,12 @@ export function describeArchive(archive: ArchiveState, now = Date.now()): string
     if ("silence" in archive) {
         return `continuous backup: ${archive.silence}`;
     }
-    const { lagSeconds, hasBase, verified, gap, problems } = archive;
+    const { lagSeconds, hasBase, verified, backlog, gap, problems } = archive;
     const ago = (time: number) => `${ageOf((now - time) / 1000)} ago`;
     const unverified = hasBase ? "not verified yet" : "waiting for a base";
     return [
         `continuous backup: ${ageOf(lagSeconds)} behind, ${verified ? `revision ${verified.revision} verified ${ago(verified.time)}` : unverified}`,
+        ...(backlog ? [`  ${backlog} earlier revisions are still to be filled in`] : []),
         ...(gap ? [`  last gap ${ago(gap.time)}: ${gap.reason}`] : []),
         ...problems.map((problem) => `  ${printable(problem)}`),
     ].join("\n");

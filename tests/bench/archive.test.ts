@@ -3,6 +3,7 @@ import { randomBytes } from "crypto";
 import * as fs from "fs";
 
 import { Connection } from "../../components/etcd-cluster/backup/archive/program/etcd/connection";
+import type { ArchiveStatus } from "../../components/etcd-cluster/backup/archive/program/protocol";
 import { peakMemoryOf, Site, type Pod } from "../support/archive/archiver";
 import { PacedWrites } from "../support/archive/load";
 import { login } from "../support/shell/client";
@@ -11,24 +12,46 @@ import { sleep } from "../support/shell/wait";
 const RATE = 500;
 const ROUNDS = 5;
 const SECONDS = 20;
+const BACKLOG = 400_000;
 const MONTH = 30 * 86_400;
 
 const median = (values: number[]) => [...values].sort((a, b) => a - b)[Math.floor(values.length / 2)]!;
 const spread = (values: number[]) =>
     `${median(values).toFixed(1)} (${Math.min(...values).toFixed(1)} to ${Math.max(...values).toFixed(1)})`;
 
-/** Values of 256 bytes, of which half is random. */
-async function load({ members }: Site, seconds: number, then = async () => {}): Promise<PacedWrites> {
-    const etcd = await Connection.open(members.url(), () => login(members.url(), members.password));
-    const put = (key: string) => ({
-        put: { key: Buffer.from(key), value: Buffer.from(randomBytes(128).toString("hex")) },
-    });
-    const writes = new PacedWrites(RATE, (key) => etcd.call("KV/Txn", { success: [put(key)] }));
-    await sleep(seconds * 1000);
-    await Promise.all([then(), writes.stop()]);
+const print = (text: string) => console.log(`      ${text}`);
+
+/** 256 bytes, of which half is random. */
+const value = () => Buffer.from(randomBytes(128).toString("hex"));
+const put = (etcd: Connection, key: string) =>
+    etcd.call("KV/Txn", { success: [{ put: { key: Buffer.from(key), value: value() } }] });
+const connect = ({ members }: Site, url = members.url()) => Connection.open(url, () => login(url, members.password));
+
+/** Offers RATE writes a second until `during` has ended. Then `atTheEnd` runs, while the last writes are pending. */
+async function load(site: Site, during: () => Promise<unknown>, atTheEnd = async () => {}): Promise<PacedWrites> {
+    const etcd = await connect(site);
+    const writes = new PacedWrites(RATE, (key) => put(etcd, key));
+    await during();
+    await Promise.all([atTheEnd(), writes.stop()]);
     etcd.close();
     return writes;
 }
+
+const oneRound = () => sleep(SECONDS * 1000);
+
+/** The write rates of one client for each member, which waits only for its previous write. */
+const unpaced = (site: Site): Promise<number[]> =>
+    Promise.all(
+        site.members.ordinals.map(async (ordinal) => {
+            const etcd = await connect(site, site.members.url(ordinal));
+            let count = 0;
+            for (const end = performance.now() + SECONDS * 1000; performance.now() < end; count++) {
+                await put(etcd, `unpaced/${count % 1000}`);
+            }
+            etcd.close();
+            return count / SECONDS;
+        }),
+    );
 
 /** The anonymous memory of both containers in MiB. Their programs' files are page cache. */
 function memoryOf(pod: Pod): number {
@@ -46,19 +69,65 @@ function memoryOf(pod: Pod): number {
 describe("continuous backups with encryption", function () {
     this.timeout(0);
 
+    it(`catching up with ${BACKLOG} revisions`, () =>
+        Site.with({ count: 3 }, async (site) => {
+            const { members } = site;
+            site.rotateKey();
+            const first = site.archiver();
+            await first.caughtUp();
+            await members.put("a", "1");
+            await first.caughtUp();
+            await first.terminate();
+            await members.flood(BACKLOG, value);
+            const early = new Set(site.files(/./));
+            /** Each archiver finds the whole backlog again. */
+            const stop = (archiver: Pod) => {
+                archiver.kill();
+                fs.rmSync(archiver.work, { recursive: true, force: true, maxRetries: 5 });
+                site.files(/./).forEach((name) => early.has(name) || fs.rmSync(site.fileOf(name)));
+            };
+            const [without, beside]: number[][][] = [[], []];
+            for (let round = 0; round < ROUNDS; round++) {
+                without!.push(await unpaced(site));
+                const archiver = site.archiver();
+                // At a low priority from its start, it might not reach the members within the round.
+                await archiver.until("the watch", ({ revision, backlog }) => backlog ?? revision);
+                archiver.lowerPriority();
+                beside!.push(await unpaced(site));
+                stop(archiver);
+            }
+            for (const ordinal of members.ordinals) {
+                const [off, on] = [without!, beside!].map((rounds) => rounds.map((rates) => rates[ordinal]!));
+                const ratio = (median(on!) / median(off!)).toFixed(2);
+                print(`writes/s on member ${ordinal}: ${spread(off!)} without, ${spread(on!)} with, ratio ${ratio}`);
+            }
+
+            const began = performance.now();
+            const seconds = () => ((performance.now() - began) / 1000).toFixed(0);
+            const archiver = site.archiver();
+            archiver.lowerPriority();
+            const writes = await load(site, async () => {
+                const isProtected = ({ hasBase, lagSeconds }: ArchiveStatus) => hasBase && lagSeconds < 10;
+                const { backlog } = await archiver.until("the base", isProtected, 900);
+                print(`the newest writes are protected after ${seconds()} s, with ${backlog} revisions to fill in`);
+                const { gap } = await archiver.until("the backlog", (status) => status.backlog === 0, 900);
+                print(`filled in after ${seconds()} s, ${gap ? `with a gap: ${gap.reason}` : "without a gap"}`);
+            });
+            print(`meanwhile ${writes.rate.toFixed(0)} of ${RATE} writes/s, p99 ${writes.p99.toFixed(0)} ms`);
+        }));
+
     it(`at ${RATE} writes/s`, () =>
         Site.with({ count: 3 }, async (site) => {
-            const print = (text: string) => console.log(`      ${text}`);
             site.rotateKey();
             const rounds: Record<string, PacedWrites[]> = { without: [], with: [], "with it at a low priority": [] };
             for (let round = 0; round < ROUNDS; round++) {
-                rounds.without!.push(await load(site, SECONDS));
+                rounds.without!.push(await load(site, oneRound));
                 const archiver = site.archiver();
                 await archiver.caughtUp();
                 await archiver.until("the first verification", ({ verified }) => verified, 600);
-                rounds.with!.push(await load(site, SECONDS));
+                rounds.with!.push(await load(site, oneRound));
                 archiver.lowerPriority();
-                rounds["with it at a low priority"]!.push(await load(site, SECONDS));
+                rounds["with it at a low priority"]!.push(await load(site, oneRound));
                 await archiver.terminate();
             }
             for (const figure of ["rate", "p99"] as const) {
@@ -76,7 +145,7 @@ describe("continuous backups with encryption", function () {
                 void ([requests, bytes] = [requests + 1, bytes + Number(headers["content-length"] ?? 0)]);
             const sampling = setInterval(() => (memory = Math.max(memory, memoryOf(archiver))), 50);
             const seconds = 62;
-            const writes = await load(site, seconds, async () => {
+            const writes = await load(site, () => sleep(seconds * 1000), async () => {
                 clearInterval(sampling);
                 print(
                     `memory: ${memory.toFixed(0)} MiB anonymous in the pod; Node.js peaked at ${peakMemoryOf(archiver.program).toFixed(0)} MiB resident`,

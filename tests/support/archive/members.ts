@@ -5,6 +5,7 @@ import { once } from "events";
 import * as fs from "fs";
 import * as path from "path";
 
+import { Connection } from "../../../components/etcd-cluster/backup/archive/program/etcd/connection";
 import { must } from "../../../tools/support/run";
 import { find } from "../../../tools/toolchain/packages";
 import { call, login } from "../shell/client";
@@ -91,6 +92,11 @@ export class Members {
 
     dataOf = (ordinal: number) => path.join(this.directory, `data-${ordinal}`);
 
+    async metric(name: string, ordinal = 0): Promise<number> {
+        const text = await (await fetch(`http://${this.addresses[ordinal]}:2381/metrics`)).text();
+        return Number(new RegExp(`^${name} (\\S+)`, "m").exec(text)![1]);
+    }
+
     url = (ordinal = this.ordinals.find((each) => this.isUp(each))!) => `http://${this.host(ordinal)}:2379`;
 
     async launch(ordinal: number, ...more: string[]): Promise<void> {
@@ -142,6 +148,18 @@ export class Members {
     async put(key: string, value: string | Buffer, lease?: string): Promise<number> {
         const body = { key: btoa(key), value: Buffer.from(value).toString("base64"), lease };
         return Number((await this.call("kv/put", body)).header.revision);
+    }
+
+    /** Writes that many revisions as fast as the members can. */
+    async flood(count: number, valueOf = () => Buffer.from("x")): Promise<void> {
+        const etcd = await Connection.open(this.url(), () => login(this.url(), this.password));
+        const writing = [...Array(64)].map(async () => {
+            while (count-- > 0) {
+                const put = { key: Buffer.from(`flood/${count % 1000}`), value: valueOf() };
+                await etcd.call("KV/Txn", { success: [{ put }] }, 60_000);
+            }
+        });
+        await Promise.all(writing).finally(() => etcd.close());
     }
 
     async revision(): Promise<number> {

@@ -14,6 +14,8 @@ export interface ArchiveStatus {
     /** Without a base, nothing of the current history can be restored. */
     hasBase: boolean;
     verified?: { revision: number; time: number };
+    /** How many earlier revisions have no segment yet. */
+    backlog?: number;
     /** The last gap in the history, or loss in the store. */
     gap?: { time: number; reason: string };
     startedAt: number;

@@ -27,29 +27,42 @@ export function record(): void {
     const startedAt = Date.now();
     const verifySeconds = Number(variable("VERIFY_SECONDS"));
     const [recorder, bases, verifier] = [new Recorder(), new Bases(), new Verifier()];
+    const { backlog, outbox } = recorder;
     recorder.start();
     const window = Number(variable("WINDOW_SECONDS")) * SECOND;
-    const audit = new Audit(recorder.outbox, window, verifySeconds * SECOND);
+    const audit = new Audit(outbox, window, verifySeconds * SECOND);
     const verify = verification(recorder, bases, verifier, audit);
     const mayDelete = variable("RETENTION") === "job";
     const hasBase = (writer: Writer) => bases.isOf(writer);
+    const isSettled = (writer: Writer) => hasBase(writer) && !outbox.hasPostponed && backlog.holes.length === 0;
     const troubles = [
         recorder.trouble,
-        recorder.outbox.trouble,
+        outbox.trouble,
         recorder.loginsTrouble,
         repeat(
             recorder,
             "take a base",
             SECOND,
             () => true,
-            (writer) => bases.takeIfNeeded(writer, verifier.rate),
+            async (writer) => {
+                await bases.takeIfNeeded(writer, verifier.rate);
+                const { skippedSince: since, writer: current } = recorder;
+                recorder.skippedSince = since && !hasBase(current!) ? Math.max(since, bases.newest?.time ?? 0) : undefined;
+            },
         ),
         repeat(recorder, "verify the archive", verifySeconds * SECOND, hasBase, verify),
-        repeat(recorder, "check the older files", verifySeconds * SECOND, hasBase, async ({ history }) => {
-            for (const { first, last } of await audit.checkOlder(history)) {
-                audit.loss = { time: Date.now(), reason: `the store has lost the revisions ${first} to ${last}` };
+        repeat(recorder, "check the older files", verifySeconds * SECOND, isSettled, async ({ history }) => {
+            for (const missing of await audit.checkOlder(history)) {
+                await backlog.addMissing(missing);
             }
         }),
+        repeat(
+            recorder,
+            "fill in the backlog",
+            SECOND,
+            (writer) => hasBase(writer) && !outbox.hasPostponed && backlog.holes.length > 0,
+            () => backlog.fillOne(() => !hasBase(recorder.writer!)),
+        ),
         ...(mayDelete
             ? [
                   repeat(recorder, "delete expired files", 60 * MINUTE, hasBase, ({ history }) =>
@@ -61,12 +74,13 @@ export function record(): void {
     serve(() => {
         const { writer } = recorder;
         const { time = 0, reason = "first" } = writer?.history ?? {};
-        const gaps = [reason === "first" ? undefined : { time, reason: REASONS[reason] }, audit.loss];
+        const gaps = [reason === "first" ? undefined : { time, reason: REASONS[reason] }, audit.loss, backlog.gap];
         return {
             lagSeconds: Math.max(0, Date.now() - recorder.archivedUntil) / SECOND,
             revision: writer?.last.revision,
             hasBase: writer !== undefined && hasBase(writer),
-            verified: verifier.verified,
+            verified: writer && hasBase(writer) ? verifier.verified : undefined,
+            backlog: backlog.revisions,
             gap: gaps.filter((gap) => gap !== undefined).sort((a, b) => b.time - a.time)[0],
             problems: troubles.flatMap(({ text }) => text ?? []),
             ...{ startedAt, verifySeconds },
@@ -132,7 +146,7 @@ function verification(
     let failures = 0;
     return async (writer) => {
         try {
-            await verifier.verify(writer.history, await audit.checkNewest(writer));
+            await verifier.verify(writer, await audit.checkNewest(writer));
             [suspect, failures] = [undefined, 0];
             log(`verified revision ${verifier.verified!.revision}`);
         } catch (error) {

@@ -7,6 +7,8 @@ message Empty {}
 message Header { uint64 clusterId = 1; int64 revision = 3; }
 message KeyValue { bytes key = 1; int64 modRevision = 3; bytes value = 5; int64 lease = 6; }
 message Event { bool isDelete = 1; KeyValue kv = 2; }
+message StoredPut { bytes kv = 2; }
+message StoredLease { int64 id = 1; int64 ttl = 2; }
 
 message RangeRequest { bytes key = 1; bytes rangeEnd = 2; int64 limit = 3; int64 revision = 4; bool keysOnly = 8; }
 message RangeResponse { Header header = 1; repeated KeyValue kvs = 2; bool more = 3; }
@@ -118,8 +120,18 @@ export const decode = <T>(type: Type, bytes: Buffer): T =>
 export const typeOf = (method: Method, direction: "Request" | "Response"): Type =>
     (root.get(`${method.split("/")[1]!}${direction}`) ?? root.get("Empty")) as Type;
 
-const EVENT = root.lookupType("Event");
+const [EVENT, STORED_PUT] = [root.lookupType("Event"), root.lookupType("StoredPut")];
 export const eventIn = (bytes: Buffer): Event => decode<Event>(EVENT, bytes);
+
+/** The event for a key and value as a snapshot stores them. There, a deletion lacks its revision. */
+export function storedEvent(kv: Buffer, deletedAt?: number): Buffer {
+    const put = encode(STORED_PUT, { kv });
+    return deletedAt === undefined
+        ? put
+        : encode(EVENT, { isDelete: true, kv: { key: eventIn(put).kv.key, modRevision: deletedAt } });
+}
+
+export const leaseIn = (bytes: Buffer): { id: string; ttl: string } => decode(root.lookupType("StoredLease"), bytes);
 
 /** As a key it is the first one, and as the end of a range it is unbounded. */
 export const NUL = Buffer.from([0]);

@@ -21,7 +21,10 @@ export class Bases {
     /** Set when the verification finds that the newest base is not enough. Only a base that begins later meets it. */
     demand?: { reason: string };
     private writer?: Writer;
+    private hasSkipped = false;
     private readonly loginsLimit = new Timer();
+    /** Under overload, the recorder skips again and again. The members must not send one snapshot after the other. */
+    private readonly skipLimit = new Timer();
 
     isOf(writer: Writer): boolean {
         return this.writer === writer && this.newest !== undefined && this.demand === undefined;
@@ -30,7 +33,11 @@ export class Bases {
     /** `rate` is the work that a replay does in a second. */
     async takeIfNeeded(writer: Writer, rate: number): Promise<void> {
         if (writer !== this.writer) {
+            if (writer.history === this.writer?.history && !this.skipLimit.isDue) {
+                return;
+            }
             this.newest = await findNewest(writer);
+            this.hasSkipped = writer.history === this.writer?.history;
             this.writer = writer;
         }
         const reason = this.reasonFor(writer, rate);
@@ -40,6 +47,8 @@ export class Bases {
             await takeBase(writer.history, `archive: ${reason}`);
             [this.newest, this.demand] = [began, this.demand === demand ? undefined : this.demand];
             this.loginsLimit.set(reason === LOGINS_CHANGED ? MINUTE : 0);
+            this.skipLimit.set(this.hasSkipped ? MINUTE : 0);
+            this.hasSkipped = false;
             log("the base is stored and verified");
         }
     }

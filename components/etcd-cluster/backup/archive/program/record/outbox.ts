@@ -1,4 +1,4 @@
-/** Files that wait on the node's disk for their upload. They go out strictly in order, so a killed archiver leaves no hole. */
+/** Files that wait on the node's disk for their upload. They go out in order, so a killed archiver leaves no hole. */
 import * as fs from "fs";
 import { setTimeout as sleep } from "timers/promises";
 
@@ -6,7 +6,7 @@ import { upload } from "../store/courier";
 import { SECOND, Trouble, workPath } from "../support";
 
 /** Beyond this, the revisions wait in etcd until it compacts them. ../../archiver.ts requests the space. */
-const MAX_BYTES = 1 << 30;
+const MAX_BYTES = Number(process.env.OUTBOX_BYTES ?? 1 << 30);
 
 interface Item {
     file: string;
@@ -17,50 +17,79 @@ interface Item {
     onStored?: () => void;
 }
 
+let count = 0;
+
 export class Outbox {
     readonly trouble = new Trouble("upload");
-    private readonly items: Item[] = [];
-    private count = 0;
+    private items: Item[] = [];
+    /** These wait until `items` is empty. */
+    private readonly postponed: Item[] = [];
+    private isDraining = false;
 
     get isEmpty(): boolean {
         return this.items.length === 0;
     }
 
+    get hasPostponed(): boolean {
+        return this.postponed.length > 0;
+    }
+
     get isFull(): boolean {
-        return this.items.reduce((sum, { size }) => sum + size, 0) >= MAX_BYTES;
+        return this.bytes >= MAX_BYTES;
     }
 
     get since(): number | undefined {
         return this.items[0]?.since;
     }
 
+    private get bytes(): number {
+        return [...this.items, ...this.postponed].reduce((sum, { size }) => sum + size, 0);
+    }
+
     add(target: string, content: Buffer, since: number, onStored?: () => void): void {
-        const file = workPath("archiver", `outbox-${this.count++}`);
+        const file = workPath("archiver", `outbox-${count++}`);
         fs.writeFileSync(file, content);
-        if (this.items.push({ file, target, size: content.length, since, onStored }) === 1) {
+        this.items.push({ file, target, size: content.length, since, onStored });
+        if (!this.isDraining) {
             void this.drain();
         }
     }
 
-    async emptied(): Promise<void> {
-        while (!this.isEmpty) {
+    /** Lets later files overtake those that wait now. */
+    postpone(): void {
+        this.postponed.push(...this.items);
+        this.items = [];
+    }
+
+    /** Waits until at most that many files are left. */
+    async emptied(left = 0): Promise<void> {
+        while (this.items.length + this.postponed.length > left) {
+            await sleep(20);
+        }
+    }
+
+    /** Waits until new segments fit in again. */
+    async hasRoom(): Promise<void> {
+        while (this.bytes > 0.97 * MAX_BYTES) {
             await sleep(100);
         }
     }
 
     private async drain(): Promise<void> {
-        while (!this.isEmpty) {
-            const { file, target, onStored } = this.items[0]!;
+        this.isDraining = true;
+        for (let item; (item = this.items[0] ?? this.postponed[0]);) {
             try {
-                await upload(file, target);
+                await upload(item.file, item.target);
                 this.trouble.clear();
-                this.items.shift();
-                onStored?.();
-                fs.rmSync(file);
+                const queue = this.items[0] === item ? this.items : this.postponed;
+                queue.splice(queue.indexOf(item), 1);
+                item.onStored?.();
+                fs.rmSync(item.file);
             } catch (error) {
                 this.trouble.report(error);
                 await sleep(3 * SECOND);
             }
         }
+        this.isDraining = false;
     }
 }

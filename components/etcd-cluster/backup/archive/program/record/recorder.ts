@@ -4,23 +4,30 @@ import { setTimeout as sleep } from "timers/promises";
 import type { Connection } from "../etcd/connection";
 import { authRevisionOf, readLogins } from "../etcd/logins";
 import { connect } from "../etcd/members";
+import { eventIn, NUL } from "../etcd/messages";
 import { read } from "../store/courier";
-import { loginsPath, newHistory, REASONS, type Reason } from "../store/layout";
+import { loginsPath, newHistory, REASONS, type Moment, type Reason } from "../store/layout";
 import { listHistories, listSince } from "../store/listing";
-import { TOLERANCE, unpack } from "../store/segments";
+import { earliestOf, TOLERANCE, unpack, type Revision } from "../store/segments";
 import { log, messageOf, SECOND, Trouble } from "../support";
+import { Backlog } from "./backlog";
 import { Outbox } from "./outbox";
-import { Compacted, Watch } from "./watch";
+import { Compacted, TooFarBehind, Watch } from "./watch";
 import { Writer } from "./writer";
 
 export const LOGINS_INTERVAL = 5 * SECOND;
 
 export class Recorder {
     readonly outbox = new Outbox();
+    readonly backlog = new Backlog();
     readonly trouble = new Trouble("watch etcd");
     readonly loginsTrouble = new Trouble("read the users and roles");
     writer?: Writer;
+    /** After revisions were skipped, only a later base protects the writes from this time on. */
+    skippedSince?: number;
     private etcd?: Connection;
+    /** Set if the next connection must skip to the newest revision. */
+    private mustSkip = false;
     /** Why the next connection begins a new history. */
     private gap?: Reason;
     /** When the watch was last known to have every revision. */
@@ -28,7 +35,8 @@ export class Recorder {
 
     /** Every write that was acknowledged before this time is in the store. */
     get archivedUntil(): number {
-        return Math.min(this.currentAt, this.writer?.since ?? Infinity, this.outbox.since ?? Infinity);
+        const waiting = [this.skippedSince, this.writer?.since, this.outbox.since];
+        return Math.min(this.currentAt, ...waiting.map((since) => since ?? Infinity));
     }
 
     start(): void {
@@ -63,7 +71,8 @@ export class Recorder {
             etcd?.close();
             this.etcd = undefined;
             if (this.outbox.isFull) {
-                await this.outbox.emptied();
+                this.mustSkip = true;
+                await this.outbox.hasRoom();
             }
         }
     }
@@ -73,10 +82,18 @@ export class Recorder {
         const { writer, revision: atConnect } = await this.writerFor(etcd);
         this.etcd = etcd;
         let isCatchingUp = writer.last.revision < atConnect;
-        const watch = new Watch(etcd, writer.last.revision, (time) => {
-            [this.currentAt, isCatchingUp] = [Math.max(this.currentAt, time), false];
-            this.trouble.clear();
+        const watch = new Watch(etcd, writer.last.revision, {
+            onCurrent: (time) => {
+                [this.currentAt, isCatchingUp] = [Math.max(this.currentAt, time), false];
+                this.trouble.clear();
+            },
+            maxBacklog: () => writer.maxBacklog,
         });
+        const ttlOf = (id: string) =>
+            etcd
+                .call("Lease/LeaseTimeToLive", { id }, 3 * SECOND)
+                .then(({ grantedTtl }) => Number(grantedTtl))
+                .catch(() => 0);
         try {
             for await (const { revision, events } of watch.changes(atConnect - writer.last.revision)) {
                 this.trouble.clear();
@@ -85,17 +102,20 @@ export class Recorder {
                 if (this.gap || this.outbox.isFull) {
                     return;
                 } else if (revision === writer.last.revision + 1) {
-                    await writer.add(each, etcd);
+                    await writer.add(each, ttlOf);
                 } else if (revision !== writer.last.revision || writer.contradicts(each)) {
                     this.gap = "diverged";
                     return;
                 }
             }
         } catch (error) {
-            if (!(error instanceof Compacted)) {
+            if (error instanceof TooFarBehind) {
+                this.mustSkip = true;
+            } else if (error instanceof Compacted) {
+                this.gap = "compacted";
+            } else {
                 throw error;
             }
-            this.gap = "compacted";
         }
     }
 
@@ -103,21 +123,38 @@ export class Recorder {
         const { clusterId } = await etcd.position();
         if (this.writer?.history.clusterId !== clusterId) {
             await this.writer?.seal();
-            this.gap = undefined;
+            [this.gap, this.mustSkip] = [undefined, false];
             this.writer = await this.resume(clusterId);
         }
         // Read after the store, to which a second archiver may be adding.
         const { revision } = await etcd.position();
-        const reason = this.gap ?? (!this.writer ? "first" : revision < this.writer.last.revision && "diverged");
-        if (reason !== false) {
-            await this.writer?.seal();
-            const start = { revision, time: Date.now() };
-            const history = newHistory(clusterId, start, reason);
-            log(`history ${history.id} begins at revision ${revision}: ${REASONS[reason]}`);
-            this.writer = new Writer(history, this.outbox, { ...start, notBefore: 0, events: [] });
-            [this.gap, this.currentAt] = [undefined, start.time];
+        const { writer } = this;
+        const skips = writer !== undefined && (this.mustSkip || revision - writer.last.revision > writer.maxBacklog);
+        let reason = this.gap ?? (!writer ? "first" : revision < writer.last.revision ? "diverged" : undefined);
+        reason ??= skips ? await breakAfter(writer.last, etcd) : undefined;
+        if (skips || reason) {
+            this.writer = await this.beginAt({ revision, time: Date.now() }, clusterId, reason);
         }
         return { writer: this.writer!, revision };
+    }
+
+    /** With a reason, this begins a new history. Without one, it leaves a hole, which is filled from the next base. */
+    private async beginAt(start: Moment, clusterId: string, reason?: Reason): Promise<Writer> {
+        const previous = this.writer;
+        await previous?.seal();
+        const history = reason ? newHistory(clusterId, start, reason) : previous!.history;
+        const writer = new Writer(history, this.outbox, { ...start, notBefore: 0, events: [] });
+        if (reason) {
+            log(`history ${history.id} begins at revision ${start.revision}: ${REASONS[reason]}`);
+        } else {
+            const [first, last] = [previous!.last.revision + 1, start.revision];
+            log(`skipping to revision ${last}, to spare the members. The next base has the revisions from ${first} on`);
+            this.backlog.holes.push(...(first <= last ? [{ history, first, last, notBefore: this.currentAt, time: start.time }] : []));
+            [this.skippedSince, writer.logins] = [this.archivedUntil, previous!.logins];
+        }
+        this.outbox.postpone();
+        [this.gap, this.mustSkip, this.currentAt] = [undefined, false, start.time];
+        return writer;
     }
 
     /** Continues the cluster's newest history after its last segment. */
@@ -140,7 +177,7 @@ export class Recorder {
             log(`cannot read the last segment: ${messageOf(error)}`);
         }
         writer.logins = logins.at(-1);
-        this.currentAt = writer.last.time;
+        this.currentAt = earliestOf(writer.last);
         log(`continuing history ${history.id} after revision ${writer.last.revision}`);
         return writer;
     }
@@ -165,5 +202,20 @@ export class Recorder {
                 this.loginsTrouble.report(error);
             }
         }
+    }
+}
+
+/** Why the members' history does not continue from that revision, if it does not. This needs no watch. */
+async function breakAfter({ revision, events }: Revision, etcd: Connection): Promise<Reason | undefined> {
+    const { isDelete, kv } = events[0] ? eventIn(events.at(-1)!) : { isDelete: true, kv: undefined };
+    try {
+        const [found] = (await etcd.call("KV/Range", { key: kv?.key ?? NUL, revision })).kvs;
+        const matches = isDelete ? !found : found?.modRevision === kv!.modRevision && found.value.equals(kv!.value);
+        return !kv || matches ? undefined : "diverged";
+    } catch (error) {
+        if (!/has been compacted/.test(messageOf(error))) {
+            throw error;
+        }
+        return "compacted";
     }
 }

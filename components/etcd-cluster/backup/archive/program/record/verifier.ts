@@ -9,6 +9,7 @@ import { workOf, type Backup, type History, type Moment } from "../store/layout"
 import { listSince } from "../store/listing";
 import { Damage } from "../store/segments";
 import { MINUTE, SECOND, workPath } from "../support";
+import type { Writer } from "./writer";
 
 const HASH_TIMEOUT = 5 * MINUTE;
 const LEASE_SAMPLE = 100;
@@ -22,7 +23,7 @@ export class Verifier {
     verified?: Moment;
     /** The work that a replay does in a second. */
     rate = 1000;
-    private copy?: Moment & { history: string };
+    private copy?: Moment & { writer: Writer };
     private readonly directory = workPath("archiver", "copy");
 
     discardCopy(): void {
@@ -31,11 +32,13 @@ export class Verifier {
     }
 
     /** Throws a Damage if the store's content is wrong. The copy's etcd runs only meanwhile. */
-    async verify(history: History, newest: Backup): Promise<void> {
-        if (this.copy?.history !== history.id) {
+    async verify(writer: Writer, newest: Backup): Promise<void> {
+        const { history } = writer;
+        // A new writer has skipped revisions, or has begun another history.
+        if (this.copy?.writer !== writer) {
             this.discardCopy();
             await restoreBase(newest, this.directory);
-            this.copy = { revision: newest.revision, time: newest.time, history: history.id };
+            this.copy = { revision: newest.revision, time: newest.time, writer };
         }
         const { copy } = this;
         const { revision: live } = await withMember((etcd) => etcd.position());

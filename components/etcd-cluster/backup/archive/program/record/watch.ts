@@ -6,26 +6,37 @@
  */
 import { TooLarge, type Connection } from "../etcd/connection";
 import { eventIn, NUL } from "../etcd/messages";
+import type { Change } from "../etcd/snapshot-file";
 import { messageOf, MINUTE, SECOND, Timer } from "../support";
 
 const MAX_UNFRAGMENTED = { revisions: 16, bytes: 32 << 20 };
-/** A quiet watch and a dead one look alike, so the member is asked for its revision. */
+/** A quiet watch, a dead one and one on a lagging member look alike, so the quorum is asked for its revision. */
 const PROBE = { interval: 2 * SECOND, timeout: 4 * SECOND };
-const STALL = 10 * MINUTE;
+/** How long a member may take to deliver a revision that the quorum has: while it delivers others, and while it is silent. */
+const PATIENCE = { slow: 30 * SECOND, silent: 10 * MINUTE };
 
 export class Compacted extends Error {}
 
-export interface Change {
-    revision: number;
-    events: Buffer[];
+/** For every 1,000 revisions that it sends, the member would decode the whole backlog, under the lock that writes need. */
+export class TooFarBehind extends Error {}
+
+export interface Follower {
+    /** Gets a time up to which every write has been reported. */
+    onCurrent(time: number): void;
+    /** How many revisions it may fetch from a member. */
+    maxBacklog(): number;
 }
 
 export class Watch {
-    /** `last` is reported again, if etcd still has it. `onCurrent` gets a time up to which every write has been reported. */
+    /** What the quorum had at that time. Without a revision, it is only known that the member had it too. */
+    private goal?: { time: number; revision?: number; late: Timer };
+    private readonly stall = new Timer();
+
+    /** `last` is reported again, if etcd still has it. */
     constructor(
         private readonly etcd: Connection,
         private last: number,
-        private readonly onCurrent: (time: number) => void,
+        private readonly follower: Follower,
     ) {}
 
     async *changes(behind: number): AsyncGenerator<Change> {
@@ -46,22 +57,17 @@ export class Watch {
     /** With fragments, it ends once it has caught up. */
     private async *stream(startRevision: number, withFragments: boolean): AsyncGenerator<Change> {
         const stream = this.etcd.stream("Watch/Watch", withFragments ? Infinity : MAX_UNFRAGMENTED.bytes);
-        const [quiet, stall] = [new Timer(), new Timer()];
-        const probing = setInterval(() => {
-            if (quiet.isDue) {
-                quiet.set(PROBE.interval);
-                this.probe(stall).catch((error: Error) => stream.abort(error));
-            }
-        }, 200);
+        const probe = () => void this.probe().catch((error: Error) => stream.abort(error));
+        const probing = setInterval(probe, PROBE.interval);
         let pending: Change | undefined;
         try {
-            stall.set(STALL);
+            this.stall.set(PATIENCE.silent);
             stream.send({ create: { key: NUL, rangeEnd: NUL, startRevision, fragment: withFragments } });
+            probe();
             for await (const { header, canceled, compactRevision, cancelReason, fragment, events } of stream) {
                 if (canceled) {
                     throw compactRevision === "0" ? new Error(cancelReason) : new Compacted();
                 }
-                const received = Date.now();
                 for (const event of events) {
                     const revision = Number(eventIn(event).kv.modRevision);
                     if (pending && pending.revision !== revision) {
@@ -70,16 +76,15 @@ export class Watch {
                     }
                     (pending ??= { revision, events: [] }).events.push(event);
                 }
-                stall.set(STALL);
+                this.stall.set(PATIENCE.silent);
                 if (pending && !fragment) {
                     yield pending;
                     pending = undefined;
-                    if (this.last >= Number(header.revision)) {
-                        this.onCurrent(received);
-                        quiet.set(PROBE.interval);
-                        if (withFragments) {
-                            return;
-                        }
+                    this.measure(Number(header.revision));
+                    if (this.goal?.late.isDue) {
+                        throw new Error(`the watch on ${this.etcd.url} lags`);
+                    } else if (withFragments && this.last >= Number(header.revision)) {
+                        return;
                     }
                 }
             }
@@ -90,18 +95,36 @@ export class Watch {
         }
     }
 
-    private async probe(stall: Timer): Promise<void> {
-        const asked = Date.now();
+    /** `known` is a revision that the member has reported. */
+    private measure(known: number): void {
+        if (this.goal && this.last >= (this.goal.revision ?? known)) {
+            this.follower.onCurrent(this.goal.time);
+            this.goal = undefined;
+        }
+        if (known - this.last > this.follower.maxBacklog()) {
+            throw new TooFarBehind();
+        }
+    }
+
+    /** A member answers only once it has all that the quorum has, so one that lags fails this. */
+    private async probe(): Promise<void> {
+        const [time, late] = [Date.now(), new Timer()];
+        late.set(PATIENCE.slow);
         const position = await this.etcd.position(PROBE.timeout).catch((error: unknown) => {
             // A running watch outlasts the minute in which a rotated password has not reached this pod.
             if (!/authentication failed/.test(messageOf(error))) {
                 throw error;
             }
         });
-        if (position && position.revision <= this.last) {
-            this.onCurrent(asked);
-            stall.set(STALL);
-        } else if (stall.isDue) {
+        if (!this.goal || this.goal.revision === undefined || (position && position.revision <= this.last)) {
+            this.goal = { time, revision: position?.revision, late };
+        }
+        if (position) {
+            this.measure(position.revision);
+        }
+        if (!this.goal) {
+            this.stall.set(PATIENCE.silent);
+        } else if (this.stall.isDue) {
             throw new Error(`the watch on ${this.etcd.url} has stalled`);
         }
     }

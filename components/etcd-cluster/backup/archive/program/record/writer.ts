@@ -1,8 +1,7 @@
 /** Collects the revisions of one history into segments. */
-import type { Connection } from "../etcd/connection";
 import { eventIn } from "../etcd/messages";
 import { segmentPath, workOf, type History } from "../store/layout";
-import { digestOf, pack, sha256, type Revision } from "../store/segments";
+import { digestOf, earliestOf, pack, sha256, type Revision } from "../store/segments";
 import { SECOND, Timer } from "../support";
 import type { Outbox } from "./outbox";
 
@@ -12,6 +11,11 @@ const SEGMENT_BYTES = 2 << 20;
 /** What an event costs in memory, beside its bytes. */
 const EVENT_OVERHEAD = 200;
 const MAX_LOOKUPS = 32;
+/** A member sends up to 1,000 revisions in one pass over the backlog. More passes are harmless only if they are short. */
+const BACKLOG = { onePass: 1000, revisions: 10_000, bytes: 32 << 20 };
+
+/** Finds the granted TTL of a lease, or 0 if it has ended. */
+export type LookUp = (id: string) => Promise<number>;
 
 export class Writer {
     /** The effort of replaying what this process has written. */
@@ -24,6 +28,8 @@ export class Writer {
     private leases = new Map<string, Promise<number>>();
     private lookups = 0;
     private bytes = 0;
+    /** The average size of the recent revisions. */
+    private weight = 0;
     private readonly interval = new Timer();
     private sealing = Promise.resolve();
     private readonly sealingSince: number[] = [];
@@ -42,16 +48,23 @@ export class Writer {
         return this.sealingSince[0] ?? (this.revisions[0] && earliestOf(this.revisions[0]));
     }
 
+    /** How many revisions like the recent ones a member can send at once without slowing its clients. */
+    get maxBacklog(): number {
+        const weight = this.weight || sizeOf(this.last);
+        return Math.max(BACKLOG.onePass, Math.min(BACKLOG.revisions, BACKLOG.bytes / weight));
+    }
+
     /** Whether the members' revision of the same number differs from the one that was archived last. */
     contradicts(revision: Revision): boolean {
         return this.last.events.length > 0 && digestOf(revision) !== digestOf(this.last);
     }
 
-    async add(revision: Revision, etcd: Connection): Promise<void> {
+    async add(revision: Revision, ttlOf: LookUp): Promise<void> {
         for (const event of revision.events) {
-            await this.lookUp(eventIn(event).kv.lease, etcd);
-            this.bytes += event.length + EVENT_OVERHEAD;
+            await this.lookUp(eventIn(event).kv.lease, ttlOf);
         }
+        this.bytes += sizeOf(revision);
+        this.weight += (sizeOf(revision) - this.weight) / 100;
         if (this.revisions.push(revision) === 1) {
             this.interval.set(SEGMENT_INTERVAL);
         }
@@ -96,16 +109,12 @@ export class Writer {
     }
 
     /** An event names its lease, but not the TTL. A lease may end soon, so this asks at once. */
-    private async lookUp(id: string, etcd: Connection): Promise<void> {
+    private async lookUp(id: string, ttlOf: LookUp): Promise<void> {
         if (id === "0" || this.leases.has(id)) {
             return;
         }
         this.lookups++;
-        const ttl = etcd
-            .call("Lease/LeaseTimeToLive", { id }, 3 * SECOND)
-            .then(({ grantedTtl }) => Number(grantedTtl))
-            .catch(() => 0)
-            .finally(() => this.lookups--);
+        const ttl = ttlOf(id).finally(() => this.lookups--);
         this.leases.set(id, ttl);
         if (this.lookups >= MAX_LOOKUPS) {
             await ttl;
@@ -113,4 +122,4 @@ export class Writer {
     }
 }
 
-const earliestOf = ({ notBefore, time }: Revision): number => notBefore || time;
+const sizeOf = ({ events }: Revision): number => events.reduce((sum, event) => sum + event.length + EVENT_OVERHEAD, 0);

@@ -10,6 +10,7 @@ import { messageOf, SECOND, Timer, workPath } from "../support";
 import { LeaseExpired, Replayer } from "./replayer";
 import { PATIENT_TTL, restoreBase, withScratch, type Mode } from "./scratch";
 import type { Point } from "./target";
+import { windowsOf } from "./windows";
 
 /** Without compaction, a long replay would outgrow the node's disk. */
 const COMPACT_AFTER_BYTES = 256 << 20;
@@ -23,7 +24,8 @@ export interface Rebuilt {
 
 /** The bases to try, best first. A later base of the same revision would have later users and roles. */
 function basesOf({ history, revision, time }: Point): Backup[] {
-    const older = history.bases.filter((base) => base.revision <= revision);
+    const { from } = windowsOf(history).find(({ to }) => revision <= to.revision)!;
+    const older = history.bases.filter((base) => from.revision <= base.revision && base.revision <= revision);
     const inTime = older.filter((base) => base.time <= time);
     return inTime.length > 0 ? inTime.slice(-2).reverse() : older.slice(0, 1);
 }
@@ -35,7 +37,8 @@ async function restoreFirst(
 ): Promise<number> {
     progress(`downloading base ${base!.name}`);
     try {
-        return await restoreBase(base!, directory);
+        await restoreBase(base!, directory);
+        return Math.max(1, base!.revision);
     } catch (error) {
         if (others.length === 0) {
             throw error;

@@ -10,7 +10,7 @@ import { promisify } from "util";
 
 import { Connection } from "../etcd/connection";
 import { authRevisionOf } from "../etcd/logins";
-import { ask, inDirectory } from "../store/courier";
+import { withBase } from "../store/base";
 import type { Backup } from "../store/layout";
 import { messageOf, MINUTE, Timer } from "../support";
 
@@ -28,26 +28,17 @@ const DISARM = 2;
 const running = new Set<ChildProcess>();
 process.on("exit", () => running.forEach((child) => child.kill("SIGKILL")));
 
-/** Downloads and checks a base, as any restore does, and turns it into a data directory. Returns its exact revision. */
-export const restoreBase = ({ name }: Backup, target: string): Promise<number> =>
-    inDirectory(async (directory) => {
-        fs.writeFileSync(path.join(directory, "facts"), "life none\n");
-        await ask(directory, "fetch", name);
+/** Turns a base into a data directory. */
+export const restoreBase = (base: Backup, target: string): Promise<void> =>
+    withBase(base, async (file) => {
         const flags = [
             `--data-dir=${target}/data`,
             `--initial-cluster=default=${PEER}`,
             `--initial-advertise-peer-urls=${PEER}`,
         ];
-        await promisify(execFile)("etcdutl", [
-            "snapshot",
-            "restore",
-            path.join(directory, "snapshot.db"),
-            ...flags,
-        ]).catch((error: unknown) => {
-            throw new Error(`cannot restore base ${name}: ${messageOf(error).trim().split("\n").at(-1)!}`);
+        await promisify(execFile)("etcdutl", ["snapshot", "restore", file, ...flags]).catch((error: unknown) => {
+            throw new Error(`cannot restore base ${base.name}: ${messageOf(error).trim().split("\n").at(-1)!}`);
         });
-        const manifest = fs.readFileSync(path.join(directory, "manifest.json"), "utf8");
-        return Math.max(1, (JSON.parse(manifest) as { revision: number }).revision);
     });
 
 /** Runs `work` as root, and stops etcd cleanly, so that it can start again from that directory. */

@@ -52,6 +52,9 @@ const BATCH = { bytes: 32 << 20, files: 500 };
 
 export const sha256 = (bytes: Buffer): string => createHash("sha256").update(bytes).digest("hex");
 
+/** It was written at this time or later. */
+export const earliestOf = ({ notBefore, time }: Revision): number => notBefore || time;
+
 export const digestOf = ({ events }: Revision): string => sha256(Buffer.concat(events));
 
 export const pack = (content: Content): Promise<Buffer> => promisify(zlib.gzip)(encode(FORMAT, content), { level: 1 });

@@ -1,0 +1,110 @@
+/**
+ * Reads the revisions that a snapshot file holds. A watch would decode the whole backlog again for every 1,000 revisions, on a
+ * member or on a temporary etcd alike. The file is a bbolt database, whose format is the same in every etcd 3.
+ */
+import * as fs from "fs";
+
+import { leaseIn, storedEvent } from "./messages";
+
+const MAGIC = 0xed0cdaed;
+const FORMAT = 2;
+/** A page starts with its ID, flags, number of elements and number of further pages. The elements have the same size. */
+const HEADER = 16;
+const LEAF = 2;
+/** A key of the bucket `key`: the revision, "_", the position in it, and "t" for a deletion. */
+const REVISION_BYTES = 17;
+
+type Entry = [key: Buffer, value: Buffer];
+
+export interface Change {
+    revision: number;
+    events: Buffer[];
+}
+
+export class SnapshotFile {
+    private readonly descriptor: number;
+    private readonly pageSize: number;
+    private readonly buckets: Map<string, Buffer>;
+
+    constructor(file: string) {
+        this.descriptor = fs.openSync(file, "r");
+        const meta = this.bytes(HEADER, 24);
+        if (meta.readUInt32LE(0) !== MAGIC || meta.readUInt32LE(4) !== FORMAT) {
+            this.close();
+            throw new Error("the snapshot has an unknown format");
+        }
+        this.pageSize = meta.readUInt32LE(8);
+        const root = this.entries(this.page(meta.readBigUInt64LE(16)));
+        this.buckets = new Map(Array.from(root, ([name, value]) => [name.toString(), value]));
+    }
+
+    close(): void {
+        fs.closeSync(this.descriptor);
+    }
+
+    /** Only later revisions are whole. */
+    get compactRevision(): number {
+        const entry = [...this.bucket("meta")].find(([key]) => key.toString() === "scheduledCompactRev");
+        return entry ? revisionOf(entry[1]) : 0;
+    }
+
+    /** The granted TTL of each lease. */
+    get leases(): Map<string, number> {
+        const all = Array.from(this.bucket("lease"), ([, value]) => leaseIn(value));
+        return new Map(all.map(({ id, ttl }) => [id, Number(ttl)]));
+    }
+
+    /** The events are byte for byte those that a watch would send. */
+    *changes(first: number, last: number): Generator<Change> {
+        let change: Change | undefined;
+        for (const [key, value] of this.bucket("key")) {
+            const revision = revisionOf(key);
+            if (revision > last) {
+                break;
+            } else if (revision >= first) {
+                if (change && change.revision !== revision) {
+                    yield change;
+                }
+                change = change?.revision === revision ? change : { revision, events: [] };
+                change.events.push(storedEvent(value, key.length > REVISION_BYTES ? revision : undefined));
+            }
+        }
+        yield* change ? [change] : [];
+    }
+
+    /** A small bucket has no page of its own. Its elements then follow its header. */
+    private bucket(name: string): Generator<Entry> {
+        const header = this.buckets.get(name)!;
+        const root = header.readBigUInt64LE(0);
+        return this.entries(root === 0n ? header.subarray(HEADER) : this.page(root));
+    }
+
+    private *entries(page: Buffer): Generator<Entry> {
+        for (let at = HEADER; at <= page.readUInt16LE(10) * HEADER; at += HEADER) {
+            if (page.readUInt16LE(8) & LEAF) {
+                const key = at + page.readUInt32LE(at + 4);
+                const value = key + page.readUInt32LE(at + 8);
+                yield [page.subarray(key, value), page.subarray(value, value + page.readUInt32LE(at + 12))];
+            } else {
+                yield* this.entries(this.page(page.readBigUInt64LE(at + 8)));
+            }
+        }
+    }
+
+    private page(id: bigint): Buffer {
+        const position = Number(id) * this.pageSize;
+        const first = this.bytes(position, this.pageSize);
+        const more = first.readUInt32LE(12);
+        return more === 0 ? first : this.bytes(position, (1 + more) * this.pageSize);
+    }
+
+    private bytes(position: number, length: number): Buffer {
+        const buffer = Buffer.allocUnsafe(length);
+        if (fs.readSync(this.descriptor, buffer, 0, length, position) !== length) {
+            throw new Error("the snapshot is cut short");
+        }
+        return buffer;
+    }
+}
+
+const revisionOf = (key: Buffer): number => Number(key.readBigInt64BE(0));

@@ -1,0 +1,98 @@
+/**
+ * Fills holes in the segments: revisions that the recorder skipped, or that the store has lost. It reads them from the next base,
+ * which holds everything that etcd had not compacted, so the members do no work for it.
+ */
+import { SnapshotFile } from "../etcd/snapshot-file";
+import { withBase } from "../store/base";
+import { read } from "../store/courier";
+import type { Backup, History } from "../store/layout";
+import { listHistories } from "../store/listing";
+import { earliestOf, unpack } from "../store/segments";
+import { usable } from "../store/usable";
+import { log, SECOND } from "../support";
+import type { Gap, Missing } from "./audit";
+import { Outbox } from "./outbox";
+import { Writer } from "./writer";
+
+/** The revisions were written between the two times. */
+export interface Hole {
+    history: History;
+    first: number;
+    last: number;
+    notBefore: number;
+    time: number;
+}
+
+export class Backlog {
+    readonly holes: Hole[] = [];
+    private lost?: Gap;
+    /** The compaction revision of each base that was downloaded, which saves downloading it in vain. */
+    private readonly compacted = new Map<string, number>();
+    private readonly outbox = new Outbox();
+
+    get revisions(): number {
+        return this.holes.reduce((sum, { first, last }) => sum + last - first + 1, 0);
+    }
+
+    /** One hole is normal after a downtime. More mean that they open faster than they are filled. */
+    get gap(): Gap | undefined {
+        const newest = this.holes.at(-1);
+        return newest && this.holes.length > 1 && newest.time > (this.lost?.time ?? 0)
+            ? { time: newest.time, reason: "the members write faster than the archiver can follow" }
+            : this.lost;
+    }
+
+    async addMissing({ history, first, last, before, after }: Missing): Promise<void> {
+        // That segment may itself be from a hole, which an interrupted archiver began to fill.
+        const previous = await (before && read(before).then((bytes) => unpack(history, before, bytes)))?.catch(() => {});
+        const notBefore = previous ? earliestOf(previous.revisions.at(-1)!) : history.time;
+        this.holes.push({ history, first, last, notBefore, time: after.time });
+    }
+
+    /** Fills the oldest hole, or gives it up. Stops early once `isUrgent` says that a base must be taken first. */
+    async fillOne(isUrgent: () => boolean): Promise<void> {
+        const hole = this.holes[0]!;
+        const histories = await usable((await listHistories(hole.history.clusterId)).filter(({ id }) => id === hole.history.id));
+        const base = histories[0]?.bases.find(({ revision }) => revision >= hole.last);
+        const holds = ({ name }: Backup) => (this.compacted.get(name) ?? 0) < hole.first;
+        if (base && holds(base)) {
+            await withBase(base, async (file) => {
+                const snapshot = new SnapshotFile(file);
+                try {
+                    this.compacted.set(base.name, snapshot.compactRevision);
+                    await (holds(base) && this.copy(snapshot, hole, base, isUrgent));
+                } finally {
+                    snapshot.close();
+                }
+            });
+        }
+        if (hole.first <= hole.last && isUrgent()) {
+            return;
+        }
+        if (hole.first <= hole.last) {
+            const reason = `neither a segment nor a base has the revisions ${hole.first} to ${hole.last}`;
+            this.lost = { time: Date.now(), reason };
+            log(reason);
+        }
+        this.holes.shift();
+    }
+
+    /** Advances `hole.first`. */
+    private async copy(snapshot: SnapshotFile, hole: Hole, base: Backup, isUrgent: () => boolean): Promise<void> {
+        const { history, first, last, notBefore } = hole;
+        const time = Math.min(hole.time, base.time + SECOND);
+        const { leases } = snapshot;
+        const writer = new Writer(history, this.outbox, { revision: first - 1, time, notBefore, events: [] });
+        for (const change of snapshot.changes(first, last)) {
+            if (change.revision !== writer.last.revision + 1 || isUrgent()) {
+                break;
+            }
+            await writer.add({ ...change, time, notBefore }, (id) => Promise.resolve(leases.get(id) ?? 0));
+            await this.outbox.emptied(1);
+        }
+        await writer.seal();
+        await this.outbox.emptied();
+        hole.first = writer.stored + 1;
+        log(`filled in the revisions ${first} to ${writer.stored} from base ${base.name}`);
+    }
+}
