@@ -89,9 +89,9 @@ describe("TLS with cert-manager", () => {
                 assert.ok((await stack.preview()).ok);
                 const without = await stack.up();
                 assert.ok(!without.ok);
-                const failed = [...without.text.matchAll(/creation of resource (\S+) failed because .* CRDs /g)];
+                const failed = [...without.text.matchAll(/creation of resource "\S+::(\S+)" with kind .* CRDs /g)];
                 const names = new Set(failed.map(([, name]) => name));
-                assert.deepEqual([...names], [`${stack.namespace}/${NAME}-self-signed`], without.text);
+                assert.deepEqual([...names], ["etcd-self-signed"], without.text);
                 assert.match(without.text, /no matches for kind "Issuer" in version "cert-manager\.io\/v1"/);
                 // Nothing is created that Pulumi would wait for: a Service without pods would block it for ten minutes.
                 assert.equal(await get("statefulset,job"), "");

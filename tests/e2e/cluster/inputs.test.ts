@@ -5,6 +5,7 @@ import { randomBytes } from "crypto";
 
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
+import * as random from "@pulumi/random";
 
 import { EtcdCluster, type EtcdClusterArgs } from "../../../components";
 import { kubectl } from "../../support/e2e/kubectl";
@@ -28,7 +29,7 @@ const program = (name: string, image: string, more: EtcdClusterArgs, opts?: pulu
         version: "3.6.16",
         namespace: namespace.metadata.name,
         // Unknown at preview, like the image name from a registry in the same program.
-        image: namespace.metadata.uid.apply(() => image),
+        image: new random.RandomString("digest", { length: 8 }).result.apply(() => image),
         rootPasswordSecret: password.metadata.name,
         ...more,
     };
@@ -64,10 +65,10 @@ describe("outputs of other resources as arguments", () => {
             const refused = await stack.up();
             assert.ok(!refused.ok);
             assert.match(refused.text, /has 2 problems:\s+image is "UPPER:v3.6.16"; .*\s+storageClass is "Fast"; /);
-            // The last entry is the component itself, where the update was refused.
+            // "etcd" is the component itself, where the update was refused.
             const made = madeBy(refused).filter((each) => !each.startsWith("default_"));
-            assert.deepEqual(made, ["apps", "password", "etcd"]);
-            assert.doesNotMatch(stack.stateFile(), /EtcdCluster|random/);
+            assert.deepEqual(made.sort(), ["apps", "digest", "etcd", "password"]);
+            assert.doesNotMatch(stack.stateFile(), /EtcdCluster|RandomPassword/);
 
             stack.program = program(name, IMAGE, {});
             const up = await stack.up();

@@ -117,10 +117,10 @@ describe("stand-in Kubernetes provider: Jobs", function () {
         );
     });
 
-    it("treats the Job's selector as unknown in a preview, because it contains the UID", async () => {
+    it("takes the Job's selector from the dry run in a preview, although the real Job gets another UID", async () => {
         const preview = await stack.preview();
         assert.ok(preview.ok, preview.text);
-        assert.deepEqual([preview.changes["create"], selectors], [2, []]);
+        assert.deepEqual([preview.changes["create"], selectors.length], [2, 1]);
     });
 
     it("fails as soon as the Job fails, reports why, keeps it in the state, and does not rerun it on the next up", async () => {

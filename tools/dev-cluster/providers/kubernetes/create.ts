@@ -48,8 +48,8 @@ export async function create(context: Context, request: Request): Promise<{ id: 
         if (isUnknownType(error)) {
             const { apiVersion, kind } = target.type;
             throw new Error(
-                `creation of resource ${idOf(target)} failed because the Kubernetes API server reported that the apiVersion for ` +
-                    "this resource does not exist. Verify that any required CRDs have been created: " +
+                `creation of resource "${request.urn}" with kind ${apiVersion}/${kind} failed because the Kubernetes API server ` +
+                    "reported that the apiVersion for this resource does not exist. Verify that any required CRDs have been created: " +
                     `no matches for kind "${kind}" in version "${apiVersion}"`,
             );
         }
