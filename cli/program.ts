@@ -222,10 +222,10 @@ function addRecoveries(program: Command): void {
         .argument("[source]")
         .option(
             "--to <point>",
-            "instead of a source, a point of the continuous backups: latest, a time with its zone, a revision, or a name from backup list",
+            "instead of a source, a point of the continuous backups: latest, a time with its zone, a duration before now such as 10m, a revision, or a name from backup list",
         )
         .option(
             "--prefix <prefix>",
-            "with --to, restore only the keys that start with this, while the cluster keeps serving",
+            "restore only the keys that start with this, while the cluster keeps serving. It takes --to, or the file of an earlier run to undo",
         );
 }

@@ -10,6 +10,7 @@ import {
     type ListedPoint,
     type ListedWindow,
 } from "../../components/etcd-cluster/backup/archive/program/protocol";
+import { millisecondsIn } from "../../components/etcd-cluster/config/spelling/durations";
 import { ARCHIVER_CONTAINER } from "../../components/etcd-cluster/names";
 import { pointSelector } from "../../components/etcd-cluster/recovery/points";
 import { endingWithInput } from "../cluster/cluster";
@@ -88,13 +89,19 @@ export const listWindows = (view: Objects): Promise<ListedWindow[]> => all(query
 export const clusterIdOf = ({ state }: View): string =>
     /^[0-9a-f]+$/.test(state?.formed ?? "") ? state!.formed! : "none";
 
-/** Takes what `recoverSnapshot` takes, with or without `archive:`. */
+/** `10m`, `-10m`, `10 minutes ago` or `an hour ago`, in the form that the archiver resolves on its own clock. */
+export function relativeSelector(text: string): string | undefined {
+    const duration = text.replace(/^(now ?)?- ?| +ago$/i, "").replace(/^an? /i, "1 ");
+    return millisecondsIn(duration) > 0 ? `-${millisecondsIn(duration)}` : /^now$/i.test(text) ? "latest" : undefined;
+}
+
+/** Takes a time before now, or what `recoverSnapshot` takes, with or without `archive:`. */
 export async function resolvePoint(view: View, target: string): Promise<ListedPoint> {
     const text = target.trim().replace(/^archive:/, "");
-    const selector = pointSelector(text);
+    const selector = pointSelector(text) ?? relativeSelector(text);
     if (selector === undefined) {
         throw new UsageError(
-            `${text} is neither latest, nor a revision, nor a time with its zone such as 2026-11-27T03:00:00Z, nor the name of a point. For the possible ones, run: ${view.cluster.command("backup list")}`,
+            `${text} is neither latest, nor a revision, nor a time with its zone such as 2026-11-27T03:00:00Z, nor a duration such as 10m, nor the name of a point. For the possible ones, run: ${view.cluster.command("backup list")}`,
         );
     }
     return (await all(query<ListedPoint>(view, ["resolve", selector, clusterIdOf(view)])))[0]!;

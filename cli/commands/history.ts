@@ -27,7 +27,7 @@ export async function history(
         print(options, changes, table([["TIME", "REVISION", "CHANGE", "VALUE"], ...rows]));
     } else {
         say(
-            `- the archive has no change of exactly this key in cluster ${id}. For the time before a restore, pass the earlier --cluster-id from: ${cluster.command("backup list")}`,
+            `- no change of exactly this key was found in cluster ${id}. For the time before a restore, pass the earlier --cluster-id from: ${cluster.command("backup list")}`,
         );
     }
     return EXIT.ok;

@@ -1,22 +1,27 @@
 /**
  * `restore --prefix`: brings some keys back to an earlier point while the cluster serves. The comparison is kept in a local file.
- * That file holds the values that are replaced, and lets an interrupted run continue without comparing again.
+ * That file holds the values that are replaced, and lets an interrupted run continue without comparing again. Given as the target,
+ * it undoes that run.
  */
 import { createHash } from "crypto";
 import * as fs from "fs";
-import { createInterface } from "readline";
 import { Readable } from "stream";
-import { pipeline } from "stream/promises";
 
-import type { Applied, Difference, ListedPoint } from "../../components/etcd-cluster/backup/archive/program/protocol";
+import {
+    growthOf,
+    USABLE_QUOTA,
+    type Applied,
+    type Difference,
+} from "../../components/etcd-cluster/backup/archive/program/protocol";
+import { differencesIn, reverseOf, saveDifferences } from "../archive/comparison";
 import { clusterIdOf, describePoint, query, resolvePoint } from "../archive/pod";
 import { base64, shown } from "../archive/text";
 import type { Cluster } from "../cluster/cluster";
 import { byQuorum, cannotSee } from "../cluster/evidence";
-import { readView, type View } from "../cluster/view";
+import { quotaOf, readView, type View } from "../cluster/view";
 import { carryOut, type SafetyOptions } from "../plans/plan";
 import { EXIT, Refusal } from "../support/errors";
-import { print, quoted, say } from "../support/output";
+import { print, quoted, say, sizeOf } from "../support/output";
 
 const SHOWN_KEYS = 20;
 const ACTIONS = ["add", "change", "delete", "skip"] as const;
@@ -42,15 +47,14 @@ export async function restorePrefix(
     const resumes = fs.existsSync(unfinished);
     const file = resumes ? unfinished : `${unfinished}.part`;
     try {
-        const point = resumes ? undefined : await resolvePoint(view, target);
-        if (point) {
-            await saveComparison(view, point, prefix, file);
-        }
-        const plan = await planIn(file);
+        const { source, heading } = resumes
+            ? {
+                  source: file,
+                  heading: `This continues the interrupted restore in ${file}. To compare again instead, move that file away.`,
+              }
+            : await saveComparison(view, target, prefix, file);
+        const { plan, growth } = await planIn(file);
         const total = plan.add.length + plan.change.length + plan.delete.length;
-        const heading = point
-            ? `This brings all keys that start with ${prefix} back to ${describePoint(point)}:`
-            : `This continues the interrupted restore in ${file}. To compare again instead, move that file away.`;
         const lines = [heading, ...describe(plan)];
         const unwritten = { ...plan, written: 0, conflicts: [] };
         if (total === 0) {
@@ -59,26 +63,29 @@ export async function restorePrefix(
             print(options, unwritten, "No key was written.");
             return EXIT.ok;
         }
+        // An interrupted run may have written most of it. The archiver checks each batch too.
+        refuseIfTooLarge(view, resumes ? 0 : growth);
         const warning =
             "It is not atomic: clients see the keys change in batches. A key that changed since the comparison is left alone.";
         const apply = async () => {
             fs.renameSync(file, unfinished);
             const { written, conflicts } = await write(view, unfinished, total);
             const saved = `${cluster.name}-replaced-${new Date().toISOString().replace(/[-:.]/g, "")}.jsonl`;
-            fs.renameSync(unfinished, saved);
+            const untouched = new Set(conflicts);
+            await saveDifferences(
+                differencesIn(unfinished, ({ key, hasLease }) => !hasLease && !untouched.has(key)),
+                saved,
+            );
+            fs.rmSync(unfinished);
             const text = [
                 `${written} of ${total} keys are restored. The replaced values are in ${saved}.`,
-                ...(point
-                    ? [
-                          `To undo this: ${cluster.command(`restore --prefix ${quoted(prefix)} --to ${revisionOf(view)}`)}`,
-                      ]
-                    : []),
+                `To undo this: ${cluster.command(`restore --prefix ${quoted(prefix)} ${saved}`)}`,
                 ...conflicts.map((key) => `  changed since the comparison, and left alone: ${shown(key)}`),
             ];
             const code = conflicts.length > 0 ? EXIT.unhealthy : EXIT.ok;
             return { value: { ...plan, written, conflicts, saved }, text: text.join("\n"), code };
         };
-        const steps = [{ action: "restore" as const, source: point?.name ?? file, clusterId: clusterIdOf(view) }];
+        const steps = [{ action: "restore" as const, source, clusterId: clusterIdOf(view) }];
         return await carryOut(
             cluster,
             options,
@@ -91,32 +98,47 @@ export async function restorePrefix(
     }
 }
 
-const revisionOf = ({ members }: View): number =>
-    Math.max(...members.map(({ report }) => report?.metrics?.revision ?? 0));
-
-async function saveComparison(view: View, { name }: ListedPoint, prefix: string, file: string): Promise<void> {
-    await pipeline(
-        async function* () {
-            for await (const difference of query<Difference>(view, ["compare", name, base64(prefix)])) {
-                yield `${JSON.stringify(difference)}\n`;
-            }
-        },
-        fs.createWriteStream(file, { mode: 0o600, flush: true }),
-    );
-}
-
-async function* differencesIn(file: string): AsyncGenerator<Difference> {
-    for await (const line of createInterface({ input: fs.createReadStream(file) })) {
-        yield JSON.parse(line) as Difference;
+async function saveComparison(
+    view: View,
+    target: string,
+    prefix: string,
+    file: string,
+): Promise<Record<"source" | "heading", string>> {
+    if (!target.startsWith("archive:")) {
+        await saveDifferences(reverseOf(target, prefix), file);
+        return {
+            source: target,
+            heading: `This undoes the restore in ${target}, for the keys that start with ${prefix}:`,
+        };
     }
+    const point = await resolvePoint(view, target);
+    await saveDifferences(query<Difference>(view, ["compare", point.name, base64(prefix)]), file);
+    return {
+        source: point.name,
+        heading: `This brings all keys that start with ${prefix} back to ${describePoint(point)}:`,
+    };
 }
 
-async function planIn(file: string): Promise<Changes> {
+async function planIn(file: string): Promise<{ plan: Changes; growth: number }> {
     const plan: Changes = { add: [], change: [], delete: [], skip: [] };
-    for await (const { key, past, current, hasLease } of differencesIn(file)) {
+    let growth = 0;
+    for await (const difference of differencesIn(file)) {
+        const { key, past, current, hasLease } = difference;
         plan[hasLease ? "skip" : current === undefined ? "add" : past === undefined ? "delete" : "change"].push(key);
+        growth += hasLease ? 0 : growthOf(difference);
     }
-    return plan;
+    return { plan, growth };
+}
+
+/** Free pages do not count as space, because a large value may fit into none of them. */
+export function refuseIfTooLarge(view: View, growth: number): void {
+    const size = Math.max(...view.members.map(({ report }) => report?.metrics?.dbSize ?? 0));
+    const quota = quotaOf(view) ?? Infinity;
+    if (size + growth > USABLE_QUOTA * quota) {
+        throw new Refusal(
+            `the keys need up to ${sizeOf(growth)}, and the database has ${sizeOf(size)} of its quota of ${sizeOf(quota)}. A full database would stop every writer. Free space with ${view.cluster.command("reclaim")}, raise quotaBackendBytes, or choose a longer prefix.`,
+        );
+    }
 }
 
 const describe = (plan: Changes): string[] =>
@@ -132,8 +154,9 @@ const describe = (plan: Changes): string[] =>
 
 async function write(view: View, file: string, total: number): Promise<Applied> {
     async function* requests(): AsyncGenerator<string> {
-        for await (const difference of differencesIn(file)) {
-            yield* difference.hasLease ? [] : [`${JSON.stringify({ ...difference, current: undefined })}\n`];
+        for await (const difference of differencesIn(file, ({ hasLease }) => !hasLease)) {
+            const current = difference.modRevision === undefined ? difference.current : undefined;
+            yield `${JSON.stringify({ ...difference, current })}\n`;
         }
     }
     const result: Applied = { written: 0, conflicts: [] };
@@ -141,7 +164,7 @@ async function write(view: View, file: string, total: number): Promise<Applied> 
     try {
         for await (const { written, conflicts } of query<Applied>(
             view,
-            ["apply", clusterIdOf(view)],
+            ["apply", clusterIdOf(view), String(quotaOf(view) ?? Infinity)],
             Readable.from(requests()),
         )) {
             result.written += written;

@@ -1,4 +1,6 @@
 /** `restore`: replaces the cluster's data with a backup, a point of the continuous backups, or a snapshot file. */
+import * as fs from "fs";
+
 import { describePoint, resolvePoint } from "../archive/pod";
 import { readListing } from "../backup/listing";
 import { backupsIn, type ListedBackup } from "../backup/table";
@@ -33,9 +35,14 @@ export function restore(cluster: Cluster, options: RestoreOptions, given?: strin
     if (prefix === undefined) {
         return restoreAll(cluster, options, source);
     }
-    if (prefix === "" || !source.startsWith(FROM_ARCHIVE) || member !== undefined || replace) {
+    if (
+        prefix === "" ||
+        !(source.startsWith(FROM_ARCHIVE) || fs.existsSync(source)) ||
+        member !== undefined ||
+        replace
+    ) {
         throw new UsageError(
-            "--prefix needs a prefix that is not empty and --to, and takes neither --member nor --replace.",
+            "--prefix needs a prefix that is not empty, and --to or the file of an earlier run. It takes neither --member nor --replace.",
         );
     }
     return restorePrefix(cluster, options, prefix, source);

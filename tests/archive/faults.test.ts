@@ -32,7 +32,7 @@ describe("the archiver", () => {
             const since = Date.now();
             await archiver.until("later rounds", ({ verified }) => verified!.time > since + 10_000);
             assert.deepEqual(
-                requests.filter((each) => !/^GET [^?]*\?.*prefix=/.test(each)),
+                requests.filter((each) => !/^HEAD |^GET [^?]*\?.*prefix=/.test(each)),
                 [],
             );
             await site.members.put("a", "1");

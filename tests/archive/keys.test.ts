@@ -1,7 +1,12 @@
 // The commands behind `etcd-cluster restore --prefix` and `etcd-cluster history`.
 import assert from "assert";
+import * as fs from "fs";
 
+import { reverseOf } from "../../cli/archive/comparison";
+import { all } from "../../cli/archive/pod";
 import { Site } from "../support/archive/archiver";
+
+const QUOTA = 16 << 20;
 
 describe("the archiver's program", () => {
     it("brings a prefix back, but not a leased key, a key that changed since the comparison, or a neighbour", () =>
@@ -49,11 +54,50 @@ describe("the archiver's program", () => {
             assert.deepEqual(await members.values(), { ...then, ...untouched });
             assert.match((await archiver.run(["apply", "1234"], lines[0])).stderr, /restored since the comparison/);
 
-            await archiver.caughtUp();
             const changes = await archiver.query(["history", btoa("/a/many/1"), clusterId, "0"]);
             assert.deepEqual(
                 changes.map(({ value }) => value && atob(value)),
                 ["old", undefined, "old"],
             );
+
+            await members.put("/a/many/2", "later");
+            fs.writeFileSync(`${members.directory}/saved`, lines.join(""));
+            const reverse = await all(reverseOf(`${members.directory}/saved`, "/a/"));
+            await archiver.query(["apply", clusterId], reverse.map((each) => `${JSON.stringify(each)}\n`).join(""));
+            const undone = { "/a/same": "old", "/a/changed": "new", "/a/added": "new", "/a/many/2": "later" };
+            assert.deepEqual(await members.values(), { ...undone, ...untouched });
+        }));
+
+    it("stops bringing keys back before the database is full", () =>
+        Site.with({ flags: [`--quota-backend-bytes=${QUOTA}`] }, async (site) => {
+            const archiver = site.archiver();
+            await archiver.caughtUp();
+            const past = Buffer.alloc(100_000).toString("base64");
+            const lines = [...Array(200).keys()].map((key) =>
+                JSON.stringify({ key: btoa(`${key}`), past, modRevision: "0" }),
+            );
+            const clusterId = site.files(/./)[0]!.split("/")[0]!;
+            const { stderr } = await archiver.run(["apply", clusterId, String(QUOTA)], lines.join("\n"));
+            assert.match(stderr, /nearly full/);
+            assert.ok((await site.members.put("a", "1")) > 10);
+        }));
+
+    it("says which changes of a key it could not read", () =>
+        Site.with({}, async (site) => {
+            const archiver = site.archiver();
+            await archiver.caughtUp();
+            for (const value of ["1", "2", "3"]) {
+                await site.members.put("a", value);
+                await archiver.caughtUp();
+            }
+            archiver.program.kill("SIGKILL");
+            await site.members.put("a", "4");
+            fs.rmSync(site.fileOf(site.files()[1]!));
+            const history = () => archiver.run(["history", btoa("a"), site.files()[0]!.split("/")[0]!, "0"]);
+            const { stdout, stderr } = await history();
+            assert.deepEqual(stdout.match(/(?<="value":")[^"]*/g)!.map(atob), ["1", "3", "4"]);
+            assert.match(stderr, /warning: the revisions 3 to 3 are not in the archive/);
+            await site.members.stop();
+            assert.match((await history()).stderr, /warning: changes after revision 4 are not listed/);
         }));
 });

@@ -1,13 +1,14 @@
 // Random histories on real etcd. A replay to a random revision must give exactly what etcd had then.
 // ARCHIVE_SEEDS=4,5,6 chooses other seeds.
 import assert from "assert";
+import * as fs from "fs";
 
 import fc from "fast-check";
 
 import { ETCD, OTHER_ETCDS } from "../../tools/toolchain/pins";
 import { Site } from "../support/archive/archiver";
 import type { Members } from "../support/archive/members";
-import { waitFor } from "../support/shell/wait";
+import { sleep, waitFor } from "../support/shell/wait";
 
 const SEEDS = (process.env.ARCHIVE_SEEDS ?? "1,2").split(",").map(Number);
 const VERSIONS = [undefined, ...Object.keys(OTHER_ETCDS).filter((version) => !version.startsWith("3.4."))];
@@ -61,6 +62,14 @@ async function stateOf(etcd: Members) {
     return { revision, keys, leases, hash: (await etcd.call("maintenance/hashkv")).hash };
 }
 
+/** For its compaction revision, etcd reports a hash from before the compaction, until it restarts. */
+async function hashAt(members: Members, revision: number) {
+    await members.call("kv/compaction", { revision, physical: true }).catch(ignoreRefusal);
+    await members.kill(0, "SIGTERM");
+    await members.launch(0);
+    return (await waitFor("the hash", () => members.call("maintenance/hashkv", { revision }))).hash;
+}
+
 const ignoreRefusal = (error: Error) =>
     assert.match(error.message, /duplicate key|lease not found|lease already exists|compacted/);
 
@@ -100,5 +109,65 @@ describe("a replay gives the keys, revisions, leases and hash that etcd had", ()
                     }
                 }));
         }
+    }
+});
+
+describe("every point that is listed restores with the right hash", () => {
+    for (const seed of SEEDS) {
+        it(`although the archiver is killed, members lag and files are deleted, with seed ${seed}`, () =>
+            Site.with({ count: 3 }, async (site) => {
+                const { members } = site;
+                let archiver = site.archiver({ VERIFY_SECONDS: "5" });
+                await archiver.caughtUp();
+                const choices = fc.sample(fc.noBias(fc.nat()), { seed, numRuns: 100 });
+                const choose = <T>(all: T[]) => all[choices.pop()! % all.length];
+                const faults = [
+                    async () => {
+                        archiver.kill();
+                        await members.flood(choose([50, 11_000])!);
+                        archiver = site.archiver({ VERIFY_SECONDS: "5" });
+                    },
+                    async () => {
+                        for (const ordinal of members.ordinals) {
+                            members.processes[ordinal]!.kill("SIGSTOP");
+                            await sleep(4000);
+                            await members
+                                .call("kv/put", { key: "AQ==" }, members.url((ordinal + 1) % 3))
+                                .catch(() => {});
+                            await sleep(3000);
+                            members.processes[ordinal]!.kill("SIGCONT");
+                        }
+                        await waitFor("a leader", () => members.put("lagged", ""));
+                    },
+                    ...[/\.gz$/, /\.db/].map((kind) => async () => {
+                        await archiver.caughtUp(300);
+                        await waitFor("a file to delete", () => site.files(kind).length > 0, { limit: 120 });
+                        fs.rmSync(site.fileOf(choose(site.files(kind))!));
+                    }),
+                ];
+                const steps = fc.sample(step, { seed, numRuns: STEPS }).filter(([method]) => method !== "compact");
+                for (const fault of [...faults, choose(faults)!].sort(() => choose([-1, 1])!)) {
+                    for (const [method, body] of steps.splice(0, 60)) {
+                        await members.call(method, body).catch(ignoreRefusal);
+                    }
+                    await fault();
+                }
+                const last = await members.put("last", "");
+                const since = Date.now();
+                await archiver.until("a round", ({ verified }) => verified && verified.time > since + 15_000, 300);
+                await archiver.verified(300);
+                const windows = await archiver.query(["windows"]);
+                archiver.kill();
+                assert.ok(windows.at(-1).to.revision >= last);
+                const points = windows.flatMap(({ from, to }) => {
+                    const inner = from.revision + (choices.pop()! % Math.min(400, to.revision - from.revision + 1));
+                    return [...new Set([from.revision, inner, to.revision])];
+                });
+                for (const revision of points) {
+                    const { keys, hash } = await site.restored(revision, stateOf);
+                    assert.deepEqual(keys, await members.dump(revision));
+                    assert.equal(hash, await hashAt(members, revision));
+                }
+            }));
     }
 });

@@ -3,7 +3,14 @@ import assert from "assert";
 import * as fs from "fs";
 import * as path from "path";
 
-import { backupsIn, nameOf, pointIn } from "../../components/etcd-cluster/backup/archive/program/store/layout";
+import {
+    backupsIn,
+    loginsPath,
+    nameOf,
+    newHistory,
+    pointIn,
+    segmentPath,
+} from "../../components/etcd-cluster/backup/archive/program/store/layout";
 import { Site } from "../support/archive/archiver";
 import { waitFor } from "../support/shell/wait";
 
@@ -63,5 +70,30 @@ describe("the archiver's retention", () => {
             const windowStart = new Date(began + 46 * HOUR).toISOString();
             assert.deepEqual(await site.restored(windowStart, (etcd) => etcd.values()), { hour: "25" });
             await site.assertRestores();
+        }));
+
+    it("thins the bases of an hour, but keeps those with new users and those after a hole", () =>
+        Site.with({}, async (site) => {
+            const start = Math.floor(Date.now() / HOUR) * HOUR - 48 * HOUR;
+            const first = site.archiver();
+            await first.caughtUp();
+            first.kill();
+            const history = newHistory(site.files(/./)[0]!.split("/")[0]!, { revision: 1, time: start }, "first");
+            const files: Record<string, string> = { [loginsPath(history, start + 150_000, 9)]: "{}" };
+            // A base each minute. Users change before the fourth, and the segment before the sixth is missing.
+            for (const revision of [1, 2, 3, 4, 5, 6, 7, 8]) {
+                const time = start + (revision - 1) * 60_000;
+                const stem = `${history.clusterId}/${nameOf({ revision, time }, history.id)}`;
+                Object.assign(files, { [`${stem}.json`]: '{"storedSize":1}', [`${stem}.db`]: "x" });
+                if (revision !== 6) {
+                    files[segmentPath(history, { first: revision, last: revision, time, hash: "f".repeat(64) })] = "x";
+                }
+            }
+            const below = Object.entries(files).map(([name, text]) => [`${site.members.name}/${name}`, text]);
+            await site.store.putAll(Object.fromEntries(below));
+            const archiver = site.archiver();
+            await waitFor("the thinning", () => /deleted \d+ bases/.test(archiver.log), { limit: 120 });
+            const kept = site.files(new RegExp(`${history.id}\\.json$`)).map((name) => Number(name.split("-")[1]));
+            assert.deepEqual(kept, [1, 4, 6, 8]);
         }));
 });

@@ -5,7 +5,7 @@ import * as path from "path";
 
 import { pack, sha256, unpack } from "../../components/etcd-cluster/backup/archive/program/store/segments";
 import { historiesIn } from "../../components/etcd-cluster/backup/archive/program/store/layout";
-import { Site } from "../support/archive/archiver";
+import { Site, type Pod } from "../support/archive/archiver";
 import { sleep, waitFor } from "../support/shell/wait";
 
 const now = () => new Date().toISOString();
@@ -36,6 +36,14 @@ describe("a restore from the archive", () => {
             assert.deepEqual(await valuesAt(site, oldest!), {});
             const [newest] = await site.assertRefused(last + 1, /outside the windows/);
             assert.match(newest!, new RegExp(`-${last}-`));
+            archiver.kill();
+            const keys = `${site.storeSecrets}/backup-key`;
+            const current = fs.readFileSync(`${keys}/key`, "utf8");
+            const copies = fs
+                .readdirSync(keys)
+                .filter((name) => fs.readFileSync(`${keys}/${name}`, "utf8") === current);
+            copies.forEach((name) => fs.rmSync(`${keys}/${name}`));
+            await site.assertRefused("latest", /latest writes cannot be restored.*key of fingerprint/);
         }));
 
     it("needs a confirmation for a serving cluster, which pins the latest write", () =>
@@ -91,6 +99,8 @@ describe("a restore from the archive", () => {
             await waitFor("a second base", () => site.files(/^[^/]+\/[^/]+\.json$/).length === 2, { limit: 60 });
             assert.deepEqual(await usersAt(before), [["root"], undefined]);
             assert.deepEqual(await usersAt(after), [["root"], "lacks these changes: user orders was added"]);
+            const [{ warning }] = await archiver.query(["resolve", String(after), "none"]);
+            assert.match(warning, /lacks these changes: user orders was added/);
             assert.deepEqual(await usersAt("latest"), [["orders", "root"], undefined]);
             fs.writeFileSync(site.fileOf(site.files(/\.db$/).at(-1)!), "damaged");
             assert.deepEqual(await usersAt("latest"), [["root"], "lacks these changes: user orders was added"]);
@@ -111,6 +121,48 @@ describe("a restore from the archive", () => {
             const [nearest] = await site.assertRefused(time, /the archiver was not watching/);
             assert.deepEqual(await valuesAt(site, nearest!), { a: "1" });
             assert.deepEqual(await valuesAt(site, missed), { a: "2" });
+        }));
+
+    it("takes a time after the last write only while the archiver is known to have everything", () =>
+        Site.with({}, async (site) => {
+            const archiver = site.archiver();
+            await archiver.caughtUp();
+            const revision = await site.members.put("a", "1");
+            await sleep(1000);
+            const time = now();
+            await archiver.caughtUp();
+            const [point] = await archiver.query(["resolve", time, "none"]);
+            assert.deepEqual([point.revision, point.time], [revision, Date.parse(time)]);
+            const [relative] = await archiver.query(["resolve", String(Date.parse(time) - Date.now() - 500), "none"]);
+            assert.ok(relative.revision === revision && relative.time > Date.parse(time) - 500);
+            assert.deepEqual(await valuesAt(site, point.name), { a: "1" });
+            const future = new Date(Date.now() + 60_000).toISOString();
+            assert.match((await archiver.run(["resolve", future, "none"])).stderr, /outside the windows/);
+        }));
+
+    it("says that users changed while the archiver was down, and refuses a time in a gap in which they did", () =>
+        Site.with({}, async (site) => {
+            const { members } = site;
+            const downtime = async (archiver: Pod, user: string, meanwhile = async () => {}) => {
+                await archiver.caughtUp();
+                archiver.kill();
+                await members.call("auth/user/add", { name: user, password: "secret" });
+                await meanwhile();
+                await sleep(1000);
+                const time = now();
+                await sleep(7000);
+                return [time, site.archiver()] as const;
+            };
+            const [unseen, second] = await downtime(site.archiver(), "orders");
+            await waitFor("a second base", () => site.files(/^[^/]+\/[^/]+\.json$/).length === 2, { limit: 120 });
+            const [{ warning }] = await second.query(["resolve", unseen, "none"]);
+            assert.match(warning, /not watching, and are not included: user orders was added/);
+            const [inGap, third] = await downtime(second, "billing", async () => {
+                await members.put("a", "1");
+                await members.call("kv/compaction", { revision: await members.put("a", "2") });
+            });
+            await third.caughtUp();
+            await site.assertRefused(inGap, /it is in a gap/);
         }));
 
     it("refuses a damaged, missing, misplaced or contradicting segment", () =>

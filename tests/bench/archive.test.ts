@@ -145,14 +145,18 @@ describe("continuous backups with encryption", function () {
                 void ([requests, bytes] = [requests + 1, bytes + Number(headers["content-length"] ?? 0)]);
             const sampling = setInterval(() => (memory = Math.max(memory, memoryOf(archiver))), 50);
             const seconds = 62;
-            const writes = await load(site, () => sleep(seconds * 1000), async () => {
-                clearInterval(sampling);
-                print(
-                    `memory: ${memory.toFixed(0)} MiB anonymous in the pod; Node.js peaked at ${peakMemoryOf(archiver.program).toFixed(0)} MiB resident`,
-                );
-                archiver.kill();
-                await site.members.stop();
-            });
+            const writes = await load(
+                site,
+                () => sleep(seconds * 1000),
+                async () => {
+                    clearInterval(sampling);
+                    print(
+                        `memory: ${memory.toFixed(0)} MiB anonymous in the pod; Node.js peaked at ${peakMemoryOf(archiver.program).toFixed(0)} MiB resident`,
+                    );
+                    archiver.kill();
+                    await site.members.stop();
+                },
+            );
             print(
                 `a month: ${((requests * MONTH) / seconds).toFixed(0)} requests, ${((bytes * MONTH) / seconds / 1e9).toFixed(0)} GB of segments`,
             );

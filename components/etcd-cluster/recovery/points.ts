@@ -28,7 +28,7 @@ export function requestedBackup(recoverSnapshot: string | undefined): string | u
 
 /** With this prefix, it names a point of the continuous backups. */
 const FROM_ARCHIVE = "archive:";
-const TIME = /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d(?::\d\d(?:\.\d+)?)?) ?(Z|UTC|[+-]\d\d:?\d\d)$/i;
+const TIME = /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d(?::\d\d(?:\.\d+)?)?) ?(Z|UTC|GMT|[+-]\d\d(?::?\d\d)?)$/i;
 
 /** A point as the archiver's program expects it: `latest`, a revision, a time in UTC, or a point's name. Undefined if it is none. */
 export function pointSelector(text: string): string | undefined {
@@ -38,7 +38,7 @@ export function pointSelector(text: string): string | undefined {
             ? text
             : undefined;
     }
-    const date = new Date(`${day}T${time!}${zone!.replace(/^(z|utc)$/i, "Z")}`);
+    const date = new Date(`${day}T${time!}${zone!.replace(/^(z|utc|gmt)$/i, "Z").replace(/^[+-]\d\d$/, "$&:00")}`);
     // Date accepts the 30th of February.
     return Number.isNaN(+date) || !new Date(day).toISOString().startsWith(day) ? undefined : date.toISOString();
 }

@@ -108,6 +108,14 @@ describe("continuous backups", function () {
         assert.match(resumed.stdout, /left alone: \/orders\/999$/m);
         assert.deepEqual(await orders(), expected.set("/orders/999", "newer"));
         assert.match(fs.readdirSync(directory).join(), /^[a-z-]+-replaced-\w+\.jsonl$/);
+
+        const undo = /^To undo this: (.*)/m.exec(resumed.stdout)![1];
+        assert.equal((await shell(stack, `cd ${directory} && ${undo} --yes`)).status, 0);
+        assert.deepEqual([...(await orders())], [["/orders/999", "newer"]]);
+        const ago = `${Math.ceil((Date.now() - Date.parse(time)) / 1000)} seconds ago`;
+        const plan = await shell(stack, `cd ${directory} && ${command.replace(time, `'${ago}'`)} --dry-run`);
+        assert.match(plan.stderr, /back to revision \d+, as of \d{4}-/);
+        assert.equal((await shell(stack, `cd ${directory} && ${command} --yes`)).status, 0);
     });
 
     it("have no gap after scaling and a rolling change with a new CA and root password", async () => {

@@ -73,13 +73,21 @@ export class Members {
     }
 
     /** Replaces all data. The cluster gets a new ID. */
-    async bootstrap(snapshot?: string): Promise<void> {
+    async bootstrap(snapshot?: string, ...flags: string[]): Promise<void> {
         await this.stop();
         const token = `--initial-cluster-token=${randomBytes(4).toString("hex")}`;
         for (const ordinal of this.ordinals) {
             fs.rmSync(this.dataOf(ordinal), { recursive: true, force: true });
             if (snapshot) {
-                await must([`${this.bin}/etcdutl`, "snapshot", "restore", snapshot, ...this.identity(ordinal), token]);
+                await must([
+                    `${this.bin}/etcdutl`,
+                    "snapshot",
+                    "restore",
+                    snapshot,
+                    ...this.identity(ordinal),
+                    token,
+                    ...flags,
+                ]);
             }
         }
         await Promise.all(this.ordinals.map((ordinal) => this.launch(ordinal, token)));

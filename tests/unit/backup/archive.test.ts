@@ -2,9 +2,12 @@
 import assert from "assert";
 
 import { archiveFinding } from "../../../cli/archive/state";
+import { relativeSelector } from "../../../cli/archive/pod";
 import { shown } from "../../../cli/archive/text";
+import { refuseIfTooLarge } from "../../../cli/commands/restore-prefix";
 import type { EtcdClusterArgs } from "../../../components";
 import { bundle } from "../../../components/etcd-cluster/backup/archive/bundle";
+import { growthOf } from "../../../components/etcd-cluster/backup/archive/program/protocol";
 import { Bases } from "../../../components/etcd-cluster/backup/archive/program/record/bases";
 import { basesToKeep } from "../../../components/etcd-cluster/backup/archive/program/record/retention";
 import { resolve, warningFor } from "../../../components/etcd-cluster/backup/archive/program/replay/target";
@@ -87,6 +90,8 @@ describe("continuous backups", () => {
             "2026-11-27 03:00:00 UTC",
             "2026-11-27t04:00:00.000+01:00",
             "2026-11-27 04:00 +0100",
+            "2026-11-27 04:00:00+01",
+            "2026-11-27 03:00 GMT",
         ]) {
             assert.equal(pointSelector(text), "2026-11-27T03:00:00.000Z", text);
         }
@@ -101,6 +106,28 @@ describe("continuous backups", () => {
         ]) {
             assert.equal(pointSelector(text), undefined, text);
         }
+    });
+
+    it("take a time before now, but only in the command", () => {
+        for (const text of ["10m", "-10m", "now-10m", "10 minutes ago", "10 min ago", "600s ago", "10 Minutes Ago"]) {
+            assert.deepEqual([relativeSelector(text), pointSelector(text)], ["-600000", undefined], text);
+        }
+        assert.deepEqual(["an hour ago", "now"].map(relativeSelector), ["-3600000", "latest"]);
+        for (const text of ["10", "-10", "10M", "in 10 minutes", "2026-11-27T03:00:00", "ago", ""]) {
+            assert.equal(relativeSelector(text), undefined, text);
+        }
+    });
+
+    it("refuse to bring back more keys than the quota has space for", () => {
+        const env = [{ name: "ETCD_QUOTA_BACKEND_BYTES", value: String(32 << 20) }];
+        const sized = (dbSize: number): any => ({
+            ...view([member(0)]),
+            members: [{ report: { metrics: { dbSize } } }],
+            statefulSet: { spec: { template: { spec: { containers: [{ name: "etcd", env }] } } } },
+        });
+        const growth = 200 * growthOf({ key: btoa("/a/1"), past: Buffer.alloc(100_000).toString("base64") });
+        refuseIfTooLarge(sized(1e6), growth);
+        assert.throws(() => refuseIfTooLarge(sized(20e6), growth), /need up to 2\d.*reclaim.*quotaBackendBytes/);
     });
 
     it("keep their names in the store, and have a window only from a base to the next hole", () => {
@@ -155,7 +182,10 @@ describe("continuous backups", () => {
         );
         const at = (selector: string, clusterId: string) =>
             resolve({ histories: [old], backups: [] }, selector, clusterId);
-        await assert.rejects(at("4", "a"), /outside the windows that can be restored: it is after their last write\./);
+        await assert.rejects(
+            at("4", "a"),
+            /outside the windows that can be restored: it is after the last time or revision/,
+        );
         await assert.rejects(at("0", "a"), /outside the windows that can be restored: it is before the oldest base\./);
         await assert.rejects(at("1", "b"), /archive:1 belongs to another cluster ID, so it needs a point's name/);
         const warning = (reason: string) =>

@@ -8,8 +8,12 @@ import { TooFarBehind, Watch } from "../../../components/etcd-cluster/backup/arc
 /** Watches a member that is at revision 50. Returns the times at which the watch claimed to be current, and how it ended. */
 async function watched(position: () => Promise<object>) {
     const stream = new PassThrough({ objectMode: true });
-    const send = () => stream.write({ header: { revision: "50" }, events: [storedEvent(Buffer.from([10, 1, 97]), 50)] });
-    const etcd = { position, stream: () => Object.assign(stream, { send, abort: (error?: Error) => stream.destroy(error) }) };
+    const send = () =>
+        stream.write({ header: { revision: "50" }, events: [storedEvent(Buffer.from([10, 1, 97]), 50)] });
+    const etcd = {
+        position,
+        stream: () => Object.assign(stream, { send, abort: (error?: Error) => stream.destroy(error) }),
+    };
     const claims: number[] = [];
     const watch = new Watch(etcd as never, 49, { onCurrent: (time) => claims.push(time), maxBacklog: () => 1000 });
     setTimeout(() => stream.end(), 200);

@@ -2,8 +2,9 @@
  * The program behind continuous backups. ../bundle.ts packs it into one file, which runs in the official Node.js image.
  * It imports nothing from outside this directory but Node.js and protobufjs.
  */
+import { printHistory } from "./commands/history";
 import { apply, compare } from "./commands/prefix";
-import { printHistory, printPoint, printWindows } from "./commands/queries";
+import { printPoint, printWindows } from "./commands/queries";
 import { record } from "./commands/record";
 import { restore } from "./commands/restore";
 import { END, EXIT_NOT_RESTORABLE } from "./protocol";

@@ -14,6 +14,8 @@ export interface ArchiveStatus {
     /** Without a base, nothing of the current history can be restored. */
     hasBase: boolean;
     verified?: { revision: number; time: number };
+    /** No write up to this time has a later revision of this history. */
+    current?: { history: string; revision: number; time: number };
     /** How many earlier revisions have no segment yet. */
     backlog?: number;
     /** The last gap in the history, or loss in the store. */
@@ -51,10 +53,19 @@ export interface Difference {
     key: string;
     past?: string;
     current?: string;
-    /** The live key's mod revision, or "0". */
-    modRevision: string;
+    /** The live key's mod revision, or "0". Without it, the key is written only if it still has the value `current`. */
+    modRevision?: string;
     hasLease?: true;
 }
+
+/** The most that a write adds to the database file, which has pages of 4 KiB. `past` is the value that is written. */
+export function growthOf({ key, past = "" }: Difference): number {
+    const bytes = 64 + 0.75 * (key.length + past.length);
+    return bytes < 512 ? 1.25 * bytes : bytes + Math.min(bytes, 4096);
+}
+
+/** The share of the quota that a restore of a prefix may fill. The rest is for the clients. */
+export const USABLE_QUOTA = 0.9;
 
 export interface Applied {
     written: number;

@@ -14,6 +14,8 @@ export function variable(name: string): string {
 /** A path in the directory that the pod's containers share. */
 export const workPath = (...parts: string[]): string => path.join(process.env.WORK_DIR ?? "/work", ...parts);
 
+export const statusPort = (): number => Number(process.env.STATUS_PORT ?? variable("METRICS_PORT"));
+
 export function log(text: string): void {
     process.stderr.write(`${new Date().toISOString()} ${text}\n`);
 }

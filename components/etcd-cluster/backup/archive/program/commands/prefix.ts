@@ -1,10 +1,11 @@
 /** `compare` and `apply`: bring the keys below a prefix back to a point, in the live cluster. */
 import { createInterface } from "readline";
+import { setTimeout as sleep } from "timers/promises";
 
 import type { Connection } from "../etcd/connection";
 import { withMember } from "../etcd/members";
 import { NUL, type KeyValue } from "../etcd/messages";
-import type { Applied, Difference } from "../protocol";
+import { growthOf, USABLE_QUOTA, type Applied, type Difference } from "../protocol";
 import { withPoint } from "../replay/point";
 import { listArchive, resolve } from "../replay/target";
 import { log, MINUTE } from "../support";
@@ -13,7 +14,8 @@ import { emit } from "./queries";
 /** Well below etcd's default limits of 128 operations and 1.5 MiB. */
 const BATCH = { keys: 32, bytes: 512 << 10 };
 const PAGE = { keys: 5000, bytes: 4 << 20 };
-const MOD_REVISION = 2;
+/** The targets of a comparison. */
+const [MOD_REVISION, VALUE, LEASE] = [2, 3, 4];
 
 /** Prints each key that differs. */
 export async function compare(pointName: string, encodedPrefix: string): Promise<void> {
@@ -63,31 +65,61 @@ function endOf(prefix: Buffer): Buffer {
 }
 
 /** Writes the differences on standard input, and prints the result of each batch. */
-export function apply(clusterId: string): Promise<void> {
+export function apply(clusterId: string, quota = "Infinity"): Promise<void> {
     return withMember(async (etcd) => {
         if ((await etcd.position()).clusterId !== clusterId) {
             throw new Error("the cluster was restored since the comparison");
         }
+        const reserve = spaceGuard(etcd, USABLE_QUOTA * Number(quota));
+        const flush = async (batch: Difference[]) => emit(await reserve(batch).then(() => write(etcd, batch)));
         let [batch, bytes] = [[] as Difference[], 0];
         for await (const line of createInterface({ input: process.stdin })) {
             const difference = JSON.parse(line) as Difference;
-            const size = 3 * difference.key.length + (difference.past?.length ?? 0);
+            const size = 4 * difference.key.length + (difference.past?.length ?? 0) + (difference.current?.length ?? 0);
             if (batch.length >= BATCH.keys || (batch.length > 0 && bytes + size > BATCH.bytes)) {
-                await emit(await write(etcd, batch));
+                await flush(batch);
                 [batch, bytes] = [[], 0];
             }
             batch.push(difference);
             bytes += size;
         }
-        await emit(await write(etcd, batch));
+        await flush(batch);
     });
+}
+
+/** Throws before a batch that could pass the limit. The plan has checked that too, but clients write meanwhile. */
+function spaceGuard(etcd: Connection, limit: number): (batch: Difference[]) => Promise<void> {
+    const size = async () => Number((await etcd.call("Maintenance/Status")).dbSize);
+    let uncounted = 0;
+    return async (batch) => {
+        const growth = batch.reduce((sum, difference) => sum + growthOf(difference), 0);
+        if ((await size()) + uncounted + growth > limit) {
+            // The size includes a write only after etcd's next commit.
+            uncounted = await sleep(500, 0);
+            if ((await size()) + growth > limit) {
+                throw new Error(
+                    "the database is nearly full. Free space with etcd-cluster reclaim, or raise quotaBackendBytes",
+                );
+            }
+        }
+        uncounted += growth;
+    };
+}
+
+function conditionsOf({ key, current, modRevision }: Difference): object[] {
+    return modRevision === undefined && current !== undefined
+        ? [
+              { target: VALUE, key, value: current },
+              { target: LEASE, key, lease: 0 },
+          ]
+        : [{ target: MOD_REVISION, key, modRevision: modRevision ?? 0 }];
 }
 
 /** Each key has its own condition. A key that already has the old value was written by an interrupted run. */
 async function write(etcd: Connection, batch: Difference[]): Promise<Applied> {
-    const success = batch.map(({ key, past, modRevision }) => ({
+    const success = batch.map(({ key, past }, index) => ({
         txn: {
-            compare: [{ target: MOD_REVISION, key, modRevision }],
+            compare: conditionsOf(batch[index]!),
             success: [past === undefined ? { remove: { key } } : { put: { key, value: past } }],
             failure: [{ range: { key } }],
         },

@@ -1,12 +1,13 @@
 /** What `etcd-cluster` asks about the archive. It runs these in the archiver's pod, which can reach the store. */
 import { once } from "events";
 
-import { eventIn } from "../etcd/messages";
-import type { KeyChange, ListedPoint, ListedWindow } from "../protocol";
-import { listArchive, resolve, warningFor } from "../replay/target";
+import type { ArchiveStatus, ListedPoint, ListedWindow } from "../protocol";
+import { loginsLackedBy } from "../replay/logins";
+import { basesOf } from "../replay/point";
+import { listArchive, resolve, warningFor, type Archive } from "../replay/target";
 import { windowsOf } from "../replay/windows";
 import { nameOf, REASONS, type Moment } from "../store/layout";
-import { readRevisions } from "../store/segments";
+import { MINUTE, statusPort } from "../support";
 
 export async function emit(value: object): Promise<void> {
     if (!process.stdout.write(`${JSON.stringify(value)}\n`)) {
@@ -14,50 +15,27 @@ export async function emit(value: object): Promise<void> {
     }
 }
 
+/** The archiver runs in the same container. Its status is read before the store, which may only have more by then. */
+const listWithStatus = async (): Promise<Archive> =>
+    listArchive(
+        await fetch(`http://127.0.0.1:${statusPort()}/status`, { signal: AbortSignal.timeout(MINUTE) })
+            .then((response) => response.json() as Promise<ArchiveStatus>)
+            .catch(() => undefined),
+    );
+
 export async function printWindows(): Promise<void> {
-    for (const { history, from, to } of (await listArchive()).histories.flatMap(windowsOf)) {
+    for (const { history, from, to } of (await listWithStatus()).histories.flatMap(windowsOf)) {
         const listed = (moment: Moment): ListedPoint => ({ ...moment, name: nameOf(moment, history.id) });
         const { clusterId, reason } = history;
         await emit({ clusterId, from: listed(from), to: listed(to), reason: REASONS[reason] } satisfies ListedWindow);
     }
 }
 
+/** A negative `selector` counts milliseconds back from now, on the clock that gave the revisions their times. */
 export async function printPoint(selector: string, clusterId: string): Promise<void> {
-    const archive = await listArchive();
-    const point = await resolve(archive, selector, clusterId);
+    const absolute = selector.startsWith("-") ? new Date(Date.now() + Number(selector)).toISOString() : selector;
+    const point = await resolve(await listWithStatus(), absolute, clusterId);
     const { name, revision, time } = point;
-    await emit({ name, revision, time, warning: warningFor(point) } satisfies ListedPoint);
-}
-
-/** Reads every segment of the cluster ID from that time on. */
-export async function printHistory(encodedKey: string, clusterId: string, since: string): Promise<void> {
-    const key = Buffer.from(encodedKey, "base64");
-    const histories = (await listArchive()).histories.filter((each) => each.clusterId === clusterId);
-    for (const history of histories) {
-        const segments = history.segments.filter(({ time }) => time >= Number(since));
-        const runs: { from: number; to: number }[] = [];
-        for (const { first, last } of segments) {
-            const run = runs.at(-1);
-            if (run && first <= run.to + 1) {
-                run.to = Math.max(run.to, last);
-            } else {
-                runs.push({ from: first - 1, to: last });
-            }
-        }
-        for (const run of runs) {
-            await readRevisions(history, segments, run, async ({ revision, time, events }) => {
-                // Decoding every event would take several times as long.
-                const candidates = events.filter((event) => time >= Number(since) && event.includes(key));
-                for (const { isDelete, kv } of candidates.map(eventIn).filter((event) => event.kv.key.equals(key))) {
-                    const value = isDelete ? undefined : kv.value.toString("base64");
-                    await emit({
-                        revision,
-                        time,
-                        value,
-                        lease: kv.lease === "0" ? undefined : kv.lease,
-                    } satisfies KeyChange);
-                }
-            });
-        }
-    }
+    const warnings = [warningFor(point) ?? [], await loginsLackedBy(basesOf(point)[0]!, point)].flat();
+    await emit({ name, revision, time, warning: warnings.join(". ") || undefined } satisfies ListedPoint);
 }

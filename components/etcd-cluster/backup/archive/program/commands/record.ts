@@ -15,7 +15,7 @@ import { LeaseExpired } from "../replay/replayer";
 import { tell } from "../store/courier";
 import { REASONS } from "../store/layout";
 import { BrokenSegment, Damage } from "../store/segments";
-import { log, MINUTE, SECOND, Timer, Trouble, variable, workPath } from "../support";
+import { log, MINUTE, SECOND, statusPort, Timer, Trouble, variable, workPath } from "../support";
 
 /** A new pod replaces the old one only once it has caught up. */
 const READY_LAG_SECONDS = 30;
@@ -26,11 +26,12 @@ export function record(): void {
     removeLeftovers();
     const startedAt = Date.now();
     const verifySeconds = Number(variable("VERIFY_SECONDS"));
-    const [recorder, bases, verifier] = [new Recorder(), new Bases(), new Verifier()];
+    const [recorder, bases] = [new Recorder(), new Bases()];
     const { backlog, outbox } = recorder;
     recorder.start();
     const window = Number(variable("WINDOW_SECONDS")) * SECOND;
     const audit = new Audit(outbox, window, verifySeconds * SECOND);
+    const verifier = new Verifier((segment) => audit.noteSize(segment));
     const verify = verification(recorder, bases, verifier, audit);
     const mayDelete = variable("RETENTION") === "job";
     const hasBase = (writer: Writer) => bases.isOf(writer);
@@ -47,7 +48,8 @@ export function record(): void {
             async (writer) => {
                 await bases.takeIfNeeded(writer, verifier.rate);
                 const { skippedSince: since, writer: current } = recorder;
-                recorder.skippedSince = since && !hasBase(current!) ? Math.max(since, bases.newest?.time ?? 0) : undefined;
+                recorder.skippedSince =
+                    since && !hasBase(current!) ? Math.max(since, bases.newest?.time ?? 0) : undefined;
             },
         ),
         repeat(recorder, "verify the archive", verifySeconds * SECOND, hasBase, verify),
@@ -61,7 +63,14 @@ export function record(): void {
             "fill in the backlog",
             SECOND,
             (writer) => hasBase(writer) && !outbox.hasPostponed && backlog.holes.length > 0,
-            () => backlog.fillOne(() => !hasBase(recorder.writer!)),
+            async (writer) => {
+                if (!(await backlog.fillOne(writer.history, () => !hasBase(recorder.writer!)))) {
+                    // This reports the cause.
+                    await audit
+                        .checkNewest(writer)
+                        .finally(() => (bases.demand ??= { reason: "segments are missing" }));
+                }
+            },
         ),
         ...(mayDelete
             ? [
@@ -80,6 +89,7 @@ export function record(): void {
             revision: writer?.last.revision,
             hasBase: writer !== undefined && hasBase(writer),
             verified: writer && hasBase(writer) ? verifier.verified : undefined,
+            current: writer && { history: writer.history.id, revision: writer.stored, time: recorder.archivedUntil },
             backlog: backlog.revisions,
             gap: gaps.filter((gap) => gap !== undefined).sort((a, b) => b.time - a.time)[0],
             problems: troubles.flatMap(({ text }) => text ?? []),
@@ -179,5 +189,5 @@ function serve(status: () => ArchiveStatus): void {
         const isReady = current.revision !== undefined && current.lagSeconds < READY_LAG_SECONDS;
         response.writeHead(url === "/ready" && !isReady ? 503 : 200, { "content-type": "text/plain; version=0.0.4" });
         response.end(url === "/metrics" ? metricsOf(current) : JSON.stringify(current));
-    }).listen(Number(process.env.STATUS_PORT ?? variable("METRICS_PORT")));
+    }).listen(statusPort());
 }

@@ -35,6 +35,9 @@ export async function restore(): Promise<void> {
         record("doing", "listing the archive");
         const archive = await listArchive();
         const point = await confirmedPoint(archive);
+        if ([...archive.backups, ...archive.histories].some(({ revision }) => revision >= 1e14)) {
+            record("high-revisions", "yes");
+        }
         const progress = (text: string) => (log(text), record("doing", text));
         const caveats = await withPoint(point, progress, saveSnapshot);
         record("backup", [describe(point), warningFor(point) ?? [], caveats].flat().join(". "));

@@ -56,6 +56,10 @@ export class Connection {
         return connection;
     }
 
+    get isClosed(): boolean {
+        return this.session.destroyed;
+    }
+
     close(): void {
         this.session.destroy();
     }
@@ -76,6 +80,13 @@ export class Connection {
     async position(timeout?: number): Promise<{ clusterId: string; revision: number }> {
         const { header } = await this.call("KV/Range", { key: NUL, keysOnly: true }, timeout);
         return { clusterId: BigInt(header.clusterId).toString(16), revision: Number(header.revision) };
+    }
+
+    async hasCompacted(revision: number): Promise<boolean> {
+        return this.call("KV/Range", { key: NUL, revision }).then(
+            () => false,
+            (error: Error) => /has been compacted/.test(error.message) || Promise.reject(error),
+        );
     }
 
     /** A member that loses its leader ends the stream. So does a message above `maxBytes`, before it is received. */

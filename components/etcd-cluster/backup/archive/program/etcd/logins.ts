@@ -1,10 +1,15 @@
 /** Users and roles. A watch does not report them, and the API does not reveal passwords, so only a base can restore them. */
 import type { Connection } from "./connection";
+import { SECOND } from "../support";
+
+export const LOGINS_INTERVAL = 5 * SECOND;
 
 export interface Logins {
     authRevision: number;
     /** "user NAME" or "role NAME", with its roles or permissions. */
     entries: Record<string, string>;
+    /** When the previous users and roles were last seen. */
+    notBefore?: number;
 }
 
 export const authRevisionOf = async (etcd: Connection): Promise<number> =>

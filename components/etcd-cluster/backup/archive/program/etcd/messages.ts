@@ -15,7 +15,7 @@ message RangeResponse { Header header = 1; repeated KeyValue kvs = 2; bool more 
 message Put { bytes key = 1; bytes value = 2; int64 lease = 3; }
 message Delete { bytes key = 1; bytes rangeEnd = 2; }
 message Operation { oneof request { RangeRequest range = 1; Put put = 2; Delete remove = 3; TxnRequest txn = 4; } }
-message Compare { int32 target = 2; bytes key = 3; oneof value { int64 modRevision = 6; } }
+message Compare { int32 target = 2; bytes key = 3; oneof expected { int64 modRevision = 6; bytes value = 7; int64 lease = 8; } }
 message TxnRequest { repeated Compare compare = 1; repeated Operation success = 2; repeated Operation failure = 3; }
 message Result { RangeResponse range = 1; TxnResponse txn = 4; }
 message TxnResponse { Header header = 1; bool succeeded = 2; repeated Result results = 3; }
@@ -41,6 +41,7 @@ message Member { repeated string clientUrls = 4; bool isLearner = 5; }
 message MemberListResponse { repeated Member members = 2; }
 message HashKVRequest { int64 revision = 1; }
 message HashKVResponse { Header header = 1; uint32 hash = 2; int64 compactRevision = 3; }
+message StatusResponse { int64 dbSize = 3; }
 message SnapshotResponse { bytes blob = 3; }
 message AlarmMember { uint64 memberId = 1; int32 alarm = 2; }
 message AlarmRequest { int32 action = 1; uint64 memberId = 2; int32 alarm = 3; }
@@ -97,6 +98,7 @@ export interface Responses {
     "Lease/LeaseLeases": { leases: { id: string }[] };
     "Cluster/MemberList": { members: { clientUrls: string[]; isLearner: boolean }[] };
     "Maintenance/HashKV": { header: Header; hash: number; compactRevision: string };
+    "Maintenance/Status": { dbSize: string };
     "Maintenance/Snapshot": { blob: Buffer };
     "Maintenance/Defragment": unknown;
     "Maintenance/Alarm": { alarms: { memberId: string; alarm: number }[] };

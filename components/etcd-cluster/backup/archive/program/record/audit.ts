@@ -2,11 +2,11 @@
  * Checks that the store still has what the archiver put there, by listings alone. A lifecycle rule or a person may have deleted
  * files, or a key. A listing that fails throws an ordinary error, so it never counts as a loss.
  */
-import { damagePath, type Backup, type Contents, type History, type Segment } from "../store/layout";
+import { damagePath, hourOf, type Backup, type Contents, type History, type Segment } from "../store/layout";
 import { listHistories, listHours, listIn, listSince, isBefore } from "../store/listing";
 import { endOfRun } from "../store/segments";
 import { usable, type Usable } from "../store/usable";
-import { HOUR, log, MINUTE } from "../support";
+import { DAY, HOUR, log, MINUTE } from "../support";
 import type { Outbox } from "./outbox";
 import { basesToKeep } from "./retention";
 import type { Writer } from "./writer";
@@ -77,7 +77,7 @@ export class Audit {
 
     /** Returns the newest base, or throws a Lost. */
     async checkNewest(writer: Writer): Promise<Backup> {
-        const [known, hadLogins] = [this.newest, this.outbox.isEmpty && writer.logins];
+        const [known, hadLogins] = [this.newest, this.outbox.isEmpty && writer.logins !== undefined];
         try {
             const { bases } = await newestOf(writer, (history) => {
                 // Without any file, a history has no directory. The recorder uploads this one again.
@@ -95,6 +95,10 @@ export class Audit {
             }
             throw error;
         }
+    }
+
+    noteSize({ path, size }: Segment): void {
+        this.sizes.set(path, size);
     }
 
     /** The store may forbid a deletion, so a file beside the segment takes it out of the listings. */
@@ -137,9 +141,12 @@ export class Audit {
             all
                 .filter(({ successor }) => (successor?.time ?? soon) > soon - this.window)
                 .map((history) => ({ ...history, bases: basesToKeep(history.bases, soon, this.window) }));
-        const names = new Set(histories.flatMap(({ bases }) => bases).map(({ name }) => name));
+        const left = histories.flatMap(({ bases }) => bases);
+        // Retention thins older bases to one for each hour.
+        const isLeft = ({ name, time }: Backup) =>
+            left.some((base) => base.name === name || (time < soon - DAY && hourOf(base.time) === hourOf(time)));
         for (const { id, bases } of needed(this.bases.filter((history) => history.clusterId === clusterId))) {
-            for (const { name } of bases.filter((base) => !names.has(base.name))) {
+            for (const { name } of bases.filter((base) => !isLeft(base))) {
                 const flaw = histories.find((history) => history.id === id)?.flaws[0];
                 this.loss = { time: Date.now(), reason: flaw ?? `base ${name} is no longer in the store` };
                 log(this.loss.reason);

@@ -44,15 +44,22 @@ export class Backlog {
 
     async addMissing({ history, first, last, before, after }: Missing): Promise<void> {
         // That segment may itself be from a hole, which an interrupted archiver began to fill.
-        const previous = await (before && read(before).then((bytes) => unpack(history, before, bytes)))?.catch(() => {});
+        const previous = await (before && read(before).then((bytes) => unpack(history, before, bytes)))?.catch(
+            () => {},
+        );
         const notBefore = previous ? earliestOf(previous.revisions.at(-1)!) : history.time;
         this.holes.push({ history, first, last, notBefore, time: after.time });
     }
 
-    /** Fills the oldest hole, or gives it up. Stops early once `isUrgent` says that a base must be taken first. */
-    async fillOne(isUrgent: () => boolean): Promise<void> {
+    /**
+     * Fills the oldest hole, or gives it up. Stops early once `isUrgent` says that a base must be taken first. Returns false if the
+     * hole is in the current history and no base follows it yet.
+     */
+    async fillOne(current: History, isUrgent: () => boolean): Promise<boolean> {
         const hole = this.holes[0]!;
-        const histories = await usable((await listHistories(hole.history.clusterId)).filter(({ id }) => id === hole.history.id));
+        const histories = await usable(
+            (await listHistories(hole.history.clusterId)).filter(({ id }) => id === hole.history.id),
+        );
         const base = histories[0]?.bases.find(({ revision }) => revision >= hole.last);
         const holds = ({ name }: Backup) => (this.compacted.get(name) ?? 0) < hole.first;
         if (base && holds(base)) {
@@ -66,15 +73,16 @@ export class Backlog {
                 }
             });
         }
-        if (hole.first <= hole.last && isUrgent()) {
-            return;
-        }
         if (hole.first <= hole.last) {
+            if (isUrgent() || (!base && hole.history.id === current.id)) {
+                return base !== undefined;
+            }
             const reason = `neither a segment nor a base has the revisions ${hole.first} to ${hole.last}`;
             this.lost = { time: Date.now(), reason };
             log(reason);
         }
         this.holes.shift();
+        return true;
     }
 
     /** Advances `hole.first`. */

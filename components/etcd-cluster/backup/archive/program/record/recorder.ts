@@ -2,20 +2,20 @@
 import { setTimeout as sleep } from "timers/promises";
 
 import type { Connection } from "../etcd/connection";
-import { authRevisionOf, readLogins } from "../etcd/logins";
+import { authRevisionOf, LOGINS_INTERVAL, readLogins } from "../etcd/logins";
 import { connect } from "../etcd/members";
-import { eventIn, NUL } from "../etcd/messages";
+import { eventIn } from "../etcd/messages";
 import { read } from "../store/courier";
 import { loginsPath, newHistory, REASONS, type Moment, type Reason } from "../store/layout";
 import { listHistories, listSince } from "../store/listing";
-import { earliestOf, TOLERANCE, unpack, type Revision } from "../store/segments";
-import { log, messageOf, SECOND, Trouble } from "../support";
+import { earliestOf, TOLERANCE, UNANSWERED, unpack, type Revision } from "../store/segments";
+import { log, messageOf, SECOND, Timer, Trouble } from "../support";
 import { Backlog } from "./backlog";
 import { Outbox } from "./outbox";
 import { Compacted, TooFarBehind, Watch } from "./watch";
 import { Writer } from "./writer";
 
-export const LOGINS_INTERVAL = 5 * SECOND;
+const LOOKUP_PATIENCE = 10 * SECOND;
 
 export class Recorder {
     readonly outbox = new Outbox();
@@ -32,6 +32,8 @@ export class Recorder {
     private gap?: Reason;
     /** When the watch was last known to have every revision. */
     private currentAt = Date.now();
+    /** When the users and roles were last known to be those of the newest logins file. */
+    private loginsSeenAt = Date.now();
 
     /** Every write that was acknowledged before this time is in the store. */
     get archivedUntil(): number {
@@ -89,11 +91,6 @@ export class Recorder {
             },
             maxBacklog: () => writer.maxBacklog,
         });
-        const ttlOf = (id: string) =>
-            etcd
-                .call("Lease/LeaseTimeToLive", { id }, 3 * SECOND)
-                .then(({ grantedTtl }) => Number(grantedTtl))
-                .catch(() => 0);
         try {
             for await (const { revision, events } of watch.changes(atConnect - writer.last.revision)) {
                 this.trouble.clear();
@@ -102,7 +99,7 @@ export class Recorder {
                 if (this.gap || this.outbox.isFull) {
                     return;
                 } else if (revision === writer.last.revision + 1) {
-                    await writer.add(each, ttlOf);
+                    await writer.add(each, (id) => this.ttlOf(id));
                 } else if (revision !== writer.last.revision || writer.contradicts(each)) {
                     this.gap = "diverged";
                     return;
@@ -119,6 +116,18 @@ export class Recorder {
         }
     }
 
+    /** Outlasts an election, and a change of members. After that, the segment must not wait any longer. */
+    private async ttlOf(id: string): Promise<number> {
+        const patience = new Timer();
+        for (patience.set(LOOKUP_PATIENCE); !patience.isDue; await sleep(200)) {
+            const answer = await this.etcd?.call("Lease/LeaseTimeToLive", { id }, 3 * SECOND).catch(() => undefined);
+            if (answer) {
+                return Number(answer.grantedTtl);
+            }
+        }
+        return UNANSWERED;
+    }
+
     private async writerFor(etcd: Connection): Promise<{ writer: Writer; revision: number }> {
         const { clusterId } = await etcd.position();
         if (this.writer?.history.clusterId !== clusterId) {
@@ -133,15 +142,20 @@ export class Recorder {
         let reason = this.gap ?? (!writer ? "first" : revision < writer.last.revision ? "diverged" : undefined);
         reason ??= skips ? await breakAfter(writer.last, etcd) : undefined;
         if (skips || reason) {
-            this.writer = await this.beginAt({ revision, time: Date.now() }, clusterId, reason);
+            const start = { revision, time: Date.now() };
+            await writer?.seal();
+            if (skips) {
+                this.skippedSince = this.archivedUntil;
+                this.outbox.postpone();
+            }
+            this.writer = this.beginAt(start, clusterId, reason);
         }
         return { writer: this.writer!, revision };
     }
 
     /** With a reason, this begins a new history. Without one, it leaves a hole, which is filled from the next base. */
-    private async beginAt(start: Moment, clusterId: string, reason?: Reason): Promise<Writer> {
+    private beginAt(start: Moment, clusterId: string, reason?: Reason): Writer {
         const previous = this.writer;
-        await previous?.seal();
         const history = reason ? newHistory(clusterId, start, reason) : previous!.history;
         const writer = new Writer(history, this.outbox, { ...start, notBefore: 0, events: [] });
         if (reason) {
@@ -149,10 +163,11 @@ export class Recorder {
         } else {
             const [first, last] = [previous!.last.revision + 1, start.revision];
             log(`skipping to revision ${last}, to spare the members. The next base has the revisions from ${first} on`);
-            this.backlog.holes.push(...(first <= last ? [{ history, first, last, notBefore: this.currentAt, time: start.time }] : []));
-            [this.skippedSince, writer.logins] = [this.archivedUntil, previous!.logins];
+            this.backlog.holes.push(
+                ...(first <= last ? [{ history, first, last, notBefore: this.currentAt, time: start.time }] : []),
+            );
+            writer.logins = previous!.logins;
         }
-        this.outbox.postpone();
         [this.gap, this.mustSkip, this.currentAt] = [undefined, false, start.time];
         return writer;
     }
@@ -178,24 +193,25 @@ export class Recorder {
         }
         writer.logins = logins.at(-1);
         this.currentAt = earliestOf(writer.last);
+        this.loginsSeenAt = Math.max(this.currentAt, logins.at(-1)?.time ?? 0);
         log(`continuing history ${history.id} after revision ${writer.last.revision}`);
         return writer;
     }
 
     private async followLogins(): Promise<never> {
         for (; ; await sleep(this.writer?.logins || this.loginsTrouble.text ? LOGINS_INTERVAL : 200)) {
-            const { etcd, writer } = this;
+            const [{ etcd, writer }, asked] = [this, Date.now()];
             try {
-                if (etcd && writer && (await authRevisionOf(etcd)) !== writer.logins?.authRevision) {
-                    const logins = await readLogins(etcd);
-                    const { authRevision } = logins;
-                    const time = Date.now();
-                    this.outbox.add(
-                        loginsPath(writer.history, time, authRevision),
-                        Buffer.from(JSON.stringify(logins)),
-                        time,
-                    );
-                    writer.logins = { time, authRevision };
+                // Until the watch is current, the history may turn out to have ended.
+                if (etcd && writer && asked - this.currentAt < TOLERANCE) {
+                    if ((await authRevisionOf(etcd)) !== writer.logins?.authRevision) {
+                        const logins = { ...(await readLogins(etcd)), notBefore: this.loginsSeenAt };
+                        const [time, { authRevision }] = [Date.now(), logins];
+                        const content = Buffer.from(JSON.stringify(logins));
+                        this.outbox.add(loginsPath(writer.history, time, authRevision), content, time);
+                        writer.logins = { time, authRevision };
+                    }
+                    this.loginsSeenAt = asked;
                 }
                 this.loginsTrouble.clear();
             } catch (error) {
@@ -207,15 +223,14 @@ export class Recorder {
 
 /** Why the members' history does not continue from that revision, if it does not. This needs no watch. */
 async function breakAfter({ revision, events }: Revision, etcd: Connection): Promise<Reason | undefined> {
-    const { isDelete, kv } = events[0] ? eventIn(events.at(-1)!) : { isDelete: true, kv: undefined };
-    try {
-        const [found] = (await etcd.call("KV/Range", { key: kv?.key ?? NUL, revision })).kvs;
-        const matches = isDelete ? !found : found?.modRevision === kv!.modRevision && found.value.equals(kv!.value);
-        return !kv || matches ? undefined : "diverged";
-    } catch (error) {
-        if (!/has been compacted/.test(messageOf(error))) {
-            throw error;
-        }
+    if (await etcd.hasCompacted(revision)) {
         return "compacted";
     }
+    for (const { isDelete, kv } of events.slice(-1).map(eventIn)) {
+        const [found] = (await etcd.call("KV/Range", { key: kv.key, revision })).kvs;
+        if (isDelete ? found !== undefined : found?.modRevision !== kv.modRevision || !found.value.equals(kv.value)) {
+            return "diverged";
+        }
+    }
+    return undefined;
 }

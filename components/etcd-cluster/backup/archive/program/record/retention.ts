@@ -1,8 +1,23 @@
 /** Deletes what the recovery window no longer needs. Other cluster IDs are left alone, because clusters may share a name. */
 import { list, remove } from "../store/courier";
 import type { Backup, Contents, History } from "../store/layout";
-import { isBefore, listHistories, listHours } from "../store/listing";
-import { DAY, HOUR, log } from "../support";
+import { isBefore, listHistories, listHours, listIn } from "../store/listing";
+import { endOfRun } from "../store/segments";
+import { usable, type Usable } from "../store/usable";
+import { DAY, HOUR, log, SECOND } from "../support";
+
+/** Only a base holds users and roles, and only a base can start a window after a hole. */
+async function isNeeded(base: Backup, previous: Backup, history: History, hours: string[]): Promise<boolean> {
+    // The segment with the base's last revision may end in a later hour.
+    const near = hours.filter((hour) => !isBefore(hour, previous.time)).slice(0, 3);
+    const [{ segments, logins }] = (await usable([
+        await listIn(history, [...near, `${history.directory}/logins`]),
+    ])) as [Usable];
+    return (
+        logins.some(({ time }) => previous.time < time && time <= base.time + SECOND) ||
+        endOfRun(segments, previous.revision) < base.revision
+    );
+}
 
 /**
  * The bases to keep: the newest one from before the window, and all later ones of the last day. Older ones are thinned to one for
@@ -27,16 +42,23 @@ export async function applyRetention(current: History, window: number, now = Dat
             await removeAll(history, history.bases, [...hours, `${history.directory}/logins`]);
             continue;
         }
-        const kept = basesToKeep(history.bases, now, window);
+        const [{ bases }] = (await usable([history])) as [Usable];
+        const kept = basesToKeep(bases, now, window);
+        for (const base of bases.filter((each) => each.time > kept[0]!.time && !kept.includes(each))) {
+            const index = kept.filter(({ time }) => time <= base.time).length;
+            if (await isNeeded(base, kept[index - 1]!, history, hours)) {
+                kept.splice(index, 0, base);
+            }
+        }
+        // The key of an unusable base may come back.
+        const isSpare = ({ name, time }: Backup) =>
+            !kept.some((base) => base.name === name) &&
+            (time < Math.min(kept[0]?.time ?? 0, now - window) || bases.some((base) => base.name === name));
         // The last segment tells a new archiver where to continue.
         const unneeded = hours
             .slice(0, -1)
             .filter((hour) => isBefore(hour, Math.min(kept[0]?.time ?? now, now - window)));
-        await removeAll(
-            history,
-            history.bases.filter((base) => !kept.includes(base)),
-            unneeded,
-        );
+        await removeAll(history, history.bases.filter(isSpare), unneeded);
     }
 }
 

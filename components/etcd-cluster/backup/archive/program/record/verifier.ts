@@ -5,7 +5,7 @@ import type { Connection } from "../etcd/connection";
 import { withMember } from "../etcd/members";
 import { Replayer } from "../replay/replayer";
 import { PATIENT_TTL, restoreBase, withScratch } from "../replay/scratch";
-import { workOf, type Backup, type History, type Moment } from "../store/layout";
+import { workOf, type Backup, type History, type Moment, type Segment } from "../store/layout";
 import { listSince } from "../store/listing";
 import { Damage } from "../store/segments";
 import { MINUTE, SECOND, workPath } from "../support";
@@ -26,6 +26,8 @@ export class Verifier {
     private copy?: Moment & { writer: Writer };
     private readonly directory = workPath("archiver", "copy");
 
+    constructor(private readonly onRead: (segment: Segment) => void) {}
+
     discardCopy(): void {
         [this.copy, this.verified] = [undefined, undefined];
         fs.rmSync(this.directory, { recursive: true, force: true });
@@ -44,7 +46,7 @@ export class Verifier {
         const { revision: live } = await withMember((etcd) => etcd.position());
         if (live !== copy.revision || live !== this.verified?.revision) {
             await withScratch(this.directory, "patient", async (etcd) => {
-                const replayer = await Replayer.on(etcd);
+                const replayer = await Replayer.on(etcd, isCompacted);
                 // The second pass leaves the members little time to compact beyond the copy.
                 await this.catchUp(history, replayer);
                 await this.catchUp(history, replayer);
@@ -61,6 +63,7 @@ export class Verifier {
         const to = segments.reduce((end, { last }) => Math.max(end, last), replayer.revision);
         const began = performance.now();
         await replayer.replay(history, segments, to);
+        segments.forEach(this.onRead);
         const work = segments.reduce((sum, segment) => sum + workOf(segment), 0);
         if (work >= MEASURED_WORK) {
             this.rate = Math.min(10_000, Math.max(500, (work * SECOND) / (performance.now() - began)));
@@ -68,6 +71,9 @@ export class Verifier {
         [copy.revision, copy.time] = [to, segments.at(-1)?.time ?? copy.time];
     }
 }
+
+/** The copy must not compact beyond the members, or the hashes could not be compared. */
+const isCompacted = (revision: number): Promise<boolean> => withMember((etcd) => etcd.hasCompacted(revision));
 
 /** A majority of the voters must have the copy's hash. They are asked one at a time, because each reads its whole database. */
 async function compare(copy: Connection, replayer: Replayer, { clusterId }: History): Promise<void> {

@@ -122,7 +122,7 @@ export class Watch {
         if (position) {
             this.measure(position.revision);
         }
-        if (!this.goal) {
+        if (position && position.revision <= this.last) {
             this.stall.set(PATIENCE.silent);
         } else if (this.stall.isDue) {
             throw new Error(`the watch on ${this.etcd.url} has stalled`);

@@ -1,7 +1,7 @@
 /** Collects the revisions of one history into segments. */
 import { eventIn } from "../etcd/messages";
 import { segmentPath, workOf, type History } from "../store/layout";
-import { digestOf, earliestOf, pack, sha256, type Revision } from "../store/segments";
+import { digestOf, earliestOf, pack, sha256, UNANSWERED, type Revision } from "../store/segments";
 import { SECOND, Timer } from "../support";
 import type { Outbox } from "./outbox";
 
@@ -14,7 +14,7 @@ const MAX_LOOKUPS = 32;
 /** A member sends up to 1,000 revisions in one pass over the backlog. More passes are harmless only if they are short. */
 const BACKLOG = { onePass: 1000, revisions: 10_000, bytes: 32 << 20 };
 
-/** Finds the granted TTL of a lease, or 0 if it has ended. */
+/** Finds the granted TTL of a lease, 0 if it has ended, or UNANSWERED. */
 export type LookUp = (id: string) => Promise<number>;
 
 export class Writer {
@@ -27,6 +27,7 @@ export class Writer {
     private revisions: Revision[] = [];
     private leases = new Map<string, Promise<number>>();
     private lookups = 0;
+    private readonly unanswered = new Set<string>();
     private bytes = 0;
     /** The average size of the recent revisions. */
     private weight = 0;
@@ -60,8 +61,8 @@ export class Writer {
     }
 
     async add(revision: Revision, ttlOf: LookUp): Promise<void> {
-        for (const event of revision.events) {
-            await this.lookUp(eventIn(event).kv.lease, ttlOf);
+        for (const id of [...this.unanswered, ...revision.events.map((event) => eventIn(event).kv.lease)]) {
+            await this.lookUp(id, ttlOf);
         }
         this.bytes += sizeOf(revision);
         this.weight += (sizeOf(revision) - this.weight) / 100;
@@ -95,6 +96,7 @@ export class Writer {
         const leases: Record<string, number> = {};
         for (const [id, ttl] of lookups) {
             leases[id] = await ttl;
+            this.unanswered[leases[id] === UNANSWERED ? "add" : "delete"](id);
         }
         const content = await pack({ history: this.history.id, revisions, leases });
         const { revision: last, time } = revisions.at(-1)!;

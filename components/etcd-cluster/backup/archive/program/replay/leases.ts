@@ -1,4 +1,6 @@
 /** Keeps the leases of a temporary etcd alive. An expiry there would delete keys and add a revision. */
+import { setTimeout as sleep } from "timers/promises";
+
 import type { Connection } from "../etcd/connection";
 import { SECOND } from "../support";
 
@@ -17,8 +19,7 @@ export class Leases {
     static async keptAlive(etcd: Connection): Promise<Leases> {
         const leases = new Leases(etcd);
         (await etcd.call("Lease/LeaseLeases")).leases.forEach(({ id }) => leases.due.set(id, 0));
-        // The replay notices an expiry by its revision.
-        leases.renew().catch(() => {});
+        void leases.renewUntilClosed();
         return leases;
     }
 
@@ -52,6 +53,14 @@ export class Leases {
         this.sweepAt = Math.max(MIN_SWEEP, 2 * this.due.size);
     }
 
+    /** etcd ends the stream if a revision takes over a second to apply. The replay notices an expiry by its revision. */
+    private async renewUntilClosed(): Promise<void> {
+        for (; !this.etcd.isClosed; await sleep(50)) {
+            await this.renew().catch(() => {});
+            this.due.forEach((time, id) => this.due.set(id, time === Infinity ? 0 : time));
+        }
+    }
+
     private async renew(): Promise<void> {
         const stream = this.etcd.stream("Lease/LeaseKeepAlive");
         const timer = setInterval(() => {
@@ -71,6 +80,7 @@ export class Leases {
             }
         } finally {
             clearInterval(timer);
+            stream.abort();
         }
     }
 }

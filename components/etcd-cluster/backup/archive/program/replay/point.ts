@@ -2,18 +2,14 @@
 import * as fs from "fs";
 
 import type { Connection } from "../etcd/connection";
-import { loginChanges, readLogins, type Logins } from "../etcd/logins";
-import { LOGINS_INTERVAL } from "../record/recorder";
-import { read } from "../store/courier";
+import { readLogins } from "../etcd/logins";
 import type { Backup } from "../store/layout";
 import { messageOf, SECOND, Timer, workPath } from "../support";
+import { missingLogins } from "./logins";
 import { LeaseExpired, Replayer } from "./replayer";
 import { PATIENT_TTL, restoreBase, withScratch, type Mode } from "./scratch";
 import type { Point } from "./target";
 import { windowsOf } from "./windows";
-
-/** Without compaction, a long replay would outgrow the node's disk. */
-const COMPACT_AFTER_BYTES = 256 << 20;
 
 export interface Rebuilt {
     etcd: Connection;
@@ -23,7 +19,7 @@ export interface Rebuilt {
 }
 
 /** The bases to try, best first. A later base of the same revision would have later users and roles. */
-function basesOf({ history, revision, time }: Point): Backup[] {
+export function basesOf({ history, revision, time }: Point): Backup[] {
     const { from } = windowsOf(history).find(({ to }) => revision <= to.revision)!;
     const older = history.bases.filter((base) => from.revision <= base.revision && base.revision <= revision);
     const inTime = older.filter((base) => base.time <= time);
@@ -62,7 +58,7 @@ export async function withPoint<T>(
     try {
         const start = await restoreFirst(basesOf(point), directory, progress);
         return await withScratch(directory, mode, async (etcd) => {
-            const replayer = await Replayer.on(etcd);
+            const replayer = await Replayer.on(etcd, () => Promise.resolve(true));
             // A short lease can expire before its first renewal.
             if (mode === "exact" && replayer.revision !== start) {
                 throw new LeaseExpired();
@@ -70,7 +66,8 @@ export async function withPoint<T>(
             await replayTo(replayer, point, progress);
             const raised =
                 mode === "patient" ? [`Leases with a TTL under ${PATIENT_TTL} s may now have ${PATIENT_TTL} s`] : [];
-            const result = await work({ etcd, replayer, caveats: [...(await missingLogins(etcd, point)), ...raised] });
+            const lacking = await missingLogins(await readLogins(etcd), point);
+            const result = await work({ etcd, replayer, caveats: [...lacking, ...raised, ...replayer.caveats] });
             await replayer.checkRevision();
             return result;
         });
@@ -90,31 +87,11 @@ async function replayTo(replayer: Replayer, point: Point, progress: (text: strin
         throw new Error(`the base is already at revision ${replayer.revision}. Choose that revision or a later one`);
     }
     const report = new Timer();
-    let bytes = 0;
-    await replayer.replay(history, history.segments, revision, async (each) => {
-        bytes += each.events.reduce((sum, event) => sum + event.length, 0);
-        if (bytes >= COMPACT_AFTER_BYTES) {
-            bytes = 0;
-            await replayer.compact(each.revision);
-        }
+    await replayer.replay(history, history.segments, revision, (each) => {
         if (report.isDue) {
             report.set(10 * SECOND);
             progress(`replaying ${revision - each.revision + 1} more revisions`);
         }
     });
     await replayer.revokeUnusedLeases();
-}
-
-async function missingLogins(etcd: Connection, { history, time }: Point): Promise<string[]> {
-    // The archiver polls, and a point's name has no fraction of a second.
-    const file = history.logins.filter((each) => each.time <= time + LOGINS_INTERVAL + SECOND).at(-1);
-    const restored = await readLogins(etcd);
-    if (!file || file.authRevision <= restored.authRevision) {
-        return [];
-    }
-    // The file only words a warning, so losing it or its key must not stop a restore.
-    const changes = await read(file)
-        .then((bytes) => loginChanges(restored, JSON.parse(bytes.toString()) as Logins))
-        .catch((error: unknown) => [`unknown ones (${messageOf(error)})`]);
-    return [`Users and roles are those of the base, which lacks these changes: ${changes.join(", ")}`];
 }

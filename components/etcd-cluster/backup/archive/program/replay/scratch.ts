@@ -1,5 +1,5 @@
 /** A temporary etcd on loopback, which starts from a base. */
-import { execFile, spawn, type ChildProcess } from "child_process";
+import { execFile, execFileSync, spawn, type ChildProcess } from "child_process";
 import { createHmac, randomBytes } from "crypto";
 import { once } from "events";
 import * as fs from "fs";
@@ -67,6 +67,8 @@ export async function withScratch<T>(
     }
 }
 
+const isEtcd35 = (): boolean => execFileSync("etcd", ["--version"]).includes("Version: 3.5.");
+
 function launch(directory: string, url: string, key: string, mode: Mode): ChildProcess {
     fs.writeFileSync(path.join(directory, "key"), key, { mode: 0o600 });
     const flags = {
@@ -81,7 +83,10 @@ function launch(directory: string, url: string, key: string, mode: Mode): ChildP
         "max-request-bytes": 1_500_000_000,
         "quota-backend-bytes": -1,
         "unsafe-no-fsync": true,
-        "snapshot-count": 5000,
+        // etcd keeps the sum of both in memory, and an entry may have 1.5 MB.
+        "snapshot-count": 100,
+        [`${isEtcd35() ? "experimental-" : ""}snapshot-catchup-entries`]: 1,
+        "max-snapshots": 1,
         "max-wals": 1,
         // Warnings would quote keys.
         "log-level": "error",

@@ -1,4 +1,5 @@
 /** Resolves what a user asks for to one revision of one history, or refuses with the nearest points that can be restored. */
+import type { ArchiveStatus } from "../protocol";
 import { list, read } from "../store/courier";
 import { backupsIn, historiesIn, nameOf, pointIn, type Backup, type Contents, type Moment } from "../store/layout";
 import { TOLERANCE, unpack } from "../store/segments";
@@ -21,9 +22,11 @@ export interface Archive {
 /** The user must choose another target. */
 export class NotRestorable extends Error {}
 
-export async function listArchive(): Promise<Archive> {
+export async function listArchive(status?: ArchiveStatus): Promise<Archive> {
     const files = await list("tree");
     const histories = await usable(historiesIn(files));
+    const { current } = status ?? {};
+    histories.filter(({ id }) => id === current?.history).forEach((history) => (history.current = current));
     return { histories, backups: backupsIn(files), flaws: [...new Set(histories.flatMap(({ flaws }) => flaws))] };
 }
 
@@ -116,7 +119,11 @@ function outside(selector: string, windows: Window[], field: keyof Moment, value
     const ends = windows.flatMap(({ history, from, to }) => [pointAt(history, from), pointAt(history, to)]);
     ends.sort((a, b) => a[field] - b[field]);
     const [before, after] = [ends.filter((end) => end[field] <= value).at(-1), ends.find((end) => end[field] > value)];
-    const cause = !before ? "it is before the oldest base" : !after ? "it is after their last write" : "it is in a gap";
+    const cause = !before
+        ? "it is before the oldest base"
+        : !after
+          ? "it is after the last time or revision that is known to be archived"
+          : "it is in a gap";
     return new NotRestorable(
         `archive:${selector} is outside the windows that can be restored: ${cause}. The nearest is ${offer([before, after].filter((end) => end !== undefined))}`,
     );
@@ -141,7 +148,7 @@ function latestOf({ histories, backups }: Archive, own: Window[]): Point {
     }
     const isCutOff = histories.some((history) =>
         history === end.history
-            ? history.segments.some(({ last }) => last > end.revision)
+            ? Math.max(history.listedUpTo ?? 0, history.current?.revision ?? 0) > end.revision
             : history.clusterId === clusterId &&
               (isLater(history.time, history.revision) ||
                   history.segments.some(({ time, last }) => isLater(time, last))),
@@ -151,7 +158,8 @@ function latestOf({ histories, backups }: Archive, own: Window[]): Point {
             `the latest writes cannot be restored, because a segment or a base is missing. The nearest is ${offer([end])}`,
         );
     }
-    return end;
+    // Users may have changed since the last write.
+    return pointAt(end.history, { ...end, time: Math.max(end.time, end.history.logins.at(-1)?.time ?? 0) });
 }
 
 async function revisionsAround({ history }: Window, revision: number) {

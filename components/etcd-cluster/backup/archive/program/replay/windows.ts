@@ -10,12 +10,12 @@ export interface Window {
 
 /** Oldest first. */
 export function windowsOf(history: Contents): Window[] {
-    const { bases, segments, logins } = history;
+    const { bases, segments, current } = history;
     const windows: Window[] = [];
     for (const { revision, time } of bases) {
-        const current = windows.at(-1);
-        if (current && revision <= current.to.revision) {
-            current.to.time = Math.max(current.to.time, time);
+        const last = windows.at(-1);
+        if (last && revision <= last.to.revision) {
+            last.to.time = Math.max(last.to.time, time);
             continue;
         }
         const end = endOfRun(segments, revision);
@@ -23,8 +23,8 @@ export function windowsOf(history: Contents): Window[] {
         windows.push({ history, from: { revision, time }, to: { revision: end, time: Math.max(time, endTime) } });
     }
     const to = windows.at(-1)?.to;
-    if (to && segments.every(({ last }) => last <= to.revision)) {
-        to.time = Math.max(to.time, logins.at(-1)?.time ?? 0);
+    if (to && current && to.revision >= current.revision) {
+        to.time = Math.max(to.time, current.time);
     }
     return windows;
 }

@@ -61,8 +61,12 @@ export interface Contents extends History {
     bases: Backup[];
     segments: Segment[];
     logins: LoginsFile[];
+    /** The last revision in the name of any segment, even of one that cannot be read. */
+    listedUpTo?: number;
     /** The next history of the same cluster ID. */
     successor?: History;
+    /** From the running archiver: no write up to this time has a later revision. The store cannot show that. */
+    current?: Moment;
 }
 
 const STEM = String.raw`(\d{8}T\d{6}Z)-(\d+)-([0-9a-f-]{36})`;
@@ -142,6 +146,7 @@ export function historiesIn(files: StoredFile[]): Contents[] {
     const damaged = new Set(files.flatMap(({ path }) => DAMAGED.exec(path)?.[1] ?? []));
     const histories = [...found.values()].sort((a, b) => a.time - b.time || a.revision - b.revision);
     for (const [index, history] of histories.entries()) {
+        history.listedUpTo = history.segments.reduce((end, { last }) => Math.max(end, last), 0);
         history.segments = history.segments.filter(({ hash }) => !damaged.has(hash));
         history.segments.sort((a, b) => a.first - b.first || a.last - b.last);
         history.logins.sort((a, b) => a.authRevision - b.authRevision || a.time - b.time);

@@ -18,6 +18,8 @@ message Segment { string history = 1; repeated Revision revisions = 2; map<strin
 /** How late the archiver may see a revision, and still claim to know its time. */
 export const TOLERANCE = 10 * SECOND;
 
+export const UNANSWERED = -1;
+
 export interface Revision {
     revision: number;
     /** When the archiver saw it. Events carry no time. */
@@ -30,7 +32,7 @@ export interface Revision {
 export interface Content {
     history: string;
     revisions: Revision[];
-    /** The granted TTL of each lease in the events, or 0 if it had already ended. */
+    /** The granted TTL of each lease in the events, 0 if it had already ended, or UNANSWERED. A later segment then has it. */
     leases: Record<string, number>;
 }
 

@@ -24,7 +24,12 @@ export async function usable(histories: Contents[]): Promise<Usable[]> {
     await readManifests(histories.flatMap(({ bases }) => bases).filter((base) => !manifests.has(idOf(base))));
     return histories.map((history) => {
         const flaws = new Set<string>();
-        const passes = (flaw?: string) => flaw === undefined || !flaws.add(flaw);
+        const passes = (flaw?: string) => {
+            if (flaw !== undefined) {
+                flaws.add(flaw);
+            }
+            return flaw === undefined;
+        };
         const lackOf = (key: string) => (keys.includes(key) ? undefined : missingKey(key));
         const bases = history.bases.flatMap((base) => {
             const manifest = manifests.get(idOf(base));

@@ -1,0 +1,48 @@
+/** The local file of `restore --prefix`: one line of JSON for each key that differs. */
+import * as fs from "fs";
+import { createInterface } from "readline";
+import { pipeline } from "stream/promises";
+
+import type { Difference } from "../../components/etcd-cluster/backup/archive/program/protocol";
+import { UsageError } from "../support/errors";
+
+export const saveDifferences = (differences: AsyncIterable<Difference>, file: string): Promise<void> =>
+    pipeline(
+        async function* () {
+            for await (const difference of differences) {
+                yield `${JSON.stringify(difference)}\n`;
+            }
+        },
+        fs.createWriteStream(file, { mode: 0o600, flush: true }),
+    );
+
+export async function* differencesIn(
+    file: string,
+    isWanted: (difference: Difference) => boolean = () => true,
+): AsyncGenerator<Difference> {
+    for await (const line of createInterface({ input: fs.createReadStream(file), crlfDelay: Infinity })) {
+        yield* line.trim() === "" ? [] : [parse(line, file)].filter(isWanted);
+    }
+}
+
+/** What undoes the writes of an earlier run below `prefix`. Each applies only to a key that still has the value that was written. */
+export async function* reverseOf(file: string, prefix: string): AsyncGenerator<Difference> {
+    const start = Buffer.from(prefix);
+    const wasWritten = ({ key, hasLease }: Difference) =>
+        !hasLease && Buffer.from(key, "base64").subarray(0, start.length).equals(start);
+    for await (const { key, past, current } of differencesIn(file, wasWritten)) {
+        yield { key, past: current, current: past };
+    }
+}
+
+function parse(line: string, file: string): Difference {
+    try {
+        const difference = JSON.parse(line.trim()) as Difference;
+        if (typeof difference.key === "string" && typeof (difference.past ?? difference.current) === "string") {
+            return difference;
+        }
+    } catch {
+        // The message below says it.
+    }
+    throw new UsageError(`${file} is not a file that restore --prefix has saved.`);
+}

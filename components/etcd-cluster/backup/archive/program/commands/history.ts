@@ -1,0 +1,81 @@
+/** `history`: one key's changes, from the segments and then from the members. It logs every range that it could not read. */
+import { withMember } from "../etcd/members";
+import { eventIn } from "../etcd/messages";
+import type { KeyChange } from "../protocol";
+import { Watch } from "../record/watch";
+import { listArchive } from "../replay/target";
+import type { Contents, Moment } from "../store/layout";
+import { endOfRun, readRevisions, type Revision } from "../store/segments";
+import { log, messageOf } from "../support";
+import { emit } from "./queries";
+
+/** A longer watch would slow the member. */
+const MAX_UNARCHIVED = 10_000;
+
+type Use = (revision: Omit<Revision, "notBefore">) => Promise<void>;
+
+export async function printHistory(encodedKey: string, clusterId: string, since: string): Promise<void> {
+    const key = Buffer.from(encodedKey, "base64");
+    const use: Use = async ({ revision, time, events }) => {
+        // Decoding every event would take several times as long.
+        const candidates = events.filter((event) => time >= Number(since) && event.includes(key));
+        for (const { isDelete, kv } of candidates.map(eventIn).filter((event) => event.kv.key.equals(key))) {
+            const value = isDelete ? undefined : kv.value.toString("base64");
+            await emit({ revision, time, value, lease: kv.lease === "0" ? undefined : kv.lease } satisfies KeyChange);
+        }
+    };
+    const { histories, flaws = [] } = await listArchive();
+    flaws.forEach((flaw) => log(`warning: in the store, ${flaw}`));
+    let end: number | undefined;
+    for (const history of histories.filter((each) => each.clusterId === clusterId)) {
+        warnOfHole(end, history, Number(since));
+        end = await readSegments(history, Number(since), use);
+    }
+    await (end !== undefined &&
+        readMembers(clusterId, end, use).catch((error: unknown) =>
+            log(`warning: changes after revision ${end} are not listed: ${messageOf(error)}`),
+        ));
+}
+
+/** `until` is the last revision that has no segment. */
+function warnOfHole(end: number | undefined, until: Moment, since: number): void {
+    if (end !== undefined && end < until.revision && until.time >= since) {
+        log(
+            `warning: the revisions ${end + 1} to ${until.revision} are not in the archive, so their changes are not listed`,
+        );
+    }
+}
+
+/** Returns the last revision that has a segment. */
+async function readSegments(history: Contents, since: number, use: Use): Promise<number> {
+    const { segments, bases } = history;
+    // Retention deletes the segments before the oldest base.
+    let end = Math.min(bases[0]?.revision ?? history.revision, (segments[0]?.first ?? Infinity) - 1);
+    for (const segment of segments) {
+        if (segment.last > end && segment.time >= since) {
+            warnOfHole(end, { revision: segment.first - 1, time: segment.time }, since);
+            const from = Math.max(end, segment.first - 1);
+            end = endOfRun(segments, from);
+            await readRevisions(history, segments, { from, to: end }, use);
+        }
+        end = Math.max(end, segment.last);
+    }
+    return end;
+}
+
+/** These revisions get the current time. */
+const readMembers = (clusterId: string, after: number, use: Use): Promise<void> =>
+    withMember(async (etcd) => {
+        const position = await etcd.position();
+        const behind = position.clusterId === clusterId ? position.revision - after : 0;
+        if (behind > MAX_UNARCHIVED || (behind > 0 && (await etcd.hasCompacted(after + 1)))) {
+            throw new Error("the archiver is too far behind");
+        }
+        const watch = new Watch(etcd, after + 1, { onCurrent: () => {}, maxBacklog: () => 2 * MAX_UNARCHIVED });
+        for await (const change of behind > 0 ? watch.changes(behind) : []) {
+            await use({ ...change, time: Date.now() });
+            if (change.revision >= position.revision) {
+                return;
+            }
+        }
+    });
