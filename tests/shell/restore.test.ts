@@ -23,17 +23,52 @@ describe("a restore", () => {
         assert.deepEqual(stage("", NEEDED - 1), { staged: true, restored: "new", quarantined: undefined });
     });
 
-    it("starts at a revision that no client has seen, whatever was restored before", () => {
-        const firstRevision = (revision: number | string, seconds: number) => {
-            const shell = new Shell(["member/start"]).has("state/snapshot-status", `fe01cf57, ${revision}, 7, 2.1 MB`);
-            const code = `date() { echo ${seconds}; }\nsnapshot_file_problem() { :; }\nrestore_revision_bump file`;
-            return Number(revision) + Number(shell.run(code).out[0]);
-        };
-        const first = firstRevision(29, 1_800_000_000);
-        assert.equal(first, 1.8e15);
-        assert.ok(firstRevision(4, 1_800_000_060) > first + 50_000_000, "from an older snapshot, after many writes");
-        assert.equal(firstRevision(first, 1_800_000_060), firstRevision(4, 1_800_000_060));
+    const NOW = 1_800_000_000;
+    const firstRevision = (revision: number, seconds = NOW, state: string[] = [], file = "other") => {
+        const shell = new Shell(["member/start"]).has("state/snapshot-status", `fe01cf57, ${revision}, 7, 2.1 MB`);
+        const code = `date() { echo ${seconds}; }\nsnapshot_file_problem() { :; }\ncluster_state_read\nrestore_revision_bump "$DATA_ROOT/f"`;
+        return (
+            revision +
+            Number(
+                shell
+                    .has(`data/${file}`)
+                    .clusterState(...state)
+                    .run(code).out[0],
+            )
+        );
+    };
+
+    it("starts at a revision that no client has seen, and that Lua holds exactly for decades", () => {
+        const first = firstRevision(29);
+        assert.equal(firstRevision(4, NOW + 60), first + 60 * 50_000, "from an older snapshot, after many writes");
+        assert.equal(firstRevision(first, NOW + 60, ["recovered 0 a f", "revisions low"]), first + 60 * 50_000);
+        assert.equal(firstRevision(29, NOW, ["recovered 0 a"]), first);
+        assert.ok(firstRevision(29, Date.parse("2089-01-01") / 1000) < 1e14);
         assert.equal(firstRevision(first, 0), first + 1e9, "a clock that is far behind");
+    });
+
+    it("counts microseconds whenever a client may have seen 10^14", () => {
+        assert.equal(firstRevision(1.7e15), 1.8e15);
+        assert.equal(firstRevision(1.7e15, NOW + 60), 1.8e15 + 60e6, "the same backup again");
+        assert.equal(firstRevision(5e13), 1.8e15, "a snapshot that is ahead of the clock");
+        assert.equal(firstRevision(29, NOW, ["revisions high"]), 1.8e15);
+        assert.equal(firstRevision(29, NOW, ["recovered 0 a f"]), 1.8e15, "restored by version 0.2.0");
+        assert.equal(firstRevision(29, NOW, ["revisions low"], "f.high"), 1.8e15);
+    });
+
+    it("finds in the cluster state whether the members have reached 10^14", () => {
+        const published = (revision: string, generation: string, ...state: string[]) =>
+            new Shell(["member/start"])
+                .has("data/life", generation)
+                .clusterState(...state)
+                .run(
+                    `echo 'etcd_debugging_mvcc_current_revision ${revision}' >"$SCRATCH_DIR/metrics.$$"\ncluster_state_set() { echo "$*"; }\ncluster_state_read\npublish_revisions`,
+                ).out;
+        assert.deepEqual(published("1.798567022000002e+15", "", "revisions low"), ["revisions high"]);
+        assert.deepEqual(published("1e+14", ""), ["revisions high"]);
+        assert.deepEqual(published("9.9e+13", "0 a f"), ["revisions low"]);
+        assert.deepEqual(published("9.9e+13", "0 a f", "revisions high"), []);
+        assert.deepEqual(published("29", ""), []);
     });
 
     it("is not complete until it is on the disk, and starts over if it was interrupted", () => {
@@ -55,9 +90,11 @@ describe("a restore", () => {
     });
 
     it("uses the clock alone when the snapshot's revision is invalid", () => {
-        const shell = new Shell(["member/start"]).has("state/snapshot-status", "fe01cf57, 2.1 MB");
+        const shell = new Shell(["member/start"]).has("state/snapshot-status", "fe01cf57, 2.1 MB").clusterState();
         assert.deepEqual(
-            shell.run("date() { echo 7; }\nsnapshot_file_problem() { :; }\nrestore_revision_bump file").out,
+            shell.run(
+                "date() { echo 7; }\nsnapshot_file_problem() { :; }\ncluster_state_read\nrestore_revision_bump file",
+            ).out,
             ["7000000"],
         );
     });

@@ -101,7 +101,15 @@ export const archive: Tier = {
     files: () => testsOf("archive"),
     unavailable: sandboxUnavailable,
     open: ({ grep }) =>
-        inSandbox(async () => withTools(await resolveTools(ARCHIVE), await functionsEnvironment()), 900, grep),
+        inSandbox(
+            async () =>
+                withTools(
+                    { ...(await resolveTools(ARCHIVE)), ...(await systemTools(["luajit"])) },
+                    await functionsEnvironment(),
+                ),
+            900,
+            grep,
+        ),
 };
 
 /** The named files of tests/integration. They run in one process, because the journey runs beside them. */

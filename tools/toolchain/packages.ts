@@ -11,7 +11,7 @@ import { step } from "../support/progress";
 /** Directories outside PATH where distributions install these programs. */
 const EXTRA = ["/usr/sbin", "/sbin", "/usr/lib/cni", "/opt/cni/bin"];
 
-/** The Debian package of each program. */
+/** The Debian packages of each program. */
 const PACKAGES: Record<string, string> = {
     containerd: "containerd",
     ctr: "containerd",
@@ -31,6 +31,7 @@ const PACKAGES: Record<string, string> = {
     xfs_growfs: "xfsprogs",
     unzip: "unzip",
     zstd: "zstd",
+    luajit: "luajit lua-cjson",
     shellcheck: "shellcheck",
     prometheus: "prometheus",
     promtool: "prometheus",
@@ -57,7 +58,7 @@ function isExecutable(file: string): boolean {
 export async function systemTools(programs: string[]): Promise<Record<string, string>> {
     const missing = programs.filter((program) => !find(program));
     if (missing.length > 0) {
-        await install([...new Set(missing.map((program) => PACKAGES[program]!))]);
+        await install([...new Set(missing.flatMap((program) => PACKAGES[program]!.split(" ")))]);
     }
     return Object.fromEntries(programs.map((program) => [program, find(program)!]));
 }

@@ -56,6 +56,7 @@ find_backup() {
         step_fail choice "$WHY ($DESTINATION)"
     fi
     log "backup $CHOSEN"
+    if grep -Eq "^[0-9]{15,} [^ ]+ $SET_NAME/" "$WORK_DIR/verified"; then facts_set high-revisions yes; fi
 }
 
 # find_in LIST_FUNCTION: resolves BACKUP_SELECTOR in that listing. Fails with WHY, or without it if the listing fails.

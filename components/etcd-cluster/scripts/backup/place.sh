@@ -224,7 +224,7 @@ place() {
         await "the volume of $TARGET to expand" volume_is_expanded
         log_status "waiting: copying the backup to the volume of $TARGET"
         event_report_status
-        if send && has_arrived && target_exec /dev/null mv "$FILE.part" "$FILE"; then return 0; fi
+        if mark_high_revisions && send && has_arrived && target_exec /dev/null mv "$FILE.part" "$FILE"; then return 0; fi
         log "copy attempt $try of 3 failed: $KUBE_ERROR"
         target_exec /dev/null rm -f "$FILE.part" || true
     done
@@ -232,6 +232,11 @@ place() {
         *'No space left'*) KUBE_ERROR="$KUBE_ERROR. $NO_SPACE_HINT" ;;
     esac
     give_up place "cannot copy the backup to the volume of $TARGET: $KUBE_ERROR"
+}
+
+# mark_high_revisions: tells restore_revision_bump if a backup of this name has a revision of 10^14 or more.
+mark_high_revisions() {
+    [ -z "$(facts_get high-revisions)" ] || target_exec /dev/null touch "$FILE.high"
 }
 
 # send: streams the backup into the member's container. containerd 1.6 cuts the input of a process that closes its output, as
@@ -293,7 +298,7 @@ await_outcome() {
 
 # delete_file: deletes the complete or partial file from the member's volume.
 delete_file() {
-    target_exec /dev/null rm -f "$FILE" "$FILE.part" || log "$FILE stays on the volume of $TARGET: $KUBE_ERROR"
+    target_exec /dev/null rm -f "$FILE" "$FILE.part" "$FILE.high" || log "$FILE stays on the volume of $TARGET: $KUBE_ERROR"
 }
 
 # is_blocked: whether the member has reported an obstacle for long enough that it must concern this file, not its earlier absence.

@@ -16,6 +16,7 @@ publish_bootstrapped() {
         kube_remember_statefulset
         recovery_publish && generation_reconcile || return 1
         if [ -n "$(cluster_state_get formed)" ] || { round_is_my_turn && generation_publish; }; then
+            publish_revisions
             # A new disk can postpone its first poll. After a restart there may be a recovery to veto.
             if [ ! -e "$DATA_ROOT/formed" ]; then clock_every 0 poll || true; fi
             file_write_durable "$DATA_ROOT/formed" yes
@@ -51,7 +52,17 @@ publish_reconcile() {
         return 0
     fi
     publish_correct_cluster_id
+    publish_revisions
     publish_record_agreement
+}
+
+# publish_revisions: records whether the revisions have ever reached 10^14, for restore_revision_bump.
+publish_revisions() {
+    if file_read "$SCRATCH_DIR/metrics.$$" | grep -Eq '^etcd_debugging_mvcc_current_revision .*e[+]1[4-9]$'; then
+        cluster_state_set_if_changed revisions high
+    elif [ -z "$(cluster_state_get revisions)" ] && [ -n "$(request_snapshot_name "$(disk_generation)")" ]; then
+        cluster_state_set revisions low || true
+    fi
 }
 
 # publish_check_as_follower: the follower's generation check. A leader cut off from the API server would never notice a recovery.

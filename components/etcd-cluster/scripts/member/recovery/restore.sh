@@ -47,17 +47,27 @@ restore_to_staging() {
         file_flush "$DATA_ROOT"
 }
 
-# restore_revision_bump FILE: prints the amount to add to the snapshot's revision. A restored cluster starts at the time in
-# microseconds, which exceeds every earlier restore and the writes since. If the clock is behind, it adds one billion.
+# restore_revision_bump FILE: prints the amount to add to the snapshot's revision. The first revision comes from the clock, so it
+# exceeds every earlier restore and the writes since. 50,000 a second since 2026 stay below 10^14, where Lua starts to round, until
+# 2089. A cluster that is above that already counts microseconds. If the clock is behind, this adds one billion.
 restore_revision_bump() {
-    local revision bump
+    local revision bump now
     # The check is cached, unless the pod was recreated.
     snapshot_file_problem "${1##*/}" >/dev/null
     revision=$(file_read "$STATE_DIR/snapshot-status" | cut -d , -f 2 | tr -d ' ')
     if ! text_is_number "$revision"; then revision=0; fi
-    bump=$(($(date -u +%s) * 1000000 - revision))
+    now=$(date -u +%s)
+    bump=$(((now - 1767225600) * 50000 - revision))
+    if [ "$bump" -lt 1 ] || restore_had_high_revisions "$1"; then bump=$((now * 1000000 - revision)); fi
     if [ "$bump" -lt 1 ]; then bump=1000000000; fi
     echo "$bump"
+}
+
+# restore_had_high_revisions FILE: whether a backup of this name or the cluster state shows that clients may have seen 10^14.
+# Version 0.2.0 counted microseconds in every restore, and did not record that.
+restore_had_high_revisions() {
+    if [ -e "$1.high" ] || [ "$(cluster_state_get revisions)" = high ]; then return 0; fi
+    [ -z "$(cluster_state_get revisions)" ] && [ -n "$(request_snapshot_name "$(cluster_state_get recovered)")" ]
 }
 
 # restore_cancel: undoes restore_to_staging. The existing data was not touched.
@@ -92,6 +102,7 @@ restore_resume() {
     REQUEST=$(file_read "$DATA_ROOT/restoring")
     file=$DATA_ROOT/$(request_snapshot_name "$REQUEST")
     if [ "$(disk_generation)" != "$REQUEST" ]; then
+        cluster_state_await wait-api 'WAITING to continue the requested recovery'
         if [ ! -d "$DATA_ROOT/restored" ] && ! restore_to_staging "$file"; then
             restore_record_failure "$file"
             restore_cancel
