@@ -4,19 +4,23 @@ import assert from "assert";
 import * as fs from "fs";
 import * as path from "path";
 
-import { CoreV1Api, KubeConfig } from "@kubernetes/client-node";
+import { CoreV1Api, KubeConfig, type V1ConfigMap } from "@kubernetes/client-node";
 
 import { ETCD, NEWEST_ETCD } from "../../../tools/toolchain/pins";
 import { mountSecret, presentCertificateOf } from "../../support/e2e/application-secret";
+import { Bucket } from "../../support/bucket";
+import { loseAllVolumes } from "../../support/e2e/backups";
+import { cliOk, diagnosed, shell } from "../../support/e2e/cli";
 import { endingTomorrow } from "../../support/certificates";
 import { loseDiskOf } from "../../support/e2e/disks";
 import { EtcdView } from "../../support/e2e/etcd";
 import { EtcdStack } from "../../support/e2e/stack";
 import { ApiServer, type Store } from "../../support/shell/api";
 import { call, Gap, login } from "../../support/shell/client";
-import { sleep } from "../../support/shell/wait";
+import { sleep, waitFor } from "../../support/shell/wait";
 import { runbook, typed } from "../../support/runbook";
 
+const README = "examples/kube-apiserver/README.md";
 const CLIENT = "apiserver";
 const NAMESPACE = "default";
 
@@ -77,7 +81,7 @@ describe("a kube-apiserver", () => {
     it("compacts, and loses no object while members are added, replaced and restarted", async function () {
         this.timeout(2_400_000);
         await EtcdStack.with(SETTINGS, async (stack) => {
-            await typed(stack, ...runbook("Create its user", "examples/kube-apiserver/README.md"));
+            await typed(stack, ...runbook("Create its user", README));
             const directory = fs.mkdtempSync(path.join(process.env.TEST_WORK!, "kube-apiserver-"));
             const store = await mounted(stack, path.join(directory, "etcd"));
             await presentCertificateOf(stack, "observer");
@@ -141,5 +145,87 @@ describe("a kube-apiserver", () => {
                 server.stop();
             }
         });
+    });
+
+    it("gets a namespace's objects back from the continuous backups, and then its whole store", async function () {
+        this.timeout(2_400_000);
+        const bucket = new Bucket();
+        await bucket.start();
+        await EtcdStack.with({}, async (stack) => {
+            await bucket.giveKeysTo(stack.namespace);
+            await stack.configureAll({ backup: { ...bucket.backup, recoveryWindow: "7d" } });
+            await typed(stack, ...runbook("Create its user", README));
+            const directory = fs.mkdtempSync(path.join(process.env.TEST_WORK!, "kube-apiserver-"));
+            const store = await mounted(stack, path.join(directory, "etcd"));
+            const server = new ApiServer(directory, 16443, undefined, {
+                ...store,
+                flags: ["--etcd-compaction-interval=20s"],
+            });
+            const etcdctl = async (words: string) => JSON.parse(await cliOk(stack, `etcdctl -- ${words} -w json`));
+            const objects = async () => {
+                const list = ["get", "configmaps,secrets", "--namespace=shop", "--output=json"];
+                const { items } = JSON.parse(await server.kubectl(list));
+                return items.map(({ metadata, data }: V1ConfigMap) => [metadata!.name, metadata!.uid, data]);
+            };
+            const create = (...words: string[]) => server.kubectl(["create", "--namespace=shop", ...words]);
+            const archived = async () => {
+                const since = Date.now();
+                const isStored = async () => {
+                    const { archive } = JSON.parse(await cliOk(stack, "status -o json"));
+                    return archive.hasBase && archive.current.time > since;
+                };
+                await waitFor("the archive", isStored, { limit: 600, interval: 3000 });
+            };
+            try {
+                await server.start();
+                await archived();
+                await create("namespace", "shop");
+                await create("configmap", "prices", "--from-literal=tea=3");
+                await create("secret", "generic", "token", "--from-literal=token=abc");
+                const [expected, { header }] = [await objects(), await etcdctl("get none")];
+                await sleep(2000);
+                const time = new Date().toISOString();
+                // No controller runs here, so this test does the work of the namespace controller.
+                await server.kubectl(["delete", "namespace", "shop", "--wait=false"]);
+                await server.kubectl(["delete", "configmaps,secrets", "--all", "--namespace=shop"]);
+                const finalized = JSON.stringify({
+                    apiVersion: "v1",
+                    kind: "Namespace",
+                    metadata: { name: "shop" },
+                    spec: {},
+                });
+                await server.kubectl(["replace", "--raw=/api/v1/namespaces/shop/finalize", "--filename=-"], finalized);
+                assert.deepEqual(await objects(), []);
+                assert.notDeepEqual((await etcdctl("lease list")).leases ?? [], []);
+                const isCompacted = () =>
+                    etcdctl(`get none --rev=${header.revision}`).then(
+                        () => false,
+                        (error) => /compacted/.test(error.message),
+                    );
+                await waitFor("the compaction", isCompacted, { limit: 120, interval: 5000 });
+                await archived();
+
+                const [steps] = runbook("Bring a namespace back", README);
+                const typedSteps = steps!.replaceAll("--to 10m", `--to ${time} --yes --namespace ${stack.namespace}`);
+                const { status, stderr } = await shell(stack, `set -e; cd ${directory}\n${typedSteps}`);
+                assert.equal(status, 0, stderr);
+                assert.deepEqual(await objects(), expected);
+
+                await create("configmap", "latest");
+                const latest = await objects();
+                await archived();
+                await loseAllVolumes(stack);
+                await diagnosed(stack, "all-volumes-lost");
+                await cliOk(stack, "restore --to latest --yes");
+                // The running kube-apiserver must drop its cache, and accept writes again.
+                await waitFor("a write", () => create("configmap", "after"), { limit: 180, interval: 2000 });
+                assert.deepEqual((await objects()).slice(1), latest);
+                const cached = () =>
+                    server.kubectl(["get", "--raw=/api/v1/namespaces/shop/configmaps?resourceVersion=0"]);
+                await waitFor("the cache", async () => (await cached()).includes('"after"'), { limit: 120 });
+            } finally {
+                server.stop();
+            }
+        }).finally(() => bucket.remove());
     });
 });
