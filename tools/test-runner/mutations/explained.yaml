@@ -86,9 +86,9 @@
 - id: backup/transfer.sh:main:2:true
   line: case $1 in
   why: the list is never false, because step_fail exits
-- id: backup/transfer.sh:main:8:always
+- id: backup/transfer.sh:main:9:always
   line: delete) store_rclone 1200 delete --no-traverse --files-from-raw "$WORK_DIR/names" "$REMOTE" ;;
   why: it is the last action, and the type of the archiver's requests allows no other
-- id: backup/transfer.sh:main:9:false
+- id: backup/transfer.sh:main:10:false
   line: 'esac || step_fail store "cannot $1 files in ${DESTINATION%/}/$SET_NAME: $STORE_ERROR"'
   why: step_fail exits, so nothing reads its status
