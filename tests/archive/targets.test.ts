@@ -102,6 +102,9 @@ describe("a restore from the archive", () => {
             const [{ warning }] = await archiver.query(["resolve", String(after), "none"]);
             assert.match(warning, /lacks these changes: user orders was added/);
             assert.deepEqual(await usersAt("latest"), [["orders", "root"], undefined]);
+            fs.writeFileSync(site.fileOf(site.files(/logins/)[0]!), "damaged");
+            const [unknown] = await archiver.query(["resolve", String(after), "none"]);
+            assert.match(unknown.warning, /lacks these changes: unknown ones/);
             fs.writeFileSync(site.fileOf(site.files(/\.db$/).at(-1)!), "damaged");
             assert.deepEqual(await usersAt("latest"), [["root"], "lacks these changes: user orders was added"]);
         }));

@@ -6,8 +6,8 @@ export const LOGINS_INTERVAL = 5 * SECOND;
 
 export interface Logins {
     authRevision: number;
-    /** "user NAME" or "role NAME", with its roles or permissions. */
-    entries: Record<string, string>;
+    /** "user NAME" or "role NAME", with its roles or permissions. Absent if their file cannot be read. */
+    entries?: Record<string, string>;
     /** When the previous users and roles were last seen. */
     notBefore?: number;
 }
@@ -17,7 +17,7 @@ export const authRevisionOf = async (etcd: Connection): Promise<number> =>
 
 export async function readLogins(etcd: Connection): Promise<Logins> {
     const authRevision = await authRevisionOf(etcd);
-    const entries: Logins["entries"] = {};
+    const entries: Record<string, string> = {};
     for (const name of (await etcd.call("Auth/UserList")).names) {
         entries[`user ${name}`] = JSON.stringify((await etcd.call("Auth/UserGet", { name })).roles);
     }
@@ -30,8 +30,11 @@ export async function readLogins(etcd: Connection): Promise<Logins> {
 
 /** The changes that led from `old` to `current`. */
 export function loginChanges(old: Logins, current: Logins): string[] {
+    if (!old.entries || !current.entries) {
+        return ["unknown ones, because a file with the users and roles cannot be read"];
+    }
     const changes = Object.keys({ ...old.entries, ...current.entries }).flatMap((name) => {
-        const [before, after] = [old.entries[name], current.entries[name]];
+        const [before, after] = [old.entries![name], current.entries![name]];
         const change = before === undefined ? "added" : after === undefined ? "deleted" : "changed";
         return before === after ? [] : [`${name} was ${change}`];
     });

@@ -2,29 +2,31 @@
 import { loginChanges, LOGINS_INTERVAL, type Logins } from "../etcd/logins";
 import { read } from "../store/courier";
 import type { Backup, LoginsFile } from "../store/layout";
-import { messageOf, SECOND } from "../support";
+import { SECOND } from "../support";
 import type { Point } from "./target";
 
-const contentOf = async (file: LoginsFile): Promise<Logins> => JSON.parse((await read(file)).toString()) as Logins;
+/** The files only word a warning, so losing one or its key must not stop a restore. */
+const contentOf = (file: LoginsFile): Promise<Logins> =>
+    read(file)
+        .then((bytes) => JSON.parse(bytes.toString()) as Logins)
+        .catch(() => ({ authRevision: file.authRevision }));
 
 /** For a plan, from the files alone. */
 export async function loginsLackedBy(base: Backup, point: Point): Promise<string[]> {
     // A base's name has no fraction of a second.
     const file = point.history.logins.filter(({ time }) => time <= base.time + SECOND).at(-1);
-    const unknown = { authRevision: file?.authRevision ?? Infinity, entries: {} };
-    return file ? missingLogins(await contentOf(file).catch(() => unknown), point) : [];
+    return file ? missingLogins(await contentOf(file), point) : [];
 }
 
-/** As sentences. The files only word a warning, so losing one or its key must not stop a restore. */
+/** As sentences. */
 export async function missingLogins(restored: Logins, { history, time }: Point): Promise<string[]> {
     const newer = history.logins.filter(({ authRevision }) => authRevision > restored.authRevision);
     // The archiver polls, and a point's name has no fraction of a second.
     const file = newer.filter((each) => each.time <= time + LOGINS_INTERVAL + SECOND).at(-1);
-    const lacked = await (file && contentOf(file).catch((error: unknown) => messageOf(error)));
+    const known = file ? await contentOf(file) : restored;
     const next = newer.find((each) => each.time > time + LOGINS_INTERVAL + SECOND);
-    const unseen = await (next && contentOf(next).catch(() => undefined));
-    const known = typeof lacked === "object" ? lacked : restored;
-    const changes = typeof lacked === "string" ? [`unknown ones (${lacked})`] : loginChanges(restored, known);
+    const unseen = next && (await contentOf(next));
+    const changes = loginChanges(restored, known);
     return [
         ...(file ? [`Users and roles are those of the base, which lacks these changes: ${changes.join(", ")}`] : []),
         ...(unseen && (unseen.notBefore ?? Infinity) < time
