@@ -6,10 +6,13 @@ import { once } from "events";
 import * as fs from "fs";
 import * as path from "path";
 
+import { buildSync } from "esbuild";
+
 import { bundle } from "../../../components/etcd-cluster/backup/archive/bundle";
 import type { ArchiveStatus } from "../../../components/etcd-cluster/backup/archive/program/protocol";
 import { collect, type Outcome } from "../../../tools/support/run";
 import { signal } from "../../../tools/support/signal";
+import { FORMATS, programOf } from "../e2e/earlier-programs";
 import { Store } from "../shell/backup";
 import { SCRIPTS } from "../shell/directory";
 import { waitFor } from "../shell/wait";
@@ -97,7 +100,7 @@ export class Pod {
 
     /** Runs a command of the program, as `etcd-cluster` does. */
     run(args: string[], input?: string): Promise<Outcome> {
-        return collect([`${this.site.members.bin}/sh`, `${SCRIPTS}/backup/archiver.sh`, ...args], {
+        return collect([`${this.site.members.bin}/sh`, `${this.env.SCRIPTS_DIR}/backup/archiver.sh`, ...args], {
             env: this.env,
             input,
         });
@@ -143,7 +146,7 @@ export class Pod {
     }
 
     private spawn([script, ...args]: string[], env: NodeJS.ProcessEnv): ChildProcess {
-        const child = spawn("sh", [`${SCRIPTS}/backup/${script}`, ...args], {
+        const child = spawn("sh", [`${env.SCRIPTS_DIR}/backup/${script}`, ...args], {
             env,
             detached: true,
             stdio: ["ignore", "ignore", "pipe"],
@@ -208,6 +211,15 @@ export class Site {
         const pod = new Pod(this, env);
         this.pods.push(pod);
         return pod.start(command);
+    }
+
+    /** The variables that make a pod run the scripts and the program of version 0.2.0. */
+    async released(): Promise<NodeJS.ProcessEnv> {
+        const directory = await programOf(FORMATS[4], this.members.directory);
+        const component = `${directory}/components/etcd-cluster`;
+        const entryPoints = [`${component}/backup/archive/program/main.ts`];
+        buildSync({ entryPoints, bundle: true, platform: "node", outdir: directory, tsconfigRaw: "{}" });
+        return { SCRIPTS_DIR: `${component}/scripts`, PROGRAM_DIR: directory };
     }
 
     /** The paths of the objects below the cluster's name that match. */

@@ -9,8 +9,8 @@ import { must } from "../../../tools/support/run";
 export const FORMATS = { 1: "5cd124b", 2: "842e0cb", 3: "c280124", 4: "f8ebbc7" };
 
 /** The directory with the program of that commit. It uses this checkout's packages, which have the same versions. */
-export async function programOf(commit: string): Promise<string> {
-    const directory = path.join(process.env.TEST_WORK!, commit);
+export async function programOf(commit: string, parent = process.env.TEST_WORK!): Promise<string> {
+    const directory = path.join(parent, commit);
     if (!fs.existsSync(directory)) {
         await must(["git", "archive", "--output", `${directory}.tar`, commit], { cwd: CHECKOUT });
         fs.mkdirSync(directory);
