@@ -15,12 +15,12 @@ export default tseslint.config(
     { files: ["**/*.cjs", "cli/bin/etcd-cluster"], rules: { "@typescript-eslint/no-require-imports": "off" } },
     {
         // A component that prints bypasses the engine; pulumi.log reaches every front end.
-        files: ["components/**/*.ts", "stacks/**/*.ts", "index.ts"],
+        files: ["archiver/**/*.ts", "components/**/*.ts", "stacks/**/*.ts", "index.ts"],
         rules: { "no-console": "error" },
     },
     {
         // The compiler accepts any value in a template string or a condition, even one that may be an Output.
-        files: ["components/etcd-cluster/**/*.ts"],
+        files: ["archiver/**/*.ts", "components/etcd-cluster/**/*.ts"],
         languageOptions: { parserOptions: { projectService: true } },
         rules: {
             "@typescript-eslint/restrict-template-expressions": "error",

@@ -3,7 +3,7 @@ import * as fs from "fs";
 import { createInterface } from "readline";
 import { pipeline } from "stream/promises";
 
-import type { Difference } from "../../components/etcd-cluster/backup/archive/program/protocol";
+import type { Difference } from "../../archiver/protocol";
 import { UsageError } from "../support/errors";
 
 export const saveDifferences = (differences: AsyncIterable<Difference>, file: string): Promise<void> =>

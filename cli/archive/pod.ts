@@ -9,7 +9,7 @@ import {
     EXIT_NOT_RESTORABLE,
     type ListedPoint,
     type ListedWindow,
-} from "../../components/etcd-cluster/backup/archive/program/protocol";
+} from "../../archiver/protocol";
 import { millisecondsIn } from "../../components/etcd-cluster/config/spelling/durations";
 import { ARCHIVER_CONTAINER } from "../../components/etcd-cluster/names";
 import { pointSelector } from "../../components/etcd-cluster/recovery/points";

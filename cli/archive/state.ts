@@ -1,5 +1,5 @@
 /** The state of the continuous backups, for `status`, `doctor` and `backup list`. */
-import type { ArchiveStatus, ListedWindow } from "../../components/etcd-cluster/backup/archive/program/protocol";
+import type { ArchiveStatus, ListedWindow } from "../../archiver/protocol";
 import { METRICS_PORT } from "../../components/etcd-cluster/names";
 import { errorIn } from "../cluster/kubectl";
 import type { View } from "../cluster/view";

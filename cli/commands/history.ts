@@ -1,5 +1,5 @@
 /** `history`: a key's changes, from the continuous backups. */
-import type { KeyChange } from "../../components/etcd-cluster/backup/archive/program/protocol";
+import type { KeyChange } from "../../archiver/protocol";
 import { all, clusterIdOf, query } from "../archive/pod";
 import { base64, shown } from "../archive/text";
 import type { Cluster } from "../cluster/cluster";

@@ -12,7 +12,7 @@ import {
     USABLE_QUOTA,
     type Applied,
     type Difference,
-} from "../../components/etcd-cluster/backup/archive/program/protocol";
+} from "../../archiver/protocol";
 import { differencesIn, reverseOf, saveDifferences } from "../archive/comparison";
 import { clusterIdOf, describePoint, query, resolvePoint } from "../archive/pod";
 import { base64, shown } from "../archive/text";

@@ -1,8 +1,8 @@
 // Leases between the members, the archive and a replay.
 import assert from "assert";
 
-import { Connection } from "../../components/etcd-cluster/backup/archive/program/etcd/connection";
-import { Leases } from "../../components/etcd-cluster/backup/archive/program/replay/leases";
+import { Connection } from "../../archiver/etcd/connection";
+import { Leases } from "../../archiver/replay/leases";
 import { Site } from "../support/archive/archiver";
 import { login } from "../support/shell/client";
 import { sleep } from "../support/shell/wait";

@@ -10,7 +10,7 @@ import {
     newHistory,
     pointIn,
     segmentPath,
-} from "../../components/etcd-cluster/backup/archive/program/store/layout";
+} from "../../archiver/catalogue/histories";
 import { Site } from "../support/archive/archiver";
 import { waitFor } from "../support/shell/wait";
 

@@ -3,7 +3,7 @@ import assert from "assert";
 import * as fs from "fs";
 import * as path from "path";
 
-import { withScratch } from "../../components/etcd-cluster/backup/archive/program/replay/scratch";
+import { withScratch } from "../../archiver/replay/scratch";
 import { OTHER_ETCDS } from "../../tools/toolchain/pins";
 import { Members } from "../support/archive/members";
 

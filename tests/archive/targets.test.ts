@@ -3,8 +3,8 @@ import assert from "assert";
 import * as fs from "fs";
 import * as path from "path";
 
-import { pack, sha256, unpack } from "../../components/etcd-cluster/backup/archive/program/store/segments";
-import { historiesIn } from "../../components/etcd-cluster/backup/archive/program/store/layout";
+import { pack, sha256, unpack } from "../../archiver/contents/segments";
+import { historiesIn } from "../../archiver/catalogue/histories";
 import { Site, type Pod } from "../support/archive/archiver";
 import { sleep, waitFor } from "../support/shell/wait";
 

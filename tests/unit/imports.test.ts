@@ -10,17 +10,23 @@ const MACHINERY = ["config", "shared", "compat", "util"];
 
 type Edge = [from: string, to: string];
 
+/** The only part of the archiver that Pulumi loads. */
+const CATALOGUE = "../../archiver/catalogue/names";
+
 /** The relative imports, as paths below ROOT. */
 function readImports({ withTypes }: { withTypes: boolean }): Edge[] {
     const files = fs.readdirSync(ROOT, { recursive: true, encoding: "utf8" }).filter((file) => file.endsWith(".ts"));
     return files.flatMap((file) => {
         const source = fs.readFileSync(path.join(ROOT, file), "utf8");
         const text = withTypes ? source : source.replace(/^(import|export) type [^;=]*;$/gm, "");
-        return [...text.matchAll(/\b(?:from |import |import\(|require\()"(\.[^"]*)"/g)].map(([, specifier]): Edge => {
+        return [...text.matchAll(/\b(?:from |import |import\(|require\()"(\.[^"]*)"/g)].flatMap(([, specifier]): Edge[] => {
             const target = path.join(path.dirname(file), specifier!);
+            if (target === CATALOGUE) {
+                return [];
+            }
             const resolved = [`${target}.ts`, path.join(target, "index.ts")].find((each) => files.includes(each));
             assert.ok(resolved, `${file} imports ${specifier}, which is not part of the component`);
-            return [file, resolved];
+            return [[file, resolved]];
         });
     });
 }

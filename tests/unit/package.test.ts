@@ -62,7 +62,7 @@ describe("the packages", () => {
     describe("the npm package", () => {
         it("declares every package that the command, the component and the policy pack import", () => {
             const declared = { ...root.dependencies, ...root.peerDependencies };
-            assert.deepEqual(missingFrom(declared, importsOf("cli", "components", "stacks/policy")), []);
+            assert.deepEqual(missingFrom(declared, importsOf("archiver", "cli", "components", "stacks/policy")), []);
         });
 
         it("takes Pulumi's SDKs from the user's project, from the tested version on", () => {
@@ -85,7 +85,7 @@ describe("the packages", () => {
 
     describe("the Pulumi package", () => {
         it("declares every package that the component imports", () => {
-            assert.deepEqual(missingFrom(plugin.dependencies, importsOf("components")), []);
+            assert.deepEqual(missingFrom(plugin.dependencies, importsOf("archiver", "components")), []);
         });
 
         it("is no workspace, because Pulumi would install the whole repository's dependencies", () => {
@@ -106,7 +106,7 @@ describe("the packages", () => {
     describe("the root program", () => {
         it("has its imports and its compiler after npm ci --omit=dev", () => {
             const packages = locked(".");
-            const needed = [...importsOf("index.ts", "components", "stacks"), "@swc/core", "ts-node", "typescript"];
+            const needed = [...importsOf("index.ts", "archiver", "components", "stacks"), "@swc/core", "ts-node", "typescript"];
             assert.deepEqual(
                 needed.filter((name) => packages[`node_modules/${name}`]!.dev),
                 [],

@@ -9,7 +9,7 @@ import * as path from "path";
 import { buildSync } from "esbuild";
 
 import { bundle } from "../../../components/etcd-cluster/backup/archive/bundle";
-import type { ArchiveStatus } from "../../../components/etcd-cluster/backup/archive/program/protocol";
+import type { ArchiveStatus } from "../../../archiver/protocol";
 import { collect, type Outcome } from "../../../tools/support/run";
 import { signal } from "../../../tools/support/signal";
 import { FORMATS, programOf } from "../e2e/earlier-programs";

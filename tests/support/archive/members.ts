@@ -5,7 +5,7 @@ import { once } from "events";
 import * as fs from "fs";
 import * as path from "path";
 
-import { Connection } from "../../../components/etcd-cluster/backup/archive/program/etcd/connection";
+import { Connection } from "../../../archiver/etcd/connection";
 import { must } from "../../../tools/support/run";
 import { find } from "../../../tools/toolchain/packages";
 import { call, login } from "../shell/client";

@@ -1,7 +1,7 @@
 // On a busy node, etcd answers a large revision with a timeout, and applies it all the same.
 import assert from "assert";
 
-import { Replayer } from "../../../components/etcd-cluster/backup/archive/program/replay/replayer";
+import { Replayer } from "../../../archiver/replay/replayer";
 
 /** Replays revision 2 on an etcd that times out, and that is at `after` then. */
 async function replayed(after: number): Promise<number> {

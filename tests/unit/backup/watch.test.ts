@@ -2,8 +2,8 @@
 import assert from "assert";
 import { PassThrough } from "stream";
 
-import { storedEvent } from "../../../components/etcd-cluster/backup/archive/program/etcd/messages";
-import { TooFarBehind, Watch } from "../../../components/etcd-cluster/backup/archive/program/record/watch";
+import { storedEvent } from "../../../archiver/etcd/messages";
+import { TooFarBehind, Watch } from "../../../archiver/record/watch";
 
 /** Watches a member that is at revision 50. Returns the times at which the watch claimed to be current, and how it ended. */
 async function watched(position: () => Promise<object>) {

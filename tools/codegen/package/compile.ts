@@ -1,5 +1,5 @@
 /**
- * Compiles the command, the component and the policy pack, because Pulumi does not compile TypeScript in node_modules. This runs on
+ * Compiles the archiver, the command, the component and the policy pack, because Pulumi does not compile TypeScript in node_modules. This runs on
  * the user's machine in an install from a git URL, so it must work on Windows: no shell and no node_modules/.bin.
  */
 import { execFileSync } from "child_process";
@@ -11,9 +11,9 @@ import { CHECKOUT } from "../../support/paths";
 const SCRIPTS = "components/etcd-cluster/scripts";
 const POLICY_MANIFESTS = ["stacks/policy/PulumiPolicy.yaml", "stacks/policy/package.json"];
 
-/** Writes `cli/`, `components/` and `stacks/` into `output`, and replaces those of an earlier build. */
+/** Writes `archiver/`, `cli/`, `components/` and `stacks/` into `output`, and replaces those of an earlier build. */
 export function compile(output: string): void {
-    for (const directory of ["cli", "components", "stacks"]) {
+    for (const directory of ["archiver", "cli", "components", "stacks"]) {
         fs.rmSync(path.join(output, directory), { recursive: true, force: true });
     }
     const project = path.join(__dirname, "tsconfig.package.json");

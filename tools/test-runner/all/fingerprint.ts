@@ -7,7 +7,7 @@ import { hashOfFiles } from "../../support/hash";
 import { sourceFiles } from "../source-files";
 import type { Tier } from "../tier";
 
-const PRODUCT = ["cli", "components", "stacks", "index.ts", "Pulumi.yaml", "package-lock.json"];
+const PRODUCT = ["archiver", "cli", "components", "stacks", "index.ts", "Pulumi.yaml", "package-lock.json"];
 const SUPPORT = "tests/support";
 
 /** Variables that change what tests do, such as TEST_TLS. A pass with one setting says nothing about another. */

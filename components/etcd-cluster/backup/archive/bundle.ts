@@ -1,4 +1,4 @@
-/** Packs program/ into one file, and ships it like the scripts: in an immutable ConfigMap that is named after its content. */
+/** Packs archiver/ into one file, and ships it like the scripts: in an immutable ConfigMap that is named after its content. */
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 import type * as esbuild from "esbuild";
@@ -18,7 +18,9 @@ let files: Scripts | undefined;
 export function bundle(): Scripts {
     files ??= {
         "main.js": (createRequire(__filename)("esbuild") as typeof esbuild).buildSync({
-            entryPoints: [path.join(__dirname, "program/main")],
+            entryPoints: [path.join(__dirname, "../../../../archiver/main")],
+            // A Pulumi package has its dependencies in components/, where archiver/ would not look for them.
+            nodePaths: createRequire(__filename).resolve.paths("protobufjs")!,
             bundle: true,
             platform: "node",
             target: "node20",

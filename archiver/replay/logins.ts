@@ -1,7 +1,7 @@
 /** Which changes to users and roles a point lacks. Only a base holds them, and the archiver's logins files say when they changed. */
 import { loginChanges, LOGINS_INTERVAL, type Logins } from "../etcd/logins";
-import { read } from "../store/courier";
-import type { Backup, LoginsFile } from "../store/layout";
+import { read } from "../store/client";
+import type { Backup, LoginsFile } from "../catalogue/histories";
 import { SECOND } from "../support";
 import type { Point } from "./target";
 

@@ -5,8 +5,8 @@ import type { ArchiveStatus, ListedPoint, ListedWindow } from "../protocol";
 import { loginsLackedBy } from "../replay/logins";
 import { basesOf } from "../replay/point";
 import { listArchive, resolve, warningFor, type Archive } from "../replay/target";
-import { windowsOf } from "../replay/windows";
-import { nameOf, REASONS, type Moment } from "../store/layout";
+import { windowsOf } from "../catalogue/windows";
+import { nameOf, REASONS, type Moment } from "../catalogue/histories";
 import { MINUTE, statusPort } from "../support";
 
 export async function emit(value: object): Promise<void> {

@@ -12,7 +12,7 @@
  */
 import { randomUUID } from "crypto";
 
-import type { StoredFile } from "./courier";
+import type { StoredFile } from "../store/client";
 
 /** A revision, and a time in milliseconds at which it was current. */
 export interface Moment {

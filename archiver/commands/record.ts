@@ -12,9 +12,9 @@ import { applyRetention } from "../record/retention";
 import { Verifier, WrongLease } from "../record/verifier";
 import type { Writer } from "../record/writer";
 import { LeaseExpired } from "../replay/replayer";
-import { tell } from "../store/courier";
-import { REASONS } from "../store/layout";
-import { BrokenSegment, Damage } from "../store/segments";
+import { tell } from "../store/client";
+import { REASONS } from "../catalogue/histories";
+import { BrokenSegment, Damage } from "../contents/segments";
 import { log, MINUTE, SECOND, statusPort, Timer, Trouble, variable, workPath } from "../support";
 
 /** A new pod replaces the old one only once it has caught up. */

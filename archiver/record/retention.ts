@@ -1,9 +1,9 @@
 /** Deletes what the recovery window no longer needs. Other cluster IDs are left alone, because clusters may share a name. */
-import { list, remove } from "../store/courier";
-import type { Backup, Contents, History } from "../store/layout";
-import { isBefore, listHistories, listHours, listIn } from "../store/listing";
-import { endOfRun } from "../store/segments";
-import { usable, type Usable } from "../store/usable";
+import { list, remove } from "../store/client";
+import type { Backup, Contents, History } from "../catalogue/histories";
+import { isBefore, listHistories, listHours, listIn } from "../contents/listing";
+import { endOfRun } from "../contents/segments";
+import { usable, type Usable } from "../contents/usable";
 import { DAY, HOUR, log, SECOND } from "../support";
 
 /** Only a base holds users and roles, and only a base can start a window after a hole. */

@@ -2,8 +2,8 @@
 import * as fs from "fs";
 import * as path from "path";
 
-import { ask, inDirectory } from "./courier";
-import type { Backup } from "./layout";
+import { ask, inDirectory } from "../store/client";
+import type { Backup } from "../catalogue/histories";
 
 /** The snapshot file exists only while `work` runs. */
 export const withBase = <T>({ name }: Backup, work: (file: string) => Promise<T>): Promise<T> =>

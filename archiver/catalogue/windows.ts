@@ -1,6 +1,6 @@
 /** The ranges of revisions that can be restored: from a base to the end of its unbroken segments. */
-import type { Contents, Moment } from "../store/layout";
-import { endOfRun } from "../store/segments";
+import type { Contents, Moment } from "./histories";
+import { endOfRun } from "../contents/segments";
 
 export interface Window {
     history: Contents;

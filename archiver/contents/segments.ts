@@ -7,8 +7,8 @@ import { parse } from "protobufjs";
 
 import { decode, encode } from "../etcd/messages";
 import { SECOND } from "../support";
-import { download, inDirectory } from "./courier";
-import type { History, Segment } from "./layout";
+import { download, inDirectory } from "../store/client";
+import type { History, Segment } from "../catalogue/histories";
 
 const FORMAT = parse(`syntax = "proto3";
 message Revision { double revision = 1; double time = 2; double notBefore = 3; repeated bytes events = 4; }

@@ -3,9 +3,9 @@ import { setTimeout as sleep } from "timers/promises";
 
 import type { Connection } from "../etcd/connection";
 import { eventIn, NUL, type Event } from "../etcd/messages";
-import { read } from "../store/courier";
-import type { History, Segment } from "../store/layout";
-import { Damage, readRevisions, UNANSWERED, unpack, type Content, type Revision } from "../store/segments";
+import { read } from "../store/client";
+import type { History, Segment } from "../catalogue/histories";
+import { Damage, readRevisions, UNANSWERED, unpack, type Content, type Revision } from "../contents/segments";
 import { messageOf, MINUTE, SECOND, Timer } from "../support";
 import { Leases } from "./leases";
 

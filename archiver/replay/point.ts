@@ -3,13 +3,13 @@ import * as fs from "fs";
 
 import type { Connection } from "../etcd/connection";
 import { readLogins } from "../etcd/logins";
-import type { Backup } from "../store/layout";
+import type { Backup } from "../catalogue/histories";
 import { messageOf, SECOND, Timer, workPath } from "../support";
 import { missingLogins } from "./logins";
 import { LeaseExpired, Replayer } from "./replayer";
 import { PATIENT_TTL, restoreBase, withScratch, type Mode } from "./scratch";
 import type { Point } from "./target";
-import { windowsOf } from "./windows";
+import { windowsOf } from "../catalogue/windows";
 
 export interface Rebuilt {
     etcd: Connection;

@@ -8,7 +8,7 @@ import { setTimeout as sleep } from "timers/promises";
 
 import { withPoint, type Rebuilt } from "../replay/point";
 import { listArchive, resolve, warningFor, type Archive, type Point } from "../replay/target";
-import { tell } from "../store/courier";
+import { tell } from "../store/client";
 import { log, messageOf, MINUTE, variable, workPath } from "../support";
 
 function fact(key: string): string {

@@ -4,8 +4,8 @@ import { eventIn } from "../etcd/messages";
 import type { KeyChange } from "../protocol";
 import { Watch } from "../record/watch";
 import { listArchive } from "../replay/target";
-import type { Contents, Moment } from "../store/layout";
-import { endOfRun, readRevisions, type Revision } from "../store/segments";
+import type { Contents, Moment } from "../catalogue/histories";
+import { endOfRun, readRevisions, type Revision } from "../contents/segments";
 import { log, messageOf } from "../support";
 import { emit } from "./queries";
 

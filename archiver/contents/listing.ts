@@ -1,8 +1,8 @@
 /** Lists parts of the archive. A week may hold 120,000 segments, so the archiver never lists all of them. */
 import * as path from "path";
 
-import { list, type StoredFile } from "./courier";
-import { historiesIn, hourOf, type Contents, type History } from "./layout";
+import { list, type StoredFile } from "../store/client";
+import { historiesIn, hourOf, type Contents, type History } from "../catalogue/histories";
 import { MINUTE } from "../support";
 
 /** The histories of a cluster with their bases, but without their files. */

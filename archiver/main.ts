@@ -1,5 +1,5 @@
 /**
- * The program behind continuous backups. ../bundle.ts packs it into one file, which runs in the official Node.js image.
+ * The program behind continuous backups. The component packs it into one file, which runs in the official Node.js image.
  * It imports nothing from outside this directory but Node.js and protobufjs.
  */
 import { printHistory } from "./commands/history";

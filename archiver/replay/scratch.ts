@@ -10,8 +10,8 @@ import { promisify } from "util";
 
 import { Connection } from "../etcd/connection";
 import { authRevisionOf } from "../etcd/logins";
-import { withBase } from "../store/base";
-import type { Backup } from "../store/layout";
+import { withBase } from "../contents/base";
+import type { Backup } from "../catalogue/histories";
 import { messageOf, MINUTE, Timer } from "../support";
 
 /**

@@ -2,10 +2,10 @@
 import * as fs from "fs";
 import { setTimeout as sleep } from "timers/promises";
 
-import { upload } from "../store/courier";
+import { upload } from "../store/client";
 import { SECOND, Trouble, workPath } from "../support";
 
-/** Beyond this, the revisions wait in etcd until it compacts them. ../../archiver.ts requests the space. */
+/** Beyond this, the revisions wait in etcd until it compacts them. The pod requests the space. */
 const MAX_BYTES = Number(process.env.OUTBOX_BYTES ?? 1 << 30);
 
 interface Item {

@@ -1,11 +1,11 @@
 /** Resolves what a user asks for to one revision of one history, or refuses with the nearest points that can be restored. */
 import type { ArchiveStatus } from "../protocol";
-import { list, read } from "../store/courier";
-import { backupsIn, historiesIn, nameOf, pointIn, type Backup, type Contents, type Moment } from "../store/layout";
-import { TOLERANCE, unpack } from "../store/segments";
-import { usable } from "../store/usable";
+import { list, read } from "../store/client";
+import { backupsIn, historiesIn, nameOf, pointIn, type Backup, type Contents, type Moment } from "../catalogue/histories";
+import { TOLERANCE, unpack } from "../contents/segments";
+import { usable } from "../contents/usable";
 import { messageOf } from "../support";
-import { windowsOf, type Window } from "./windows";
+import { windowsOf, type Window } from "../catalogue/windows";
 
 export interface Point extends Moment {
     history: Contents;

@@ -4,8 +4,8 @@ import { once } from "events";
 import * as fs from "fs";
 import * as path from "path";
 
-import { ask, failureIn, inDirectory } from "../store/courier";
-import { workOf, type History } from "../store/layout";
+import { ask, failureIn, inDirectory } from "../store/client";
+import { workOf, type History } from "../catalogue/histories";
 import { DAY, HOUR, log, MINUTE, SECOND, Timer, variable } from "../support";
 import { Lost, newestOf } from "./audit";
 import type { Writer } from "./writer";

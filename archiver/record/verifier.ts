@@ -5,9 +5,9 @@ import type { Connection } from "../etcd/connection";
 import { withMember } from "../etcd/members";
 import { Replayer } from "../replay/replayer";
 import { PATIENT_TTL, restoreBase, withScratch } from "../replay/scratch";
-import { workOf, type Backup, type History, type Moment, type Segment } from "../store/layout";
-import { listSince } from "../store/listing";
-import { Damage } from "../store/segments";
+import { workOf, type Backup, type History, type Moment, type Segment } from "../catalogue/histories";
+import { listSince } from "../contents/listing";
+import { Damage } from "../contents/segments";
 import { MINUTE, SECOND, workPath } from "../support";
 import type { Writer } from "./writer";
 

@@ -3,12 +3,12 @@
  * which holds everything that etcd had not compacted, so the members do no work for it.
  */
 import { SnapshotFile } from "../etcd/snapshot-file";
-import { withBase } from "../store/base";
-import { read } from "../store/courier";
-import type { Backup, History } from "../store/layout";
-import { listHistories } from "../store/listing";
-import { earliestOf, unpack } from "../store/segments";
-import { usable } from "../store/usable";
+import { withBase } from "../contents/base";
+import { read } from "../store/client";
+import type { Backup, History } from "../catalogue/histories";
+import { listHistories } from "../contents/listing";
+import { earliestOf, unpack } from "../contents/segments";
+import { usable } from "../contents/usable";
 import { log, SECOND } from "../support";
 import type { Gap, Missing } from "./audit";
 import { Outbox } from "./outbox";

@@ -2,10 +2,10 @@
  * Checks that the store still has what the archiver put there, by listings alone. A lifecycle rule or a person may have deleted
  * files, or a key. A listing that fails throws an ordinary error, so it never counts as a loss.
  */
-import { damagePath, hourOf, type Backup, type Contents, type History, type Segment } from "../store/layout";
-import { listHistories, listHours, listIn, listSince, isBefore } from "../store/listing";
-import { endOfRun } from "../store/segments";
-import { usable, type Usable } from "../store/usable";
+import { damagePath, hourOf, type Backup, type Contents, type History, type Segment } from "../catalogue/histories";
+import { listHistories, listHours, listIn, listSince, isBefore } from "../contents/listing";
+import { endOfRun } from "../contents/segments";
+import { usable, type Usable } from "../contents/usable";
 import { DAY, HOUR, log, MINUTE } from "../support";
 import type { Outbox } from "./outbox";
 import { basesToKeep } from "./retention";

@@ -1,6 +1,6 @@
 /** A listed file may still be useless: its key may be gone, or it may not have the size that was uploaded. */
-import { download, inDirectory, keyOf, listKeys, type StoredFile } from "./courier";
-import type { Backup, Contents } from "./layout";
+import { download, inDirectory, keyOf, listKeys, type StoredFile } from "../store/client";
+import type { Backup, Contents } from "../catalogue/histories";
 
 interface Manifest {
     revision?: number;
