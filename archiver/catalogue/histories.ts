@@ -1,5 +1,5 @@
 /**
- * The names in the store. They are a stored format, and they alone decide what can be restored.
+ * The names of the continuous backups. They are a stored format, and they alone decide what can be restored.
  *
  *     CLUSTER-ID/TIME-REVISION-HISTORY.db.gz, .json             a base: an ordinary backup, with the history's ID as its UID
  *     CLUSTER-ID/archive/TIME-REVISION-HISTORY.REASON/          a history: where and why it began
@@ -12,21 +12,7 @@
  */
 import { randomUUID } from "crypto";
 
-import type { StoredFile } from "../store/client";
-
-/** A revision, and a time in milliseconds at which it was current. */
-export interface Moment {
-    revision: number;
-    time: number;
-}
-
-export interface Backup extends Moment {
-    name: string;
-    clusterId: string;
-    /** The manifest comes first. */
-    files: string[];
-    sizes: number[];
-}
+import { backupsIn, BASE_UID, byAge, nameOf, pointIn, stampOf, type Backup, type Moment, type StoredFile } from "./names";
 
 export interface Segment extends StoredFile {
     first: number;
@@ -69,29 +55,16 @@ export interface Contents extends History {
     current?: Moment;
 }
 
-const STEM = String.raw`(\d{8}T\d{6}Z)-(\d+)-([0-9a-f-]{36})`;
 const SUFFIX = String.raw`(?:\.[0-9a-f]{16}\.enc)?$`;
-const BACKUP = new RegExp(String.raw`^([0-9a-f]+)/(${STEM})\.(json|db(?:\.gz)?(?:\.enc)?)$`);
-const HISTORY = new RegExp(String.raw`^([0-9a-f]+)/archive/${STEM}\.(${Object.keys(REASONS).join("|")})(?=/)`);
+const HISTORY = new RegExp(String.raw`^([0-9a-f]+)/archive/([^./]+)\.(${Object.keys(REASONS).join("|")})(?=/)`);
 const SEGMENT = new RegExp(String.raw`/\d{8}T\d\d/(\d+)-(\d+)-(\d+)-([0-9a-f]{64})\.gz${SUFFIX}`);
 const DAMAGED = new RegExp(String.raw`-([0-9a-f]{64})\.damaged${SUFFIX}`);
 const LOGINS = new RegExp(String.raw`/logins/(\d+)-(\d+)\.json${SUFFIX}`);
 
-const stampOf = (time: number): string => new Date(time).toISOString().replace(/[-:]|\.\d+/g, "");
-const timeOf = (stamp: string): number => Date.parse(stamp.replace(/^(....)(..)(..T..)(..)/, "$1-$2-$3:$4:"));
 export const hourOf = (time: number): string => stampOf(time).slice(0, 11);
 
-/** The name of a point in a history. It has the form of a backup's name, so that a rollback is confirmed in the same way. */
-export const nameOf = ({ time, revision }: Moment, id: string): string => `${stampOf(time)}-${revision}-${id}`;
-
-export function pointIn(name: string): (Moment & { id: string }) | undefined {
-    const [, stamp, revision, id] = new RegExp(`^${STEM}$`).exec(name) ?? [];
-    return id === undefined ? undefined : { time: timeOf(stamp!), revision: Number(revision), id };
-}
-
 export function newHistory(clusterId: string, start: Moment, reason: Reason): History {
-    // By these zeros, scripts/backup/publish.sh knows the bases that it must not delete.
-    const id = `00000000${randomUUID().slice(8)}`;
+    const id = `${BASE_UID}${randomUUID().slice(BASE_UID.length)}`;
     return { ...start, id, clusterId, reason, directory: `${clusterId}/archive/${nameOf(start, id)}.${reason}` };
 }
 
@@ -103,37 +76,17 @@ export const damagePath = ({ path }: Segment): string => path.replace(/\.gz[^/]*
 export const loginsPath = (history: History, time: number, authRevision: number): string =>
     `${history.directory}/logins/${time}-${authRevision}.json`;
 
-/** The backups that have both a snapshot and a manifest, oldest first. */
-export function backupsIn(files: StoredFile[]): Backup[] {
-    const found = new Map<string, Backup>();
-    for (const { path, size } of files) {
-        const [, clusterId, name, , , , extension] = BACKUP.exec(path) ?? [];
-        if (name !== undefined) {
-            const { time, revision } = pointIn(name)!;
-            const backup = found.get(name) ?? { name, clusterId: clusterId!, time, revision, files: [], sizes: [] };
-            const index = extension === "json" ? 0 : 1;
-            [backup.files[index], backup.sizes[index]] = [path, size];
-            found.set(name, backup);
-        }
-    }
-    const verified = [...found.values()].filter((backup) => backup.files.filter(Boolean).length === 2);
-    return verified.sort((a, b) => a.time - b.time || a.revision - b.revision);
-}
-
 /** The histories that these files or directories belong to, oldest first. */
 export function historiesIn(files: StoredFile[]): Contents[] {
     const found = new Map<string, Contents>();
     for (const file of files) {
-        const [directory, clusterId, stamp, revision, id, reason] = HISTORY.exec(file.path) ?? [];
-        if (id === undefined) {
-            continue;
+        const [directory, clusterId = "", name = "", reason] = HISTORY.exec(file.path) ?? [];
+        const start = pointIn(name);
+        if (start) {
+            const empty = { clusterId, directory: directory!, reason: reason as Reason, bases: [], segments: [], logins: [] };
+            found.set(start.id, found.get(start.id) ?? { ...start, ...empty });
+            addFile(found.get(start.id)!, file);
         }
-        const history = found.get(id) ?? {
-            ...{ id, clusterId: clusterId!, directory: directory!, reason: reason as Reason },
-            ...{ time: timeOf(stamp!), revision: Number(revision), bases: [], segments: [], logins: [] },
-        };
-        found.set(id, history);
-        addFile(history, file);
     }
     for (const backup of backupsIn(files)) {
         const history = found.get(pointIn(backup.name)!.id);
@@ -144,7 +97,7 @@ export function historiesIn(files: StoredFile[]): Contents[] {
         }
     }
     const damaged = new Set(files.flatMap(({ path }) => DAMAGED.exec(path)?.[1] ?? []));
-    const histories = [...found.values()].sort((a, b) => a.time - b.time || a.revision - b.revision);
+    const histories = [...found.values()].sort(byAge);
     for (const [index, history] of histories.entries()) {
         history.listedUpTo = history.segments.reduce((end, { last }) => Math.max(end, last), 0);
         history.segments = history.segments.filter(({ hash }) => !damaged.has(hash));

@@ -6,7 +6,8 @@ import { loginsLackedBy } from "../replay/logins";
 import { basesOf } from "../replay/point";
 import { listArchive, resolve, warningFor, type Archive } from "../replay/target";
 import { windowsOf } from "../catalogue/windows";
-import { nameOf, REASONS, type Moment } from "../catalogue/histories";
+import { REASONS } from "../catalogue/histories";
+import { nameOf, type Moment } from "../catalogue/names";
 import { MINUTE, statusPort } from "../support";
 
 export async function emit(value: object): Promise<void> {

@@ -3,7 +3,7 @@ import * as fs from "fs";
 import * as path from "path";
 
 import { ask, inDirectory } from "../store/client";
-import type { Backup } from "../catalogue/histories";
+import type { Backup } from "../catalogue/names";
 
 /** The snapshot file exists only while `work` runs. */
 export const withBase = <T>({ name }: Backup, work: (file: string) => Promise<T>): Promise<T> =>

@@ -1,7 +1,8 @@
 /** Lists parts of the archive. A week may hold 120,000 segments, so the archiver never lists all of them. */
 import * as path from "path";
 
-import { list, type StoredFile } from "../store/client";
+import { list } from "../store/client";
+import { type StoredFile } from "../catalogue/names";
 import { historiesIn, hourOf, type Contents, type History } from "../catalogue/histories";
 import { MINUTE } from "../support";
 

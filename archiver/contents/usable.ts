@@ -1,6 +1,8 @@
 /** A listed file may still be useless: its key may be gone, or it may not have the size that was uploaded. */
-import { download, inDirectory, keyOf, listKeys, type StoredFile } from "../store/client";
-import type { Backup, Contents } from "../catalogue/histories";
+import { download, inDirectory, keyOf, listKeys } from "../store/client";
+import { type StoredFile } from "../catalogue/names";
+import type { Contents } from "../catalogue/histories";
+import type { Backup } from "../catalogue/names";
 
 interface Manifest {
     revision?: number;

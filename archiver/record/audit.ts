@@ -2,7 +2,8 @@
  * Checks that the store still has what the archiver put there, by listings alone. A lifecycle rule or a person may have deleted
  * files, or a key. A listing that fails throws an ordinary error, so it never counts as a loss.
  */
-import { damagePath, hourOf, type Backup, type Contents, type History, type Segment } from "../catalogue/histories";
+import { damagePath, hourOf, type Contents, type History, type Segment } from "../catalogue/histories";
+import { type Backup } from "../catalogue/names";
 import { listHistories, listHours, listIn, listSince, isBefore } from "../contents/listing";
 import { endOfRun } from "../contents/segments";
 import { usable, type Usable } from "../contents/usable";

@@ -5,7 +5,8 @@
 import { SnapshotFile } from "../etcd/snapshot-file";
 import { withBase } from "../contents/base";
 import { read } from "../store/client";
-import type { Backup, History } from "../catalogue/histories";
+import type { History } from "../catalogue/histories";
+import type { Backup } from "../catalogue/names";
 import { listHistories } from "../contents/listing";
 import { earliestOf, unpack } from "../contents/segments";
 import { usable } from "../contents/usable";

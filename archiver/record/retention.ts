@@ -1,6 +1,7 @@
 /** Deletes what the recovery window no longer needs. Other cluster IDs are left alone, because clusters may share a name. */
 import { list, remove } from "../store/client";
-import type { Backup, Contents, History } from "../catalogue/histories";
+import type { Contents, History } from "../catalogue/histories";
+import type { Backup } from "../catalogue/names";
 import { isBefore, listHistories, listHours, listIn } from "../contents/listing";
 import { endOfRun } from "../contents/segments";
 import { usable, type Usable } from "../contents/usable";

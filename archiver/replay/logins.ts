@@ -1,7 +1,8 @@
 /** Which changes to users and roles a point lacks. Only a base holds them, and the archiver's logins files say when they changed. */
 import { loginChanges, LOGINS_INTERVAL, type Logins } from "../etcd/logins";
 import { read } from "../store/client";
-import type { Backup, LoginsFile } from "../catalogue/histories";
+import type { LoginsFile } from "../catalogue/histories";
+import type { Backup } from "../catalogue/names";
 import { SECOND } from "../support";
 import type { Point } from "./target";
 

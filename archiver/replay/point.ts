@@ -3,7 +3,7 @@ import * as fs from "fs";
 
 import type { Connection } from "../etcd/connection";
 import { readLogins } from "../etcd/logins";
-import type { Backup } from "../catalogue/histories";
+import type { Backup } from "../catalogue/names";
 import { messageOf, SECOND, Timer, workPath } from "../support";
 import { missingLogins } from "./logins";
 import { LeaseExpired, Replayer } from "./replayer";

@@ -11,7 +11,7 @@ import { promisify } from "util";
 import { Connection } from "../etcd/connection";
 import { authRevisionOf } from "../etcd/logins";
 import { withBase } from "../contents/base";
-import type { Backup } from "../catalogue/histories";
+import type { Backup } from "../catalogue/names";
 import { messageOf, MINUTE, Timer } from "../support";
 
 /**

@@ -1,7 +1,8 @@
 /** Resolves what a user asks for to one revision of one history, or refuses with the nearest points that can be restored. */
 import type { ArchiveStatus } from "../protocol";
 import { list, read } from "../store/client";
-import { backupsIn, historiesIn, nameOf, pointIn, type Backup, type Contents, type Moment } from "../catalogue/histories";
+import { historiesIn, type Contents } from "../catalogue/histories";
+import { backupsIn, nameOf, pointIn, type Backup, type Moment } from "../catalogue/names";
 import { TOLERANCE, unpack } from "../contents/segments";
 import { usable } from "../contents/usable";
 import { messageOf } from "../support";

@@ -3,6 +3,7 @@ import * as fs from "fs";
 import * as path from "path";
 import { setTimeout as sleep } from "timers/promises";
 
+import type { StoredFile } from "../catalogue/names";
 import { HOUR, MINUTE, Timer, workPath } from "../support";
 
 /** They exceed the scripts' own timeouts, and matter only if that container was restarted. */
@@ -18,12 +19,6 @@ const TIMEOUTS = {
     fetch: HOUR,
 };
 const ENCRYPTED = /\.([0-9a-f]{16})\.enc$/;
-
-export interface StoredFile {
-    /** A directory's path ends with a slash. */
-    path: string;
-    size: number;
-}
 
 /** Runs `work` with a directory that the courier can use. */
 export async function inDirectory<T>(work: (directory: string) => Promise<T>): Promise<T> {

@@ -29,7 +29,7 @@ export async function listBackups(cluster: Cluster, options: OutputOptions & { w
         print(options, windows, windowTable(windows));
         return EXIT.ok;
     }
-    const backups = backupsIn(await readListing(cluster));
+    const backups = backupsIn(await readListing(cluster, options.output === "json" ? "all" : "newest"));
     if (backups.length > 0 || options.output === "json") {
         print(options, backups, backupTable(backups));
     }
@@ -39,7 +39,7 @@ export async function listBackups(cluster: Cluster, options: OutputOptions & { w
     say(
         backups.length === 0
             ? "- the store has no verified backup. If you expected one, check the bucket and its prefix."
-            : `- to restore one: ${cluster.command("restore backup:NAME")}`,
+            : `- to restore one: ${cluster.command("restore backup:NAME")}\n- -o json has more fields, and the archiver's older bases`,
     );
     if (isContinuous(view) && options.output !== "json") {
         const windows = archiverOf(view)

@@ -1,7 +1,9 @@
 /** `restore`: replaces the cluster's data with a backup, a point of the continuous backups, or a snapshot file. */
 import * as fs from "fs";
 
-import { describePoint, resolvePoint } from "../archive/pod";
+import { chooseBackup } from "../../archiver/catalogue/choice";
+import { backupNameIn } from "../../archiver/catalogue/names";
+import { clusterIdOf, describePoint, resolvePoint } from "../archive/pod";
 import { readListing } from "../backup/listing";
 import { backupsIn, type ListedBackup } from "../backup/table";
 import type { Cluster } from "../cluster/cluster";
@@ -54,7 +56,7 @@ async function lookUp(view: View, source: string): Promise<Source> {
         const point = await resolvePoint(view, source);
         return { name: point.name, text: describePoint(point), isFile: false };
     }
-    const { name } = choose(view, backupsIn(await readListing(view.cluster)), source.slice(FROM_BACKUP.length));
+    const name = choose(view, backupsIn(await readListing(view.cluster)), source.slice(FROM_BACKUP.length));
     return { name, text: `the backup ${name}`, isFile: false };
 }
 
@@ -110,36 +112,24 @@ async function restoreAll(cluster: Cluster, options: RecoveryOptions, given: str
     });
 }
 
-/** Follows scripts/backup/lib/choice.sh: a name selects a backup of any cluster, and a time only one of this cluster ID. */
-export function choose({ cluster, state }: View, all: ListedBackup[], selector: string): ListedBackup {
-    const named = all.find(({ name }) => name === selector.replace(/\.(json|db.*)$/, ""));
-    if (named) {
-        return named;
+/** The name of the backup that `selector` means. */
+export function choose(view: View, all: ListedBackup[], selector: string): string {
+    const list = `Choose one by name: ${view.cluster.command("backup list")}`;
+    const isTime = /^\d{4}-\d\d-\d\dT\d\d:\d\d(:\d\d(\.\d+)?)?(Z|[+-]\d\d:\d\d)$/.test(selector);
+    const wanted = backupNameIn(selector) ?? (selector === "latest" ? Infinity : isTime ? Date.parse(selector) : NaN);
+    const id = clusterIdOf(view);
+    const choice = chooseBackup(all, wanted, view.cluster.name, id === "none" ? undefined : id);
+    if (choice.outcome === "chosen") {
+        return choice.name;
     }
-    const list = `Choose one by name: ${cluster.command("backup list")}`;
-    const isTime =
-        /^\d{4}-\d\d-\d\dT\d\d:\d\d(:\d\d(\.\d+)?)?(Z|[+-]\d\d:\d\d)$/.test(selector) &&
-        !Number.isNaN(Date.parse(selector));
-    if (selector !== "latest" && !isTime) {
+    if (typeof wanted === "string" || Number.isNaN(wanted)) {
         throw new UsageError(
             `backup:${selector} is neither latest, nor a time with its zone such as 2026-11-27T03:00:00Z, nor a backup's name. ${list}`,
         );
     }
-    const own = all.filter((backup) => backup.cluster === cluster.name);
-    const ids = [...new Set(own.map(({ clusterId }) => clusterId))];
-    const id = /^[0-9a-f]+$/.test(state?.formed ?? "") ? state!.formed : ids.length === 1 ? ids[0] : undefined;
-    const limit = isTime ? new Date(selector).toISOString().replace(/[-:]|\.\d+/g, "") : "9";
-    const matches = own.filter(({ clusterId, time }) => clusterId === id && time <= limit);
-    const newest = matches.at(-1);
-    if (!newest) {
-        throw new Refusal(
-            `no backup of this cluster ID matches backup:${selector}. Every restore creates a new ID. ${list}`,
-        );
-    }
-    if (matches.some(({ revision }) => BigInt(revision) > BigInt(newest.revision))) {
-        throw new Refusal(
-            `the newest backup is ambiguous: ${newest.name} was taken last, but an earlier one has a higher revision. ${list}`,
-        );
-    }
-    return newest;
+    throw new Refusal(
+        choice.outcome === "none"
+            ? `no backup of this cluster ID matches backup:${selector}. Every restore creates a new ID. ${list}`
+            : `the newest backup is ambiguous: ${choice.name} was taken last, but an earlier one has a higher revision. ${list}`,
+    );
 }

@@ -3,14 +3,8 @@ import assert from "assert";
 import * as fs from "fs";
 import * as path from "path";
 
-import {
-    backupsIn,
-    loginsPath,
-    nameOf,
-    newHistory,
-    pointIn,
-    segmentPath,
-} from "../../archiver/catalogue/histories";
+import { loginsPath, newHistory, segmentPath } from "../../archiver/catalogue/histories";
+import { backupsIn, nameOf, pointIn } from "../../archiver/catalogue/names";
 import { Site } from "../support/archive/archiver";
 import { waitFor } from "../support/shell/wait";
 

@@ -191,38 +191,6 @@ describe("retention of packed backups", () => {
     });
 });
 
-describe("choosing among packed backups", () => {
-    const listed = (...names: string[]) =>
-        new Shell(["backup/lib/choice"]).has("state/names", names.map((name) => `set/${name}`).join("\n"));
-    const verified = (...extensions: string[]) =>
-        listed(...extensions.map((each) => `a1/${STEM}${each}`)).run('choice_verified_backups <"$STATE_DIR/names"').out;
-    const ONCE = [`27 20261127T030000Z set/a1/${STEM}`];
-
-    it("counts a snapshot of any format once, if it has a manifest", () => {
-        EXTENSIONS.forEach((extension) => assert.deepEqual(verified(extension, ".json"), ONCE, extension));
-        assert.deepEqual(verified(".json", ...EXTENSIONS), ONCE);
-        assert.deepEqual(verified(...EXTENSIONS), []);
-        assert.deepEqual(verified(".db.zip", ".json"), []);
-    });
-
-    it("does not take a time to mean the only cluster that had a backup by then", () => {
-        const names = [`a1/${stemOf(20)}`, `b2/${stemOf(25)}`].flatMap((stem) => [`${stem}.db.gz`, `${stem}.json`]);
-        const chosen = (cluster: string) =>
-            listed(...names)
-                .run(
-                    `choice_verified_backups <"$STATE_DIR/names" >"$STATE_DIR/verified"
-                if choice_resolve 20261122T000000Z ${cluster} "$STATE_DIR/verified"; then echo "$CHOSEN"; else echo "$WHY"; fi`,
-                )
-                .out.join();
-        assert.match(
-            chosen("none"),
-            /^the store has backups of several clusters named set\. .*backup list shows the namespace/,
-        );
-        assert.match(chosen("b2"), /^no backup matches this cluster \(ID b2\)/);
-        assert.equal(chosen("a1"), `set/a1/${stemOf(20)}`);
-    });
-});
-
 describe("compression of a large snapshot", () => {
     it("is skipped if samples of it do not shrink", () => {
         const extension = (source: string, mebibytes: number) =>

@@ -109,6 +109,18 @@ describe("the list of backups", () => {
         assert.deepEqual(list(`'copy '*) works "$@"; rm -r "$WORK_DIR/manifests/set" ;;`), [0, FOREIGN]);
     });
 
+    it("omits the older bases of each cluster ID only on request", () => {
+        const base = (id: string, day: number) => `set/${id}/${stemOf(day).replace("0b2c", "0000")}`;
+        const all = [base("b2", 20), base("a1", 21), base("a1", 22), `set/a1/${stemOf(23)}`, `set/a1/${stemOf(24)}`];
+        const listed = (BASES: string) => {
+            const shell = step("backup/list").with({ BASES });
+            all.forEach((path) => shell.has(`data/store:bucket/${path}.db`).has(`data/store:bucket/${path}.json`));
+            return shell.run(`${rclone()}\nmain`).out.map((line) => line.split(" ")[1]);
+        };
+        assert.deepEqual(listed(""), all);
+        assert.deepEqual(listed("newest").sort(), all.filter((path) => path !== all[1]).sort());
+    });
+
     it("is empty for an empty store", () => {
         assert.deepEqual(list("lsf*) ;; 'copy '*) denied ;;"), [0]);
     });

@@ -1,4 +1,4 @@
-// How a restore chooses a backup and copies it to a member's volume, with stubbed responses.
+// How a restore finds a backup and copies it to a member's volume, with stubbed responses.
 import assert from "assert";
 import * as path from "path";
 
@@ -7,86 +7,6 @@ import { Shell } from "../support/shell/functions";
 const UID = "0b2c0000-0000-4000-8000-000000000000";
 const backup = (cluster: string, time: string, revision: number) => `${cluster}/${time}-${revision}-${UID}`;
 const both = (stem: string) => [`${stem}.db`, `${stem}.json`];
-
-/** The backup chosen from these paths, or the reason why none is. */
-function chosen(wanted: string, cluster: string, paths: string[]): string {
-    const shell = new Shell(["backup/lib/choice"]).has("state/names", paths.join("\n"));
-    const { out, said } = shell.run(`
-        choice_verified_backups <"$STATE_DIR/names" >"$STATE_DIR/verified"
-        if choice_resolve ${wanted} ${cluster} "$STATE_DIR/verified"; then echo "$CHOSEN"; else echo "none: $WHY"; fi`);
-    assert.equal(out.length, 1, said);
-    return out[0]!;
-}
-
-describe("choosing a backup", () => {
-    const [early, late, higher] = [
-        backup("set/a1", "20261127T030000Z", 100),
-        backup("set/a1", "20261127T040000Z", 200),
-        backup("set/a1", "20200101T000000Z", 300),
-    ] as const;
-    const unverified = `${backup("set/a1", "20261127T050000Z", 900)}.db`;
-    const all = [...[late, early].flatMap(both), unverified, "set/a1/notes.txt", "notes/a/b.json"];
-
-    it("picks the newest one that has a manifest", () => {
-        assert.equal(chosen("latest", "a1", all), late);
-        assert.equal(chosen("latest", "none", all), late);
-    });
-
-    it("asks the user when times and revisions disagree, so that discarded writes do not return by accident", () => {
-        for (const wanted of ["latest", "20261127T040000Z"]) {
-            const why = chosen(wanted, "a1", [...all, ...both(higher)]);
-            assert.match(
-                why,
-                /^none: the newest backup is ambiguous: .*Choose one by setting recoverSnapshot to backup:NAME$/,
-            );
-            assert.ok(
-                [late, higher].every((each) => why.includes(path.basename(each))),
-                why,
-            );
-        }
-        assert.equal(chosen(path.basename(higher), "a1", [...all, ...both(higher)]), higher);
-    });
-
-    it("picks the newest one at or before a given time", () => {
-        assert.equal(chosen("20261127T040000Z", "a1", all), late);
-        assert.equal(chosen("20261127T035959Z", "a1", all), early);
-        assert.match(
-            chosen("20261127T025959Z", "a1", all),
-            /^none: no verified backup of set was taken at or before 20261127T025959Z; the oldest is 20261127T030000Z-100-/,
-        );
-    });
-
-    it("picks a backup by name, even from a cluster with another name, but never one without a manifest", () => {
-        const other = backup("other/b2", "20261127T030000Z", 7);
-        assert.equal(chosen(path.basename(other), "a1", [...all, ...both(other)]), other);
-        assert.match(
-            chosen(path.basename(unverified, ".db"), "a1", all),
-            /^none: there is no verified backup named 20261127T05/,
-        );
-    });
-
-    it("never guesses a backup of another cluster", () => {
-        const foreign = backup("set/b2", "20261201T000000Z", 5000);
-        const mixed = [...all, ...both(foreign)];
-        assert.equal(chosen("latest", "a1", mixed), late);
-        const names = (text: string) => [late, foreign].every((each) => text.includes(path.basename(each)));
-        for (const cluster of ["none", "c3"]) {
-            const why = chosen("latest", cluster, mixed);
-            assert.match(why, /^none: .*Choose one by setting recoverSnapshot to backup:NAME/);
-            assert.ok(names(why), why);
-        }
-        // A cluster with a known ID does not take another cluster's backup, even if it is the only one.
-        assert.match(chosen("latest", "c3", all), /^none: no backup matches this cluster \(ID c3\)/);
-        // "1e3" and "1000" are equal as numbers, but are different cluster IDs.
-        const numbers = [backup("set/1e3", "20261127T030000Z", 1), backup("set/1000", "20261127T040000Z", 2)] as const;
-        assert.equal(chosen("latest", "1e3", numbers.flatMap(both)), numbers[0]);
-        assert.match(
-            chosen("latest", "none", both(backup("other/b2", "20261127T030000Z", 1))),
-            /^none: there is no verified backup of set; the store has backups of other$/,
-        );
-        assert.match(chosen("latest", "none", []), /^none: there is no verified backup of set$/);
-    });
-});
 
 describe("searching the store", () => {
     it("starts with this cluster's name, because other directories may be unreadable", () => {

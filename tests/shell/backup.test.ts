@@ -22,7 +22,7 @@ interface Keep {
 
 /** The names that retention deletes after the backup `current`. */
 function expired(names: string[], current: string, keep?: Keep): string[] {
-    const shell = new Shell(["backup/lib/retention"]).has("data/names", names.join("\n"));
+    const shell = new Shell(["backup/lib/names", "backup/lib/retention"]).has("data/names", names.join("\n"));
     if (keep) {
         const env = Object.entries(keep).map(([span, count]) => [`KEEP_${span.toUpperCase()}`, String(count)]);
         shell.with(Object.fromEntries(env) as Record<string, string>);
@@ -120,7 +120,7 @@ describe("retention", () => {
             `${aged(DAY, 4)}.json`,
             "20260101T000000Z-1-a.db",
         ];
-        const shell = new Shell(["backup/lib/retention"]).has("data/names", names.join("\n"));
+        const shell = new Shell(["backup/lib/names", "backup/lib/retention"]).has("data/names", names.join("\n"));
         assert.deepEqual(shell.run(`retention_abandoned ${now}.db <"$DATA_ROOT/names"`).out, [`${old}.db`]);
     });
 

@@ -1,14 +1,13 @@
 /** What `recoverSnapshot` selects in the store. */
+import { backupNameIn, pointIn } from "../../../archiver/catalogue/names";
 
 /** With this prefix, `recoverSnapshot` names a backup in the store instead of a file. */
 const FROM_BACKUP = "backup:";
-/** A backup's name consists of its time, its revision and the UID of the pod that took it. */
-const BACKUP_NAME = /^\d{8}T\d{6}Z-\d+-[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}(\.json|\.db(\.gz)?(\.enc)?)?$/;
 const UTC = /^(\d{4})-([01]\d)-([0-3]\d)T([0-2]\d):([0-5]\d)(?::([0-5]\d))?Z$/;
 
 /** A backup's name and the ID of the cluster whose data it replaces; see scripts/backup/fetch.sh. */
 export const isConfirmation = (value: unknown): boolean =>
-    typeof value === "string" && /@[0-9a-f]{1,16}$/.test(value) && BACKUP_NAME.test(value.replace(/@[^@]*$/, ""));
+    typeof value === "string" && backupNameIn(/^(.*)@[0-9a-f]{1,16}$/.exec(value)?.[1] ?? "") !== undefined;
 
 /**
  * The backup that `recoverSnapshot` selects, in the form that scripts/backup/fetch.sh expects: `latest`, a compact UTC time, or a
@@ -23,7 +22,7 @@ export function requestedBackup(recoverSnapshot: string | undefined): string | u
     if (year !== undefined) {
         return `${year}${month}${day}T${hour}${minute}${second}Z`;
     }
-    return selector === "latest" || BACKUP_NAME.test(selector) ? selector.replace(/\..*$/, "") : undefined;
+    return selector === "latest" ? selector : backupNameIn(selector);
 }
 
 /** With this prefix, it names a point of the continuous backups. */
@@ -34,7 +33,7 @@ const TIME = /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d(?::\d\d(?:\.\d+)?)?) ?(Z|UTC|GMT|
 export function pointSelector(text: string): string | undefined {
     const [, day, time, zone] = TIME.exec(text) ?? [];
     if (day === undefined) {
-        return /^(latest|[1-9]\d{0,15})$/.test(text) || (BACKUP_NAME.test(text) && !text.includes("."))
+        return /^(latest|[1-9]\d{0,15})$/.test(text) || pointIn(text)
             ? text
             : undefined;
     }

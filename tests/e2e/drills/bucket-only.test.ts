@@ -46,7 +46,7 @@ describe("an encrypted backup", () => {
                 );
                 const env = { ...stack.environment, KUBECONFIG: process.env.TEST_KUBECONFIG };
                 const { stdout: list } = await runWith(env, "backup", "--list", "--stack", "test");
-                assert.match(list, new RegExp(`3\\.6\\.\\d+ .*${lost.namespace}`));
+                assert.match(list, new RegExp(`namespace ${lost.namespace},.* 3\\.6\\.\\d+ `, "s"));
 
                 await stack.kubectl("delete", "secret", KEY_SECRET);
                 await stack.kubectl(...secret, `--from-file=previous=${path.join(directory, "backup.key")}`);

@@ -24,39 +24,48 @@ describe("the table of backups", () => {
     const OLD = { size: 1_500_000, etcdVersion: "3.5.35" };
     const NEW = { size: 9e6, storedSize: 2e6, etcdVersion: "3.6.16", namespace: "infra", stack: "etcd/prod" };
 
+    const HEADER = "TIME DB-SIZE ETCD recoverSnapshot";
+
     it("is sorted by time, shows each origin, and ends with the value for recoverSnapshot", () => {
         const encrypted = line(stem(28, 5), { ...NEW, keyFingerprint: "ab12" });
-        const log = `a log line\n${encrypted}${line(stem(27, 900), OLD, "other/e2")}`;
-        assert.deepEqual(rowsOf(log), [
-            "TIME DB-SIZE STORED REVISION ETCD NAMESPACE STACK CLUSTER CLUSTER-ID KEY recoverSnapshot",
-            `2026-11-27T03:04:05Z 1.5MB 1.5MB 900 3.5.35 unknown unknown other e2 - backup:${stem(27, 900)}`,
-            `2026-11-28T03:04:05Z 9.0MB 2.0MB 5 3.6.16 infra etcd/prod db c1d ab12 backup:${stem(28, 5)}`,
+        assert.deepEqual(rowsOf(`a log line\n${encrypted}${line(stem(27, 900), OLD, "other/e2")}`), [
+            "Cluster other, ID e2, namespace unknown, stack unknown:",
+            HEADER,
+            `2026-11-27T03:04:05Z 1.5MB 3.5.35 backup:${stem(27, 900)}`,
+            "",
+            "Cluster db, ID c1d, namespace infra, stack etcd/prod, key ab12:",
+            HEADER,
+            `2026-11-28T03:04:05Z 9.0MB 3.6.16 backup:${stem(28, 5)}`,
         ]);
-        const [header, ...rows] = tableOf(log).trimEnd().split("\n");
-        rows.forEach((row) => assert.equal(row.indexOf("backup:"), header!.indexOf("recoverSnapshot")));
+    });
+
+    it("fits 120 columns with the largest database and revision", () => {
+        const manifest = { ...NEW, size: 8 * 2 ** 30, keyFingerprint: "f".repeat(16) };
+        const lines = tableOf(line(stem(27, 1.8e15), manifest, `etcd-cluster/${"c".repeat(16)}`)).split("\n");
+        assert.ok(Math.max(...lines.map(({ length }) => length)) <= 120);
     });
 
     it("shows a small backup in kB, so that it does not look empty", () => {
-        assert.match(rowsOf(line(stem(27, 1), { size: 28_704, storedSize: 412 }))[1]!, /Z 29kB 1kB 1 /);
-    });
-
-    it("has no key column if nothing is encrypted", () => {
-        assert.match(rowsOf(line(stem(27, 1), { ...NEW, keyFingerprint: "" }))[0]!, /CLUSTER-ID recoverSnapshot$/);
+        assert.match(rowsOf(line(stem(27, 1), { size: 28_704 }))[2]!, /Z 29kB /);
     });
 
     it("lists a backup whose manifest is invalid or has the wrong types", () => {
         const wrong = { size: "big", storedSize: -1, etcdVersion: 3, namespace: {}, stack: ["a"] };
         for (const manifest of ["", "{", "null", "[1]", "7", wrong]) {
-            assert.deepEqual(rowsOf(line(stem(27, 1), manifest)).slice(1), [
-                `2026-11-27T03:04:05Z unknown unknown 1 unknown unknown unknown db c1d backup:${stem(27, 1)}`,
+            assert.deepEqual(rowsOf(line(stem(27, 1), manifest)), [
+                "Cluster db, ID c1d, namespace unknown, stack unknown:",
+                HEADER,
+                `2026-11-27T03:04:05Z unknown unknown backup:${stem(27, 1)}`,
             ]);
         }
     });
 
     it("shows no control characters, added lines or endless values from the store", () => {
         const manifest = { etcdVersion: "x".repeat(5000), namespace: "a\nb c", stack: "\u001b[2J\u202e\u2028" };
-        assert.deepEqual(rowsOf(line(stem(27, 1), manifest, "d\u0007b/c1d")).slice(1), [
-            `2026-11-27T03:04:05Z unknown unknown 1 ${"x".repeat(100)}... a?b?c ?[2J?? d?b c1d backup:${stem(27, 1)}`,
+        assert.deepEqual(rowsOf(line(stem(27, 1), manifest, "d\u0007b/c1d")), [
+            "Cluster d?b, ID c1d, namespace a?b?c, stack ?[2J??:",
+            HEADER,
+            `2026-11-27T03:04:05Z unknown ${"x".repeat(100)}... backup:${stem(27, 1)}`,
         ]);
         assert.equal(backupsIn(line(stem(27, 1), `{}\r${line(stem(28, 2), "{}")}`)).length, 1);
     });
@@ -102,7 +111,7 @@ describe("the Job that lists the backups", () => {
         const { write } = process.stderr;
         let said = "";
         process.stderr.write = (text) => Boolean((said += text));
-        const result = await readListing(cluster, { start: limit, finish: limit * 2, poll: 1 })
+        const result = await readListing(cluster, "all", { start: limit, finish: limit * 2, poll: 1 })
             .catch((failure: Error) => `error: ${failure.message}`)
             .finally(() => (process.stderr.write = write));
         if (job) {

@@ -214,19 +214,20 @@ describe("a setting for the check", () => {
 });
 
 describe("the backup to restore", () => {
+    const UID = "0b2c0000-0000-4000-8000-000000000000";
     const backup = (clusterId: string, hour: number, revision: number) => {
         const time = `20261127T0${hour}0000Z`;
-        return { cluster: "db", clusterId, time, revision: String(revision), name: `${time}-${revision}` };
+        return { cluster: "db", clusterId, time, revision: String(revision), name: `${time}-${revision}-${UID}` };
     };
     const all = [backup("c1", 1, 10), backup("c1", 3, 30), backup("c2", 4, 40)];
     const chosen = (selector: string, formed?: string, backups = all) =>
-        choose(view([], { state: formed ? { formed } : {} }), backups, selector).revision;
+        choose(view([], { state: formed ? { formed } : {} }), backups, selector).split("-")[1];
 
     it("is the newest of this cluster ID at that time, in any zone, or the one with that name", () => {
         assert.equal(chosen("latest", "c1"), "30");
         assert.equal(chosen("2026-11-27T03:00Z", "c1"), "30");
         assert.equal(chosen("2026-11-27T03:00:00+01:00", "c1"), "10");
-        assert.equal(chosen("20261127T040000Z-40.db.gz", "c1"), "40");
+        assert.equal(chosen(`20261127T040000Z-40-${UID}.db.gz`, "c1"), "40");
     });
 
     it("is never guessed", () => {

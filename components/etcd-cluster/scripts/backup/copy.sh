@@ -16,6 +16,7 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/backup/lib/results.sh"
 . "$SCRIPTS_DIR/backup/lib/step.sh"
 . "$SCRIPTS_DIR/backup/lib/store.sh"
+. "$SCRIPTS_DIR/backup/lib/names.sh"
 . "$SCRIPTS_DIR/backup/lib/retention.sh"
 . "$SCRIPTS_DIR/backup/lib/archive.sh"
 . "$SCRIPTS_DIR/backup/lib/ownership.sh"

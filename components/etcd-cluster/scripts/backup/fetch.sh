@@ -17,6 +17,7 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/backup/lib/results.sh"
 . "$SCRIPTS_DIR/backup/lib/step.sh"
 . "$SCRIPTS_DIR/backup/lib/store.sh"
+. "$SCRIPTS_DIR/backup/lib/names.sh"
 . "$SCRIPTS_DIR/backup/lib/choice.sh"
 . "$SCRIPTS_DIR/backup/lib/archive.sh"
 

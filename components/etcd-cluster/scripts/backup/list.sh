@@ -1,6 +1,6 @@
 #!/bin/sh
 # Prints one line for each verified backup in the store, for `etcd-cluster backup list`: "backup PATH MANIFEST". PATH is
-# NAME/CLUSTER_ID/STEM, and MANIFEST is JSON.
+# NAME/CLUSTER_ID/STEM, and MANIFEST is JSON. With BASES=newest, it omits the older bases, of which a month may have a thousand.
 set -eu
 
 SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
@@ -16,6 +16,7 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/backup/lib/results.sh"
 . "$SCRIPTS_DIR/backup/lib/step.sh"
 . "$SCRIPTS_DIR/backup/lib/store.sh"
+. "$SCRIPTS_DIR/backup/lib/names.sh"
 . "$SCRIPTS_DIR/backup/lib/choice.sh"
 
 # main: lists the store and downloads the manifests.
@@ -25,7 +26,7 @@ main() {
     store_open
     # Other directories on a volume may be unreadable.
     if ! store_list_all >"$WORK_DIR/names" && ! store_list_by_name >"$WORK_DIR/names"; then step_fail store "cannot read $DESTINATION: $STORE_ERROR"; fi
-    choice_verified_backups <"$WORK_DIR/names" | choice_manifest_paths >"$WORK_DIR/verified"
+    choice_verified_backups <"$WORK_DIR/names" | choice_manifest_paths | names_with_bases "${BASES:-all}" >"$WORK_DIR/verified"
     if [ ! -s "$WORK_DIR/verified" ]; then return 0; fi
     store_rclone 600 copy --no-traverse --transfers 16 --files-from-raw "$WORK_DIR/verified" "${DESTINATION%/}/" "$WORK_DIR/manifests" ||
         step_fail store "cannot read the manifests in $DESTINATION: $STORE_ERROR"

@@ -16,6 +16,7 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/backup/lib/results.sh"
 . "$SCRIPTS_DIR/backup/lib/step.sh"
 . "$SCRIPTS_DIR/backup/lib/store.sh"
+. "$SCRIPTS_DIR/backup/lib/names.sh"
 . "$SCRIPTS_DIR/backup/lib/retention.sh"
 
 # main: publishes the backup and applies retention.
@@ -63,10 +64,11 @@ retract_manifest() {
 
 # apply_retention NAME: deletes expired backups; fails with STORE_ERROR. Another run may be deleting the same files.
 apply_retention() {
-    local each
+    local each bases=all
     store_list >"$WORK_DIR/names" || return 1
-    # The archiver's bases have a UID that starts with zeros. It deletes them itself, with their segments.
-    awk -v keep="${KEEP_BASES:-}" '!(keep && /^[^-]*-[^-]*-00000000-/)' "$WORK_DIR/names" | retention_expired "$1" >"$WORK_DIR/too-old"
+    # The archiver deletes its bases itself, with their segments.
+    if [ -n "${KEEP_BASES:-}" ]; then bases=none; fi
+    names_with_bases "$bases" <"$WORK_DIR/names" | retention_expired "$1" >"$WORK_DIR/too-old"
     while read -r each; do
         log "deleting $each: expired"
         if store_delete "$each"; then continue; fi

@@ -1,17 +1,17 @@
 #!/bin/sh
 # shellcheck disable=SC2034 # other modules read these globals
-# Resolves the backup that a restore requests, from file names alone.
+# Resolves the backup that a restore requests, from paths alone, as archiver/catalogue/choice.ts does.
 #
-# A backup is NAME/CLUSTER_ID/STEM.db (see archive.sh for further extensions) with the manifest STEM.json. Every recovery changes
-# the cluster ID, and several clusters may share a name, so a time identifies a backup only within one ID.
+# A backup's files are in NAME/CLUSTER_ID/. Every recovery changes the cluster ID, and several clusters may share a name, so a time
+# identifies a backup only within one ID.
 #
 # Sets: CHOSEN WHY
 
 # choice_verified_backups: reads file paths and prints "REVISION TIME PATH" for each backup that has a manifest. PATH has no
 # extension. Sorts by revision, because a clock may have been wrong.
 choice_verified_backups() {
-    awk '
-        /^[^\/]+\/[0-9a-f]+\/[0-9]{8}T[0-9]{6}Z-[0-9]+-[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}[.](json|db([.]gz)?([.]enc)?)$/ {
+    names_of_backups | awk '
+        /^[^\/]+\/[0-9a-f]+\/[^\/]+$/ {
             path = $0; sub(/[.][a-z.]*$/, "", path)
             if (seen[path, /json$/]++ || ++files[path] < 2) next
             stem = path; sub(/^.*\//, "", stem)

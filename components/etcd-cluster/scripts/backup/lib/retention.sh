@@ -8,11 +8,8 @@
 #
 # Sets: no globals
 
-# awk functions that recognize a backup's file name and convert its timestamp to days or seconds.
-NAME_FUNCTIONS='
-        function is_backup(name) {
-            return name ~ /^[0-9]{8}T[0-9]{6}Z-[0-9]+-[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}[.](json|db([.]gz)?([.]enc)?)$/
-        }
+# awk functions that convert a name's timestamp to days or seconds.
+TIME_FUNCTIONS='
         function days(stamp,   y, m, d) {
             y = substr(stamp, 1, 4) + 0; m = substr(stamp, 5, 2) + 0; d = substr(stamp, 7, 2) + 0
             if (m <= 2) { y--; m += 12 }
@@ -26,23 +23,23 @@ NAME_FUNCTIONS='
 # retention_abandoned NAME: reads file names and prints the snapshots that have no manifest and are over three hours older than
 # NAME. No Job runs that long, so they will never be verified.
 retention_abandoned() {
-    awk -v now="$1" "$NAME_FUNCTIONS"'
+    names_of_backups | awk -v now="$1" "$TIME_FUNCTIONS"'
         { name = $0; sub(/[.].*$/, "", name); has[$0] = 1 }
-        is_backup($0) && !/json$/ && seconds(name) + 10800 < seconds(now) { old[name] = $0 }
+        !/json$/ && seconds(name) + 10800 < seconds(now) { old[name] = $0 }
         END { for (name in old) if (!((name ".json") in has)) print old[name] }'
 }
 
 # retention_expired NAME: reads file names and prints those to delete. NAME is the current backup, without an extension. A
 # manifest precedes its snapshot, so an interruption leaves no manifest without one. Files not named like backups are ignored.
 retention_expired() {
-    sort -r | awk -v current="$1" -v last="${KEEP_LAST:-6}" -v hourly="${KEEP_HOURLY:-24}" -v daily="${KEEP_DAILY:-7}" -v weekly="${KEEP_WEEKLY:-4}" "$NAME_FUNCTIONS"'
+    names_of_backups | sort -r | awk -v current="$1" -v last="${KEEP_LAST:-6}" -v hourly="${KEEP_HOURLY:-24}" -v daily="${KEEP_DAILY:-7}" -v weekly="${KEEP_WEEKLY:-4}" "$TIME_FUNCTIONS"'
         function is_first(kind, span, limit) {
             if ((kind, span) in seen) return 0
             seen[kind, span] = 1
             return ++spans[kind] <= limit
         }
         function revision(stem,   part) { split(stem, part, "-"); return part[2] + 0 }
-        is_backup($0) {
+        {
             stem = $0; sub(/[.].*$/, "", stem)
             if (!(stem in listed)) { listed[stem] = 1; stems[++n] = stem }
             if (/json$/) manifest[stem] = $0; else snapshot[stem] = $0

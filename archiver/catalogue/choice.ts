@@ -1,0 +1,32 @@
+/** Which backup a restore takes. For the restore Job, scripts/backup/lib/choice.sh has the same rules. */
+import { byAge, pointIn } from "./names";
+
+export interface Candidate {
+    /** The name of the StatefulSet. */
+    cluster: string;
+    clusterId: string;
+    name: string;
+}
+
+/** `ambiguous`: an earlier backup has a higher revision than this one, so its discarded writes might be meant. */
+export type Choice = { outcome: "chosen" | "ambiguous"; name: string } | { outcome: "none" };
+
+/**
+ * A name selects a backup of any cluster. A time in milliseconds, or Infinity for the latest, selects only among those of one cluster
+ * ID, because every restore creates a new ID and clusters may share a name. A new stack has no ID yet.
+ */
+export function chooseBackup(all: Candidate[], wanted: string | number, cluster: string, clusterId?: string): Choice {
+    if (typeof wanted === "string") {
+        return all.some(({ name }) => name === wanted) ? { outcome: "chosen", name: wanted } : { outcome: "none" };
+    }
+    const own = all.filter((each) => each.cluster === cluster);
+    const id = clusterId ?? (own.every((each) => each.clusterId === own[0]!.clusterId) ? own[0]?.clusterId : undefined);
+    const matches = own
+        .filter((each) => each.clusterId === id)
+        .map(({ name }) => ({ name, ...pointIn(name)! }))
+        .filter(({ time }) => time <= wanted)
+        .sort(byAge);
+    const newest = matches.at(-1);
+    const isOutdone = matches.some(({ revision }) => revision > newest!.revision);
+    return newest ? { outcome: isOutdone ? "ambiguous" : "chosen", name: newest.name } : { outcome: "none" };
+}

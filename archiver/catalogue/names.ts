@@ -1,0 +1,94 @@
+/**
+ * The names and manifests of backups, which are a stored format. The component and `etcd-cluster` use this module too, so it imports
+ * nothing. For the scripts, backup/lib/names.sh has the same rules.
+ *
+ *     CLUSTER-ID/TIME-REVISION-UID.db[.gz][.enc]     a snapshot
+ *     CLUSTER-ID/TIME-REVISION-UID.json              its manifest, without which it is no backup
+ */
+
+/** A revision, and a time in milliseconds at which it was current. */
+export interface Moment {
+    revision: number;
+    time: number;
+}
+
+export interface StoredFile {
+    /** Below the directory of the cluster's name. A directory's path ends with a slash. */
+    path: string;
+    size: number;
+}
+
+export interface Backup extends Moment {
+    name: string;
+    clusterId: string;
+    /** The manifest comes first. */
+    files: string[];
+    sizes: number[];
+}
+
+/** The fields that programs read. Older backups lack some, and anyone who can write to the store may have changed them. */
+export interface Manifest {
+    revision?: number;
+    size?: number;
+    storedSize?: number;
+    keyFingerprint?: string;
+    etcdVersion?: string;
+    namespace?: string;
+    stack?: string;
+}
+
+/** The UID of a base begins with this. By that, the retention of scheduled backups leaves it to the archiver. */
+export const BASE_UID = "00000000";
+
+const NAME = /^(\d{8}T\d{6}Z)-(\d+)-([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})$/;
+const EXTENSION = /\.(json|db(\.gz)?(\.enc)?)$/;
+
+export const stampOf = (time: number): string => new Date(time).toISOString().replace(/[-:]|\.\d+/g, "");
+
+/** A point of the continuous backups is named like a backup, so that a rollback is confirmed in the same way. */
+export const nameOf = ({ time, revision }: Moment, id: string): string => `${stampOf(time)}-${revision}-${id}`;
+
+/** The parts of a name. `id` is the UID of the pod that took the backup, or the ID of a history. */
+export function pointIn(name: string): (Moment & { id: string }) | undefined {
+    const [, stamp, revision, id] = NAME.exec(name) ?? [];
+    const time = Date.parse(stamp?.replace(/^(....)(..)(..T..)(..)/, "$1-$2-$3:$4:") ?? "");
+    return Number.isNaN(time) ? undefined : { time, revision: Number(revision), id: id! };
+}
+
+/** The backup's name, from that name or from the name of one of its files. */
+export function backupNameIn(text: string): string | undefined {
+    const name = text.replace(EXTENSION, "");
+    return pointIn(name) && name;
+}
+
+export const byAge = (a: Moment, b: Moment): number => a.time - b.time || a.revision - b.revision;
+
+/** The backups that have both a snapshot and a manifest, oldest first. */
+export function backupsIn(files: StoredFile[]): Backup[] {
+    const found = new Map<string, Backup>();
+    for (const { path, size } of files) {
+        const [, clusterId, file = ""] = /^([0-9a-f]+)\/([^/]+)$/.exec(path) ?? [];
+        const name = backupNameIn(file);
+        if (name !== undefined && name !== file) {
+            const { time, revision } = pointIn(name)!;
+            const backup = found.get(name) ?? { name, clusterId: clusterId!, time, revision, files: [], sizes: [] };
+            const index = file.endsWith(".json") ? 0 : 1;
+            [backup.files[index], backup.sizes[index]] = [path, size];
+            found.set(name, backup);
+        }
+    }
+    return [...found.values()].filter((backup) => backup.files.filter(Boolean).length === 2).sort(byAge);
+}
+
+/** Undefined unless the text is a JSON object. */
+export function manifestIn(text: string): Manifest | undefined {
+    try {
+        const value: unknown = JSON.parse(text);
+        return typeof value === "object" && value !== null && !Array.isArray(value) ? value : undefined;
+    } catch {
+        return undefined;
+    }
+}
+
+/** Older backups are not compressed, and record only one size. */
+export const storedSizeOf = (manifest?: Manifest): number | undefined => manifest?.storedSize ?? manifest?.size;
