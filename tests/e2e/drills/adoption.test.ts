@@ -64,6 +64,7 @@ interface Old {
     stack: EtcdStack;
     /** The legacy cluster's manifests. */
     objects: string;
+    nodePort: number;
     urls: string[];
     client: Client;
     /** Runs commands in a shell in the user's directory. */
@@ -74,7 +75,7 @@ async function withOld(port: number, work: (old: Old) => Promise<void>): Promise
     const oldest = Object.keys(OTHER_ETCDS).sort()[0]!;
     // No supported 3.4 patch is published as a Go module.
     const settings = { replicas: 3, image: IMAGES[otherTag(oldest)]!.name, clientServiceType: "NodePort" };
-    await EtcdStack.with({ ...settings, nodePort: port, externalHost: "node.example" }, async (stack) => {
+    await EtcdStack.with({ ...settings, externalHost: "node.example" }, async (stack) => {
         const { namespace, name } = stack;
         // The legacy StatefulSet runs as root.
         await stack.kubectl("label", "namespace", namespace, "pod-security.kubernetes.io/enforce-", "--overwrite");
@@ -91,7 +92,8 @@ async function withOld(port: number, work: (old: Old) => Promise<void>): Promise
         const directory = fs.mkdtempSync(path.join(process.env.TEST_WORK!, "adoption-"));
         const client = new Client(urls);
         try {
-            await work({ stack, objects, urls, client, type: (...blocks) => typedIn(directory, stack, ...blocks) });
+            const type = (...blocks: string[]) => typedIn(directory, stack, ...blocks);
+            await work({ stack, objects, nodePort: port, urls, client, type });
         } finally {
             await client.stop();
         }
@@ -99,10 +101,11 @@ async function withOld(port: number, work: (old: Old) => Promise<void>): Promise
 }
 
 /** Starts the adoption and interrupts it when the first pod is replaced. Returns the commands that remain to be run. */
-async function adoptHalfway({ stack, type }: Old): Promise<string> {
+async function adoptHalfway({ stack, nodePort, type }: Old): Promise<string> {
     const [snapshot, configure, take] = runbook("Adopt the StatefulSet", DOCUMENT);
     assert.match(await type(snapshot!), /complete/);
     await type(configure!);
+    await stack.configure({ nodePort });
     const [objects, up] = take!.split(/(?=^pulumi up$)/m);
     await type(objects!);
     const pods = () => stack.kubectl("get", "pods", "-l", "app=etcd", "-o", "jsonpath={.items[*].metadata.uid}");
