@@ -2,6 +2,7 @@
  * The program behind continuous backups. The component packs it into one file, which runs in the official Node.js image.
  * It imports nothing from outside this directory but Node.js and protobufjs.
  */
+import { courier } from "./commands/courier";
 import { printHistory } from "./commands/history";
 import { apply, compare } from "./commands/prefix";
 import { printPoint, printWindows } from "./commands/queries";
@@ -23,6 +24,8 @@ const COMMANDS: Record<string, (...args: string[]) => Promise<void>> = {
 const [name = "", ...args] = process.argv.slice(2);
 if (name === "record") {
     record();
+} else if (name === "courier") {
+    courier();
 } else {
     // Exiting stops the temporary etcd.
     process.once("SIGTERM", () => process.exit(1));

@@ -12,7 +12,17 @@
  */
 import { randomUUID } from "crypto";
 
-import { backupsIn, BASE_UID, byAge, nameOf, pointIn, stampOf, type Backup, type Moment, type StoredFile } from "./names";
+import {
+    backupsIn,
+    BASE_UID,
+    byAge,
+    nameOf,
+    pointIn,
+    stampOf,
+    type Backup,
+    type Moment,
+    type StoredFile,
+} from "./names";
 
 export interface Segment extends StoredFile {
     first: number;
@@ -45,6 +55,8 @@ export interface History extends Moment {
 /** A history with its files, oldest first. */
 export interface Contents extends History {
     bases: Backup[];
+    /** The names of the directories with its segments. */
+    hours: string[];
     segments: Segment[];
     logins: LoginsFile[];
     /** The last revision in the name of any segment, even of one that cannot be read. */
@@ -57,9 +69,16 @@ export interface Contents extends History {
 
 const SUFFIX = String.raw`(?:\.[0-9a-f]{16}\.enc)?$`;
 const HISTORY = new RegExp(String.raw`^([0-9a-f]+)/archive/([^./]+)\.(${Object.keys(REASONS).join("|")})(?=/)`);
+const HOUR = /\/(\d{8}T\d\d)\/$/;
 const SEGMENT = new RegExp(String.raw`/\d{8}T\d\d/(\d+)-(\d+)-(\d+)-([0-9a-f]{64})\.gz${SUFFIX}`);
 const DAMAGED = new RegExp(String.raw`-([0-9a-f]{64})\.damaged${SUFFIX}`);
 const LOGINS = new RegExp(String.raw`/logins/(\d+)-(\d+)\.json${SUFFIX}`);
+
+const ENCRYPTED = /\.([0-9a-f]{16})\.enc$/;
+
+/** The fingerprint of the key in the path of an encrypted file, or "". */
+export const keyOf = (path: string): string => ENCRYPTED.exec(path)?.[1] ?? "";
+export const withoutKey = (path: string): string => path.replace(ENCRYPTED, "");
 
 export const hourOf = (time: number): string => stampOf(time).slice(0, 11);
 
@@ -83,7 +102,15 @@ export function historiesIn(files: StoredFile[]): Contents[] {
         const [directory, clusterId = "", name = "", reason] = HISTORY.exec(file.path) ?? [];
         const start = pointIn(name);
         if (start) {
-            const empty = { clusterId, directory: directory!, reason: reason as Reason, bases: [], segments: [], logins: [] };
+            const empty = {
+                clusterId,
+                directory: directory!,
+                reason: reason as Reason,
+                bases: [],
+                hours: [],
+                segments: [],
+                logins: [],
+            };
             found.set(start.id, found.get(start.id) ?? { ...start, ...empty });
             addFile(found.get(start.id)!, file);
         }
@@ -101,6 +128,7 @@ export function historiesIn(files: StoredFile[]): Contents[] {
     for (const [index, history] of histories.entries()) {
         history.listedUpTo = history.segments.reduce((end, { last }) => Math.max(end, last), 0);
         history.segments = history.segments.filter(({ hash }) => !damaged.has(hash));
+        history.hours.sort();
         history.segments.sort((a, b) => a.first - b.first || a.last - b.last);
         history.logins.sort((a, b) => a.authRevision - b.authRevision || a.time - b.time);
         history.successor = histories.slice(index + 1).find(({ clusterId }) => clusterId === history.clusterId);
@@ -108,15 +136,20 @@ export function historiesIn(files: StoredFile[]): Contents[] {
     return histories;
 }
 
-function addFile({ segments, logins }: Contents, file: StoredFile): void {
+function addFile({ hours, segments, logins }: Contents, file: StoredFile): void {
     const [, first, last, time, hash] = SEGMENT.exec(file.path) ?? [];
     const [, since, authRevision] = LOGINS.exec(file.path) ?? [];
+    hours.push(...(HOUR.exec(file.path)?.slice(1) ?? []));
     if (hash !== undefined) {
         segments.push({ ...file, first: Number(first), last: Number(last), time: Number(time), hash });
     } else if (authRevision !== undefined) {
         logins.push({ ...file, time: Number(since), authRevision: Number(authRevision) });
     }
 }
+
+/** The last revision that the sorted segments reach from `revision` without a hole. */
+export const endOfRun = (segments: Segment[], revision: number): number =>
+    segments.reduce((end, { first, last }) => (first <= end + 1 ? Math.max(end, last) : end), revision);
 
 /** The effort of replaying a segment, in small revisions. */
 export const workOf = ({ first, last, size }: Pick<Segment, "first" | "last" | "size">): number =>

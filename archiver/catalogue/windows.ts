@@ -1,7 +1,6 @@
 /** The ranges of revisions that can be restored: from a base to the end of its unbroken segments. */
-import type { Contents } from "./histories";
+import { endOfRun, type Contents } from "./histories";
 import type { Moment } from "./names";
-import { endOfRun } from "../contents/segments";
 
 export interface Window {
     history: Contents;

@@ -1,23 +1,32 @@
 /** `history`: one key's changes, from the segments and then from the members. It logs every range that it could not read. */
+import { endOfRun, type Contents, type Segment } from "../catalogue/histories";
+import type { Moment } from "../catalogue/names";
+import { HOURS_AT_ONCE } from "../contents/archive";
+import { isBefore, listIn, listOverview } from "../contents/listing";
+import { readRevisions, type Revision } from "../contents/segments";
+import { usable } from "../contents/usable";
 import { withMember } from "../etcd/members";
 import { eventIn } from "../etcd/messages";
 import type { KeyChange } from "../protocol";
 import { Watch } from "../record/watch";
-import { listArchive } from "../replay/target";
-import type { Contents } from "../catalogue/histories";
-import type { Moment } from "../catalogue/names";
-import { endOfRun, readRevisions, type Revision } from "../contents/segments";
-import { log, messageOf } from "../support";
+import { log, messageOf, SECOND, Timer } from "../support";
 import { emit } from "./queries";
 
 /** A longer watch would slow the member. */
 const MAX_UNARCHIVED = 10_000;
+const PROGRESS_INTERVAL = 5 * SECOND;
 
 type Use = (revision: Omit<Revision, "notBefore">) => Promise<void>;
 
 export async function printHistory(encodedKey: string, clusterId: string, since: string): Promise<void> {
     const key = Buffer.from(encodedKey, "base64");
+    const progress = new Timer();
+    progress.set(PROGRESS_INTERVAL);
     const use: Use = async ({ revision, time, events }) => {
+        if (progress.isDue) {
+            progress.set(PROGRESS_INTERVAL);
+            log(`reading the changes of ${new Date(time).toISOString()}. --since makes this faster`);
+        }
         // Decoding every event would take several times as long.
         const candidates = events.filter((event) => time >= Number(since) && event.includes(key));
         for (const { isDelete, kv } of candidates.map(eventIn).filter((event) => event.kv.key.equals(key))) {
@@ -25,10 +34,8 @@ export async function printHistory(encodedKey: string, clusterId: string, since:
             await emit({ revision, time, value, lease: kv.lease === "0" ? undefined : kv.lease } satisfies KeyChange);
         }
     };
-    const { histories, flaws = [] } = await listArchive();
-    flaws.forEach((flaw) => log(`warning: in the store, ${flaw}`));
     let end: number | undefined;
-    for (const history of histories.filter((each) => each.clusterId === clusterId)) {
+    for (const history of (await listOverview(clusterId)).histories) {
         warnOfHole(end, history, Number(since));
         end = await readSegments(history, Number(since), use);
     }
@@ -47,21 +54,38 @@ function warnOfHole(end: number | undefined, until: Moment, since: number): void
     }
 }
 
+/** The segments in parts, from the last hour before `since` on. That hour shows whether the first one asked for follows a hole. */
+async function* segmentsSince(history: Contents, since: number): AsyncGenerator<Segment[]> {
+    const earlier = history.hours.filter((hour) => isBefore(hour, since)).length;
+    const reported = new Set<string>();
+    for (const hours = history.hours.slice(Math.max(0, earlier - 1)); hours.length > 0;) {
+        const [listed] = await usable([await listIn(history, hours.splice(0, HOURS_AT_ONCE))]);
+        for (const flaw of listed!.flaws.filter((each) => !reported.has(each))) {
+            reported.add(flaw);
+            log(`warning: in the store, ${flaw}`);
+        }
+        yield listed!.segments;
+    }
+}
+
 /** Returns the last revision that has a segment. */
 async function readSegments(history: Contents, since: number, use: Use): Promise<number> {
-    const { segments, bases } = history;
-    // Retention deletes the segments before the oldest base.
-    let end = Math.min(bases[0]?.revision ?? history.revision, (segments[0]?.first ?? Infinity) - 1);
-    for (const segment of segments) {
-        if (segment.last > end && segment.time >= since) {
-            warnOfHole(end, { revision: segment.first - 1, time: segment.time }, since);
-            const from = Math.max(end, segment.first - 1);
-            end = endOfRun(segments, from);
-            await readRevisions(history, segments, { from, to: end }, use);
+    const start = history.bases[0]?.revision ?? history.revision;
+    let end: number | undefined;
+    for await (const segments of segmentsSince(history, since)) {
+        for (const segment of segments) {
+            // Retention deletes the segments before the oldest base.
+            end ??= Math.min(start, segment.first - 1);
+            if (segment.last > end && segment.time >= since) {
+                warnOfHole(end, { revision: segment.first - 1, time: segment.time }, since);
+                const from: number = Math.max(end, segment.first - 1);
+                end = endOfRun(segments, from);
+                await readRevisions(history, segments, { from, to: end }, use);
+            }
+            end = Math.max(end, segment.last);
         }
-        end = Math.max(end, segment.last);
     }
-    return end;
+    return end ?? start;
 }
 
 /** These revisions get the current time. */

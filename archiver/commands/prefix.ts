@@ -2,12 +2,13 @@
 import { createInterface } from "readline";
 import { setTimeout as sleep } from "timers/promises";
 
+import { listAround } from "../contents/archive";
 import type { Connection } from "../etcd/connection";
 import { withMember } from "../etcd/members";
 import { NUL, type KeyValue } from "../etcd/messages";
 import { growthOf, USABLE_QUOTA, type Applied, type Difference } from "../protocol";
-import { withPoint } from "../replay/point";
-import { listArchive, resolve } from "../replay/target";
+import { withPastKeys, type PastKey } from "../replay/past-keys";
+import { resolve, targetOf } from "../replay/target";
 import { log, MINUTE } from "../support";
 import { emit } from "./queries";
 
@@ -19,15 +20,15 @@ const [MOD_REVISION, VALUE, LEASE] = [2, 3, 4];
 
 /** Prints each key that differs. */
 export async function compare(pointName: string, encodedPrefix: string): Promise<void> {
-    const point = await resolve(await listArchive(), pointName, "none");
+    const point = await resolve(await listAround(targetOf(pointName), 1), pointName, "none");
     const prefix = Buffer.from(encodedPrefix, "base64");
-    // Keys with a lease are skipped, so their TTLs do not matter.
-    await withPoint(point, log, ({ etcd }) => withMember((live) => printDifferences(etcd, live, prefix)), "patient");
+    await withPastKeys(point, prefix, log, (past) =>
+        withMember((live) => printDifferences(past, keysBelow(live, prefix))),
+    );
 }
 
-async function printDifferences(past: Connection, live: Connection, prefix: Buffer): Promise<void> {
-    const [old, current] = [keysBelow(past, prefix), keysBelow(live, prefix)];
-    const next = async (keys: AsyncGenerator<KeyValue>) => (await keys.next()).value as KeyValue | undefined;
+async function printDifferences(old: Iterator<PastKey>, current: AsyncIterator<KeyValue>): Promise<void> {
+    const next = async <T>(keys: Iterator<T> | AsyncIterator<T>) => (await keys.next()).value as T | undefined;
     for (let [a, b] = [await next(old), await next(current)]; a || b;) {
         const order = !a ? 1 : !b ? -1 : a.key.compare(b.key);
         const [then, now] = [order <= 0 ? a : undefined, order >= 0 ? b : undefined];

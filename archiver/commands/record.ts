@@ -3,6 +3,10 @@ import * as fs from "fs";
 import * as http from "http";
 import { setTimeout as sleep } from "timers/promises";
 
+import { REASONS } from "../catalogue/histories";
+import { listOutline } from "../contents/archive";
+import { deleteOldNotes } from "../contents/outline";
+import { BrokenSegment, Damage } from "../contents/segments";
 import type { ArchiveStatus } from "../protocol";
 import { Audit, Lost } from "../record/audit";
 import { Bases } from "../record/bases";
@@ -12,10 +16,8 @@ import { applyRetention } from "../record/retention";
 import { Verifier, WrongLease } from "../record/verifier";
 import type { Writer } from "../record/writer";
 import { LeaseExpired } from "../replay/replayer";
-import { tell } from "../store/client";
-import { REASONS } from "../catalogue/histories";
-import { BrokenSegment, Damage } from "../contents/segments";
-import { log, MINUTE, SECOND, statusPort, Timer, Trouble, variable, workPath } from "../support";
+import { call } from "../store/client";
+import { HOUR, log, MINUTE, SECOND, statusPort, Timer, Trouble, variable, workPath } from "../support";
 
 /** A new pod replaces the old one only once it has caught up. */
 const READY_LAG_SECONDS = 30;
@@ -23,7 +25,9 @@ const READY_LAG_SECONDS = 30;
 const FLUSH_TIMEOUT = 20 * SECOND;
 
 export function record(): void {
-    removeLeftovers();
+    // The work directory outlives a container.
+    fs.rmSync(workPath("archiver"), { recursive: true, force: true, maxRetries: 3 });
+    fs.mkdirSync(workPath("archiver"), { recursive: true });
     const startedAt = Date.now();
     const verifySeconds = Number(variable("VERIFY_SECONDS"));
     const [recorder, bases] = [new Recorder(), new Bases()];
@@ -72,6 +76,8 @@ export function record(): void {
                 }
             },
         ),
+        // The notes are renewed before they expire, so that a list of the windows does not have to wait for that.
+        repeat(recorder, "list the windows", HOUR, isSettled, () => listOutline(22 * HOUR).then(deleteOldNotes)),
         ...(mayDelete
             ? [
                   repeat(recorder, "delete expired files", 60 * MINUTE, hasBase, ({ history }) =>
@@ -98,19 +104,9 @@ export function record(): void {
     });
     process.once("SIGTERM", () => {
         void Promise.race([recorder.flush(), sleep(FLUSH_TIMEOUT)])
-            .then(() => tell("stop", 0))
+            .then(() => call("stop", undefined))
             .finally(() => process.exit(0));
     });
-}
-
-/** The work directory outlives a container. */
-function removeLeftovers(): void {
-    fs.mkdirSync(workPath("courier"), { recursive: true });
-    const requests = fs.readdirSync(workPath("courier")).filter((name) => name !== "pipe");
-    for (const directory of [workPath("archiver"), ...requests.map((name) => workPath("courier", name))]) {
-        fs.rmSync(directory, { recursive: true, force: true, maxRetries: 3 });
-    }
-    fs.mkdirSync(workPath("archiver"));
 }
 
 /** Runs a task at that interval while etcd and the store work, and at once for a new history. After a failure, it backs off. */

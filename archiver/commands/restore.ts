@@ -1,50 +1,39 @@
 /**
  * `restore`: takes the place of scripts/backup/fetch.sh in a restore pod. It ends in an ordinary snapshot file, which prepare.sh and
- * place.sh treat like any backup. The containers communicate as scripts/backup/lib/facts.sh describes.
+ * place.sh treat like any backup.
  */
 import * as fs from "fs";
 import { pipeline } from "stream/promises";
 import { setTimeout as sleep } from "timers/promises";
 
+import { listAround, type Archive } from "../contents/archive";
+import { exitWithRestore, fact, recordFact } from "../facts";
 import { withPoint, type Rebuilt } from "../replay/point";
-import { listArchive, resolve, warningFor, type Archive, type Point } from "../replay/target";
-import { tell } from "../store/client";
+import { resolve, targetOf, warningFor, type Point } from "../replay/target";
+import { call } from "../store/client";
 import { log, messageOf, MINUTE, variable, workPath } from "../support";
-
-function fact(key: string): string {
-    const lines = fs.readFileSync(workPath("facts"), "utf8").split("\n");
-    return (
-        lines
-            .filter((line) => line.startsWith(`${key} `))
-            .at(-1)
-            ?.slice(key.length + 1) ?? ""
-    );
-}
-
-const record = (key: string, value: string): void =>
-    fs.appendFileSync(workPath("facts"), `${key} ${value.replace(/\s/g, " ")}\n`);
 
 export async function restore(): Promise<void> {
     try {
-        await tell("");
-        record("begun", "yes");
-        setInterval(() => fact("ended") === "" || process.exit(0), 300).unref();
+        // This waits for the other container.
+        await call("keys", undefined);
+        recordFact("begun", "yes");
+        exitWithRestore();
         while (fact("life") === "") {
             await sleep(300);
         }
-        record("doing", "listing the archive");
-        const archive = await listArchive();
-        const point = await confirmedPoint(archive);
+        recordFact("doing", "listing the archive");
+        const [archive, point] = await confirmedPoint();
         if ([...archive.backups, ...archive.histories].some(({ revision }) => revision >= 1e14)) {
-            record("high-revisions", "yes");
+            recordFact("high-revisions", "yes");
         }
-        const progress = (text: string) => (log(text), record("doing", text));
+        const progress = (text: string) => (log(text), recordFact("doing", text));
         const caveats = await withPoint(point, progress, saveSnapshot);
-        record("backup", [describe(point), warningFor(point) ?? [], caveats].flat().join(". "));
-        record("downloaded", "yes");
-        record("fetched", "yes");
+        recordFact("backup", [describe(point), warningFor(point) ?? [], caveats].flat().join(". "));
+        recordFact("downloaded", "yes");
+        recordFact("fetched", "yes");
     } catch (error) {
-        record("failed", `archive: ${messageOf(error)}`);
+        recordFact("failed", `archive: ${messageOf(error)}`);
         throw error;
     }
 }
@@ -52,12 +41,13 @@ export async function restore(): Promise<void> {
 const describe = ({ name, revision, time }: Point): string =>
     `archive:${name}, revision ${revision} at ${new Date(time).toISOString()}`;
 
-async function confirmedPoint(archive: Archive): Promise<Point> {
+async function confirmedPoint(): Promise<[Archive, Point]> {
     const [clusterId, confirmation] = [fact("life"), fact("confirmation")];
     const [confirmed, confirmedCluster] = confirmation.split("@");
     const asked = fact("selector") || variable("BACKUP_SELECTOR");
     // The latest write has moved on since the user confirmed it.
     const selector = asked === "latest" && confirmedCluster === clusterId ? confirmed! : asked;
+    const archive = await listAround(targetOf(selector), 1);
     const point = await resolve(archive, selector, clusterId);
     const expected = `${point.name}@${clusterId}`;
     if (confirmation !== "" && confirmation !== expected) {
@@ -65,7 +55,7 @@ async function confirmedPoint(archive: Archive): Promise<Point> {
             `the cluster has a quorum, so a restore would discard its writes since ${describe(point)}. If you want that, run 'pulumi config set confirmRollback ${expected}'; if not, unset recoverFrom and recoverSnapshot. See docs/disaster-recovery.md, 'Roll back to an earlier backup'`,
         );
     }
-    return point;
+    return [archive, point];
 }
 
 /** A restore discards the old revisions anyway, and with them the file might exceed the quota. */

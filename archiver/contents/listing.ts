@@ -1,37 +1,46 @@
-/** Lists parts of the archive. A week may hold 120,000 segments, so the archiver never lists all of them. */
+/** Lists parts of the archive. A month may hold 520,000 segments, so nothing lists all of them at once. */
 import * as path from "path";
 
-import { list } from "../store/client";
-import { type StoredFile } from "../catalogue/names";
 import { historiesIn, hourOf, type Contents, type History } from "../catalogue/histories";
+import { backupsIn, type Backup } from "../catalogue/names";
+import { list } from "../store/client";
 import { MINUTE } from "../support";
+import { noteHour } from "./outline";
+
+/** How far the clocks of two archivers may differ. */
+export const SKEW = 10 * MINUTE;
+export const LOGINS = "logins";
 
 /** The histories of a cluster with their bases, but without their files. */
 export async function listHistories(clusterId: string): Promise<Contents[]> {
-    return historiesIn([...(await list("list", clusterId)), ...(await list("list", `${clusterId}/archive`))]);
+    return historiesIn(await list({ directory: clusterId, depth: 2 }));
+}
+
+/** The same with their hours, for one cluster ID or for all, and every backup. */
+export async function listOverview(clusterId = ""): Promise<{ histories: Contents[]; backups: Backup[] }> {
+    const files = await list({ directory: clusterId, depth: clusterId ? 3 : 4 });
+    return { histories: historiesIn(files), backups: backupsIn(files) };
 }
 
 /** The directories of a history's hours, oldest first. */
-export async function listHours({ directory }: History): Promise<string[]> {
-    const paths = (await list("list", directory)).map((each) => each.path.replace(/\/$/, ""));
-    return paths.filter((each) => /\/\d{8}T\d\d$/.test(each)).sort();
-}
+export const listHours = async ({ directory }: History): Promise<string[]> =>
+    historiesIn(await list({ directory }))[0]?.hours ?? [];
 
-/** Whether all segments in an hour's directory ended before `time`, even by the clock of a second archiver. */
-export const isBefore = (hour: string, time: number): boolean => path.basename(hour) < hourOf(time - 10 * MINUTE);
+/** Whether all segments in an hour's directory ended before `time`. */
+export const isBefore = (hour: string, time: number): boolean => hour < hourOf(time - SKEW);
 
 /** The history with its logins, its segments from `since` on, and at least its last segment. */
 export async function listSince(history: History, since: number): Promise<Contents> {
     const hours = await listHours(history);
-    const needed = hours.filter((hour) => hour === hours.at(-1) || !isBefore(hour, since));
-    return listIn(history, [...needed, `${history.directory}/logins`]);
+    return listIn(history, [...hours.filter((hour) => hour === hours.at(-1) || !isBefore(hour, since)), LOGINS]);
 }
 
-/** The history with the files in these directories, and without bases. */
-export async function listIn(history: History, directories: string[]): Promise<Contents> {
-    let files: StoredFile[] = [{ path: `${history.directory}/`, size: 0 }];
-    for (const directory of directories) {
-        files = files.concat(await list("list", directory));
-    }
-    return historiesIn(files)[0]!;
+/** The history with the files in these of its directories, and without bases. */
+export async function listIn(history: History, names: string[]): Promise<Contents> {
+    const { directory } = history;
+    const listing = names.length > 1 ? { directory, only: names } : { directory: path.join(directory, ...names) };
+    const files = names.length > 0 ? await list(listing) : [];
+    const listed = historiesIn([{ path: `${directory}/`, size: 0 }, ...files])[0]!;
+    names.filter((name) => name !== LOGINS && isBefore(name, Date.now())).forEach((hour) => noteHour(listed, hour));
+    return listed;
 }

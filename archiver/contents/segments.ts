@@ -5,10 +5,10 @@ import * as zlib from "zlib";
 
 import { parse } from "protobufjs";
 
+import { endOfRun, type History, type Segment } from "../catalogue/histories";
 import { decode, encode } from "../etcd/messages";
+import { download, existing } from "../store/client";
 import { SECOND } from "../support";
-import { download, inDirectory } from "../store/client";
-import type { History, Segment } from "../catalogue/histories";
 
 const FORMAT = parse(`syntax = "proto3";
 message Revision { double revision = 1; double time = 2; double notBefore = 3; repeated bytes events = 4; }
@@ -49,8 +49,8 @@ export class BrokenSegment extends Damage {
     }
 }
 
-/** The limits of one download. */
-const BATCH = { bytes: 32 << 20, files: 500 };
+/** The limits of one download. Two are in memory at a time. */
+const BATCH = { bytes: 8 << 20, files: 500 };
 
 export const sha256 = (bytes: Buffer): string => createHash("sha256").update(bytes).digest("hex");
 
@@ -96,35 +96,39 @@ export async function readRevisions(
     }
     const overlapping = new Map<number, string>();
     let [position, index] = [from, 0];
-    for (const batch of batchesOf(segments)) {
-        await inDirectory(async (directory) => {
-            const read = await download(directory, batch);
-            for (const segment of batch) {
-                const { revisions, leases } = unpack(history, segment, read(segment));
-                const nextFirst = segments[++index]?.first ?? Infinity;
-                for (const each of revisions.filter(({ revision }) => revision > from && revision <= to)) {
-                    if (each.revision > position) {
-                        await use(each, leases);
-                        position = each.revision;
-                    } else if (overlapping.get(each.revision) !== digestOf(each)) {
-                        throw new Damage(
-                            `segment ${segment.path} overlaps another that differs at revision ${each.revision}`,
-                        );
-                    }
-                    if (each.revision >= nextFirst) {
-                        overlapping.set(each.revision, digestOf(each));
-                    } else {
-                        overlapping.delete(each.revision);
-                    }
-                }
+    for await (const [segment, bytes] of downloaded(segments)) {
+        const { revisions, leases } = unpack(history, segment, bytes);
+        const nextFirst = segments[++index]?.first ?? Infinity;
+        for (const each of revisions.filter(({ revision }) => revision > from && revision <= to)) {
+            if (each.revision > position) {
+                await use(each, leases);
+                position = each.revision;
+            } else if (overlapping.get(each.revision) !== digestOf(each)) {
+                throw new Damage(`segment ${segment.path} overlaps another that differs at revision ${each.revision}`);
             }
-        });
+            if (each.revision >= nextFirst) {
+                overlapping.set(each.revision, digestOf(each));
+            } else {
+                overlapping.delete(each.revision);
+            }
+        }
     }
 }
 
-/** The last revision that the sorted segments reach from `revision` without a hole. */
-export const endOfRun = (segments: Segment[], revision: number): number =>
-    segments.reduce((end, { first, last }) => (first <= end + 1 ? Math.max(end, last) : end), revision);
+/** Downloads the next batch while this one is used. */
+async function* downloaded(segments: Segment[]): AsyncGenerator<[Segment, Buffer]> {
+    const batches = batchesOf(segments);
+    let next = download(batches[0] ?? []);
+    for (const [index, batch] of batches.entries()) {
+        const contents = await next;
+        next = download(batches[index + 1] ?? []);
+        // Its failure counts only if that batch is reached.
+        next.catch(() => {});
+        for (const segment of batch) {
+            yield [segment, existing(segment, contents.shift())];
+        }
+    }
+}
 
 function batchesOf(segments: Segment[]): Segment[][] {
     const batches: Segment[][] = [];

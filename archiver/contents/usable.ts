@@ -1,15 +1,7 @@
 /** A listed file may still be useless: its key may be gone, or it may not have the size that was uploaded. */
-import { download, inDirectory, keyOf, listKeys } from "../store/client";
-import { type StoredFile } from "../catalogue/names";
-import type { Contents } from "../catalogue/histories";
-import type { Backup } from "../catalogue/names";
-
-interface Manifest {
-    revision?: number;
-    size?: number;
-    storedSize?: number;
-    keyFingerprint?: string;
-}
+import { keyOf, type Contents } from "../catalogue/histories";
+import { manifestIn, storedSizeOf, type Backup, type Manifest } from "../catalogue/names";
+import { call, download } from "../store/client";
 
 export interface Usable extends Contents {
     /** Why files were left out, as sentences. */
@@ -22,7 +14,7 @@ const idOf = ({ name, sizes }: Backup): string => `${name} ${sizes[0]!}`;
 
 /** The histories without the bases and segments that a restore could not read. */
 export async function usable(histories: Contents[]): Promise<Usable[]> {
-    const keys = ["", ...(await listKeys())];
+    const keys = ["", ...(await call("keys", undefined))];
     await readManifests(histories.flatMap(({ bases }) => bases).filter((base) => !manifests.has(idOf(base))));
     return histories.map((history) => {
         const flaws = new Set<string>();
@@ -39,16 +31,30 @@ export async function usable(histories: Contents[]): Promise<Usable[]> {
             const isUsable = passes(damageOf(base, manifest) ?? lackOf(keyFingerprint));
             return isUsable ? [{ ...base, revision: Math.max(base.revision, revision) }] : [];
         });
-        const segments = history.segments.filter((segment) => passes(lackOf(keyOf(segment))));
+        const segments = history.segments.filter((segment) => passes(lackOf(keyOf(segment.path))));
         return { ...history, bases, segments, flaws: [...flaws] };
     });
+}
+
+/** The same with only the bases that `choose` picks. It reads the other manifests only if one of those is not what its name says. */
+export async function usableAmong(histories: Contents[], choose: (history: Contents) => Backup[]): Promise<Usable[]> {
+    const chosen = histories.map((history) => ({ ...history, bases: choose(history) }));
+    const results = await usable(chosen);
+    const revisionsOf = ({ bases }: Contents) => bases.map(({ revision }) => revision).join();
+    for (const [index, result] of results.entries()) {
+        if (revisionsOf(result) !== revisionsOf(chosen[index]!)) {
+            const [whole] = await usable([histories[index]!]);
+            results[index] = { ...whole!, bases: choose(whole!) };
+        }
+    }
+    return results;
 }
 
 const missingKey = (fingerprint: string): string =>
     `files are encrypted with the key of fingerprint ${fingerprint}, which the Secret of backup.encryptionKeySecret lacks. Add that key to it under any name`;
 
 function damageOf({ name, sizes }: Backup, manifest?: Manifest): string | undefined {
-    const uploaded = manifest?.storedSize ?? manifest?.size;
+    const uploaded = storedSizeOf(manifest);
     if (uploaded === undefined) {
         return `the manifest of base ${name} is damaged`;
     }
@@ -56,15 +62,11 @@ function damageOf({ name, sizes }: Backup, manifest?: Manifest): string | undefi
 }
 
 async function readManifests(bases: Backup[]): Promise<void> {
-    const fileOf = ({ files, sizes }: Backup): StoredFile => ({ path: files[0]!, size: sizes[0]! });
-    await inDirectory(async (directory) => {
-        const read = await download(directory, bases.map(fileOf));
-        for (const base of bases) {
-            try {
-                manifests.set(idOf(base), JSON.parse(read(fileOf(base)).toString()) as Manifest);
-            } catch {
-                // It is no JSON, or retention has just deleted it.
-            }
+    const contents = await download(bases.map(({ files }) => ({ path: files[0]! })));
+    for (const [index, base] of bases.entries()) {
+        const manifest = manifestIn(contents[index]?.toString() ?? "");
+        if (manifest) {
+            manifests.set(idOf(base), manifest);
         }
-    });
+    }
 }

@@ -25,7 +25,7 @@ export interface Stream<M extends Method> extends AsyncIterable<Responses[M]> {
 }
 
 export class Connection {
-    private token = "";
+    token = "";
 
     private constructor(
         readonly url: string,

@@ -54,14 +54,14 @@ export class SnapshotFile {
         return new Map(all.map(({ id, ttl }) => [id, Number(ttl)]));
     }
 
-    /** The events are byte for byte those that a watch would send. */
-    *changes(first: number, last: number): Generator<Change> {
+    /** The events are byte for byte those that a watch would send. With `part`, it skips those that do not contain these bytes. */
+    *changes(first: number, last: number, part?: Buffer): Generator<Change> {
         let change: Change | undefined;
         for (const [key, value] of this.bucket("key")) {
             const revision = revisionOf(key);
             if (revision > last) {
                 break;
-            } else if (revision >= first) {
+            } else if (revision >= first && (!part || value.includes(part))) {
                 if (change && change.revision !== revision) {
                     yield change;
                 }

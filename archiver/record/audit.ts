@@ -2,10 +2,9 @@
  * Checks that the store still has what the archiver put there, by listings alone. A lifecycle rule or a person may have deleted
  * files, or a key. A listing that fails throws an ordinary error, so it never counts as a loss.
  */
-import { damagePath, hourOf, type Contents, type History, type Segment } from "../catalogue/histories";
-import { type Backup } from "../catalogue/names";
-import { listHistories, listHours, listIn, listSince, isBefore } from "../contents/listing";
-import { endOfRun } from "../contents/segments";
+import { damagePath, endOfRun, hourOf, type Contents, type History, type Segment } from "../catalogue/histories";
+import type { Backup } from "../catalogue/names";
+import { isBefore, listHistories, listHours, listIn, listSince } from "../contents/listing";
 import { usable, type Usable } from "../contents/usable";
 import { DAY, HOUR, log, MINUTE } from "../support";
 import type { Outbox } from "./outbox";

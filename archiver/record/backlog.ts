@@ -2,14 +2,14 @@
  * Fills holes in the segments: revisions that the recorder skipped, or that the store has lost. It reads them from the next base,
  * which holds everything that etcd had not compacted, so the members do no work for it.
  */
-import { SnapshotFile } from "../etcd/snapshot-file";
-import { withBase } from "../contents/base";
-import { read } from "../store/client";
 import type { History } from "../catalogue/histories";
 import type { Backup } from "../catalogue/names";
+import { withBase } from "../contents/base";
 import { listHistories } from "../contents/listing";
 import { earliestOf, unpack } from "../contents/segments";
 import { usable } from "../contents/usable";
+import { SnapshotFile } from "../etcd/snapshot-file";
+import { read } from "../store/client";
 import { log, SECOND } from "../support";
 import type { Gap, Missing } from "./audit";
 import { Outbox } from "./outbox";

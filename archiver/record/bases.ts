@@ -1,12 +1,8 @@
 /** Takes a base when a history needs one. It runs the four steps of a backup in this pod, so the archiver creates no Job. */
-import { spawn } from "child_process";
-import { once } from "events";
-import * as fs from "fs";
-import * as path from "path";
-
-import { ask, failureIn, inDirectory } from "../store/client";
 import { workOf, type History } from "../catalogue/histories";
-import { DAY, HOUR, log, MINUTE, SECOND, Timer, variable } from "../support";
+import { call } from "../store/client";
+import { inDirectory, runStep } from "../store/scripts";
+import { DAY, log, MINUTE, SECOND, Timer } from "../support";
 import { Lost, newestOf } from "./audit";
 import type { Writer } from "./writer";
 
@@ -90,36 +86,9 @@ async function findNewest(writer: Writer): Promise<Bases["newest"]> {
 
 const takeBase = ({ id }: History, reason: string): Promise<void> =>
     inDirectory(async (directory) => {
-        const env = {
-            WORK_DIR: directory,
-            STATE_DIR: path.join(directory, "state"),
-            TERMINATION_LOG: path.join(directory, "error"),
-            POD_UID: id,
-            REASON: reason,
-        };
-        await runStep("save", env);
-        await ask(directory, "copy");
-        await runStep("verify", env);
-        await ask(directory, "publish");
+        const env = { POD_UID: id, REASON: reason };
+        await runStep("save", directory, env);
+        await call("step", { step: "copy", directory });
+        await runStep("verify", directory, env);
+        await call("step", { step: "publish", directory });
     });
-
-async function runStep(step: string, env: Record<string, string>): Promise<void> {
-    const output = fs.openSync(path.join(env.WORK_DIR!, "log"), "w");
-    const child = spawn("sh", [path.join(variable("SCRIPTS_DIR"), `backup/${step}.sh`)], {
-        env: { ...process.env, ...env },
-        stdio: ["ignore", output, output],
-        detached: true,
-        timeout: HOUR,
-    });
-    fs.closeSync(output);
-    const [status] = (await once(child, "exit")) as [number | null];
-    try {
-        // verify.sh leaves its etcd to the end of its container.
-        process.kill(-child.pid!, "SIGKILL");
-    } catch {
-        // Nothing was left.
-    }
-    if (status !== 0) {
-        throw failureIn(env.WORK_DIR!);
-    }
-}

@@ -2,6 +2,7 @@
 import * as fs from "fs";
 import { setTimeout as sleep } from "timers/promises";
 
+import { forgetHourOf } from "../contents/outline";
 import { upload } from "../store/client";
 import { SECOND, Trouble, workPath } from "../support";
 
@@ -80,6 +81,7 @@ export class Outbox {
         for (let item; (item = this.items[0] ?? this.postponed[0]);) {
             try {
                 await upload(item.file, item.target);
+                forgetHourOf(item.target);
                 this.trouble.clear();
                 const queue = this.items[0] === item ? this.items : this.postponed;
                 queue.splice(queue.indexOf(item), 1);

@@ -1,15 +1,15 @@
 /** Follows the cluster from member to member, and decides which history its revisions belong to. */
 import { setTimeout as sleep } from "timers/promises";
 
+import { loginsPath, newHistory, REASONS, type Reason } from "../catalogue/histories";
+import type { Moment } from "../catalogue/names";
+import { listHistories, listSince } from "../contents/listing";
+import { earliestOf, TOLERANCE, UNANSWERED, unpack, type Revision } from "../contents/segments";
 import type { Connection } from "../etcd/connection";
 import { authRevisionOf, LOGINS_INTERVAL, readLogins } from "../etcd/logins";
 import { connect } from "../etcd/members";
 import { eventIn } from "../etcd/messages";
 import { read } from "../store/client";
-import { loginsPath, newHistory, REASONS, type Reason } from "../catalogue/histories";
-import { type Moment } from "../catalogue/names";
-import { listHistories, listSince } from "../contents/listing";
-import { earliestOf, TOLERANCE, UNANSWERED, unpack, type Revision } from "../contents/segments";
 import { log, messageOf, SECOND, Timer, Trouble } from "../support";
 import { Backlog } from "./backlog";
 import { Outbox } from "./outbox";

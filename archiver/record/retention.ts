@@ -1,19 +1,16 @@
 /** Deletes what the recovery window no longer needs. Other cluster IDs are left alone, because clusters may share a name. */
-import { list, remove } from "../store/client";
-import type { Contents, History } from "../catalogue/histories";
+import { endOfRun, type Contents, type History } from "../catalogue/histories";
 import type { Backup } from "../catalogue/names";
-import { isBefore, listHistories, listHours, listIn } from "../contents/listing";
-import { endOfRun } from "../contents/segments";
+import { isBefore, listHistories, listHours, listIn, LOGINS } from "../contents/listing";
 import { usable, type Usable } from "../contents/usable";
+import { list, remove } from "../store/client";
 import { DAY, HOUR, log, SECOND } from "../support";
 
 /** Only a base holds users and roles, and only a base can start a window after a hole. */
 async function isNeeded(base: Backup, previous: Backup, history: History, hours: string[]): Promise<boolean> {
     // The segment with the base's last revision may end in a later hour.
     const near = hours.filter((hour) => !isBefore(hour, previous.time)).slice(0, 3);
-    const [{ segments, logins }] = (await usable([
-        await listIn(history, [...near, `${history.directory}/logins`]),
-    ])) as [Usable];
+    const [{ segments, logins }] = (await usable([await listIn(history, [...near, LOGINS])])) as [Usable];
     return (
         logins.some(({ time }) => previous.time < time && time <= base.time + SECOND) ||
         endOfRun(segments, previous.revision) < base.revision
@@ -40,7 +37,7 @@ export async function applyRetention(current: History, window: number, now = Dat
         // An idle history was current until the next one began.
         const hasEnded = history.id !== current.id && (histories[index + 1]?.time ?? now) < now - window;
         if (hasEnded && hours.every((hour) => isBefore(hour, now - window))) {
-            await removeAll(history, history.bases, [...hours, `${history.directory}/logins`]);
+            await removeAll(history, history.bases, [...hours, LOGINS]);
             continue;
         }
         const [{ bases }] = (await usable([history])) as [Usable];
@@ -64,11 +61,11 @@ export async function applyRetention(current: History, window: number, now = Dat
 }
 
 /** Manifests go first, so that an interruption leaves no base without its snapshot or its segments. */
-async function removeAll({ id }: Contents, bases: Backup[], directories: string[]): Promise<void> {
+async function removeAll({ id, directory }: Contents, bases: Backup[], directories: string[]): Promise<void> {
     await remove(bases.map(({ files }) => files[0]!));
     await remove(bases.map(({ files }) => files[1]!));
-    for (const directory of directories) {
-        await remove((await list("tree", directory)).map(({ path }) => path));
+    for (const name of directories) {
+        await remove((await list({ directory: `${directory}/${name}` })).map(({ path }) => path));
     }
     if (bases.length + directories.length > 0) {
         log(`deleted ${bases.length} bases and ${directories.length} directories of history ${id}`);

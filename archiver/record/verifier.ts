@@ -1,14 +1,14 @@
 /** Replays what is in the store onto the previous result, and compares that copy with the members. */
 import * as fs from "fs";
 
+import { workOf, type History, type Segment } from "../catalogue/histories";
+import type { Backup, Moment } from "../catalogue/names";
+import { listSince } from "../contents/listing";
+import { Damage } from "../contents/segments";
 import type { Connection } from "../etcd/connection";
 import { withMember } from "../etcd/members";
 import { Replayer } from "../replay/replayer";
 import { PATIENT_TTL, restoreBase, withScratch } from "../replay/scratch";
-import { workOf, type History, type Segment } from "../catalogue/histories";
-import { type Backup, type Moment } from "../catalogue/names";
-import { listSince } from "../contents/listing";
-import { Damage } from "../contents/segments";
 import { MINUTE, SECOND, workPath } from "../support";
 import type { Writer } from "./writer";
 

@@ -1,7 +1,7 @@
 /** Collects the revisions of one history into segments. */
-import { eventIn } from "../etcd/messages";
 import { segmentPath, workOf, type History } from "../catalogue/histories";
 import { digestOf, earliestOf, pack, sha256, UNANSWERED, type Revision } from "../contents/segments";
+import { eventIn } from "../etcd/messages";
 import { SECOND, Timer } from "../support";
 import type { Outbox } from "./outbox";
 

@@ -35,7 +35,7 @@ export class Leases {
     }
 
     async grant(id: string, ttl = 0): Promise<void> {
-        if (id !== "0" && !this.due.has(id)) {
+        if (!this.due.has(id)) {
             await this.etcd.call("Lease/LeaseGrant", { id, ttl: ttl > 0 ? ttl : UNKNOWN_TTL });
             this.due.set(id, 0);
         }

@@ -1,8 +1,8 @@
 /** Which changes to users and roles a point lacks. Only a base holds them, and the archiver's logins files say when they changed. */
-import { loginChanges, LOGINS_INTERVAL, type Logins } from "../etcd/logins";
-import { read } from "../store/client";
 import type { LoginsFile } from "../catalogue/histories";
 import type { Backup } from "../catalogue/names";
+import { loginChanges, LOGINS_INTERVAL, type Logins } from "../etcd/logins";
+import { read } from "../store/client";
 import { SECOND } from "../support";
 import type { Point } from "./target";
 
@@ -10,7 +10,7 @@ import type { Point } from "./target";
 const contentOf = (file: LoginsFile): Promise<Logins> =>
     read(file)
         .then((bytes) => JSON.parse(bytes.toString()) as Logins)
-        .catch(() => ({ authRevision: file.authRevision }));
+        .catch(() => ({ authRevision: file.authRevision, notBefore: 0 }));
 
 /** For a plan, from the files alone. */
 export async function loginsLackedBy(base: Backup, point: Point): Promise<string[]> {
@@ -32,7 +32,7 @@ export async function missingLogins(restored: Logins, { history, time }: Point):
         ...(file ? [`Users and roles are those of the base, which lacks these changes: ${changes.join(", ")}`] : []),
         ...(unseen && (unseen.notBefore ?? Infinity) < time
             ? [
-                  `These changes were made while the archiver was not watching, and are not included: ${loginChanges(known, unseen).join(", ")}`,
+                  `These changes may have been made before that time, while the archiver was not watching, and are not included: ${loginChanges(known, unseen).join(", ")}`,
               ]
             : []),
     ];

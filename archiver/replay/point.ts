@@ -1,15 +1,16 @@
 /** Rebuilds the data of a point in a temporary etcd. */
-import * as fs from "fs";
-
+import type { Backup } from "../catalogue/names";
+import { windowsOf } from "../catalogue/windows";
 import type { Connection } from "../etcd/connection";
 import { readLogins } from "../etcd/logins";
-import type { Backup } from "../catalogue/names";
-import { messageOf, SECOND, Timer, workPath } from "../support";
+import { inDirectory } from "../store/scripts";
+import { messageOf, SECOND, Timer } from "../support";
 import { missingLogins } from "./logins";
 import { LeaseExpired, Replayer } from "./replayer";
 import { PATIENT_TTL, restoreBase, withScratch, type Mode } from "./scratch";
 import type { Point } from "./target";
-import { windowsOf } from "../catalogue/windows";
+
+export type Progress = (text: string) => void;
 
 export interface Rebuilt {
     etcd: Connection;
@@ -26,38 +27,48 @@ export function basesOf({ history, revision, time }: Point): Backup[] {
     return inTime.length > 0 ? inTime.slice(-2).reverse() : older.slice(0, 1);
 }
 
-async function restoreFirst(
-    [base, ...others]: Backup[],
-    directory: string,
-    progress: (text: string) => void,
+/** Runs `load` on the best base that works, and returns that base's revision. */
+export async function fromFirstBase(
+    point: Point,
+    progress: Progress,
+    load: (base: Backup) => Promise<void>,
 ): Promise<number> {
-    progress(`downloading base ${base!.name}`);
-    try {
-        await restoreBase(base!, directory);
-        return Math.max(1, base!.revision);
-    } catch (error) {
-        if (others.length === 0) {
-            throw error;
+    for (const bases = basesOf(point); ;) {
+        const base = bases.shift()!;
+        progress(`downloading base ${base.name}`);
+        try {
+            await load(base);
+            return Math.max(1, base.revision);
+        } catch (error) {
+            if (bases.length === 0) {
+                throw error;
+            }
+            progress(`trying an older base: ${messageOf(error)}`);
         }
-        progress(`trying an older base: ${messageOf(error)}`);
-        fs.rmSync(directory, { recursive: true, force: true });
-        return restoreFirst(others, directory, progress);
     }
 }
 
-export async function withPoint<T>(
-    point: Point,
-    progress: (text: string) => void,
-    work: (rebuilt: Rebuilt) => Promise<T>,
-    mode: Mode = "exact",
-): Promise<T> {
-    fs.mkdirSync(workPath("archiver"), { recursive: true });
-    const directory = fs.mkdtempSync(workPath("archiver", "point-"));
-    const removeDirectory = () => fs.rmSync(directory, { recursive: true, force: true, maxRetries: 3 });
-    process.once("exit", removeDirectory);
-    try {
-        const start = await restoreFirst(basesOf(point), directory, progress);
-        return await withScratch(directory, mode, async (etcd) => {
+/** A function that takes the revision reached, and reports every ten seconds how many are left. */
+export function reporting({ revision }: Point, progress: Progress): (reached: number) => void {
+    const timer = new Timer();
+    return (reached) => {
+        if (timer.isDue) {
+            timer.set(10 * SECOND);
+            progress(`replaying ${revision - reached} more revisions`);
+        }
+    };
+}
+
+/** If a lease expires during the replay, it begins again with longer TTLs. */
+export const withPoint = <T>(point: Point, progress: Progress, work: (rebuilt: Rebuilt) => Promise<T>): Promise<T> =>
+    rebuild(point, progress, work, "exact").catch((error: unknown) =>
+        error instanceof LeaseExpired ? rebuild(point, progress, work, "patient") : Promise.reject(error as Error),
+    );
+
+const rebuild = <T>(point: Point, progress: Progress, work: (rebuilt: Rebuilt) => Promise<T>, mode: Mode): Promise<T> =>
+    inDirectory(async (directory) => {
+        const start = await fromFirstBase(point, progress, (base) => restoreBase(base, directory));
+        return withScratch(directory, mode, async (etcd) => {
             const replayer = await Replayer.on(etcd, () => Promise.resolve(true));
             // A short lease can expire before its first renewal.
             if (mode === "exact" && replayer.revision !== start) {
@@ -71,27 +82,13 @@ export async function withPoint<T>(
             await replayer.checkRevision();
             return result;
         });
-    } catch (error) {
-        if (!(error instanceof LeaseExpired) || mode === "patient") {
-            throw error;
-        }
-    } finally {
-        removeDirectory();
-    }
-    return withPoint(point, progress, work, "patient");
-}
+    });
 
-async function replayTo(replayer: Replayer, point: Point, progress: (text: string) => void): Promise<void> {
+async function replayTo(replayer: Replayer, point: Point, progress: Progress): Promise<void> {
     const { history, revision } = point;
     if (replayer.revision > revision) {
         throw new Error(`the base is already at revision ${replayer.revision}. Choose that revision or a later one`);
     }
-    const report = new Timer();
-    await replayer.replay(history, history.segments, revision, (each) => {
-        if (report.isDue) {
-            report.set(10 * SECOND);
-            progress(`replaying ${revision - each.revision + 1} more revisions`);
-        }
-    });
+    await replayer.replay(history, history.segments, revision, reporting(point, progress));
     await replayer.revokeUnusedLeases();
 }

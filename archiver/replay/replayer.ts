@@ -1,13 +1,15 @@
 /** Applies each revision as one transaction, so that the keys get the revisions and versions that they had. */
 import { setTimeout as sleep } from "timers/promises";
 
-import type { Connection } from "../etcd/connection";
-import { eventIn, NUL, type Event } from "../etcd/messages";
-import { read } from "../store/client";
 import type { History, Segment } from "../catalogue/histories";
-import { Damage, readRevisions, UNANSWERED, unpack, type Content, type Revision } from "../contents/segments";
+import { Damage, readRevisions, UNANSWERED, unpack } from "../contents/segments";
+import type { Connection } from "../etcd/connection";
+import { eventIn } from "../etcd/messages";
+import { read } from "../store/client";
 import { messageOf, MINUTE, SECOND, Timer } from "../support";
 import { Leases } from "./leases";
+import { Pipeline } from "./pipeline";
+import { Wave, type Step } from "./transactions";
 
 const TIMEOUT = 10 * MINUTE;
 /** Without compaction, a long replay would outgrow the node's disk. */
@@ -55,25 +57,41 @@ export class Replayer {
         return this.kept.revokeUnused();
     }
 
+    /** Prepares the next wave while etcd applies this one. `onProgress` gets the revision reached. */
     async replay(
         history: History,
         segments: Segment[],
         to: number,
-        afterEach?: (each: Revision) => void,
+        onProgress?: (revision: number) => void,
     ): Promise<void> {
-        await readRevisions(history, segments, { from: this.revision, to }, async (each, leases) => {
-            const events = each.events.map(eventIn);
-            for (const { lease } of events.map(({ kv }) => kv).filter(({ lease }) => leases[lease] === UNANSWERED)) {
-                leases[lease] = await this.laterTtl(
-                    lease,
-                    history,
-                    segments.filter(({ first }) => first > each.revision),
-                );
-            }
-            await this.apply(each.revision, events, leases);
-            await this.compactIfGrown(each);
-            afterEach?.(each);
-        });
+        const pipeline = new Pipeline(this.etcd.url, this.etcd.token);
+        let [wave, applying] = [new Wave(), Promise.resolve()];
+        const flush = async () => {
+            await applying;
+            onProgress?.(this.revision);
+            [wave, applying] = [new Wave(), this.applyAll(wave.steps, pipeline)];
+            // The next flush reports it.
+            applying.catch(() => {});
+        };
+        try {
+            await readRevisions(history, segments, { from: this.revision, to }, async (each, ttls) => {
+                const events = each.events.map(eventIn);
+                for (const { lease } of events.map(({ kv }) => kv).filter(({ lease }) => ttls[lease] === UNANSWERED)) {
+                    ttls[lease] = await this.laterTtl(
+                        lease,
+                        history,
+                        segments.filter(({ first }) => first > each.revision),
+                    );
+                }
+                const bytes = each.events.reduce((sum, event) => sum + event.length, 0);
+                await (wave.takes(bytes) || flush());
+                wave.add(each.revision, events, ttls, bytes);
+                this.bytes += bytes;
+            });
+            await flush();
+        } finally {
+            await applying.finally(() => pipeline.close());
+        }
     }
 
     /** Does nothing if the revision is already compacted. */
@@ -106,72 +124,84 @@ export class Replayer {
         return 0;
     }
 
-    private async compactIfGrown({ revision, events }: Revision): Promise<void> {
-        this.bytes += events.reduce((sum, event) => sum + event.length, 0);
+    private async compactIfGrown(): Promise<void> {
         if (this.bytes >= COMPACT_AFTER_BYTES) {
             this.bytes = 0;
-            this.marks.push(revision);
+            this.marks.push(this.revision);
             while (this.marks.length > 0 && (await this.mayCompact(this.marks[0]!))) {
                 await this.compact(this.marks.shift()!);
             }
         }
     }
 
-    private async apply(revision: number, events: Event[], ttls: Content["leases"]): Promise<void> {
+    private async applyAll(steps: Step[], pipeline: Pipeline): Promise<void> {
         await this.kept.sweepIfGrown();
-        for (const { kv } of events) {
-            await this.kept.grant(kv.lease, ttls[kv.lease]);
+        for (const { events, ttls } of steps) {
+            for (const { kv } of events.filter((event) => event.kv.lease !== "0")) {
+                await this.kept.grant(kv.lease, ttls[kv.lease]);
+            }
         }
-        const reached = await this.etcd.call("KV/Txn", { success: operationsOf(events) }, TIMEOUT).then(
-            ({ header }) => Number(header.revision),
-            (error: unknown) => this.outcomeOf(error),
-        );
-        if (reached > revision) {
+        for (let left = steps; left.length > 0; left = left.filter(({ revision }) => revision > this.revision)) {
+            const responses = await pipeline.send(left.flatMap(({ encoded }) => encoded ?? []));
+            const failed = responses.findIndex((response) => !response?.succeeded);
+            for (const response of responses.slice(0, failed < 0 ? undefined : failed)) {
+                this.advance(Number(response!.header.revision));
+            }
+            if (responses.includes(undefined)) {
+                await this.findPosition(left);
+            }
+            if (this.revision < left[0]!.revision) {
+                await this.apply(left[0]!);
+            }
+        }
+        await this.compactIfGrown();
+    }
+
+    /** Sends one step by itself, which also shows why it fails. */
+    private async apply(step: Step): Promise<void> {
+        try {
+            const { header, succeeded } = await this.etcd.call("KV/Txn", step.request, TIMEOUT);
+            // Only an expiry can undo the previous step.
+            this.advance(succeeded ? Number(header.revision) : Infinity);
+        } catch (error) {
+            await (/request timed out/.test(messageOf(error)) && this.findPosition([step]));
+            if (this.revision < step.revision) {
+                throw /lease not found/.test(messageOf(error)) ? new LeaseExpired() : error;
+            }
+        }
+    }
+
+    private advance(reached: number): void {
+        if (reached > this.revision + 1) {
             throw new LeaseExpired();
         }
-        if (reached < revision) {
-            throw new Damage(`revision ${revision} deletes keys that the replay does not have`);
+        if (reached <= this.revision) {
+            throw new Damage(`revision ${this.revision + 1} deletes keys that the replay does not have`);
+        }
+        this.revision = reached;
+    }
+
+    /** Steps without a response may have been applied. The proof of the last one shows that no expiry took its revision. */
+    private async findPosition(steps: Step[]): Promise<void> {
+        const revision = await this.settledRevision();
+        const proof = steps.find((step) => step.revision === revision)?.proof;
+        if (revision > this.revision && !(proof && (await this.etcd.call("KV/Txn", { compare: [proof] })).succeeded)) {
+            throw new LeaseExpired();
         }
         this.revision = revision;
     }
 
     /** etcd gives up on a request after seven seconds, but still applies it. A read is answered once it has. */
-    private async outcomeOf(error: unknown): Promise<number> {
+    private async settledRevision(): Promise<number> {
         const patience = new Timer();
-        for (
-            patience.set(TIMEOUT);
-            /request timed out/.test(messageOf(error)) && !patience.isDue;
-            await sleep(SECOND)
-        ) {
-            const position = await this.etcd.position().catch(() => undefined);
-            if (position && position.revision > this.revision) {
-                return position.revision;
-            } else if (position || this.etcd.isClosed) {
-                break;
+        for (patience.set(TIMEOUT); ; await sleep(SECOND)) {
+            try {
+                return (await this.etcd.position()).revision;
+            } catch (error) {
+                if (this.etcd.isClosed || patience.isDue) {
+                    throw error;
+                }
             }
         }
-        throw /lease not found/.test(messageOf(error)) ? new LeaseExpired() : error;
     }
-}
-
-const operationOf = ({ isDelete, kv: { key, value, lease } }: Event): object =>
-    isDelete ? { remove: { key } } : { put: { key, value, lease } };
-
-/**
- * etcd refuses a transaction that changes a key twice, but overlooks two cases, which a client can therefore have used: a put before
- * a delete in separate nested transactions, and a put after a delete from some key to the end.
- */
-function operationsOf(events: Event[]): object[] {
-    const keys = events.map(({ kv }) => kv.key.toString("latin1"));
-    if (new Set(keys).size === keys.length) {
-        return events.map(operationOf);
-    }
-    const putAt = new Map(events.flatMap(({ isDelete }, index) => (isDelete ? [] : [[keys[index]!, index] as const])));
-    return events.map((event, index) => {
-        // The deletes of the later keys then find nothing, and add no event.
-        const isPutAgain = event.isDelete && (putAt.get(keys[index]!) ?? -1) > index;
-        return {
-            txn: { success: [isPutAgain ? { remove: { key: event.kv.key, rangeEnd: NUL } } : operationOf(event)] },
-        };
-    });
 }

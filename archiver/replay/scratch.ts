@@ -8,10 +8,10 @@ import * as path from "path";
 import { setTimeout as sleep } from "timers/promises";
 import { promisify } from "util";
 
+import type { Backup } from "../catalogue/names";
+import { withBase } from "../contents/base";
 import { Connection } from "../etcd/connection";
 import { authRevisionOf } from "../etcd/logins";
-import { withBase } from "../contents/base";
-import type { Backup } from "../catalogue/names";
 import { messageOf, MINUTE, Timer } from "../support";
 
 /**
@@ -31,6 +31,7 @@ process.on("exit", () => running.forEach((child) => child.kill("SIGKILL")));
 /** Turns a base into a data directory. */
 export const restoreBase = (base: Backup, target: string): Promise<void> =>
     withBase(base, async (file) => {
+        fs.rmSync(`${target}/data`, { recursive: true, force: true });
         const flags = [
             `--data-dir=${target}/data`,
             `--initial-cluster=default=${PEER}`,
@@ -71,6 +72,7 @@ const isEtcd35 = (): boolean => execFileSync("etcd", ["--version"]).includes("Ve
 
 function launch(directory: string, url: string, key: string, mode: Mode): ChildProcess {
     fs.writeFileSync(path.join(directory, "key"), key, { mode: 0o600 });
+    const experimental = isEtcd35() ? "experimental-" : "";
     const flags = {
         "data-dir": path.join(directory, "data"),
         "listen-client-urls": url,
@@ -83,9 +85,11 @@ function launch(directory: string, url: string, key: string, mode: Mode): ChildP
         "max-request-bytes": 1_500_000_000,
         "quota-backend-bytes": -1,
         "unsafe-no-fsync": true,
-        // etcd keeps the sum of both in memory, and an entry may have 1.5 MB.
+        // etcd keeps as many Raft entries in memory as these two flags add up to, and an entry may have 1.5 MB.
         "snapshot-count": 100,
-        [`${isEtcd35() ? "experimental-" : ""}snapshot-catchup-entries`]: 1,
+        [`${experimental}snapshot-catchup-entries`]: 1,
+        // etcd pauses after each batch, for the sake of clients that this one does not have.
+        [`${experimental}compaction-batch-limit`]: 10_000,
         "max-snapshots": 1,
         "max-wals": 1,
         // Warnings would quote keys.
@@ -93,7 +97,9 @@ function launch(directory: string, url: string, key: string, mode: Mode): ChildP
     };
     const output = fs.openSync(path.join(directory, "log"), "w");
     const args = Object.entries(flags).map(([flag, value]) => `--${flag}=${value}`);
-    const child = spawn("etcd", args, { stdio: ["ignore", output, output] });
+    // With more threads, half of the requests in a pipeline would overtake another. etcd applies them on one thread anyway.
+    const env = { ...process.env, GOMAXPROCS: "1" };
+    const child = spawn("etcd", args, { env, stdio: ["ignore", output, output] });
     fs.closeSync(output);
     running.add(child);
     return child;

@@ -1,34 +1,26 @@
 /** Resolves what a user asks for to one revision of one history, or refuses with the nearest points that can be restored. */
-import type { ArchiveStatus } from "../protocol";
-import { list, read } from "../store/client";
-import { historiesIn, type Contents } from "../catalogue/histories";
-import { backupsIn, nameOf, pointIn, type Backup, type Moment } from "../catalogue/names";
-import { TOLERANCE, unpack } from "../contents/segments";
-import { usable } from "../contents/usable";
-import { messageOf } from "../support";
+import type { Contents } from "../catalogue/histories";
+import { nameOf, pointIn, type Moment } from "../catalogue/names";
 import { windowsOf, type Window } from "../catalogue/windows";
+import type { Archive, Target } from "../contents/archive";
+import { TOLERANCE, unpack } from "../contents/segments";
+import { read } from "../store/client";
+import { messageOf } from "../support";
 
 export interface Point extends Moment {
     history: Contents;
     name: string;
 }
 
-export interface Archive {
-    histories: Contents[];
-    backups: Backup[];
-    /** Why files of the store were left out. */
-    flaws?: string[];
-}
-
 /** The user must choose another target. */
 export class NotRestorable extends Error {}
 
-export async function listArchive(status?: ArchiveStatus): Promise<Archive> {
-    const files = await list("tree");
-    const histories = await usable(historiesIn(files));
-    const { current } = status ?? {};
-    histories.filter(({ id }) => id === current?.history).forEach((history) => (history.current = current));
-    return { histories, backups: backupsIn(files), flaws: [...new Set(histories.flatMap(({ flaws }) => flaws))] };
+/** `selector` is `latest`, a revision, a time in RFC 3339 format, or the name of a point. */
+export function targetOf(selector: string): Target {
+    const revision = /^\d+$/.test(selector) ? Number(selector) : pointIn(selector)?.revision;
+    return revision === undefined
+        ? { field: "time", value: selector === "latest" ? Infinity : Date.parse(selector) }
+        : { field: "revision", value: revision };
 }
 
 const pointAt = (history: Contents, { revision, time }: Moment): Point => ({
@@ -43,10 +35,7 @@ const offer = (points: Point[]): string =>
         .map(({ name, time, revision }) => `archive:${name} (${new Date(time).toISOString()}, revision ${revision})`)
         .join(" or ");
 
-/**
- * `selector` is `latest`, a revision, a time in RFC 3339 format, or the name of a point. Only a name selects another cluster ID than
- * `clusterId`, because clusters may share a name. In a new stack, the ID is `none`.
- */
+/** Only a name selects another cluster ID than `clusterId`, because clusters may share a name. In a new stack, the ID is `none`. */
 export const resolve = (archive: Archive, selector: string, clusterId: string): Promise<Point> =>
     find(archive, selector, clusterId).catch((error: unknown) => {
         const flaws = error instanceof NotRestorable ? (archive.flaws ?? []).slice(0, 3) : [];
@@ -81,9 +70,7 @@ async function find(archive: Archive, selector: string, clusterId: string): Prom
                   ids.map((each) => endOf(all, each)),
               );
     }
-    const [field, value] = /^\d+$/.test(selector)
-        ? (["revision", Number(selector)] as const)
-        : (["time", Date.parse(selector)] as const);
+    const { field, value } = targetOf(selector);
     const locate = (window: Window) => (field === "time" ? atTime(window, value) : atRevision(window, value));
     const matching = all.filter((window) => contains(window, field, value));
     const ownMatching = matching.filter((window) => own.includes(window));

@@ -1,128 +1,90 @@
-/** The store, through scripts/backup/courier.sh in the container that has the credentials. Paths are below the cluster's name. */
+/** The store, for the container that does not have its credentials. Every failure of the store is a StoreError. */
+import { once } from "events";
 import * as fs from "fs";
-import * as path from "path";
+import * as net from "net";
 import { setTimeout as sleep } from "timers/promises";
 
 import type { StoredFile } from "../catalogue/names";
-import { HOUR, MINUTE, Timer, workPath } from "../support";
+import { HOUR, MINUTE, Timer } from "../support";
+import type { Listing, OPERATIONS } from "./operations";
+import { itemsIn, messagesOn, send, socketPath, StoreError } from "./wire";
 
-/** They exceed the scripts' own timeouts, and matter only if that container was restarted. */
-const TIMEOUTS = {
-    keys: 1.5 * MINUTE,
-    put: 1.5 * MINUTE,
-    list: 11 * MINUTE,
-    tree: 11 * MINUTE,
-    get: 11 * MINUTE,
-    delete: 21 * MINUTE,
-    copy: HOUR,
-    publish: HOUR,
-    fetch: HOUR,
-};
-const ENCRYPTED = /\.([0-9a-f]{16})\.enc$/;
+type Name = keyof typeof OPERATIONS;
+type ResultOf<N extends Name> = ReturnType<(typeof OPERATIONS)[N]> extends AsyncIterable<infer T> ? T : never;
+type RequestOf<N extends Name> = Parameters<(typeof OPERATIONS)[N]>[0];
 
-/** Runs `work` with a directory that the courier can use. */
-export async function inDirectory<T>(work: (directory: string) => Promise<T>): Promise<T> {
-    fs.mkdirSync(workPath("courier"), { recursive: true });
-    const directory = fs.mkdtempSync(workPath("courier", "request-"));
-    return work(directory).finally(() => fs.promises.rm(directory, { recursive: true, force: true, maxRetries: 3 }));
-}
-
-export async function ask(directory: string, action: keyof typeof TIMEOUTS, ...args: string[]): Promise<void> {
-    const status = path.join(directory, "status");
-    const timeout = new Timer();
-    timeout.set(TIMEOUTS[action]);
-    fs.rmSync(status, { force: true });
-    await tell([path.basename(directory), action, ...args].join(" "));
-    while (!fs.existsSync(status)) {
-        if (timeout.isDue) {
-            throw new Error("the store's container did not answer");
+/** Calls a function of operations.ts, and yields its results as they arrive. */
+export async function* stream<N extends Name>(
+    operation: N,
+    request: RequestOf<N>,
+    input?: () => AsyncIterable<Buffer>,
+): AsyncGenerator<ResultOf<N>> {
+    const socket = await connect(operation === "stop" ? 0 : 10 * MINUTE);
+    // Longer than any operation's own timeout.
+    socket.on("error", () => {}).setTimeout(HOUR + MINUTE, () => socket.destroy());
+    const sending = async () => {
+        await send(socket, { kind: "request", operation, request });
+        for await (const item of input?.() ?? []) {
+            await send(socket, { kind: "item", item });
         }
-        await sleep(50);
-    }
-    if (fs.readFileSync(status, "utf8").trim() !== "0") {
-        throw failureIn(directory);
+        await (input && send(socket, { kind: "end" }));
+    };
+    let inputError: unknown;
+    sending().catch((error: unknown) => {
+        inputError = socket.writable ? error : undefined;
+        socket.destroy();
+    });
+    try {
+        yield* itemsIn<ResultOf<N>>(messagesOn(socket));
+    } catch (error) {
+        throw inputError ?? error;
+    } finally {
+        socket.destroy();
     }
 }
 
-/** The message of the script that failed in this directory. */
-export function failureIn(directory: string): Error {
-    const file = ["error", "log"].map((name) => path.join(directory, name)).find((each) => fs.existsSync(each))!;
-    return new Error(
-        fs
-            .readFileSync(file, "utf8")
-            .trim()
-            .split("\n")
-            .at(-1)!
-            .replace(/^[a-z-]+: /, ""),
-    );
+/** Like `stream`, but returns all results at once. */
+export async function call<N extends Name>(...args: Parameters<typeof stream<N>>): Promise<ResultOf<N>[]> {
+    const results: ResultOf<N>[] = [];
+    for await (const result of stream(...args)) {
+        results.push(result);
+    }
+    return results;
 }
 
-/** Waits until the courier runs. An empty line only checks that. */
-export async function tell(line: string, patience = 10 * MINUTE): Promise<void> {
+/** The other container may still be starting. */
+async function connect(patience: number): Promise<net.Socket> {
     const timeout = new Timer();
     for (timeout.set(patience); ; await sleep(100)) {
-        try {
-            const pipe = fs.openSync(workPath("courier", "pipe"), fs.constants.O_WRONLY | fs.constants.O_NONBLOCK);
-            fs.writeSync(pipe, line && `${line}\n`);
-            return fs.closeSync(pipe);
-        } catch {
-            if (timeout.isDue) {
-                throw new Error("the store's container is not running");
-            }
+        const socket = net.connect(socketPath());
+        if (await once(socket, "connect").catch(() => undefined)) {
+            return socket;
+        } else if (timeout.isDue) {
+            throw new StoreError("unavailable", "the store's container is not running");
         }
     }
 }
 
-/** `list` is one level, and `tree` is all files below. */
-export const list = (action: "list" | "tree", below = ""): Promise<StoredFile[]> =>
-    inDirectory(async (directory) => {
-        await ask(directory, action, below || ".");
-        const lines = fs.readFileSync(path.join(directory, "names"), "utf8").matchAll(/^(-?\d+);(.+)$/gm);
-        return Array.from(lines, ([, size, name]) => ({ path: path.join(below, name!), size: Number(size) }));
-    });
+export const list = async (listing: Listing): Promise<StoredFile[]> => (await call("list", listing)).flat();
 
-/** The fingerprints of the encryption keys that the Secret has now. */
-export const listKeys = (): Promise<string[]> =>
-    inDirectory(async (directory) => {
-        await ask(directory, "keys", ".");
-        return fs.readFileSync(path.join(directory, "names"), "utf8").match(/\S+/g) ?? [];
-    });
+export const upload = (file: string, target: string): Promise<unknown> =>
+    call("put", { target }, () => fs.createReadStream(file));
 
-/** The fingerprint in the name of an encrypted file, or "". */
-export const keyOf = (file: StoredFile): string => ENCRYPTED.exec(file.path)?.[1] ?? "";
+/** The content of each file, or undefined if it does not exist. */
+export const download = async (files: { path: string }[]): Promise<(Buffer | undefined)[]> =>
+    files.length === 0 ? [] : call("get", { paths: files.map(({ path }) => path) });
 
-/** If backups are encrypted, the stored name gets a suffix. */
-export const upload = (file: string, target: string): Promise<void> =>
-    inDirectory((directory) => {
-        fs.mkdirSync(path.join(directory, "files"));
-        fs.linkSync(file, path.join(directory, "files", path.basename(target)));
-        return ask(directory, "put", path.dirname(target));
-    });
-
-/** Downloads the files into `directory`, and returns a function that reads one. */
-export async function download(directory: string, files: StoredFile[]): Promise<(file: StoredFile) => Buffer> {
-    const plainPathOf = (file: StoredFile) => file.path.replace(ENCRYPTED, "");
-    for (const key of new Set(files.map(keyOf))) {
-        writeNames(directory, files.filter((file) => keyOf(file) === key).map(plainPathOf));
-        await ask(directory, "get", ".", key);
-    }
-    return (file) => {
-        const local = path.join(directory, "files", plainPathOf(file));
-        if (!fs.existsSync(local)) {
-            throw new Error(`${file.path} is no longer in the store`);
-        }
-        return fs.readFileSync(local);
-    };
+export async function read(file: StoredFile): Promise<Buffer> {
+    return existing(file, (await download([file]))[0]);
 }
 
-export const read = (file: StoredFile): Promise<Buffer> =>
-    inDirectory(async (directory) => (await download(directory, [file]))(file));
+export function existing({ path }: StoredFile, content?: Buffer): Buffer {
+    if (!content) {
+        throw new StoreError("missing", `${path} is no longer in the store`);
+    }
+    return content;
+}
 
 export async function remove(paths: string[]): Promise<void> {
-    if (paths.length > 0) {
-        await inDirectory((directory) => (writeNames(directory, paths), ask(directory, "delete", ".")));
-    }
+    await (paths.length > 0 && call("delete", { paths }));
 }
-
-const writeNames = (directory: string, paths: string[]): void =>
-    fs.writeFileSync(path.join(directory, "names"), paths.map((each) => `${each}\n`).join(""));

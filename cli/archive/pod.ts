@@ -4,12 +4,7 @@ import type { Readable } from "stream";
 
 import type { V1Pod } from "@kubernetes/client-node";
 
-import {
-    END,
-    EXIT_NOT_RESTORABLE,
-    type ListedPoint,
-    type ListedWindow,
-} from "../../archiver/protocol";
+import { END, EXIT_NOT_RESTORABLE, type ListedPoint, type ListedWindow } from "../../archiver/protocol";
 import { millisecondsIn } from "../../components/etcd-cluster/config/spelling/durations";
 import { ARCHIVER_CONTAINER } from "../../components/etcd-cluster/names";
 import { pointSelector } from "../../components/etcd-cluster/recovery/points";

@@ -25,7 +25,8 @@ const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 export async function readListing(cluster: Cluster, bases: "all" | "newest" = "all", limits = LIMITS): Promise<string> {
     const kubectl: Kubectl = (...args) => cluster.kubectl.run(args);
     const template = await readTemplate(kubectl, cluster.names.backupList);
-    template.template!.spec!.containers?.find(({ name }) => name === CONTAINER)?.env?.push({ name: "BASES", value: bases });
+    const container = template.template?.spec?.containers?.find(({ name }) => name === CONTAINER);
+    container?.env?.push({ name: "BASES", value: bases });
     // With the template's name as its prefix, it could exceed the 63 characters of a label.
     const name = `${cluster.name}-list-${Date.now().toString(36)}`;
     const interrupted = new AbortController();

@@ -7,12 +7,7 @@ import { createHash } from "crypto";
 import * as fs from "fs";
 import { Readable } from "stream";
 
-import {
-    growthOf,
-    USABLE_QUOTA,
-    type Applied,
-    type Difference,
-} from "../../archiver/protocol";
+import { growthOf, USABLE_QUOTA, type Applied, type Difference } from "../../archiver/protocol";
 import { differencesIn, reverseOf, saveDifferences } from "../archive/comparison";
 import { clusterIdOf, describePoint, query, resolvePoint } from "../archive/pod";
 import { base64, shown } from "../archive/text";

@@ -161,20 +161,6 @@ describe("continuous backups with encryption", function () {
                 `a month: ${((requests * MONTH) / seconds).toFixed(0)} requests, ${((bytes * MONTH) / seconds / 1e9).toFixed(0)} GB of segments`,
             );
 
-            const [{ from, to }] = await site.archiver().query(["windows"]);
-            const timed = async (name: string) => {
-                const began = performance.now();
-                await site.replay(name);
-                return (performance.now() - began) / 1000;
-            };
-            const base = Math.max(
-                ...site.files(/^[^/]+\/[^/]+\.json$/).map((name) => Number(name.split("-")[1])),
-                from.revision,
-            );
-            const took = await timed(to.name);
-            print(
-                `replay: ${to.revision - base} revisions in ${took.toFixed(1)} s with its base, ${((to.revision - base) / took).toFixed(0)} a second`,
-            );
             const loss = writes.lossIn(new Map(Object.entries(await site.restored("latest", (etcd) => etcd.values()))));
             print(
                 `lost with the members and the archiver: ${loss.count} writes of the last ${loss.seconds.toFixed(1)} s`,

@@ -39,7 +39,10 @@ describe("the revisions after a restore", () => {
                 const { file, verdict, restore } = await Backup.fetch(cluster, store, name);
                 assert.ok(file, verdict);
                 fs.copyFileSync(file, path.join(cluster.folder, name));
-                return [path.join(cluster.folder, name), /high-revisions/.test(restore.pod.file("work/facts"))] as const;
+                return [
+                    path.join(cluster.folder, name),
+                    /high-revisions/.test(restore.pod.file("work/facts")),
+                ] as const;
             };
             await cluster.createPods();
             await write();

@@ -38,7 +38,13 @@ const EXAMPLES: [string, string | number, string | undefined, string[], string |
     ["the higher revision within one second", LATEST, "a1", [...ALL, ...both(twin)], twin],
     ["the one at that time", at("04:00:00"), "a1", ALL, late],
     ["the one before that time", at("03:59:59"), "a1", ALL, early],
-    ["none before the oldest", at("02:59:59"), "a1", ALL, /before 20261127T025959Z; the oldest is 20261127T030000Z-100-/],
+    [
+        "none before the oldest",
+        at("02:59:59"),
+        "a1",
+        ALL,
+        /before 20261127T025959Z; the oldest is 20261127T030000Z-100-/,
+    ],
     ["none if times and revisions disagree", LATEST, "a1", [...ALL, ...both(higher)], ambiguous],
     ["none if they disagree up to that time", at("04:00:00"), "a1", [...ALL, ...both(higher)], ambiguous],
     ["either of those by name", path.basename(higher), "a1", [...ALL, ...both(higher)], higher],
@@ -46,7 +52,13 @@ const EXAMPLES: [string, string | number, string | undefined, string[], string |
     ["none without a manifest, by name", path.basename(unverified), "a1", ALL, /no verified backup named 20261127T05/],
     ["its own beside another ID", LATEST, "a1", [...ALL, ...both(foreign)], late],
     ["none of two IDs, in a new stack", LATEST, undefined, [...ALL, ...both(foreign)], eachCluster],
-    ["none of two IDs, if only one had a backup by then", at("04:00:00"), undefined, [...ALL, ...both(foreign)], /several/],
+    [
+        "none of two IDs, if only one had a backup by then",
+        at("04:00:00"),
+        undefined,
+        [...ALL, ...both(foreign)],
+        /several/,
+    ],
     ["none of two other IDs", LATEST, "c3", [...ALL, ...both(foreign)], eachCluster],
     ["none of the only other ID", LATEST, "c3", ALL, /^no backup matches this cluster \(ID c3\)/],
     ["its own beside an ID that is the same number", LATEST, "1e3", both(...numbers), numbers[0]],
@@ -62,7 +74,13 @@ const EXAMPLES: [string, string | number, string | undefined, string[], string |
     ["none with an unknown extension", LATEST, "a1", [`${late}.db.zip`, `${late}.json`, late], none],
     ["none from two snapshots", LATEST, "a1", [`${late}.db`, `${late}.db.gz`], none],
     ["none with a malformed name", LATEST, "a1", both(late.slice(0, -1), late.replace("/2026", "/x2026")), none],
-    ["none in another directory", LATEST, undefined, both(late.replace("a1", "a1/copy"), late.replace("a1", "x")), none],
+    [
+        "none in another directory",
+        LATEST,
+        undefined,
+        both(late.replace("a1", "a1/copy"), late.replace("a1", "x")),
+        none,
+    ],
 ];
 
 describe("a restore chooses", () => {

@@ -19,15 +19,17 @@ function readImports({ withTypes }: { withTypes: boolean }): Edge[] {
     return files.flatMap((file) => {
         const source = fs.readFileSync(path.join(ROOT, file), "utf8");
         const text = withTypes ? source : source.replace(/^(import|export) type [^;=]*;$/gm, "");
-        return [...text.matchAll(/\b(?:from |import |import\(|require\()"(\.[^"]*)"/g)].flatMap(([, specifier]): Edge[] => {
-            const target = path.join(path.dirname(file), specifier!);
-            if (target === CATALOGUE) {
-                return [];
-            }
-            const resolved = [`${target}.ts`, path.join(target, "index.ts")].find((each) => files.includes(each));
-            assert.ok(resolved, `${file} imports ${specifier}, which is not part of the component`);
-            return [[file, resolved]];
-        });
+        return [...text.matchAll(/\b(?:from |import |import\(|require\()"(\.[^"]*)"/g)].flatMap(
+            ([, specifier]): Edge[] => {
+                const target = path.join(path.dirname(file), specifier!);
+                if (target === CATALOGUE) {
+                    return [];
+                }
+                const resolved = [`${target}.ts`, path.join(target, "index.ts")].find((each) => files.includes(each));
+                assert.ok(resolved, `${file} imports ${specifier}, which is not part of the component`);
+                return [[file, resolved]];
+            },
+        );
     });
 }
 

@@ -106,7 +106,12 @@ describe("the packages", () => {
     describe("the root program", () => {
         it("has its imports and its compiler after npm ci --omit=dev", () => {
             const packages = locked(".");
-            const needed = [...importsOf("index.ts", "archiver", "components", "stacks"), "@swc/core", "ts-node", "typescript"];
+            const needed = [
+                ...importsOf("index.ts", "archiver", "components", "stacks"),
+                "@swc/core",
+                "ts-node",
+                "typescript",
+            ];
             assert.deepEqual(
                 needed.filter((name) => packages[`node_modules/${name}`]!.dev),
                 [],

@@ -6,7 +6,7 @@ import { runAlone } from "../test-runner/processes";
 import { benchmark, clusterBenchmark } from "../test-runner/tiers";
 import { clientPrograms } from "../toolchain/client-programs";
 
-const IN_SANDBOX = ["backup", "archive", "defragment", "logins"];
+const IN_SANDBOX = ["backup", "archive", "replay", "defragment", "logins"];
 const ON_CLUSTER = ["sizing", "restore", "dns", "commands"];
 
 export async function bench([name = "backup"]: string[], options: { size?: string; grep?: string }): Promise<number> {
@@ -21,7 +21,7 @@ export async function bench([name = "backup"]: string[], options: { size?: strin
     const settings = options.size === undefined ? {} : { BENCH_MEGABYTES: options.size };
     if (!onCluster) {
         const clients = name === "logins" ? { TEST_CLIENTS: await clientPrograms() } : {};
-        return runAlone(await benchmark(name, { ...settings, ...clients }));
+        return runAlone(await benchmark(name, { ...settings, ...clients }, options.grep));
     }
     const tier = clusterBenchmark(name, settings);
     return runTests([tier.name], options.grep, { gate: [], rest: [], apart: [tier] });

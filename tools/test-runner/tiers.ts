@@ -119,9 +119,9 @@ export function coreScripts(names: string[]): Tier {
 }
 
 /** A benchmark of tests/bench, in the sandbox of the script tests. */
-export function benchmark(name: string, settings: NodeJS.ProcessEnv): Promise<Prepared> {
+export function benchmark(name: string, settings: NodeJS.ProcessEnv, grep?: string): Promise<Prepared> {
     const environment = async (): Promise<NodeJS.ProcessEnv> => ({ ...(await scriptsEnvironment()), ...settings });
-    return inSandbox(environment, 0).prepare([testFile(`bench/${name}`)]);
+    return inSandbox(environment, 0, grep).prepare([testFile(`bench/${name}`)]);
 }
 
 /**

@@ -105,7 +105,7 @@ export interface EtcdBackup {
     beforeChange?: EtcdBackupBeforeChange;
     /**
      * Image with rclone on its PATH; it needs no shell. Defaults to `docker.io/rclone/rclone:1.76.0`, from `imageRegistry` if
-     * that is set.
+     * that is set. Continuous backups run its rclone in `nodeImage`, so it must be statically linked, as the official one is.
      */
     image?: pulumi.Input<string>;
     /**

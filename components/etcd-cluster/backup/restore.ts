@@ -17,7 +17,7 @@ import { variables } from "../pods/variables";
 import { scriptMounts, TOKEN_MOUNT, tokenVolume } from "../pods/volumes";
 import { derive } from "../util/unresolved";
 import { PROGRAM_MOUNT, programVolume } from "./archive/bundle";
-import { courier, etcdTools, programContainer } from "./archive/containers";
+import { courier, programContainer, programTools } from "./archive/containers";
 import { backupPod } from "./cron-job";
 import { hasIdentity } from "./store";
 import {
@@ -101,7 +101,7 @@ export function restorePod(
         serviceAccountName: hasIdentity(options.backup) ? backupAccount(options) : job,
         // Only `place` gets a token.
         automountServiceAccountToken: false,
-        initContainers: replays ? [etcdTools(options)] : [],
+        initContainers: replays ? programTools(options) : [],
         containers: [...fetching, etcdImageContainer(options, "backup/prepare.sh", "prepare-backup", env), place],
         volumes: [tokenVolume(), ...(replays ? [programVolume(options)] : [])],
     });

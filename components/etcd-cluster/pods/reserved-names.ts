@@ -23,7 +23,16 @@ export const RESERVED_CONTAINERS = [
     "test-volume",
     "check-secret",
 ];
-export const RESERVED_INIT_CONTAINERS = ["toolbox", "kubectl", "ownership", "save", "copy", "verify", "etcd-tools"];
+export const RESERVED_INIT_CONTAINERS = [
+    "toolbox",
+    "kubectl",
+    "ownership",
+    "save",
+    "copy",
+    "verify",
+    "etcd-tools",
+    "store-tools",
+];
 
 export const RESERVED_VOLUMES = [
     ...[PVC_TEMPLATE, "toolbox", "state", "scripts", "root-password", "jwt-key", "tls"],

@@ -33,9 +33,7 @@ const TIME = /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d(?::\d\d(?:\.\d+)?)?) ?(Z|UTC|GMT|
 export function pointSelector(text: string): string | undefined {
     const [, day, time, zone] = TIME.exec(text) ?? [];
     if (day === undefined) {
-        return /^(latest|[1-9]\d{0,15})$/.test(text) || pointIn(text)
-            ? text
-            : undefined;
+        return /^(latest|[1-9]\d{0,15})$/.test(text) || pointIn(text) ? text : undefined;
     }
     const date = new Date(`${day}T${time!}${zone!.replace(/^(z|utc|gmt)$/i, "Z").replace(/^[+-]\d\d$/, "$&:00")}`);
     // Date accepts the 30th of February.

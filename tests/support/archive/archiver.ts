@@ -62,12 +62,16 @@ export class Pod {
         };
     }
 
-    /** Starts the program again, and the courier if it is not running. */
+    /** Starts the program again, unless `command` is empty, and the courier if it is not running. */
     start(command = "record"): this {
-        const { store, storeSecrets } = this.site;
-        this.courier ??= this.spawn(["courier.sh"], { ...this.env, ...store.env, SECRETS_DIR: storeSecrets });
-        this.program = this.spawn(["archiver.sh", command], this.env);
+        this.courier ??= this.startCourier();
+        this.program = command ? this.spawn(["archiver.sh", command], this.env) : this.program;
         return this;
+    }
+
+    restartCourier(): void {
+        signal(-this.courier!.pid!, "SIGKILL");
+        this.courier = this.startCourier();
     }
 
     async status(): Promise<ArchiveStatus> {
@@ -143,6 +147,12 @@ export class Pod {
     kill(): void {
         this.groups.splice(0).forEach((pid) => signal(-pid, "SIGKILL"));
         this.courier = undefined;
+    }
+
+    private startCourier(): ChildProcess {
+        const { store, storeSecrets } = this.site;
+        const command = this.env.SCRIPTS_DIR === SCRIPTS ? ["archiver.sh", "courier"] : ["courier.sh"];
+        return this.spawn(command, { ...this.env, ...store.env, SECRETS_DIR: storeSecrets });
     }
 
     private spawn([script, ...args]: string[], env: NodeJS.ProcessEnv): ChildProcess {
@@ -233,8 +243,8 @@ export class Site {
     fileOf = (name: string) => this.store.file(this.members.name, name);
 
     /** Runs a restore pod up to its snapshot file. `facts` are those that place.sh would record. */
-    async replay(selector: string | number, facts = "life none\n"): Promise<Replayed> {
-        const pod = new Pod(this, { BACKUP_SELECTOR: String(selector), SECRETS_DIR: "/nowhere" });
+    async replay(selector: string | number, facts = "life none\n", env?: NodeJS.ProcessEnv): Promise<Replayed> {
+        const pod = new Pod(this, { BACKUP_SELECTOR: String(selector), SECRETS_DIR: "/nowhere", ...env });
         this.pods.push(pod);
         fs.writeFileSync(`${pod.work}/facts`, facts);
         const [status] = await once(pod.start("restore").program, "exit");

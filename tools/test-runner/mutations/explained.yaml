@@ -83,12 +83,3 @@
 - id: lib/env.sh:env_use_state_dir:1:true
   line: if [ ! -d "$SCRATCH_DIR" ]; then mkdir -p "$SCRATCH_DIR"; fi
   why: only saves a process; mkdir -p does nothing to a directory that exists
-- id: backup/transfer.sh:main:2:true
-  line: case $1 in
-  why: the list is never false, because step_fail exits
-- id: backup/transfer.sh:main:9:always
-  line: delete) store_rclone 1200 delete --no-traverse --files-from-raw "$WORK_DIR/names" "$REMOTE" ;;
-  why: it is the last action, and the type of the archiver's requests allows no other
-- id: backup/transfer.sh:main:10:false
-  line: 'esac || step_fail store "cannot $1 files in ${DESTINATION%/}/$SET_NAME: $STORE_ERROR"'
-  why: step_fail exits, so nothing reads its status

@@ -20,7 +20,7 @@ import type { Context, Stage } from "../../shared/context";
 import { FORCED, metadata, NOT_AWAITED } from "../../shared/metadata";
 import { ingressRule, namespacePeers } from "../../shared/network-policy";
 import { programVolume } from "./bundle";
-import { courier, etcdTools, programContainer } from "./containers";
+import { courier, programContainer, programTools } from "./containers";
 
 /** Beside a backup's work space: the verified copy, and the segments that wait during an outage of the store. */
 const extraMebibytes = ({ quotaBackendBytes }: RestoringOptions): number =>
@@ -81,7 +81,7 @@ function archiverPod(options: RestoringOptions, token: pulumi.Input<string>): k8
         // Only the courier gets a token, to record each base like any backup.
         automountServiceAccountToken: false,
         restartPolicy: "Always",
-        initContainers: [etcdTools(options)],
+        initContainers: programTools(options),
         containers: [
             {
                 ...withWorkSpace(options, program, extraMebibytes(options)),

@@ -1,0 +1,83 @@
+/** Reads as much of the archive as a question needs. */
+import { hourOf, type Contents } from "../catalogue/histories";
+import type { Backup, Moment } from "../catalogue/names";
+import { windowsOf } from "../catalogue/windows";
+import { DAY, log } from "../support";
+import { isBefore, listIn, listOverview, LOGINS, SKEW } from "./listing";
+import { notedRuns, runsOf } from "./outline";
+import { usable, usableAmong } from "./usable";
+
+/** How many hours one listing covers. It bounds the memory. */
+export const HOURS_AT_ONCE = 24;
+
+export interface Archive {
+    histories: Contents[];
+    backups: Backup[];
+    /** Why files of the store were left out. */
+    flaws?: string[];
+}
+
+/** A time or a revision. The latest write is at the time Infinity. */
+export interface Target {
+    field: keyof Moment;
+    value: number;
+}
+
+/**
+ * Of each history, the bases on either side of the target and the segments that lead to it. That decides whether the target can be
+ * restored, and else which points are nearest. `spares` earlier bases can stand in for a damaged one.
+ */
+export async function listAround(target: Target, spares = 0): Promise<Archive> {
+    const { histories: all, backups } = await listOverview();
+    const histories: Contents[] = [];
+    const flaws: string[] = [];
+    for (const history of await usableAmong(all, ({ bases }) => basesAround(bases, target, spares))) {
+        const hours = hoursFor(history, target);
+        const [listed] = await usable([await listIn(history, hours ? [...hours, LOGINS] : [])]);
+        const { segments, logins, listedUpTo } = listed!;
+        histories.push({ ...history, segments, logins, listedUpTo });
+        flaws.push(...history.flaws, ...listed!.flaws);
+    }
+    return { histories, backups, flaws: [...new Set(flaws)] };
+}
+
+/** A base is named after the time when it began, so it may hold somewhat later writes. */
+function basesAround(bases: Backup[], { field, value }: Target, spares: number): Backup[] {
+    const earlier = bases.filter((base) => base[field] < (field === "time" ? value - SKEW : value)).length;
+    const notLater = bases.filter((base) => base[field] <= value).length;
+    return bases.slice(Math.max(0, earlier - 1 - spares), notLater + 1);
+}
+
+/** Undefined if the history has nothing up to the target. */
+function hoursFor({ bases, hours }: Contents, { field, value }: Target): string[] | undefined {
+    if (!bases[0] || bases[0][field] > value) {
+        // Its last segment may show that another history's latest write is not the latest.
+        return value === Infinity ? hours.slice(-1) : undefined;
+    }
+    const until = field === "time" ? value : (bases.find(({ revision }) => revision >= value)?.time ?? Infinity);
+    const later = hours.filter((hour) => !isBefore(hour, bases[0]!.time));
+    // The first write after the target may be in a much later hour.
+    const upTo = later.filter((hour) => until === Infinity || hour <= hourOf(until + SKEW));
+    return later.slice(0, upTo.length + 1);
+}
+
+/** Every history with the bases at the ends of its windows, and with runs in place of its segments. */
+export async function listOutline(maxAge = DAY): Promise<Contents[]> {
+    const outlines: Contents[] = [];
+    for (const history of (await listOverview()).histories) {
+        const noted = history.hours.map((hour) => notedRuns(history, hour, maxAge));
+        const runs = noted.flatMap((each) => each ?? []);
+        for (const unknown = history.hours.filter((_, index) => !noted[index]); unknown.length > 0;) {
+            if (unknown.length > HOURS_AT_ONCE) {
+                log(`listing ${unknown.length} more hours of history ${history.id}`);
+            }
+            runs.push(...runsOf((await listIn(history, unknown.splice(0, HOURS_AT_ONCE))).segments));
+        }
+        const [readable] = await usable([{ ...history, bases: [], segments: runs.sort((a, b) => a.first - b.first) }]);
+        outlines.push({ ...history, segments: readable!.segments });
+    }
+    return usableAmong(outlines, (history) => {
+        const ends = new Set(windowsOf(history).flatMap(({ from, to }) => [from.time, to.time]));
+        return history.bases.filter(({ time }) => ends.has(time));
+    });
+}

@@ -1,0 +1,63 @@
+/**
+ * Notes on the node's disk which revisions the last listing of each past hour showed. The list of windows is built from these
+ * notes, because it needs every hour. A restore never relies on them.
+ */
+import * as fs from "fs";
+import * as path from "path";
+
+import { keyOf, type Contents, type History, type Segment } from "../catalogue/histories";
+import { DAY, workPath } from "../support";
+
+interface Note {
+    time: number;
+    /** Each stands for an unbroken run of segments with one key, and has the name and time of the last. */
+    runs: Segment[];
+}
+
+const fileOf = (hourDirectory: string): string => workPath("hours", hourDirectory.replaceAll("/", " "));
+
+export function runsOf(segments: Segment[]): Segment[] {
+    const runs: Segment[] = [];
+    for (const segment of segments) {
+        const run = runs.at(-1);
+        if (!run || segment.first > run.last + 1 || keyOf(segment.path) !== keyOf(run.path)) {
+            runs.push(segment);
+        } else if (segment.last > run.last) {
+            runs.splice(-1, 1, { ...segment, first: run.first });
+        }
+    }
+    return runs;
+}
+
+export function noteHour({ directory, segments }: Contents, hour: string): void {
+    const own = `${directory}/${hour}`;
+    const note: Note = { time: Date.now(), runs: runsOf(segments.filter((each) => each.path.startsWith(own))) };
+    try {
+        fs.mkdirSync(workPath("hours"), { recursive: true });
+        fs.writeFileSync(fileOf(own), JSON.stringify(note));
+    } catch {
+        // On a full disk, the hour is listed again.
+    }
+}
+
+/** Undefined if the hour was not listed within `maxAge`. */
+export function notedRuns({ directory }: History, hour: string, maxAge: number): Segment[] | undefined {
+    try {
+        const { time, runs } = JSON.parse(fs.readFileSync(fileOf(`${directory}/${hour}`), "utf8")) as Note;
+        return Math.abs(Date.now() - time) < maxAge ? runs : undefined;
+    } catch {
+        // There is none, or another process is writing it.
+        return undefined;
+    }
+}
+
+/** Call this after an upload. */
+export const forgetHourOf = (file: string): void => fs.rmSync(fileOf(path.dirname(file)), { force: true });
+
+export function deleteOldNotes(): void {
+    for (const name of fs.existsSync(workPath("hours")) ? fs.readdirSync(workPath("hours")) : []) {
+        if (Date.now() - fs.statSync(fileOf(name)).mtimeMs > DAY) {
+            fs.rmSync(fileOf(name));
+        }
+    }
+}

@@ -1,0 +1,19 @@
+/** The values that the containers of a restore pod pass to each other, as in scripts/backup/lib/facts.sh. */
+import * as fs from "fs";
+
+import { workPath } from "./support";
+
+/** The latest value, or "". */
+export function fact(key: string): string {
+    const lines = fs.existsSync(workPath("facts")) ? fs.readFileSync(workPath("facts"), "utf8").split("\n") : [];
+    const line = lines.reverse().find((each) => each.startsWith(`${key} `));
+    return line?.slice(key.length + 1) ?? "";
+}
+
+export const recordFact = (key: string, value: string): void =>
+    fs.appendFileSync(workPath("facts"), `${key} ${value.replace(/\s/g, " ")}\n`);
+
+/** Ends this container once place.sh has ended. */
+export function exitWithRestore(): void {
+    setInterval(() => fact("ended") === "" || process.exit(0), 300).unref();
+}

@@ -1,0 +1,113 @@
+/**
+ * The keys below a prefix at a point, read from the base's file and the segments. No etcd is started, because that would load and
+ * replay all other keys too. The values wait in a file, since they may be as large as the database.
+ */
+import * as fs from "fs";
+
+import { withBase } from "../contents/base";
+import { readRevisions } from "../contents/segments";
+import { eventIn, type KeyValue } from "../etcd/messages";
+import { SnapshotFile } from "../etcd/snapshot-file";
+import { inDirectory } from "../store/scripts";
+import { fromFirstBase, reporting, type Progress } from "./point";
+import type { Point } from "./target";
+
+/** Replaced values may take this much space beyond that of the current ones. */
+const SLACK_BYTES = 64 << 20;
+
+export type PastKey = Omit<KeyValue, "modRevision">;
+
+export const withPastKeys = <T>(
+    point: Point,
+    prefix: Buffer,
+    progress: Progress,
+    work: (keys: Iterator<PastKey>) => Promise<T>,
+): Promise<T> =>
+    inDirectory(async (directory) => {
+        const keys = new Keys(`${directory}/values`, prefix);
+        const from = await fromFirstBase(point, progress, (base) =>
+            withBase(base, (file) => Promise.resolve(keys.load(file, point.revision))),
+        );
+        const report = reporting(point, progress);
+        await readRevisions(point.history, point.history.segments, { from, to: point.revision }, (each) => {
+            keys.apply(each.events);
+            report(each.revision);
+        });
+        return work(keys.sorted());
+    });
+
+export class Keys {
+    /** By key, in an encoding that sorts like bytes. */
+    private readonly entries = new Map<string, { at: number; length: number; lease: string }>();
+    private descriptor: number;
+    private end = 0;
+    private live = 0;
+
+    constructor(
+        private readonly file: string,
+        private readonly prefix: Buffer,
+    ) {
+        this.descriptor = fs.openSync(file, "w+");
+    }
+
+    load(file: string, revision: number): void {
+        const snapshot = new SnapshotFile(file);
+        this.entries.clear();
+        this.live = 0;
+        try {
+            if (snapshot.compactRevision > revision) {
+                throw new Error(`the base is already past revision ${revision}. Choose a later one`);
+            }
+            for (const { events } of snapshot.changes(0, revision, this.prefix)) {
+                this.apply(events);
+            }
+        } finally {
+            snapshot.close();
+        }
+    }
+
+    apply(events: Buffer[]): void {
+        // Decoding every event would take several times as long.
+        for (const { isDelete, kv } of events.filter((event) => event.includes(this.prefix)).map(eventIn)) {
+            if (kv.key.subarray(0, this.prefix.length).equals(this.prefix)) {
+                const key = kv.key.toString("latin1");
+                this.live -= this.entries.get(key)?.length ?? 0;
+                this.entries.delete(key);
+                if (!isDelete) {
+                    this.entries.set(key, { at: this.append(kv.value), length: kv.value.length, lease: kv.lease });
+                }
+            }
+        }
+        if (this.end > 2 * this.live + SLACK_BYTES) {
+            this.compact();
+        }
+    }
+
+    *sorted(): Generator<PastKey> {
+        for (const key of [...this.entries.keys()].sort()) {
+            const entry = this.entries.get(key)!;
+            yield { key: Buffer.from(key, "latin1"), value: valueAt(this.descriptor, entry), lease: entry.lease };
+        }
+    }
+
+    private append(value: Buffer): number {
+        // Unlike writeSync, this fails on a full disk instead of writing a part.
+        fs.writeFileSync(this.descriptor, value);
+        this.live += value.length;
+        return (this.end += value.length) - value.length;
+    }
+
+    private compact(): void {
+        const old = this.descriptor;
+        fs.rmSync(this.file);
+        [this.descriptor, this.end, this.live] = [fs.openSync(this.file, "w+"), 0, 0];
+        this.entries.forEach((entry) => (entry.at = this.append(valueAt(old, entry))));
+        fs.closeSync(old);
+    }
+}
+
+function valueAt(descriptor: number, { at, length }: { at: number; length: number }): Buffer {
+    const value = Buffer.alloc(length);
+    fs.readSync(descriptor, value, 0, length, at);
+    return value;
+}

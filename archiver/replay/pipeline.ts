@@ -1,0 +1,116 @@
+/**
+ * Sends many small transactions to the temporary etcd in one write. Node's HTTP/2 client needs twice as much CPU for a request as etcd
+ * needs to apply it, so this writes the few frames itself (RFC 9113). It does not decode headers, and so learns no error's text.
+ */
+import * as net from "net";
+
+import { decode, typeOf, type Responses } from "../etcd/messages";
+import { MINUTE } from "../support";
+
+const [DATA, HEADERS, RESET, SETTINGS, PING, WINDOW_UPDATE] = [0, 1, 3, 4, 6, 8];
+const [END_STREAM, ACK, END_HEADERS] = [1, 1, 4];
+const FRAME_HEADER = 9;
+/** gRPC's flag for compression, and the message's length. */
+const PREFIX = 5;
+
+/** A request must fit into one frame. */
+export const MAX_REQUEST_BYTES = 16_384 - PREFIX;
+
+type Response = Responses["KV/Txn"];
+
+export class Pipeline {
+    private readonly socket: net.Socket;
+    private readonly headers: Buffer;
+    private readonly waiting = new Map<number, { chunks: Buffer[]; resolve: (response?: Response) => void }>();
+    private nextStream = 1;
+    /** How many bytes etcd accepts now. */
+    private window = 65_535;
+    private unread: Buffer = Buffer.alloc(0);
+
+    constructor(url: string, token: string) {
+        const { hostname, host, port } = new URL(url);
+        const request = { ":method": "POST", ":scheme": "http", ":authority": host, ":path": "/etcdserverpb.KV/Txn" };
+        const headers = Object.entries({ ...request, "content-type": "application/grpc", te: "trailers", token });
+        this.headers = Buffer.concat(headers.flatMap(([name, value]) => [Buffer.of(0), literal(name), literal(value)]));
+        this.socket = net.connect({ host: hostname, port: Number(port), noDelay: true });
+        this.socket.on("data", (chunk: Buffer) => this.receive(chunk));
+        this.socket.on("error", () => {}).on("close", () => this.waiting.forEach(({ resolve }) => resolve()));
+        this.socket.setTimeout(MINUTE, () => this.waiting.size > 0 && this.close());
+        this.socket.write(Buffer.concat([Buffer.from("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"), ...frame(SETTINGS, 0, 0)]));
+    }
+
+    close(): void {
+        this.socket.destroy();
+    }
+
+    /** Sends as many of the encoded requests as etcd accepts now, which may be none. A failed one has no response. */
+    send(requests: Buffer[]): Promise<(Response | undefined)[]> {
+        const [frames, responses]: [Buffer[], Promise<Response | undefined>[]] = [[], []];
+        for (const request of requests) {
+            if (this.socket.destroyed || PREFIX + request.length > this.window) {
+                break;
+            }
+            const stream = this.nextStream;
+            [this.nextStream, this.window] = [stream + 2, this.window - PREFIX - request.length];
+            frames.push(...frame(HEADERS, END_HEADERS, stream, this.headers));
+            frames.push(...frame(DATA, END_STREAM, stream, Buffer.of(0), uint32(request.length), request));
+            responses.push(new Promise((resolve) => this.waiting.set(stream, { chunks: [], resolve })));
+        }
+        this.socket.write(Buffer.concat(frames));
+        return Promise.all(responses);
+    }
+
+    private receive(chunk: Buffer): void {
+        let [rest, received] = [Buffer.concat([this.unread, chunk]), 0];
+        while (rest.length >= FRAME_HEADER && rest.length >= FRAME_HEADER + rest.readUIntBE(0, 3)) {
+            const [type, flags, stream] = [rest[3]!, rest[4]!, rest.readUInt32BE(5)];
+            const payload = rest.subarray(FRAME_HEADER, FRAME_HEADER + rest.readUIntBE(0, 3));
+            rest = rest.subarray(FRAME_HEADER + payload.length);
+            const call = this.waiting.get(stream);
+            if (type === DATA) {
+                received += payload.length;
+                call?.chunks.push(payload);
+            } else if (type === RESET || (type === HEADERS && flags & END_STREAM)) {
+                // etcd answers an error with headers alone.
+                const isAnswered = type === HEADERS && call !== undefined && call.chunks.length > 0;
+                call?.resolve(isAnswered ? decode(RESPONSE, Buffer.concat(call.chunks).subarray(PREFIX)) : undefined);
+                this.waiting.delete(stream);
+            } else if ((type === SETTINGS || type === PING) && !(flags & ACK)) {
+                this.socket.write(Buffer.concat(frame(type, ACK, 0, ...(type === PING ? [payload] : []))));
+            } else if (type === WINDOW_UPDATE && stream === 0) {
+                this.window += payload.readUInt32BE();
+            }
+        }
+        this.unread = rest;
+        if (received > 0) {
+            this.socket.write(Buffer.concat(frame(WINDOW_UPDATE, 0, 0, uint32(received))));
+        }
+    }
+}
+
+const RESPONSE = typeOf("KV/Txn", "Response");
+
+function frame(type: number, flags: number, stream: number, ...payload: Buffer[]): Buffer[] {
+    const header = Buffer.allocUnsafe(FRAME_HEADER);
+    header.writeUIntBE(
+        payload.reduce((sum, { length }) => sum + length, 0),
+        0,
+        3,
+    );
+    [header[3], header[4]] = [type, flags];
+    header.writeUInt32BE(stream, 5);
+    return [header, ...payload];
+}
+
+function uint32(value: number): Buffer {
+    const bytes = Buffer.allocUnsafe(4);
+    bytes.writeUInt32BE(value);
+    return bytes;
+}
+
+/** A string of up to 16,510 bytes in HPACK (RFC 7541), without compression. */
+function literal(text: string): Buffer {
+    const rest = text.length - 127;
+    const length = rest < 0 ? [text.length] : rest < 128 ? [127, rest] : [127, 128 | (rest % 128), rest >> 7];
+    return Buffer.concat([Buffer.from(length), Buffer.from(text)]);
+}

@@ -1,0 +1,74 @@
+/** Turns revisions into transactions that can be in flight together. */
+import { encode, NUL, typeOf, type Event } from "../etcd/messages";
+import { MAX_REQUEST_BYTES } from "./pipeline";
+
+/** etcd sends a pipeline's requests to Raft in nearly their order, so about one in a hundred must be sent again. */
+const MAX_WAVE = 256;
+const MOD_REVISION = 2;
+const REQUEST = typeOf("KV/Txn", "Request");
+
+export interface Step {
+    revision: number;
+    events: Event[];
+    /** The granted TTL of each lease. */
+    ttls: Record<string, number>;
+    request: object;
+    /** Absent if it is too large for a pipeline. */
+    encoded?: Buffer;
+    /** A comparison that holds after this step, and at no earlier moment of its wave. */
+    proof?: object;
+}
+
+/**
+ * Steps that may be sent together. Each is guarded by the proof of the one before, so a step that overtakes another changes nothing,
+ * and neither do those after it.
+ */
+export class Wave {
+    readonly steps: Step[] = [];
+    private readonly putKeys = new Set<string>();
+
+    /** Whether this revision may follow. Otherwise it must begin the next wave. */
+    takes(bytes: number): boolean {
+        const last = this.steps.at(-1);
+        return !last || (Boolean(last.proof && last.encoded) && this.steps.length < MAX_WAVE && isSmall(bytes));
+    }
+
+    add(revision: number, events: Event[], ttls: Step["ttls"], bytes: number): void {
+        const guard = this.steps.at(-1)?.proof;
+        const request = { compare: guard ? [guard] : [], success: operationsOf(events) };
+        events.forEach(({ isDelete, kv }) => isDelete || this.putKeys.add(kv.key.toString("latin1")));
+        const { isDelete, kv } = events.at(-1)!;
+        // A key that was put in this wave may have been absent before, too.
+        const isProof = !isDelete || !this.putKeys.has(kv.key.toString("latin1"));
+        const encoded = isSmall(bytes) ? encode(REQUEST, request) : undefined;
+        this.steps.push({
+            ...{ revision, events, ttls, request },
+            encoded: encoded && encoded.length <= MAX_REQUEST_BYTES ? encoded : undefined,
+            proof: isProof ? { target: MOD_REVISION, key: kv.key, modRevision: isDelete ? 0 : revision } : undefined,
+        });
+    }
+}
+
+const isSmall = (bytes: number): boolean => bytes <= MAX_REQUEST_BYTES;
+
+const operationOf = ({ isDelete, kv: { key, value, lease } }: Event): object =>
+    isDelete ? { remove: { key } } : { put: { key, value, lease } };
+
+/**
+ * etcd refuses a transaction that changes a key twice, but overlooks two cases, which a client can therefore have used: a put before
+ * a delete in separate nested transactions, and a put after a delete from some key to the end.
+ */
+function operationsOf(events: Event[]): object[] {
+    const keys = events.map(({ kv }) => kv.key.toString("latin1"));
+    if (new Set(keys).size === keys.length) {
+        return events.map(operationOf);
+    }
+    const putAt = new Map(events.flatMap(({ isDelete }, index) => (isDelete ? [] : [[keys[index]!, index] as const])));
+    return events.map((event, index) => {
+        // The deletes of the later keys then find nothing, and add no event.
+        const isPutAgain = event.isDelete && (putAt.get(keys[index]!) ?? -1) > index;
+        return {
+            txn: { success: [isPutAgain ? { remove: { key: event.kv.key, rangeEnd: NUL } } : operationOf(event)] },
+        };
+    });
+}

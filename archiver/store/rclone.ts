@@ -1,0 +1,81 @@
+/** Runs rclone with the store's credentials. A script loads them for each call, so a rotated Secret needs no restart. */
+import { once } from "events";
+
+import { MINUTE, SECOND, variable } from "../support";
+import { failureIn, startScript } from "./scripts";
+import { StoreError } from "./wire";
+
+/** rclone's exit code if a directory does not exist. */
+const NOT_FOUND = 3;
+
+/** What server.ts provides for one request. */
+export interface Context {
+    /** An empty directory, which is deleted afterwards. */
+    directory: string;
+    /** The content that the client sends. */
+    input: AsyncIterable<Buffer>;
+    /** Aborted if the client has gone. */
+    signal: AbortSignal;
+}
+
+interface Options {
+    /** Lines for standard input. */
+    input?: string[];
+    /** Makes the remote `sealed:` show the files in `remote` decrypted. `key` is a fingerprint, or `current`. */
+    sealed?: { key: string; remote: string };
+    timeout?: number;
+}
+
+/** rclone's name for a directory. Throws if it, or one of the other paths, leads out of the cluster's directory. */
+export function remoteOf(directory: string, ...others: string[]): string {
+    const outside = [directory, ...others].find((each) => /(^|\/)\.\.(\/|$)|[\r\n]/.test(each));
+    if (outside !== undefined) {
+        throw new StoreError("refused", `${outside} is outside this cluster's directory`);
+    }
+    const root = `${variable("DESTINATION").replace(/\/$/, "")}/${variable("SET_NAME")}`;
+    return directory === "" ? root : `${root}/${directory}`;
+}
+
+/** Yields rclone's output in chunks of whole lines. `verb` names the operation in error messages. */
+export async function* rclone(
+    { directory, signal }: Context,
+    verb: string,
+    args: string[],
+    { input = [], sealed, timeout = 10 * MINUTE }: Options = {},
+): AsyncGenerator<string> {
+    const all = [sealed?.key ?? "", sealed?.remote ?? "", "--use-json-log", ...args];
+    const child = startScript("rclone", directory, all, { RESULTS_NAME: "" }, { timeout, signal });
+    const closed = once(child, "close").catch(() => [null]);
+    let [log, rest] = ["", ""];
+    child.stderr.setEncoding("utf8").on("data", (text: string) => (log = (log + text).slice(-20_000)));
+    child.stdin.on("error", () => {}).end(input.map((line) => `${line}\n`).join(""));
+    for await (const chunk of child.stdout.setEncoding("utf8") as AsyncIterable<string>) {
+        const end = chunk.lastIndexOf("\n") + 1;
+        yield end > 0 ? rest + chunk.slice(0, end) : "";
+        rest = end > 0 ? chunk.slice(end) : rest + chunk;
+    }
+    const [status] = (await closed) as [number | null];
+    if (status !== 0) {
+        const reason = child.killed ? `rclone timed out after ${timeout / SECOND} s` : reasonIn(log);
+        const code = child.killed ? "timeout" : status === NOT_FOUND ? "missing" : "store";
+        throw failureIn(directory) ?? new StoreError(code, `cannot ${verb} files in ${remoteOf("")}: ${reason}`);
+    }
+}
+
+/** rclone's last error, without URL signatures and passwords. A long one keeps its start and its end, which has the reason. */
+function reasonIn(log: string): string {
+    const messages = log.split("\n").flatMap((line) => {
+        try {
+            return (JSON.parse(line) as { msg?: string }).msg ?? [];
+        } catch {
+            return [];
+        }
+    });
+    const text = (messages.at(-1) ?? "rclone gave no reason")
+        .replace(/^(Attempt|Failed to) .* errors?( and)?: (last error was: )?| HostID: \S*,/g, "")
+        .replace(/sig=[^& "]*/g, "sig=...")
+        .replace(/:\/\/[^/ "]*@/g, "://...@")
+        .replace(/\s+/g, " ")
+        .replace(/[. ]+$/, "");
+    return text.length > 400 ? `${text.slice(0, 150)} ... ${text.slice(-245)}` : text;
+}

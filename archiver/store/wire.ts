@@ -1,0 +1,66 @@
+/** The messages on the Unix socket between the two containers. Each request has a connection of its own. */
+import type { Socket } from "net";
+import * as v8 from "v8";
+
+import { workPath } from "../support";
+
+export const socketPath = (): string => workPath("courier", "socket");
+
+/** `code` is `missing`, `timeout`, `refused`, `unavailable`, `internal`, or the cause of a backup's failure, such as `store` or `key`. */
+export class StoreError extends Error {
+    constructor(
+        readonly code: string,
+        message: string,
+    ) {
+        super(message);
+    }
+}
+
+/** The client sends a request, its input as items, and the end. The server answers with items, and then the end or an error. */
+export type Message =
+    | { kind: "request"; operation: string; request: unknown }
+    | { kind: "item"; item: unknown }
+    | { kind: "error"; code: string; message: string }
+    | { kind: "end" };
+
+const LENGTH_BYTES = 4;
+
+/** Resolves once the socket has taken the message, so a slow reader slows the writer. */
+export function send(socket: Socket, message: Message): Promise<void> {
+    const [length, bytes] = [Buffer.alloc(LENGTH_BYTES), v8.serialize(message)];
+    length.writeUInt32BE(bytes.length);
+    return new Promise((resolve, reject) =>
+        socket.write(Buffer.concat([length, bytes]), (error) => (error ? reject(error) : resolve())),
+    );
+}
+
+export async function* messagesOn(socket: Socket): AsyncGenerator<Message> {
+    let [chunks, length, needed] = [[] as Buffer[], 0, LENGTH_BYTES];
+    for await (const chunk of socket as AsyncIterable<Buffer>) {
+        chunks.push(chunk);
+        for (length += chunk.length; length >= needed;) {
+            const bytes = chunks.length === 1 ? chunks[0]! : Buffer.concat(chunks);
+            [chunks, needed] = [[bytes], LENGTH_BYTES + bytes.readUInt32BE()];
+            if (length >= needed) {
+                yield v8.deserialize(bytes.subarray(LENGTH_BYTES, needed)) as Message;
+                [chunks, length, needed] = [[bytes.subarray(needed)], length - needed, LENGTH_BYTES];
+            }
+        }
+    }
+}
+
+/** Throws unless the other side has said that they are complete. The socket stays open. */
+export async function* itemsIn<T>(messages: AsyncIterator<Message>): AsyncGenerator<T> {
+    for (;;) {
+        const message = (await messages.next().catch(() => undefined))?.value as Message | undefined;
+        if (message?.kind === "item") {
+            yield message.item as T;
+        } else if (message?.kind === "end") {
+            return;
+        } else {
+            throw message?.kind === "error"
+                ? new StoreError(message.code, message.message)
+                : new StoreError("unavailable", "the connection to the store's container ended early");
+        }
+    }
+}

@@ -1,0 +1,161 @@
+// A question lists only a part of the archive. It must get the answer that a listing of everything would give.
+import assert from "assert";
+import * as fs from "fs";
+import type { Server } from "net";
+import * as os from "os";
+import * as path from "path";
+
+import fc from "fast-check";
+
+import { historiesIn, type Contents } from "../../../archiver/catalogue/histories";
+import { backupsIn } from "../../../archiver/catalogue/names";
+import { windowsOf } from "../../../archiver/catalogue/windows";
+import { listAround, listOutline, type Archive } from "../../../archiver/contents/archive";
+import { usable } from "../../../archiver/contents/usable";
+import { basesOf } from "../../../archiver/replay/point";
+import { resolve, targetOf } from "../../../archiver/replay/target";
+import { OPERATIONS, type Listing } from "../../../archiver/store/operations";
+import { serveStore } from "../../../archiver/store/server";
+import { GeneratedHistory } from "../../support/archive/generated";
+
+const [MINUTE, HOUR] = [60_000, 3_600_000];
+const START = Date.parse("2026-01-01T00:00:00Z");
+
+const files = new Map<string, Buffer>();
+const store = (name: string, content: string | Buffer) => void files.set(name, Buffer.from(content));
+let listedSegments = 0;
+
+const IN_MEMORY = {
+    async *list({ directory, depth = 1, only }: Listing) {
+        const found = new Map<string, number>();
+        const root = directory && `${directory}/`;
+        for (const [name, { length }] of [...files].filter(([each]) => each.startsWith(root))) {
+            const parts = name.slice(root.length).split("/");
+            if (only ? only.includes(parts[0]!) : parts.length <= depth) {
+                found.set(name, length);
+            } else if (!only) {
+                found.set(`${root}${parts.slice(0, depth).join("/")}/`, -1);
+            }
+        }
+        listedSegments += [...found.keys()].filter((name) => name.endsWith(".gz")).length;
+        yield Array.from(found, ([name, size]) => ({ path: name, size }));
+    },
+    async *get({ paths }: { paths: string[] }) {
+        yield* paths.map((name) => files.get(name));
+    },
+};
+
+async function everything(): Promise<Archive> {
+    const all = Array.from(files, ([name, { length }]) => ({ path: name, size: length }));
+    return { histories: await usable(historiesIn(all)), backups: backupsIn(all) };
+}
+
+const answer = (archive: Archive, selector: string, clusterId: string) =>
+    resolve({ ...archive, flaws: [] }, selector, clusterId).then(
+        (point) => `${point.name} at ${point.time} from ${basesOf(point)[0]!.name}`,
+        (error: Error) => error.message,
+    );
+
+const windows = (histories: Contents[]) => histories.flatMap(windowsOf).map(({ from, to }) => [from, to]);
+
+const event = fc.tuple(
+    fc.constantFrom(
+        ...Array(12).fill("segment"),
+        "base",
+        "base",
+        "base",
+        "hole",
+        "damaged base",
+        "rollback",
+        "restore",
+    ),
+    fc.constantFrom(5000, 4 * MINUTE, 25 * MINUTE, 3 * HOUR, 30 * HOUR),
+);
+
+describe("a partial listing of the archive", () => {
+    const original = { ...OPERATIONS };
+    let server: Server;
+
+    before(() => {
+        process.env.WORK_DIR = fs.mkdtempSync(path.join(os.tmpdir(), "listing-"));
+        Object.assign(OPERATIONS, IN_MEMORY);
+        server = serveStore();
+    });
+
+    beforeEach(() => files.clear());
+
+    after(() => {
+        server.close();
+        Object.assign(OPERATIONS, original);
+        fs.rmSync(process.env.WORK_DIR!, { recursive: true, maxRetries: 3 });
+        delete process.env.WORK_DIR;
+    });
+
+    it("gives the same points, refusals and windows as a whole one", async () => {
+        const answers: string[] = [];
+        const seeds = Number(process.env.LISTING_SEEDS ?? 10);
+        for (const events of fc.sample(fc.noBias(fc.array(event, { minLength: 40, maxLength: 40 })), {
+            seed: 1,
+            numRuns: seeds,
+        })) {
+            files.clear();
+            let [time, id] = [START, 10];
+            let history = new GeneratedHistory(`${id}`, 100, time, store);
+            const selectors = ["latest"];
+            for (const [index, [kind, pause]] of events.entries()) {
+                time += pause;
+                if (kind === "rollback" || kind === "restore") {
+                    id += Number(kind === "restore");
+                    history = new GeneratedHistory(`${id}`, history.revision - 5, time, store, "diverged");
+                }
+                if (kind === "hole") {
+                    history.revision += 2;
+                } else {
+                    await (kind === "segment"
+                        ? history.segment(time)
+                        : history.base(time, kind === "damaged base" ? "" : "x"));
+                }
+                const near = [new Date(time - 500), new Date(time + 2000), history.revision, history.revision - 1][
+                    index % 4
+                ]!;
+                selectors.push(near instanceof Date ? near.toISOString() : String(near));
+            }
+            const whole = await everything();
+            for (const selector of selectors) {
+                answers.push(await answer(whole, selector, `${id}`));
+                assert.equal(
+                    await answer(await listAround(targetOf(selector)), selector, `${id}`),
+                    answers.at(-1),
+                    selector,
+                );
+            }
+            assert.deepEqual(windows(await listOutline()), windows(whole.histories));
+            assert.deepEqual(windows(await listOutline(0)), windows(whole.histories));
+        }
+        for (const kind of [/ from /, /in a gap/, /another cluster ID/, /before the oldest/]) {
+            assert.ok(
+                answers.some((each) => kind.test(each)),
+                String(kind),
+            );
+        }
+    });
+
+    it("lists a few hours of a month for a point, and none for the windows while its notes are recent", async () => {
+        const history = new GeneratedHistory("a1", 1, START, store);
+        for (let hour = 0; hour < 720; hour++) {
+            history.base(START + hour * HOUR);
+            await history.segment(START + hour * HOUR + MINUTE, false);
+        }
+        const count = async (question: () => Promise<unknown>) => (
+            (listedSegments = 0),
+            await question(),
+            listedSegments
+        );
+        for (const selector of ["latest", "500", new Date(START + 300 * HOUR).toISOString()]) {
+            assert.ok((await count(() => listAround(targetOf(selector)))) <= 5, selector);
+        }
+        assert.deepEqual([await count(() => listOutline(0)), await count(listOutline)], [720, 0]);
+        files.delete([...files.keys()].find((name) => /\/500-501-/.test(name))!);
+        assert.equal(windows(await listOutline()).length, 2);
+    });
+});
