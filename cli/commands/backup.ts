@@ -39,8 +39,11 @@ export async function listBackups(cluster: Cluster, options: OutputOptions & { w
     say(
         backups.length === 0
             ? "- the store has no verified backup. If you expected one, check the bucket and its prefix."
-            : `- to restore one: ${cluster.command("restore backup:NAME")}\n- -o json has more fields, and the archiver's older bases`,
+            : `- to restore one: ${cluster.command("restore backup:NAME")}`,
     );
+    if (backups.length > 0 && options.output !== "json") {
+        say("- for all fields, and the older bases of continuous backups, add -o json");
+    }
     if (isContinuous(view) && options.output !== "json") {
         const windows = archiverOf(view)
             ? windowTable(await listWindows(view))

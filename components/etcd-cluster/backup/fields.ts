@@ -101,7 +101,7 @@ const FIELDS: Fields<EtcdBackup> = {
     },
     image: { check: isImage, allowed: `an image reference such as ${RCLONE}` },
     nodeImage: { check: isImage, allowed: `an image reference such as ${NODE_IMAGE}` },
-    // Beyond that, listing the segments takes too much memory.
+    // The archiver lists every segment of the window once a day.
     recoveryWindow: period("1h", "35d", "7d"),
     verifyInterval: period("10s", "1d", "15m"),
     volume: { check: isObjectName, allowed: "the name of a PersistentVolumeClaim" },
