@@ -5,6 +5,7 @@ import * as fs from "fs";
 import { reverseOf } from "../../cli/archive/comparison";
 import { all } from "../../cli/archive/pod";
 import { Site } from "../support/archive/archiver";
+import { sleep } from "../support/shell/wait";
 
 const QUOTA = 16 << 20;
 
@@ -80,6 +81,18 @@ describe("the archiver's program", () => {
             const { stderr } = await archiver.run(["apply", clusterId, String(QUOTA)], lines.join("\n"));
             assert.match(stderr, /nearly full/);
             assert.ok((await site.members.put("a", "1")) > 10);
+        }));
+
+    it("shows how far it has read a key's changes, if that takes long", () =>
+        Site.with({}, async (site) => {
+            const archiver = site.archiver();
+            await archiver.caughtUp();
+            await site.members.put("a", "1");
+            await archiver.caughtUp();
+            const history = () => archiver.run(["history", btoa("a"), site.files()[0]!.split("/")[0]!, "0"]);
+            site.store.intercept = ({ method, url }) =>
+                method === "GET" && url!.split("?")[0]!.endsWith(site.files()[0]!) ? sleep(5500) : undefined;
+            assert.match((await history()).stderr, /reading the changes of \d{4}-\S+\. --since makes this faster/);
         }));
 
     it("says which changes of a key it could not read", () =>

@@ -13,7 +13,7 @@ import type { AnalyzerInfo } from "@pulumi/pulumi/proto/analyzer_pb";
 import { Empty } from "google-protobuf/google/protobuf/empty_pb";
 
 import { policies } from "../../../stacks/policy/policies";
-import { must } from "../../../tools/support/run";
+import { collect, must } from "../../../tools/support/run";
 import { secretOf } from "../../support/e2e/application-secret";
 import { kubectl } from "../../support/e2e/kubectl";
 import { createTeam } from "../../support/e2e/team";
@@ -95,6 +95,14 @@ describe("the npm package", function () {
             forUsers.filter((target) => !fs.existsSync(path.join(root, target))),
             [],
         );
+    });
+
+    it("packs an archiver that runs without the package", async () => {
+        const bundle = `require("./${PACKAGE}/dist/components/etcd-cluster/backup/archive/bundle").bundle()["main.js"]`;
+        const program = path.join(process.env.TEST_USER_PROJECTS!, "archiver.js");
+        fs.writeFileSync(program, await must([process.execPath, "--print", bundle], { cwd: projectOf("tarball") }));
+        const { stderr } = await collect([process.execPath, program, "windows"], { env: {} });
+        assert.match(stderr, /^error: /);
     });
 
     it("has type declarations that need no other package", async () => {
