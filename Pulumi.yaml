@@ -149,6 +149,9 @@ config:
   defragmentation:
     default: off
     description: Cron schedule in UTC, such as 47 * * * *, for defragmenting the members that need it, or off. A change is applied in place, without restarts.
+  replaceLostMemberAfter:
+    default: off
+    description: How long a member's node must be gone before that member gets a new volume, such as 15m, or off. A change is applied in place, without restarts.
   clientServiceType:
     default: ClusterIP
     description: "Type of the client Service: ClusterIP, NodePort or LoadBalancer. A change is applied in place."
@@ -236,6 +239,9 @@ config:
   tlsExtraNames:
     default: []
     description: "More host names and IP addresses for the members' certificate. [] means none. A change is applied in place, without restarts; the new certificate is served within a minute or two. Example: pulumi config set --path 'tlsExtraNames[0]' etcd.example.org."
+  tlsLifetime:
+    default: ""
+    description: "With tls: generated: how long the members' and the clients' certificates are valid. Empty means 4y; a stack that is older than this setting keeps 825d. A change is applied in place, without restarts, unless the CA must be reissued because it would expire first."
   tlsCaGenerations:
     default: []
     description: "With tls: generated: the CA generations. The first signs, and all are trusted. To rotate the CA, apply [1,2], [2,1] and [2] in turn. With cert-manager: one number, which only a TLS migration changes. [] means [1]. A change restarts one member at a time; a step that would break trust between members is refused."

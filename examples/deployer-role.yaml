@@ -56,7 +56,7 @@ rules:
   - apiGroups: [apps]
     resources: [controllerrevisions]
     verbs: [get]
-  # Only the command etcd-cluster needs the rest. Leave it out for an account that only deploys.
+  # Only the command etcd-cluster needs the rest. Leave it out for an account that only deploys, unless you set replaceLostMemberAfter.
   - apiGroups: [""]
     resources: [persistentvolumeclaims]
     verbs: [list, delete]

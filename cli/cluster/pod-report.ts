@@ -28,6 +28,8 @@ export interface PodReport {
     isJoining: boolean;
     freeBytes: number;
     certificateEnds?: Date;
+    /** When the CA that signed that certificate expires. */
+    caEnds?: Date;
     /** The Unix time on its node. Requests expire by the cluster's clock, not by that of this machine. */
     time: number;
 }
@@ -43,7 +45,7 @@ sed 's/^/status /' /state/status 2>/dev/null
 cd ${DATA_ROOT} && df -Pk . | awk 'NR == 2 { print "free", $4 }'
 ls default.etcd/member/wal/*.wal >/dev/null 2>&1 && echo data
 [ -e joining ] && echo joining
-[ -z "\${TLS_DIR:-}" ] || sed -n '/BEGIN CERTIFICATE/,/END CERTIFICATE/p' "$TLS_DIR/tls.crt"
+[ -z "\${TLS_DIR:-}" ] || sed -n '/BEGIN CERTIFICATE/,/END CERTIFICATE/p' "$TLS_DIR/tls.crt" "$TLS_DIR/ca.crt"
 exit 0`;
 
 export function parseReport(text: string): PodReport {
@@ -52,7 +54,11 @@ export function parseReport(text: string): PodReport {
     const number = (key: string) => Number(value(key) ?? 0);
     const label = (key: string) => lines.find((line) => line.startsWith(`${key}{`))?.split('"')[1];
     const id = label("etcd_server_id");
-    const certificate = /-----BEGIN CERTIFICATE-----[^]*?-----END CERTIFICATE-----/.exec(text)?.[0];
+    const [own, ...others] = (text.match(/-----BEGIN CERTIFICATE-----[^]*?-----END CERTIFICATE-----/g) ?? []).map(
+        parsed,
+    );
+    // A bundle may also hold an expired copy of that CA.
+    const issuers = others.filter((each) => each && own?.checkIssued(each)).map((each) => new Date(each!.validTo));
     const role = number("etcd_server_is_leader") ? "leader" : number("etcd_server_is_learner") ? "learner" : "follower";
     const metrics = (): Metrics => ({
         id: id!,
@@ -74,15 +80,16 @@ export function parseReport(text: string): PodReport {
         hasData: lines.includes("data"),
         isJoining: lines.includes("joining"),
         freeBytes: number("free") * 1024,
-        certificateEnds: certificate === undefined ? undefined : expiryOf(certificate),
+        certificateEnds: own && new Date(own.validTo),
+        caEnds: issuers.sort((a, b) => +b - +a)[0],
         time: number("time"),
     };
 }
 
 /** Undefined for a damaged certificate, which must not hide the rest of the report. */
-function expiryOf(certificate: string): Date | undefined {
+function parsed(certificate: string): X509Certificate | undefined {
     try {
-        return new Date(new X509Certificate(certificate).validTo);
+        return new X509Certificate(certificate);
     } catch {
         return undefined;
     }

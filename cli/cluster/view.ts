@@ -136,10 +136,6 @@ export const isFenced = ({ report }: Member): boolean => isFence(parseReason(rep
 export const hasAlarm = ({ membership }: View, type: string): boolean =>
     membership?.alarms.some((alarm) => alarm.type === type) ?? false;
 
-/** The earliest expiry among the certificates that the pods have mounted. */
-export const certificateEndsOf = ({ members }: View): Date | undefined =>
-    members.flatMap(({ report }) => report?.certificateEnds ?? []).sort((a, b) => +a - +b)[0];
-
 /** The member with this ordinal. */
 export function memberAt({ members, cluster }: View, ordinal: number): Member {
     const member = members.find((each) => each.ordinal === ordinal);

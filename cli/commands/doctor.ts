@@ -2,6 +2,7 @@
 import { describeArchive, readArchive } from "../archive/state";
 import type { Cluster } from "../cluster/cluster";
 import { withHashes } from "../cluster/hashes";
+import { replacementOf } from "../cluster/replacement";
 import { readView } from "../cluster/view";
 import { openItems } from "../doctor/checklist";
 import { diagnose, readWarnings } from "../doctor/diagnose";
@@ -13,8 +14,14 @@ export async function doctor(cluster: Cluster, options: OutputOptions): Promise<
     const [view, warnings] = await Promise.all([readView(cluster), readWarnings(cluster)]);
     const archive = await readArchive(view);
     const findings = diagnose({ ...(await withHashes(view)), archive }, warnings);
+    const replacement = replacementOf(view);
+    const automatic = replacement ? [`Automatic replacement: ${replacement.text}.`] : [];
     if (findings.length > 0) {
-        print(options, { healthy: false, findings, archive }, describe(findings));
+        print(
+            options,
+            { healthy: false, findings, archive, replacement },
+            [describe(findings), ...automatic].join("\n\n"),
+        );
         return EXIT.unhealthy;
     }
     const checklist = await openItems(view);
@@ -26,9 +33,10 @@ export async function doctor(cluster: Cluster, options: OutputOptions): Promise<
     const lines = [
         `${cluster.name} in namespace ${cluster.namespace} is healthy.`,
         ...(archive ? [describeArchive(archive)] : []),
+        ...automatic,
         ...(checklist.length > 0 ? open : []),
     ];
-    print(options, { healthy: true, findings, checklist, archive }, lines.join("\n"));
+    print(options, { healthy: true, findings, checklist, archive, replacement }, lines.join("\n"));
     return EXIT.ok;
 }
 

@@ -6,11 +6,12 @@ import type { V1CronJob } from "@kubernetes/client-node";
 import { nextRunOf } from "../../components/etcd-cluster/config/cron";
 import { describeArchive, readArchive, type ArchiveState } from "../archive/state";
 import { describeResults, NOT_SCHEDULED, type Results } from "../backup/results";
+import { firstExpiryOf } from "../cluster/certificates";
 import type { Cluster } from "../cluster/cluster";
 import { byQuorum, cannotSee, isHealthy } from "../cluster/evidence";
 import { isRollbackAlarm } from "../cluster/membership";
+import { replacementOf, type Replacement } from "../cluster/replacement";
 import {
-    certificateEndsOf,
     hasAlarm,
     objectOf,
     quotaOf,
@@ -39,7 +40,11 @@ export interface Status {
     rollout?: "running" | "failed";
     /** The database size in bytes at which etcd refuses writes. */
     quota?: number;
+    /** The certificate that expires first, and when. */
+    certificate?: string;
     certificateEnds?: Date;
+    /** With `replaceLostMemberAfter`. */
+    replacement?: Replacement;
     /** Absent if backups are not enabled. */
     backups?: Results;
     /** Absent without continuous backups. */
@@ -93,6 +98,7 @@ export function statusOf(view: View, now = new Date()): Status {
     const results = objectOf(view, "ConfigMap", names.backup);
     const ready = view.members.filter(({ isReady }) => isReady).length;
     const request = pendingRequestOf(view);
+    const expiry = firstExpiryOf(view, now);
     const problem = view.problem && `no member could show the member table: ${view.problem}`;
     return {
         members: rowsOf(view),
@@ -103,7 +109,9 @@ export function statusOf(view: View, now = new Date()): Status {
         pods: { wanted: replicasOf(view), ready, outdated: replicas - updatedReplicas },
         rollout: rolloutOf(view),
         quota: quotaOf(view),
-        certificateEnds: certificateEndsOf(view),
+        certificate: expiry?.certificate,
+        certificateEnds: expiry?.ends,
+        replacement: replacementOf(view, +now),
         backups: results && (results.data ?? {}),
         archive: view.archive,
         nextBackup: nextRun(objectOf(view, "CronJob", names.backup), now),
@@ -141,12 +149,12 @@ function rowsOf({ members, membership }: View): Row[] {
 
 function alarmsOf(view: View, now: Date): string[] {
     const full = view.membership?.alarms.filter(({ type }) => type === "NOSPACE") ?? [];
-    const expiry = certificateEndsOf(view);
+    const expiry = firstExpiryOf(view, now);
     return [
         full.some(isRollbackAlarm) && "alarm NOSPACE: a rollback has stopped client writes.",
         !full.every(isRollbackAlarm) && "alarm NOSPACE: a database is full, and all members refuse writes.",
         hasAlarm(view, "CORRUPT") && "alarm CORRUPT: members have inconsistent data.",
-        expiry && expiry < now && "alarm CERTIFICATE: the certificate has expired, so new connections fail.",
+        expiry && expiry.ends < now && `alarm CERTIFICATE: ${expiry.certificate} has expired, so new connections fail.`,
     ].filter((line) => typeof line === "string");
 }
 
@@ -180,7 +188,9 @@ export function describe(status: Status, cluster: Cluster, now = Date.now()): st
         `pods: ${pods.ready} of ${pods.wanted} Ready${pods.outdated > 0 ? `, ${pods.outdated} on an older revision` : ""}`,
         rollout && `rollout: ${rollout}; see ${cluster.kubectlCommand(`logs job/${cluster.names.rollout} -c rollout`)}`,
         quota && `database quota: ${(quota / 1e6).toFixed(0)} MB`,
-        expiry && `certificate: ${expiry.getTime() > now ? `expires ${until(expiry)}` : "EXPIRED"}`,
+        expiry &&
+            `certificates: ${status.certificate} ${+expiry > now ? `expires first, ${until(expiry)}` : "has EXPIRED"}`,
+        status.replacement && `replacement: ${status.replacement.text}`,
         describeResults(backups, now),
         backups && `next backup: ${nextBackup ? until(nextBackup) : NOT_SCHEDULED}`,
         archive && describeArchive(archive, now),

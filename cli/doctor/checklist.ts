@@ -3,6 +3,7 @@ import type { V1NetworkPolicy } from "@kubernetes/client-node";
 
 import { CLIENT_PORT } from "../../components/etcd-cluster/names";
 import { isContinuous } from "../archive/pod";
+import { inheritsLifetime } from "../cluster/certificates";
 import { objectOf, replicasOf, variableOf, type View } from "../cluster/view";
 
 /** The open items, as sentences. */
@@ -24,6 +25,7 @@ export async function openItems(view: View): Promise<string[]> {
         ![3, 5].includes(replicasOf(view)) && `Run three or five members; there are ${replicasOf(view)}.`,
         nodes.size < members.length && "Run the members on separate nodes: set affinity to hard.",
         !variableOf(view, "TLS_DIR") && "Turn on TLS.",
+        inheritsLifetime(view) && "Make the certificates last three years after each pulumi up: set tlsLifetime to 4y.",
         variableOf(view, "AUTH") === "off" && "Turn on auth.",
         !results && "Schedule backups: set backup.",
         results && !results.data?.proven && `Take a first backup: ${cluster.command("backup now")}`,

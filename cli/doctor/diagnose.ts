@@ -2,13 +2,15 @@
 import type { CoreV1Event, V1Pod } from "@kubernetes/client-node";
 
 import { archiveFinding } from "../archive/state";
+import { PREVIOUS_CA } from "../../components/etcd-cluster/names";
 import { failureOf, NOT_SCHEDULED } from "../backup/results";
+import { firstExpiryOf } from "../cluster/certificates";
 import type { Cluster } from "../cluster/cluster";
 import { byQuorum, isHealthy, isUnseen } from "../cluster/evidence";
 import { wrongMembers } from "../cluster/hashes";
 import { isRollbackAlarm } from "../cluster/membership";
 import { failureOf as failureOfPod, oldestFirst } from "../cluster/pods";
-import { certificateEndsOf, hasAlarm, objectOf, quotaOf, replicasOf, rolloutOf, type View } from "../cluster/view";
+import { hasAlarm, objectOf, quotaOf, replicasOf, rolloutOf, type View } from "../cluster/view";
 import { requestOf } from "../recovery/request";
 import { ageOf, printable } from "../support/output";
 import { compareHashes } from "./advice";
@@ -86,14 +88,22 @@ function missingObjects(view: View): Found[] {
 
 /** With `days` 0, reports an expired certificate. Otherwise reports one that is valid for fewer days. */
 function certificate(view: View, now: Date, days: number): Found {
-    const seconds = ((certificateEndsOf(view)?.getTime() ?? Infinity) - now.getTime()) / 1000;
+    const { certificate: name = "", ends = Infinity } = firstExpiryOf(view, now) ?? {};
+    const seconds = (+ends - +now) / 1000;
     return (
         (days === 0 ? seconds <= 0 : seconds > 0 && seconds < days * 86_400) && {
             id: days === 0 ? "certificate-expired" : "certificate-expires",
-            problem: `The members' certificate ${days === 0 ? "has expired, so new connections fail" : `expires in ${ageOf(seconds)}`}.`,
+            problem: `T${name.slice(1)} ${days === 0 ? "has expired, so new connections fail" : `expires in ${ageOf(seconds)}`}.`,
             data: SAFE,
-            advice: "Do not start a recovery. This command renews a generated certificate; renew any other at its source.",
-            next: "pulumi up",
+            ...(name === PREVIOUS_CA
+                ? {
+                      advice: "Give every client that has its own copy the current one.",
+                      next: "pulumi stack output caCert",
+                  }
+                : {
+                      advice: "Do not start a recovery. This command renews a generated certificate; renew any other at its source.",
+                      next: "pulumi up",
+                  }),
             manual: "docs/tls-and-secrets.md, 'Expired certificates'",
         }
     );

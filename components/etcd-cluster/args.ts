@@ -11,6 +11,7 @@ import type { NetworkArgs } from "./network/args";
 import type { EtcdPod, PodArgs } from "./pods/args";
 import type { PreflightArgs } from "./preflight/args";
 import type { RecoveryArgs } from "./recovery/args";
+import type { ReplacementArgs } from "./replace/args";
 import type { EtcdServerArgs } from "./server/args";
 import type { StorageArgs } from "./storage/args";
 import type { TlsArgs } from "./tls/args";
@@ -27,6 +28,7 @@ export * from "./network/args";
 export * from "./pods/args";
 export * from "./preflight/args";
 export * from "./recovery/args";
+export * from "./replace/args";
 export * from "./server/args";
 export * from "./storage/args";
 export * from "./tls/args";
@@ -50,6 +52,7 @@ export interface EtcdClusterArgs<Pod = EtcdPod>
         PreflightArgs,
         StorageArgs,
         DefragmentationArgs,
+        ReplacementArgs,
         NetworkArgs,
         CredentialArgs,
         ClientArgs,

@@ -13,6 +13,7 @@ import { registerEndpoints } from "./network/endpoints";
 import { preflight } from "./preflight";
 import { warnIfRendering } from "./preflight/provider-settings";
 import { registerRecoveryRequest } from "./recovery/request";
+import { registerReplacement } from "./replace";
 import { registerRollout } from "./rollout";
 import { watchDryRuns } from "./shared/applied";
 import { trackChildren } from "./shared/children";
@@ -22,6 +23,7 @@ import { watchHistory } from "./shared/history";
 import { PROTECTION } from "./shared/protection";
 import { rootPasswordSecretName } from "./shared/secret";
 import { registerStorageMigration } from "./storage";
+import { registerExpiries } from "./tls/expiries";
 import { registerGeneratedCertificates } from "./tls/generated-certificates";
 import { registerSecretCheck } from "./tls/secret-check";
 import { isUnresolved } from "./util/unresolved";
@@ -143,10 +145,12 @@ export class EtcdCluster extends pulumi.ComponentResource {
             { ...generated, ...members, statefulSet, clients },
             { applied, restored },
         );
-        clients.registerSecrets({ rolledOut });
+        const { delivered, expiries: ofClients } = clients.registerSecrets({ rolledOut });
+        const expiries = registerExpiries(context, certificates, ofClients, { rolledOut, delivered });
         registerBackupSchedule(context, token, { rolledOut, backupPrepared });
         registerDefragmentation(context, token, { rolledOut });
-        registerMonitoring(context, certificates?.expiry, { rolledOut });
+        registerReplacement(context, token, { rolledOut });
+        registerMonitoring(context, expiries, { rolledOut, delivered });
         children.finish(context);
 
         const outputs: Omit<EtcdCluster, keyof pulumi.ComponentResource> = {

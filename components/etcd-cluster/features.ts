@@ -30,6 +30,7 @@ import { PODS } from "./pods/settings";
 import { PREFLIGHT } from "./preflight/settings";
 import { RECOVERY_CHECKS } from "./recovery/checks";
 import { RECOVERY } from "./recovery/settings";
+import { REPLACEMENT } from "./replace/settings";
 import { SERVER_CHECKS } from "./server/checks";
 import { SERVER } from "./server/settings";
 import { STORAGE_CHECKS } from "./storage/checks";
@@ -48,6 +49,7 @@ const TABLE = {
     ...PREFLIGHT,
     ...STORAGE,
     ...DEFRAGMENTATION,
+    ...REPLACEMENT,
     ...NETWORK,
     ...CREDENTIALS,
     ...CLIENTS,
@@ -74,7 +76,7 @@ export const TOPICS: Record<string, Partial<Settings>> = {
     "Version and images": IMAGES,
     "etcd server": SERVER,
     Pods: { ...PODS, ...PREFLIGHT },
-    Storage: { ...STORAGE, ...DEFRAGMENTATION },
+    Storage: { ...STORAGE, ...DEFRAGMENTATION, ...REPLACEMENT },
     Networking: NETWORK,
     "Credentials and clients": { ...CREDENTIALS, ...CLIENTS },
     TLS,

@@ -29,6 +29,13 @@ export const SCRIPTS_VERSION = "etcd-cluster/scripts-version";
 /** The StatefulSet's annotation with the URN of its component; see preflight/owner.ts. */
 export const OWNER = "etcd-cluster/owner";
 
+/** The keys of the ConfigMap of tls/expiries.ts, and the one certificate there that may expire without harm. */
+export const [EXPIRIES, INHERITED_LIFETIME, PREVIOUS_CA] = [
+    "expiries",
+    "inherited-lifetime",
+    "the previous copy of the CA",
+];
+
 /** The names of the Kubernetes objects of the cluster called `name`. */
 export const namesOf = (name: string) => ({
     statefulSet: name,
@@ -81,6 +88,10 @@ export const namesOf = (name: string) => ({
     dashboard: `${name}-dashboard`,
     /** The defragmentation CronJob, its ServiceAccount and its Role. */
     defragmentation: `${name}-defrag`,
+    /** The CronJob that replaces a lost member, its ServiceAccount and its Role. */
+    replacement: `${name}-repair`,
+    /** The ConfigMap that says when the generated certificates expire. */
+    certificates: `${name}-certificates`,
     /** The Certificate, Secret and Issuer of the CA that cert-manager creates. */
     ca: `${name}-ca`,
     /** The self-signed Issuer that issues the CA certificate. */

@@ -60,7 +60,7 @@ describe("a member whose PVC is being deleted", () => {
         const stays = (ordinal: number) =>
             new Shell(["rollout/rollout"]).run(`
                 kube() { printf 'datadir-set-0 <none>\\ndatadir-set-1 2026-01-01T00:00:00Z\\n'; }
-                if volumes_others_stay ${ordinal}; then echo yes; else echo "$KUBE_ERROR"; fi`).out[0]!;
+                if disruption_others_stay ${ordinal}; then echo yes; else echo "$KUBE_ERROR"; fi`).out[0]!;
         assert.match(stays(0), /PVC of set-1 is being deleted.* member replace 1$/);
         assert.equal(stays(1), "yes");
     });

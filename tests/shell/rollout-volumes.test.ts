@@ -31,11 +31,11 @@ interface World {
 function step(world: World) {
     const { pvcs = [OLD, OLD, OLD], ready = ["True", "True", "True"], leader = 0, policy = "Delete" } = world;
     const { state = [], broken = "nothing", error = "refused", env = MIGRATION, code = "" } = world;
-    const rows = pvcs.map((pvc, i) => `datadir-set-${i} pv${i} ${pvc}`).reverse();
+    const rows = pvcs.map((pvc, i) => `datadir-set-${i} pv${i} c${i} ${pvc}`).reverse();
     const shell = new Shell(ROLLOUT)
         .with({ ...env, MEMBERS_TRIGGER: "now" })
         .clusterState("formed id", "rolled-out now", ...state)
-        .has("pvcs", [`set-test pv-test ${NEW}`, ...rows].join("\n"))
+        .has("pvcs", [`set-test pv-test c ${NEW}`, ...rows].join("\n"))
         .has("state/pods", ready.map((condition, i) => `${i} u${i} new ${condition} yes`).join("\n"));
     const { status, out } = shell.run(`
         REVISION=new STS_REPLICAS=${ready.length}
@@ -48,6 +48,7 @@ function step(world: World) {
         etcd_serves() { :; }
         etcd_read_metrics() { case $1 in *set-${leader}.*) IS_LEADER=1 ;; *) IS_LEADER=0 ;; esac; }
         cluster_state_set() { kube record "$1=$2"; }
+        disruption_delete() { kube delete "$@"; }
         restart_evict() { kube evict "$1"; }
         kube() {
             case $* in
@@ -69,7 +70,7 @@ function step(world: World) {
 const record = (volumes: string) => `record retained-volumes=${volumes}`;
 const setPolicy = (volume: string, policy: string) =>
     `patch persistentvolume ${volume} --type=merge -p {"spec":{"persistentVolumeReclaimPolicy":"${policy}"}}`;
-const deletePvc = (i: number) => `delete persistentvolumeclaim datadir-set-${i} --ignore-not-found --wait=false`;
+const deletePvc = (i: number) => `delete persistentvolumeclaims/datadir-set-${i} c${i}`;
 const release = (i: number) => [record(`pv${i}`), setPolicy(`pv${i}`, "Retain"), deletePvc(i)];
 const ENDED = [record(""), "record storage-migration=", "done"];
 
@@ -200,7 +201,7 @@ describe("a storage migration with an unready member", () => {
 
     it("keeps the pod until its PVC is deleted, and reports a failed call", () => {
         for (const [broken, done] of [
-            ["'delete persistentvolumeclaim '*", 2],
+            ["'delete persistentvolumeclaims/'*", 2],
             ["'delete pod '*", 3],
         ] as const) {
             const { changes, statusText } = step({ ready, broken });

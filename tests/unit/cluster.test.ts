@@ -28,6 +28,7 @@ describe("EtcdCluster", () => {
             "etcd:index:EtcdCluster etcd",
             "kubernetes:apps/v1:StatefulSet etcd",
             "kubernetes:batch/v1:Job etcd-rollout",
+            "kubernetes:core/v1:ConfigMap etcd-certificates",
             "kubernetes:core/v1:ConfigMap etcd-formation",
             "kubernetes:core/v1:ConfigMap etcd-recovery",
             ...[scriptsFor("member"), scriptsFor("rollout")]
@@ -46,6 +47,7 @@ describe("EtcdCluster", () => {
             "kubernetes:rbac.authorization.k8s.io/v1:Role etcd-rollout",
             "kubernetes:rbac.authorization.k8s.io/v1:RoleBinding etcd",
             "kubernetes:rbac.authorization.k8s.io/v1:RoleBinding etcd-rollout",
+            "pulumi:index:Stash etcd-ca-first-expiry",
             "pulumi:index:Stash etcd-complete",
             "pulumi:index:Stash etcd-first-state",
             "pulumi:index:Stash etcd-knows-first-state",
@@ -53,6 +55,7 @@ describe("EtcdCluster", () => {
             "pulumi:index:Stash etcd-single-member",
             "pulumi:index:Stash etcd-storage-migration",
             "pulumi:index:Stash etcd-storage-size",
+            "pulumi:index:Stash etcd-tls-lifetime",
             "pulumi:index:Stash etcd-token-type",
             "random:index/randomPassword:RandomPassword etcd-jwt-key",
             "random:index/randomPassword:RandomPassword etcd-root-password",
@@ -132,8 +135,8 @@ describe("EtcdCluster", () => {
             [
                 ["kubernetes:core/v1:ConfigMap etcd-dashboard", ["etcd-rollout"]],
                 ["kubernetes:monitoring.coreos.com/v1:PodMonitor etcd-members", ["etcd-dashboard"]],
-                // One alert includes the certificate's expiry date.
-                ["kubernetes:monitoring.coreos.com/v1:PrometheusRule etcd-alerts", ["etcd-members", "etcd-tls"]],
+                // One alert includes the certificates' expiry dates.
+                ["kubernetes:monitoring.coreos.com/v1:PrometheusRule etcd-alerts", ["etcd-ca", "etcd-ca-first-expiry", "etcd-members", "etcd-tls"]],
                 ["kubernetes:monitoring.coreos.com/v1:PodMonitor etcd-backups", ["etcd-alerts"]],
             ],
         );
@@ -198,6 +201,7 @@ describe("EtcdCluster", () => {
             "Stash etcd-first-state",
             "Stash etcd-knows-first-state",
             "Stash etcd-storage-size",
+            "Stash etcd-tls-lifetime",
             "Stash etcd-token-type",
             "StatefulSet etcd",
         ]);
@@ -365,7 +369,7 @@ describe("EtcdCluster's arguments", () => {
         const [cluster, registered] = await registerCluster({ replicas: 5 }, {}, true);
         assert.equal(await isKnown(cluster.rootPassword), false);
         assert.equal(await isKnown(cluster.initialClusterToken), false);
-        assert.equal(registered.length, 36);
+        assert.equal(registered.length, 39);
         assert.equal((await valueOf(cluster.endpoints)).length, 5);
     });
 });

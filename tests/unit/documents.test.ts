@@ -130,7 +130,7 @@ describe("the alerts' runbook URLs", () => {
             defragmentation: "@daily",
             backup: { schedule: "@daily", volume: "backups" },
         };
-        const { groups } = prometheusRule(resolve(args), "2030-01-01T00:00:00Z").spec as unknown as {
+        const { groups } = prometheusRule(resolve(args), { "the CA": "2030-01-01T00:00:00Z" }).spec as unknown as {
             groups: { rules: { alert: string; annotations: { runbook_url: string } }[] }[];
         };
         const rows = read("docs/monitoring.md").split("\n");

@@ -8,7 +8,7 @@ import { fieldConflicts, fieldProblems, nested, oneOf, type Fields } from "../co
 import { HIDDEN, type Problem } from "../config/problem";
 import { parseQuantity } from "../config/quantity";
 import { ANNOTATIONS, objectSetting } from "../config/setting";
-import { duration, millisecondsIn } from "../config/spelling/durations";
+import { period } from "../config/spelling/durations";
 import { fieldsOf } from "../config/spelling/respell";
 import { address, size } from "../config/spelling/scalars";
 import { schedule } from "../config/spelling/schedule";
@@ -74,15 +74,6 @@ const count = (min: number) => ({ check: isInteger(min, MAX_KEPT), allowed: `an 
 
 const isRequest: Check = (value) =>
     value === "0" || (typeof value === "string" && (parseQuantity(value) ?? 0) >= 2 ** 20);
-
-const period = (min: string, max: string, example: string) => ({
-    check: (value: unknown) =>
-        typeof value === "string" &&
-        millisecondsIn(value) >= millisecondsIn(min) &&
-        millisecondsIn(value) <= millisecondsIn(max),
-    spelling: duration,
-    allowed: `a duration from ${min} to ${max}, such as ${example}`,
-});
 
 const KEEP_FIELDS: Fields<EtcdBackupKeep> = { last: count(1), hourly: count(0), daily: count(0), weekly: count(0) };
 

@@ -5,7 +5,7 @@ import * as random from "@pulumi/random";
 
 import { input, resolved } from "../config/options";
 import type { Endpoints } from "../network/endpoints";
-import { allOf, type After, type Context } from "../shared/context";
+import { allOf, type After, type Context, type Stage } from "../shared/context";
 import { certificateSources } from "../shared/tls-sources";
 import { clientCertificate } from "../tls/cert-manager";
 import { registerSignedCertificate, type Certificates } from "../tls/generated-certificates";
@@ -41,8 +41,11 @@ export interface Clients {
     /** The Secret that lists the users for the rollout to create. Empty without `clients`. */
     userList: pulumi.Resource[];
     logins?: Logins;
-    /** Registers the applications' Secrets, whose users the rollout creates. */
-    registerSecrets: (after: After<"rolledOut">) => void;
+    /** Registers the applications' Secrets, whose users the rollout creates. `expiries` are those of their generated certificates. */
+    registerSecrets: (after: After<"rolledOut">) => {
+        delivered: Stage;
+        expiries: Record<string, pulumi.Output<string>>;
+    };
 }
 
 /** `certificates` is set with `tls: generated`. */
@@ -52,7 +55,7 @@ export function registerClients(
     certificates: Certificates | undefined,
 ): Clients {
     if (options.layout.clients.length === 0) {
-        return { userList: [], registerSecrets: () => {} };
+        return { userList: [], registerSecrets: () => ({ delivered: [], expiries: {} }) };
     }
     const clients = options.layout.clients.map((client) => ({
         client,
@@ -67,6 +70,8 @@ export function registerClients(
     const userList = new k8s.core.v1.Secret(resourceName, list, { parent });
     const registerSecrets = (after: After<"rolledOut">) => {
         const opts = { parent, dependsOn: allOf(after) };
+        const delivered: pulumi.Resource[] = [];
+        const expiries: Record<string, pulumi.Output<string>> = {};
         for (const [index, { client, logins }] of clients.entries()) {
             // An unknown namespace replaces the Secret, so it must not depend on the permissions without need.
             const namespace = isUnresolved(client.namespace)
@@ -86,13 +91,17 @@ export function registerClients(
                     { parent },
                 );
             const content = { ...login, endpoint, endpoints, ca: certificates?.ca, ...signed };
-            new k8s.core.v1.Secret(resource, clientSecret(options, client, namespace, content), opts);
+            delivered.push(new k8s.core.v1.Secret(resource, clientSecret(options, client, namespace, content), opts));
+            if (signed) {
+                expiries[client.name] = signed.expiry;
+            }
             const [issuing] = certificateSources(options, "cert-manager");
             if (issuing && isIssuedTo(issuing, client)) {
                 const certificate = clientCertificate(issuing, client, namespace, login.user);
                 new k8s.apiextensions.CustomResource(`${resource}-tls`, certificate, opts);
             }
         }
+        return { delivered, expiries };
     };
     const users = clients.flatMap(({ logins }) => logins.map(({ user }) => user));
     return { userList: [userList], logins: { secretName, users }, registerSecrets };

@@ -6,18 +6,19 @@
  * once, and a restart resets it. A full database is detected by rejected writes, and corruption by the readiness check.
  */
 import type { Options } from "../config/options";
+import type { Expiries } from "../tls/expiries";
 import type { Alert } from "./alert";
 import { archiveAlerts } from "./archive-alerts";
 import { availabilityAlerts, latencyAlerts, memberReplaced } from "./member-alerts";
 import { backupAlerts, certificateAlerts, rolloutAlerts } from "./operation-alerts";
 import { capacityAlerts, databaseAlerts, defragmentationOverdue } from "./storage-alerts";
 
-/** `members` holds the label matchers for the members' metrics. `certificateExpiry` is a Unix time. */
+/** `members` holds the label matchers for the members' metrics. */
 export function alerts(
     options: Options<"resources">,
     members: string,
     namespace: string,
-    certificateExpiry?: number,
+    expiries?: Expiries,
 ): Alert[] {
     return [
         ...availabilityAlerts(options.name, members, namespace),
@@ -27,7 +28,7 @@ export function alerts(
         ...capacityAlerts(options, members, namespace),
         ...(options.defragmentation === "off" ? [] : [defragmentationOverdue(members, options.defragmentation)]),
         ...rolloutAlerts(options, members, namespace),
-        ...certificateAlerts(options, namespace, certificateExpiry),
+        ...certificateAlerts(options, namespace, expiries),
         ...(options.layout.backup ? backupAlerts(options.name, namespace) : []),
         ...(options.layout.backup?.isContinuous ? archiveAlerts(options.name, namespace) : []),
     ];

@@ -3,6 +3,7 @@ import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 
 import { allOf, type After, type Context } from "../shared/context";
+import type { Expiries } from "../tls/expiries";
 import { hookName } from "../util/hooks";
 import { dashboardConfigMap } from "./dashboard-config-map";
 import { archiverPodMonitor, backupPodMonitor, podMonitor, prometheusRule } from "./prometheus";
@@ -13,8 +14,8 @@ import { archiverPodMonitor, backupPodMonitor, podMonitor, prometheusRule } from
  */
 export function registerMonitoring(
     { name, options, parent }: Context,
-    certificateExpiry: pulumi.Input<string> | undefined,
-    after: After<"rolledOut">,
+    expiries: pulumi.Input<Expiries> | undefined,
+    after: After<"rolledOut" | "delivered">,
 ): void {
     if (!options.layout.monitoring) {
         return;
@@ -22,7 +23,7 @@ export function registerMonitoring(
     const hooks = { onError: [explainMissingOperator(name)] };
     const objects: Record<string, k8s.apiextensions.CustomResourceArgs> = {
         members: podMonitor(options),
-        alerts: prometheusRule(options, certificateExpiry),
+        alerts: prometheusRule(options, expiries),
         ...(options.layout.backup && { backups: backupPodMonitor(options) }),
         ...(options.layout.backup?.isContinuous && { archiver: archiverPodMonitor(options) }),
     };

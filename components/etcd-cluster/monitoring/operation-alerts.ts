@@ -1,7 +1,8 @@
 /** Alerts on what must happen in time: rollouts, renewals of certificates, and backups. */
 import type { Options } from "../config/options";
-import { namesOf } from "../names";
+import { clientCertificateName, namesOf, PREVIOUS_CA } from "../names";
 import { certificateObjects } from "../tls/cert-manager";
+import type { Expiries } from "../tls/expiries";
 import { PER_CLUSTER, type Alert } from "./alert";
 
 const DAY = 24 * 60 * 60;
@@ -25,36 +26,48 @@ export function rolloutAlerts({ name }: Options, members: string, namespace: str
 }
 
 /**
- * etcd has no metric for certificate expiry. The date comes from cert-manager, or this program writes it into the rule.
+ * etcd has no metric for certificate expiry. The dates come from cert-manager, or this program writes them into the rule. The label
+ * `certificate` names the one that expires first.
  */
-export function certificateAlerts(options: Options, namespace: string, generatedExpiry?: number): Alert[] {
-    const names = certificateObjects(options).join("|");
-    const earliest = (time: "expiration" | "renewal") => {
-        const series = (label: string) =>
-            `certmanager_certificate_${time}_timestamp_seconds{name=~"${names}", ${label}="${namespace}"}`;
-        return `min(${series("namespace")} or ${series("exported_namespace")})`;
-    };
-    const expiry =
-        options.tls === "cert-manager"
-            ? earliest("expiration")
-            : generatedExpiry
-              ? `vector(${generatedExpiry})`
-              : undefined;
-    // A certificate can last a month or less, so the alert waits until its renewal is overdue.
-    const unlessRenewalPending =
-        options.tls === "cert-manager" ? ` unless on () ${earliest("renewal")} > time() - 3600` : "";
+export function certificateAlerts(options: Options, namespace: string, generated: Expiries = {}): Alert[] {
+    const sources = [...fromCertManager(options, namespace), ...Object.entries(generated).map(fixedDate)];
     const expiresWithin = (severity: Alert["severity"], days: number): Alert => ({
         name: "EtcdCertificateEnds",
         severity,
-        expr: `${expiry} - time() < ${days * DAY}${unlessRenewalPending}`,
+        expr: `bottomk(1, ${sources.join(" or ")}) - time() < ${days * DAY}`,
         for: "0m",
-        summary: `The etcd certificate expires within ${days} days`,
+        summary: `An etcd certificate expires within ${days} days`,
         description:
-            "The certificate expires in {{ $value | humanizeDuration }}. After that, members and clients reject new connections.",
+            "In {{ $value | humanizeDuration }}, {{ $labels.certificate }} expires. After that, new connections that need it fail.",
         command: "doctor",
         runbook: "tls-and-secrets.md#expired-certificates",
     });
-    return expiry ? [expiresWithin("warning", 30), expiresWithin("critical", 7)] : [];
+    return sources.length > 0 ? [expiresWithin("warning", 30), expiresWithin("critical", 7)] : [];
+}
+
+function fixedDate([certificate, end]: [string, string]): string {
+    const date = `vector(${Math.floor(Date.parse(end) / 1000)})${certificate === PREVIOUS_CA ? " > time()" : ""}`;
+    return `label_replace(${date}, "certificate", "${certificate}", "", "")`;
+}
+
+/** A certificate can last a month or less, so only those count whose renewal is overdue. */
+function fromCertManager(options: Options, namespace: string): string[] {
+    const { tls, name, layout } = options;
+    const own = [
+        ...certificateObjects(options),
+        ...layout.clients.map((client) => clientCertificateName(name, client.name)),
+    ];
+    const elsewhere = layout.clients.filter((client) => typeof client.namespace === "string");
+    const matchers = [
+        [own.join("|"), namespace],
+        ...elsewhere.map((client) => [clientCertificateName(name, client.name), client.namespace as string]),
+    ].flatMap(([names, where]) =>
+        ["namespace", "exported_namespace"].map((label) => `name=~"${names!}", ${label}="${where!}"`),
+    );
+    const times = (time: "expiration" | "renewal") =>
+        `min by (name) (${matchers.map((each) => `certmanager_certificate_${time}_timestamp_seconds{${each}}`).join(" or ")})`;
+    const overdue = `${times("expiration")} unless ${times("renewal")} > time() - 3600`;
+    return tls === "cert-manager" ? [`label_replace(${overdue}, "certificate", "Certificate $1", "name", "(.*)")`] : [];
 }
 
 /** Alerts on the latest backup results. These metrics carry their own namespace and cluster labels. */

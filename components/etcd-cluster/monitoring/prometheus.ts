@@ -8,6 +8,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import { resolved, type Options, type OptionsIn } from "../config/options";
 import { archiverLabelsOf, backupMetricsLabelsOf, labelsOf, namesOf } from "../names";
 import { metadata, objectLabels } from "../shared/metadata";
+import type { Expiries } from "../tls/expiries";
 import { derive } from "../util/unresolved";
 import type { Alert } from "./alert";
 import { alerts } from "./alerts";
@@ -64,27 +65,23 @@ const helperMonitor = (options: Options, name: string, matchLabels: Record<strin
 /** The PromQL label matchers that select the members' metrics. */
 export const memberMatchers = (name: string, namespace: string) => `namespace="${namespace}", job="${name}"`;
 
-/** `certificateExpiry` is set with `tls: generated`, in RFC 3339 format. */
-export function prometheusRule(
-    options: Options,
-    certificateExpiry?: pulumi.Input<string>,
-): OperatorObject<IPrometheusRule> {
+/** `expiries` is set with `tls: generated`. */
+export function prometheusRule(options: Options, expiries?: pulumi.Input<Expiries>): OperatorObject<IPrometheusRule> {
     return {
         apiVersion: "monitoring.coreos.com/v1",
         kind: "PrometheusRule",
         metadata: monitoringMetadata(options, options.name),
-        spec: derive(certificateExpiry, (expiry) =>
-            resolved(options, RULE_KEYS, (plain) => ruleGroups(plain, expiry)),
+        spec: derive(expiries, (known) =>
+            resolved(options, RULE_KEYS, (plain) => ruleGroups(plain, known)),
         ) as pulumi.Input<IPrometheusRule["spec"]>,
     };
 }
 
 const RULE_KEYS = ["namespace", "monitoring", "resources"] as const;
 
-function ruleGroups(options: OptionsIn<typeof RULE_KEYS>, certificateExpiry?: string): IPrometheusRule["spec"] {
+function ruleGroups(options: OptionsIn<typeof RULE_KEYS>, expiries?: Expiries): IPrometheusRule["spec"] {
     const { name, namespace, monitoring } = options;
-    const seconds = certificateExpiry === undefined ? undefined : Math.floor(Date.parse(certificateExpiry) / 1000);
-    const all = alerts(options, memberMatchers(name, namespace), namespace, seconds);
+    const all = alerts(options, memberMatchers(name, namespace), namespace, expiries);
     const rules = all.map((alert) => ruleOf(alert, monitoring!.documents, { namespace, job: name }));
     return { groups: [{ name: `${namespace}/${name}`, rules }] };
 }

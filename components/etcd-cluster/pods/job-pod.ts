@@ -17,6 +17,7 @@ export const JOB_ROLES = {
     rollout: { labels: rolloutLabelsOf, scripts: "rollout" },
     // With the rollout's labels, a pod may read the members' metrics.
     migration: { labels: rolloutLabelsOf, scripts: "migration" },
+    replacement: { labels: rolloutLabelsOf, scripts: "replace" },
     backup: { labels: backupLabelsOf, scripts: "backup" },
     restore: { labels: backupLabelsOf, scripts: "backup" },
     archiver: { labels: archiverLabelsOf, scripts: "backup" },

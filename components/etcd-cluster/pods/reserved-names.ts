@@ -19,6 +19,7 @@ export const RESERVED_CONTAINERS = [
     "replay",
     "courier",
     "defragment",
+    "replace-member",
     "check-storage",
     "test-volume",
     "check-secret",

@@ -3,7 +3,15 @@
  * permissions of the user who runs `pulumi up`. Callers must tolerate failure: a permission may be missing, or only the provider
  * may understand the kubeconfig.
  */
-import type { AppsV1Api, BatchV1Api, CoreV1Api, KubeConfig, KubernetesObjectApi, V1Pod } from "@kubernetes/client-node";
+import type {
+    AppsV1Api,
+    AuthorizationV1Api,
+    BatchV1Api,
+    CoreV1Api,
+    KubeConfig,
+    KubernetesObjectApi,
+    V1Pod,
+} from "@kubernetes/client-node";
 import * as fs from "fs";
 import * as path from "path";
 
@@ -14,6 +22,7 @@ import { proxyFor } from "./proxy";
 export interface ApiServer {
     core: CoreV1Api;
     apps: AppsV1Api;
+    authorization: AuthorizationV1Api;
     batch: BatchV1Api;
     objects: KubernetesObjectApi;
     /** The namespace of the kubeconfig's context, if it names one. */
@@ -30,7 +39,7 @@ export async function apiServerOf(
     { kubeconfig = process.env.KUBECONFIG, context, cluster }: ProviderSettings,
     timeoutMs = TIMEOUT_MS,
 ): Promise<ApiServer> {
-    const { AppsV1Api, BatchV1Api, CoreV1Api, KubeConfig, KubernetesObjectApi } =
+    const { AppsV1Api, AuthorizationV1Api, BatchV1Api, CoreV1Api, KubeConfig, KubernetesObjectApi } =
         await import("@kubernetes/client-node");
     if (cluster !== undefined) {
         throw new Error("kubernetes:cluster is set, which only the provider supports");
@@ -60,6 +69,7 @@ export async function apiServerOf(
     return {
         core: config.makeApiClient(CoreV1Api),
         apps: config.makeApiClient(AppsV1Api),
+        authorization: config.makeApiClient(AuthorizationV1Api),
         batch: config.makeApiClient(BatchV1Api),
         objects: config.makeApiClient(KubernetesObjectApi),
         namespace: config.getContextObject(config.currentContext)?.namespace,

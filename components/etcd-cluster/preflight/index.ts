@@ -19,6 +19,7 @@ import { HAS_EXCLUSIVE_FIELDS, moveFields, type Created } from "./field-manager"
 import { reportIgnoredRestart, stampRevision } from "./kubectl-rollout";
 import { checkNamespace, warnIfOtherNamespace } from "./namespace";
 import { refuseSecondOwner } from "./owner";
+import { refuseWithoutPvcDeletion } from "./permission";
 import { providerSettingsOf, providerValuesOf } from "./provider-settings";
 import { raisedRequestsWarning } from "./raised-requests";
 import { watchJob } from "./refused-job";
@@ -88,6 +89,11 @@ export function preflight(name: string, context: () => Context): Extension {
         const api = found === undefined ? undefined : await connect();
         await (api && refuseSecondOwner(api, names(), found!, urn, await context().secrets));
     });
+    const permission = hook("permission", true, async () => {
+        const found = await known<string>(input(context().options, "namespace"));
+        const api = found === undefined ? undefined : await connect();
+        await (api && refuseWithoutPvcDeletion(api, names().statefulSet, found!));
+    });
     const fields = hook("fields", false, async ({ newOutputs }) => {
         // It is no check, so preflightChecks does not turn it off.
         const [api, created] = [await connectTo(context().parent), await known<Created>(newOutputs)];
@@ -141,12 +147,18 @@ export function preflight(name: string, context: () => Context): Extension {
         },
         "kubernetes:batch/v1:Job": { beforeCreate: [job], beforeUpdate: [deletedJob], afterCreate: [afterwards] },
     };
+    const byName = (child: string, type: string): Hooks | undefined =>
+        child === namesOf(name).clusterState
+            ? { beforeCreate: [clusterState] }
+            : child === namesOf(name).replacement && type.endsWith(":Role")
+              ? { beforeCreate: [permission] }
+              : undefined;
     return {
         hooks: { beforeCreate: [owner, namespace] },
         forChild: ({ name: child, type, opts }) =>
             withHooks(
                 withHooks(opts, HAS_EXCLUSIVE_FIELDS.test(type) ? { afterCreate: [fields] } : {}),
-                child === namesOf(name).clusterState ? { beforeCreate: [clusterState] } : byType[type],
+                byName(child, type) ?? byType[type],
             ),
     };
 }

@@ -37,6 +37,8 @@ interface Stages {
     restored: Stage;
     /** All members run the new template, and the applications' users exist. */
     rolledOut: Stage;
+    /** The applications' Secrets have their current content. */
+    delivered: Stage;
 }
 
 /** The stages that a feature waits for. */

@@ -19,7 +19,7 @@ const SCRIPTS_DIR = path.join(__dirname, "../scripts");
 /** File content by path, sorted so that the hash does not depend on directory order. */
 export type Scripts = Record<string, string>;
 
-export type Workload = "member" | "rollout" | "backup" | "defrag" | "migration";
+export type Workload = "member" | "rollout" | "backup" | "defrag" | "replace" | "migration";
 
 /** The directories that each workload mounts. "." holds the commands that users run in a member's pod. */
 const DIRECTORIES: Record<Workload, string[]> = {
@@ -27,6 +27,7 @@ const DIRECTORIES: Record<Workload, string[]> = {
     rollout: ["lib", "job", "rollout"],
     backup: ["lib", "job", "backup"],
     defrag: ["lib", "job", "defrag"],
+    replace: ["lib", "job", "replace"],
     migration: ["lib", "job", "migration"],
 };
 

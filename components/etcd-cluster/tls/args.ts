@@ -73,6 +73,13 @@ export interface TlsArgs {
      */
     tlsExtraNames?: pulumi.Input<pulumi.Input<string>[]>;
     /**
+     * With `tls: generated`: how long the members' and the clients' certificates are valid, from `1h` to `5y`. The first `pulumi up`
+     * after a year renews them, or after half their life if that is shorter. Apple's TLS libraries accept at most `825d`.
+     * Changing it restarts no members, unless the CA must be reissued because it would expire first.
+     * @default "4y"; a stack that is older than this setting keeps "825d"
+     */
+    tlsLifetime?: pulumi.Input<string>;
+    /**
      * With `tls: generated`: the CA generations, 1 to 3 distinct integers from 1 to 999999. Each is a separate CA. The first
      * signs the member certificate; all are trusted and included in `caCert`. To rotate the CA, apply `[1, 2]`, give clients the
      * new `caCert`, then apply `[2, 1]` and `[2]`, each with its own `pulumi up`. A step is refused if it signs with a CA that

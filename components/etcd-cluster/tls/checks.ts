@@ -15,6 +15,13 @@ export const TLS_CHECKS: FeatureCheck[] = [
             tls !== "cert-manager" &&
             "It requires tls cert-manager. Set that, or unset tlsIssuer.",
     ),
+    presenceConflict(
+        ["tlsLifetime", "tls", "tlsMigration"],
+        ({ tls, tlsMigration }, { tlsLifetime }) =>
+            tlsLifetime !== undefined &&
+            ![tls, tlsMigration?.from].includes("generated") &&
+            "It requires tls generated. Change tls, or unset tlsLifetime.",
+    ),
     conflict(
         ["tlsClientAuth", "tls"],
         ({ tls, tlsClientAuth }) =>

@@ -7,9 +7,11 @@ import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import * as tls from "@pulumi/tls";
 
-import type { Options } from "../config/options";
+import { input, type Options } from "../config/options";
+import { millisecondsIn } from "../config/spelling/durations";
 import { caName, tlsName } from "../names";
 import type { Context } from "../shared/context";
+import { remember } from "../shared/remember";
 import { secret } from "../shared/secret";
 import { certificateSources } from "../shared/tls-sources";
 import { certificateNames } from "./subject-alternative-names";
@@ -23,16 +25,17 @@ export interface Certificates {
     expiry: pulumi.Output<string>;
     /** The CA that signs new certificates. */
     signer: Authority;
+    /** When that CA's first certificate expires. Clients may still hold it after it was reissued. */
+    firstCaExpiry: pulumi.Output<string>;
+    /** Whether the stack is older than `tlsLifetime`, and has not set it. */
+    inheritsLifetime: pulumi.Output<boolean>;
 }
 
 const YEAR = 365 * 24;
-const CA_HOURS = { validityPeriodHours: 10 * YEAR, earlyRenewalHours: 2 * YEAR };
-/**
- * The longest lifetime that all clients accept: Apple's reject a server certificate that is valid for more than 825
- * days. The first `pulumi up` after one year renews it.
- */
-const DAYS = 825;
-const HOURS = { validityPeriodHours: DAYS * 24, earlyRenewalHours: DAYS * 24 - YEAR };
+const hoursIn = (duration: string): number => Math.floor(millisecondsIn(duration) / 3_600_000);
+
+/** The default of a new stack, and that of a stack from before `tlsLifetime`, which is the longest that Apple's clients accept. */
+const LIFETIME = { new: "4y", inherited: "825d" };
 
 /** The provider expects usage names with underscores. */
 const CA_USES = ["cert_signing", "crl_signing", "digital_signature"];
@@ -43,14 +46,23 @@ const USES = ["digital_signature", "server_auth", "client_auth"];
 export interface Authority {
     privateKeyPem: pulumi.Output<string>;
     certPem: pulumi.Output<string>;
+    expiry: pulumi.Output<string>;
+    /** The lifetime of the certificates that it signs. */
+    hours: pulumi.Output<number>;
 }
 
 const registerKey = (name: string, opts: pulumi.CustomResourceOptions) =>
     new tls.PrivateKey(name, { algorithm: "ECDSA", ecdsaCurve: "P256" }, opts);
 
-function registerCa(name: string, options: Options, generation: number, opts: pulumi.CustomResourceOptions): Authority {
+function registerCa(
+    name: string,
+    options: Options,
+    generation: number,
+    hours: pulumi.Output<number>,
+    opts: pulumi.CustomResourceOptions,
+): Authority {
     const { privateKeyPem } = registerKey(caName(name, generation), opts);
-    const { certPem } = new tls.SelfSignedCert(
+    const { certPem, validityEndTime: expiry } = new tls.SelfSignedCert(
         caName(name, generation),
         {
             privateKeyPem,
@@ -58,16 +70,18 @@ function registerCa(name: string, options: Options, generation: number, opts: pu
             subject: { commonName: generation === 1 ? `${options.name} CA` : `${options.name} CA ${generation}` },
             isCaCertificate: true,
             allowedUses: CA_USES,
-            ...CA_HOURS,
+            validityPeriodHours: 10 * YEAR,
+            // So no certificate that it signs outlives it.
+            earlyRenewalHours: hours.apply((signed) => Math.max(2 * YEAR, signed)),
         },
         opts,
     );
-    return { privateKeyPem, certPem };
+    return { privateKeyPem, certPem, expiry, hours };
 }
 
-/** Registers a key and a certificate signed by the CA, both named `resource`. `pulumi up` renews the certificate. */
+/** Registers a key and a certificate signed by the CA, both named `resource`. `pulumi up` renews the certificate after a year, or after half its life. */
 export function registerSignedCertificate(
-    { certPem: caCertPem, privateKeyPem: caPrivateKeyPem }: Authority,
+    { certPem: caCertPem, privateKeyPem: caPrivateKeyPem, hours }: Authority,
     resource: string,
     request: Omit<tls.CertRequestArgs, "privateKeyPem">,
     allowedUses: string[],
@@ -76,9 +90,10 @@ export function registerSignedCertificate(
     // Java reads only PKCS#8 keys.
     const { privateKeyPem, privateKeyPemPkcs8: key } = registerKey(resource, opts);
     const { certRequestPem } = new tls.CertRequest(resource, { privateKeyPem, ...request }, opts);
+    const earlyRenewalHours = hours.apply((all) => all - Math.min(YEAR, Math.floor(all / 2)));
     const { certPem: certificate, validityEndTime: expiry } = new tls.LocallySignedCert(
         resource,
-        { certRequestPem, caCertPem, caPrivateKeyPem, allowedUses, ...HOURS },
+        { certRequestPem, caCertPem, caPrivateKeyPem, allowedUses, validityPeriodHours: hours, earlyRenewalHours },
         opts,
     );
     return { certificate, key, expiry };
@@ -86,20 +101,35 @@ export function registerSignedCertificate(
 
 /** Returns undefined unless `tls`, or the mode that it migrates from, is "generated". */
 export function registerGeneratedCertificates(context: Context): Certificates | undefined {
-    const { name, parent } = context;
+    const { name, parent, history } = context;
     const [options] = certificateSources(context.options, "generated");
     if (options === undefined) {
         return undefined;
     }
     const opts = { parent };
+    const chosen = input(options, "tlsLifetime");
+    const first = history.then(({ isNew }) => (isNew ? LIFETIME.new : LIFETIME.inherited));
+    const fallback = remember(context, "tls-lifetime", first);
+    const hours = pulumi.output(chosen ?? fallback).apply(hoursIn);
     const [signer, ...others] = options.tlsCaGenerations.map((generation) =>
-        registerCa(name, options, generation, opts),
+        registerCa(name, options, generation, hours, opts),
     );
     const names = certificateNames(options);
     // etcd treats the common name as a user name. No user has this one.
     const request = { subject: { commonName: options.name }, dnsNames: names.dns, ipAddresses: names.addresses };
     const bundle = pulumi.all([signer!, ...others].map(({ certPem }) => certPem)).apply((pems) => pems.join(""));
-    return { ca: bundle, signer: signer!, ...registerSignedCertificate(signer!, `${name}-tls`, request, USES, opts) };
+    const firstCa = new pulumi.Stash(
+        `${caName(name, options.tlsCaGenerations[0]!)}-first-expiry`,
+        { input: signer!.expiry },
+        { parent, ignoreChanges: ["input"] },
+    );
+    return {
+        ca: bundle,
+        signer: signer!,
+        firstCaExpiry: firstCa.output as pulumi.Output<string>,
+        inheritsLifetime: fallback.apply((lifetime) => chosen === undefined && lifetime === LIFETIME.inherited),
+        ...registerSignedCertificate(signer!, `${name}-tls`, request, USES, opts),
+    };
 }
 
 /** The Secret with the members' generated certificate. It has the same keys as a Secret from cert-manager. */

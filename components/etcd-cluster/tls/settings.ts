@@ -1,6 +1,7 @@
 /** TLS for clients and between members. */
 import { areDistinct, isHost, isInteger, isListOf, isOneOf, isText, type Check } from "../config/checks";
 import { BOOLEAN, NO_RESTART, RESTARTS, type Settings } from "../config/setting";
+import { period } from "../config/spelling/durations";
 import { choice, hostName, rewritten } from "../config/spelling/scalars";
 import { FIRST_CA } from "../shared/tls-sources";
 import { derive } from "../util/unresolved";
@@ -67,6 +68,13 @@ export const TLS = {
         description: "More host names and IP addresses for the members' certificate",
         example: { "tlsExtraNames[0]": "etcd.example.org" },
         change: `${NO_RESTART}; the new certificate is served within a minute or two`,
+    },
+    tlsLifetime: {
+        kind: "text",
+        ...period("1h", "5y", "4y"),
+        defaultText: "`4y`; a stack that is older than this setting keeps `825d`",
+        description: "With `tls: generated`: how long the members' and the clients' certificates are valid",
+        change: `${NO_RESTART}, unless the CA must be reissued because it would expire first`,
     },
     tlsCaGenerations: {
         kind: "integers",

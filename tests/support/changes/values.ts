@@ -100,6 +100,8 @@ export const VALUES: Record<Key, Values> = {
     pvcLabels: MAPS,
     pvcAnnotations: MAPS,
     deletePvcsOnDestroy: ON,
+    replaceLostMemberAfter: of("15m", "1h"),
+    tlsLifetime: of("825d", "5y"),
     defragmentation: of("@hourly", "@daily"),
 
     clientServiceType: of("LoadBalancer", "NodePort", "LoadBalancer"),

@@ -90,7 +90,7 @@ const sparse = (of: (key: Key) => fc.Arbitrary<unknown>) =>
 function withRequirements(args: PlainArgs): PlainArgs {
     const needs: PlainArgs = {
         ...(args.tlsClientAuth && { tls: "generated" }),
-        ...(args.tlsCaGenerations && { tls: "generated" }),
+        ...((args.tlsCaGenerations ?? args.tlsLifetime) && { tls: "generated" }),
         ...((args.tls === "secret" || args.tlsSecret !== undefined) && { tls: "secret", tlsSecret: "certificates" }),
         ...(args.tlsIssuer !== undefined && { tls: "cert-manager", tlsSecret: undefined }),
         ...(args.rootPasswordSecretKey !== undefined && { rootPasswordSecret: args.rootPasswordSecret ?? "mine" }),
@@ -129,7 +129,8 @@ function withRequirements(args: PlainArgs): PlainArgs {
             ...{ clients: undefined, tlsExtraNames: undefined, ...(args.adopt && { joinExisting: undefined }) },
         }),
     };
-    return { ...args, ...needs };
+    const all = { ...args, ...needs };
+    return (all.tls ?? "generated") === "generated" ? all : { ...all, tlsLifetime: undefined };
 }
 
 /** Individually valid arguments. They may conflict, but most get the arguments that they require. */

@@ -19,6 +19,7 @@ export const CONFIGURATIONS = {
         storageSelector: { disk: "ssd" },
         storageSize: "5Gi",
         defragmentation: "@hourly",
+        replaceLostMemberAfter: "15m",
         memberServices: { type: "NodePort" },
         egress: "restricted",
         rootPassword: "new-password",

@@ -64,6 +64,7 @@ export const FULL_ARGUMENTS = {
         externalHost: "hush-host.example",
         clusterDomain: "hush-domain.example",
         tlsExtraNames: ["hush-extra.example", "192.0.2.7"],
+        tlsLifetime: "1000h",
         restartTrigger: "hush-restart",
         pvcLabels: { team: "hush-team" },
         pvcAnnotations: { note: "hush-claim" },

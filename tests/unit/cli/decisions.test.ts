@@ -126,7 +126,7 @@ describe("the status", () => {
         const status = statusOf(view([member(0, { certificateEnds: new Date(0) })], { objects }), NOW);
         assert.equal(status.nextBackup!.toISOString(), "2026-03-01T13:30:00.000Z");
         assert.equal(status.nextDefragmentation!.toISOString(), "2026-03-01T12:17:00.000Z");
-        assert.match(describeStatus(status, cluster), /certificate: EXPIRED/);
+        assert.match(describeStatus(status, cluster), /certificates: the members' certificate has EXPIRED/);
     });
 });
 

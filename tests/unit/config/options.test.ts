@@ -110,6 +110,8 @@ describe("names", () => {
             backupMetrics: "etcd-backup-metrics",
             dashboard: "etcd-dashboard",
             defragmentation: "etcd-defrag",
+            replacement: "etcd-repair",
+            certificates: "etcd-certificates",
         });
         assert.deepEqual(labelsOf("etcd"), { "k8s-app": "etcd", app: "etcd" });
         assert.equal(memberHost("e", 4, "n", "d.local"), "e-4.e.n.svc.d.local");

@@ -96,7 +96,7 @@ describe("the StatefulSet", () => {
         const { metadata, immutable, data } = scriptsConfigMap(optionsOf({}), scriptsFor("member")) as any;
         const files = fs
             .readdirSync(SCRIPTS, { recursive: true, encoding: "utf8" })
-            .filter((file) => /\.sh$/.test(file) && !/^(backup|defrag|job|migration|rollout)\//.test(file));
+            .filter((file) => /\.sh$/.test(file) && !/^(backup|defrag|job|migration|replace|rollout)\//.test(file));
         assert.ok(files.includes("member/start.sh"));
         assert.equal(immutable, true);
         const { configMap } = podOf().volumes.find(({ name }: { name: string }) => name === "scripts");

@@ -35,8 +35,11 @@ interface Rules {
     groups: { rules: Rule[] }[];
 }
 
-const rulesOf = (args: EtcdClusterArgs, expiresInDays = 60) =>
-    prometheusRule(optionsOf({ ...ARGS, ...args }), new Date(expiresInDays * DAY * 1000).toISOString()).spec as Rules;
+const inDays = (days: number) => new Date(days * DAY * 1000).toISOString();
+const rulesOf = (args: EtcdClusterArgs, expiresInDays = 60, certificate = "the CA") => {
+    const generated = { "the members' certificate": inDays(900), [certificate]: inDays(expiresInDays) };
+    return prometheusRule(optionsOf({ ...ARGS, ...args }), args.tls ? undefined : generated).spec as Rules;
+};
 
 const steady = (value: number, minutes = MINUTES) => `${value}x${minutes}`;
 const growing = (by: number, minutes = MINUTES) => `0+${by}x${minutes}`;
@@ -125,6 +128,7 @@ interface Case {
     fire?: string[];
     args?: EtcdClusterArgs;
     expiresInDays?: number;
+    certificate?: string;
     /** Evaluates the rules every minute instead of every five, which is much slower. */
     everyMinute?: true;
 }
@@ -380,10 +384,27 @@ const CASES: Case[] = [
         fire: ["EtcdCertificateEnds critical", "EtcdCertificateEnds warning"],
     },
     {
+        what: "the previous copy of the CA has expired",
+        series: HEALTHY,
+        expiresInDays: -1,
+        certificate: "the previous copy of the CA",
+    },
+    {
+        what: "cert-manager does not renew a client's certificate in another namespace",
+        series: {
+            ...HEALTHY,
+            ...issued(60),
+            'certmanager_certificate_expiration_timestamp_seconds{name="db-client-a.tls", namespace="apps"}': steady(
+                20 * DAY,
+            ),
+        },
+        args: { ...CERT_MANAGER, tlsIssuer: "ClusterIssuer/ca", clients: { a: { admin: true, namespace: "apps" } } },
+        fire: ["EtcdCertificateEnds warning"],
+    },
+    {
         what: "cert-manager renews in time",
         series: { ...HEALTHY, ...issued(60) },
         args: CERT_MANAGER,
-        expiresInDays: 1,
     },
     {
         what: "a certificate lasts a month and cert-manager renews it in time",
@@ -470,9 +491,9 @@ describe("alerts", () => {
         assert.equal(status, 0, `${stdout}\n${stderr}`);
     };
 
-    for (const { what, series, fire = [], args = {}, expiresInDays, everyMinute } of CASES) {
+    for (const { what, series, fire = [], args = {}, expiresInDays, certificate, everyMinute } of CASES) {
         it(`${fire.length === 0 ? "are silent" : `fire ${fire.join(", ")}`} when ${what}`, () => {
-            write("rules.yaml", rulesOf(args, expiresInDays));
+            write("rules.yaml", rulesOf(args, expiresInDays, certificate));
             write("test.yaml", {
                 rule_files: ["rules.yaml"],
                 evaluation_interval: everyMinute ? "1m" : "5m",

@@ -39,6 +39,7 @@ const EVERY_POD: EtcdClusterArgs = {
     backup: BACKUP,
     ...ROLLBACK,
     defragmentation: "@hourly",
+    replaceLostMemberAfter: "15m",
 };
 /** An adopted member has an extra init container. */
 const ADOPTED: EtcdClusterArgs = { adopt: true, tls: "off", version: "3.5.33" };
@@ -104,7 +105,7 @@ describe("the pod settings", () => {
 
     it("apply to members and Jobs alike", async () => {
         const { members, jobs, all } = await templates({ ...ALL_POD_SETTINGS, ...EVERY_POD });
-        assert.equal(all.length, 13);
+        assert.equal(all.length, 14);
         for (const { metadata, spec } of all) {
             const { "example.org/team": team, "example.org/cost-center": cost } = metadata.labels;
             assert.deepEqual([team, cost], ["databases", "4711"]);

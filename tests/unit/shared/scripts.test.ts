@@ -14,6 +14,7 @@ const ALL_WORKLOADS: EtcdClusterArgs = {
     recoverFrom: 0,
     recoverSnapshot: "backup:latest",
     confirmStorageMigration: "1Gi",
+    replaceLostMemberAfter: "15m",
 };
 
 /** The resources with a pod template, by the workload whose scripts they run. */
@@ -22,6 +23,7 @@ const RESOURCES: Record<Workload, string[]> = {
     rollout: ["etcd-rollout"],
     backup: ["etcd-backup", "etcd-backup-gate", "etcd-backup-metrics", "etcd-before-change", "etcd-restore"],
     defrag: ["etcd-defrag"],
+    replace: ["etcd-repair"],
     migration: ["etcd-storage"],
 };
 
@@ -82,12 +84,12 @@ describe("the scripts ConfigMaps", () => {
         }
     });
 
-    const { member, rollout, backup, defrag, migration } = RESOURCES;
+    const { member, rollout, backup, defrag, replace, migration } = RESOURCES;
     const edits: [what: string, script: string, changed: string[]][] = [
         ["a rollout script", "rollout/rollout.sh", rollout],
         ["a backup script", "backup/save.sh", backup],
         ["a defragmentation script", "defrag/defragment.sh", defrag],
-        ["a script that the Jobs share", "job/event.sh", [...rollout, ...backup, ...defrag, ...migration]],
+        ["a script that the Jobs share", "job/event.sh", [...rollout, ...backup, ...defrag, ...replace, ...migration]],
     ];
 
     async function changedBy(script: string): Promise<string[]> {

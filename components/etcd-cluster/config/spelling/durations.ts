@@ -10,6 +10,8 @@ const UNITS: [names: RegExp, milliseconds: number][] = [
     [/^(h|hrs?|hours?)$/i, HOUR],
     [/^(d|days?)$/i, 24 * HOUR],
     [/^(w|weeks?)$/i, 7 * 24 * HOUR],
+    // With their share of a leap day, so that four years are never short.
+    [/^(y|yrs?|years?)$/i, 365.25 * 24 * HOUR],
 ];
 
 const PART = /(\d+(?:\.\d+)?) *([a-z]+) */giy;
@@ -28,6 +30,16 @@ export const duration = rewritten((given) => {
     const [unit, factor] =
         Object.entries({ h: HOUR, m: MINUTE, s: SECOND, ms: 1 }).find(([, n]) => total % n === 0) ?? [];
     return factor === undefined ? undefined : `${total / factor}${unit}`;
+});
+
+/** The check, spelling and description of a setting that is a duration within limits. */
+export const period = (min: string, max: string, example: string) => ({
+    check: (value: unknown) =>
+        typeof value === "string" &&
+        millisecondsIn(value) >= millisecondsIn(min) &&
+        millisecondsIn(value) <= millisecondsIn(max),
+    spelling: duration,
+    allowed: `a duration from ${min} to ${max}, such as ${example}`,
 });
 
 /** For etcd flags that take a bare number of milliseconds. */

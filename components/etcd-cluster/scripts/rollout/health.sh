@@ -40,16 +40,12 @@ health_problems() {
         printf 'no member answers: %s; ' "$CTL_ERROR"
         return
     fi
+    disruption_member_problems
     for i in $(pod_ordinals "$STS_REPLICAS"); do
         entry=$(membership_by_name "$SET_NAME-$i")
-        if ! membership_is_started "$entry" || [ "$(membership_get learner "$entry")" != false ]; then
-            printf '%s-%s is not a started voter in the member list; ' "$SET_NAME" "$i"
-        elif ! pods_is_outdated "$i" && health_peer_url_is_due "$i" "$(membership_get peer-urls "$entry")"; then
+        if [ -n "$entry" ] && ! pods_is_outdated "$i" && health_peer_url_is_due "$i" "$(membership_get peer-urls "$entry")"; then
             printf '%s-%s has not changed its peer URL to %s yet; ' "$SET_NAME" "$i" "$(pod_peer_url "$i")"
         fi
-    done
-    membership_own_members | while read -r i entry; do
-        if [ "$i" -ge "$STS_REPLICAS" ]; then printf 'member %s of %s-%s has not left yet; ' "$entry" "$SET_NAME" "$i"; fi
     done
     # shellcheck disable=SC2046 # one word per ordinal
     version_unreadable_data $(pods_outdated)

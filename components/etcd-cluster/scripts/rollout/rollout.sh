@@ -41,6 +41,7 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/job/terminal.sh"
 . "$SCRIPTS_DIR/job/capacity.sh"
 . "$SCRIPTS_DIR/job/lock.sh"
+. "$SCRIPTS_DIR/job/disruption.sh"
 . "$SCRIPTS_DIR/rollout/version.sh"
 . "$SCRIPTS_DIR/rollout/health.sh"
 . "$SCRIPTS_DIR/rollout/restart.sh"
@@ -175,7 +176,8 @@ restart_next() {
 
 # restart_member ORDINAL: stops that member, and in a storage migration gives up its volume.
 restart_member() {
-    volumes_others_stay "$1" && volumes_release "$1" && restart_evict "$1"
+    # A storage migration restarts a member whose PVC is being deleted first.
+    { [ -n "$STORAGE_MIGRATION" ] || disruption_others_stay "$1"; } && volumes_release "$1" && restart_evict "$1"
 }
 
 # members_are_unchanged: whether an earlier rollout has finished with the same settings, apart from the clients.

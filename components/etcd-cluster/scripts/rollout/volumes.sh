@@ -4,18 +4,18 @@
 # volume was never expanded to that size. A member that loses its volume joins again by itself. The old PersistentVolumes are
 # retained until all members have moved.
 #
-# Sets: KUBE_ERROR
+# Sets: no globals
 
 STORAGE_MIGRATION=${STORAGE_MIGRATION:-}
 
-# volumes_read: writes the outdated PVCs to the file `outdated-pvcs`, highest ordinal first: ORDINAL VOLUME DELETED, where VOLUME is -
+# volumes_read: writes the outdated PVCs to the file `outdated-pvcs`, highest ordinal first: ORDINAL VOLUME DELETED UID, where VOLUME is -
 # for an unbound PVC. A PVC that is being deleted counts too, because its pod must still be stopped.
 volumes_read() {
     local i template small names=''
     : >"$STATE_DIR/outdated-pvcs"
     if [ -z "$STORAGE_MIGRATION" ]; then return 0; fi
     for i in $(pod_ordinals "$MAX_REPLICAS" | sort -rn); do names="$names datadir-$SET_NAME-$i"; done
-    template='{{range .items}}{{.metadata.name}} {{or .spec.volumeName "-"}} {{.spec.storageClassName}} {{.spec.selector}}'
+    template='{{range .items}}{{.metadata.name}} {{or .spec.volumeName "-"}} {{.metadata.uid}} {{.spec.storageClassName}} {{.spec.selector}}'
     template=$template' {{.spec.resources.requests.storage}} {{.metadata.deletionTimestamp}}{{"\n"}}'
     template=$template'{{if .status.capacity}}{{.metadata.name}} capacity {{.status.capacity.storage}}{{"\n"}}{{end}}{{end}}'
     # shellcheck disable=SC2086 # one word per PVC
@@ -23,9 +23,9 @@ volumes_read() {
     if ! grep -q "^$TEST_VOLUME " "$SCRATCH_DIR/pvcs"; then abort_with "PersistentVolumeClaim $TEST_VOLUME is missing. Run pulumi up --refresh"; fi
     small=$(grep '^[^ ]* capacity ' "$SCRATCH_DIR/pvcs" | pvc_smaller_than capacity "$NEW_VOLUME_BYTES" | tr '\n' ' ')
     awk -v small=" $small" '$2 == "capacity" { next }
-        { is_small = index(small, " " $1 " "); ordinal = $1; sub(/^.*-/, "", ordinal); volume = $2; deleted = ($NF ~ /Z$/ ? "yes" : "no"); $1 = $2 = "" }
+        { is_small = index(small, " " $1 " "); ordinal = $1; sub(/^.*-/, "", ordinal); volume = $2; deleted = ($NF ~ /Z$/ ? "yes" : "no"); uid = $3; $1 = $2 = $3 = "" }
         NR == 1 { desired = $0 }
-        $0 != desired || is_small { print ordinal, volume, deleted }' "$SCRATCH_DIR/pvcs" >"$STATE_DIR/outdated-pvcs"
+        $0 != desired || is_small { print ordinal, volume, deleted, uid }' "$SCRATCH_DIR/pvcs" >"$STATE_DIR/outdated-pvcs"
 }
 
 # volumes_outdated: prints the desired ordinals whose PVC is outdated. A deleted PVC is lost at its pod's next stop, so while there
@@ -48,7 +48,12 @@ volumes_release() {
     fi
     if [ "$volume" != - ]; then volumes_retain "$volume" || return 1; fi
     log "replacing the volume $volume of $SET_NAME-$1"
-    kube delete persistentvolumeclaim "datadir-$SET_NAME-$1" --ignore-not-found --wait=false >/dev/null
+    volumes_delete "$1"
+}
+
+# volumes_delete ORDINAL: deletes the outdated PVC that volumes_read saw.
+volumes_delete() {
+    disruption_delete "persistentvolumeclaims/datadir-$SET_NAME-$1" "$(awk -v ordinal="$1" '$1 == ordinal { print $4 }' "$STATE_DIR/outdated-pvcs")"
 }
 
 # volumes_refuse_repeat ORDINAL VOLUME: aborts if this member's new volume is outdated too, because so would every further one be.
@@ -106,19 +111,6 @@ volumes_replace() {
     volumes_release "$1" && kube delete pod "$SET_NAME-$1" --wait=false >/dev/null
 }
 
-# volumes_others_stay ORDINAL: whether no other member's PVC is being deleted, as after a `member replace` that was killed. Such a
-# member counts as missing. A storage migration restarts it first. Fails with KUBE_ERROR.
-volumes_others_stay() {
-    local i names=''
-    if [ -n "$STORAGE_MIGRATION" ]; then return 0; fi
-    for i in $(pod_ordinals "$STS_REPLICAS"); do names="$names datadir-$SET_NAME-$i"; done
-    # shellcheck disable=SC2086 # one word per PVC
-    kube get persistentvolumeclaims $names --ignore-not-found --no-headers -o custom-columns=NAME:.metadata.name,GOING:.metadata.deletionTimestamp >"$SCRATCH_DIR/pvcs" || return 1
-    i=$(awk -v own="$1" '{ sub(/^.*-/, "", $1) } $1 != own && $2 ~ /Z$/ { print $1; exit }' "$SCRATCH_DIR/pvcs")
-    KUBE_ERROR="the PVC of $SET_NAME-$i is being deleted. To finish that, run: etcd-cluster member replace $i"
-    [ -z "$i" ]
-}
-
 # volumes_reclaim VOLUME: restores the reclaim policy Delete. Members can write the list of retained volumes, so the volume itself
 # must show that it belongs to this cluster.
 volumes_reclaim() {
@@ -134,7 +126,7 @@ volumes_finish() {
     local ordinal rest volume
     if [ -z "$STORAGE_MIGRATION" ]; then return 0; fi
     while read -r ordinal rest; do
-        kube delete persistentvolumeclaim "datadir-$SET_NAME-$ordinal" --ignore-not-found --wait=false >/dev/null || return 1
+        volumes_delete "$ordinal" || return 1
     done <"$STATE_DIR/outdated-pvcs"
     for volume in $(cluster_state_get retained-volumes); do volumes_reclaim "$volume" || return 1; done
     cluster_state_set retained-volumes '' && cluster_state_set storage-migration ''

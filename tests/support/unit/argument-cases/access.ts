@@ -64,6 +64,11 @@ export const ACCESS = {
         carry: (text) => [text, `ClusterIssuer/${text}`, `${text}/ca`, `StepIssuer.${text}.sm/ca`],
     },
     tlsClientAuth: { good: [false], together: [true], type: ["true", 1, null], range: [""] },
+    tlsLifetime: {
+        good: ["1h", "19800h", "35064h"],
+        type: [4, true, null, {}, ["4y"]],
+        range: ["", "4", "30m", "6y", "forever"],
+    },
     tlsExtraNames: {
         good: [[], ["etcd.example.org", "*.Example.org", "192.0.2.7", "2001:db8::1", "[2001:db8::2]"]],
         type: ["a.example", 1, null, {}, [1], [["a"]]],

@@ -26,6 +26,11 @@ export const STORAGE = {
         type: [1, true, null, {}, ["@daily"]],
         range: ["", "on", "OFF", "* * * *", "60 * * * *", "1h"],
     },
+    replaceLostMemberAfter: {
+        good: ["off", "15m", "1m", "168h"],
+        type: [15, true, null, {}, ["15m"]],
+        range: ["", "on", "15", "30s", "8d", "-5m"],
+    },
     autoCompaction: {
         good: ["1h", "5m", "90m", "24h", "168h", "10080m", "off", "1000 revisions", "1 revision"],
         type: [1, true, null, {}, ["1h"]],

@@ -1,0 +1,34 @@
+/** What the CronJob for lost members has recorded in the cluster state; see scripts/replace/replace.sh. */
+import { ageOf, printable } from "../support/output";
+import { objectOf, type View } from "./view";
+
+export interface Replacement {
+    state: "waiting" | "blocked" | "begun" | "done";
+    member: string;
+    /** Why it is blocked, for programs. */
+    code?: string;
+    text: string;
+}
+
+/** What it is doing now, or else what it did last. Without the CronJob, its records are stale. */
+export function replacementOf(view: View, now = Date.now()): Replacement | undefined {
+    const { name, names } = view.cluster;
+    const { replacement = "", replaced = "" } = (objectOf(view, "CronJob", names.replacement) && view.state) ?? {};
+    const [state, ordinal, ...words] = printable(replacement || replaced).split(" ");
+    const member = `${name}-${ordinal}`;
+    const ago = ageOf(now / 1000 - Number(words[1]));
+    switch (state) {
+        case "waiting": {
+            const left = ageOf(Math.max(0, Number(words[2]) - Number(words[1])));
+            return { state, member, text: `${member} has lost its node, and gets a new volume in about ${left}` };
+        }
+        case "blocked":
+            return { state, member, code: words[0], text: `${member} is not replaced: ${words.slice(1).join(" ")}` };
+        case "begun":
+            return { state, member, text: `the replacement of ${member} began ${ago} ago, and it does not serve yet` };
+        case "done":
+            return { state, member, text: `${member} was given a new volume ${ago} ago` };
+        default:
+            return undefined;
+    }
+}

@@ -1,0 +1,38 @@
+#!/bin/sh
+# The checks and deletions that the rollout and the replacement of a lost member share.
+#
+# Sets: KUBE_ERROR
+
+# disruption_member_problems [EXCEPT]: prints how LIST differs from one started voter for each desired ordinal, or nothing. The
+# ordinal EXCEPT may be in any state.
+disruption_member_problems() {
+    local i entry
+    for i in $(pod_ordinals "$STS_REPLICAS"); do
+        entry=$(membership_by_name "$SET_NAME-$i")
+        if [ "$i" != "${1:-}" ] && { ! membership_is_started "$entry" || membership_is_learner "$entry"; }; then
+            printf '%s-%s is not a started voter in the member list; ' "$SET_NAME" "$i"
+        fi
+    done
+    membership_own_members | while read -r i entry; do
+        if [ "$i" -ge "$STS_REPLICAS" ]; then printf 'member %s of %s-%s has not left yet; ' "$entry" "$SET_NAME" "$i"; fi
+    done
+}
+
+# disruption_others_stay ORDINAL: whether no other member's PVC is being deleted, as after a `member replace` that was killed. Such a
+# member counts as missing. Fails with KUBE_ERROR.
+disruption_others_stay() {
+    local i names=''
+    for i in $(pod_ordinals "$STS_REPLICAS"); do names="$names datadir-$SET_NAME-$i"; done
+    # shellcheck disable=SC2086 # one word per PVC
+    kube get persistentvolumeclaims $names --ignore-not-found --no-headers -o custom-columns=NAME:.metadata.name,GOING:.metadata.deletionTimestamp >"$SCRATCH_DIR/pvcs" || return 1
+    i=$(awk -v own="$1" '{ sub(/^.*-/, "", $1) } $1 != own && $2 ~ /Z$/ { print $1; exit }' "$SCRATCH_DIR/pvcs")
+    KUBE_ERROR="the PVC of $SET_NAME-$i is being deleted. To finish that, run: etcd-cluster member replace $i"
+    [ -z "$i" ]
+}
+
+# disruption_delete RESOURCE/NAME UID [GRACE_SECONDS]: deletes the object with that UID, never a successor. Succeeds if it is gone.
+disruption_delete() {
+    printf '{"apiVersion":"v1","kind":"DeleteOptions","preconditions":{"uid":"%s"}%s}' "$2" "${3:+,\"gracePeriodSeconds\":$3}" >"$SCRATCH_DIR/deletion"
+    kube delete --raw "/api/v1/namespaces/$POD_NAMESPACE/$1" -f "$SCRATCH_DIR/deletion" >/dev/null ||
+        text_contains '(NotFound)' "$KUBE_ERROR" || kube_is_conflict
+}

@@ -1,0 +1,105 @@
+#!/bin/sh
+# shellcheck disable=SC2034 # other modules read these globals
+# Finds a member whose node is gone, and the reasons not to replace it.
+#
+# A pod is lost if its PVC is bound, and it is unschedulable or on a dead node. There, Kubernetes sets the condition Ready to False
+# and leaves ContainersReady as the kubelet last reported it. A pod that crashes, is fenced or lacks its image has neither sign.
+#
+# Sets: CLAIM_GOING CLAIM_UID EVIDENCE LOST LOST_POD_UID OBJECTION STATE
+
+# lost_read: writes the file `claims`, one line for each pod with a PVC: ORDINAL STATE POD_UID CLAIM_UID CLAIM_GOING READY_SINCE.
+# STATE is ready, lost or other. Fails with KUBE_ERROR.
+lost_read() {
+    local i columns names=''
+    cluster_state_read || return 1
+    lock_observe
+    pods_read || return 1
+    for i in $(pod_ordinals "$MAX_REPLICAS"); do names="$names persistentvolumeclaim/datadir-$SET_NAME-$i pod/$SET_NAME-$i"; done
+    columns='KIND:.kind,NAME:.metadata.name,UID:.metadata.uid,PHASE:.status.phase,GOING:.metadata.deletionTimestamp'
+    for i in PodScheduled.reason Ready.status ContainersReady.status Ready.lastTransitionTime; do
+        columns="$columns,C:.status.conditions[?(@.type==\"${i%.*}\")].${i#*.}"
+    done
+    # shellcheck disable=SC2086 # one word per object
+    kube get $names --ignore-not-found --no-headers -o "custom-columns=$columns" >"$SCRATCH_DIR/rows" || return 1
+    awk -v count="$STS_REPLICAS" '{ sub(/^.*-/, "", $2) }
+        $1 != "Pod" { claim[$2] = $3 " " ($5 == "<none>" ? "no" : "yes"); is_bound[$2] = $4 != "Pending" }
+        $1 == "Pod" && $2 in claim && $2 + 0 < count {
+            is_lost = is_bound[$2] && ($6 == "Unschedulable" || ($7 == "False" && $8 == "True"))
+            print $2, ($7 == "True" ? "ready" : is_lost ? "lost" : "other"), $3, claim[$2], $9
+        }' "$SCRATCH_DIR/rows" >"$STATE_DIR/claims"
+}
+
+# lost_choose DELETED_UID: sets LOST to the first ordinal that is lost or still has the PVC that an earlier run deleted, and STATE,
+# LOST_POD_UID, CLAIM_UID and CLAIM_GOING to its fields. Fails if there is none. EVIDENCE changes if its PVC does, if its etcd has
+# started again, or if another member was unready, even between two runs.
+lost_choose() {
+    awk -v deleted="$1" '$2 == "lost" || ($4 == deleted && $5 == "yes") { print $1, $2, $3, $4, $5; exit }' "$STATE_DIR/claims" >"$SCRATCH_DIR/chosen"
+    read -r LOST STATE LOST_POD_UID CLAIM_UID CLAIM_GOING <"$SCRATCH_DIR/chosen" || return 1
+    EVIDENCE=$({
+        echo "$CLAIM_UID $(cluster_state_get "epoch-$LOST")"
+        awk -v lost="$LOST" '$1 != lost { print $3, $6 }' "$STATE_DIR/claims"
+    } | sha256sum | cut -c 1-16)
+}
+
+# lost_serving_claim ORDINAL: prints the UID of that member's PVC, if its pod is Ready and the PVC stays.
+lost_serving_claim() {
+    awk -v ordinal="$1" '$1 == ordinal && $2 == "ready" && $5 == "no" { print $4 }' "$STATE_DIR/claims"
+}
+
+# lost_is_replaceable UNFINISHED: whether LOST may lose its volume now; fails with OBJECTION, which is a code and a sentence.
+# UNFINISHED is the ordinal whose replacement has begun. It may be a learner, or no member at all.
+lost_is_replaceable() {
+    OBJECTION=$(lost_operation)
+    OBJECTION=${OBJECTION:-$(lost_member_problem "$1")}
+    [ -z "$OBJECTION" ]
+}
+
+# lost_operation: prints the objection if anything else is changing the cluster.
+lost_operation() {
+    if [ "$STS_REPLICAS" -lt 3 ]; then
+        echo 'too-few the cluster has fewer than three members'
+    elif [ -n "$(request_pending)$(cluster_state_get repair)" ]; then
+        echo 'recovery a recovery or a repair is under way'
+    elif [ -n "$(cluster_state_get storage-migration)${TLS_OTHER_DIR:-}${PLAIN_CLIENTS:-}${ADOPT:-}${JOIN_EXISTING:-}" ]; then
+        echo 'migration a migration is under way'
+    elif [ "$STS_LIVE" != yes ] || [ "$STS_PODS" -ne "$STS_REPLICAS" ]; then
+        echo "scaling the StatefulSet has $STS_PODS pods instead of $STS_REPLICAS, or is being deleted"
+    elif ! kube get job "$SET_NAME-rollout" --ignore-not-found -o 'jsonpath={.status.active}' >"$SCRATCH_DIR/answer"; then
+        echo "unknown the rollout cannot be read: $KUBE_ERROR"
+    elif [ "$(cat "$SCRATCH_DIR/answer")" = 1 ] || [ -n "$(pods_outdated)" ]; then
+        echo 'rollout a rollout is running or incomplete, and its new pod template may be the cause'
+    elif ! disruption_others_stay "$LOST"; then
+        echo "other-volume $KUBE_ERROR"
+    fi
+}
+
+# lost_member_problem UNFINISHED: prints the objection unless all other members serve, and none of them reaches the lost one.
+lost_member_problem() {
+    local others problems
+    others=$(pods_ready "$LOST")
+    # shellcheck disable=SC2086 # one word per ordinal
+    if [ "$(etcd_serving $others | wc -l)" -lt $((STS_REPLICAS - 1)) ]; then
+        echo 'other-down another member is not Ready, answers no linearizable read, or has alarm CORRUPT'
+        return
+    fi
+    if ! etcd_read_members "$(pod_client_url "${others%%[!0-9]*}")"; then
+        echo "unknown the member list cannot be read: $CTL_ERROR"
+        return
+    fi
+    problems=$(disruption_member_problems "$(if [ "$1" = "$LOST" ]; then echo "$LOST"; fi)")
+    if [ -n "$problems" ] || [ "$(printf '%s\n' "$LIST" | wc -l)" -gt "$STS_REPLICAS" ]; then
+        echo "membership ${problems}members are joining or leaving"
+    elif [ "$STATE" = lost ] && ! lost_is_cut_off "$others"; then
+        echo 'reachable its etcd still talks to another member, so only its kubelet may be down'
+    fi
+}
+
+# lost_is_cut_off ORDINALS: whether each of these members reports a connection to some peer, but none to the lost one.
+lost_is_cut_off() {
+    local i id
+    id=$(membership_own_members | awk -v lost="$LOST" '$1 == lost { print $2 }')
+    for i in $1; do
+        etcd_http_get "$(pod_metrics_url "$i")/metrics" | grep '^etcd_network_active_peers{.*} [1-9]' >"$SCRATCH_DIR/peers" || return 1
+        if grep -Fq "Remote=\"$id\"" "$SCRATCH_DIR/peers"; then return 1; fi
+    done
+}

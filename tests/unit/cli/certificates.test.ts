@@ -1,0 +1,62 @@
+// Which certificate `status` and `doctor` name, and what they say about an automatic replacement.
+import assert from "assert";
+
+import { firstExpiryOf } from "../../../cli/cluster/certificates";
+import { parseReport } from "../../../cli/cluster/pod-report";
+import { replacementOf } from "../../../cli/cluster/replacement";
+import { diagnose } from "../../../cli/doctor/diagnose";
+import { member, view } from "../../support/unit/cli-view";
+import { TestCa } from "../../support/shell/tls";
+
+const DAY = 86_400_000;
+
+function publishing(days: Record<string, number>) {
+    const ends = Object.entries(days).map(([certificate, day]) => [certificate, new Date(day * DAY)]);
+    const data = { expiries: JSON.stringify(Object.fromEntries(ends)) };
+    const healthy = view([0, 1, 2].map((ordinal) => member(ordinal)));
+    return {
+        ...healthy,
+        objects: [...healthy.objects, { kind: "ConfigMap", metadata: { name: "db-certificates" }, data }],
+    };
+}
+
+describe("the certificate that expires first", () => {
+    const found = (days: Record<string, number>, day: number) =>
+        diagnose(publishing(days), [], new Date(day * DAY)).find(({ id }) => id.startsWith("certificate"));
+
+    it("may be a client's or the CA", () => {
+        const days = { "the members' certificate": 900, "the certificate of client orders": 100, "the CA": 200 };
+        assert.equal(found(days, 69), undefined);
+        assert.equal(found(days, 80)!.problem, "The certificate of client orders expires in 20 days.");
+        assert.equal(found(days, 101)!.id, "certificate-expired");
+        assert.match(found({ ...days, "the CA": 90 }, 80)!.problem, /^The CA expires/);
+    });
+
+    it("is the previous copy of the CA only until that has expired", () => {
+        const days = { "the CA": 3000, "the previous copy of the CA": 100 };
+        assert.equal(found(days, 80)!.next, "pulumi stack output caCert");
+        assert.equal(firstExpiryOf(publishing(days), new Date(101 * DAY))!.certificate, "the CA");
+    });
+
+    it("is taken from the CA that signed the members' certificate, not from another in the bundle", async () => {
+        const [own, other] = [await TestCa.make("own"), await TestCa.make("other")];
+        const files = await own.sign({ commonName: "a", dnsNames: [], ipAddresses: [], hours: 48 });
+        const { certificateEnds, caEnds } = parseReport(`${files["tls.crt"]}\n${other.pem}\n${own.pem}`);
+        assert.equal(Math.round((+certificateEnds! - +caEnds!) / DAY), 1);
+        assert.equal(parseReport(`${files["tls.crt"]}\n${other.pem}`).caEnds, undefined);
+    });
+});
+
+describe("an automatic replacement", () => {
+    const textOf = (state: Record<string, string>, objects = [{ kind: "CronJob", metadata: { name: "db-repair" } }]) =>
+        replacementOf({ ...view([], { state }), objects }, 700_000)?.text;
+
+    it("is described by what its Job recorded last, while the CronJob exists", () => {
+        const replaced = "done 1 uid 100";
+        assert.equal(textOf({ replaced }), "db-1 was given a new volume 10 min ago");
+        assert.match(textOf({ replaced: "begun 1 uid 100" })!, /began 10 min ago, and it does not serve yet/);
+        assert.match(textOf({ replaced, replacement: "waiting 2 e 300 900" })!, /^db-2 .* in about 10 min$/);
+        assert.equal(textOf({ replacement: "blocked 2 rollout it runs" }), "db-2 is not replaced: it runs");
+        assert.deepEqual([textOf({}), textOf({ replaced }, [])], [undefined, undefined]);
+    });
+});
