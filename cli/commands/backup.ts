@@ -29,6 +29,9 @@ export async function listBackups(cluster: Cluster, options: OutputOptions & { w
         print(options, windows, windowTable(windows));
         return EXIT.ok;
     }
+    // The archiver answers while the listing's Job starts. Its failure is reported after the backups.
+    const windows = options.output !== "json" && archiverOf(view) ? listWindows(view) : undefined;
+    windows?.catch(() => {});
     const backups = backupsIn(await readListing(cluster, options.output === "json" ? "all" : "newest"));
     if (backups.length > 0 || options.output === "json") {
         print(options, backups, backupTable(backups));
@@ -45,10 +48,8 @@ export async function listBackups(cluster: Cluster, options: OutputOptions & { w
         say("- for all fields, and the older bases of continuous backups, add -o json");
     }
     if (isContinuous(view) && options.output !== "json") {
-        const windows = archiverOf(view)
-            ? windowTable(await listWindows(view))
-            : "unknown, because the archiver is not running";
-        print(options, undefined, `\nContinuous backups:\n${windows}`);
+        const text = windows ? windowTable(await windows) : "unknown, because the archiver is not running";
+        print(options, undefined, `\nContinuous backups:\n${text}`);
         say(`- to restore a point in a window: ${cluster.command("restore --to TIME")}`);
     }
     return EXIT.ok;

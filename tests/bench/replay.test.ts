@@ -129,7 +129,7 @@ describe("reading continuous backups", function () {
                 };
                 for (const [name, commands] of Object.entries(questions)) {
                     const rounds: Cost[][] = [];
-                    for (let round = 0; round < ROUNDS; round++) {
+                    for (let round = 0; round < 3 * ROUNDS; round++) {
                         rounds.push([await measure(day, small, commands), await measure(month, large, commands)]);
                     }
                     const figures = (["s", "MiB", "requests"] as const).map((unit) => {
@@ -175,12 +175,10 @@ async function measure(site: Site, pod: Pod, commands: string[][]): Promise<Cost
     let requests = 0;
     site.store.intercept = () => void requests++;
     const env = { ...pod.env, ...site.store.env, SECRETS_DIR: site.storeSecrets, BASES: "newest" };
-    const s = await secondsFor(async () => {
-        for (const command of commands) {
-            await (command[0] === "list"
-                ? must([`${site.members.bin}/sh`, `${SCRIPTS}/backup/list.sh`], { env })
-                : pod.query(command));
-        }
-    });
+    const run = (command: string[]) =>
+        command[0] === "list"
+            ? must([`${site.members.bin}/sh`, `${SCRIPTS}/backup/list.sh`], { env })
+            : pod.query(command);
+    const s = await secondsFor(() => Promise.all(commands.map(run)));
     return { s, requests, MiB: Number(/VmHWM:\s*(\d+)/.exec(fs.readFileSync(peak, "utf8"))![1]) / 1024 };
 }
