@@ -109,7 +109,7 @@ config:
     description: Additional labels of all objects and pods. PVCs get pvcLabels instead. {} means none. A change restarts one member at a time.
   helperResources:
     default: {}
-    description: Requests and limits of init containers and Jobs. Omitted values keep their defaults. {} means requests of 50m or 100m CPU and 64Mi to 256Mi memory; memory limits of 128Mi to 1Gi. A change restarts one member at a time.
+    description: Requests and limits of init containers and Jobs. Omitted values keep their defaults. {} means requests of 50m or 100m CPU and 64Mi to 256Mi memory; memory limits from 128Mi up to etcd's. A change restarts one member at a time.
   podSecurity:
     default: fixed
     description: "User and group of the pods: fixed (65532), or platform to let a platform such as OpenShift assign them. A change restarts one member at a time."
@@ -199,7 +199,7 @@ config:
     description: Whether clients must log in. A change restarts one member at a time.
   authTokenType:
     default: ""
-    description: "The kind of login token: simple or jwt. Empty means simple; a stack that is older than this setting keeps jwt. A change restarts one member at a time, and needs care."
+    description: "The kind of login token: simple or jwt. Empty means simple, or jwt with joinExisting; a stack that is older than this setting keeps jwt. A change restarts one member at a time, and needs care."
   authTokenTtl:
     default: ""
     description: "How long a login token is valid: a simple token after its last use, and a JWT after the login. Empty means 24h for simple tokens, 10m for JWTs. A change restarts one member at a time."

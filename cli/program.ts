@@ -133,7 +133,7 @@ function addBackups(program: Command): void {
         add(
             snapshot,
             "save",
-            "Saves a snapshot to a local file, and checks its hash. It needs a quorum.",
+            "Saves a snapshot to a local file, and checks its hash. It needs a quorum, unless the volume comes from another namespace.",
             ["snapshot save snapshot.db"],
             saveSnapshot,
         ),

@@ -26,6 +26,9 @@ export interface PodReport {
     hasData: boolean;
     /** Its data never became that of a voter. */
     isJoining: boolean;
+    /** The cluster ID and the recovery generation that the volume records. */
+    clusterId?: string;
+    generation?: string;
     freeBytes: number;
     certificateEnds?: Date;
     /** When the CA that signed that certificate expires. */
@@ -45,6 +48,7 @@ sed 's/^/status /' /state/status 2>/dev/null
 cd ${DATA_ROOT} && df -Pk . | awk 'NR == 2 { print "free", $4 }'
 ls default.etcd/member/wal/*.wal >/dev/null 2>&1 && echo data
 [ -e joining ] && echo joining
+for file in cluster-id life; do [ -s $file ] && echo "$file $(cat $file)"; done
 [ -z "\${TLS_DIR:-}" ] || sed -n '/BEGIN CERTIFICATE/,/END CERTIFICATE/p' "$TLS_DIR/tls.crt" "$TLS_DIR/ca.crt"
 exit 0`;
 
@@ -79,6 +83,8 @@ export function parseReport(text: string): PodReport {
         hasQuorum: lines.includes("quorum"),
         hasData: lines.includes("data"),
         isJoining: lines.includes("joining"),
+        clusterId: value("cluster-id"),
+        generation: value("life"),
         freeBytes: number("free") * 1024,
         certificateEnds: own && new Date(own.validTo),
         caEnds: issuers.sort((a, b) => +b - +a)[0],

@@ -46,7 +46,7 @@ function describe([first, ...others]: Finding[]): string {
     const lines = [
         `Problem: ${problem}`,
         `Data:    ${data}`,
-        ...(advice ? [`Advice:  ${advice}`] : []),
+        ...(advice ? [`Advice:  ${advice.replaceAll("\n", "\n         ")}`] : []),
         `Next:    ${next}`,
         `Manual:  ${manual}`,
         ...(others.length > 0

@@ -6,6 +6,7 @@ import * as path from "path";
 import { ETCDCTL, execArguments, type Cluster } from "../cluster/cluster";
 import { errorIn, statusOf, succeeding } from "../cluster/kubectl";
 import { DATA_ROOT } from "../cluster/pod-report";
+import { parseReason } from "../cluster/reason";
 import { memberAt, readView, type Member, type View } from "../cluster/view";
 import { EXIT, Refusal, UsageError } from "../support/errors";
 import { print, say, sizeOf, type OutputOptions } from "../support/output";
@@ -24,6 +25,9 @@ const SAVE = `file=${DATA_ROOT}/saving.$$.db
 trap 'rm -f "$file" "$file.part"' EXIT
 sh ${ETCDCTL} snapshot save "$file" >&2 && exec 3<"$file" && rm "$file" && cat <&3`;
 
+/** A snapshot is a database followed by its hash. Nothing changes the file while the member is fenced. */
+const COPY = `cd ${DATA_ROOT}/default.etcd/member/snap && cat db && sha256sum <db | cut -c 1-64 | xxd -r -p`;
+
 /** The shell keeps the output open: containerd 1.6 cuts the input of a process that closes it. */
 const RECEIVE = `cd ${DATA_ROOT} && dd of=${UPLOADED}.part bs=1M conv=fsync; exit`;
 const ACCEPT = `cd ${DATA_ROOT} && [ "$(sha256sum <${UPLOADED}.part | cut -c 1-64)" = "$1" ] && mv ${UPLOADED}.part ${UPLOADED} && exit
@@ -32,10 +36,11 @@ rm -f ${UPLOADED}.part; echo 'the copy has another SHA-256; run the command agai
 export async function saveSnapshot(cluster: Cluster, options: Options, file: string): Promise<number> {
     const view = await readView(cluster);
     const { name, report } = options.member === undefined ? sourceOf(view) : memberAt(view, options.member);
-    if (!report?.hasQuorum) {
+    const isCopy = parseReason(report?.status ?? "").code === "held-other-namespace";
+    if (!report || !(report.hasQuorum || isCopy)) {
         throw new Refusal(`a snapshot needs a member with a quorum. Next: ${cluster.command("doctor")}`);
     }
-    if (report.freeBytes < report.metrics!.dbSize + RESERVE_BYTES) {
+    if (!isCopy && report.freeBytes < report.metrics!.dbSize + RESERVE_BYTES) {
         throw new Refusal(
             `the volume of ${name} has too little free space for a temporary copy. Use your own etcdctl instead: ${cluster.command("connect -- etcdctl snapshot save FILE")}`,
         );
@@ -43,10 +48,14 @@ export async function saveSnapshot(cluster: Cluster, options: Options, file: str
     const part = `${file}.part`;
     const descriptor = fs.openSync(part, "w", 0o600);
     try {
-        say(`- saving ${sizeOf(report.metrics!.dbSize)} from ${name}`);
+        say(
+            isCopy
+                ? `- copying the database of ${name}. It lacks the writes that are only in its WAL`
+                : `- saving ${sizeOf(report.metrics!.dbSize)} from ${name}`,
+        );
         await transfer(
             cluster,
-            execArguments(name, ["-c", SAVE]),
+            execArguments(name, ["-c", isCopy ? COPY : SAVE]),
             ["ignore", descriptor],
             () => `${sizeOf(fs.fstatSync(descriptor).size)} received`,
         );
@@ -54,7 +63,9 @@ export async function saveSnapshot(cluster: Cluster, options: Options, file: str
         const saved = await checkSnapshot(part);
         fs.renameSync(part, file);
         print(options, { file, ...saved }, `saved ${file}: ${sizeOf(saved.size)}, SHA-256 ${saved.sha256}`);
-        say("A restore of this file needs today's root password, so keep that with it.");
+        say(
+            `A restore of this file needs ${isCopy ? "the original cluster's" : "today's"} root password, so keep that with it.`,
+        );
         return EXIT.ok;
     } finally {
         fs.closeSync(descriptor);

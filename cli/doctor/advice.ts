@@ -1,7 +1,8 @@
 /** The advice for each reason code. The pods and Kubernetes have already found the cause; this adds the command. */
+import { PVC_TEMPLATE } from "../../components/etcd-cluster/names";
 import { quorumSurvives } from "../cluster/evidence";
 import type { Code } from "../cluster/reason";
-import type { Member, View } from "../cluster/view";
+import { objectOf, replicasOf, type Member, type View } from "../cluster/view";
 import { SAFE, UNCHANGED, type Advice } from "./finding";
 
 interface Case {
@@ -58,6 +59,41 @@ export const compareHashes = (command: Case["command"]): Advice => ({
     manual: "docs/troubleshooting.md, 'Alarm CORRUPT'",
 });
 
+const patchState = ({ view, kubectl }: Case, data: object): string =>
+    kubectl(`patch configmap ${view.cluster.names.clusterState} --type=merge -p '${JSON.stringify({ data })}'`);
+
+/** Only a person can know that the recovery never happened. A pod can write to its volume, so its values must be plain words. */
+function fenced(found: Case): Advice {
+    const { clusterId = "", generation = null } = found.member.report ?? {};
+    const correction = patchState(found, { formed: clusterId, recovered: generation, "recovery-begun": null });
+    const advice = [
+        "The pod rejoins once the recovered cluster serves.",
+        `If that cluster has lost its disks, run: ${found.command(`recover --member ${found.member.ordinal}`)}`,
+        /^[0-9a-f]+ [\w .-]*$/.test(`${clusterId} ${generation ?? ""}`) &&
+            `Only if that recovery never happened, unset recoverFrom and run: ${correction}`,
+    ];
+    return inspect(FENCED, advice.filter(Boolean).join("\n"))(found);
+}
+
+/** A surplus ordinal's report of data blocks the bootstrap even after its PVC was deleted, because no pod is left to withdraw it. */
+function bootstrapWaiting(found: Case): Advice {
+    const { view } = found;
+    const stale = Object.entries(view.state ?? {}).filter(([key, report]) => {
+        const ordinal = Number(/^member-(\d)$/.exec(key)?.[1]);
+        const claim = objectOf(view, "PersistentVolumeClaim", `${PVC_TEMPLATE}-${view.cluster.name}-${ordinal}`);
+        return ordinal >= replicasOf(view) && /^(data|foreign) /.test(report) && !claim;
+    });
+    const manual = "docs/troubleshooting.md, 'Bootstrap is waiting'";
+    return stale.length === 0
+        ? inspect(manual)(found)
+        : {
+              data: "The cluster then starts empty.",
+              advice: "A surplus ordinal reported data, but its PVC is gone. Unless you can bring that volume back, remove its report.",
+              next: patchState(found, Object.fromEntries(stale.map(([key]) => [key, null]))),
+              manual,
+          };
+}
+
 const volumeFull: Rule = ["volume-full", setting("pulumi config set storageSize SIZE && pulumi up", RESIZE)];
 const wrongVersion: Rule = ["wrong-version", setting("pulumi config set version VERSION && pulumi up", CRASHES)];
 const recovering: Rule = ["recovering", run("status --watch", QUORUM_LOST, "A recovery is pending.", LOSS)];
@@ -73,8 +109,17 @@ export const CAUSES = {
         setting("pulumi config set --path resources.limits.memory SIZE && pulumi up", CRASHES),
     ],
     "crash-version": wrongVersion,
-    "held-generation": ["fenced", inspect(FENCED)],
-    "held-other-namespace": ["other-namespace", inspect("docs/disaster-recovery.md, 'Volumes from another namespace'")],
+    "held-generation": ["fenced", fenced],
+    "held-other-namespace": [
+        "other-namespace",
+        (found) =>
+            run(
+                `snapshot save snapshot.db --member ${found.member.ordinal}`,
+                "docs/disaster-recovery.md, 'Volumes from another namespace'",
+                "Restore a backup. If you have none, save this volume's database, and restore that file.",
+                UNCHANGED,
+            )(found),
+    ],
     "held-rolled-back": [
         "volume-rolled-back",
         setting(
@@ -151,7 +196,7 @@ export const CAUSES = {
             UNCHANGED,
         ),
     ],
-    "wait-bootstrap": ["bootstrap-waiting", inspect("docs/troubleshooting.md, 'Bootstrap is waiting'")],
+    "wait-bootstrap": ["bootstrap-waiting", bootstrapWaiting],
     "wait-bootstrap-stuck": [
         "bootstrap-stuck",
         inspect("docs/troubleshooting.md, 'Bootstrap is stuck'", undefined, "No client has written anything yet."),

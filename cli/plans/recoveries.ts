@@ -112,7 +112,7 @@ export function planRecovery(view: View, options: RecoveryOptions): Plan & { tar
             `a member that may have the newest writes can be repaired. ${repair.problem} Next: ${repair.next}\nTo give up its writes instead, name the member to recover from with --member.`,
         );
     }
-    refuseUnlessSupported(view, "docs/disaster-recovery.md, 'Quorum lost'");
+    refuseUnlessSupported(view, "docs/config-procedures.md, 'Recover from one member'");
     const target = sourceOf(view, options);
     const indexOf = ({ report }: Member) => report?.metrics?.raftIndex;
     const newer = view.members.filter(
@@ -164,7 +164,7 @@ export interface Source {
 export function checkRestore(view: View, isFile: boolean): boolean {
     const { names } = view.cluster;
     const isRollback = hasQuorum(view);
-    refuseUnlessSupported(view, "docs/disaster-recovery.md, 'Restore a backup'");
+    refuseUnlessSupported(view, "docs/config-procedures.md, 'Restore a backup'");
     const pulumis = objectOf(view, "Job", names.restore);
     if (pulumis && !endOf(pulumis)) {
         throw new Refusal(`pulumi up has started a restore, in Job ${names.restore}. Wait for it, or delete that Job.`);

@@ -25,6 +25,8 @@ const RUNBOOKS = [
     "monitoring",
     "migration",
     "production",
+    "config-procedures",
+    "tutorial",
 ].map((page) => `docs/${page}.md`);
 
 /** How a kubectl command in a runbook may begin, so that it cannot hit the wrong namespace. */
@@ -34,7 +36,7 @@ const KUBECTL_FORMS = [
     /^-n default get .*\bkubernetes$/, // the API server's Service
     /^get \S+ --all-namespaces\b/,
     /^(drain|uncordon) /, // nodes have no namespace
-    /^apply -f etcd\.yaml$/, // the user's own manifest, applied as it was before the migration
+    /^config use-context /,
 ];
 
 /** Every runbook_url of commit 842e0cb. Prometheus keeps these until the stack is upgraded, so never change this list. */
@@ -86,6 +88,11 @@ describe("the Markdown files", () => {
                 .map((link) => `${file}: ${link}`),
         );
         assert.deepEqual(broken, []);
+    });
+
+    it("keep the manual below 180 KB, without the tutorial", () => {
+        const pages = DOCUMENTS.filter((file) => /^(README\.md|docs\/(?!tutorial))/.test(file));
+        assert.ok(Buffer.byteLength(pages.map(read).join("")) < 180_000);
     });
 
     it("have only shell comments that are harmless in zsh, which runs pasted comments as commands", () => {
@@ -165,7 +172,7 @@ describe("the runbook commands", () => {
         it(`of ${file} name the namespace, and do not hard-code the cluster's name`, () => {
             for (const line of shellBlocks(file).join("").split("\n")) {
                 assert.doesNotMatch(line, /(?<!^NAMESPACE=default NAME=)infra-etcd-cluster/);
-                for (const [, args] of line.matchAll(/(?<!command )\bkubectl (?=(.*))/g)) {
+                for (const [, args] of line.matchAll(/\bkubectl (?=(.*))/g)) {
                     assert.ok(
                         KUBECTL_FORMS.some((form) => form.test(args!)),
                         line,

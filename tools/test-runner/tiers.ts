@@ -37,6 +37,7 @@ const command = (name: string, programs: string[] = []): Tier => ({
 
 export const lint = command("lint", ["shellcheck"]);
 export const typecheck = command("typecheck");
+export const tarball = command("package");
 
 export const unit: Tier = {
     name: "unit",
@@ -163,13 +164,14 @@ export const explore: Tier = {
 };
 
 /** What the local cluster and every test on it need from the toolchain. */
-const KUBERNETES = [...ETCD_AND_API, "judge", "pulumi", "coredns", "volume-driver", "rclone"];
+const KUBERNETES = [...ETCD_AND_API, "judge", "pulumi", "coredns", "volume-driver", ...STORE];
 
 /** Tests of the local cluster and its commands. The sandbox hides other lanes from their checks for leftovers. */
 export const tools: Tier = {
     name: "tools",
     tools: KUBERNETES,
     files: () => testsOf("tooling/dev-cluster"),
+    inputs: ["README.md", "docs/tutorial.md", "examples/tutorial"],
     unavailable: localClusterUnavailable,
     open: ({ grep }) => {
         const place = new TestCluster("tools-test");
@@ -247,25 +249,21 @@ function onOneNode(name: string, tools: string[] = [], more?: () => Promise<Extr
     return onCluster(name, { nodes: 1, tools, extras });
 }
 
-export const journey = onCluster("journey", { nodes: 3, tools: STORE });
-export const upgrade = onCluster("upgrade", { nodes: 3, tools: STORE });
+export const journey = onCluster("journey", { nodes: 3 });
+export const upgrade = onCluster("upgrade", { nodes: 3 });
 export const availability = onCluster("availability", { nodes: 3 });
 export const cluster: Tier = {
-    ...onOneNode("cluster", ["kube-network-policies", ...STORE], async () => ({
+    ...onOneNode("cluster", ["kube-network-policies"], async () => ({
         env: { TEST_PROMETHEUS_OPERATOR: await prometheusOperatorDefinitions() },
     })),
     inputs: ["examples/one-program"],
 };
 export const plugins = onOneNode("plugins");
 
-export const drills = onOneNode(
-    "drills",
-    [...STORE, ...[ADOPTED_ETCD, ...Object.keys(OTHER_ETCDS)].map(otherEtcd)],
-    async () => ({
-        programs: await systemTools(["prometheus"]),
-        env: { TEST_AZURITE: await azurite(), TEST_PROMETHEUS_OPERATOR: await prometheusOperatorDefinitions() },
-    }),
-);
+export const drills = onOneNode("drills", [ADOPTED_ETCD, ...Object.keys(OTHER_ETCDS)].map(otherEtcd), async () => ({
+    programs: await systemTools(["prometheus"]),
+    env: { TEST_AZURITE: await azurite(), TEST_PROMETHEUS_OPERATOR: await prometheusOperatorDefinitions() },
+}));
 
 export const examples: Tier = {
     ...onOneNode("examples", ["pulumi-yaml"], async () => ({
@@ -283,7 +281,7 @@ export const clients: Tier = {
 };
 
 /** Each command of `etcd-cluster` that changes something, under faults. */
-export const commands = onCluster("commands", { nodes: 1, tools: STORE, timeoutSeconds: 0 });
+export const commands = onCluster("commands", { nodes: 1, timeoutSeconds: 0 });
 
 /** The program compared with a plain StatefulSet. It needs an otherwise idle machine. */
 export const performance = onCluster("performance", {
@@ -296,7 +294,7 @@ export const performance = onCluster("performance", {
 export function clusterBenchmark(name: string, env: NodeJS.ProcessEnv): Tier {
     const extras = async (): Promise<Extras> => ({ env });
     return {
-        ...onCluster("bench", { nodes: 3, tools: [...STORE, "benchmark"], extras, timeoutSeconds: 0 }),
+        ...onCluster("bench", { nodes: 3, tools: ["benchmark"], extras, timeoutSeconds: 0 }),
         files: () => [testFile(`bench/cluster/${name}`)],
     };
 }

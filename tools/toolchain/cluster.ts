@@ -5,8 +5,8 @@ import { systemTools } from "./packages";
 const SYSTEM = ["containerd", "ctr", "containerd-shim-runc-v2", "runc", "bridge", "busybox", "catatonit"];
 const NETWORK = ["nft", "iptables", "conntrack", "ip", "nsenter"];
 const STORAGE = ["mkfs.xfs", "xfs_growfs", "losetup"];
-/** rclone is needed for the backup image, because the cluster cannot pull images. */
-const BUILT = ["etcd", "etcdctl", "etcdutl", "kubernetes", "coredns", "volume-driver", "rclone"];
+/** The cluster cannot pull images, so those for backups and for the tutorial's S3 server are assembled from rclone and versitygw. */
+const BUILT = ["etcd", "etcdctl", "etcdutl", "kubernetes", "coredns", "volume-driver", "rclone", "versitygw"];
 
 /** Returns absolute paths by program name. */
 export async function clusterTools(): Promise<Record<string, string>> {

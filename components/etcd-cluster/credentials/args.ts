@@ -21,7 +21,7 @@ export interface CredentialArgs {
     /**
      * The kind of login token. Clients that log in with a certificate use none.
      * Changing it restarts one member at a time. Tokens can be guessed meanwhile; see docs/clients.md.
-     * @default "simple", but a stack that is older than this setting keeps "jwt"
+     * @default "simple", or "jwt" with `joinExisting`; a stack that is older than this setting keeps "jwt"
      */
     authTokenType?: pulumi.Input<EtcdAuthTokenType>;
     /**

@@ -30,7 +30,7 @@ export const CREDENTIALS = {
         kind: "text",
         check: isOneOf(Object.values(EtcdAuthTokenType)),
         allowed: "simple or jwt",
-        defaultText: "`simple`; a stack that is older than this setting keeps `jwt`",
+        defaultText: "`simple`, or `jwt` with `joinExisting`; a stack that is older than this setting keeps `jwt`",
         description: "The kind of login token: `simple` or `jwt`",
         change: `${RESTARTS}, and [needs care](docs/clients.md#change-the-token-type)`,
     },

@@ -120,7 +120,7 @@ export const PODS = {
     },
     helperResources: {
         ...resourcesSetting("helperResources"),
-        defaultText: "requests of 50m or 100m CPU and 64Mi to 256Mi memory; memory limits of 128Mi to 1Gi",
+        defaultText: "requests of 50m or 100m CPU and 64Mi to 256Mi memory; memory limits from 128Mi up to etcd's",
         fallback: {},
         description: "Requests and limits of init containers and Jobs. Omitted values keep their defaults",
         change: RESTARTS,

@@ -4,11 +4,12 @@ import * as fs from "fs";
 
 import { DAMAGE } from "../../support/corruption";
 import { createBackupClaim, ON_VOLUME } from "../../support/e2e/backups";
-import { cli, cliOk, diagnosed, repaired } from "../../support/e2e/cli";
+import { cli, cliOk, diagnosed, repaired, shell } from "../../support/e2e/cli";
 import { fill, volumeOf, volumeOfClaim } from "../../support/e2e/disks";
 import { EtcdView } from "../../support/e2e/etcd";
 import { killContainer } from "../../support/e2e/faults";
 import { EtcdStack } from "../../support/e2e/stack";
+import { runbook, typedIn } from "../../support/runbook";
 import { call, login, put } from "../../support/shell/client";
 
 describe("etcd-cluster doctor repairs", function () {
@@ -62,6 +63,28 @@ describe("etcd-cluster doctor repairs", function () {
         DAMAGE["a damaged WAL"](await volumeOf(stack, 0));
         killContainer((await view.pods())[0]!.containerId);
         await repaired(stack, "all-volumes-lost", stack.name, "logins-outdated");
+        await repaired(stack, "logins-outdated");
+    });
+
+    it("a fence for a recovery that never happened", async () => {
+        await stack.kubectl("scale", "statefulset", stack.name, "--replicas=0");
+        await stack.kubectl("wait", "--for=delete", `pod/${stack.name}-0`, "--timeout=180s");
+        fs.writeFileSync(`${await volumeOf(stack, 0)}/newer-life`, "1 never");
+        const edit = JSON.stringify({ data: { recovered: "1 never" } });
+        await stack.kubectl("patch", "configmap", `${stack.name}-formation`, "--type=merge", "-p", edit);
+        await stack.kubectl("scale", "statefulset", stack.name, "--replicas=1");
+        const { advice } = await diagnosed(stack, "fenced");
+        assert.equal((await shell(stack, /kubectl .*/.exec(advice!)![0])).status, 0);
+        await diagnosed(stack, undefined);
+    });
+
+    it("a volume from another namespace", async () => {
+        fs.writeFileSync(`${await volumeOf(stack, 0)}/namespace`, "elsewhere");
+        await stack.kubectl("delete", "pod", `${stack.name}-0`);
+        const { next } = await diagnosed(stack, "other-namespace");
+        const commands = runbook("Volumes from another namespace", "docs/disaster-recovery.md")[0]!;
+        assert.ok(next.startsWith(commands.split("\n")[0]!), next);
+        await typedIn(fs.mkdtempSync(`${process.env.TEST_WORK}/snapshot-`), stack, commands);
         await repaired(stack, "logins-outdated");
     });
 

@@ -15,7 +15,7 @@ describe("the runbook for a lost quorum", () => {
             const hash = await seed(view, 1);
             await view.sameData();
             await Promise.all([0, 1].map((ordinal) => loseDiskOf(stack, ordinal)));
-            await typed(stack, runbook("Quorum lost", "docs/disaster-recovery.md")[1]!);
+            await typed(stack, runbook("Recover from one member", "docs/config-procedures.md")[0]!);
             await view.complete(3);
             assert.equal(await hashOfData(view), hash);
         }));

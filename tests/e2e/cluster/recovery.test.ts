@@ -83,7 +83,8 @@ describe("manual recovery", () => {
             }
             await view.settled(1);
 
-            const [take, put] = runbook("Restore a snapshot file", "docs/disaster-recovery.md") as [string, string];
+            const [take] = runbook("Restore a snapshot file", "docs/disaster-recovery.md") as [string];
+            const [put] = runbook("Restore a snapshot file", "docs/config-procedures.md") as [string];
             const directory = fs.mkdtempSync(path.join(os.tmpdir(), "snapshot-"));
             try {
                 assert.match(await typedIn(directory, stack, take), /^saved /m);

@@ -56,7 +56,7 @@ describe("a running cluster", () => {
 
     it("restarts for a new restartTrigger", async () => {
         const before = await podUid();
-        await typed(stack, runbook("Rolling changes")[1]!);
+        await typed(stack, runbook("Restart the members", "docs/config-procedures.md")[0]!);
         assert.notEqual(await podUid(), before);
     });
 

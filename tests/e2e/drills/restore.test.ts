@@ -10,8 +10,6 @@ import { runbook, typed } from "../../support/runbook";
 import { call, login, put } from "../../support/shell/client";
 import { waitFor } from "../../support/shell/wait";
 
-const RECOVERY = "docs/disaster-recovery.md";
-const ROLLBACK = "Roll back to an earlier backup";
 const MEMBERS = 3;
 /** Too much to restore onto volumes of the initial size. */
 const MEGABYTES = 60;
@@ -87,7 +85,7 @@ async function staysDown(stack: EtcdStack): Promise<void> {
 async function rollsBack(stack: EtcdStack, view: EtcdView, hash: string): Promise<string> {
     await put(view.endpoint, "seed/000000", "spoiled", await login(view.endpoint, view.password));
     const writer = view.writer();
-    const [request, confirm] = runbook(ROLLBACK, RECOVERY) as [string, string];
+    const [request, confirm] = runbook("Roll back a serving cluster", "docs/config-procedures.md") as [string, string];
     const failed = await typed(stack, request.replace(/backup:\S+/, "backup:latest")).then(
         () => assert.fail("the rollback needs no confirmation"),
         ({ stdout }: { stdout: string }) => stdout,

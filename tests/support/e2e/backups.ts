@@ -39,11 +39,11 @@ export async function loseAllVolumes(stack: EtcdStack): Promise<void> {
 
 /** Runs the documented commands that restore the latest backup. */
 export const restoreLatest = (stack: EtcdStack) =>
-    typed(stack, runbook("Restore a backup", "docs/disaster-recovery.md")[1]!);
+    typed(stack, runbook("Restore a backup", "docs/config-procedures.md")[0]!);
 
 /** Runs the documented commands that unset the request afterwards. */
 export const unsetRestore = (stack: EtcdStack) =>
-    typed(stack, runbook("Restore a backup", "docs/disaster-recovery.md")[2]!);
+    typed(stack, runbook("Remove the request", "docs/config-procedures.md")[0]!);
 
 /** Runs the documented commands for a new stack. */
 export const restoreIntoNewStack = (stack: EtcdStack) =>

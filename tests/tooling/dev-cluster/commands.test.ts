@@ -6,26 +6,19 @@ import * as fs from "fs";
 import * as path from "path";
 
 import { CHECKOUT } from "../../../tools/support/paths";
+import { hashOfFiles } from "../../../tools/support/hash";
+import { sourceFiles } from "../../../tools/test-runner/source-files";
 import { groupOf } from "../../../tools/dev-cluster/kubernetes/cgroups";
 import { backupClaim, ON_VOLUME } from "../../support/e2e/backups";
 import { cache, command, env, createCache, npm, runWith } from "../../support/commands";
 import { healthy } from "../../support/e2e/members-table";
+import { runbook } from "../../support/runbook";
 import { waitFor } from "../../support/shell/wait";
 
-/** The README's first shell code block that contains `word`. */
-function readmeBlock(word: string): string {
-    const blocks = fs.readFileSync(path.join(CHECKOUT, "README.md"), "utf8").matchAll(/```sh\n([^]*?)```/g);
-    return [...blocks].map((block) => block[1]!).find((block) => block.includes(word))!;
-}
-
-/** The content hash of every file in the checkout. */
+/** The content hash of every file in the checkout, except those that the tutorial may be writing. */
 function checkout(): Record<string, string> {
-    const options = { cwd: CHECKOUT, encoding: "utf8", maxBuffer: 1 << 26 } as const;
-    const find = [".", "(", "-name", "node_modules", "-o", "-name", ".git", ")", "-prune", "-o", "-type", "f", "-exec"];
-    const lines = execFileSync("find", [...find, "sha256sum", "{}", "+"], options)
-        .trim()
-        .split("\n");
-    return Object.fromEntries(lines.map((line) => line.split("  ").reverse() as [string, string]));
+    const files = sourceFiles(CHECKOUT, ".").filter((file) => !file.endsWith(".jsonl"));
+    return Object.fromEntries(files.map((file) => [file, hashOfFiles(CHECKOUT, [file])]));
 }
 
 describe("the commands", () => {
@@ -38,8 +31,8 @@ describe("the commands", () => {
         await killUpAt("Waiting for Job");
         const shown = await npm("up");
         assert.equal(shown.match(/^infra-etcd-cluster-\d +[0-9a-f]+ +(leader|follower) .* healthy$/gm)?.length, 3);
-        const answer = await npm("shell", readmeBlock("ETCDCTL_USER"));
-        assert.match(answer, /OK\ngreeting\nhello\n/);
+        assert.equal(await npm("shell", runbook("Write a key", "README.md")[1]!), "OK\ngreeting\nhello\n");
+        assert.equal(await npm("shell", runbook("Connect as root", "docs/clients.md")[0]!), "greeting\nhello\n");
         const put = 'etcdctl --endpoints "$(pulumi stack output endpoint)" put greeting hello';
         const trusting = `export ETCDCTL_CACERT="$(mktemp)"; pulumi stack output caCert >"$ETCDCTL_CACERT"; ${put}`;
         await assert.rejects(npm("shell", trusting), /user name is empty/);
@@ -50,8 +43,8 @@ describe("the commands", () => {
             `pulumi stack init other >/dev/null && ${other} && pulumi stack rm --yes other >&2`,
         );
         assert.equal(answered.trim(), "9");
-        await npm("shell", "pulumi config set replicas 4 && pulumi up --yes");
-        await healthy(4, () => npm("status"));
+        assert.match(await npm("shell", runbook("Scale to five members", "README.md")[0]!), /^pods: 5 of 5 Ready$/m);
+        await healthy(5, () => npm("status"));
         assert.deepEqual(checkout(), before, "the checkout was changed");
     });
 

@@ -75,6 +75,23 @@ describe("the doctor", () => {
         }
     });
 
+    it("prints the line that lifts a fence, unless the volume's values could escape from it", () => {
+        const status = "HELD: the cluster was recovered\nreason-code: held-generation";
+        const adviceFor = (generation?: string) =>
+            first(view([member(0, { hasQuorum: false, status, clusterId: "c1", generation })])).advice!;
+        assert.match(adviceFor("1 abc"), /patch configmap db-formation .*"formed":"c1","recovered":"1 abc",/);
+        assert.match(adviceFor(), /"recovered":null,"recovery-begun":null\}\}'$/);
+        assert.doesNotMatch(adviceFor("1'; reboot; '"), /patch/);
+    });
+
+    it("removes a report that blocks the bootstrap only if it is of a surplus ordinal without a PVC", () => {
+        const waiting = member(0, { ...empty, status: "WAITING to bootstrap\nreason-code: wait-bootstrap" });
+        const state = { "member-0": "data x", "member-2": "empty n", "member-3": "data x", "member-4": "foreign y" };
+        const objects = [{ kind: "PersistentVolumeClaim", metadata: { name: "datadir-db-3" } }];
+        assert.match(first(view([waiting], { state, objects })).next, /-p '\{"data":\{"member-4":null\}\}'$/);
+        assert.match(first(view([waiting])).next, /describe pod db-0$/);
+    });
+
     it("puts no text of a stranger into a command", () => {
         const next = (user: string) =>
             first(

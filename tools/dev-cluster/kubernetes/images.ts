@@ -75,7 +75,7 @@ export const IMAGES: Record<string, Image> = {
     rclone: { name: `docker.io/rclone/rclone:${RCLONE}`, files: { "usr/local/bin/rclone": "rclone" } },
     // Always tagged as the program's default image, but it holds the Node.js that runs these tools.
     node: { name: NODE_IMAGE, files: { "usr/local/bin/node": "node" }, isDynamic: true },
-    // A backup store for tests.
+    // The backup store of the tutorial and the tests.
     versitygw: { name: `ghcr.io/versity/versitygw:v${VERSITYGW}`, files: { "usr/local/bin/versitygw": "versitygw" } },
     // Always tagged as the program's default image, even when another Kubernetes version is tested.
     kubectl: { name: `registry.k8s.io/kubectl:v${KUBECTL}`, files: { "bin/kubectl": "kubectl" } },
