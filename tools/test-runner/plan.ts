@@ -7,7 +7,7 @@ const CORE_SCRIPTS: string[] = ["bootstrap", "loss", "backup-restore", "corrupti
 
 export const PLAN: Plan = {
     gate: [
-        [tiers.lint, tiers.typecheck],
+        [tiers.lint, tiers.typecheck, tiers.tarball],
         [tiers.functions, tiers.unit],
     ],
     rest: [[tiers.journey], [tiers.coreScripts(CORE_SCRIPTS), tiers.interruptions, tiers.explore]],
