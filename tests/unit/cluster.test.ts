@@ -136,7 +136,10 @@ describe("EtcdCluster", () => {
                 ["kubernetes:core/v1:ConfigMap etcd-dashboard", ["etcd-rollout"]],
                 ["kubernetes:monitoring.coreos.com/v1:PodMonitor etcd-members", ["etcd-dashboard"]],
                 // One alert includes the certificates' expiry dates.
-                ["kubernetes:monitoring.coreos.com/v1:PrometheusRule etcd-alerts", ["etcd-ca", "etcd-ca-first-expiry", "etcd-members", "etcd-tls"]],
+                [
+                    "kubernetes:monitoring.coreos.com/v1:PrometheusRule etcd-alerts",
+                    ["etcd-ca", "etcd-ca-first-expiry", "etcd-members", "etcd-tls"],
+                ],
                 ["kubernetes:monitoring.coreos.com/v1:PodMonitor etcd-backups", ["etcd-alerts"]],
             ],
         );
