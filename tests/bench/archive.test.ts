@@ -116,6 +116,29 @@ describe("continuous backups with encryption", function () {
             print(`meanwhile ${writes.rate.toFixed(0)} of ${RATE} writes/s, p99 ${writes.p99.toFixed(0)} ms`);
         }));
 
+    it("the store's requests, from one verification to the next", () =>
+        Site.with({}, async (site) => {
+            site.rotateKey();
+            const archiver = site.archiver({ VERIFY_SECONDS: "120" });
+            const nextVerification = async (after?: number) =>
+                (await archiver.until("a verification", ({ verified }) => verified && verified.time !== after, 600))
+                    .verified!.time;
+            const counts = { upload: 0, download: 0, listing: 0 };
+            const etcd = await connect(site);
+            const writes = new PacedWrites(10, (key) => put(etcd, key));
+            const first = await nextVerification(await nextVerification());
+            site.store.intercept = ({ method, url }) =>
+                void counts[method === "PUT" ? "upload" : /[?&]prefix=/.test(url!) ? "listing" : "download"]++;
+            await nextVerification(first);
+            const { upload, download, listing } = counts;
+            await writes.stop();
+            etcd.close();
+            print(`${upload} uploads, ${download} downloads and ${listing} listings`);
+            const [segments, rounds] = [MONTH / 5, MONTH / 900];
+            const downloads = Math.round((segments * download) / upload);
+            print(`a month: ${segments} uploads, ${downloads} downloads and ${rounds * listing} listings`);
+        }));
+
     it(`at ${RATE} writes/s`, () =>
         Site.with({ count: 3 }, async (site) => {
             site.rotateKey();
