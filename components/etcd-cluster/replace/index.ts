@@ -46,8 +46,8 @@ function replacementCronJob(options: Options, token: pulumi.Input<string>): k8s.
         });
         return jobPod(plain, "replacement", { serviceAccountName: name, containers: [container] });
     });
-    // The delay begins with the first run after the loss. That adds at most a fifth, or a minute.
-    const minutes = Math.min(5, Math.max(1, Math.floor(seconds / 300)));
+    // The delay begins with the first run after the loss. A run must last longer than the minute in which a dead holder's lock expires.
+    const minutes = Math.min(5, Math.max(2, Math.floor(seconds / 300)));
     const schedule = {
         schedule: `*/${minutes} * * * *`,
         // A Job whose own node has died never finishes. With Forbid it would block all later runs.

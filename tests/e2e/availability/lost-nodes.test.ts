@@ -45,6 +45,15 @@ describe("with replaceLostMemberAfter", function () {
         await forceDelete(pod);
     }
 
+    /** Kills the Job in the middle of the delay, and leaves a lock as if it had held that. */
+    async function killJobWithLock(): Promise<void> {
+        await records("replacement", /^waiting \d \w+ [1-9]/);
+        const lock = JSON.stringify({ data: { lock: "1 pod killed" } });
+        await stack.kubectl("patch", "configmap", `${stack.name}-formation`, "--type=merge", "-p", lock);
+        const running = await stack.kubectl("get", "pods", "--field-selector=status.phase=Running", "-o", "name");
+        await stack.kubectl("delete", /^pod\/\S+-repair-\S+/m.exec(running)![0], "--grace-period=0", "--force");
+    }
+
     async function keepsAllVolumes(work: () => Promise<void>): Promise<void> {
         const before = await claims();
         await work();
@@ -132,6 +141,7 @@ describe("with replaceLostMemberAfter", function () {
         for (const ordinal of [0, 1, 2]) {
             const pod = (await view.pods())[ordinal]!;
             await destroyNodeOf(pod);
+            await (ordinal === 1 && killJobWithLock());
             // The new node takes its place only after that, or the old volume would be found again.
             await records("replaced", new RegExp(`^begun ${ordinal} `));
             await waitFor("a new PVC", async () => !(await claims()).includes(before[ordinal]!), SLOW);

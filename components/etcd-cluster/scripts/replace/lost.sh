@@ -87,6 +87,7 @@ lost_member_problem() {
         return
     fi
     problems=$(disruption_member_problems "$(if [ "$1" = "$LOST" ]; then echo "$LOST"; fi)")
+    # shellcheck disable=SC2153 # etcd_read_members sets LIST
     if [ -n "$problems" ] || [ "$(printf '%s\n' "$LIST" | wc -l)" -gt "$STS_REPLICAS" ]; then
         echo "membership ${problems}members are joining or leaving"
     elif [ "$STATE" = lost ] && ! lost_is_cut_off "$others"; then

@@ -1,0 +1,17 @@
+// The CronJob that replaces a lost member. tests/shell/replace.test.ts has its decisions.
+import assert from "assert";
+
+import { EtcdCluster } from "../../../components";
+import { mockEngine, settled } from "../../support/unit/mocks";
+
+describe("the CronJob for lost members", () => {
+    it("runs often enough for its delay, and lets each run outlast the lock of a holder that was killed", async () => {
+        for (const [delay, minutes] of Object.entries({ "1m": 2, "15m": 3, "7d": 5 })) {
+            const registered = mockEngine();
+            new EtcdCluster("etcd", { replaceLostMemberAfter: delay });
+            await settled();
+            const { spec } = registered.find(({ type }) => type.endsWith(":CronJob"))!.inputs as any;
+            assert.deepEqual([spec.schedule, spec.concurrencyPolicy], [`*/${minutes} * * * *`, "Replace"]);
+        }
+    });
+});
