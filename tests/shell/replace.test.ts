@@ -116,6 +116,7 @@ describe("a lost member", () => {
         ["a rollout is incomplete", "rollout", { code: `sed -i '1s/new/old/' "$STATE_DIR/pods"` }],
         ["the rollout cannot be read", "unknown", { broken: "'get job '*" }],
         ["the member list cannot be read", "unknown", { code: "etcd_read_members() { false; }" }],
+        ["the other PVCs cannot be read", "other-volume", { broken: "'get persistentvolumeclaims '*" }],
         ["a recovery is requested", "recovery", { state: ["recover-from 0 a"] }],
         ["a member is being rebuilt", "recovery", { state: ["repair 1"] }],
         ["volumes are migrating", "migration", { state: ["storage-migration fast"] }],
@@ -147,8 +148,24 @@ describe("a lost member", () => {
         const { state } = run({}, 3);
         assert.deepEqual(run({ state }, 1).changes, []);
         assert.deepEqual(run({ state }, 2).changes, deletion());
-        const blind = "pods_read() { [ $polls != 1 ] && [ $polls != 2 ]; }";
-        assert.match(run({ code: blind }, 5).replacement!, / 300 900$/);
+        const sees = "[ $polls != 1 ] && [ $polls != 2 ]";
+        for (const reader of ["pods_read", "cluster_state_read"]) {
+            assert.match(run({ code: `${reader}() { ${sees}; }` }, 5).replacement!, / 300 900$/);
+        }
+        assert.deepEqual(run({ state, broken: "'get persistentvolumeclaim/'*" }).state, state);
+    });
+
+    it("ignores records that are damaged", () => {
+        const state = run({}, 3).state.map((line) => line.replace(" 600 ", " 450+450 "));
+        assert.match(run({ state }, 2).replacement!, / 300 900$/);
+        assert.deepEqual(run({ ...HEALTHY, state: ["replaced begun x c2 7"], claim: GOING }).changes, []);
+    });
+
+    it("is watched until it is no longer lost", () => {
+        const { out } = new Shell(["replace/replace"])
+            .with({ DELAY_SECONDS: "1", POLL_SECONDS: "0" })
+            .run("n=0; poll() { n=$((n + 1)); [ $n -lt 9 ] || exit; [ $n -lt 3 ]; }; main; echo $n");
+        assert.deepEqual(out, ["3"]);
     });
 
     it("waits the whole delay again after a loss of quorum, a restart of its etcd, or a new PVC", () => {
@@ -180,14 +197,17 @@ describe("a replacement that was interrupted", () => {
 
     it("has deleted nothing without its intent, and no pod without its PVC", () => {
         for (const [done, broken] of ["'record '*", "*/persistentvolumeclaims/*", "*/pods/*"].entries()) {
-            const { changes, state } = run({ broken });
-            assert.deepEqual(changes, deletion().slice(0, done));
+            const { changes, events, state } = run({ broken });
+            assert.deepEqual([changes, events], [deletion().slice(0, done), ["MemberLost"]]);
             assert.deepEqual(run({ state, claim: done === 2 ? GOING : undefined }, 1).changes, deletion());
         }
     });
 
     it("stops a pod that has returned to its deleted PVC, with a grace period", () => {
-        assert.deepEqual(run({ ...HEALTHY, state: begun, claim: GOING }, 1).changes, deletion("c2", ""));
+        assert.deepEqual(
+            run({ ...HEALTHY, state: begun, claim: GOING, env: { ACTIVE: "1" } }, 1).changes,
+            deletion("c2", ""),
+        );
         assert.deepEqual(run({ ...HEALTHY, claim: GOING }).changes, []);
     });
 
@@ -201,7 +221,8 @@ describe("a replacement that was interrupted", () => {
     it("ends once the member serves, and counts only if it has a new volume", () => {
         const done = run({ ...HEALTHY, state: begun, uid: "new" });
         assert.deepEqual([done.replaced, done.events], ["done 2 c2 7", ["MemberReplaced"]]);
-        assert.deepEqual(run({ ...HEALTHY, state: done.state, uid: "new" }).events, []);
+        const later = run({ ...HEALTHY, state: done.state, uid: "new" });
+        assert.deepEqual([later.replaced, later.events], [done.replaced, []]);
         assert.equal(run({ ...HEALTHY, state: begun }).replaced, "");
         assert.equal(run({ ...HEALTHY, state: ["replaced begun 4 c4 7"] }).replaced, "");
         assert.equal(run({ pods: ["ready", "ready", "crashing"], state: begun, uid: "new" }).replaced, "begun 2 c2 7");
