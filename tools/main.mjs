@@ -28,6 +28,8 @@ installDependencies();
 const child = spawn(process.execPath, ["--import", "tsx", join(root, "tools/cli/main.ts"), ...process.argv.slice(2)], {
     cwd: root,
     stdio: "inherit",
+    // So that the duration of a command includes the install.
+    env: { ...process.env, COMMAND_STARTED: String(Math.round(performance.timeOrigin)) },
 });
 // A signal may reach only this process or the whole group. The child treats signals within two seconds as one.
 for (const signal of ["SIGINT", "SIGTERM"]) {

@@ -39,7 +39,7 @@ export async function restore(): Promise<void> {
 }
 
 const describe = ({ name, revision, time }: Point): string =>
-    `archive:${name}, revision ${revision} at ${new Date(time).toISOString()}`;
+    `archive:${name}, revision ${revision} at ${new Date(time).toISOString().replace(".000Z", "Z")}`;
 
 async function confirmedPoint(): Promise<[Archive, Point]> {
     const [clusterId, confirmation] = [fact("life"), fact("confirmation")];

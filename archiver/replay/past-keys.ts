@@ -30,8 +30,8 @@ export const withPastKeys = <T>(
         );
         const report = reporting(point, progress);
         await readRevisions(point.history, point.history.segments, { from, to: point.revision }, (each) => {
+            report(each.revision - 1);
             keys.apply(each.events);
-            report(each.revision);
         });
         return work(keys.sorted());
     });

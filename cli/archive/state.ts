@@ -90,7 +90,7 @@ export function archiveFinding({ cluster, archive }: View, now: Date): Finding |
 /** Between two rows of one cluster ID, there is a gap. */
 export const windowTable = (windows: ListedWindow[]): string =>
     table([
-        ["FROM", "TO", "REVISIONS", "CLUSTER-ID", "NAME OF THE LAST POINT", "BEGAN BECAUSE"],
+        ["FROM", "TO", "REVISIONS", "CLUSTER-ID", "NAME OF THE LAST POINT", "STARTED WHEN"],
         ...windows.map(({ from, to, clusterId, reason }) => [
             new Date(from.time).toISOString(),
             new Date(to.time).toISOString(),

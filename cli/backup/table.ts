@@ -61,6 +61,6 @@ export function backupTable(backups: ListedBackup[]): string {
     const origins = [...new Set(backups.map(originOf).reverse())].reverse();
     const rowsOf = (origin: string) => backups.filter((backup) => originOf(backup) === origin).map(rowOf);
     return origins
-        .map((origin) => origin + table([["TIME", "DB-SIZE", "ETCD", "recoverSnapshot"], ...rowsOf(origin)]))
+        .map((origin) => origin + table([["TIME", "DB-SIZE", "ETCD", "SOURCE"], ...rowsOf(origin)]))
         .join("\n");
 }

@@ -30,7 +30,7 @@ export async function awaitView(
             // The advice after the first sentence is for a reader who is not already waiting.
             const { code, text } = reasonOf(member);
             const reason = code === "silent" ? "the pod does not answer" : text.split(". ")[0]!;
-            report(`${member.name}: ${IN_PASSING.includes(code) ? "waiting for its turn" : reason}`);
+            report(`${member.name}: ${IN_PASSING.includes(code) ? "waiting for an earlier step" : reason}`);
         }
         await sleep(POLL_MS);
     }

@@ -42,10 +42,10 @@ export async function listBackups(cluster: Cluster, options: OutputOptions & { w
     say(
         backups.length === 0
             ? "- the store has no verified backup. If you expected one, check the bucket and its prefix."
-            : `- to restore one: ${cluster.command("restore backup:NAME")}`,
+            : `- to restore one: ${cluster.command("restore SOURCE")}`,
     );
     if (backups.length > 0 && options.output !== "json") {
-        say("- for all fields, and the older bases of continuous backups, add -o json");
+        say("- for all fields, and all snapshots that continuous backups have taken, add -o json");
     }
     if (isContinuous(view) && options.output !== "json") {
         const text = windows ? windowTable(await windows) : "unknown, because the archiver is not running";

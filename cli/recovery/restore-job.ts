@@ -85,6 +85,6 @@ export async function progressOf({ kubectl, names }: Cluster): Promise<string[]>
     ]);
     return stdout
         .split("\n")
-        .map((line) => printable(line.replace(/^\S+Z \S+: /, "")))
-        .filter((line) => !/^(waiting: *)?$|was completed or refused$/.test(line));
+        .map((line) => printable(line.replace(/^\S+Z \S+: (waiting: *)?/, "")))
+        .filter((line) => !/^$|was completed or refused$/.test(line));
 }

@@ -38,7 +38,9 @@ async function downLocal(choice: Choice, target: Target): Promise<number> {
         }
         await stopLocalCluster(LOCAL);
         fs.rmSync(target.directory, { recursive: true, force: true });
-        say("- removed the stack and the local cluster; the tools stay in the cache");
+        say(
+            "- removed the local cluster and the stack, so `pulumi stack rm` is not needed; the tools stay in the cache",
+        );
         return 0;
     });
 }

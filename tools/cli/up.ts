@@ -10,7 +10,7 @@ import { STACK } from "./stack";
 import { confirmation, type Choice } from "./target";
 
 export async function up(choice: Choice): Promise<number> {
-    const start = Date.now();
+    const start = Number(process.env.COMMAND_STARTED ?? Date.now());
     return withSession(choice, true, async ({ stack, target, enter }) => {
         await prepareStack(stack);
         const context = target.own?.context ?? CONTEXT;

@@ -24,9 +24,9 @@ describe("the table of backups", () => {
     const OLD = { size: 1_500_000, etcdVersion: "3.5.35" };
     const NEW = { size: 9e6, storedSize: 2e6, etcdVersion: "3.6.16", namespace: "infra", stack: "etcd/prod" };
 
-    const HEADER = "TIME DB-SIZE ETCD recoverSnapshot";
+    const HEADER = "TIME DB-SIZE ETCD SOURCE";
 
-    it("is sorted by time, shows each origin, and ends with the value for recoverSnapshot", () => {
+    it("is sorted by time, shows each origin, and ends with the source for a restore", () => {
         const encrypted = line(stem(28, 5), { ...NEW, keyFingerprint: "ab12" });
         assert.deepEqual(rowsOf(`a log line\n${encrypted}${line(stem(27, 900), OLD, "other/e2")}`), [
             "Cluster other, ID e2, namespace unknown, stack unknown:",
