@@ -40,9 +40,11 @@ describe("with replaceLostMemberAfter", function () {
     /** No pod can use the node's volumes while it is cordoned. Kubernetes deletes the pods of a node that is gone. */
     async function destroyNodeOf(pod: Pod): Promise<void> {
         await kubectl("cordon", pod.node);
+        const data = `${await volumeOf(stack, Number(ordinalOf(pod)))}/default.etcd`;
         containerProcesses(pod.containerId).forEach((pid) => signal(pid, "SIGKILL"));
-        fs.rmSync(`${await volumeOf(stack, Number(ordinalOf(pod)))}/default.etcd`, { recursive: true, maxRetries: 5 });
+        // The other way round, the kubelet could restart the container on the empty volume, and it would begin to rejoin.
         await forceDelete(pod);
+        fs.rmSync(data, { recursive: true, force: true, maxRetries: 5 });
     }
 
     /** Kills the Job in the middle of the delay, and leaves a lock as if it had held that. */
