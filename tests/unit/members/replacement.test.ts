@@ -1,6 +1,8 @@
 // The CronJob that replaces a lost member. tests/shell/replace.test.ts has its decisions.
 import assert from "assert";
 
+import type { V1CronJobSpec } from "@kubernetes/client-node";
+
 import { EtcdCluster } from "../../../components";
 import { mockEngine, settled } from "../../support/unit/mocks";
 
@@ -10,7 +12,9 @@ describe("the CronJob for lost members", () => {
             const registered = mockEngine();
             new EtcdCluster("etcd", { replaceLostMemberAfter: delay });
             await settled();
-            const { spec } = registered.find(({ type }) => type.endsWith(":CronJob"))!.inputs as any;
+            const { spec } = registered.find(({ type }) => type.endsWith(":CronJob"))!.inputs as {
+                spec: V1CronJobSpec;
+            };
             assert.deepEqual([spec.schedule, spec.concurrencyPolicy], [`*/${minutes} * * * *`, "Replace"]);
         }
     });
