@@ -156,7 +156,7 @@ describe("a lost member", () => {
     });
 
     it("ignores records that are damaged", () => {
-        const state = run({}, 3).state.map((line) => line.replace(" 600 ", " 450+450 "));
+        const state = run({}, 3).state.map((line) => line.replace(" 600 ", " 900+0 "));
         assert.match(run({ state }, 2).replacement!, / 300 900$/);
         assert.deepEqual(run({ ...HEALTHY, state: ["replaced begun x c2 7"], claim: GOING }).changes, []);
     });
