@@ -6,10 +6,7 @@ import * as tiers from "./tiers";
 const CORE_SCRIPTS: string[] = ["bootstrap", "loss", "backup-restore", "corruption"];
 
 export const PLAN: Plan = {
-    gate: [
-        [tiers.lint, tiers.typecheck, tiers.tarball],
-        [tiers.functions, tiers.unit],
-    ],
+    gate: [[tiers.lint, tiers.typecheck, tiers.tarball, tiers.functions], [tiers.unit]],
     rest: [[tiers.journey], [tiers.coreScripts(CORE_SCRIPTS), tiers.interruptions, tiers.explore]],
     extended: [
         tiers.scripts,
