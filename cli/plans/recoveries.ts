@@ -30,6 +30,11 @@ const REPAIRABLE = ["out-of-memory", "volume-full", "bad-flag", "wrong-version"]
 
 const namesOf = (members: Member[]): string => members.map(({ name }) => name).join(" and ");
 
+const newerWritesOn = (members: Member[]): string[] =>
+    members.length > 0
+        ? [`Newer writes may be on ${namesOf(members)}, so make sure that they are gone for good, and stopped.`]
+        : [];
+
 function hasQuorum(view: View): boolean {
     const answer = byQuorum(view, { serving: true, down: false, unknown: undefined });
     if (answer === undefined) {
@@ -120,9 +125,7 @@ export function planRecovery(view: View, options: RecoveryOptions): Plan & { tar
     );
     const text = [
         `This restarts the cluster from ${target.name}. Every write that it had not received is lost.`,
-        ...(newer.length > 0
-            ? [`Newer writes may be on ${namesOf(newer)}, so make sure that they are gone for good, and stopped.`]
-            : []),
+        ...newerWritesOn(newer),
     ];
     return {
         ...completed(view, options, text, [
@@ -135,11 +138,15 @@ export function planRecovery(view: View, options: RecoveryOptions): Plan & { tar
 function sourceOf(view: View, { member, replace }: RecoveryOptions): Member {
     const source = member === undefined ? survivorsOf(view)[0] : memberAt(view, member);
     if (!source) {
-        const fenced = view.members.some(({ report }) => report?.hasData)
+        const silent = view.members.filter(({ report }) => !report);
+        const restore = `a backup: ${view.cluster.command("restore backup:latest")}`;
+        const choice = view.members.some(({ report }) => report?.hasData)
             ? "Choose a member with data by --member ORDINAL, or restore"
             : "Restore";
         throw new Refusal(
-            `no running voter has data. ${fenced} a backup: ${view.cluster.command("restore backup:latest")}`,
+            silent.length > 0
+                ? `no voter with data answers, but there may still be data on ${namesOf(silent)}. Next: ${view.cluster.command("doctor")}\nOnly if that data is gone for good, restore ${restore}`
+                : `no running voter has data. ${choice} ${restore}`,
         );
     }
     if (!source.report?.hasData || source.report.isJoining) {
@@ -193,12 +200,16 @@ export function planRestore(
     const isRollback = checkRestore(view, source.isFile);
     const target = targetOf(view, options);
     const survivor = view.members.find((member) => member.report && !isLost(member));
+    const silent = view.members.filter(
+        (member) => !member.report && member !== target && !options.replace?.includes(member.ordinal),
+    );
     const text = [
         `This replaces all data with ${source.text}. All later writes are lost.`,
         isRollback
             ? "The cluster is serving. Client writes are stopped and a safety backup is taken, and then all members restart."
             : survivor &&
               `${survivor.name} still has data, which is probably newer. To use that instead: ${view.cluster.command("recover")}`,
+        ...(isRollback ? [] : newerWritesOn(silent)),
         !target.report && `No pod answers, so the PVC of ${target.name} is deleted first, with any newer writes on it.`,
     ].filter((line) => typeof line === "string");
     const steps: Step[] = [

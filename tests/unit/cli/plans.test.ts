@@ -196,6 +196,18 @@ describe("a recovery while members with data have crashed", () => {
     });
 });
 
+describe("a member that does not answer while there is no quorum", () => {
+    const reading = supported([silent(0), KINDS["down, empty"](1), KINDS["down, empty"](2)]);
+
+    it("is not taken for an empty one by a recovery", () => {
+        assert.throws(() => planRecovery(reading, {}), /may still be data on db-0\. Next: etcd-cluster doctor/);
+        assert.throws(() => planRecovery(supported([0, 1, 2].map(KINDS["down, empty"])), {}), /has data\. Restore a/);
+    });
+
+    it("is named in the plan of a restore", () =>
+        assert.match(planRestore(reading, BACKUP, {}).text.join(), /Newer writes may be on db-0/));
+});
+
 describe("an earlier request", () => {
     const REQUEST = "0 n backup-n.db";
     const PURPOSE = "restore backup:latest";
