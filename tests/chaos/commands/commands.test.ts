@@ -41,7 +41,7 @@ async function attempt(stack: EtcdStack, scenario: Scenario, situation: (run: Ru
             said.push(`${words}: exit ${status}\n${stdout}${stderr}`);
             view = await EtcdView.of(stack);
             if (status === 0) {
-                assert.ok(await isDone(), said.join("\n"));
+                assert.ok(await isDone(), "it reported a success that did not happen");
                 mayLose ||= JSON.parse(stdout).plan?.risks.includes("data-loss") ?? false;
                 succeeded = true;
             }
@@ -49,22 +49,26 @@ async function attempt(stack: EtcdStack, scenario: Scenario, situation: (run: Ru
         };
         await situation(run);
         for (let runs = 0; !succeeded; runs++) {
-            assert.ok(runs < MOST_RUNS, said.join("\n"));
+            assert.ok(runs < MOST_RUNS, "it does not finish");
             const { status, stderr } = await run(stack);
             if (status === REFUSED && stderr.includes("has other changes")) {
                 await stack.upped();
             } else {
-                assert.ok(status === 0 || status === PAUSED, said.join("\n"));
+                assert.ok(status === 0 || status === PAUSED, `it ended with ${status} when it was run again`);
             }
         }
         await view.settled(3);
-    } finally {
         await writer.stop();
+        if (!mayLose) {
+            assert.deepEqual(await writer.lost(view.endpoint), []);
+        }
+        await view.sameData();
+    } catch (error) {
+        // mocha prints failures only at the end, which may be hours away.
+        console.log(`${said.join("\n")}\n${(error as Error).stack}`);
+        await writer.stop();
+        throw error;
     }
-    if (!mayLose) {
-        assert.deepEqual(await writer.lost(view.endpoint), [], said.join("\n"));
-    }
-    await view.sameData();
 }
 
 for (const scenario of SCENARIOS) {

@@ -84,7 +84,7 @@ export const SCENARIOS: Scenario[] = [
     {
         title: "recover",
         async prepare(stack) {
-            const task = await changing(stack, "recover", ".data.formed", "configmap/NAME-formation");
+            const task = await changing(stack, "recover", ".data.recovered", "configmap/NAME-formation");
             await Promise.all([1, 2].map((ordinal) => loseDiskOf(stack, ordinal)));
             await diagnosed(stack, "quorum-lost");
             return task;

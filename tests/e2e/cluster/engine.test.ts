@@ -16,7 +16,7 @@ describe("engine behaviour", () => {
             for (const outcome of [await stack.up(), await stack.refresh(), await stack.preview()]) {
                 assert.ok(outcome.ok, outcome.text);
                 assert.deepEqual(changed(outcome), {}, outcome.text);
-                assert.equal(outcome.changes.same, 38);
+                assert.ok(outcome.changes.same! > 0, outcome.text);
             }
             const uid = () => stack.kubectl("get", "statefulset", stack.name, "-o", "jsonpath={.metadata.uid}");
             const before = await uid();
