@@ -39,10 +39,10 @@ async function attempt(stack: EtcdStack, scenario: Scenario, situation: (run: Ru
             const command = `${place}etcd-cluster -n ${stack.namespace} ${line} -o json`;
             const { status, stdout, stderr } = await shell(through, command);
             said.push(`${words}: exit ${status}\n${stdout}${stderr}`);
+            mayLose ||= /(later writes are|it had not received is) lost/.test(stderr);
             view = await EtcdView.of(stack);
             if (status === 0) {
                 assert.ok(await isDone(), "it reported a success that did not happen");
-                mayLose ||= JSON.parse(stdout).plan?.risks.includes("data-loss") ?? false;
                 succeeded = true;
             }
             return { status, stderr };
@@ -53,6 +53,9 @@ async function attempt(stack: EtcdStack, scenario: Scenario, situation: (run: Ru
             const { status, stderr } = await run(stack);
             if (status === REFUSED && stderr.includes("has other changes")) {
                 await stack.upped();
+            } else if (status === REFUSED && stderr.includes("the cluster has a quorum")) {
+                // A recovery that was killed after its last change has left nothing to do.
+                assert.ok((succeeded = await isDone()), "it refuses to finish");
             } else {
                 assert.ok(status === 0 || status === PAUSED, `it ended with ${status} when it was run again`);
             }
