@@ -51,7 +51,8 @@ describe("TLS", () => {
                 const first = await servedTo(ca, endpoints[1]!);
                 await stack.imported(endingTomorrow(await stack.exported()));
                 const renewal = await stack.upped();
-                assert.equal(changed(renewal).replace, 2, renewal.text);
+                // The certificate, its Secret, and the ConfigMap with the expiry dates.
+                assert.equal(changed(renewal).replace, 3, renewal.text);
                 assert.equal((await stack.outputs()).caCert, ca);
                 for (const url of endpoints) {
                     // The kubelet takes a minute or two to update a mounted Secret.
