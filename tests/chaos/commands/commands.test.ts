@@ -53,8 +53,8 @@ async function attempt(stack: EtcdStack, scenario: Scenario, situation: (run: Ru
             const { status, stderr } = await run(stack);
             if (status === REFUSED && stderr.includes("has other changes")) {
                 await stack.upped();
-            } else if (status === REFUSED && stderr.includes("the cluster has a quorum")) {
-                // A recovery that was killed after its last change has left nothing to do.
+            } else if (status === REFUSED) {
+                // A recovery or a restore that was killed near its end has left nothing to do.
                 assert.ok((succeeded = await isDone()), "it refuses to finish");
             } else {
                 assert.ok(status === 0 || status === PAUSED, `it ended with ${status} when it was run again`);

@@ -117,8 +117,8 @@ export const CERTIFICATES: Case[] = [
             const { count, wrong } = await newcomers(world, async () => {
                 await stack.imported(endingTomorrow(await stack.exported()));
                 const renewal = await stack.upped();
-                // A certificate and a Secret for the members, and the same for the load's application.
-                assert.equal(changed(renewal).replace, 4, renewal.text);
+                // A certificate and a Secret for the members, the same for the load's application, and the expiry dates.
+                assert.equal(changed(renewal).replace, 5, renewal.text);
                 for (const url of served(world)) {
                     // The kubelet updates a mounted Secret within a minute or two.
                     const another = async () => (await servedTo(ca, url)) !== first;
