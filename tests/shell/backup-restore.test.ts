@@ -30,6 +30,10 @@ describe("searching the store", () => {
         };
         assert.equal(found(`store_list_by_name() { printf '%s\\n' ${lists}; }`), own);
         assert.equal(found(`store_list_all() { printf '%s\\n' ${lists}; }`), own);
+        const high = backup("set/a1", "20261127T030000Z", 1e14);
+        const noting = (stem: string) =>
+            `facts_set() { [ $1 = doing ] || echo "$*"; }; store_list_all() { printf '%s\\n' ${both(stem).join(" ")}; }`;
+        assert.deepEqual([found(noting(own)), found(noting(high))], [own, `high-revisions yes,${high}`]);
         assert.equal(found(""), "store: cannot read the store: denied");
         assert.equal(found("store_list_by_name() { :; }"), "choice: there is no verified backup of set (/backup)");
     });
@@ -75,6 +79,17 @@ describe("copying a backup to a member", () => {
         assert.equal(said.match(/copy attempt \d of 3 failed: the copy has the wrong size/g)?.length, 2, said);
         assert.match(shell.file("state/place/calls")!, /^--namespace=default exec -i set-1 -c etcd -- \/toolbox\/sh /);
         assert.equal(shell.file("data/backup-nonce.db.part"), undefined);
+    });
+
+    it("marks the file if a backup has a revision of 10^14 or more, and places none without that mark", () => {
+        const placed = (code: string) => {
+            const shell = placing();
+            shell.run(`${LOCAL_EXEC}\nmember_runs() { :; }\n${code}\nplace`);
+            return [placedFile(shell), shell.file("data/backup-nonce.db.high")];
+        };
+        assert.deepEqual(placed(""), ["the backup", undefined]);
+        assert.deepEqual(placed("facts_set high-revisions yes"), ["the backup", ""]);
+        assert.deepEqual(placed("facts_set high-revisions yes; touch() { return 1; }"), [undefined, undefined]);
     });
 
     for (const [what, code] of [

@@ -108,6 +108,13 @@ describe("a rollback", () => {
         return { status, steps: out.join(" ").replace(/^are-stopped ?/, ""), verdict: shell.file("verdict"), shell };
     }
     const ALL_STEPS = "place stop backup are-stopped claim await";
+
+    it("does not begin once its request has expired", () => {
+        const { status, steps, verdict } = rollBack("request_has_expired() { :; }");
+        assert.equal(status, 1);
+        assert.doesNotMatch(steps, /place|stop/);
+        assert.match(verdict!, /the request expired before this pod started/);
+    });
     function assertFails(code: string, steps: string, why: RegExp): void {
         const result = rollBack(code);
         assert.deepEqual([result.status, result.steps], [1, steps]);

@@ -52,6 +52,10 @@ describe("reading the databases", () => {
         assert.equal(read("SILENT=1").result, "a member is not serving");
     });
 
+    it("fails when the lock cannot be read", () => {
+        assert.equal(read("cluster_state_read() { KUBE_ERROR=away; return 1; }").result, "cannot read the lock: away");
+    });
+
     it("fails when no member serves", () => {
         assert.equal(read("etcd_serving() { :; }").result, "no member is serving");
     });

@@ -16,6 +16,8 @@ interface Cluster {
     startsUnhealthy?: boolean;
     /** Whether leadership always comes back to the first member. */
     regainsLeadership?: boolean;
+    /** Someone else holds the lock until this second. */
+    lockedUntil?: number;
     env?: Record<string, string>;
 }
 
@@ -27,6 +29,7 @@ function runJob({
     unhealthyUntil = 0,
     startsUnhealthy,
     regainsLeadership,
+    lockedUntil = 0,
     env,
 }: Cluster) {
     const shell = new Shell(["defrag/defragment"]);
@@ -41,6 +44,7 @@ function runJob({
         leads=0 calls=${startsUnhealthy ? 1 : 0} ${sizes.map((size, i) => `size${i}=${size}`).join(" ")}
         pod_client_url() { echo "set-$1"; }
         event_emit_result() { echo "$1 $2"; }
+        lock_take() { KUBE_ERROR='another holds the lock'; [ $CLOCK -ge ${lockedUntil} ]; }
         databases_read() {
             local i role
             for i in ${[...sizes.keys()].join(" ")}; do
@@ -111,6 +115,12 @@ describe("a defragmentation run", () => {
         const why =
             "unhealthy: one is behind (waited 4 s). The remaining members were skipped. The next run will check again";
         assert.deepEqual(runJob({ sizes: LARGE, unhealthyUntil: 5 }), failed(["0 set-2 defrag"], why));
+    });
+
+    it("waits for the lock, but not forever", () => {
+        assert.deepEqual(runJob({ sizes: [10, 10, 200], lockedUntil: 2 }).calls, ["2 set-2 defrag"]);
+        const why = "unhealthy: another holds the lock. The next run will check again";
+        assert.deepEqual(runJob({ sizes: LARGE, lockedUntil: 99 }), failed([], why));
     });
 
     it("does nothing if the cluster is unhealthy at the start", () => {

@@ -114,6 +114,7 @@ describe("the health check before defragmentation", () => {
                 /^a pod is being deleted/,
                 problem(ALL, VOTERS, 'kube() { [ "$2" = job ] || echo 2026-01-01T00:00:00Z; }'),
             ],
+            [/^a pod is being deleted/, problem(ALL, VOTERS, 'kube() { [ "$2" = job ]; }')],
             [/^the cluster does not have exactly one leader/, problem([{}, {}, {}])],
             [/^the cluster does not have exactly one leader/, problem([LEADER, LEADER, {}])],
             [/^set-2 is sending a snapshot/, problem([LEADER, {}, { sending: 1 }])],

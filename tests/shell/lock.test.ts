@@ -2,7 +2,7 @@
 import assert from "assert";
 
 import { Shell } from "../support/shell/functions";
-import { at } from "../support/shell/stubs";
+import { at, sleepsUpTo } from "../support/shell/stubs";
 
 /** A ConfigMap that takes the writes. `before` runs between the observation and the attempt. */
 function attempt(
@@ -53,6 +53,27 @@ describe("the lock", () => {
             .clusterState("version 5", "lock 4 another");
         assert.deepEqual(shell.run("lock_rewrite ''").out, []);
     });
+
+    it("is released once, in up to three attempts, and only on a fresh reading", () => {
+        const release = (read: string, write: string) =>
+            new Shell(["rollout/rollout"])
+                .with({ WITH_LOCK: "yes" })
+                .clusterState("version 5", "lock 4 pod set-0")
+                .run(
+                    `cluster_state_read; cluster_state_read() { echo read; ${read}; }; lock_write() { echo write; ${write}; }; lock_rewrite ''`,
+                )
+                .out.join(" ");
+        assert.equal(release("true", "true"), "read write");
+        assert.equal(release("true", "false"), "read write read write read write");
+        assert.equal(release("false", "true"), "read read read");
+    });
+
+    it("is renewed every ten seconds, for as long as a defragmentation may take", () => {
+        const { out } = new Shell(["defrag/defragment"])
+            .with({ WITH_LOCK: "yes" })
+            .run(`${sleepsUpTo(30)}\nLONGEST=25; lock_rewrite() { echo "$CLOCK $1"; }; renew_lock`);
+        assert.deepEqual(out, ["10 pod set-0", "20 pod set-0"]);
+    });
 });
 
 describe("a member whose PVC is being deleted", () => {
@@ -86,5 +107,14 @@ describe("a request of the command", () => {
             preflight("0 n"),
         ];
         assert.deepEqual(results.flat(), Array(4).fill("proceeds"));
+    });
+
+    it("lends its time to no other request, and causes no error without one", () => {
+        const expired = (...state: string[]) =>
+            new Shell(["member/start"])
+                .clusterState(...state)
+                .run("cluster_state_read; request_has_expired '0 n' 2>&1 || echo no").out;
+        assert.deepEqual(expired("recover-from 0 other", "expires 2000"), ["no"]);
+        assert.deepEqual(expired("recover-from 0 n"), ["no"]);
     });
 });

@@ -111,6 +111,7 @@ describe("the rollout's health check", () => {
         const switched = [voter(0).replaceAll("http:", "https:"), voter(1), voter(2)];
         assert.equal(problems(switched, "SCHEME=https"), "");
         assert.match(problems(switched), /^set-0 has not changed its peer URL to http:\S+ yet;$/);
+        assert.doesNotMatch(problems([voter(1), voter(2)]), /peer URL/, "set-0 is no member");
     });
 
     it("waits for the hosts of the peer URLs only after the last restart", () => {

@@ -102,6 +102,11 @@ describe("a rollout step", () => {
         assert.deepEqual([refused.out, refused.statusText], ["again", "waiting to restart set-2: not now"]);
     });
 
+    it("restarts no pod while another member is losing its volume", () => {
+        const { out } = runStep("restart_pick_next() { echo 2; }\ndisruption_others_stay() { return 1; }");
+        assert.deepEqual(out, "again");
+    });
+
     it("restarts no pod while anything is unhealthy", () => {
         const { out, statusText } = runStep(
             "health_problems() { echo 'one; two; '; }\nrestart_pick_next() { echo 2; }",
