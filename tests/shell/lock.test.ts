@@ -69,10 +69,12 @@ describe("the lock", () => {
     });
 
     it("is renewed every ten seconds, for as long as a defragmentation may take", () => {
-        const { out } = new Shell(["defrag/defragment"])
-            .with({ WITH_LOCK: "yes" })
-            .run(`${sleepsUpTo(30)}\nLONGEST=25; lock_rewrite() { echo "$CLOCK $1"; }; renew_lock`);
-        assert.deepEqual(out, ["10 pod set-0", "20 pod set-0"]);
+        const renewals = (code: string) =>
+            new Shell(["defrag/defragment"])
+                .with({ WITH_LOCK: "yes" })
+                .run(`${sleepsUpTo(30)}\n${code}\nLONGEST=25; lock_rewrite() { echo "$CLOCK $1"; }; renew_lock`).out;
+        assert.deepEqual(renewals(""), ["10 pod set-0", "20 pod set-0"]);
+        assert.deepEqual(renewals("sleep() { CLOCK=$((CLOCK + 10)); return 1; }"), [], "its sleep was killed");
     });
 });
 
