@@ -139,14 +139,14 @@ function sourceOf(view: View, { member, replace }: RecoveryOptions): Member {
     const source = member === undefined ? survivorsOf(view)[0] : memberAt(view, member);
     if (!source) {
         const silent = view.members.filter(({ report }) => !report);
-        const restore = `a backup: ${view.cluster.command("restore backup:latest")}`;
         const choice = view.members.some(({ report }) => report?.hasData)
-            ? "Choose a member with data by --member ORDINAL, or restore"
-            : "Restore";
+            ? "choose a member with data by --member ORDINAL, or "
+            : "";
+        const remedy = `${choice}restore a backup: ${view.cluster.command("restore backup:latest")}`;
         throw new Refusal(
             silent.length > 0
-                ? `no voter with data answers, but there may still be data on ${namesOf(silent)}. Next: ${view.cluster.command("doctor")}\nOnly if that data is gone for good, restore ${restore}`
-                : `no running voter has data. ${choice} ${restore}`,
+                ? `no voter with data answers, but there may still be data on ${namesOf(silent)}. Next: ${view.cluster.command("doctor")}\nOnly if that data is gone for good, ${remedy}`
+                : `no running voter has data. To go on, ${remedy}`,
         );
     }
     if (!source.report?.hasData || source.report.isJoining) {

@@ -201,7 +201,15 @@ describe("a member that does not answer while there is no quorum", () => {
 
     it("is not taken for an empty one by a recovery", () => {
         assert.throws(() => planRecovery(reading, {}), /may still be data on db-0\. Next: etcd-cluster doctor/);
-        assert.throws(() => planRecovery(supported([0, 1, 2].map(KINDS["down, empty"])), {}), /has data\. Restore a/);
+        assert.throws(() => planRecovery(supported([0, 1, 2].map(KINDS["down, empty"])), {}), /To go on, restore a/);
+    });
+
+    it("does not hide that a member whose etcd is down can be chosen", () => {
+        const stopped = member(1, { hasQuorum: false, metrics: undefined });
+        assert.throws(
+            () => planRecovery(supported([silent(0), stopped, KINDS["down, empty"](2)]), {}),
+            /for good, choose a member with data by --member ORDINAL, or restore a backup/,
+        );
     });
 
     it("is named in the plan of a restore", () =>
