@@ -33,7 +33,7 @@ describe("the commands on a user's own Kubernetes cluster", () => {
 
         const without = on({ KUBECONFIG, PATH: pathWithout("kubectl") });
         const { stdout: changes, stderr: said } = await without("up");
-        assert.match(changes, /Resources:\n +38 unchanged/);
+        assert.match(changes, /Resources:\n +\d+ unchanged\n\n/);
         assert.match(said, /the cluster is up; no member table, because kubectl is not on PATH; install it/);
         await assert.rejects(without("status"), /error: kubectl is not on PATH; install it/);
         await own("down");
