@@ -35,6 +35,8 @@ describe("an archiver with a backlog", () => {
         Site.with({}, async (site) => {
             const { members } = site;
             const { revision, keys } = await fallBehind(site);
+            // A time is refused only if the archiver had been away for ten seconds.
+            await sleep(11_000);
             const during = new Date().toISOString();
             await members.flood(10);
             const sent = await members.metric(EVENTS);
@@ -43,7 +45,6 @@ describe("an archiver with a backlog", () => {
                 const first = Number(/\/(\d+)-\d+-\d+-\w+\.gz/.exec(url!)?.[1]);
                 return method === "PUT" && first > 3 && first < BACKLOG ? (socket.destroy(), true) : undefined;
             };
-            await sleep(11_000);
             const first = site.archiver();
             await first.until("the watch", (status) => status.revision! > BACKLOG);
             await members.put("newest", "");
