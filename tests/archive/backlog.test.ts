@@ -104,9 +104,11 @@ describe("an archiver with a backlog", () => {
             await archiver.until("the outage", ({ problems }) => problems.length > 0);
             await members.put("a", "1");
             // The store accepts one of the waiting segments, and then only the newest, until they are protected.
+            // It refuses slowly, because the archiver begins no base while it knows that uploads fail.
             site.store.intercept = ({ method, url, socket }) => {
                 const first = Number(/\/(\d+)-\d+-\d+-\w+\.gz/.exec(url!)?.[1]);
-                return method === "PUT" && first > 2 && first <= revision ? (socket.end(), true) : undefined;
+                const isOld = method === "PUT" && first > 2 && first <= revision;
+                return isOld ? (setTimeout(() => socket.end(), 2000), true) : undefined;
             };
             await archiver.until("the watch", (status) => status.revision! > revision);
             await members.put("newest", "");
