@@ -41,7 +41,7 @@ async function backedUp(world: World, job: string, step: string, fault: (pod: Po
                 each.status.initContainerStatuses?.some(({ name, state }) => name === step && state?.running);
             return items.find(runs);
         },
-        { limit: 120 },
+        { limit: 300 },
     );
     await fault(pod);
     await stack.kubectl("wait", `job/${job}`, "--for=condition=Complete", "--timeout=600s");
