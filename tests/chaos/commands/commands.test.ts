@@ -53,6 +53,9 @@ async function attempt(stack: EtcdStack, scenario: Scenario, situation: (run: Ru
             const { status, stderr } = await run(stack);
             if (status === REFUSED && stderr.includes("has other changes")) {
                 await stack.upped();
+            } else if (status === REFUSED && stderr.includes("is not healthy")) {
+                // A restart of all members does not begin while the one that it last restarted is away.
+                await view.settled(3);
             } else if (status === REFUSED) {
                 // A recovery or a restore that was killed near its end has left nothing to do.
                 assert.ok((succeeded = await isDone()), "it refuses to finish");
