@@ -1,5 +1,7 @@
 // A Pulumi engine that makes nothing: it notes what was registered and answers as Kubernetes would.
 import * as pulumi from "@pulumi/pulumi";
+// eslint-disable-next-line @typescript-eslint/no-require-imports -- an import statement would give a read-only copy
+import debuggable = require("@pulumi/pulumi/runtime/debuggable");
 import { MockMonitor } from "@pulumi/pulumi/runtime/mocks";
 import { createHash } from "crypto";
 
@@ -73,6 +75,23 @@ Object.assign(MockMonitor.prototype, {
     registerResourceHook: done,
     registerErrorHook: done,
 });
+
+// The SDK formats a stack trace for each of its Promises, which takes half of a mocked deployment's time. It prints them
+// only with PULUMI_DEBUG_PROMISE_LEAKS.
+if (!process.env.PULUMI_DEBUG_PROMISE_LEAKS) {
+    const { debuggablePromise } = debuggable as { debuggablePromise: (...args: unknown[]) => unknown };
+    Object.assign(debuggable, {
+        debuggablePromise(...args: unknown[]): unknown {
+            const { stackTraceLimit } = Error;
+            Error.stackTraceLimit = 0;
+            try {
+                return debuggablePromise(...args);
+            } finally {
+                Error.stackTraceLimit = stackTraceLimit;
+            }
+        },
+    });
+}
 
 /** What a provider makes up; a preview generates nothing. */
 function generatedBy(type: string, name: string, inputs: { input?: unknown }): object {

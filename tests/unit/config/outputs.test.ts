@@ -80,11 +80,6 @@ const leavesOf =
 describe("Outputs as arguments", function () {
     this.timeout(300_000);
 
-    // The SDK formats a stack trace for each of its Promises, which takes most of the time here.
-    const { stackTraceLimit } = Error;
-    before(() => void (Error.stackTraceLimit = 1));
-    after(() => void (Error.stackTraceLimit = stackTraceLimit));
-
     // As with PULUMI_ERROR_OUTPUT_STRING=true, code that turns an Output into text throws.
     const { errorOutputString } = utils as { errorOutputString?: boolean };
     before(() => void Object.assign(utils, { errorOutputString: true }));
