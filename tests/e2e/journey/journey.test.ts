@@ -9,7 +9,7 @@ import { Bucket } from "../../support/bucket";
 import { Worker } from "../../support/clients/worker";
 import { type ApplicationSecret, mountSecret, secretOf } from "../../support/e2e/application-secret";
 import { loseAllVolumes } from "../../support/e2e/backups";
-import { underBusyClient } from "../../support/e2e/busy-client";
+import { membersSentASnapshot, underBusyClient } from "../../support/e2e/busy-client";
 import { cliOk, repaired } from "../../support/e2e/cli";
 import { hashOfData, seed } from "../../support/e2e/data";
 import { loseDiskOf, volumeOf } from "../../support/e2e/disks";
@@ -22,6 +22,8 @@ import { login, Writer } from "../../support/shell/client";
 import { waitFor } from "../../support/shell/wait";
 
 const MEGABYTES = 60;
+/** Still fast enough that a restarted member needs a snapshot. At full speed, etcd takes CPU from every step. */
+const BUSY_INTERVAL_MS = 60;
 const ORDERS = { access: [{ prefix: "/orders/" }] };
 
 describe("a cluster with 60 MB of data", function () {
@@ -35,7 +37,7 @@ describe("a cluster with 60 MB of data", function () {
     /** Runs `work` while clients write. No acknowledged write may be lost, and the application must keep working. */
     async function underLoad(work: () => Promise<unknown>): Promise<void> {
         const writer = new Writer(() => [view.endpoint], view.password, `w/${Date.now()}/`, "root", 100);
-        await underBusyClient(view, work).finally(() => writer.stop());
+        await underBusyClient(view, work, BUSY_INTERVAL_MS).finally(() => writer.stop());
         assert.deepEqual((await application.check()).faults, [], application.report);
         assert.ok(writer.acknowledged.size > 0);
         assert.deepEqual(await writer.lost(view.endpoint), []);
@@ -120,6 +122,7 @@ describe("a cluster with 60 MB of data", function () {
         await stack.configureAll({ storageSize: "2Gi", backup: bucket.backup });
         await underLoad(async () => assert.equal(await readyMeansReachable(view, () => stack.upped()), 3));
         assert.deepEqual(await view.complete(3), members);
+        assert.ok((await membersSentASnapshot(view)) > 0, "the load was too light");
         const { blocks, bsize } = fs.statfsSync(await volumeOf(stack, 0));
         assert.ok(blocks * bsize > 1.8 * 2 ** 30, `the file system has ${blocks * bsize} bytes`);
     });

@@ -3,11 +3,14 @@ import { login, put } from "../shell/client";
 import { sleep } from "../shell/wait";
 import type { EtcdView } from "./etcd";
 
-/** About 100 writes a second. It overwrites one key, and retries through any failure: other clients check the results. */
-export async function underBusyClient<T>(view: EtcdView, work: () => Promise<T>): Promise<T> {
+/**
+ * By default about 100 writes a second. It overwrites one key, and retries through any failure: other clients check the
+ * results.
+ */
+export async function underBusyClient<T>(view: EtcdView, work: () => Promise<T>, intervalMs = 5): Promise<T> {
     let running = true;
     const writing = (async () => {
-        for (let token: string | undefined; running; await sleep(5)) {
+        for (let token: string | undefined; running; await sleep(intervalMs)) {
             try {
                 token ??= await login(view.endpoint, view.password);
                 await put(view.endpoint, "busy", "x", token);
