@@ -3,11 +3,15 @@ import type { Plan } from "./tier";
 import * as tiers from "./tiers";
 
 /** The files of tests/integration that `npm test` runs on every commit. `npm run test:all` runs the others. */
-const CORE_SCRIPTS: string[] = ["bootstrap", "loss", "backup-restore", "corruption"];
+const CORE_SCRIPTS: string[] = ["bootstrap", "loss", "backup-restore"];
 
 export const PLAN: Plan = {
-    gate: [[tiers.lint, tiers.typecheck, tiers.tarball, tiers.functions], [tiers.unit]],
-    rest: [[tiers.journey], [tiers.coreScripts(CORE_SCRIPTS), tiers.interruptions, tiers.explore]],
+    gate: [
+        [tiers.lint, tiers.tarball],
+        [tiers.typecheck, tiers.functions],
+    ],
+    // Nothing takes longer than the journey, so it does not wait for the unit tests.
+    rest: [[tiers.journey], [tiers.unit, tiers.coreScripts(CORE_SCRIPTS), tiers.interruptions, tiers.explore]],
     extended: [
         tiers.scripts,
         tiers.archive,
