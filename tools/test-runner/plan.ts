@@ -11,7 +11,7 @@ export const PLAN: Plan = {
         [tiers.typecheck, tiers.functions],
     ],
     // Nothing takes longer than the journey, so it does not wait for the unit tests.
-    rest: [[tiers.journey], [tiers.unit, tiers.coreScripts(CORE_SCRIPTS), tiers.interruptions, tiers.explore]],
+    rest: [[tiers.journey], [tiers.unit], [tiers.coreScripts(CORE_SCRIPTS), tiers.interruptions, tiers.explore]],
     extended: [
         tiers.scripts,
         tiers.archive,

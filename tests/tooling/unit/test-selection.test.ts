@@ -20,9 +20,9 @@ const selected = (flags: Flags): string[] => relative(batchesOf(flags).flatMap((
 const ofNpmTest = (): string[] => relative([...PLAN.gate, ...PLAN.rest].flat().flatMap((tier) => tier.files?.() ?? []));
 
 describe("the selection of test files", () => {
-    it("gives npm test the journey in one lane, and the unit tests, the core scripts and the samples in the other", () => {
+    it("gives npm test one lane for the journey, one for the unit tests, and one for the core scripts and the samples", () => {
         const names = PLAN.rest.map((lane) => lane.map(({ name }) => name));
-        assert.deepEqual(names, [["journey"], ["unit", "core-scripts", "interruptions", "explore"]]);
+        assert.deepEqual(names, [["journey"], ["unit"], ["core-scripts", "interruptions", "explore"]]);
     });
 
     it("runs every file except the benchmarks and the commands' long suite exactly once, in npm test or in test:all", () => {
