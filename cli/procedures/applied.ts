@@ -26,6 +26,20 @@ export async function appliedSettings(cluster: Cluster): Promise<Settings> {
     return { ...(JSON.parse(text) as Settings), isRotating: previous !== undefined };
 }
 
+/**
+ * The settings that a paused procedure recorded, with the current values of the settings that depend on the TLS mode. The user may
+ * have changed those during the pause, and a record of version 0.3.0 lacks them.
+ */
+export async function resumedSettings(cluster: Cluster, recorded: Settings): Promise<Settings> {
+    const job = await cluster.get<V1Job>("job", cluster.names.rollout);
+    const text = job?.metadata?.annotations?.[PUBLISHED_SETTINGS];
+    if (text === undefined) {
+        return recorded;
+    }
+    const { tlsClientAuth, tlsLifetime, tlsExtraNames, etcdFlags, certificateLogins } = JSON.parse(text) as Settings;
+    return { ...recorded, tlsClientAuth, tlsLifetime, tlsExtraNames, etcdFlags, certificateLogins };
+}
+
 /** The decoded keys of a Secret. Empty if it does not exist. */
 export async function passwordsIn(cluster: Cluster, secret: string): Promise<Record<string, string | undefined>> {
     const { data = {} } = (await cluster.get<V1Secret>("secret", secret)) ?? {};

@@ -6,7 +6,7 @@ import { succeeding } from "../cluster/kubectl";
 import { carryOut, type Plan, type Result, type SafetyOptions } from "../plans/plan";
 import { EXIT, Refusal } from "../support/errors";
 import { print, say } from "../support/output";
-import { appliedSettings } from "./applied";
+import { appliedSettings, resumedSettings } from "./applied";
 import { changesOf, stepsOf, type Procedure, type Settings, type Step } from "./procedure";
 import type { Stack } from "./stack";
 
@@ -39,7 +39,9 @@ export async function runProcedure(run: Run, options: SafetyOptions): Promise<nu
             `another procedure is unfinished. Finish it first: ${cluster.command(progress.command)}\nIf you have finished it with config keys, run: pulumi config rm ${PROGRESS_KEY}`,
         );
     }
-    const start = progress?.step.settings ?? (await appliedSettings(cluster));
+    const start = progress?.isApplied
+        ? await resumedSettings(cluster, progress.step.settings)
+        : (progress?.step.settings ?? (await appliedSettings(cluster)));
     const steps = remainingSteps(run, start, progress);
     if (steps.length === 0) {
         print(options, { finished: true }, "The cluster has these settings already.");
@@ -51,14 +53,14 @@ export async function runProcedure(run: Run, options: SafetyOptions): Promise<nu
 async function takeAll(run: Run, start: Settings, steps: Step[], progress?: Progress): Promise<Result> {
     const { cluster, stack, procedure } = run;
     await prepare(run, progress);
-    for (const step of steps) {
-        if (step.first && step !== steps[0]) {
+    for (const [index, step] of steps.entries()) {
+        if (step.first && index > 0) {
             const next = cluster.command(procedure.command);
             const text = `Paused. ${step.first}\nThen run: ${next}`;
             return { value: { finished: false, first: step.first, next }, text, code: EXIT.unhealthy };
         }
         say(`- ${step.effect}`);
-        const from = progress?.step.settings ?? start;
+        const from = steps[index - 1]?.settings ?? start;
         progress = step === progress?.step ? await repeat(run, progress) : await take(run, from, step, progress);
     }
     await record(stack, undefined);

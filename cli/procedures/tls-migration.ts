@@ -6,6 +6,7 @@ import { Refusal, UsageError } from "../support/errors";
 import { quoted } from "../support/output";
 import type { Procedure, Settings, Step } from "./procedure";
 import { RESTARTS } from "./rotations";
+import { refuseCertificateLogins, withoutConflicts } from "./tls-dependents";
 
 type Source = Pick<Settings, "tls" | "tlsSecret" | "tlsIssuer" | "tlsCaGenerations">;
 
@@ -35,7 +36,13 @@ export function tlsMigration(tls: EtcdTls, { secret, issuer }: { secret?: string
         subject: "tls",
         command: ["migrate tls", tls, ...flags.map(quoted)].join(" "),
         goal: () => idOf(target),
-        next: (settings, cluster) => nextStep(settings, target, cluster),
+        next(settings, cluster) {
+            if (tls === "off") {
+                refuseCertificateLogins(settings);
+            }
+            const step = nextStep(settings, target, cluster);
+            return step && withoutConflicts(step);
+        },
     };
 }
 

@@ -3,6 +3,7 @@ import type * as pulumi from "@pulumi/pulumi";
 
 import { resolved, type Options } from "../config/options";
 import { PUBLISHED_SETTINGS } from "../names";
+import { requiresTls } from "../server/flag-checks";
 import { FIRST_CA } from "../shared/tls-sources";
 import { TARGET_KEYS, type StorageTarget } from "../storage/target";
 import type { EtcdTls, EtcdTlsMigration } from "../tls/args";
@@ -16,12 +17,21 @@ export interface PublishedSettings extends StorageTarget {
     tlsCaGenerations?: number[];
     tlsMigration?: EtcdTlsMigration;
     tlsClientAuth?: boolean;
+    tlsLifetime?: string;
+    tlsExtraNames?: string[];
+    /** Only if a flag requires TLS. The command replaces the whole map, because the config may spell that flag differently. */
+    etcdFlags?: Record<string, string>;
+    /** The clients with `login: certificate`. This is no setting, and no procedure changes it. */
+    certificateLogins?: string[];
     clients: Record<string, { generations: number[] }>;
 }
 
+const TLS_KEYS = ["tlsSecret", "tlsIssuer", "tlsClientAuth", "tlsLifetime", "tlsExtraNames", "etcdFlags"] as const;
+
 export const settingsAnnotation = (options: Options): Record<string, pulumi.Input<string>> => ({
-    [PUBLISHED_SETTINGS]: resolved(options, [...TARGET_KEYS, "tlsSecret", "tlsIssuer", "tlsClientAuth"], (plain) => {
-        const { storageSelector, tlsCaGenerations, layout } = plain;
+    [PUBLISHED_SETTINGS]: resolved(options, [...TARGET_KEYS, ...TLS_KEYS], (plain) => {
+        const { storageSelector, tlsCaGenerations, tlsExtraNames, etcdFlags, layout } = plain;
+        const certificateLogins = layout.clients.filter(({ login }) => login === "certificate").map(({ name }) => name);
         const settings: PublishedSettings = {
             storageClass: plain.storageClass,
             storageSize: plain.storageSize,
@@ -33,6 +43,10 @@ export const settingsAnnotation = (options: Options): Record<string, pulumi.Inpu
             tlsCaGenerations: tlsCaGenerations.join() === FIRST_CA.join() ? undefined : tlsCaGenerations,
             tlsMigration: plain.tlsMigration,
             tlsClientAuth: plain.tlsClientAuth,
+            tlsLifetime: plain.tlsLifetime,
+            tlsExtraNames: tlsExtraNames.length > 0 ? tlsExtraNames : undefined,
+            etcdFlags: Object.keys(etcdFlags).some(requiresTls) ? etcdFlags : undefined,
+            certificateLogins: certificateLogins.length > 0 ? certificateLogins : undefined,
             clients: Object.fromEntries(layout.clients.map(({ name, generations }) => [name, { generations }])),
         };
         return JSON.stringify(settings);

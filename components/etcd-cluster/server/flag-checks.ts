@@ -59,6 +59,8 @@ const LEASES: [Toggle, Toggle][] = [
 const isOn = (flags: Record<string, string>, [flag, gate]: Toggle) =>
     gate === undefined ? flags[flag] === "true" : (flags[flag] ?? "").split(",").includes(`${gate}=true`);
 
+export const requiresTls = (flag: string): boolean => /^(tls-|cipher-suites$)/.test(flag);
+
 /** Flags that are valid alone but conflict with each other, each with its fix. */
 export function flagConflicts(flags: Record<string, string>, tls: boolean): [name: string, fix: string][] {
     const number = (name: string, otherwise: number) => Number(flags[name] ?? otherwise);
@@ -90,7 +92,7 @@ export function flagConflicts(flags: Record<string, string>, tls: boolean): [nam
             found.push([persist[0], `Set ${checkpoint.join(" ")} to true as well, or remove ${persist.join(" ")}.`]);
         }
     }
-    for (const name of given.filter((each) => !tls && /^(tls-|cipher-suites$)/.test(each))) {
+    for (const name of given.filter((each) => !tls && requiresTls(each))) {
         found.push([name, "It requires TLS. Enable tls, or remove this flag."]);
     }
     return found;

@@ -102,14 +102,15 @@ export function registerSignedCertificate(
 /** Returns undefined unless `tls`, or the mode that it migrates from, is "generated". */
 export function registerGeneratedCertificates(context: Context): Certificates | undefined {
     const { name, parent, history } = context;
+    const first = history.then(({ isNew }) => (isNew ? LIFETIME.new : LIFETIME.inherited));
+    // Registered in every mode: the Stash inherits `protect`, so a migration to another mode could not delete it.
+    const fallback = remember(context, "tls-lifetime", first);
     const [options] = certificateSources(context.options, "generated");
     if (options === undefined) {
         return undefined;
     }
     const opts = { parent };
     const chosen = input(options, "tlsLifetime");
-    const first = history.then(({ isNew }) => (isNew ? LIFETIME.new : LIFETIME.inherited));
-    const fallback = remember(context, "tls-lifetime", first);
     const hours = pulumi.output(chosen ?? fallback).apply(hoursIn);
     const [signer, ...others] = options.tlsCaGenerations.map((generation) =>
         registerCa(name, options, generation, hours, opts),

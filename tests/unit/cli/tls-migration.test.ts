@@ -1,0 +1,95 @@
+// `etcd-cluster migrate tls` finishes whatever else is set. It starts from the settings that the component publishes.
+import assert from "assert";
+
+import type { Cluster } from "../../../cli/cluster/cluster";
+import { resumedSettings } from "../../../cli/procedures/applied";
+import { changesOf, stepsOf, type Procedure, type Settings } from "../../../cli/procedures/procedure";
+import { tlsMigration } from "../../../cli/procedures/tls-migration";
+import type { EtcdClusterArgs } from "../../../components";
+import { PUBLISHED_SETTINGS } from "../../../components/etcd-cluster/names";
+import { settingsAnnotation } from "../../../components/etcd-cluster/rollout/published-settings";
+import { cluster } from "../../support/unit/cli-view";
+import { registerCluster } from "../../support/unit/component";
+import { validated } from "../../support/unit/validation";
+
+const OFF = tlsMigration("off", {});
+const SECRET = tlsMigration("secret", { secret: "a" });
+
+const DEPENDENT = {
+    tlsLifetime: "2y",
+    tlsExtraNames: ["etcd.example.org"],
+    tlsClientAuth: true,
+    etcdFlags: { "tls-min-version": "TLS1.3", "log-level": "warn" },
+} satisfies EtcdClusterArgs;
+
+/** Throws if the arguments are invalid. */
+const published = (args: EtcdClusterArgs): Settings =>
+    JSON.parse(settingsAnnotation(validated(args))[PUBLISHED_SETTINGS] as string) as Settings;
+
+/** The arguments after the last step. */
+function migrate(procedure: Procedure, args: EtcdClusterArgs): EtcdClusterArgs {
+    const settings = published(args);
+    const step = procedure.next(settings, cluster);
+    return step
+        ? migrate(procedure, { ...args, ...Object.fromEntries(changesOf(settings, step.settings)) })
+        : (JSON.parse(JSON.stringify(args)) as EtcdClusterArgs);
+}
+
+describe("migrate tls", () => {
+    it("removes exactly the settings that the new mode refuses", () => {
+        const { tlsExtraNames, tlsClientAuth, etcdFlags } = DEPENDENT;
+        assert.deepEqual(migrate(OFF, DEPENDENT), { tls: "off", etcdFlags: { "log-level": "warn" } });
+        assert.deepEqual(migrate(SECRET, DEPENDENT), { tls: "secret", tlsSecret: "a", tlsClientAuth, etcdFlags });
+        assert.deepEqual(migrate(tlsMigration("cert-manager", {}), DEPENDENT), {
+            tls: "cert-manager",
+            tlsCaGenerations: [2],
+            tlsExtraNames,
+            tlsClientAuth,
+            etcdFlags,
+        });
+    });
+
+    it("removes them when the target is corrected", () => {
+        const prepared: EtcdClusterArgs = { tlsLifetime: "2y", tlsMigration: { stage: "prepare", from: "off" } };
+        assert.deepEqual(migrate(SECRET, prepared), { tls: "secret", tlsSecret: "a" });
+    });
+
+    it("keeps them until the last step, and names them in the plan", () => {
+        const removed = stepsOf(OFF, published(DEPENDENT), cluster).map(({ effect }) => effect.split("removed: ")[1]);
+        assert.deepEqual(removed, [
+            undefined,
+            undefined,
+            "tlsLifetime, tlsExtraNames, tlsClientAuth, etcdFlags.tls-min-version.",
+        ]);
+    });
+
+    it("reads them again after a pause", async () => {
+        const paused: EtcdClusterArgs = { tlsMigration: { stage: "prepare", from: "off" } };
+        const current = { ...paused, tlsLifetime: "2y" };
+        const job = { metadata: { annotations: settingsAnnotation(validated(current)) } };
+        const live = { names: cluster.names, get: async () => job } as unknown as Cluster;
+        const resumed = await resumedSettings(live, published({ ...paused, tlsExtraNames: ["old.example.org"] }));
+        assert.deepEqual(changesOf(resumed, published(current)), []);
+    });
+
+    it("refuses to turn TLS off before the first restart if a client logs in by certificate", () => {
+        const args: EtcdClusterArgs = { tlsClientAuth: true, clients: { ops: { admin: true, login: "certificate" } } };
+        assert.throws(() => OFF.next(published(args), cluster), /Set clients\.ops\.login to password/);
+        assert.equal(migrate(SECRET, args).tls, "secret");
+    });
+
+    it("deletes no protected resource, including the Stash that 0.3.0 protected", async () => {
+        const listProtected = async (args: EtcdClusterArgs): Promise<string[]> => {
+            const [, registered] = await registerCluster(args, {}, false, { protect: true });
+            return registered
+                .filter(({ options }) => options.protect)
+                .map(({ name }) => name)
+                .sort();
+        };
+        const generated = await listProtected({});
+        assert.ok(generated.includes("etcd-tls-lifetime"));
+        for (const args of [{ tls: "off" }, { tls: "cert-manager" }, { tls: "secret", tlsSecret: "a" }] as const) {
+            assert.deepEqual(await listProtected(args), generated);
+        }
+    });
+});
