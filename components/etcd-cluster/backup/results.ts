@@ -6,8 +6,8 @@ import type * as k8s from "@pulumi/kubernetes";
 
 import type { Options } from "../config/options";
 import { namesOf } from "../names";
-import { metadata } from "../shared/metadata";
+import { unforcedMetadata } from "../shared/metadata";
 
 export function backupResults(options: Options): k8s.core.v1.ConfigMapArgs {
-    return { metadata: metadata(options, namesOf(options.name).backup) };
+    return { metadata: unforcedMetadata(options, namesOf(options.name).backup) };
 }

@@ -9,11 +9,11 @@ import { format1ClusterStateOptions } from "../compat/format-1";
 import type { Options } from "../config/options";
 import { namesOf } from "../names";
 import type { Context } from "../shared/context";
-import { metadata, WRITTEN_BY_PODS } from "../shared/metadata";
+import { unforcedMetadata, WRITTEN_BY_PODS } from "../shared/metadata";
 import { PERMANENT } from "../shared/protection";
 
 export function clusterStateConfigMap(options: Options): k8s.core.v1.ConfigMapArgs {
-    return { metadata: metadata(options, namesOf(options.name).clusterState) };
+    return { metadata: unforcedMetadata(options, namesOf(options.name).clusterState) };
 }
 
 export async function registerClusterState({

@@ -8,7 +8,7 @@ import type * as pulumi from "@pulumi/pulumi";
 
 import type { Options } from "../config/options";
 import { labelsOf, namesOf } from "../names";
-import { FORCED, metadata } from "../shared/metadata";
+import { metadata } from "../shared/metadata";
 import { derive } from "../util/unresolved";
 
 /** The budget's limit is unknown as long as `awaited` is. */
@@ -21,7 +21,7 @@ export function disruptionBudget(
             ? { maxUnavailable: derive(awaited, () => 1) }
             : { minAvailable: derive(awaited, () => "51%") };
     return {
-        metadata: { ...metadata(options, namesOf(options.name).disruptionBudget), annotations: FORCED },
+        metadata: metadata(options, namesOf(options.name).disruptionBudget),
         spec: { ...limit, selector: { matchLabels: labelsOf(options.name) } },
     };
 }

@@ -8,7 +8,7 @@ import type * as pulumi from "@pulumi/pulumi";
 
 import { input, resolved, type Options } from "../config/options";
 import { namesOf, RECOVER_FROM } from "../names";
-import { metadata } from "../shared/metadata";
+import { FORCED, metadata } from "../shared/metadata";
 import type { Permit } from "./bootstrap-permit";
 
 /** The scripts in scripts/lib/ read these annotations by name. */
@@ -27,6 +27,7 @@ export function requestConfigMap(
         metadata: {
             ...metadata(options, namesOf(options.name).recoveryRequest),
             annotations: {
+                ...FORCED,
                 [BOOTSTRAP_SIZE]: resolved(options, ["initialClusterSize"], ({ initialClusterSize }) =>
                     String(initialClusterSize),
                 ),

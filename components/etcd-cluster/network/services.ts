@@ -21,7 +21,7 @@ const selectorOfMember = (name: string, ordinal: number): Record<string, string>
 /** Publishes unready addresses, because members must find each other before any of them is Ready. */
 export function headlessService(options: Options): k8s.core.v1.ServiceArgs {
     return {
-        metadata: { ...metadata(options, namesOf(options.name).headlessService), annotations: FORCED },
+        metadata: metadata(options, namesOf(options.name).headlessService),
         spec: {
             clusterIP: "None",
             publishNotReadyAddresses: true,

@@ -10,7 +10,7 @@ import type { ApiServer } from "./api-server";
 
 const CREATOR = "pulumi-kubernetes";
 
-/** The kinds that are updated in place, and in which one field can rule out another. They also have the annotation FORCED. */
+/** The kinds that are updated in place, and in which one field can rule out another. */
 export const HAS_EXCLUSIVE_FIELDS = /^kubernetes:.*:(StatefulSet|Deployment|CronJob|Service|PodDisruptionBudget)$/;
 
 /** The provider's outputs for an object. */

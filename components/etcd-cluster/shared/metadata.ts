@@ -8,9 +8,13 @@ export interface Metadata {
     name: pulumi.Input<string>;
     namespace: pulumi.Input<string>;
     labels: pulumi.Input<Record<string, string>>;
+    annotations?: Record<string, pulumi.Input<string>>;
 }
 
-/** The object's name, namespace and labels, including the immutable selector labels. */
+/**
+ * The object's name, namespace and labels, including the immutable selector labels, and the annotation FORCED. A caller that sets
+ * other annotations must repeat FORCED if the object is updated in place.
+ */
 export function metadata(
     options: Options,
     name: pulumi.Input<string>,
@@ -18,7 +22,13 @@ export function metadata(
     component = "etcd",
 ): Metadata {
     const labels = resolved(options, ["commonLabels"], (plain) => labelled(plain, selector, component));
-    return { name, namespace: input(options, "namespace"), labels };
+    return { name, namespace: input(options, "namespace"), labels, annotations: FORCED };
+}
+
+/** For a ConfigMap that pods write to, whose fields Pulumi must never take over. */
+export function unforcedMetadata(options: Options, name: string): Metadata {
+    const { namespace, labels } = metadata(options, name);
+    return { name, namespace, labels };
 }
 
 export const objectLabels = (options: Options<"commonLabels">): Record<string, string> =>

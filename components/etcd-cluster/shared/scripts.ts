@@ -12,7 +12,7 @@ import * as path from "path";
 import type { Options } from "../config/options";
 import { SCRIPTS_VERSION, scriptsName } from "../names";
 import type { Context } from "./context";
-import { metadata } from "./metadata";
+import { FORCED, metadata } from "./metadata";
 
 const SCRIPTS_DIR = path.join(__dirname, "../scripts");
 
@@ -59,7 +59,7 @@ export function scriptsConfigMap(options: Options, scripts: Scripts): k8s.core.v
     return {
         metadata: {
             ...metadata(options, scriptsName(options.name, hashOf(scripts))),
-            annotations: { [SCRIPTS_VERSION]: "5" },
+            annotations: { ...FORCED, [SCRIPTS_VERSION]: "5" },
         },
         immutable: true,
         data: Object.fromEntries(Object.entries(scripts).map(([file, content]) => [keyOf(file), content])),

@@ -3,7 +3,7 @@ import type * as k8s from "@pulumi/kubernetes";
 
 import { input, resolved, type Options } from "../config/options";
 import { namesOf } from "../names";
-import { metadata } from "../shared/metadata";
+import { FORCED, metadata } from "../shared/metadata";
 import { access, allPvcNames, EVENT_RULE, rule, type Access, type Rules } from "../shared/rbac";
 import { testVolumeOf } from "./jobs";
 
@@ -35,7 +35,7 @@ export function volumeAccess(options: Options): {
 } {
     const { rollout } = namesOf(options.name);
     const name = resolved(options, ["namespace"], ({ namespace }) => `etcd-cluster:${namespace}:${rollout}`);
-    const clusterWide = { name, labels: metadata(options, name).labels };
+    const clusterWide = { name, labels: metadata(options, name).labels, annotations: FORCED };
     return {
         role: {
             metadata: clusterWide,

@@ -7,7 +7,7 @@ import * as pulumi from "@pulumi/pulumi";
 
 import { isSet, resolved, type Options } from "../config/options";
 import { clientCertificateName, namesOf, tlsName } from "../names";
-import { metadata } from "../shared/metadata";
+import { FORCED, metadata } from "../shared/metadata";
 import { CERT_MANAGER_GROUP, parseIssuer, type IssuerRef } from "./issuer-reference";
 import { certificateNames } from "./subject-alternative-names";
 
@@ -105,7 +105,7 @@ export function memberCertificate(options: Options): CertManagerObject {
 }
 
 /** Only the Ready condition shows whether the issuer accepted the request. Some issuers require a DNS name. */
-const AWAITED = { "pulumi.com/waitFor": "condition=Ready", "pulumi.com/timeoutSeconds": "120" };
+const AWAITED = { ...FORCED, "pulumi.com/waitFor": "condition=Ready", "pulumi.com/timeoutSeconds": "120" };
 
 /** A certificate in the application's namespace. `user` is the application's etcd user. */
 export function clientCertificate(

@@ -56,6 +56,23 @@ describe("everyday commands", () => {
     );
 
     it(
+        "an edited Role and NetworkPolicy are reverted without a field conflict",
+        onCluster(async (stack) => {
+            const objects = [`role/${stack.name}`, `networkpolicy/${stack.name}`];
+            const read = (): Promise<string> =>
+                stack.kubectl("get", ...objects, "-o", "jsonpath={.items[*].rules}{.items[*].spec}");
+            const before = await read();
+            // The provider takes over from kubectl's default field manager in an update, and conflicts only in some previews.
+            const patch = ["--field-manager=editor", "--type=merge", "-p"];
+            await stack.kubectl("patch", "networkpolicy", stack.name, ...patch, '{"spec":{"ingress":[{}]}}');
+            const rule = { apiGroups: [""], resources: ["pods"], verbs: ["get"] };
+            await stack.kubectl("patch", "role", stack.name, ...patch, JSON.stringify({ rules: [rule] }));
+            await stack.upped("--refresh");
+            assert.equal(await read(), before);
+        }),
+    );
+
+    it(
         "kubectl rollout undo leaves a template whose pods can start",
         onCluster(async (stack, view) => {
             // The previous revision mounts a Secret that this update deletes.

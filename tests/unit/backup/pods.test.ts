@@ -98,7 +98,8 @@ describe("the ServiceAccounts of backup pods", () => {
     it("have serviceAccountAnnotations on the backup account alone", async () => {
         const { inputs } = await stack({ ...KEYLESS, serviceAccountAnnotations: ROLE });
         const annotations = mapValues(inputs("ServiceAccount"), ({ metadata }) => metadata.annotations);
-        assert.deepEqual(annotations, { etcd: undefined, rollout: undefined, backup: ROLE });
+        const forced = { "pulumi.com/patchForce": "true" };
+        assert.deepEqual(annotations, { etcd: forced, rollout: forced, backup: { ...forced, ...ROLE } });
     });
 
     it("are the one that serviceAccountName names, which gets both Roles, except for the gate", async () => {

@@ -161,6 +161,7 @@ describe("the ConfigMaps and the disruption budget", () => {
         assert.equal(clusterStateConfigMap(optionsOf({ replicas: 5 })).data, undefined, "only the pods write data");
         const { metadata } = requestConfigMap(optionsOf({ replicas: 5 })) as any;
         assert.deepEqual(metadata.annotations, {
+            "pulumi.com/patchForce": "true",
             "etcd-cluster/size-at-formation": "3",
             "etcd-cluster/etcd-minor": "3.6",
         });

@@ -46,6 +46,7 @@ describe("the cert-manager objects", () => {
             assert.deepEqual(rest, {
                 namespace: "data",
                 labels: LABELS,
+                annotations: { "pulumi.com/patchForce": "true" },
             });
         }
     });
