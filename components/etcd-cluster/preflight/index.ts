@@ -24,6 +24,7 @@ import { providerSettingsOf, providerValuesOf } from "./provider-settings";
 import { raisedRequestsWarning } from "./raised-requests";
 import { watchJob } from "./refused-job";
 import { isMigratedTo, refuseDeletedJob, refuseSecondClusterState, refuseSecondStatefulSet } from "./replacement";
+import { warnOfUnknownFields } from "./unknown-fields";
 
 /** Whether the live StatefulSet already has the volumes that `confirmStorageMigration` names. No hook runs early enough to ask that. */
 export async function hasMigrated(options: Options, component: pulumi.Resource): Promise<boolean> {
@@ -138,14 +139,21 @@ export function preflight(name: string, context: () => Context): Extension {
             await reportRestart(next);
         }
     });
+    // A changed pod setting changes the StatefulSet or a Job. The first of them runs the check.
+    let spellingChecked: Promise<void> | undefined;
+    const spelling = hook("spelling", true, () => (spellingChecked ??= warnOfUnknownFields(connect, context())));
     const byType: Record<string, Hooks> = {
         "kubernetes:apps/v1:StatefulSet": {
-            beforeCreate: [replacement, admission],
-            beforeUpdate: [restart, admission],
+            beforeCreate: [replacement, spelling, admission],
+            beforeUpdate: [restart, spelling, admission],
             afterCreate: [afterwards],
             afterUpdate: [stamp, afterwards],
         },
-        "kubernetes:batch/v1:Job": { beforeCreate: [job], beforeUpdate: [deletedJob], afterCreate: [afterwards] },
+        "kubernetes:batch/v1:Job": {
+            beforeCreate: [spelling, job],
+            beforeUpdate: [deletedJob],
+            afterCreate: [afterwards],
+        },
     };
     const byName = (child: string, type: string): Hooks | undefined =>
         child === namesOf(name).clusterState

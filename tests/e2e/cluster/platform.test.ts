@@ -49,11 +49,19 @@ describe("a platform that injects a proxy, raises requests, adds sidecars and de
 describe("a Job", () => {
     it("runs beside members that repel each other, and ends pulumi up with the reason if no node fits", () =>
         EtcdStack.with({ replicas: 1 }, async (stack) => {
+            await stack.configureAll({ pod: { dnsConfig: { serches: ["example.org"] } } });
+            assert.match((await stack.preview()).text, /pod\.dnsConfig\.serches is not a field/);
+            await stack.unset("pod");
+
             const term = { labelSelector: { matchLabels: { app: "etcd" } }, topologyKey: "kubernetes.io/hostname" };
             await stack.configureAll({
                 pod: { affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [term] } } },
             });
             await stack.upped();
+
+            await stack.configureAll({ jobAffinity: { nodeAffinity: { requierd: "yes" } } });
+            assert.match((await stack.preview()).text, /jobAffinity\.nodeAffinity\.requierd is not a field/);
+            await stack.unset("jobAffinity");
 
             const nodeSelectorTerms = [{ matchExpressions: [{ key: "no-such-pool", operator: "Exists" }] }];
             await stack.configureAll({

@@ -67,7 +67,7 @@ describe("the preflight checks", () => {
             const hook = (oldInputs ? hooks.beforeUpdate : hooks.beforeCreate)!.at(-1) as pulumi.ResourceHook;
             await hook.callback({ newInputs, oldInputs } as pulumi.ResourceHookArgs);
         };
-        return { inputs, run };
+        return { inputs, run, hooks };
     }
 
     describe("of the namespace", () => {
@@ -233,6 +233,66 @@ describe("the preflight checks", () => {
             await run(undefined, { ...inputs, spec: unknownOutput() });
             await run(undefined, { ...inputs, metadata: { name: "application", namespace: "default" } });
             assert.deepEqual(lines(), []);
+        });
+    });
+
+    describe("of the fields in the pod settings", () => {
+        const POD = { pod: { dnsConfig: { typo: "a" } } } as EtcdClusterArgs;
+        const AFFINITY: object = { nodeAffinity: { typo: "a" } };
+
+        const findTypos = (value: unknown, path: string[] = []): string[] =>
+            Object.entries(typeof value === "object" ? value! : {}).flatMap(([name, part]) =>
+                name === "typo" ? [`unknown field "${[...path, name].join(".")}"`] : findTypos(part, [...path, name]),
+            );
+
+        /** Like the API server, it decodes an object before it checks admission. */
+        const strictServer: Answer = ({ line, body }) =>
+            line.includes("dryRun=All&fieldValidation=Strict") && findTypos(body).length > 0
+                ? failure(400, "BadRequest", `strict decoding error: ${findTypos(body).join(", ")}`)
+                : (body as V1Pod | undefined)?.spec?.priorityClassName
+                  ? failure(403, "Forbidden", SCOPES_REFUSAL)
+                  : MISSING;
+
+        async function runAll(hooks: pulumi.ResourceHookBinding["beforeCreate"], args: object): Promise<void> {
+            for (const hook of hooks as pulumi.ResourceHook[]) {
+                await hook.callback(args as pulumi.ResourceHookArgs);
+            }
+        }
+
+        /** The warnings for two objects of that kind in a first preview, which does not know their specs. */
+        async function preview(kind: string, args: EtcdClusterArgs): Promise<string[]> {
+            const { hooks } = await register(kind, args, { preview: true });
+            const twice = [...hooks.beforeCreate!, ...hooks.beforeCreate!];
+            return warningsDuring(() => runAll(twice, { newInputs: { spec: unknownOutput() } }));
+        }
+
+        beforeEach(() => void (server.answer = strictServer));
+
+        it("name each unknown field once, under its setting", async () => {
+            for (const kind of ["StatefulSet", "Job"]) {
+                const warnings = await preview(kind, { ...POD, memberAffinity: AFFINITY, jobAffinity: AFFINITY });
+                assert.deepEqual(
+                    warnings.map((text) => text.split(" ")[0]),
+                    ["pod.dnsConfig.typo", "memberAffinity.nodeAffinity.typo", "jobAffinity.nodeAffinity.typo"],
+                );
+            }
+        });
+
+        it("do not hide a refusal of the pod", async () => {
+            const { inputs: oldInputs } = await register("StatefulSet", {});
+            const { inputs: newInputs, hooks } = await register("StatefulSet", { ...POD, ...CRITICAL });
+            const warnings = await warningsDuring(() =>
+                assert.rejects(runAll(hooks.beforeUpdate, { oldInputs, newInputs }), /would not create their new pods/),
+            );
+            assert.match(warnings.join(), /^pod\.dnsConfig\.typo /);
+        });
+
+        it("ask nothing without such settings or if they are off, and ignore other errors", async () => {
+            await preview("Job", {});
+            await preview("Job", { ...POD, preflightChecks: false });
+            assert.deepEqual(lines(), []);
+            server.answer = () => failure(403, "Forbidden");
+            assert.deepEqual(await preview("Job", POD), []);
         });
     });
 
