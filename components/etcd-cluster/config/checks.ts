@@ -5,6 +5,7 @@
 import { isIP } from "net";
 
 import { isOutputOrPromise } from "../util/unresolved";
+import { codePoint } from "./characters";
 import { parseQuantity } from "./quantity";
 
 export interface Check {
@@ -13,7 +14,14 @@ export interface Check {
     choices?: readonly string[];
     /** For a list, the check of an item. spelling/ accepts a single item for the list. */
     item?: Check;
+    /** For a map, the check of an entry. */
+    entryFix?: EntryFix;
 }
+
+/** What is wrong with an entry of a map and how to fix it. Undefined if the entry is valid. */
+type EntryFix<T = unknown> = (name: string, value: T) => string | undefined;
+
+export const NO_VALUE = "It has no value. Give it one, or remove it.";
 
 const DNS_NAME = /^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$/;
 const LABEL_TEXT = /^[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$/;
@@ -48,6 +56,25 @@ export const isListOf = (item: Check, maxLength: number, isValidList = (_: unkno
             Array.isArray(value) && value.length <= maxLength && value.every(item) && isValidList(value),
         { item },
     );
+
+/** A map of strings. `isValidMap` checks the entries together, once each is valid. */
+export function isTextMap(textFix: EntryFix<string>, isValidMap = (_: object): boolean => true): Check {
+    const entryFix: EntryFix = (name, value) => (typeof value === "string" ? textFix(name, value) : typeFix(value));
+    const check = (value: unknown): boolean =>
+        isRecord(value) &&
+        Object.entries(value).every((entry) => entryFix(...entry) === undefined) &&
+        isValidMap(value);
+    return Object.assign(check, { entryFix });
+}
+
+function typeFix(value: unknown): string {
+    if (value === null || value === undefined) {
+        return NO_VALUE;
+    }
+    return isRecord(value)
+        ? 'It must be a string. With pulumi config set --path, write a name that has dots as ["example.org/name"].'
+        : "It must be a string.";
+}
 
 export const areDistinct = (items: unknown[]): boolean => new Set(items).size === items.length;
 
@@ -89,8 +116,15 @@ export function secondsIn(value: unknown): number {
 
 export const isLabelValue: Check = (value) => value === "" || isText(LABEL_TEXT)(value);
 
-export const isLabels: Check = (value) =>
-    isRecord(value) && Object.entries(value).every(([name, text]) => isLabelName(name) && isLabelValue(text));
+const LABEL_RULE = "up to 63 characters of A-Z a-z 0-9 - _ . and starts and ends with a letter or digit";
+const INVALID_NAME = `The name is invalid. After an optional prefix such as example.org/, a name has ${LABEL_RULE}.`;
+
+export const isLabels: Check = isTextMap((name, text) => {
+    if (!isLabelName(name)) {
+        return INVALID_NAME;
+    }
+    return isLabelValue(text) ? undefined : `A label value has ${LABEL_RULE}.`;
+});
 
 /** Also the format of annotation names and load balancer classes. */
 export function isLabelName(name: unknown): boolean {
@@ -104,13 +138,27 @@ const MAX_ANNOTATION_LENGTH = 16_384;
 /** Kubernetes allows 256 KiB for all annotations of an object, including the program's own. */
 const MAX_ANNOTATION_BYTES = 255 * 1024;
 
-/** The program does not interpret the values, so it refuses only control characters other than tabs and line breaks. */
-export const isAnnotations: Check = (value) =>
-    isRecord(value) &&
-    Object.entries(value).every(
-        ([name, text]) =>
-            isLabelName(name) &&
-            !name.startsWith("etcd-cluster/") &&
-            isText(/^([^\p{Cc}\p{Cf}]|[\t\r\n])*$/u, MAX_ANNOTATION_LENGTH)(text),
-    ) &&
-    Buffer.byteLength(Object.entries(value).flat().join("")) <= MAX_ANNOTATION_BYTES;
+/**
+ * The program does not interpret the values, so it refuses only what would garble a preview: control characters other than tabs and
+ * line breaks, and the two that override the direction of text. Emoji and many languages need the other format characters.
+ */
+const CONTROL = /(?![\t\r\n])[\p{Cc}\u202d\u202e]/u;
+
+function annotationFix(name: string, text: string): string | undefined {
+    if (!isLabelName(name)) {
+        return INVALID_NAME;
+    }
+    if (name.startsWith("etcd-cluster/")) {
+        return "The prefix etcd-cluster/ is reserved. Choose another name.";
+    }
+    if (text.length > MAX_ANNOTATION_LENGTH) {
+        return `Shorten it to ${MAX_ANNOTATION_LENGTH} characters.`;
+    }
+    const [control] = CONTROL.exec(text) ?? [];
+    return control && `Remove the control character ${codePoint(control)}.`;
+}
+
+export const isAnnotations: Check = isTextMap(
+    annotationFix,
+    (map) => Buffer.byteLength(Object.entries(map).flat().join("")) <= MAX_ANNOTATION_BYTES,
+);

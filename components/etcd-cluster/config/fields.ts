@@ -1,6 +1,7 @@
 /** Validates an object argument field by field, and reports each problem under the field's full path. */
 import { isOutputOrPromise } from "../util/unresolved";
 import { isOneOf, isRecord } from "./checks";
+import { entryProblems } from "./entries";
 import { HIDDEN, type Problem } from "./problem";
 import { fieldsOf, type Rule } from "./spelling/respell";
 import { closest, didYouMean } from "./suggestions";
@@ -46,13 +47,11 @@ export function fieldProblems(path: string, value: Record<string, unknown>, fiel
     );
     return [
         ...unknownFields(path, value, Object.keys(fields), hint),
-        ...known.map(([key, field]): Problem => {
+        ...known.flatMap(([key, field]): Problem[] => {
             const fix = field.fix?.(value[key]);
-            return {
-                key: `${path}.${key}`,
-                value: value[key],
-                ...(fix === undefined ? { allowed: field.allowed } : { fix }),
-            };
+            return fix === undefined
+                ? entryProblems(`${path}.${key}`, value[key], field.check, field.allowed)
+                : [{ key: `${path}.${key}`, value: value[key], fix }];
         }),
         ...Object.entries(fields).flatMap(([key, { fields: inner }]) =>
             inner && isRecord(value[key]) ? fieldProblems(`${path}.${key}`, value[key], inner, hint) : [],

@@ -2,6 +2,7 @@
 import * as pulumi from "@pulumi/pulumi";
 
 import { isUnresolved } from "../util/unresolved";
+import { describeInvisible, printable } from "./characters";
 
 /** `allowed` describes the valid values. Where that is not enough, `fix` says in full sentences what is wrong and what to do. */
 export type Problem = { key: string; value: unknown } & (
@@ -13,10 +14,7 @@ export const HIDDEN = "(not shown)";
 
 /** Builds a RunError, which the engine prints without a stack trace. */
 export function errorOf(problems: Problem[]): pulumi.RunError {
-    const lines = problems.map(
-        ({ key, value, allowed, fix }) =>
-            `  ${formatKey(key)} is ${formatValue(value)}${fix ? `. ${fix}` : `; allowed: ${allowed}`}`,
-    );
+    const lines = problems.map(formatProblem);
     return new pulumi.RunError(
         [`the etcd cluster's configuration has ${countOf(problems.length)}:`, ...lines, "Nothing was changed."].join(
             "\n",
@@ -24,10 +22,17 @@ export function errorOf(problems: Problem[]): pulumi.RunError {
     );
 }
 
+function formatProblem({ key, value, allowed, fix }: Problem): string {
+    const line = `  ${formatKey(key)} is ${formatValue(value)}${fix ? `. ${fix}` : `; allowed: ${allowed}`}`;
+    const inName = describeInvisible(key);
+    const invisible = inName ?? (isUnresolved(value) ? undefined : describeInvisible(textOf(value)));
+    return invisible ? `${line}${fix ? "" : "."} The ${inName ? "name" : "value"} contains ${invisible}.` : line;
+}
+
 /** Longer values are truncated in the error. */
 const MAX_VALUE_LENGTH = 120;
 
-/** Formats any value on one line, with control and bidirectional characters escaped. */
+/** Formats any value on one line, with control and invisible characters escaped. */
 function formatValue(value: unknown): string {
     if (value === undefined) {
         return "not set";
@@ -49,8 +54,5 @@ function textOf(value: unknown): string {
         return typeof value;
     }
 }
-
-const printable = (text: string) =>
-    text.replace(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu, (one) => `\\u{${one.codePointAt(0)!.toString(16)}}`);
 
 const countOf = (count: number) => (count === 1 ? "1 problem" : `${count} problems`);

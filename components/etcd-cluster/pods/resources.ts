@@ -45,12 +45,14 @@ const MIN_MEMORY = 128 * 2 ** 20;
 /** The smallest quantity in Kubernetes is 1n. */
 const isResourceQuantity = atLeast(1e-9);
 
+const limitCheck = (name: string): Check => (name === "memory" ? atLeast(MIN_MEMORY) : isResourceQuantity);
+
 /** Requests and limits of a container. */
 const isResources: Check = (value) =>
     isRecord(value) &&
     Object.keys(value).every((key) => key === "requests" || key === "limits") &&
     isResourceList(value.requests, () => isResourceQuantity) &&
-    isResourceList(value.limits, (name) => (name === "memory" ? atLeast(MIN_MEMORY) : isResourceQuantity));
+    isResourceList(value.limits, limitCheck);
 
 const isResourceList = (list: unknown, checkOf: (name: string) => Check) =>
     list === undefined ||
@@ -71,13 +73,28 @@ function unknownResources(path: string, value: unknown): Problem[] {
     ];
 }
 
+function invalidQuantities(path: string, resources: unknown, list: "requests" | "limits"): Problem[] {
+    const given = isRecord(resources) && resources[list];
+    return Object.entries(isRecord(given) ? given : {}).flatMap(([name, value]) => {
+        const check = list === "limits" ? limitCheck(name) : isResourceQuantity;
+        const allowed =
+            check === isResourceQuantity ? "a positive Kubernetes quantity" : "a Kubernetes quantity of at least 128Mi";
+        const isInvalid = RESOURCE_NAMES.includes(name) && !check(value);
+        return isInvalid ? [{ key: `${path}.${list}.${name}`, value, allowed }] : [];
+    });
+}
+
 /** The part of a setting that takes requests and limits. */
 export const resourcesSetting = (key: Key) =>
     ({
         kind: "object",
         check: isResources,
         spelling: fieldsOf({ requests: quantities, limits: quantities }),
-        problems: (value: unknown) => unknownResources(key, value),
+        problems: (value: unknown) => [
+            ...unknownResources(key, value),
+            ...invalidQuantities(key, value, "requests"),
+            ...invalidQuantities(key, value, "limits"),
+        ],
         allowed:
             "requests and limits, each a map of cpu, memory or ephemeral-storage to positive quantities, with a memory limit of at least 128Mi",
     }) as const;

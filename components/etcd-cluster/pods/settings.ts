@@ -6,12 +6,12 @@ import { EtcdAffinity, EtcdPodSecurity } from "./args";
 import { podSpec } from "./override-spelling";
 import { resourcesSetting } from "./resources";
 import {
+    affinityProblems,
     isAffinity,
     isPod,
     isTolerations,
+    podProblems,
     TOLERATION,
-    unknownAffinityFields,
-    unknownPodFields,
     unknownTolerationFields,
 } from "./shape";
 
@@ -20,7 +20,7 @@ const affinitySetting = (key: Key) =>
         kind: "object",
         check: isAffinity,
         spelling: podSpec,
-        problems: (value: unknown) => unknownAffinityFields(key, value),
+        problems: (value: unknown) => affinityProblems(key, value),
         allowed: "a Kubernetes affinity, with nodeAffinity, podAffinity or podAntiAffinity",
         defaultText: "none",
         fallback: {},
@@ -139,7 +139,7 @@ export const PODS = {
         kind: "object",
         check: isPod,
         spelling: podSpec,
-        problems: unknownPodFields,
+        problems: podProblems,
         allowed: "a partial PodSpec",
         defaultText: "none",
         fallback: {},

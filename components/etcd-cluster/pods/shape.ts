@@ -9,6 +9,7 @@ import {
     isRecord,
     type Check,
 } from "../config/checks";
+import { emptyEntries } from "../config/entries";
 import { unknownFields } from "../config/fields";
 import type { Problem } from "../config/problem";
 import type { Rule } from "../config/spelling/respell";
@@ -33,7 +34,10 @@ export const isPod: Check = (value) =>
         ([field, part]) => isPlain(part) && (!NAMED.includes(field) || isNamedList(part)),
     );
 
-export const unknownPodFields = (value: unknown): Problem[] => unknownFields("pod", value, FIELDS);
+export const podProblems = (value: unknown): Problem[] => [
+    ...unknownFields("pod", value, FIELDS),
+    ...emptyEntries("pod", value, MAX_DEPTH),
+];
 
 const AFFINITIES = ["nodeAffinity", "podAffinity", "podAntiAffinity"];
 
@@ -43,7 +47,10 @@ export const isAffinity: Check = (value) =>
         ([field, part]) => AFFINITIES.includes(field) && isRecord(part) && isPlain(part),
     );
 
-export const unknownAffinityFields = (key: string, value: unknown): Problem[] => unknownFields(key, value, AFFINITIES);
+export const affinityProblems = (key: string, value: unknown): Problem[] => [
+    ...unknownFields(key, value, AFFINITIES),
+    ...emptyEntries(key, value, MAX_DEPTH),
+];
 
 /** Every item has a unique name. */
 function isNamedList(list: unknown): boolean {

@@ -2,17 +2,17 @@
  * Validates `etcdFlags`. Every flag of etcd 3.4 to 3.7 is either allowed or reserved; an integration test compares both tables
  * with `etcd --help`.
  */
-import { isRecord, isText, type Check } from "../config/checks";
+import { isTextMap, type Check } from "../config/checks";
 import { closest, didYouMean } from "../config/suggestions";
 import { ALLOWED_FLAGS, GATED, type Flag } from "./flags-allowed";
 import { RESERVED_FLAGS } from "./flags-reserved";
 
 /** Checks only the shape of the map. `flagProblem` checks each flag. */
-export const isFlags: Check = (value) =>
-    isRecord(value) &&
-    Object.entries(value).every(
-        ([name, setting]) => isText(/^[a-z][a-z0-9-]{0,63}$/)(name) && typeof setting === "string",
-    );
+export const isFlags: Check = isTextMap((name) =>
+    /^[a-z][a-z0-9-]{0,63}$/.test(name)
+        ? undefined
+        : "Name each flag once, in the form log-level, without leading dashes.",
+);
 
 /** What is wrong with this flag in this etcd version and how to fix it, or undefined if it is valid. */
 export function flagProblem(name: string, value: string, version: string): string | undefined {

@@ -4,6 +4,7 @@
  */
 import type { EtcdClusterArgs } from "../args";
 import { isRecord } from "../config/checks";
+import { entryProblems } from "../config/entries";
 import { findingsOf } from "../config/findings";
 import type { OptionKey } from "../config/options";
 import { errorOf, HIDDEN, type Problem } from "../config/problem";
@@ -68,7 +69,7 @@ function settingProblems(key: Key, setting: AnySetting, value: unknown): Problem
             return [];
         }
         const byField = problems?.(value) ?? [];
-        return byField.length > 0 ? byField : [{ key, value: secret ? HIDDEN : value, allowed }];
+        return byField.length > 0 ? byField : entryProblems(key, secret ? HIDDEN : value, check, allowed);
     }
     const refused = outputProblems(key, setting, value);
     // The plain fields beside an Output are checked now, because some of them decide which resources exist.

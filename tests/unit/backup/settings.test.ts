@@ -98,7 +98,10 @@ describe("the backup settings", () => {
         [{ check: "try" }, /^backup.check is "try"; allowed: require, off$/],
         [{ ephemeralStorage: "5" }, /^backup.ephemeralStorage is "5"; allowed: a size such as 5Gi, or 0/],
         [{ serviceAccountName: "A" }, /^backup.serviceAccountName is "A"; allowed: the name of a ServiceAccount/],
-        [{ serviceAccountAnnotations: { a: { b: "c" } } }, /^backup.serviceAccountAnnotations is .*; allowed: a map/],
+        [
+            { serviceAccountAnnotations: { a: { b: "c" } } },
+            /^backup.serviceAccountAnnotations.a is .* must be a string/,
+        ],
         [
             { serviceAccountName: "a", serviceAccountAnnotations: { a: "b" } },
             /^backup.serviceAccountAnnotations is .* Annotate it yourself, or unset serviceAccountName\.$/,

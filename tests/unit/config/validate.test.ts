@@ -225,7 +225,7 @@ describe("validation", () => {
             /namespace is "Apps"; allowed: a DNS label/,
             /image is "etcd:v3.5.32"\. Its tag does not match version \(3.6.16\)/,
             /storageClass is "\(not shown\)"/,
-            /clientNamespaces is \["a","B"\]/,
+            /clientNamespaces\.1 is "B"/,
             /tlsSecret is null; allowed: the name of a Secret/,
             /rootPassword is "\(not shown\)"/,
         ]) {
