@@ -1,6 +1,6 @@
 import { input, isSet, type Options } from "../config/options";
 import { namesOf, PVC_TEMPLATE } from "../names";
-import { FORCED, metadata } from "../shared/metadata";
+import { unforcedMetadata } from "../shared/metadata";
 import {
     access,
     accessFor,
@@ -34,7 +34,7 @@ export function backupAccess(options: Options): Access {
     ];
     const { account, role, binding } = access(options, backup, rules);
     const annotations = options.layout.backup?.hasAccountAnnotations
-        ? withBackup(options, [], (plain) => ({ ...FORCED, ...plain.backup.serviceAccountAnnotations }))
+        ? withBackup(options, [], (plain) => plain.backup.serviceAccountAnnotations!)
         : undefined;
     const supplied = options.layout.backup?.hasOwnAccount ? [withBackup(options, [], backupAccount)] : [];
     // The gate keeps the program's own account, so a supplied one that is missing cannot hold up the members.
@@ -43,7 +43,7 @@ export function backupAccess(options: Options): Access {
         name,
         namespace: input(options, "namespace"),
     }));
-    const own = annotations ? { ...account, metadata: { ...metadata(options, backup), annotations } } : account;
+    const own = annotations ? { ...account, metadata: { ...unforcedMetadata(options, backup), annotations } } : account;
     return { account: own, role, binding: { ...binding, subjects } };
 }
 

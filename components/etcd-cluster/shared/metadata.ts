@@ -25,8 +25,11 @@ export function metadata(
     return { name, namespace: input(options, "namespace"), labels, annotations: FORCED };
 }
 
-/** For a ConfigMap that pods write to, whose fields Pulumi must never take over. */
-export function unforcedMetadata(options: Options, name: string): Metadata {
+/**
+ * For an object to which others add fields: pods to their ConfigMaps, and people to ServiceAccounts and Secrets, such as a cloud
+ * identity. The update that added FORCED would delete what kubectl has added.
+ */
+export function unforcedMetadata(options: Options, name: pulumi.Input<string>): Metadata {
     const { namespace, labels } = metadata(options, name);
     return { name, namespace, labels };
 }

@@ -4,7 +4,7 @@ import * as pulumi from "@pulumi/pulumi";
 
 import { input, type Options } from "../config/options";
 import { namesOf, ordinalsOf, PVC_TEMPLATE } from "../names";
-import { metadata } from "./metadata";
+import { metadata, unforcedMetadata } from "./metadata";
 
 export type Rules = k8s.types.input.rbac.v1.PolicyRule[];
 
@@ -27,7 +27,7 @@ export interface Access {
 
 export function access(options: Options, name: string, rules: Rules): Required<Access> {
     return {
-        account: { metadata: metadata(options, name), automountServiceAccountToken: false },
+        account: { metadata: unforcedMetadata(options, name), automountServiceAccountToken: false },
         role: { metadata: metadata(options, name), rules },
         binding: {
             metadata: metadata(options, name),

@@ -4,7 +4,7 @@ import * as pulumi from "@pulumi/pulumi";
 
 import { input, type Options } from "../config/options";
 import { namesOf } from "../names";
-import { metadata } from "./metadata";
+import { unforcedMetadata } from "./metadata";
 
 /** Uses `data` instead of `stringData`, so that a refresh reads back exactly what was written. */
 const encoded = (value: pulumi.Input<string>) =>
@@ -17,7 +17,7 @@ export function secret(
     type = "Opaque",
 ): k8s.core.v1.SecretArgs {
     const data = Object.fromEntries(Object.entries(values).map(([key, value]) => [key, encoded(value)]));
-    return { metadata: metadata(options, name), type, data };
+    return { metadata: unforcedMetadata(options, name), type, data };
 }
 
 /** The name of the Secret that holds the root password: the user's own, or the one that the program creates. */

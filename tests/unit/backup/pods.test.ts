@@ -98,8 +98,7 @@ describe("the ServiceAccounts of backup pods", () => {
     it("have serviceAccountAnnotations on the backup account alone", async () => {
         const { inputs } = await stack({ ...KEYLESS, serviceAccountAnnotations: ROLE });
         const annotations = mapValues(inputs("ServiceAccount"), ({ metadata }) => metadata.annotations);
-        const forced = { "pulumi.com/patchForce": "true" };
-        assert.deepEqual(annotations, { etcd: forced, rollout: forced, backup: { ...forced, ...ROLE } });
+        assert.deepEqual(annotations, { etcd: undefined, rollout: undefined, backup: ROLE });
     });
 
     it("are the one that serviceAccountName names, which gets both Roles, except for the gate", async () => {

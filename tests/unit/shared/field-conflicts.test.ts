@@ -6,18 +6,16 @@ import type { V1ObjectMeta } from "@kubernetes/client-node";
 import { registerCluster } from "../../support/unit/component";
 import { CONFIGURATIONS } from "../../support/unit/configurations";
 
-const ANNOTATED_ACCOUNT = { backup: { ...CONFIGURATIONS.everything.backup, serviceAccountAnnotations: { a: "b" } } };
-
 describe("pulumi.com/patchForce", () => {
-    for (const [title, args] of Object.entries({ ...CONFIGURATIONS, "annotated account": ANNOTATED_ACCOUNT })) {
-        it(`is on all lasting objects but the ConfigMaps that pods write, in the "${title}" configuration`, async () => {
+    for (const [title, args] of Object.entries(CONFIGURATIONS)) {
+        it(`is on all lasting objects but those that others add to, in the "${title}" configuration`, async () => {
             const [, registered] = await registerCluster(args);
             const lasting = registered.filter(
                 ({ type }) => type.startsWith("kubernetes:") && !/:(Job|PersistentVolumeClaim)$/.test(type),
             );
-            const wrong = lasting.filter(({ inputs, options }) => {
+            const wrong = lasting.filter(({ type, inputs, options }) => {
                 const isForced = (inputs.metadata as V1ObjectMeta).annotations?.["pulumi.com/patchForce"] === "true";
-                return isForced === options.ignoreChanges.includes("data");
+                return isForced === (options.ignoreChanges.includes("data") || /:(Secret|ServiceAccount)$/.test(type));
             });
             assert.deepEqual(
                 wrong.map(({ type, name }) => `${type} ${name}`),
