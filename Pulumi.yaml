@@ -217,7 +217,7 @@ config:
     description: The key that holds the password in rootPasswordSecret. A change restarts one member at a time.
   initialClusterToken:
     default: ""
-    description: Identifies the cluster's data; 1 to 64 characters of A-Z a-z 0-9 . _ -. Set it to reuse the PVCs of a destroyed stack. Empty means generated. A change is refused.
+    description: Identifies the cluster's data; 1 to 64 characters of A-Z a-z 0-9 . _ -. Empty means generated. A change is refused.
   jwtKeyGeneration:
     default: 0
     description: "With authTokenType: jwt: generation of the key that signs login tokens. Raise it to rotate the key. A change restarts one member at a time."
@@ -263,6 +263,9 @@ config:
   confirmEmptyCluster:
     default: ""
     description: Confirms that a stack which has lost its namespace or all its state starts again without data. pulumi up prints the value, which works once. Empty means none. A change bootstraps an empty cluster, if the value matches and all volumes are empty.
+  confirmKeptVolumes:
+    default: ""
+    description: Confirms that a new stack continues with the data that pulumi destroy has kept. pulumi up prints the value, which works only for those PVCs. Empty means none. A change starts the members on the PVCs that it names, and gives root this stack's password.
   adopt:
     default: false
     description: Adopt a running StatefulSet of the same name, with its data. Auth stays unchanged until you unset this. A change restarts one member at a time; unsetting it enables auth.

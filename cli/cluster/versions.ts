@@ -7,6 +7,7 @@ import { endOf, objectOf, type View } from "./view";
 const READS_COMMAND_REQUESTS = 4;
 const TAKES_THE_LOCK = 5;
 const EXPIRES_REQUESTS = 5;
+const KEEPS_VOLUMES = 6;
 
 function versionOf(view: View, pod?: V1PodSpec): number {
     const scripts = objectOf(
@@ -28,6 +29,9 @@ function oldestMember(view: View): number {
 export const takesRequests = (view: View): boolean => oldestMember(view) >= READS_COMMAND_REQUESTS;
 
 export const expiresRequests = (view: View): boolean => oldestMember(view) >= EXPIRES_REQUESTS;
+
+export const keepsVolumes = (view: View): boolean =>
+    versionOf(view, view.statefulSet?.spec?.template.spec) >= KEEPS_VOLUMES;
 
 /** The name of a running rollout or defragmentation that disrupts members without the lock. */
 export function unlockedJobOf(view: View): string | undefined {

@@ -63,9 +63,6 @@ export async function saveSnapshot(cluster: Cluster, options: Options, file: str
         const saved = await checkSnapshot(part);
         fs.renameSync(part, file);
         print(options, { file, ...saved }, `saved ${file}: ${sizeOf(saved.size)}, SHA-256 ${saved.sha256}`);
-        say(
-            `A restore of this file needs ${isCopy ? "the original cluster's" : "today's"} root password, so keep that with it.`,
-        );
         return EXIT.ok;
     } finally {
         fs.closeSync(descriptor);

@@ -4,6 +4,7 @@ import { quorumSurvives } from "../cluster/evidence";
 import type { Code } from "../cluster/reason";
 import { objectOf, replicasOf, type Member, type View } from "../cluster/view";
 import { SAFE, UNCHANGED, type Advice } from "./finding";
+import { keptPassword, otherCluster } from "./kept-volumes";
 
 interface Case {
     view: View;
@@ -146,7 +147,7 @@ export const CAUSES = {
         ),
     ],
     "refused-clone": ["cloned-volume", inspect("docs/disaster-recovery.md, 'Cloned volume'")],
-    "refused-other-cluster": ["other-cluster", inspect("docs/operations.md, 'Destroy and recreate'")],
+    "refused-other-cluster": ["other-cluster", (found) => otherCluster(found.view, found.member)],
     restoring: recovering,
     "unready-certificate": [
         "certificate-refused",
@@ -159,11 +160,12 @@ export const CAUSES = {
     "unready-generation": ["fenced", inspect(FENCED)],
     "unready-password": [
         "wrong-root-password",
-        setting(
-            "pulumi config set --secret previousRootPassword && pulumi up",
-            PASSWORD,
-            "Enter the password that etcd knows.",
-        ),
+        ({ view }) => ({
+            data: SAFE,
+            advice: ["Enter the password that etcd knows.", keptPassword(view)].filter(Boolean).join("\n"),
+            next: "pulumi config set --secret previousRootPassword && pulumi up",
+            manual: PASSWORD,
+        }),
     ],
     "unready-scaled-down": [
         "scaled-down-too-far",

@@ -36,12 +36,15 @@ export function diagnose(view: View, warnings: CoreV1Event[], now = new Date()):
         (member) => !isHealthy(member) && !isUnseen(member) && !(hasAlarm(view, "CORRUPT") && member.report?.hasQuorum),
     );
     const members = down.map((member) => explainMember(view, member, warnings));
+    const causes = members.filter(({ outranksQuorum }) => outranksQuorum).map(({ finding }) => finding);
     const all: Found[] = [
         ...missingObjects(view),
         certificate(view, now, 0),
         ...alarms(view),
         byQuorum(view, { serving: pending(view), down: abandoned(view), unknown: unseen(view) }),
-        ...members.map(({ finding, outranksQuorum }) => outranksQuorum && finding),
+        // A pod that waits to bootstrap is waiting for the other pods' causes.
+        ...causes.filter(({ id }) => id !== "bootstrap-waiting"),
+        ...causes.filter(({ id }) => id === "bootstrap-waiting"),
         byQuorum(view, { serving: undefined, down: pending(view), unknown: pending(view) }),
         byQuorum(view, { serving: false, down: replicasOf(view) > 0, unknown: false }) && explainQuorum(view),
         ...members.map(({ finding, outranksQuorum }) => !outranksQuorum && finding),

@@ -1,8 +1,9 @@
 /** The plans that replace the cluster's data: `recover` and `restore`. */
 import { byQuorum, byState, cannotSee } from "../cluster/evidence";
 import { takesRequests } from "../cluster/versions";
-import { endOf, hasAlarm, memberAt, objectOf, type Member, type View } from "../cluster/view";
+import { endOf, hasAlarm, memberAt, objectOf, reasonOf, type Member, type View } from "../cluster/view";
 import { diagnose } from "../doctor/diagnose";
+import { otherCluster } from "../doctor/kept-volumes";
 import { isLost, survivorsOf } from "../doctor/quorum";
 import {
     describeRequest,
@@ -51,6 +52,15 @@ function refuseUnlessSupported(view: View, manual: string): void {
         throw new Refusal(
             `this command needs an upgrade of the cluster's Pulumi program. Until then, use the config keys: see ${manual}.`,
         );
+    }
+}
+
+/** A pod that refuses its volume carries out no request. */
+function refuseForeignVolumes(view: View, members: Member[]): void {
+    const member = members.find((each) => reasonOf(each).code === "refused-other-cluster");
+    if (member) {
+        const { advice, next } = otherCluster(view, member);
+        throw new Refusal(`the volume of ${member.name} holds data of another cluster. ${advice}\nNext: ${next}`);
     }
 }
 
@@ -111,6 +121,8 @@ export function planRecovery(view: View, options: RecoveryOptions): Plan & { tar
     if (harmless) {
         throw new Refusal(`no recovery is needed. ${harmless.problem} Next: ${harmless.next}`);
     }
+    // Volumes that wait for their confirmation may be a quorum.
+    refuseForeignVolumes(view, view.state?.formed ? [] : view.members);
     const repair = findings.find(({ id }) => REPAIRABLE.includes(id));
     if (repair && options.member === undefined) {
         throw new Refusal(
@@ -119,6 +131,7 @@ export function planRecovery(view: View, options: RecoveryOptions): Plan & { tar
     }
     refuseUnlessSupported(view, "docs/config-procedures.md, 'Recover from one member'");
     const target = sourceOf(view, options);
+    refuseForeignVolumes(view, [target]);
     const indexOf = ({ report }: Member) => report?.metrics?.raftIndex;
     const newer = view.members.filter(
         (each) => each !== target && !isLost(each) && (indexOf(each) ?? Infinity) > (indexOf(target) ?? 0),
@@ -199,6 +212,7 @@ export function planRestore(
 ): Plan & { target: Member; isRollback: boolean } {
     const isRollback = checkRestore(view, source.isFile);
     const target = targetOf(view, options);
+    refuseForeignVolumes(view, view.state?.formed ? [target] : view.members);
     const survivor = view.members.find((member) => member.report && !isLost(member));
     const silent = view.members.filter(
         (member) => !member.report && member !== target && !options.replace?.includes(member.ordinal),

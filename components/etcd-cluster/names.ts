@@ -18,6 +18,8 @@ export const ARCHIVER_CONTAINER = "archive";
 
 /** The annotation with Pulumi's recovery request. */
 export const RECOVER_FROM = "etcd-cluster/recover-from";
+/** The annotation of the request ConfigMap with the UID of the cluster-state ConfigMap. */
+export const RECORDED_STATE = "etcd-cluster/cluster-state";
 /** The annotation of a migrated PVC template. scripts/migration/check-storage.sh reads it by name. */
 export const STORAGE_MIGRATION = "etcd-cluster/storage-migration";
 /** The annotation of the rollout Job; see rollout/published-settings.ts. */

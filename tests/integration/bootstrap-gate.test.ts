@@ -50,9 +50,9 @@ describe("the bootstrap gate", () => {
             const stranger = cluster.pod(2).file("data/identity").slice(0, 12);
             await cluster.createPods();
             const refusal = await cluster.saysUnready(cluster.pod(2), /REFUSED.*data of another cluster/);
-            assert.ok(refusal.output.includes(stranger), refusal.output);
-            assert.match(refusal.output, /initialClusterToken/);
+            assert.match(refusal.output, /etcd-cluster doctor/);
             await cluster.saysUnready(cluster.pod(0), /ordinal 2 holds data of another cluster/);
+            assert.equal((await cluster.readClusterState())["member-2"], `foreign ${stranger}`);
             await cluster.saysUnready(cluster.pod(1), /ordinal 2 holds data of another cluster/);
             await sleep(A_FEW_ROUNDS);
             for (const pod of cluster.pods) {

@@ -115,8 +115,8 @@ describe("the rollout reports what it waits for", () => {
         await warns(/is not Ready \(MountVolume\.SetUp failed for volume "tls": no "tls"\)/);
         await pods.condition(0, "False", "unready");
         await warn("Pod", name, "Unhealthy", "Readiness probe failed: REFUSED: the volume is another's\n", uid);
-        await warns(/is not Ready \(REFUSED: the volume is another's\s*\)/);
-        await ends(/^gave up: pod \S+-0: REFUSED: the volume is another's/);
+        await warns(/is not Ready \(REFUSED: its volume holds data of another cluster.*\)/);
+        await ends(/^gave up: pod \S+-0: REFUSED: its volume holds data of another cluster/);
         await pods.condition(0, "False", "ErrImagePull", false);
         await warn("Pod", name, "Failed", 'Failed to pull image "etcd:v9": etcd:v9: not found', uid);
         await begin();

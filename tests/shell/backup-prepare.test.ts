@@ -28,7 +28,8 @@ function prepare(code = "", facts: Record<string, string> = { downloaded: "yes",
         delete_root() { no 'etcdserver: user name is empty'; }
         disarm() { :; }
         save() { echo saves >&3; echo corrected >"$SNAPSHOT"; }
-        wget() { echo resets >&3; printf '%s\\n' "$4" "$(cat "\${5#*=}")" "$6" >"$DATA_ROOT/request"; }
+        root_write_request() { printf '%s\\n' "$1" "$(root_token)" "$2"; }
+        nc() { echo resets >&3; cat >"$DATA_ROOT/request"; echo 'HTTP/1.0 200 OK'; }
         ${code}
         main`);
     const fact = (key: string) =>
@@ -105,16 +106,17 @@ describe("preparing a backup for a restore", () => {
             .update(claims)
             .digest("base64url");
         assert.deepEqual(shell.file("data/request")!.split("\n"), [
-            `--header=Authorization: ${claims}.${signature}`,
+            "auth/user/changepw",
+            `${claims}.${signature}`,
             JSON.stringify({ name: "root", password: 'a "b"' }),
-            "http://127.0.0.1:2379/v3/auth/user/changepw",
         ]);
-        assert.equal(shell.file("state/prepare/scratch/password.json"), undefined);
+        const key = "state/prepare/scratch/token-key";
+        assert.notEqual(prepare(OLD_PASSWORD).shell.file(key), shell.file(key), "the key must be random");
         assert.equal(shell.file("work/snapshot.db"), "corrected");
     });
 
     it("encodes the token with the alphabet for URLs", () => {
-        assert.deepEqual(step("backup/prepare").run("printf '\\373\\377' | base64url").out, ["-_8"]);
+        assert.deepEqual(step("backup/prepare").run("printf '\\373\\377' | root_base64url").out, ["-_8"]);
     });
 
     it("deletes the root user of a backup with auth off, so that the members can enable auth", () => {
@@ -144,7 +146,7 @@ describe("preparing a backup for a restore", () => {
         ],
         [
             "etcd refuses the new password",
-            `${OLD_PASSWORD}; wget() { no refused; }`,
+            `${OLD_PASSWORD}; nc() { echo refused; }`,
             "login: cannot replace the root password in the backup: refused. The password must have at most 72 bytes",
         ],
         [

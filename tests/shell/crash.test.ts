@@ -243,7 +243,7 @@ describe("the rollout", () => {
         for (const status of ["WAITING to join", "HELD: rolled back", "RECOVERY: restoring"]) {
             assert.equal(cause("new False yes", ENDED, status), `0 member wait ${status}`);
         }
-        assert.equal(cause("new False yes", ENDED, "REFUSED: not ours"), "0 foreign final REFUSED: not ours");
+        assert.match(cause("new False yes", ENDED, "REFUSED: not ours"), /^0 foreign final REFUSED: /);
     });
 
     it("prefers the pod's own crash message to an earlier OOM kill", () => {

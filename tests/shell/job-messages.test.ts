@@ -147,11 +147,11 @@ describe("the diagnosis of a pod that is not Ready", () => {
         assert.equal(cause({ events: probeEvents("WAITING to join"), pod }), "0 member wait WAITING to join ");
         assert.match(
             cause({ events: probeEvents("REFUSED: the volume of set-0"), pod }),
-            /^0 foreign final REFUSED: the volume/,
+            /^0 foreign final REFUSED: its volume/,
         );
         assert.equal(cause({ events: probeEvents("REFUSED: the volume of set-0", "before"), pod }), "");
         const reports = ["member-0 foreign abc"];
-        assert.match(cause({ pod, clusterState: reports }), /^0 foreign final REFUSED: .*identity abc/);
+        assert.match(cause({ pod, clusterState: reports }), /^0 foreign final REFUSED: .*destroyed stack/);
         assert.equal(
             cause({ pod, clusterState: [...reports, "formed id"] }),
             "",

@@ -120,3 +120,14 @@ describe("a request of the command", () => {
         assert.deepEqual(expired("recover-from 0 n"), ["no"]);
     });
 });
+
+describe("a rollout whose Job is deleted", () => {
+    it("finishes stopping a member and releases the lock before it exits", () => {
+        const { out, status } = new Shell(["rollout/rollout"]).run(`trap 'exit 143' TERM
+            stop() { kill $$; echo stopped; }
+            lock_rewrite() { echo released; }
+            restart_under_lock stop
+            echo continues`);
+        assert.deepEqual([out, status], [["stopped", "released"], 143]);
+    });
+});

@@ -170,7 +170,7 @@ describe("the rollout's health check", () => {
             reason("1 image final no", "2 scheduling wait 0/3 nodes are available"),
             "0/3 nodes are available",
         );
-        assert.equal(reason(`2 member wait ${"x".repeat(500)}`).length, 450);
+        assert.equal(reason(`2 member wait ${"x".repeat(800)}`).length, 700);
         assert.equal(reason("12 image final no"), "see kubectl describe pod set-2");
         assert.equal(new Shell(ROLLOUT).run("cause_text_or_hint 2").out.join(), "see kubectl describe pod set-2");
     });

@@ -148,7 +148,7 @@ describe("the names that outlive a release", () => {
         assertPinned(
             writtenKeys,
             `replacement replaced
-            initialClusterSize formation member-N formed root epoch-N repair downgrade storage-N v2-N
+            initialClusterSize kept formation member-N formed root epoch-N repair downgrade storage-N v2-N
             recovery-begun recovered recovered-members recovery-refused recovery-hold
             rolled-out logins logins-recovered rollback empty-N storage-migration retained-volumes pvc-metadata lock revisions`,
         );
@@ -157,14 +157,14 @@ describe("the names that outlive a release", () => {
     it("include the request annotations", () => {
         assertPinned(
             annotations,
-            "etcd-cluster/size-at-formation etcd-cluster/etcd-minor etcd-cluster/recover-from etcd-cluster/accept-volumes etcd-cluster/bootstrap-in",
+            "etcd-cluster/size-at-formation etcd-cluster/etcd-minor etcd-cluster/kept-volumes etcd-cluster/recover-from etcd-cluster/accept-volumes etcd-cluster/bootstrap-in",
         );
     });
 
     it("include the files on the volume", () => {
         assertPinned(
             volumeFiles,
-            `default.etcd identity ordinal member-id cluster-id epoch held formation-nonce formed unlaunched joining repairs
+            `default.etcd identity inherited ordinal member-id cluster-id epoch held formation-nonce formed unlaunched joining repairs
             set-aside life unnoted newer-life recovering forced restoring restored.part restored write-proof namespace`,
         );
     });

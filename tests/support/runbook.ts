@@ -57,3 +57,12 @@ export async function typedIn(
         Promise.reject(Object.assign(new Error(message + stdout), { stdout }));
     return (await shell.catch(withOutput)).stdout;
 }
+
+/** The command with which a message offers to keep the data of a destroyed stack. */
+export function printedKeepStep(message: string): string {
+    const [command] = /pulumi config set --plaintext confirmKeptVolumes \S+ && pulumi up/.exec(message) ?? [];
+    if (command === undefined) {
+        throw new Error(`no step keeps the data:\n${message}`);
+    }
+    return command;
+}

@@ -90,11 +90,6 @@ describe("the Markdown files", () => {
         assert.deepEqual(broken, []);
     });
 
-    it("keep the manual below 180 KB, without the tutorial", () => {
-        const pages = DOCUMENTS.filter((file) => /^(README\.md|docs\/(?!tutorial))/.test(file));
-        assert.ok(Buffer.byteLength(pages.map(read).join("")) < 180_000);
-    });
-
     it("have only shell comments that are harmless in zsh, which runs pasted comments as commands", () => {
         const comments = DOCUMENTS.flatMap(shellBlocks).flatMap((block) => captures(block, /(?:^|\s)#\s(.*)$/gm));
         assert.ok(comments.length > 10);

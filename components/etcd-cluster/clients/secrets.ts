@@ -5,7 +5,7 @@ import { createHash } from "crypto";
 
 import { resolved, type Options } from "../config/options";
 import { clientSecretName, userListSecretName } from "../names";
-import { metadata } from "../shared/metadata";
+import { unforcedMetadata } from "../shared/metadata";
 import { secret } from "../shared/secret";
 import { omitUndefined } from "../util/omit-undefined";
 import type { Client, ClientLayout } from "./fields";
@@ -101,6 +101,6 @@ export function clientSecret(
     const type = content.certificate ? "kubernetes.io/tls" : "Opaque";
     return {
         ...secret(options, name, omitUndefined(values) as Record<string, pulumi.Output<string>>, type),
-        metadata: { ...metadata(options, name), namespace },
+        metadata: { ...unforcedMetadata(options, name), namespace },
     };
 }

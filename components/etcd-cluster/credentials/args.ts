@@ -59,8 +59,8 @@ export interface CredentialArgs {
      */
     rootPasswordSecretKey?: pulumi.Input<string>;
     /**
-     * Identifies the cluster's data; members refuse a volume with a different token. Set it together with `rootPassword` to reuse
-     * the PVCs of a destroyed stack. 1 to 64 characters of A-Z a-z 0-9 . _ -
+     * Identifies the cluster's data; members refuse a volume with a different token, unless `confirmKeptVolumes` names it.
+     * 1 to 64 characters of A-Z a-z 0-9 . _ -
      * Changing it is refused.
      * @default generated
      */

@@ -52,7 +52,7 @@ export const CREDENTIALS = {
         description: `Root password, ${PASSWORDS}. Set it with \`--secret\``,
         change: "is refused without `previousRootPassword`, unless it is the current password; with it, the password is rotated without a restart",
         refusal:
-            "etcd would keep the old password while the Secret holds the new one. To rotate it, set previousRootPassword to the current password (pulumi stack output rootPassword --show-secrets). To reuse PVCs from an earlier stack, run pulumi destroy, which keeps the PVCs unless deletePvcsOnDestroy is set, and then pulumi up with their password",
+            "etcd would keep the old password while the Secret holds the new one. To rotate it, set previousRootPassword to the current password (pulumi stack output rootPassword --show-secrets). To use the PVCs of a destroyed stack, revert it and run pulumi up, which prints the step",
     },
     previousRootPassword: {
         kind: "text",
@@ -86,8 +86,7 @@ export const CREDENTIALS = {
         verbatim: true,
         allowed: "1 to 64 characters of A-Z a-z 0-9 . _ -",
         defaultText: "generated",
-        description:
-            "Identifies the cluster's data; 1 to 64 characters of A-Z a-z 0-9 . _ -. Set it to reuse the PVCs of a destroyed stack",
+        description: "Identifies the cluster's data; 1 to 64 characters of A-Z a-z 0-9 . _ -",
         change: REFUSED,
         refusal:
             "it identifies the data on the volumes. To reuse PVCs from an earlier stack, run pulumi destroy, which keeps the PVCs unless deletePvcsOnDestroy is set, and then pulumi up with their token",

@@ -44,4 +44,11 @@ export interface RecoveryArgs {
      * @default none
      */
     confirmEmptyCluster?: pulumi.Input<string>;
+    /**
+     * Confirms that a new stack continues with the data that `pulumi destroy` has kept. Without it, the preview stops and prints
+     * the value to set. The value names the PVCs by their UIDs, so it works for no others. Root gets this stack's password.
+     * Changing it restarts only members that wait for it.
+     * @default none
+     */
+    confirmKeptVolumes?: pulumi.Input<string>;
 }

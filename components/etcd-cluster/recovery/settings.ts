@@ -54,4 +54,13 @@ export const RECOVERY = {
             "Confirms that a stack which has lost its namespace or all its state starts again without data. `pulumi up` prints the value, which works once",
         change: "bootstraps an empty cluster, if the value matches and all volumes are empty",
     },
+    confirmKeptVolumes: {
+        kind: "text",
+        check: isText(/^\d-[0-9a-f]{8}(,\d-[0-9a-f]{8})*$/, 128),
+        allowed: "the list that pulumi up prints when it finds the volumes of a destroyed stack",
+        defaultText: "none",
+        description:
+            "Confirms that a new stack continues with the data that `pulumi destroy` has kept. `pulumi up` prints the value, which works only for those PVCs",
+        change: "starts the members on the PVCs that it names, and gives root this stack's password",
+    },
 } satisfies Partial<Settings>;

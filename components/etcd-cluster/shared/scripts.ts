@@ -59,7 +59,7 @@ export function scriptsConfigMap(options: Options, scripts: Scripts): k8s.core.v
     return {
         metadata: {
             ...metadata(options, scriptsName(options.name, hashOf(scripts))),
-            annotations: { ...FORCED, [SCRIPTS_VERSION]: "5" },
+            annotations: { ...FORCED, [SCRIPTS_VERSION]: "6" },
         },
         immutable: true,
         data: Object.fromEntries(Object.entries(scripts).map(([file, content]) => [keyOf(file), content])),

@@ -6,7 +6,7 @@ import { scriptNames } from "../../support/shell/directory";
 
 /** These programs only read or print. Their output goes to a variable, or to a file that takes effect through `mv`. */
 export const HARMLESS = new Set(
-    "[ awk base64 cat cut date df dirname du echo free grep head hexdump id ls mktemp pidof printf sed seq sha1sum sha256sum sleep sort stat tail test tr true wc".split(
+    "[ awk base64 cat cut date df dirname du echo free grep head hexdump id ls mktemp pidof printf sed seq sha1sum sha256sum sleep sort stat tail test tr true wc xxd".split(
         " ",
     ),
 );

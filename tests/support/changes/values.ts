@@ -145,6 +145,7 @@ export const VALUES: Record<Key, Values> = {
         needs: { recoverFrom: 0, recoverSnapshot: "backup:latest", backup },
     },
     acceptVolumes: TEXTS,
+    confirmKeptVolumes: of("0-0b2c6f1e", "0-0b2c6f1e,1-7a5d2f90"),
     confirmEmptyCluster: of("0b2c6f1e-8d3a-4c57-9e41-7a5d2f90c3b8", "1b2c6f1e-8d3a-4c57-9e41-7a5d2f90c3b8"),
 
     adopt: { ...ON, needs: { tls: "off", version: "3.5.35" } },

@@ -8,7 +8,7 @@ import { promisify } from "util";
 import type { EtcdAuthTokenType } from "../../../components";
 import type { EtcdOptions } from "../../../components/etcd-cluster/config/options";
 import { NEW_TOKEN_TYPE, tokenVariables } from "../../../components/etcd-cluster/credentials/login-tokens";
-import { ACCEPT_VOLUMES, ETCD_MINOR } from "../../../components/etcd-cluster/members/request";
+import { ACCEPT_VOLUMES, ETCD_MINOR, KEPT_VOLUMES } from "../../../components/etcd-cluster/members/request";
 import { namesOf, RECOVER_FROM } from "../../../components/etcd-cluster/names";
 import { scriptEnvironment } from "../../../components/etcd-cluster/pods/pod";
 import { resolve } from "../../../components/etcd-cluster/validation/options";
@@ -286,6 +286,10 @@ export class Cluster {
     /** What `pulumi up` with `acceptVolumes` does. */
     acceptVolumes(word: string): Promise<string> {
         return this.annotateRequest(ACCEPT_VOLUMES, word);
+    }
+
+    confirmKeptVolumes(list: string): Promise<string> {
+        return this.annotateRequest(KEPT_VOLUMES, list);
     }
 
     /** Announces the desired minor version, as `pulumi up` does when `version` changes. */

@@ -116,6 +116,7 @@ export const FULL_ARGUMENTS = {
         tls: "secret",
         tlsSecret: "hush-certificates",
         auth: false,
+        confirmKeptVolumes: "0-0b2c6f1e",
         confirmEmptyCluster: "0b2c6f1e-8d3a-4c57-9e41-7a5d2f90c3b8",
         clientServiceType: "NodePort",
         backup: { schedule: "@daily", volume: "hush-volume", ephemeralStorage: "2Gi" },

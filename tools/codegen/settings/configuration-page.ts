@@ -40,7 +40,7 @@ const OUTPUTS = `## Outputs
 | \`externalEndpoints\` | The same for each member, with \`memberServices\` |
 | \`rootPassword\` | The root password. Empty if you set \`rootPasswordSecret\` |
 | \`rootPasswordSecret\` | Name of the Secret that holds the root password |
-| \`initialClusterToken\` | Identifies the cluster's data. Save it with the password if the PVCs may outlive the stack |
+| \`initialClusterToken\` | Identifies the cluster's data |
 | \`backups\` | Location of the backups. Empty without \`backup\` |
 | \`statefulSet\`, \`namespace\` | Name and namespace of the StatefulSet |`;
 

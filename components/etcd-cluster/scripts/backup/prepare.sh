@@ -13,6 +13,7 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/lib/kube.sh"
 . "$SCRIPTS_DIR/lib/etcd.sh"
 . "$SCRIPTS_DIR/lib/snapshot.sh"
+. "$SCRIPTS_DIR/lib/root.sh"
 . "$SCRIPTS_DIR/job/json.sh"
 . "$SCRIPTS_DIR/job/query.sh"
 . "$SCRIPTS_DIR/job/event.sh"
@@ -58,48 +59,15 @@ await_fact() {
 # meanwhile. Nothing continues or is reported before that has passed, because a wrong hash explains every other failure.
 start_etcd() {
     local started=yes
-    repeated k >"$SCRATCH_DIR/token-key"
-    scratch_start --quota-backend-bytes=-1 --auth-token="jwt,sign-method=HS256,priv-key=$SCRATCH_DIR/token-key" || started=no
+    scratch_start --quota-backend-bytes=-1 "$(root_token_flag)" || started=no
     await_fact fetched
     if [ "$started" = no ]; then step_fail restore "$SCRATCH_ERROR. Choose another backup"; fi
 }
 
-# root_token: prints a JWT for root, which needs no password. Neither it nor its key is a secret: only the temporary etcd accepts
-# it, and only this pod, which has the snapshot anyway, can connect. The key is 64 times k, so HMAC pads it to ] and 7.
-root_token() {
-    local claims
-    claims=$(printf '{"alg":"HS256","typ":"JWT"}' | base64url).$(printf '{"username":"root","revision":1e15}' | base64url)
-    printf '%s.' "$claims"
-    {
-        repeated 7
-        printf '%s%s' "$(repeated ']')" "$claims" | binary_sha256
-    } | binary_sha256 | base64url
-}
-
-# repeated CHARACTER: prints it 64 times.
-repeated() {
-    printf '%64s' '' | tr ' ' "$1"
-}
-
-# binary_sha256: prints the SHA-256 of its input as bytes.
-binary_sha256() {
-    sha256sum | cut -c 1-64 | xxd -r -p
-}
-
-# base64url: encodes its input as JWTs require.
-base64url() {
-    base64 | tr -d '=\n' | tr '+/' '\055_'
-}
-
-# reset_password: gives root this stack's password. etcdctl would truncate it at a space, so it is posted to the JSON gateway.
+# reset_password: gives root this stack's password.
 reset_password() {
     log "the backup has another root password; replacing it with this stack's"
-    text_root_login_json name >"$SCRATCH_DIR/password.json"
-    if ! timeout 60 wget -q -O /dev/null --header="Authorization: $(root_token)" --post-file="$SCRATCH_DIR/password.json" \
-        "$RESTORED_URL/v3/auth/user/changepw" 2>"$SCRATCH_DIR/ctl-error.$$"; then
-        step_fail login "cannot replace the root password in the backup: $(etcd_ctl_error). The password must have at most 72 bytes"
-    fi
-    rm "$SCRATCH_DIR/password.json"
+    root_set_password "$CLIENT_PORT" || step_fail login "cannot replace the root password in the backup: $CTL_ERROR. The password must have at most 72 bytes"
     if ! scratch_await_login; then step_fail login "the backup still rejects this stack's root password: ${SCRATCH_ERROR:-$CTL_ERROR}"; fi
 }
 

@@ -24,6 +24,9 @@ cause_refresh() {
     if [ "$(grep -c '^[0-9]* empty ' "$SCRATCH_DIR/causes-new")" = "$STS_REPLICAS" ] && [ -z "$(request_pending)" ]; then
         echo "- data final the cluster is down: no pod has data, no other member answers, and no restore is requested. See docs/troubleshooting.md, 'No leader'" >>"$SCRATCH_DIR/causes-new"
     fi
+    if cause_kept_volumes_lack_quorum; then
+        echo "- quorum final the kept volumes have no quorum, and etcd-cluster doctor says why. If the other volumes are gone for good, run etcd-cluster recover, which loses the writes that only those volumes had" >>"$SCRATCH_DIR/causes-new"
+    fi
     mv -f "$SCRATCH_DIR/causes-new" "$STATE_DIR/causes"
 }
 
@@ -124,17 +127,35 @@ cause_of_running_pod() {
     status=$(cause_probe_output "$2" "$3")
     output=$(reason_sentence "$status")
     case $(reason_code "$status") in
-        refused-*) printf 'foreign final %s' "$output" && return ;;
+        refused-clone) printf 'foreign final %s' "$output" && return ;;
         wait-quorum) kind=empty ;;
     esac
-    if [ -z "$(cluster_state_get formed)" ]; then
-        case $(cluster_state_get "member-$1") in
-            'foreign '*) printf 'foreign final REFUSED: its volume holds data of another cluster (identity %s). Nothing was changed. For details, run kubectl describe pod %s' "$(cluster_state_get "member-$1" | sed 's/^foreign //')" "$2" && return ;;
-        esac
-    fi
-    why=$(cause_of_no_answer "$1")
+    why=$(cause_of_foreign_volume "$1" "$status")
+    if [ -z "$why" ]; then why=$(cause_of_no_answer "$1"); fi
     if [ -z "$why" ] && [ -n "$output" ]; then why="$kind wait $output"; fi
     printf '%s' "$why"
+}
+
+# cause_of_foreign_volume ORDINAL STATUS: what to do if the pod refuses another cluster's data. The cluster state decides, because
+# the kubelet drops the events of a pod that has been unready for long. An outdated pod may not know confirmKeptVolumes yet.
+cause_of_foreign_volume() {
+    local report class=final
+    report=$(cluster_state_get "member-$1" | cut -d ' ' -f 1)
+    if pods_is_outdated "$1" && [ -n "$(cluster_state_get kept-volumes)" ]; then class='wait'; fi
+    if [ "$report" = foreign ] && [ -z "$(cluster_state_get formed)" ]; then
+        printf 'foreign %s REFUSED: its volume holds data of another cluster, such as a destroyed stack. Nothing was changed. %s' "$class" "$(kept_steps)"
+    elif [ "$report" != data ] && [ "$(reason_code "$2")" = refused-other-cluster ]; then
+        printf 'foreign %s REFUSED: its volume holds data of another cluster. Nothing was changed. Run etcd-cluster doctor for the next step' "$class"
+    fi
+}
+
+# cause_kept_volumes_lack_quorum: whether all pods run, and the kept volumes have not elected a leader.
+cause_kept_volumes_lack_quorum() {
+    local i
+    if [ -z "$(cluster_state_get kept)" ] || [ "$(cluster_state_get formed)" != unknown ] || [ -n "$(request_pending)" ]; then return 1; fi
+    for i in $(pod_ordinals "$STS_REPLICAS"); do
+        if ! pods_is_running "$i" || etcd_serves "$i" || grep -q "^$i foreign " "$SCRATCH_DIR/causes-new"; then return 1; fi
+    done
 }
 
 # cause_of_no_answer ORDINAL: why a running pod is unreachable. A single member needs no DNS, so it can be Ready in a wrong
@@ -162,7 +183,7 @@ cause_of_start() {
 
 # cause_text ORDINAL: prints the known reason why the pod is missing or not Ready, or nothing.
 cause_text() {
-    causes_file_get text "$(causes_file_line "$1")" | cut -c 1-450
+    causes_file_get text "$(causes_file_line "$1")" | cut -c 1-700
 }
 
 # cause_text_or_hint ORDINAL: prints cause_text, or where to look if no cause is known.

@@ -49,9 +49,9 @@ cluster_state_read() {
         template=$template'{{if eq (print (index . "valid-for")) $at}}{{$request = print .request}}{{"commanded yes\n"}}{{with .expires}}{{printf "expires %q\n" .}}{{end}}{{end}}{{end}}'
         template=$template'{{else}}{{$state := eq .metadata.name "'$CLUSTER_STATE_NAME'"}}{{if not $state}}{{$at = .metadata.resourceVersion}}{{end}}'
         template=$template'{{if $state}}{{printf "version %s\nuid %s\n" .metadata.resourceVersion .metadata.uid}}{{range $k, $v := .data}}'
-        template=$template'{{if not (eq $k "version" "uid" "announced" "recover-from" "accept-volumes" "size-at-formation" "etcd-minor" "bootstrap-in" "statefulset" "superseded" "commanded" "expires")}}{{$k}} {{printf "%q\n" $v}}{{end}}{{end}}{{end}}'
+        template=$template'{{if not (eq $k "version" "uid" "announced" "recover-from" "accept-volumes" "size-at-formation" "etcd-minor" "bootstrap-in" "kept-volumes" "statefulset" "superseded" "commanded" "expires")}}{{$k}} {{printf "%q\n" $v}}{{end}}{{end}}{{end}}'
         template=$template'{{range $k, $v := .metadata.annotations}}{{if $state}}{{if eq $k "'$RECOVER_FROM'"}}announced {{printf "%q\n" $v}}{{end}}'
-        template=$template'{{else if eq $k "'$RECOVER_FROM'"}}{{$request = $v}}{{else if eq $k "etcd-cluster/accept-volumes" "etcd-cluster/size-at-formation" "etcd-cluster/etcd-minor" "etcd-cluster/bootstrap-in"}}'
+        template=$template'{{else if eq $k "'$RECOVER_FROM'"}}{{$request = $v}}{{else if eq $k "etcd-cluster/accept-volumes" "etcd-cluster/size-at-formation" "etcd-cluster/etcd-minor" "etcd-cluster/bootstrap-in" "etcd-cluster/kept-volumes"}}'
         template=$template'{{slice $k 13}} {{printf "%q\n" $v}}{{end}}{{end}}{{end}}{{end}}{{with $request}}recover-from {{printf "%q\n" .}}{{end}}'
     }
     kube get "configmap/$CLUSTER_STATE_NAME" "configmap/$REQUEST_NAME" "configmap/$COMMAND_NAME" "$@" --ignore-not-found -o "go-template=$template" >"$STATE_DIR/cluster-state.$$" || code=$?

@@ -34,7 +34,7 @@ disk_is_from_other_namespace() {
 # disk_record_member ID: assigns this volume to that member. The data directory has no WAL at this point, so it can be deleted.
 disk_record_member() {
     rm -rf "$DATA_DIR"
-    rm -f "$DATA_ROOT/cluster-id"
+    rm -f "$DATA_ROOT/cluster-id" "$DATA_ROOT/inherited"
     disk_record_owner && file_write_durable "$DATA_ROOT/member-id" "$1"
 }
 
@@ -46,7 +46,7 @@ disk_record_member_id() {
 
 # disk_forget_member: removes the state files of a member whose data is gone.
 disk_forget_member() {
-    rm -f "$DATA_ROOT/member-id" "$DATA_ROOT/cluster-id" "$DATA_ROOT/epoch" "$DATA_ROOT/held" "$DATA_ROOT/newer-life" "$DATA_ROOT/joining" "$DATA_ROOT/recovering" "$DATA_ROOT/forced"
+    rm -f "$DATA_ROOT/member-id" "$DATA_ROOT/cluster-id" "$DATA_ROOT/epoch" "$DATA_ROOT/held" "$DATA_ROOT/newer-life" "$DATA_ROOT/joining" "$DATA_ROOT/recovering" "$DATA_ROOT/forced" "$DATA_ROOT/inherited"
 }
 
 # disk_nonce: prints the random value that identifies this volume, and creates it on first use.

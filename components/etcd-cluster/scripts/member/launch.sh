@@ -2,7 +2,7 @@
 # shellcheck disable=SC2034 # other modules read these globals
 # Starts etcd and builds its flags.
 #
-# Sets: ETCD RECONCILER
+# Sets: ETCD INHERITED RECONCILER
 
 # launch_etcd: runs etcd as planned, with the reconcile loop beside it, and returns etcd's exit status.
 launch_etcd() {
@@ -26,8 +26,11 @@ launch_etcd() {
     relay=$!
     # shellcheck disable=SC2046 # one word per flag; no path contains a space
     set -- $(launch_tls_flags)
+    INHERITED=$(file_read "$DATA_ROOT/inherited")
+    if [ -n "$INHERITED" ]; then set -- "$@" "$(root_token_flag)"; fi
     {
-        etcd --name="$POD_NAME" --data-dir="$DATA_DIR" \
+        # etcd refuses a flag beside the variable of the same name.
+        ${INHERITED:+env -u ETCD_AUTH_TOKEN} etcd --name="$POD_NAME" --data-dir="$DATA_DIR" \
             --listen-peer-urls="$SCHEME://$LISTEN_ADDRESS:$PEER_PORT" \
             --listen-client-urls="$(launch_client_urls)" \
             --listen-metrics-urls="http://$LISTEN_ADDRESS:$METRICS_PORT" \
@@ -67,7 +70,13 @@ launch_reset_state() {
 # launch_client_urls: prints the URLs to listen on. With PLAIN_CLIENTS, etcd tells HTTP from HTTPS on the same port.
 launch_client_urls() {
     local address="$LISTEN_ADDRESS:$CLIENT_PORT"
-    if [ -z "$TLS_DIR" ]; then echo "http://$address"; else echo "https://$address,${PLAIN_CLIENTS:+http://$address,}$LOCAL_CLIENT_URL"; fi
+    if [ -n "$INHERITED" ]; then
+        echo "$PRIVATE_URL"
+    elif [ -z "$TLS_DIR" ]; then
+        echo "http://$address"
+    else
+        echo "https://$address,${PLAIN_CLIENTS:+http://$address,}$LOCAL_CLIENT_URL"
+    fi
 }
 
 # launch_tls_flags: prints etcd's TLS flags, if any. A peer's certificate must name the members' Service, so a client certificate

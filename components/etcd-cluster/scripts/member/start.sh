@@ -3,7 +3,7 @@
 #
 #      condition                                           action
 #   0  the volume cannot be listed or read                 wait; never treat it as empty
-#   1  a WAL with another identity                         wait, and leave the data alone
+#   1  a WAL with another identity                         wait, and leave the data alone, unless the user has chosen to keep it
 #   2  etcd exited, its data exists, and a snapshot        restore the snapshot
 #      is to be restored on this ordinal
 #   3  a snapshot restore was started                      resume it
@@ -46,6 +46,8 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/lib/membership.sh"
 . "$SCRIPTS_DIR/lib/pvc.sh"
 . "$SCRIPTS_DIR/lib/snapshot.sh"
+. "$SCRIPTS_DIR/lib/kept.sh"
+. "$SCRIPTS_DIR/lib/root.sh"
 . "$SCRIPTS_DIR/member/volume.sh"
 . "$SCRIPTS_DIR/member/expiry.sh"
 . "$SCRIPTS_DIR/member/disk.sh"
@@ -53,6 +55,7 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/member/data.sh"
 . "$SCRIPTS_DIR/member/crash.sh"
 . "$SCRIPTS_DIR/member/identity.sh"
+. "$SCRIPTS_DIR/member/inherit.sh"
 . "$SCRIPTS_DIR/member/launch.sh"
 . "$SCRIPTS_DIR/member/bootstrap/report.sh"
 . "$SCRIPTS_DIR/member/bootstrap/bootstrap.sh"

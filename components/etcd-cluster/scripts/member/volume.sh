@@ -7,7 +7,7 @@ WAL_KB=$((64 * 1024))      # one WAL segment, which etcd preallocates
 REMOUNT_HINT="After a storage outage, delete the pod (not the PVC) to remount the volume. See docs/troubleshooting.md, 'Unreadable or unwritable volume'."
 
 # The small files on the volume that decide how etcd starts. All must be readable.
-NOTES='identity ordinal namespace member-id cluster-id epoch held newer-life formation-nonce formed unlaunched joining repairs restoring recovering forced life unnoted'
+NOTES='identity ordinal namespace member-id cluster-id epoch held newer-life formation-nonce formed unlaunched joining repairs restoring recovering forced life unnoted inherited'
 
 # volume_await_readable: waits until every file that decides how etcd starts can be listed and read. An unreadable volume is not a
 # lost one: the cause may be permissions, a detached file system or a transient disk error.

@@ -1,7 +1,7 @@
 #!/bin/sh
 # Chooses the pod to restart and stops it: an unready pod is deleted, a healthy pod is evicted.
 #
-# Sets: no globals
+# Sets: STOP_REQUESTED
 
 SUSPECT_REVISION_SECONDS=${SUSPECT_REVISION_SECONDS:-300}   # time for a container to start while the new revision is suspect
 
@@ -39,7 +39,8 @@ restart_keeps_quorum() {
 # only if the new revision is not suspect, or if its container has been down for minutes.
 restart_is_safe_without_quorum() {
     if etcd_http_get "$(pod_metrics_url "$1")/metrics" >/dev/null; then return 1; fi
-    if ! restart_new_revision_is_suspect; then return 0; fi
+    # A pod that refuses its volume never starts etcd.
+    if [ "$(causes_file_get kind "$(causes_file_line "$1")")" = foreign ] || ! restart_new_revision_is_suspect; then return 0; fi
     ! pods_is_running "$1" && clock_elapsed "$(restart_unready_since "$1")" "$SUSPECT_REVISION_SECONDS"
 }
 
@@ -83,9 +84,21 @@ restart_unready_pod() {
     ordinal=$(restart_pick_unready "$@")
     if [ -z "$ordinal" ]; then return 1; fi
     log_status "replacing $SET_NAME-$ordinal, which is outdated and not Ready: $(cause_text_or_hint "$ordinal")"
-    lock_run kube delete pod "$SET_NAME-$ordinal" --wait=false >/dev/null || log "cannot delete the pod: $KUBE_ERROR"
+    restart_under_lock kube delete pod "$SET_NAME-$ordinal" --wait=false >/dev/null || log "cannot delete the pod: $KUBE_ERROR"
     # Reset the other pods' timers so that pods are replaced one at a time.
     rm -f "$STATE_DIR"/unready-*
+}
+
+# restart_under_lock COMMAND...: lock_run, with TERM postponed until the lock is released. The `pulumi up` after an interrupted one
+# deletes this Job, which must not leave a member half stopped.
+restart_under_lock() {
+    local code=0
+    STOP_REQUESTED=no
+    trap 'STOP_REQUESTED=yes' TERM
+    lock_run "$@" || code=$?
+    trap 'exit 143' TERM
+    if [ "$STOP_REQUESTED" = yes ]; then exit 143; fi
+    return "$code"
 }
 
 # restart_pick_next ORDINALS...: prints which of these pods to restart next: followers first, the leader last.

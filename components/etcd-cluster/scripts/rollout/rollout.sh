@@ -29,6 +29,7 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/lib/etcd.sh"
 . "$SCRIPTS_DIR/lib/membership.sh"
 . "$SCRIPTS_DIR/lib/pvc.sh"
+. "$SCRIPTS_DIR/lib/kept.sh"
 . "$SCRIPTS_DIR/job/json.sh"
 . "$SCRIPTS_DIR/job/event.sh"
 . "$SCRIPTS_DIR/job/observe.sh"
@@ -166,7 +167,7 @@ restart_next() {
         finish
         return
     fi
-    if lock_run restart_member "$ordinal"; then
+    if restart_under_lock restart_member "$ordinal"; then
         log_status "restarting $SET_NAME-$ordinal${outdated:+ with a new volume}"
     else
         log_status "waiting to restart $SET_NAME-$ordinal: $KUBE_ERROR"

@@ -80,6 +80,7 @@ export const DEFAULTS: EtcdOptions = {
     confirmRollback: undefined,
     acceptVolumes: undefined,
     confirmEmptyCluster: undefined,
+    confirmKeptVolumes: undefined,
     adopt: false,
     joinExisting: [],
     backup: undefined,

@@ -119,6 +119,11 @@ export const STORAGE = {
         type: [3, true, {}],
         range: ["", "yes", "0b2c6f1e"],
     },
+    confirmKeptVolumes: {
+        good: ["0-0b2c6f1e", "0-0b2c6f1e,2-7a5d2f90"],
+        type: [3, true, {}],
+        range: ["", "yes", "0b2c6f1e"],
+    },
     acceptVolumes: {
         good: ["2026-11-27", "after.the_restore-1"],
         type: [3, null, {}],

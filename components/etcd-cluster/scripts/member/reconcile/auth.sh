@@ -40,8 +40,8 @@ auth_verify() {
             log_reason starting "NOT READY: cannot tell yet whether the root user accepts its password: $CTL_ERROR"
             return 1
         fi
-        if auth_rotate_password; then return 1; fi
-        log_reason unready-password "NOT READY: auth is on, but the root user does not accept the password in Secret $SET_NAME-root-password, or the one that rootPasswordSecret names ($CTL_ERROR). The data is safe. Restore the password that the cluster knows. See docs/troubleshooting.md, 'Wrong root password'."
+        if auth_rotate_password || auth_inherit; then return 1; fi
+        log_reason unready-password "NOT READY: auth is on, but the root user does not accept the password in Secret $SET_NAME-root-password, or the one that rootPasswordSecret names ($CTL_ERROR). The data is safe. Restore the password that the cluster knows.$(auth_kept_volumes_hint) See docs/troubleshooting.md, 'Wrong root password'."
         return 1
     fi
     if ! v2_verify_auth; then return 1; fi
@@ -58,6 +58,23 @@ auth_rotate_password() {
     if text_contains ' ' "$(cat "$PASSWORD_FILE")"; then return 1; fi
     etcd_ctl_with_password "$previous" "$LOCAL_CLIENT_URL" user passwd root --interactive=false <"$PASSWORD_FILE" >/dev/null || return 1
     log 'the root user has the new password from the Secret; the previous password is invalid'
+}
+
+# auth_may_inherit: whether the data may come from a destroyed stack with the same token, which no identity reveals. That is possible
+# only until this stack has finished a rollout. A wrong Secret must not replace the password later.
+auth_may_inherit() {
+    [ -z "$(cluster_state_get rolled-out)" ] && [ -n "$(cluster_state_get version)" ]
+}
+
+# auth_inherit: restarts etcd to set the root password, if the user has confirmed such a volume.
+auth_inherit() {
+    auth_may_inherit && kept_is_confirmed && inherit_mark volume && kill "$ETCD"
+}
+
+# auth_kept_volumes_hint: prints, after a space, how to confirm it.
+auth_kept_volumes_hint() {
+    local keep
+    if auth_may_inherit && keep=$(kept_command); then printf ' If the volumes are those of a destroyed stack, run "%s" instead.' "$keep"; fi
 }
 
 # auth_anonymous_read: prints allowed, refused or unknown.

@@ -41,6 +41,10 @@ reconcile_round() {
     # The next quorum loss gets a full veto period.
     if [ -e "$STATE_DIR/recovery-since" ]; then rm -f "$STATE_DIR/recovery-since"; fi
     recovery_finish || return 1
+    if [ -n "$INHERITED" ]; then
+        inherit_finish
+        return 1
+    fi
     if [ -e "$DATA_ROOT/joining" ]; then rm -f "$DATA_ROOT/joining"; fi
     publish_bootstrapped || return 1
     reconcile_poll

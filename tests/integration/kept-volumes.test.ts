@@ -1,0 +1,113 @@
+// A new stack, with another token and password, on the volumes or a snapshot file of a destroyed one.
+import assert from "assert";
+import * as fs from "fs";
+
+import { printedKeepStep } from "../support/runbook";
+import { call, login } from "../support/shell/client";
+import { Cluster } from "../support/shell/cluster";
+import { environment } from "../support/shell/environment";
+
+const OLD_PASSWORD = "the password that destroy deleted";
+const SECRET = "root-password/password";
+
+/** Starts the cluster with the old password, on PVCs. */
+async function startOld(cluster: Cluster): Promise<void> {
+    const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
+    for (const pod of cluster.pods) {
+        const metadata = { name: `datadir-${pod.name}`, namespace: cluster.namespace };
+        await environment().api.apply({ apiVersion: "v1", kind: "PersistentVolumeClaim", metadata, spec });
+        pod.spec.secrets[SECRET] = OLD_PASSWORD;
+    }
+    await cluster.createPods();
+    await cluster.allReady();
+}
+
+async function destroy(cluster: Cluster, token = "new"): Promise<void> {
+    await Promise.all(cluster.pods.map((pod) => pod.vanish()));
+    await cluster.recreateClusterState();
+    for (const { spec } of cluster.pods) {
+        spec.env = { ...spec.env, INITIAL_CLUSTER_TOKEN: token, AUTH: "on" };
+        spec.secrets[SECRET] = cluster.password;
+    }
+}
+
+async function printedConfirmation(cluster: Cluster): Promise<string> {
+    const { output } = await cluster.saysUnready(cluster.pod(0), /confirmKeptVolumes/);
+    return printedKeepStep(output).split(" ")[5]!;
+}
+
+async function assertKept(cluster: Cluster): Promise<void> {
+    await cluster.allReady();
+    for (const pod of cluster.pods) {
+        assert.equal(await cluster.etcdctl(pod, ["get", "kept", "--print-value-only"]), "yes");
+        await assert.rejects(login(pod.clientUrl, OLD_PASSWORD), /authentication failed/);
+        await assert.rejects(fetch(`http://${pod.spec.address}:2377/version`));
+        assert.equal(pod.restarts, 0);
+    }
+}
+
+describe("the data of a destroyed stack", () => {
+    it("continues as the same cluster although ordinal 0 lags, and serves no client before it has the new password", () =>
+        Cluster.with({ replicas: 3, tls: true }, async (cluster) => {
+            await startOld(cluster);
+            const lagging = cluster.pod(0);
+            const ids = () => cluster.pods.map((pod) => pod.file("data/member-id"));
+            const members = ids();
+            await lagging.delete();
+            await cluster.etcdctl(cluster.pod(1), ["put", "kept", "yes"], OLD_PASSWORD);
+            await destroy(cluster);
+            await cluster.createPods();
+            const confirmation = await printedConfirmation(cluster);
+
+            await cluster.confirmKeptVolumes(`${confirmation.split(",")[0]},1-00000000,2-00000000`);
+            await cluster.saysUnready(lagging, /no leader/);
+            await cluster.saysUnready(cluster.pod(1), /REFUSED.*To keep this volume too/);
+            const flags = fs.readFileSync(`/proc/${lagging.etcd}/cmdline`, "utf8").split("\0");
+            assert.ok(flags.includes(`--listen-client-urls=http://${lagging.spec.env.LOCAL_ADDRESS}:2377`), `${flags}`);
+            await lagging.kill9();
+            await lagging.create();
+
+            await cluster.confirmKeptVolumes(confirmation);
+            await assertKept(cluster);
+            assert.deepEqual(ids(), members);
+            await cluster.sameData();
+        }));
+
+    for (const [title, options, token] of [
+        ["with the old token, but without the old password", { token: "same", authTokenType: "jwt" }, "same"],
+        ["if it has auth off and a root user", { env: { AUTH: "off" } }, "new"],
+    ] as const) {
+        it(`is kept ${title}`, () =>
+            Cluster.with({ replicas: 1, ...options }, async (cluster) => {
+                await startOld(cluster);
+                await cluster.etcdctl(cluster.pod(0), ["put", "kept", "yes"], OLD_PASSWORD);
+                if ("env" in options) {
+                    await call(cluster.pod(0).clientUrl, "auth/user/add", { name: "root", password: OLD_PASSWORD });
+                }
+                await destroy(cluster, token);
+                await cluster.createPods();
+                await cluster.confirmKeptVolumes(await printedConfirmation(cluster));
+                await assertKept(cluster);
+            }));
+    }
+
+    it("is restored from a snapshot file without its password and its alarms", () =>
+        Cluster.with({ replicas: 2 }, async (cluster) => {
+            await startOld(cluster);
+            const pod = cluster.pod(0);
+            const file = `${cluster.folder}/snapshot.db`;
+            await cluster.etcdctl(pod, ["put", "kept", "yes"], OLD_PASSWORD);
+            const token = await login(pod.clientUrl, OLD_PASSWORD);
+            for (const alarm of ["NOSPACE", "CORRUPT"]) {
+                await call(pod.clientUrl, "maintenance/alarm", { action: "ACTIVATE", memberID: "7", alarm }, token);
+            }
+            await cluster.etcdctl(pod, ["snapshot", "save", file], OLD_PASSWORD);
+            await destroy(cluster);
+            cluster.pods.forEach((each) => each.wipeData());
+            await cluster.ask("0 first snapshot.db");
+            await cluster.createPods();
+            fs.copyFileSync(file, pod.path("data/snapshot.db"));
+            await assertKept(cluster);
+            assert.equal(await cluster.etcdctl(pod, ["alarm", "list"]), "");
+        }));
+});
