@@ -93,17 +93,12 @@ function planOf({ warning }: Procedure, steps: Step[]): Plan {
 }
 
 /** Makes sure that an update applies only this procedure's change, and that an interrupted one has left nothing in the way. */
-async function prepare({ cluster, stack }: Run, progress?: Progress): Promise<void> {
+async function prepare({ stack }: Run, progress?: Progress): Promise<void> {
     if (JSON.stringify(await progressOf(stack)) !== JSON.stringify(progress)) {
         throw new Refusal("another command has just changed the stack's config. Run this one again.");
     }
     if (progress && !progress.isApplied) {
         say("- cleaning up after the unfinished update");
-        await stack.refresh();
-        // Pulumi cannot create a Job that it was killed before recording.
-        const { rollout, storageCheck, tlsCheck } = cluster.names;
-        const args = ["delete", "job", rollout, storageCheck, tlsCheck, "--ignore-not-found", "--cascade=foreground"];
-        await succeeding(cluster.kubectl.run(args, { seconds: 300 }), "delete the unfinished Jobs");
         await stack.refresh();
     }
     // An unfinished step is a change itself, so a preview alone cannot show whether there are others.

@@ -49,6 +49,4 @@ export function ageOf(seconds: number): string {
     return `${Math.max(0, Math.floor(seconds / length))} ${unit}`;
 }
 
-/** Quotes a word for a POSIX shell, if it needs that. */
-export const quoted = (word: string): string =>
-    /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
+export { quoted } from "../../components/etcd-cluster/util/quoted";

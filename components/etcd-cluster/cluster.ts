@@ -12,6 +12,7 @@ import { registerMonitoring } from "./monitoring";
 import { registerEndpoints } from "./network/endpoints";
 import { preflight } from "./preflight";
 import { warnIfRendering } from "./preflight/provider-settings";
+import { Resumption } from "./preflight/resume";
 import { registerRecoveryRequest } from "./recovery/request";
 import { registerReplacement } from "./replace";
 import { registerRollout } from "./rollout";
@@ -19,7 +20,7 @@ import { watchDryRuns } from "./shared/applied";
 import { trackChildren } from "./shared/children";
 import type { Context } from "./shared/context";
 import { extended } from "./shared/extension";
-import { watchHistory } from "./shared/history";
+import { isFirstUpdate, watchHistory } from "./shared/history";
 import { PROTECTION } from "./shared/protection";
 import { rootPasswordSecretName } from "./shared/secret";
 import { registerStorageMigration } from "./storage";
@@ -65,7 +66,7 @@ export class EtcdCluster extends pulumi.ComponentResource {
     public readonly rootPasswordSecret!: pulumi.Output<string>;
     /** The root password, as a Pulumi secret. Undefined with `rootPasswordSecret`, which the program never reads. */
     public readonly rootPassword!: pulumi.Output<string | undefined>;
-    /** Identifies the data on the volumes. Save it with the root password if the volumes may outlive the stack. */
+    /** Identifies the data on the volumes. */
     public readonly initialClusterToken!: pulumi.Output<string>;
     /** The etcd version that all members run. It is set only after a successful rollout. */
     public readonly version!: pulumi.Output<string>;
@@ -90,12 +91,15 @@ export class EtcdCluster extends pulumi.ComponentResource {
         const history = watchHistory(name);
         const children = trackChildren(name);
         const dryRuns = watchDryRuns(name);
+        const resumption = new Resumption(name, () => context);
         const extensions = [
             changeGuards(name, args),
             history,
             children,
             dryRuns,
+            resumption.creations,
             preflight(name, () => context),
+            resumption.updates,
             PROTECTION,
         ];
         const problems = isUnresolved(args) ? awaited.then((found) => found.problems) : undefined;
@@ -106,6 +110,9 @@ export class EtcdCluster extends pulumi.ComponentResource {
             options,
             parent: this,
             history: history.of(this),
+            isFirst: resumption.journal.then(async (journal) =>
+                isFirstUpdate(await context.history, journal?.wasMissing),
+            ),
             applied: dryRuns.applied,
             secrets,
         };
@@ -138,7 +145,7 @@ export class EtcdCluster extends pulumi.ComponentResource {
             secretChecked,
             storageChecked,
         });
-        const applied = [statefulSet];
+        const applied = [pulumi.output(resumption.removeUndesired(statefulSet).then(() => statefulSet))];
         const restored = registerRestore(context, token, recovery, { applied, backupPrepared });
         const { rolledOut, version } = registerRollout(
             context,
@@ -151,7 +158,7 @@ export class EtcdCluster extends pulumi.ComponentResource {
         registerDefragmentation(context, token, { rolledOut });
         registerReplacement(context, token, { rolledOut });
         registerMonitoring(context, expiries, { rolledOut, delivered });
-        children.finish(context);
+        children.finish(context, resumption.settled());
 
         const outputs: Omit<EtcdCluster, keyof pulumi.ComponentResource> = {
             ...endpoints,

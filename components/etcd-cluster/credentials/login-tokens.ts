@@ -19,9 +19,9 @@ export const NEW_TOKEN_TYPE = EtcdAuthTokenType.Simple;
 
 export function registerTokenType(context: Context): pulumi.Output<EtcdAuthTokenType> {
     const { options, parent, history } = context;
-    const type = history.then(({ isNew, previousInputs }) => {
+    const type = Promise.all([context.isFirst, history]).then(([isFirst, { previousInputs }]) => {
         // Members that join another cluster must have its token type, and the Bitnami chart uses JWTs.
-        const first = isNew
+        const first = isFirst
             ? resolved(options, ["joinExisting"], ({ joinExisting }) =>
                   joinExisting.length === 0 ? NEW_TOKEN_TYPE : EtcdAuthTokenType.Jwt,
               )

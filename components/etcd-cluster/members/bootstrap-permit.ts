@@ -19,12 +19,8 @@ export interface Permit {
 
 export function registerBootstrapPermit(context: Context, clusterState: Promise<k8s.core.v1.ConfigMap>): Permit {
     // A stack of an earlier format may have lost its first ConfigMap already. This is recorded separately and at once, because
-    // a new stack no longer counts as new if its first update fails before the ConfigMap exists.
-    const isFirst = remember(
-        context,
-        "knows-first-state",
-        context.history.then(({ isNew }) => isNew),
-    );
+    // a stack no longer counts as new once the ConfigMap exists.
+    const isFirst = remember(context, "knows-first-state", context.isFirst);
     const uid = pulumi
         .output(clusterState)
         .apply((map): pulumi.Output<string | undefined> => context.applied(map).metadata.uid);

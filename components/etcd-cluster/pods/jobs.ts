@@ -43,6 +43,8 @@ export function awaitedJob(
             annotations: {
                 "pulumi.com/replaceUnready": "true",
                 "pulumi.com/timeoutSeconds": String(deadlineSeconds),
+                // While the provider waits for a deletion, it shows the Job's old warnings. Only two restores must never overlap.
+                ...(role !== "restore" && { "pulumi.com/deletionPropagationPolicy": "background" }),
                 ...annotations,
             },
         },

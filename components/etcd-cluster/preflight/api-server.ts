@@ -8,14 +8,17 @@ import type {
     AuthorizationV1Api,
     BatchV1Api,
     CoreV1Api,
+    CoreV1Event,
     KubeConfig,
     KubernetesObjectApi,
+    V1Job,
     V1Pod,
 } from "@kubernetes/client-node";
 import * as fs from "fs";
 import * as path from "path";
 
 import { selectorOf } from "../names";
+import { quoted } from "../util/quoted";
 import type { ProviderSettings } from "./provider-settings";
 import { proxyFor } from "./proxy";
 
@@ -27,6 +30,8 @@ export interface ApiServer {
     objects: KubernetesObjectApi;
     /** The namespace of the kubeconfig's context, if it names one. */
     namespace?: string;
+    /** The context, if the provider names one. */
+    context?: string;
 }
 
 const TIMEOUT_MS = 15_000;
@@ -73,6 +78,7 @@ export async function apiServerOf(
         batch: config.makeApiClient(BatchV1Api),
         objects: config.makeApiClient(KubernetesObjectApi),
         namespace: config.getContextObject(config.currentContext)?.namespace,
+        context,
     };
 }
 
@@ -90,6 +96,20 @@ export const tryRequest = <T>(request: Promise<T>): Promise<T | undefined> => re
 export async function membersOf(core: CoreV1Api, namespace: string, name: string): Promise<V1Pod[]> {
     return (await core.listNamespacedPod({ namespace, labelSelector: selectorOf(name) })).items;
 }
+
+export async function listJobPods({ core }: ApiServer, { metadata }: V1Job): Promise<V1Pod[]> {
+    const labelSelector = `controller-uid=${metadata!.uid}`;
+    return (await core.listNamespacedPod({ namespace: metadata!.namespace!, labelSelector })).items;
+}
+
+export async function listEvents({ core }: ApiServer, { metadata }: V1Job | V1Pod): Promise<CoreV1Event[]> {
+    const fieldSelector = `involvedObject.uid=${metadata!.uid}`;
+    return (await core.listNamespacedEvent({ namespace: metadata!.namespace!, fieldSelector })).items;
+}
+
+/** How a printed kubectl command starts, so that it reaches this cluster whatever the current context is. */
+export const kubectlFor = ({ context }: ApiServer, namespace?: string): string =>
+    ["kubectl", context && `--context ${quoted(context)}`, namespace && `-n ${namespace}`].filter(Boolean).join(" ");
 
 interface Status {
     reason?: string;

@@ -6,21 +6,24 @@ import type { KubernetesObject, V1ConfigMap, V1Job, V1StatefulSet } from "@kuber
 import * as pulumi from "@pulumi/pulumi";
 import { isDeepStrictEqual } from "util";
 
-import { input, resolved, type Options } from "../config/options";
+import { input, inputsOf, type Options, type OptionsIn } from "../config/options";
 import { namesOf, OWNER, type Names } from "../names";
 import type { Context } from "../shared/context";
 import { withHooks, type Extension, type Hooks } from "../shared/extension";
-import { resourceHook } from "../util/hooks";
-import { redacted } from "../util/redact";
-import { awaitValue, derive, isUnresolved } from "../util/unresolved";
+import { errorHooks, resourceHook } from "../util/hooks";
+import { redacted, withRedactedError } from "../util/redact";
+import { derive, isUnresolved, known } from "../util/unresolved";
 import { checkAdmission } from "./admission";
-import { apiServerOf, tryRequest, type Connect } from "./api-server";
+import { tryRequest, type Connect } from "./api-server";
+import { connectFor, connectTo, hasEngine } from "./connect";
+import { explainFailure } from "./failed-job";
 import { HAS_EXCLUSIVE_FIELDS, moveFields, type Created } from "./field-manager";
+import { findKeptVolumes, KEPT_KEYS } from "./kept-volumes";
 import { reportIgnoredRestart, stampRevision } from "./kubectl-rollout";
 import { checkNamespace, warnIfOtherNamespace } from "./namespace";
 import { refuseSecondOwner } from "./owner";
 import { refuseWithoutPvcDeletion } from "./permission";
-import { providerSettingsOf, providerValuesOf } from "./provider-settings";
+import { providerValuesOf } from "./provider-settings";
 import { raisedRequestsWarning } from "./raised-requests";
 import { watchJob } from "./refused-job";
 import { isMigratedTo, refuseDeletedJob, refuseSecondClusterState, refuseSecondStatefulSet } from "./replacement";
@@ -29,22 +32,11 @@ import { warnOfUnknownFields } from "./unknown-fields";
 /** Whether the live StatefulSet already has the volumes that `confirmStorageMigration` names. No hook runs early enough to ask that. */
 export async function hasMigrated(options: Options, component: pulumi.Resource): Promise<boolean> {
     const namespace = await known<string>(input(options, "namespace"));
-    // A program's unit tests have no engine, and must not reach a cluster.
-    if (namespace === undefined || pulumi.runtime.getEngine() === undefined) {
+    if (namespace === undefined || !hasEngine()) {
         return false;
     }
     const set = { name: namesOf(options.name).statefulSet, namespace };
     return isMigratedTo(() => connectFor(options, component), set, options.confirmStorageMigration);
-}
-
-async function connectFor(options: Options, component: pulumi.Resource): ReturnType<Connect> {
-    const isOn = await known<boolean>(resolved(options, ["preflightChecks"], (plain) => plain.preflightChecks));
-    return isOn ? connectTo(component) : undefined;
-}
-
-async function connectTo(component: pulumi.Resource): ReturnType<Connect> {
-    const settings = await providerSettingsOf(component);
-    return settings && tryRequest(apiServerOf(settings));
 }
 
 /** `context` is available once the component has been constructed, which is before any hook runs. */
@@ -90,6 +82,15 @@ export function preflight(name: string, context: () => Context): Extension {
         const api = found === undefined ? undefined : await connect();
         await (api && refuseSecondOwner(api, names(), found!, urn, await context().secrets));
     });
+    const keptVolumes = hook("kept-volumes", true, async () => {
+        const { options, secrets } = context();
+        const values = await known<OptionsIn<typeof KEPT_KEYS>>(inputsOf(options, KEPT_KEYS));
+        const api = values && (await connect());
+        const refusal = api && (await findKeptVolumes(api, { ...options, ...values }));
+        if (refusal !== undefined) {
+            throw new Error(redacted(refusal, await secrets));
+        }
+    });
     const permission = hook("permission", true, async () => {
         const found = await known<string>(input(context().options, "namespace"));
         const api = found === undefined ? undefined : await connect();
@@ -103,7 +104,8 @@ export function preflight(name: string, context: () => Context): Extension {
     const clusterState = onOwn<V1ConfigMap>(
         "cluster-state",
         true,
-        async (next) => (await isNew()) || refuseSecondClusterState(connect, next),
+        async (next) =>
+            (await isNew()) || withRedactedError(refuseSecondClusterState(connect, next, names()), context().secrets),
     );
     const admission = onOwn<V1StatefulSet>("admission", true, async (next, { oldInputs }) => {
         const previous = await known<V1StatefulSet>(oldInputs);
@@ -114,7 +116,7 @@ export function preflight(name: string, context: () => Context): Extension {
     const replacement = onOwn<V1StatefulSet>(
         "replacement",
         true,
-        async (next) => (await isNew()) || refuseSecondStatefulSet(connect, next),
+        async (next) => (await isNew()) || withRedactedError(refuseSecondStatefulSet(connect, next), context().secrets),
     );
     const restart = onOwn<V1StatefulSet>("restart", false, async (next, { oldInputs }) => {
         // A new template restarts the members anyway.
@@ -142,6 +144,13 @@ export function preflight(name: string, context: () => Context): Extension {
     // A changed pod setting changes the StatefulSet or a Job. The first of them runs the check.
     let spellingChecked: Promise<void> | undefined;
     const spelling = hook("spelling", true, () => (spellingChecked ??= warnOfUnknownFields(connect, context())));
+    const onError = errorHooks(`${name}-failed-job`, async ({ newInputs }) => {
+        const { parent, secrets } = context();
+        const metadata = await known<{ name: string; namespace: string }>(newInputs?.metadata);
+        const api = metadata && (await connectTo(parent));
+        const cause = api && (await tryRequest(explainFailure(api, metadata.namespace, metadata.name)));
+        await (cause && pulumi.log.error(redacted(cause, await secrets), parent));
+    });
     const byType: Record<string, Hooks> = {
         "kubernetes:apps/v1:StatefulSet": {
             beforeCreate: [replacement, spelling, admission],
@@ -153,6 +162,7 @@ export function preflight(name: string, context: () => Context): Extension {
             beforeCreate: [spelling, job],
             beforeUpdate: [deletedJob],
             afterCreate: [afterwards],
+            onError,
         },
     };
     const byName = (child: string, type: string): Hooks | undefined =>
@@ -162,7 +172,7 @@ export function preflight(name: string, context: () => Context): Extension {
               ? { beforeCreate: [permission] }
               : undefined;
     return {
-        hooks: { beforeCreate: [owner, namespace] },
+        hooks: { beforeCreate: [owner, keptVolumes, namespace] },
         forChild: ({ name: child, type, opts }) =>
             withHooks(
                 withHooks(opts, HAS_EXCLUSIVE_FIELDS.test(type) ? { afterCreate: [fields] } : {}),
@@ -173,12 +183,6 @@ export function preflight(name: string, context: () => Context): Extension {
 
 const hasTemplateOf = async (inputs: unknown, { spec }: V1StatefulSet): Promise<boolean> =>
     isDeepStrictEqual((await known<V1StatefulSet>(inputs))?.spec?.template, spec?.template);
-
-/** The value without Outputs, or undefined if any part of it is unknown. */
-async function known<T>(input: unknown): Promise<T | undefined> {
-    const { value } = await awaitValue(input);
-    return isUnresolved(value) ? undefined : (value as T);
-}
 
 /** The owner is unknown in some previews, in which the checks must still run. None of them reads it. */
 function withoutOwner(inputs: KubernetesObject = {}): object {

@@ -6,7 +6,7 @@ import * as pulumi from "@pulumi/pulumi";
 
 import { OWNER, type Names } from "../names";
 import { redacted } from "../util/redact";
-import { rejectionOf, tryRequest, type ApiServer } from "./api-server";
+import { kubectlFor, rejectionOf, tryRequest, type ApiServer } from "./api-server";
 
 const OTHER_STACK =
     "If another stack manages it, choose another name or namespace, or move it here with pulumi state move.";
@@ -16,15 +16,17 @@ const OTHER_STACK =
  * is to be adopted nor the PVCs of a destroyed stack come with one.
  */
 export async function refuseSecondOwner(
-    { core, apps }: ApiServer,
+    api: ApiServer,
     names: Names,
     namespace: string,
     urn: string,
     secrets: string[],
 ): Promise<void> {
+    const { core, apps } = api;
     const cluster = `the etcd cluster ${names.statefulSet} in namespace ${namespace}`;
     const state = core.readNamespacedConfigMap({ name: names.clusterState, namespace });
-    const exists = (await tryRequest(state)) !== undefined;
+    const live = await tryRequest(state);
+    const exists = live !== undefined;
     if (!exists && (await rejectionOf(state))?.reason !== "NotFound") {
         const warning = `could not check whether ${cluster} exists already. If you renamed or moved the component, add an alias first.`;
         void pulumi.log.warn(redacted(warning, secrets));
@@ -33,9 +35,19 @@ export async function refuseSecondOwner(
     const set = await tryRequest(apps.readNamespacedStatefulSet({ name: names.statefulSet, namespace }));
     const owner = set?.metadata?.annotations?.[OWNER];
     if (exists || owner !== undefined) {
+        // `pulumi destroy` leaves what an interrupted update has not recorded.
+        const leftover = exists
+            ? !live.data && !set && `configmap ${names.clusterState}`
+            : owner === urn && `statefulset ${names.statefulSet} --cascade=orphan`;
         const lines = [
             `refused, nothing was changed: this component is new, but ${cluster} exists already.`,
             ...remedy(owner, urn),
+            ...(leftover
+                ? [
+                      "If you destroyed this stack after an interrupted update:",
+                      `  ${kubectlFor(api, namespace)} delete ${leftover} && pulumi up`,
+                  ]
+                : []),
             "See docs/component.md, 'Rename or move the component'.",
         ];
         throw new Error(redacted(lines.join("\n"), secrets));

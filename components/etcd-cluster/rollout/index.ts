@@ -44,8 +44,6 @@ export function registerRollout(
     const job = new k8s.batch.v1.Job(`${name}-rollout`, manifest, {
         parent,
         dependsOn: [...allOf(after), ...clients.userList, ...own],
-        // Otherwise `pulumi up --replace`, which reruns the rollout, would find the Job's name taken.
-        deleteBeforeReplace: true,
     });
     return { rolledOut: [job], version: runningVersion(context, job) };
 }

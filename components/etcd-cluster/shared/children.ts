@@ -7,8 +7,8 @@ import type { Context } from "./context";
 import type { Extension } from "./extension";
 import { PERMANENT } from "./protection";
 
-/** Call `finish` after all other resources are registered. */
-export function trackChildren(name: string): Extension & { finish(context: Context): void } {
+/** Call `finish` after all other resources are registered. The last resource also waits for `pending`. */
+export function trackChildren(name: string): Extension & { finish(context: Context, pending: Promise<void>): void } {
     const all: pulumi.Resource[] = [];
     let found: (clusterState: pulumi.Resource) => void;
     const clusterState = new Promise<pulumi.Resource>((resolve) => (found = resolve));
@@ -24,7 +24,13 @@ export function trackChildren(name: string): Extension & { finish(context: Conte
                 ? pulumi.mergeOptions(child.opts, { dependsOn: clusterState })
                 : child.opts;
         },
-        finish: (context) => registerLast(context, [...all]),
+        finish: (context, pending) => {
+            const others = [...all];
+            registerLast(
+                context,
+                pending.then(() => others),
+            );
+        },
     };
 }
 
@@ -34,7 +40,7 @@ export function trackChildren(name: string): Extension & { finish(context: Conte
  * With `--continue-on-error`, the engine skips it after any failure. It would then delete the previous scripts and keys, which
  * running pods still mount, unless the program fails.
  */
-function registerLast({ name, parent }: Context, dependsOn: pulumi.Resource[]): void {
+function registerLast({ name, parent }: Context, dependsOn: Promise<pulumi.Resource[]>): void {
     const last = new pulumi.Stash(`${name}-complete`, { input: true }, { parent, dependsOn, ...PERMANENT });
     pulumi.output(isUnknownInUpdate(last.output)).apply((isSkipped) => {
         if (isSkipped) {

@@ -11,6 +11,8 @@ export interface Context {
     options: Options;
     parent: pulumi.Resource;
     history: Promise<History>;
+    /** Whether the stack has never had a cluster, and so gets the defaults of a new stack. */
+    isFirst: Promise<boolean>;
     applied: Applied;
     /** The strings that came from secret Outputs, to keep them out of messages. */
     secrets: Promise<string[]>;

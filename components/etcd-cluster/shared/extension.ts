@@ -2,7 +2,9 @@
 import type * as pulumi from "@pulumi/pulumi";
 
 export type Hooks = Partial<
-    Record<"beforeCreate" | "beforeUpdate" | "afterCreate" | "afterUpdate", pulumi.ResourceHook[]>
+    Record<"beforeCreate" | "beforeUpdate" | "afterCreate" | "afterUpdate", pulumi.ResourceHook[]> & {
+        onError: pulumi.ErrorHook[];
+    }
 >;
 
 export interface Extension {
@@ -10,6 +12,8 @@ export interface Extension {
     hooks?: Hooks;
     /** Returns a child's new options. */
     forChild?(child: pulumi.ResourceTransformationArgs): pulumi.ResourceOptions;
+    /** With `forChild`, returns the child's new inputs. */
+    inputsForChild?(child: pulumi.ResourceTransformationArgs): pulumi.Inputs;
 }
 
 export function withHooks<T extends pulumi.ResourceOptions>(opts: T, added: Hooks = {}): T {
@@ -27,9 +31,11 @@ export function extended(
     extensions: Extension[],
 ): pulumi.ComponentResourceOptions {
     const own = extensions.map(
-        ({ forChild }): pulumi.ResourceTransformation =>
+        ({ forChild, inputsForChild }): pulumi.ResourceTransformation =>
             (child) =>
-                child.type === type || !forChild ? undefined : { props: child.props, opts: forChild(child) },
+                child.type === type || !forChild
+                    ? undefined
+                    : { props: inputsForChild?.(child) ?? child.props, opts: forChild(child) },
     );
     const transformations = [...(opts.transformations ?? []), ...own];
     return extensions.reduce((all, { hooks }) => withHooks(all, hooks), { ...opts, transformations });

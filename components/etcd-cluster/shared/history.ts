@@ -32,3 +32,13 @@ export function watchHistory(name: string): Extension & { of(component: pulumi.R
     };
     return { hooks, of };
 }
+
+/** Recorded on the component, so that the first update of an older stack always has `previousInputs`, which lack it. */
+export const FORMAT_INPUT = { format: 6 };
+
+/**
+ * A component stops being new as soon as it is recorded, and a first update may be killed right then, before it has remembered its
+ * defaults. Such a stack has no cluster-state ConfigMap yet. One that has lost the ConfigMap has remembered its defaults long ago.
+ */
+export const isFirstUpdate = ({ isNew, previousInputs }: History, lacksClusterState = false): boolean =>
+    isNew || (lacksClusterState && (previousInputs === undefined || "format" in previousInputs));

@@ -7,13 +7,13 @@ import type { Extension } from "./extension";
 export const PERMANENT: pulumi.ResourceOptions = { protect: undefined };
 
 /**
- * No other resource does, because ordinary changes replace Jobs, scripts and certificates. A Job is never retained, because its
- * replacement has the same name.
+ * No other resource does, because ordinary changes replace Jobs, scripts and certificates. A Job is never retained, and is deleted
+ * before it is replaced, because its replacement has the same name.
  */
 export const PROTECTION: Extension = {
     forChild: ({ type, opts }) => ({
         protect: false,
-        ...(type === "kubernetes:batch/v1:Job" && { retainOnDelete: false }),
+        ...(type === "kubernetes:batch/v1:Job" && { retainOnDelete: false, deleteBeforeReplace: true }),
         ...opts,
     }),
 };

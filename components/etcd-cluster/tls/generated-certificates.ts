@@ -101,8 +101,8 @@ export function registerSignedCertificate(
 
 /** Returns undefined unless `tls`, or the mode that it migrates from, is "generated". */
 export function registerGeneratedCertificates(context: Context): Certificates | undefined {
-    const { name, parent, history } = context;
-    const first = history.then(({ isNew }) => (isNew ? LIFETIME.new : LIFETIME.inherited));
+    const { name, parent } = context;
+    const first = context.isFirst.then((isFirst) => (isFirst ? LIFETIME.new : LIFETIME.inherited));
     // Registered in every mode: the Stash inherits `protect`, so a migration to another mode could not delete it.
     const fallback = remember(context, "tls-lifetime", first);
     const [options] = certificateSources(context.options, "generated");

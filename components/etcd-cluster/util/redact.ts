@@ -17,3 +17,8 @@ export const redacted = (text: string, secrets: string[]): string =>
         .filter((secret) => secret.length >= MIN_LENGTH)
         .sort((a, b) => b.length - a.length)
         .reduce((rest, secret) => rest.replaceAll(secret, "[secret]"), text);
+
+export const withRedactedError = <T>(work: Promise<T>, secrets: Promise<string[]>): Promise<T> =>
+    work.catch(async ({ message }: Error) => {
+        throw new Error(redacted(message, await secrets));
+    });

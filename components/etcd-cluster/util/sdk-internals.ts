@@ -3,6 +3,7 @@
  * one that is. A test runs this file against the oldest and the newest supported SDK.
  */
 import * as pulumi from "@pulumi/pulumi";
+import * as state from "@pulumi/pulumi/runtime/state";
 
 interface Internals {
     isKnown: Promise<boolean>;
@@ -23,3 +24,8 @@ export const unknownOutput = <T>(): pulumi.Output<T> =>
  */
 export const rawInput = (resource: pulumi.Resource, key: string): Promise<unknown> | undefined =>
     (resource as unknown as Record<string, Internals | undefined>)[key]?.promise(true);
+
+/** Creating an error hook fails the program if the CLI has none. The SDK's mocks claim to have them, but lack the call. */
+export const supportsErrorHooks = (): boolean =>
+    pulumi.runtime.getEngine() !== undefined &&
+    (state as unknown as { getStore(): { supportsErrorHooks: boolean } }).getStore().supportsErrorHooks;

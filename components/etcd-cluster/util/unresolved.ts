@@ -37,6 +37,12 @@ export async function awaitValue(value: unknown): Promise<{ value: unknown; secr
     return { value: found, secret: await pulumi.isSecret(output) };
 }
 
+/** The value without Outputs, or undefined if any part of it is unknown. */
+export async function known<T>(input: unknown): Promise<T | undefined> {
+    const { value } = await awaitValue(input);
+    return isUnresolved(value) ? undefined : (value as T);
+}
+
 /** Outside a preview, an output is unknown only if the engine has skipped its resource. */
 export const isUnknownInUpdate = async (output: pulumi.Output<unknown>): Promise<boolean> =>
     !pulumi.runtime.isDryRun() && pulumi.Output.isInstance((await awaitValue(output)).value);

@@ -11,6 +11,7 @@ import type { Change, Recorded } from "../config/guard";
 import { inputsOf, type OptionKey, type Options } from "../config/options";
 import { EACH_SETTING, GUARDS } from "../features";
 import type { Extension } from "../shared/extension";
+import { FORMAT_INPUT } from "../shared/history";
 import { resourceHook } from "../util/hooks";
 import { redacted } from "../util/redact";
 import { isUnresolved, unwrap } from "../util/unresolved";
@@ -33,7 +34,7 @@ export function frozenInputs(
         IMMUTABLE.filter(([, { secret }]) => !secret).map(([key]) => key as OptionKey),
     );
     return Object.assign(
-        { problems, ...immutable, ...FORMAT_2_INPUTS },
+        { problems, ...immutable, ...FORMAT_2_INPUTS, ...FORMAT_INPUT },
         ...GUARDS.map((guard) => guard.record?.(options, args)),
     ) as Recorded;
 }

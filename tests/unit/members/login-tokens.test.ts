@@ -48,6 +48,7 @@ async function update(args: EtcdClusterArgs, { before, remembered }: Stack = {})
                 options: optionsOf(args),
                 parent,
                 history: history.of(parent),
+                isFirst: Promise.resolve(!before),
                 applied: () => assert.fail("no object is read"),
                 secrets: Promise.resolve([]),
             }),

@@ -64,7 +64,8 @@ describe("the preflight checks", () => {
         await settled();
         const { inputs } = registered.find(({ type }) => type.endsWith(`:${kind}`))!;
         const run = async (oldInputs?: Inputs, newInputs = inputs) => {
-            const hook = (oldInputs ? hooks.beforeUpdate : hooks.beforeCreate)!.at(-1) as pulumi.ResourceHook;
+            const all = (oldInputs ? hooks.beforeUpdate : hooks.beforeCreate) as pulumi.ResourceHook[];
+            const hook = all.filter(({ name }) => !name.includes("-journal")).at(-1)!;
             await hook.callback({ newInputs, oldInputs } as pulumi.ResourceHookArgs);
         };
         return { inputs, run, hooks };

@@ -1,0 +1,57 @@
+/** Stops a new stack that finds the volumes of a destroyed one. Where that is not certain, the pods decide by the volumes' content. */
+import type { V1PersistentVolumeClaim } from "@kubernetes/client-node";
+
+import type { OptionsIn } from "../config/options";
+import { confirmationPart, deletionArguments, keepCommand } from "../recovery/kept-volumes";
+import { allPvcNames } from "../shared/rbac";
+import { kubectlFor, tryRequest, type ApiServer } from "./api-server";
+
+export const KEPT_KEYS = ["namespace", "adopt", "initialClusterToken", "confirmKeptVolumes"] as const;
+
+/** The field managers under which distributions run the StatefulSet controller. */
+const CONTROLLERS = ["kube-controller-manager", "k3s", "kubelite"];
+
+/** A PVC that a person has created in advance may be empty. The controller binds those too, but does not set their access modes. */
+const wasUsedByStatefulSet = ({ metadata, status }: V1PersistentVolumeClaim): boolean =>
+    status?.phase === "Bound" &&
+    (metadata?.managedFields ?? []).some(
+        ({ manager = "", fieldsV1 }) => CONTROLLERS.includes(manager) && fieldsV1?.["f:spec"]?.["f:accessModes"],
+    );
+
+/** The message with which to stop, if any. */
+export async function findKeptVolumes(
+    api: ApiServer,
+    options: OptionsIn<typeof KEPT_KEYS>,
+): Promise<string | undefined> {
+    const { namespace, adopt, initialClusterToken, confirmKeptVolumes, replicas } = options;
+    if (adopt || initialClusterToken !== undefined) {
+        return undefined;
+    }
+    // By name, because a deployer need not have the permission to list them.
+    const read = (name: string) => tryRequest(api.core.readNamespacedPersistentVolumeClaim({ name, namespace }));
+    const pvcs = (await Promise.all(allPvcNames(options).map(read)))
+        .filter((pvc) => pvc !== undefined)
+        .filter(({ metadata }) => !metadata?.deletionTimestamp);
+    const used = pvcs.filter(wasUsedByStatefulSet);
+    const confirmed = confirmKeptVolumes?.split(",") ?? [];
+    if (used.every((pvc) => confirmed.includes(confirmationPart(pvc)))) {
+        return undefined;
+    }
+    // The volumes of a StatefulSet that exists are in use, and must not be offered for deletion.
+    if (await tryRequest(api.apps.readNamespacedStatefulSet({ name: options.name, namespace }))) {
+        return undefined;
+    }
+    return [
+        `refused, nothing was created: namespace ${namespace} has the volumes of a destroyed cluster named ${options.name}.`,
+        confirmKeptVolumes !== undefined && "The value of confirmKeptVolumes does not name all of these PVCs.",
+        "To keep their data, with a new root password:",
+        `  ${keepCommand(pvcs)}`,
+        used.length <= replicas / 2 &&
+            `That is ${used.length} of ${replicas} volumes. If they are no quorum, run etcd-cluster recover afterwards. It loses the writes that only the missing volumes had.`,
+        "To delete their data for good, and start empty:",
+        `  ${kubectlFor(api, namespace)} ${deletionArguments(used)} && pulumi up`,
+        "In your own program, confirmKeptVolumes is an argument. See docs/operations.md, 'Destroy and recreate'.",
+    ]
+        .filter(Boolean)
+        .join("\n");
+}
