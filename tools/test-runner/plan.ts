@@ -25,5 +25,5 @@ export const PLAN: Plan = {
         tiers.upgrade,
         tiers.availability,
     ],
-    apart: [tiers.commands, tiers.performance],
+    apart: [tiers.cancel, tiers.commands, tiers.performance],
 };

@@ -204,6 +204,7 @@ interface ClusterOptions {
 const DIRECTORIES: Record<string, string> = {
     plugins: "tooling/providers",
     faults: "chaos/faults",
+    cancel: "chaos/cancel",
     commands: "chaos/commands",
     performance: "bench/performance",
 };
@@ -282,6 +283,9 @@ export const clients: Tier = {
 
 /** Each command of `etcd-cluster` that changes something, under faults. */
 export const commands = onCluster("commands", { nodes: 1, timeoutSeconds: 0 });
+
+/** `pulumi up`, killed at many moments. */
+export const cancel = onCluster("cancel", { nodes: 1 });
 
 /** The program compared with a plain StatefulSet. It needs an otherwise idle machine. */
 export const performance = onCluster("performance", {

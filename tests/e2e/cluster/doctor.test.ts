@@ -29,8 +29,8 @@ describe("etcd-cluster doctor", function () {
         await stack.configure({ recoverFrom: 0 });
         assert.match((await stack.up()).text, /refused to recover from ordinal 0/);
         await loseAllVolumes(stack);
-        await stack.kubectl("delete", "job", `${stack.name}-rollout`);
-        await repaired(stack, "all-volumes-lost");
+        await repaired(stack, "all-volumes-lost", stack.name, "rollout-failed");
+        await repaired(stack, "rollout-failed");
     });
 
     it("repairs a lost quorum, in which status works and the survivor cannot be replaced", async () => {
@@ -51,7 +51,7 @@ describe("etcd-cluster doctor", function () {
         const state = async () =>
             JSON.parse(await stack.kubectl("get", "configmap", `${stack.name}-formation`, "-o", "jsonpath={.data}"));
         const before = await state();
-        await stack.upped("--refresh", "--replace", "**:Job::*-rollout");
+        await stack.upped("--replace", "**:Job::*-rollout");
         const after = await state();
         assert.deepEqual([after.recovered, after["recovery-refused"]], [before.recovered, before["recovery-refused"]]);
     });

@@ -73,6 +73,16 @@ describe("everyday commands", () => {
     );
 
     it(
+        "an object whose deletion Pulumi has not recorded is reported, and the printed command brings it back",
+        onCluster(async (stack) => {
+            await stack.kubectl("delete", "pdb", stack.name);
+            assert.match((await stack.upped()).text, /PodDisruptionBudget \S+ was deleted.*pulumi up --refresh/);
+            assert.doesNotMatch((await stack.upped("--refresh")).text, /was deleted/);
+            await stack.kubectl("get", "pdb", stack.name);
+        }),
+    );
+
+    it(
         "kubectl rollout undo leaves a template whose pods can start",
         onCluster(async (stack, view) => {
             // The previous revision mounts a Secret that this update deletes.

@@ -80,8 +80,8 @@ async function tries({ settings, says, before, meanwhile, noRolloutPod }: Case):
         holds(!ok, "it succeeded");
         // Match the provider's exact words, because kubelet events that it relays can also mention timeouts.
         holds(!told.some((text) => /timed out waiting to be Ready/.test(text)), "the provider timed out first");
-        // Either the event or the pod's termination message counts, because a slow API server can lose an event.
-        holds(lines(/gave up: .*run pulumi up again/).length > 0, "it did not say why it gave up");
+        const ownError = /^error (the Job \S+ failed: )?gave up: .*run pulumi up again.*$/;
+        holds(lines(ownError).length === 1, "no error stands alone that says why it gave up");
         // The lines differ because each includes the elapsed time.
         holds(noRolloutPod ?? lines(/^warning Waiting: /).length >= 2, "it did not report the wait twice");
     });

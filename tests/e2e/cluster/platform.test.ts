@@ -6,7 +6,7 @@ import { backUp, loseAllVolumes, restoreLatest, unsetRestore } from "../../suppo
 import { underBusyClient } from "../../support/e2e/busy-client";
 import { hashOfData, seed } from "../../support/e2e/data";
 import { EtcdView } from "../../support/e2e/etcd";
-import { MESH_LABEL, onInterferingPlatform, SIDECAR } from "../../support/e2e/platform";
+import { MESH_LABEL, onInterferingPlatform, SIDECAR, startWebhook } from "../../support/e2e/platform";
 import { changed, EtcdStack } from "../../support/e2e/stack";
 
 describe("a platform that injects a proxy, raises requests, adds sidecars and deletes finished Jobs", () => {
@@ -47,6 +47,24 @@ describe("a platform that injects a proxy, raises requests, adds sidecars and de
 });
 
 describe("a Job", () => {
+    it("that an injected sidecar keeps running ends pulumi up, and the next update shows none of its warnings", () =>
+        EtcdStack.with({ replicas: 1, podLabels: { [MESH_LABEL]: "true" } }, async (stack) => {
+            const stopWebhook = await startWebhook(stack.namespace);
+            try {
+                const { ok, text } = await stack.up();
+                assert.ok(!ok);
+                assert.match(
+                    text,
+                    new RegExp(`container ${SIDECAR} keeps running.* from podLabels .* to memberLabels`),
+                );
+                await stack.unset("podLabels");
+                await stack.configureAll({ memberLabels: { [MESH_LABEL]: "true" } });
+                assert.doesNotMatch((await stack.upped()).told.join("\n"), /DeadlineExceeded/);
+            } finally {
+                await stopWebhook();
+            }
+        }));
+
     it("runs beside members that repel each other, and ends pulumi up with the reason if no node fits", () =>
         EtcdStack.with({ replicas: 1 }, async (stack) => {
             await stack.configureAll({ pod: { dnsConfig: { serches: ["example.org"] } } });

@@ -1,84 +1,108 @@
-// `pulumi destroy` keeps the volumes. A new stack on them either serves the old data with a working password or is
-// refused. It never bootstraps a second cluster beside the old data.
+// `pulumi destroy` keeps the volumes. A new stack asks whether to keep their data, and needs no value that had to be saved.
 import assert from "assert";
 import * as fs from "fs";
 import * as os from "os";
 import * as path from "path";
 
+import { cli, diagnosed, repaired } from "../../support/e2e/cli";
+import { hashOfData, seed } from "../../support/e2e/data";
+import { FORMATS, programOf } from "../../support/e2e/earlier-programs";
 import { EtcdView } from "../../support/e2e/etcd";
+import { kubectlWith } from "../../support/e2e/kubectl";
 import { EtcdStack } from "../../support/e2e/stack";
-import { login, put, readPrefix } from "../../support/shell/client";
-import { waitFor } from "../../support/shell/wait";
+import { printedKeepStep, typed } from "../../support/runbook";
+import { login } from "../../support/shell/client";
 
 describe("destroy and recreate", () => {
-    it("keeps only the volumes, refuses them under another identity, and reuses them under their own", async () => {
-        await EtcdStack.with({ replicas: 3 }, async (stack) => {
+    it("stops at the preview, keeps the data beside a stale PVC, and offers a recovery without a quorum", () =>
+        EtcdStack.with({ replicas: 4 }, async (stack) => {
+            await stack.upped();
+            await stack.configure({ replicas: 3 });
             await stack.upped();
             const old = await EtcdView.of(stack);
             const members = await old.settled(3);
-            const { initialClusterToken } = await stack.outputs();
-            await put(old.endpoint, "greeting", "hello", await login(old.endpoint, old.password));
-
+            const hash = await seed(old, 2);
             await destroyed(stack);
-            const kept = await stack.kubectl(
-                "get",
-                "all,configmap,secret,role,rolebinding,pdb,serviceaccount,pvc",
-                "-o",
-                "name",
-            );
+
+            const refused = await stack.preview();
+            assert.deepEqual([refused.ok, (await stack.up()).ok], [false, false]);
+            const kinds = "all,configmap,secret,role,rolebinding,pdb,serviceaccount,pvc";
+            const kept = (await stack.kubectl("get", kinds, "-o", "name")).split("\n");
             assert.deepEqual(
-                kept.split("\n").filter((name) => !/kube-root-ca.crt|serviceaccount\/default|deployer/.test(name)),
-                [
-                    "persistentvolumeclaim/datadir-infra-etcd-cluster-0",
-                    "persistentvolumeclaim/datadir-infra-etcd-cluster-1",
-                    "persistentvolumeclaim/datadir-infra-etcd-cluster-2",
-                ],
+                kept.filter((name) => !/kube-root-ca.crt|serviceaccount\/default|deployer/.test(name)),
+                [0, 1, 2, 3].map((ordinal) => `persistentvolumeclaim/datadir-${stack.name}-${ordinal}`),
             );
+            await typed(stack, printedKeepStep(refused.text));
+            const view = await EtcdView.of(stack);
+            assert.deepEqual([await view.complete(3), await hashOfData(view)], [members, hash]);
+            await assert.rejects(login(view.endpoint, old.password), /authentication failed/);
 
-            // With a new identity and one lost disk, no member starts, and each pod reports why.
-            await stack.kubectl("delete", "pvc", "datadir-infra-etcd-cluster-2");
-            const stranger = stack.up();
-            await refusal(stack, 0, /another cluster|another identity/i);
-            await refusal(stack, 2, /waiting/i);
-            assert.equal(
-                await stack.kubectl(
-                    "get",
-                    "configmap",
-                    "infra-etcd-cluster-formation",
-                    "-o",
-                    "jsonpath={.data.formed}",
-                ),
-                "",
-            );
-            await stack.kubectl("delete", "statefulset", "infra-etcd-cluster");
-            await stranger;
+            await stack.unset("confirmKeptVolumes");
+            await stack.configure({ replicas: 4 });
+            await stack.upped();
+            await view.complete(4);
+
             await destroyed(stack);
+            await stack.kubectl("delete", "pvc", ...[0, 2, 3].map((ordinal) => `datadir-${stack.name}-${ordinal}`));
+            await stack.configure({ replicas: 3 });
+            const { text } = await stack.preview();
+            assert.match(text, /1 of 3 volumes.*etcd-cluster recover.*loses the writes/);
+            await assert.rejects(
+                typed(stack, printedKeepStep(text)),
+                /error: the Job .* no quorum.*etcd-cluster recover/,
+            );
+            await repaired(stack, "quorum-lost", stack.name, "rollout-failed");
+            await stack.upped();
+            assert.equal(await hashOfData(await EtcdView.of(stack)), hash);
+        }));
 
-            // With the old identity and password, two of the three disks form a quorum, and the third member is
-            // replaced.
+    it("brings back a stack of version 0.3.0 whose pods refuse their volumes", () =>
+        EtcdStack.with({ replicas: 3 }, async (stack) => {
+            stack.programIs(await programOf(FORMATS[5]));
+            await stack.upped();
+            const old = await EtcdView.of(stack);
+            const members = await old.members();
+            const hash = await seed(old, 2);
+            await destroyed(stack);
+            await stack.upUntil(() => diagnosed(stack, "other-cluster"));
+
+            const { next } = await diagnosed(stack, "other-cluster");
+            const recovery = await cli(stack, "recover --member 0 --dry-run");
+            assert.deepEqual([recovery.status, printedKeepStep(recovery.stderr)], [3, next]);
+            stack.programIs(undefined);
+            await typed(stack, "pulumi cancel --yes\n", next);
+            const view = await EtcdView.of(stack);
+            assert.deepEqual([await view.complete(3), await hashOfData(view)], [members, hash]);
+        }));
+
+    it("leaves a PVC that was created in advance to the pods, accepts saved values, and starts empty as printed", () =>
+        EtcdStack.with({ replicas: 1 }, async (stack) => {
+            const metadata = { name: `datadir-${stack.name}-0`, labels: { app: "etcd", "k8s-app": stack.name } };
+            const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
+            const pvc = JSON.stringify({ apiVersion: "v1", kind: "PersistentVolumeClaim", metadata, spec });
+            await kubectlWith(pvc, "-n", stack.namespace, "create", "-f", "-");
+            await stack.upped();
+            const old = await EtcdView.of(stack);
+            const empty = await hashOfData(old);
+            const hash = await seed(old, 1);
+
+            const { initialClusterToken } = await stack.outputs();
+            await destroyed(stack);
             await stack.configure({ initialClusterToken: String(initialClusterToken) });
             await stack.configureSecret("rootPassword", old.password);
             await stack.upped();
-            const revived = await EtcdView.of(stack);
-            const now = await revived.settled(3);
-            assert.deepEqual(now.slice(0, 2), members.slice(0, 2));
-            assert.notEqual(now[2]!.id, members[2]!.id);
-            const token = await login(revived.endpoint, old.password);
-            assert.equal((await readPrefix(revived.endpoint, "greeting", token)).get("greeting"), "hello");
-            await revived.sameData();
+            assert.equal(await hashOfData(await EtcdView.of(stack)), hash);
 
-            // With all disks and the old identity, the same members continue.
-            const cluster = await revived.clusterId();
-            await destroyed(stack);
-            await stack.upped();
-            // The new stack has a new CA.
-            const back = await EtcdView.of(stack);
-            assert.deepEqual(await back.settled(3), now);
-            assert.equal(await back.clusterId(), cluster);
-            const again = await login(back.endpoint, old.password);
-            assert.equal((await readPrefix(back.endpoint, "greeting", again)).get("greeting"), "hello");
-        });
-    });
+            for (const speaker of [/error: the Job .* REFUSED.*/, /refused, nothing was created[^]*/]) {
+                await destroyed(stack);
+                await stack.unset("initialClusterToken");
+                const { text } = await stack.up();
+                const [message = ""] = speaker.exec(text) ?? assert.fail(text);
+                assert.ok(printedKeepStep(message));
+                await typed(stack, /kubectl [^"\n]* delete pvc [^"\n]*pulumi up/.exec(message)![0]);
+                assert.equal(await hashOfData(await EtcdView.of(stack)), empty);
+            }
+        }));
 });
 
 /** Runs `pulumi destroy` with another current context. It must use the context that the stack names. */
@@ -92,21 +116,4 @@ async function destroyed(stack: EtcdStack): Promise<void> {
     const KUBECONFIG = [elsewhere, stack.kubeconfig].join(path.delimiter);
     const outcome = await stack.withEnvironment({ KUBECONFIG }).destroy();
     assert.ok(outcome.ok, outcome.text);
-}
-
-/** Waits until the pod's events show that reason from the readiness probe. */
-async function refusal(stack: EtcdStack, ordinal: number, reason: RegExp): Promise<void> {
-    const pod = `infra-etcd-cluster-${ordinal}`;
-    await waitFor(
-        `${pod} to report ${String(reason)}`,
-        async () => {
-            const text = await stack.kubectl("describe", "pod", pod);
-            const events = text.slice(text.indexOf("Events:"));
-            if (!reason.test(events)) {
-                throw new Error(events);
-            }
-            return true;
-        },
-        { limit: 300, interval: 1000 },
-    );
 }

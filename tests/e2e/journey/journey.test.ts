@@ -15,6 +15,7 @@ import { hashOfData, seed } from "../../support/e2e/data";
 import { loseDiskOf, volumeOf } from "../../support/e2e/disks";
 import { EtcdView } from "../../support/e2e/etcd";
 import { killContainer } from "../../support/e2e/faults";
+import { whenWritten } from "../../support/e2e/pending";
 import { changed, EtcdStack } from "../../support/e2e/stack";
 import { DAMAGE } from "../../support/corruption";
 import { readyMeansReachable } from "../../support/reachability";
@@ -108,13 +109,15 @@ describe("a cluster with 60 MB of data", function () {
             await view.settled(3);
         }));
 
-    it("scales to five members and back", () =>
+    it("scales to five members although pulumi up is killed, and back", () =>
         underLoad(async () => {
-            for (const replicas of [5, 3]) {
-                await stack.configure({ replicas });
-                await stack.upped();
-                await view.complete(replicas);
-            }
+            await stack.configure({ replicas: 5 });
+            await stack.upUntil(await whenWritten(stack, "Job", "-rollout"));
+            await stack.resumeUp();
+            await view.complete(5);
+            await stack.configure({ replicas: 3 });
+            await stack.upped();
+            await view.complete(3);
         }));
 
     it("gets larger volumes in a rolling change, and every member is reachable by its name once it is Ready", async () => {

@@ -66,7 +66,8 @@ function mutation(object: KubernetesObject): object[] {
     return [{ op: "replace", path, value: spec }];
 }
 
-async function startWebhook(namespace: string): Promise<() => Promise<void>> {
+/** Returns the function that stops it. */
+export async function startWebhook(namespace: string): Promise<() => Promise<void>> {
     const ca = await TestCa.make();
     const files = await ca.sign({ commonName: "webhook", dnsNames: [], ipAddresses: ["127.0.0.1"] });
     let calls = 0;

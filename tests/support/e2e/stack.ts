@@ -8,6 +8,7 @@ import * as os from "os";
 import * as path from "path";
 
 import { feed } from "../../../tools/support/run";
+import { killTree } from "./kill-tree";
 import { follow, kubectl } from "./kubectl";
 import { createTeam, type DeployerRole } from "./team";
 
@@ -175,33 +176,25 @@ export class EtcdStack {
         return this.operate(command, ["--preview-only"]);
     }
 
-    /** Runs `up` and kills the engine after that many seconds. */
-    async upFor(seconds: number): Promise<void> {
-        const engine = this.engine();
-        const timer = setTimeout(() => engine.kill(), seconds * 1000);
-        await engine.ended;
-        clearTimeout(timer);
-    }
-
-    /** Runs `up` and kills the engine when `moment` resolves. */
-    async upUntil(moment: () => Promise<unknown>, ...args: string[]): Promise<void> {
-        const engine = this.engine(...args);
-        await moment().finally(() => engine.kill());
+    /** Runs `up`, and kills it with all its processes when `moment` resolves. `begun` lists the steps so far. */
+    async upUntil(moment: (begun: () => Step[]) => Promise<unknown>): Promise<void> {
+        const log = this.newEventLog();
+        const engine = this.engine("--event-log", log);
+        await moment(() => readEvents(log).steps).finally(engine.kill);
         await engine.ended;
     }
 
     /** Runs `up` and sends Ctrl-C when `moment` resolves, so the engine records what it has created. */
     async upStoppedAt(moment: () => Promise<unknown>): Promise<void> {
         const engine = this.engine();
-        await moment().finally(() => engine.kill("SIGINT"));
+        await moment().finally(engine.interrupt);
         await engine.ended;
     }
 
     /** Resumes an interrupted `up`, as docs/troubleshooting.md describes. */
     async resumeUp(): Promise<void> {
         await this.pulumi(["cancel", "--yes"]);
-        await this.kubectl("delete", "job", `${this.name}-rollout`, "--ignore-not-found");
-        await this.upped("--refresh");
+        await this.upped();
     }
 
     /** Runs `up`, and throws if it fails. */
@@ -276,11 +269,20 @@ export class EtcdStack {
         const args = ["up", "--yes", "--skip-preview", "--non-interactive", ...more];
         const engine = spawn("pulumi", args, { cwd: this.program, env: this.env, stdio: "ignore" });
         const ended = new Promise((resolve) => engine.once("exit", resolve));
-        return { ended, kill: (signal: NodeJS.Signals = "SIGKILL") => engine.kill(signal) };
+        const kill = () => {
+            if (engine.exitCode === null) {
+                killTree(engine.pid!);
+            }
+        };
+        return { ended, kill, interrupt: () => engine.kill("SIGINT") };
+    }
+
+    private newEventLog(): string {
+        return path.join(this.directory, `${crypto.randomBytes(4).toString("hex")}.events`);
     }
 
     private async operate(command: string, args: string[]): Promise<Outcome> {
-        const log = path.join(this.directory, `${crypto.randomBytes(4).toString("hex")}.events`);
+        const log = this.newEventLog();
         const options = ["--non-interactive", "--suppress-progress", "--event-log", log];
         const { ok, stdout, stderr } = await this.run([command, ...options, ...args]);
         return { ok, text: stdout + stderr, ...readEvents(log) };
@@ -330,7 +332,8 @@ function readEvents(log: string): Omit<Outcome, "ok" | "text"> {
     const text = fs.existsSync(log) ? fs.readFileSync(log, "utf8") : "";
     const events = text
         .split("\n")
-        .filter(Boolean)
+        // The last line is empty, or still being written.
+        .slice(0, -1)
         .map((line) => JSON.parse(line) as EngineEvent);
     const steps = events.flatMap(({ resourcePreEvent: event }) =>
         event ? [{ ...event.metadata, name: event.metadata.urn.split("::").pop()! }] : [],

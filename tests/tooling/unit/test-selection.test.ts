@@ -25,12 +25,12 @@ describe("the selection of test files", () => {
         assert.deepEqual(names, [["journey"], ["unit"], ["core-scripts", "interruptions", "explore"]]);
     });
 
-    it("runs every file except the benchmarks and the commands' long suite exactly once, in npm test or in test:all", () => {
+    it("runs every file except the benchmarks and two long suites exactly once, in npm test or in test:all", () => {
         const all = relative(testsOf("."));
         const run = [...ofNpmTest().filter((file) => all.includes(file)), ...selected({})];
         assert.deepEqual(
             run.sort(),
-            all.filter((file) => !/^tests\/(bench|chaos\/commands)\//.test(file)),
+            all.filter((file) => !/^tests\/(bench|chaos\/(cancel|commands))\//.test(file)),
         );
     });
 

@@ -3,6 +3,7 @@ import assert from "assert";
 
 import { EtcdView } from "../../../support/e2e/etcd";
 import { etcdOf } from "../../../support/e2e/processes";
+import { printedKeepStep, typed } from "../../../support/runbook";
 import { login, readPrefix } from "../../../support/shell/client";
 import { waitFor } from "../../../support/shell/wait";
 import type { Case } from "../case";
@@ -11,23 +12,26 @@ import type { World } from "../world";
 
 const settings = { replicas: 5, initialClusterSize: 5 };
 
-/** Destroys the stack but keeps its token and password, as the manual describes. Deletes only the PVCs of `lost`. */
+/** Deletes only the PVCs of `lost`. */
 async function destroyed(world: World, lost: number[]): Promise<void> {
-    const { initialClusterToken } = await world.stack.outputs();
     const outcome = await world.stack.destroy();
     assert.ok(outcome.ok, outcome.text);
-    await world.stack.configure({ initialClusterToken: String(initialClusterToken) });
-    await world.stack.configureSecret("rootPassword", world.view.password);
     const claims = lost.map((ordinal) => `datadir-${world.stack.name}-${ordinal}`);
     if (claims.length > 0) {
         await world.stack.kubectl("delete", "pvc", ...claims);
     }
 }
 
-/** Runs `pulumi up` and refreshes the view, because with TLS the clients need the new CA. */
+/** Sets the value that the preview prints. */
+async function confirmVolumes({ stack }: World): Promise<void> {
+    await typed(stack, printedKeepStep((await stack.preview()).text).replace(" && pulumi up", ""));
+}
+
+/** Runs `pulumi up` and refreshes the view, because the clients need the new CA and password. */
 async function revived(world: World): Promise<void> {
     await world.stack.upped();
     world.view = await EtcdView.of(world.stack);
+    world.addPassword(world.view.password);
 }
 
 const formed = ({ stack }: World) =>
@@ -48,11 +52,12 @@ export const DESTROY_AND_RECREATE: Case[] = [
     {
         id: "12b",
         title: "five members are destroyed and come back, all disks kept",
-        injected: "pulumi destroy, the old identity and password, pulumi up",
+        injected: "pulumi destroy, confirmKeptVolumes, pulumi up",
         settings,
         quiet: true,
         run: async (world) => {
             await destroyed(world, []);
+            await confirmVolumes(world);
             await revived(world);
             await world.kept();
         },
@@ -60,11 +65,12 @@ export const DESTROY_AND_RECREATE: Case[] = [
     {
         id: "12c",
         title: "five members are destroyed and come back, three disks kept",
-        injected: "pulumi destroy, kubectl delete pvc of ordinals 0 and 3, the old identity, pulumi up",
+        injected: "pulumi destroy, kubectl delete pvc of ordinals 0 and 3, confirmKeptVolumes, pulumi up",
         settings,
         quiet: true,
         run: async (world) => {
             await destroyed(world, [0, 3]);
+            await confirmVolumes(world);
             await revived(world);
             await renewed(world, [0, 3]);
         },
@@ -77,7 +83,8 @@ export const DESTROY_AND_RECREATE: Case[] = [
         quiet: true,
         run: async (world) => {
             await destroyed(world, [0, 2, 4]);
-            await world.stack.upFor(90);
+            await confirmVolumes(world);
+            assert.match((await world.stack.up()).text, /the kept volumes have no quorum/);
             for (const ordinal of [1, 3]) {
                 await describes(
                     world,
@@ -86,18 +93,13 @@ export const DESTROY_AND_RECREATE: Case[] = [
                 );
             }
             for (const ordinal of [0, 2, 4]) {
-                await describes(
-                    world,
-                    ordinal,
-                    /WAITING to bootstrap.*this cluster, which must come up first.*No new cluster/,
-                );
+                await describes(world, ordinal, /WAITING to join: no voter with a quorum/);
                 const { containerId } = await podOf(world, ordinal);
                 assert.throws(() => etcdOf(containerId), /no etcd runs/, "an etcd without data was started");
             }
-            assert.equal(await formed(world), "", "a new cluster was bootstrapped while the old data exists");
+            assert.equal(await formed(world), "unknown", "a new cluster was bootstrapped while the old data exists");
             await world.stack.configure({ recoverFrom: 3 });
-            await world.stack.resumeUp();
-            world.view = await EtcdView.of(world.stack);
+            await revived(world);
             await renewed(world, [0, 1, 2, 4]);
             await world.stack.unset("recoverFrom");
             await world.stack.upped();
@@ -107,13 +109,14 @@ export const DESTROY_AND_RECREATE: Case[] = [
         id: "59",
         title: "five members are destroyed and come back as three, the disks of ordinals 3 and 4 kept",
         injected:
-            "pulumi destroy, kubectl delete pvc of ordinals 0 to 2, pulumi up with replicas 3 and the old identity; then with 5, and recoverFrom 3",
+            "pulumi destroy, kubectl delete pvc of ordinals 0 to 2, pulumi up with replicas 3 and confirmKeptVolumes; then with 5, and recoverFrom 3",
         settings,
         alone: true,
         quiet: true,
         run: async (world) => {
             const { stack } = world;
             await destroyed(world, [0, 1, 2]);
+            await confirmVolumes(world);
             await stack.configure({ replicas: 3, initialClusterSize: 3 });
             let ended = false;
             const rolling = stack.upUntil(() =>
@@ -124,20 +127,15 @@ export const DESTROY_AND_RECREATE: Case[] = [
                 ),
             );
             await rolling;
-            // The old members would mistake a new cluster for their own, because IDs derive from the token and the
-            // URLs.
-            assert.equal(
-                ended,
-                false,
-                `cluster ${await formed(world)} was bootstrapped while disks with the same token exist`,
-            );
+            assert.equal(ended, false, `cluster ${await formed(world)} was bootstrapped while the old disks exist`);
             for (const ordinal of [0, 1, 2]) {
                 const { containerId } = await podOf(world, ordinal);
                 assert.throws(() => etcdOf(containerId), /no etcd runs/, "an etcd without data was started");
             }
-            await stack.configure({ replicas: 5, recoverFrom: 3 });
-            await stack.resumeUp();
-            world.view = await EtcdView.of(stack);
+            await stack.configure({ replicas: 5 });
+            await assert.rejects(stack.resumeUp(), /the kept volumes have no quorum/);
+            await stack.configure({ recoverFrom: 3 });
+            await revived(world);
             await renewed(world, [0, 1, 2, 4]);
             await stack.unset("recoverFrom");
             await stack.upped();
@@ -152,8 +150,6 @@ export const DESTROY_AND_RECREATE: Case[] = [
         quiet: true,
         run: async (world) => {
             await destroyed(world, [0, 1, 2, 3, 4]);
-            await world.stack.unset("initialClusterToken");
-            await world.stack.unset("rootPassword");
             await world.stack.upped();
             await world.switchToNewCluster(async ({ endpoint, password }) => {
                 const left = await readPrefix(endpoint, "w/", await login(endpoint, password));

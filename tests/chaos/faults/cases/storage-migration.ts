@@ -131,7 +131,6 @@ export const STORAGE_MIGRATION: Case[] = [
                 }),
             );
             assert.deepEqual([await uidOfStatefulSet(world), await podInstances(world)], ["", instances]);
-            await stack.kubectl("delete", "job", `${stack.name}-storage`, "--ignore-not-found");
 
             const restart = await firstRestart(world);
             const killed = restart().then(() => killJob(world, "rollout"));
@@ -170,11 +169,7 @@ export const STORAGE_MIGRATION: Case[] = [
             await Promise.all([assert.rejects(stack.upped(), /pulumi up failed/), interruptCheck()]);
             assert.deepEqual(await classesOf(world), ["local-path", "local-path", "local-path"]);
 
-            const deleteJobs = () =>
-                stack.kubectl("delete", "job", `${stack.name}-storage`, `${stack.name}-rollout`, "--ignore-not-found");
-            await deleteJobs();
-            await stack.upUntil(await firstRestart(world), "--refresh");
-            await deleteJobs();
+            await stack.upUntil(await firstRestart(world));
             await stack.resumeUp();
             assert.deepEqual(await classesOf(world), ["fast", "fast", "fast"]);
         },
