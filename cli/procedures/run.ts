@@ -2,7 +2,6 @@
 import { createHash } from "crypto";
 
 import type { Cluster } from "../cluster/cluster";
-import { succeeding } from "../cluster/kubectl";
 import { carryOut, type Plan, type Result, type SafetyOptions } from "../plans/plan";
 import { EXIT, Refusal } from "../support/errors";
 import { print, say } from "../support/output";

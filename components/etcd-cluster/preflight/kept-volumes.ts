@@ -4,7 +4,7 @@ import type { V1PersistentVolumeClaim } from "@kubernetes/client-node";
 import type { OptionsIn } from "../config/options";
 import { confirmationPart, deletionArguments, keepCommand } from "../recovery/kept-volumes";
 import { allPvcNames } from "../shared/rbac";
-import { kubectlFor, tryRequest, type ApiServer } from "./api-server";
+import { kubectlFor, rejectionOf, tryRequest, type ApiServer } from "./api-server";
 
 export const KEPT_KEYS = ["namespace", "adopt", "initialClusterToken", "confirmKeptVolumes"] as const;
 
@@ -12,10 +12,10 @@ export const KEPT_KEYS = ["namespace", "adopt", "initialClusterToken", "confirmK
 const CONTROLLERS = ["kube-controller-manager", "k3s", "kubelite"];
 
 /** A PVC that a person has created in advance may be empty. The controller binds those too, but does not set their access modes. */
-const wasUsedByStatefulSet = ({ metadata, status }: V1PersistentVolumeClaim): boolean =>
-    status?.phase === "Bound" &&
+const isFromStatefulSet = ({ metadata }: V1PersistentVolumeClaim): boolean =>
     (metadata?.managedFields ?? []).some(
-        ({ manager = "", fieldsV1 }) => CONTROLLERS.includes(manager) && fieldsV1?.["f:spec"]?.["f:accessModes"],
+        ({ manager = "", fieldsV1 }) =>
+            CONTROLLERS.includes(manager) && fieldsV1?.["f:spec"]?.["f:accessModes"] !== undefined,
     );
 
 /** The message with which to stop, if any. */
@@ -32,13 +32,15 @@ export async function findKeptVolumes(
     const pvcs = (await Promise.all(allPvcNames(options).map(read)))
         .filter((pvc) => pvc !== undefined)
         .filter(({ metadata }) => !metadata?.deletionTimestamp);
-    const used = pvcs.filter(wasUsedByStatefulSet);
+    const left = pvcs.filter(isFromStatefulSet);
+    const used = left.filter(({ status }) => status?.phase === "Bound");
     const confirmed = confirmKeptVolumes?.split(",") ?? [];
     if (used.every((pvc) => confirmed.includes(confirmationPart(pvc)))) {
         return undefined;
     }
-    // The volumes of a StatefulSet that exists are in use, and must not be offered for deletion.
-    if (await tryRequest(api.apps.readNamespacedStatefulSet({ name: options.name, namespace }))) {
+    // The volumes of a StatefulSet that may exist must not be offered for deletion.
+    const statefulSet = api.apps.readNamespacedStatefulSet({ name: options.name, namespace });
+    if ((await rejectionOf(statefulSet))?.reason !== "NotFound") {
         return undefined;
     }
     return [
@@ -49,7 +51,7 @@ export async function findKeptVolumes(
         used.length <= replicas / 2 &&
             `That is ${used.length} of ${replicas} volumes. If they are no quorum, run etcd-cluster recover afterwards. It loses the writes that only the missing volumes had.`,
         "To delete their data for good, and start empty:",
-        `  ${kubectlFor(api, namespace)} ${deletionArguments(used)} && pulumi up`,
+        `  ${kubectlFor(api, namespace)} ${deletionArguments(left)} && pulumi up`,
         "In your own program, confirmKeptVolumes is an argument. See docs/operations.md, 'Destroy and recreate'.",
     ]
         .filter(Boolean)

@@ -93,7 +93,7 @@ async function waitForRestore(api: ApiServer, job: V1Job): Promise<void> {
 
 /** Only the container `place` changes anything. */
 const isRestoring = ({ status }: V1Pod): boolean =>
-    (status?.containerStatuses ?? []).some(({ name, state }) => name === "place" && state?.running);
+    (status?.containerStatuses ?? []).some(({ name, state }) => name === "place" && state?.running !== undefined);
 
 /** For a leftover that is no longer desired. Its note stays as long as the object does. */
 export async function removeIfUnused(journal: Journal, creation: Creation, cluster: string): Promise<void> {

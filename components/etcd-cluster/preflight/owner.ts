@@ -42,7 +42,7 @@ export async function refuseSecondOwner(
         const lines = [
             `refused, nothing was changed: this component is new, but ${cluster} exists already.`,
             ...remedy(owner, urn),
-            ...(leftover
+            ...(leftover !== false
                 ? [
                       "If you destroyed this stack after an interrupted update:",
                       `  ${kubectlFor(api, namespace)} delete ${leftover} && pulumi up`,

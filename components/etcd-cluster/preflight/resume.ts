@@ -88,7 +88,7 @@ export class Resumption {
     /** Deletes the leftovers of a reverted change, once the StatefulSet and the request to the members have been reverted. */
     async removeUndesired(statefulSet: pulumi.Output<pulumi.CustomResource>): Promise<void> {
         const journal = await this.journal;
-        if (!journal || pulumi.runtime.isDryRun() || !(await tryRequest(known(statefulSet.id)))) {
+        if (!journal || pulumi.runtime.isDryRun() || !(await tryRequest(known<string>(statefulSet.id)))) {
             return;
         }
         const { options, secrets } = this.context();

@@ -2,6 +2,8 @@
 // or its revert, with no lost write. The only other command is one that the error prints for an object that must not be deleted.
 import assert from "assert";
 
+import type { KubernetesObject } from "@kubernetes/client-node";
+
 import { clusterUrl } from "../../../components/etcd-cluster/names";
 import { Bucket } from "../../support/bucket";
 import { EtcdView } from "../../support/e2e/etcd";
@@ -80,12 +82,13 @@ async function assertFinishes(stack: EtcdStack, replicas: number, work: () => Pr
         assert.deepEqual([preview.ok, changed(preview)], [true, {}], preview.text);
         await view.complete(replicas);
 
-        const state = await stack.exported();
+        const { resources } = JSON.parse(await stack.exported()).deployment as {
+            resources: { type: string; outputs: KubernetesObject }[];
+        };
+        const recorded = resources.filter(({ type }) => type.startsWith("kubernetes:")).map(({ outputs }) => outputs);
         const { items } = JSON.parse(await stack.kubectl("get", KINDS, "-l", `k8s-app=${stack.name}`, "-o", "json"));
-        for (const { kind, metadata } of items) {
-            assert.ok(state.includes(metadata.uid), `the ${kind} ${metadata.name} is not recorded`);
-        }
-        assert.equal(items.length, state.match(new RegExp(`"id": "${stack.namespace}/`, "g"))!.length);
+        const identify = ({ kind, metadata }: KubernetesObject) => `${kind} ${metadata!.name} ${metadata!.uid}`;
+        assert.deepEqual(items.map(identify).sort(), recorded.map(identify).sort());
 
         const writer = await writing;
         await waitFor("a write", () => writer.acknowledged.size > 0);

@@ -44,9 +44,8 @@ describe("destroy and recreate", () => {
 
             await destroyed(stack);
             await stack.kubectl("delete", "pvc", ...[0, 2, 3].map((ordinal) => `datadir-${stack.name}-${ordinal}`));
-            await stack.configure({ replicas: 3 });
             const { text } = await stack.preview();
-            assert.match(text, /1 of 3 volumes.*etcd-cluster recover.*loses the writes/);
+            assert.match(text, /1 of 4 volumes.*etcd-cluster recover.*loses the writes/);
             await assert.rejects(
                 typed(stack, printedKeepStep(text)),
                 /error: the Job .* no quorum.*etcd-cluster recover/,

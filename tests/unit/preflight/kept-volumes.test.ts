@@ -1,0 +1,56 @@
+// When the preview of a new stack stops for PVCs that exist, and what it offers.
+import assert from "assert";
+
+import type { EtcdClusterArgs } from "../../../components";
+import { apiServerOf } from "../../../components/etcd-cluster/preflight/api-server";
+import { findKeptVolumes } from "../../../components/etcd-cluster/preflight/kept-volumes";
+import { ApiServerStub, failure } from "../../support/unit/api-server";
+import { optionsOf } from "../../support/unit/options";
+
+const MISSING = failure(404, "NotFound");
+
+const pvc = (ordinal: number, phase = "Bound", manager = "kube-controller-manager") => ({
+    metadata: {
+        name: `datadir-db-${ordinal}`,
+        uid: `${ordinal}bcdef01-rest`,
+        managedFields: [{ manager, fieldsV1: { "f:spec": { "f:accessModes": {} } } }],
+    },
+    status: { phase },
+});
+
+describe("a new stack beside existing PVCs", () => {
+    const server = new ApiServerStub();
+    before(() => server.start());
+    after(() => server.stop());
+
+    async function refusal(pvcs: ReturnType<typeof pvc>[], args: EtcdClusterArgs = {}, statefulSet = MISSING) {
+        server.answer = ({ line }) =>
+            line.includes("statefulsets")
+                ? statefulSet
+                : (pvcs.find(({ metadata }) => line.endsWith(metadata.name)) ?? MISSING);
+        const api = await apiServerOf({ kubeconfig: server.kubeconfig, context: "stub" });
+        return (await findKeptVolumes(api, optionsOf({ name: "db", ...args }))) ?? "";
+    }
+
+    it("stops until the confirmation names each of them", async () => {
+        const pvcs = [pvc(0), pvc(1)];
+        assert.match(await refusal(pvcs, { confirmKeptVolumes: "0-0bcdef01,1-00000000" }), /0-0bcdef01,1-1bcdef01 &&/);
+        assert.equal(await refusal(pvcs, { confirmKeptVolumes: "0-0bcdef01,1-1bcdef01" }), "");
+    });
+
+    it("starts empty without a pending PVC of a higher ordinal, which would block the bootstrap", async () => {
+        assert.match(await refusal([pvc(0), pvc(4, "Pending")]), /delete pvc datadir-db-0 datadir-db-4 &&/);
+    });
+
+    it("offers no deletion unless the StatefulSet is known to be gone", async () => {
+        for (const statefulSet of [{}, failure(500, "InternalError")]) {
+            assert.equal(await refusal([pvc(0)], {}, statefulSet), "");
+        }
+    });
+
+    it("leaves the decision to the pods if the PVCs may be empty or its own", async () => {
+        assert.equal(await refusal([pvc(0, "Pending"), pvc(1, "Bound", "kubectl-create")]), "");
+        assert.equal(await refusal([pvc(0)], { initialClusterToken: "saved" }), "");
+        assert.equal(await refusal([pvc(0)], { adopt: true, tls: "off" }), "");
+    });
+});
