@@ -38,11 +38,17 @@ export async function prepareStack(stack: Stack): Promise<void> {
 
 interface PendingOperation {
     type: string;
-    resource: { urn: string; type: string; inputs?: { metadata?: { name?: string; namespace?: string } } };
+    resource: {
+        urn: string;
+        type: string;
+        provider?: string;
+        dependencies?: string[];
+        inputs?: { metadata?: { name?: string; namespace?: string } };
+    };
 }
 
 interface State {
-    deployment: { resources: object[]; pending_operations?: PendingOperation[] };
+    deployment: { resources: { urn: string; id?: string }[]; pending_operations?: PendingOperation[] };
 }
 
 /**
@@ -59,12 +65,12 @@ export async function adoptPending(stack: Stack): Promise<void> {
     if (creating.length === 0) {
         return;
     }
-    say(`- the last run was interrupted while creating ${creating.length} objects; adopting the ones that exist`);
+    say("- an earlier run was interrupted while creating objects; adopting the ones that exist");
     for (const { resource } of creating) {
         const { name, namespace } = resource.inputs?.metadata ?? {};
         const kind = resource.type.split(":").pop()!;
         const isObject = resource.type.startsWith("kubernetes:") && name && namespace;
-        if (isObject && (await exists(stack, kind, name, namespace))) {
+        if (isObject && fitsState(resource, state) && (await exists(stack, kind, name, namespace))) {
             state.deployment.resources.push({ ...resource, id: `${namespace}/${name}` });
         }
     }
@@ -74,6 +80,13 @@ export async function adoptPending(stack: Stack): Promise<void> {
     await stack.read("stack", "import", "--file", file);
     fs.rmSync(file);
     await stack.read("refresh", "--yes", "--skip-preview", "--suppress-outputs", "--non-interactive");
+}
+
+/** Pulumi keeps a pending operation through later updates and a destroy. The program deals with such an object itself. */
+function fitsState({ urn, provider, dependencies = [] }: PendingOperation["resource"], { deployment }: State): boolean {
+    const references = (deployment.resources ?? []).flatMap((each) => [each.urn, `${each.urn}::${each.id}`]);
+    const needed = provider === undefined ? dependencies : [provider, ...dependencies];
+    return !references.includes(urn) && needed.every((reference) => references.includes(reference));
 }
 
 async function exists(stack: Stack, kind: string, name: string, namespace: string): Promise<boolean> {

@@ -161,14 +161,17 @@ describe("an object that a killed run was creating", () => {
     const state = { deployment: { resources: [], pending_operations: [{ type: "creating", resource }] } };
 
     /** Runs the adoption with this kubectl. Returns the resources that it imported into the state. */
-    async function adopted(kubectl: (...args: string[]) => Promise<Outcome>): Promise<{ id: string }[] | undefined> {
+    async function adopted(
+        kubectl: (...args: string[]) => Promise<Outcome>,
+        exported: object = state,
+    ): Promise<{ id: string }[] | undefined> {
         let imported: { id: string }[] | undefined;
         const read = async (...args: string[]) => {
             if (args[1] === "import") {
                 const text = fs.readFileSync(args[3]!, "utf8");
                 imported = (JSON.parse(text) as { deployment: { resources: { id: string }[] } }).deployment.resources;
             }
-            return JSON.stringify(state);
+            return JSON.stringify(exported);
         };
         await adoptPending({ directory, read, kubectl } as unknown as Stack);
         return imported;
@@ -183,6 +186,19 @@ describe("an object that a killed run was creating", () => {
             stderr: 'services "a" not found',
         });
         assert.deepEqual(await adopted(absent), []);
+    });
+
+    it("is forgotten if a later update has recorded it, or if its provider or a dependency is gone", async () => {
+        const exists = async () => ({ status: 0, stdout: "service/a\n", stderr: "" });
+        const count = async (resources: object[], more: object) => {
+            const pending_operations = [{ type: "creating", resource: { ...resource, ...more } }];
+            return (await adopted(exists, { deployment: { resources, pending_operations } }))!.length;
+        };
+        const provider = { urn: "provider", id: "new" };
+        assert.equal(await count([provider], { provider: "provider::new" }), 2);
+        assert.equal(await count([provider], { provider: "provider::old" }), 1);
+        assert.equal(await count([provider], { dependencies: ["deleted"] }), 1);
+        assert.equal(await count([resource], {}), 1);
     });
 
     it("stays pending if its existence cannot be checked", async () => {
