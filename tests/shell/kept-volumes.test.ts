@@ -94,6 +94,12 @@ describe("an unknown root password", () => {
         assert.deepEqual([finish("volume", ""), finish("volume", "user name not found")], [["kill"], ["kill"]]);
     });
 
+    it("ends in a restart that is not reported like a crash", () => {
+        const report = (shell: Shell) => shell.run("INHERITED=volume PAUSE=1\nhandle_exit 143 5").said;
+        assert.equal(report(member()), "");
+        assert.match(report(member().has("data/inherited")), /exited on its own/);
+    });
+
     it("keeps etcd from its clients until every step has worked", () => {
         assert.deepEqual(finish("volume", "deadline exceeded"), []);
         assert.deepEqual(finish("volume", "user name is empty", "false"), [CHANGE]);

@@ -149,7 +149,8 @@ export function preflight(name: string, context: () => Context): Extension {
         const metadata = await known<{ name: string; namespace: string }>(newInputs?.metadata);
         const api = metadata && (await connectTo(parent));
         const cause = api && (await tryRequest(explainFailure(api, metadata.namespace, metadata.name)));
-        await (cause && pulumi.log.error(redacted(cause, await secrets), parent));
+        // Without a resource, the error is among the stack's, which Pulumi prints last.
+        await (cause && pulumi.log.error(redacted(cause, await secrets)));
     });
     const byType: Record<string, Hooks> = {
         "kubernetes:apps/v1:StatefulSet": {

@@ -46,7 +46,7 @@ export async function findKeptVolumes(
     return [
         `refused, nothing was created: namespace ${namespace} has the volumes of a destroyed cluster named ${options.name}.`,
         confirmKeptVolumes !== undefined && "The value of confirmKeptVolumes does not name all of these PVCs.",
-        "To keep their data, with a new root password:",
+        "To keep their data, with newly generated passwords and certificates:",
         `  ${keepCommand(pvcs)}`,
         used.length <= replicas / 2 &&
             `That is ${used.length} of ${replicas} volumes. If they are no quorum, run etcd-cluster recover afterwards. It loses the writes that only the missing volumes had.`,

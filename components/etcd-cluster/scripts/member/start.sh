@@ -198,6 +198,8 @@ handle_exit() {
     if [ "$2" -ge 60 ]; then PAUSE=1; fi
     data_prune_quarantine || true
     log_phase waiting
+    # inherit_finish has asked for this restart.
+    if [ -n "$INHERITED" ] && [ ! -e "$DATA_ROOT/inherited" ]; then return; fi
     log_reason queued "etcd exited on its own with status $1 after $2 s"
     if crash_is_failure "$1"; then crash_report "$1" "$2"; fi
     sleep "$PAUSE" &
