@@ -3,10 +3,7 @@
   line: if [ ! -s "$SCRATCH_DIR/candidates" ]; then return 1; fi
   why: the `read` after it fails with 1 on an empty file as well, and nothing reads what it empties once there is no candidate
 - id: job/cause.sh:cause_of_running_pod:3:true
-  line: refused-*) printf 'foreign final %s' "$output" && return ;;
-  why: printf writes into a command substitution, and does not fail
-- id: job/cause.sh:cause_of_running_pod:6:true
-  line: '''foreign ''*) printf ''foreign final REFUSED: its volume holds data of another cluster (identity %s). Nothing was changed. For details, run kubectl describe pod %s'' "$(cluster_state_get "member-$1" | sed ''s/^foreign //'')" "$2" && return ;;'
+  line: refused-clone) printf 'foreign final %s' "$output" && return ;;
   why: printf writes into a command substitution, and does not fail
 - id: lib/text.sh:text_is_older_minor:3:true
   line: "[ -n \"$1\" ] && [ -n \"$2\" ] && [ \"$1\" != \"$2\" ] && [ \"$(printf '%s\\n%s\\n' \"$1\" \"$2\" | sort -t . -k 1,1n -k 2,2n | head -n 1)\" = \"$1\" ]"
@@ -29,7 +26,7 @@
 - id: member/reconcile/reconcile.sh:reconcile_round:7:true
   line: if [ -e "$STATE_DIR/recovery-since" ]; then rm -f "$STATE_DIR/recovery-since"; fi
   why: rm -f does nothing to a file that is not there; the test only saves a process in each round
-- id: member/reconcile/reconcile.sh:reconcile_round:9:true
+- id: member/reconcile/reconcile.sh:reconcile_round:10:true
   line: if [ -e "$DATA_ROOT/joining" ]; then rm -f "$DATA_ROOT/joining"; fi
   why: rm -f does nothing to a file that is not there; the test only saves a process in each round
 - id: member/bootstrap/learner.sh:learner_slot_is_free:2:false
