@@ -188,6 +188,7 @@ describe("EtcdCluster", () => {
             marker: "without data of Pulumi",
             claims: "of the claim template is remembered",
             knownDowngrade: true,
+            format: 6,
         });
     });
 
@@ -227,7 +228,10 @@ describe("EtcdCluster", () => {
         const [, registered] = await registerCluster();
         const of = (type: string) => registered.filter((each) => each.type.endsWith(type)).map((each) => each.options);
         const [component] = of("EtcdCluster");
-        assert.match(component!.beforeCreate.join(), /^etcd-new(-\d+)?,etcd-owner(-\d+)?,etcd-namespace(-\d+)?$/);
+        assert.match(
+            component!.beforeCreate.join(),
+            /^etcd-new(-\d+)?,etcd-owner(-\d+)?,etcd-kept-volumes(-\d+)?,etcd-namespace(-\d+)?$/,
+        );
         assert.match(component!.beforeUpdate.join(), /^etcd-frozen(-\d+)?,etcd-history(-\d+)?$/);
         // A second cluster can have the same name under a parent of another type.
         const [, again] = await registerCluster();
@@ -348,7 +352,7 @@ describe("EtcdCluster's arguments", () => {
         const { options } = shown.find(({ type }) => type === "etcd:index:EtcdCluster")!;
         assert.match(
             options.beforeCreate.join(),
-            /^etcd-problems(-\d+)?,etcd-new(-\d+)?,etcd-owner(-\d+)?,etcd-namespace(-\d+)?$/,
+            /^etcd-problems(-\d+)?,etcd-new(-\d+)?,etcd-owner(-\d+)?,etcd-kept-volumes(-\d+)?,etcd-namespace(-\d+)?$/,
         );
         assert.match(options.beforeUpdate.join(), /^etcd-problems(-\d+)?,etcd-frozen(-\d+)?,etcd-history(-\d+)?$/);
         assert.equal((set.inputs.spec as { replicas: number }).replicas, 3);

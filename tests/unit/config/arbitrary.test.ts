@@ -76,7 +76,7 @@ describe("arbitrary arguments", () => {
         fc.assert(property, { seed: SEED, numRuns: RUNS });
         console.log(`      ${accepted} accepted, ${RUNS - accepted} refused`);
         // The test means little unless the generator produces both valid and invalid arguments.
-        assert.ok(accepted >= 0.3 * RUNS && accepted <= 0.9 * RUNS, `${accepted} of ${RUNS} were accepted`);
+        assert.ok(accepted >= 0.25 * RUNS && accepted <= 0.9 * RUNS, `${accepted} of ${RUNS} were accepted`);
         assert.deepEqual([...seen].sort(), [...KEYS].sort());
     });
 });

@@ -61,6 +61,7 @@ describe("immutable inputs", () => {
             marker: "without data of Pulumi",
             claims: "of the claim template is remembered",
             knownDowngrade: true,
+            format: 6,
         };
         const tls = {
             tls: "generated",

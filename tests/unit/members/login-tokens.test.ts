@@ -115,6 +115,11 @@ describe("the token lifetime", () => {
     });
 
     it("is not also passed as a flag, which would make etcd exit", () => {
-        Object.values(scriptsFor("member")).forEach((script) => assert.doesNotMatch(script, /--auth-token/));
+        const flagged = Object.entries(scriptsFor("member")).filter(([, script]) => script.includes("--auth-token"));
+        // For that one, member/launch.sh removes the variable; see tests/integration/kept-volumes.test.ts.
+        assert.deepEqual(
+            flagged.map(([file]) => file),
+            ["lib/root.sh"],
+        );
     });
 });
