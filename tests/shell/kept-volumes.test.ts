@@ -58,6 +58,20 @@ describe("the volume of another stack", () => {
         }
     });
 
+    it("is deleted by the printed command only in the cluster that has it", () => {
+        for (const state of [[], ["formed c2"]]) {
+            const [, command] = /"(kubectl [^"]*)"/.exec(decide(member(...state)).said)!;
+            const deletes = (uid: string) => {
+                const kubectl = `kubectl() { if [ $3 = get ]; then echo "uid: ${uid}"; else echo deleted; fi; }`;
+                return member()
+                    .run(`${kubectl}\n${named("pulumi")}\n${command} || :`)
+                    .out.includes("deleted");
+            };
+            assert.deepEqual(["00000000-rest", "ffffffff-rest"].map(deletes), [true, false]);
+        }
+        assert.match(decide(member("formed c2"), failing("kube")).said, /the PVC cannot be read/);
+    });
+
     it("needs no confirmation once its cluster serves, and then changes no password", () => {
         assert.match(decide(member(...KEPT)).said, /To keep this volume too: "pulumi config set/);
         assert.deepEqual(decide(member(...KEPT), SERVING).result, [true, undefined]);

@@ -43,6 +43,10 @@ export async function typed(stack: EtcdStack, ...blocks: string[]): Promise<stri
     return typedIn(CHECKOUT, stack, ...blocks);
 }
 
+/** Runs a command that `pulumi up` has printed, with no more permissions than the update had. */
+export const runPrinted = (stack: EtcdStack, command: string): Promise<string> =>
+    typed(stack, "unset -f kubectl\n", command);
+
 /** Like {@link typed}, but in another directory, for commands that read a user's file. */
 export async function typedIn(
     cwd: string,

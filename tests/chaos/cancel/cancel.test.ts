@@ -9,7 +9,7 @@ import { Bucket } from "../../support/bucket";
 import { EtcdView } from "../../support/e2e/etcd";
 import { whenWritten, type AwaitedKind } from "../../support/e2e/pending";
 import { changed, EtcdStack } from "../../support/e2e/stack";
-import { typed } from "../../support/runbook";
+import { runPrinted } from "../../support/runbook";
 import { decode, login, Writer } from "../../support/shell/client";
 import { sleep, waitFor } from "../../support/shell/wait";
 import { trust } from "../../support/trust";
@@ -67,7 +67,7 @@ async function finish(stack: EtcdStack, isFirst: boolean): Promise<void> {
         const printed = /kubectl .* delete (statefulset|configmap \S+-formation) .*pulumi up$/m.exec(error.message);
         assert.ok(isFirst && printed, error);
         console.log(`      ran the printed command for the ${printed[1]}`);
-        await typed(stack, printed[0]);
+        await runPrinted(stack, printed[0]);
     });
 }
 
@@ -118,6 +118,24 @@ describe("the first update is killed", () => {
             }),
         );
     }
+
+    it("and the stack is destroyed, which leaves the unrecorded StatefulSet", () =>
+        EtcdStack.with({ replicas: 1 }, async (stack) => {
+            stack.previews = true;
+            await STATEFUL_SET.run(stack);
+            await runPrinted(stack, "pulumi cancel && pulumi destroy");
+            let { text } = await stack.up();
+            // Whether the pod has written to its volume by then decides whether a second step is needed.
+            for (let steps = 0; text !== ""; steps++) {
+                const printed = /(kubectl|pulumi config set) [^"\n]* && pulumi up/.exec(text);
+                assert.ok(printed && steps < 2, text);
+                text = await runPrinted(stack, printed[0]).then(
+                    () => "",
+                    ({ stdout }) => stdout,
+                );
+            }
+            await (await EtcdView.of(stack)).complete(1);
+        }));
 });
 
 /** Each awaited object is tried with and without a revert, and every second seed with one. */

@@ -83,7 +83,7 @@ describe("etcd-cluster doctor", function () {
             );
         const superseded = await read("recovery", ".metadata.resourceVersion");
         await stack.unset("recoverFrom");
-        await stack.upped("--refresh");
+        await stack.upped();
         await request({ request: "1 aaaaaaaa", "valid-for": superseded });
         await sleep(60_000);
         assert.doesNotMatch(await read("formation", ".data"), /aaaaaaaa/);

@@ -10,7 +10,7 @@ import { FORMATS, programOf } from "../../support/e2e/earlier-programs";
 import { EtcdView } from "../../support/e2e/etcd";
 import { kubectlWith } from "../../support/e2e/kubectl";
 import { EtcdStack } from "../../support/e2e/stack";
-import { printedKeepStep, typed } from "../../support/runbook";
+import { printedKeepStep, runPrinted, typed } from "../../support/runbook";
 import { login } from "../../support/shell/client";
 
 describe("destroy and recreate", () => {
@@ -98,7 +98,7 @@ describe("destroy and recreate", () => {
                 const { text } = await stack.up();
                 const [message = ""] = speaker.exec(text) ?? assert.fail(text);
                 assert.ok(printedKeepStep(message));
-                await typed(stack, /kubectl [^"\n]* delete pvc [^"\n]*pulumi up/.exec(message)![0]);
+                await runPrinted(stack, /kubectl [^"\n]* delete pvc [^"\n]*pulumi up/.exec(message)![0]);
                 assert.equal(await hashOfData(await EtcdView.of(stack)), empty);
             }
         }));

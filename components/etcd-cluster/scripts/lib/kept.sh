@@ -27,6 +27,12 @@ kept_command() {
     printf 'pulumi config set --plaintext confirmKeptVolumes %s && pulumi up' "$list"
 }
 
+# kept_context_guard: prints a command that succeeds only where the first PVC of the last kept_list exists. A pod does not know the
+# name of the reader's context, and another cluster may have PVCs of the same names.
+kept_context_guard() {
+    printf 'kubectl -n %s get pvc -o yaml | grep %s' "$POD_NAMESPACE" "$(awk '{ print $2; exit }' "$SCRATCH_DIR/kept.$$")"
+}
+
 # kept_steps: prints how to keep the data, and how to start empty.
 kept_steps() {
     local keep pvcs kubectl="kubectl -n $POD_NAMESPACE"
@@ -36,5 +42,6 @@ kept_steps() {
     fi
     pvcs=$(awk '{ printf "%s ", $1 }' "$SCRATCH_DIR/kept.$$")
     printf 'To keep the data: "%s". ' "$keep"
-    printf 'To delete it for good and start empty: "%s delete pvc %s--wait=false && %s delete pod -l app=etcd,k8s-app=%s && pulumi up".' "$kubectl" "$pvcs" "$kubectl" "$SET_NAME"
+    printf 'To delete it for good and start empty, in this Kubernetes context: "%s && %s delete pvc %s--wait=false && %s delete pod -l app=etcd,k8s-app=%s && pulumi up".' \
+        "$(kept_context_guard)" "$kubectl" "$pvcs" "$kubectl" "$SET_NAME"
 }
