@@ -4,7 +4,7 @@ import { parse, type Type } from "protobufjs";
 /** A method without a message here sends or receives `Empty`. */
 const API = `syntax = "proto3";
 message Empty {}
-message Header { uint64 clusterId = 1; int64 revision = 3; }
+message Header { uint64 clusterId = 1; uint64 memberId = 2; int64 revision = 3; }
 message KeyValue { bytes key = 1; int64 modRevision = 3; bytes value = 5; int64 lease = 6; }
 message Event { bool isDelete = 1; KeyValue kv = 2; }
 message StoredPut { bytes kv = 2; }
@@ -28,20 +28,16 @@ message WatchResponse {
     bool fragment = 7; repeated bytes events = 11;
 }
 
-message Lease { int64 id = 1; }
 message LeaseGrantRequest { int64 ttl = 1; int64 id = 2; }
 message LeaseRevokeRequest { int64 id = 1; }
-message LeaseKeepAliveRequest { int64 id = 1; }
-message LeaseKeepAliveResponse { int64 id = 2; int64 ttl = 3; }
 message LeaseTimeToLiveRequest { int64 id = 1; bool keys = 2; }
-message LeaseTimeToLiveResponse { int64 grantedTtl = 4; repeated bytes keys = 5; }
-message LeaseLeasesResponse { repeated Lease leases = 2; }
+message LeaseTimeToLiveResponse { int64 grantedTtl = 4; bytes lastKey = 5; }
 
 message Member { repeated string clientUrls = 4; bool isLearner = 5; }
 message MemberListResponse { repeated Member members = 2; }
 message HashKVRequest { int64 revision = 1; }
 message HashKVResponse { Header header = 1; uint32 hash = 2; int64 compactRevision = 3; }
-message StatusResponse { int64 dbSize = 3; }
+message StatusResponse { Header header = 1; string version = 2; int64 dbSize = 3; }
 message SnapshotResponse { bytes blob = 3; }
 message AlarmMember { uint64 memberId = 1; int32 alarm = 2; }
 message AlarmRequest { int32 action = 1; uint64 memberId = 2; int32 alarm = 3; }
@@ -60,6 +56,7 @@ message RoleGetResponse { repeated bytes permissions = 2; }
 
 export interface Header {
     clusterId: string;
+    memberId: string;
     revision: string;
 }
 
@@ -93,12 +90,11 @@ export interface Responses {
     };
     "Lease/LeaseGrant": unknown;
     "Lease/LeaseRevoke": unknown;
-    "Lease/LeaseKeepAlive": { id: string; ttl: string };
-    "Lease/LeaseTimeToLive": { grantedTtl: string; keys: Buffer[] };
-    "Lease/LeaseLeases": { leases: { id: string }[] };
+    /** etcd sends a list of keys, of which this keeps the last. */
+    "Lease/LeaseTimeToLive": { grantedTtl: string; lastKey: Buffer };
     "Cluster/MemberList": { members: { clientUrls: string[]; isLearner: boolean }[] };
     "Maintenance/HashKV": { header: Header; hash: number; compactRevision: string };
-    "Maintenance/Status": { dbSize: string };
+    "Maintenance/Status": { header: Header; version: string; dbSize: string };
     "Maintenance/Snapshot": { blob: Buffer };
     "Maintenance/Defragment": unknown;
     "Maintenance/Alarm": { alarms: { memberId: string; alarm: number }[] };

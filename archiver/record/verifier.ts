@@ -7,6 +7,7 @@ import { listSince } from "../contents/listing";
 import { Damage } from "../contents/segments";
 import type { Connection } from "../etcd/connection";
 import { withMember } from "../etcd/members";
+import type { Leases } from "../replay/leases";
 import { Replayer } from "../replay/replayer";
 import { PATIENT_TTL, restoreBase, withScratch } from "../replay/scratch";
 import { MINUTE, SECOND, workPath } from "../support";
@@ -24,7 +25,7 @@ export class Verifier {
     verified?: Moment;
     /** The work that a replay does in a second. */
     rate = 1000;
-    private copy?: Moment & { writer: Writer };
+    private copy?: Moment & { writer: Writer; leases: Leases };
     private readonly directory = workPath("archiver", "copy");
 
     constructor(private readonly onRead: (segment: Segment) => void) {}
@@ -40,19 +41,19 @@ export class Verifier {
         // A new writer has skipped revisions, or has begun another history.
         if (this.copy?.writer !== writer) {
             this.discardCopy();
-            await restoreBase(newest, this.directory);
-            this.copy = { revision: newest.revision, time: newest.time, writer };
+            const leases = await restoreBase(newest, this.directory);
+            this.copy = { revision: newest.revision, time: newest.time, writer, leases };
         }
         const { copy } = this;
         const { revision: live } = await withMember((etcd) => etcd.position());
         if (live !== copy.revision || live !== this.verified?.revision) {
-            await withScratch(this.directory, "patient", async (etcd) => {
-                const replayer = await Replayer.on(etcd, isCompacted);
+            await withScratch(this.directory, "patient", copy.leases, async (etcd) => {
+                const replayer = await Replayer.on(etcd, copy.leases, isCompacted);
                 // The second pass leaves the members little time to compact beyond the copy.
                 await this.catchUp(history, replayer);
                 await this.catchUp(history, replayer);
-                await replayer.revokeUnusedLeases();
                 await compare(etcd, replayer, history);
+                await withMember((member) => compareLeases(member, etcd, copy.leases));
             });
         }
         this.verified = { revision: copy.revision, time: Date.now() };
@@ -86,7 +87,7 @@ async function compare(copy: Connection, replayer: Replayer, { clusterId }: Hist
         const matches = withMember((etcd) => hashesMatch(etcd, copy, replayer, clusterId), clientUrls[0]);
         outcomes.push(await matches.catch((error: Error) => error));
         if (isMajority(true)) {
-            return withMember((etcd) => compareLeases(etcd, copy, replayer.leases.slice(-LEASE_SAMPLE)));
+            return;
         }
     }
     if (isMajority(false)) {
@@ -119,12 +120,14 @@ async function hashesMatch(
     return ours.hash === theirs.hash;
 }
 
-/** The hash covers the keys' lease IDs, but not the leases. */
-async function compareLeases(member: Connection, copy: Connection, ids: string[]): Promise<void> {
-    for (const id of ids) {
-        const ttlIn = async (etcd: Connection) => Number((await etcd.call("Lease/LeaseTimeToLive", { id })).grantedTtl);
-        const [theirs, ours] = [await ttlIn(member), await ttlIn(copy)];
-        if (theirs > 0 && Math.max(theirs, PATIENT_TTL) !== Math.max(ours, PATIENT_TTL)) {
+/** The hash covers the keys' lease IDs, but not the leases. One without keys may have ended, and its ID may be in use again. */
+async function compareLeases(member: Connection, copy: Connection, { ttls }: Leases): Promise<void> {
+    const hasKeys = async (id: string) =>
+        (await copy.call("Lease/LeaseTimeToLive", { id, keys: true })).lastKey.length > 0;
+    for (const [id, ours] of [...ttls].slice(-LEASE_SAMPLE)) {
+        const theirs = Number((await member.call("Lease/LeaseTimeToLive", { id })).grantedTtl);
+        // A member with a longer election timeout raises short TTLs too.
+        if (theirs > 0 && Math.max(theirs, PATIENT_TTL) !== Math.max(ours, PATIENT_TTL) && (await hasKeys(id))) {
             throw new WrongLease(`a lease has a TTL of ${theirs} s, but of ${ours} s in the archive`);
         }
     }

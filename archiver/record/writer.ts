@@ -1,4 +1,6 @@
 /** Collects the revisions of one history into segments. */
+import { setTimeout as sleep } from "timers/promises";
+
 import { segmentPath, workOf, type History } from "../catalogue/histories";
 import { digestOf, earliestOf, pack, sha256, UNANSWERED, type Revision } from "../contents/segments";
 import { eventIn } from "../etcd/messages";
@@ -26,6 +28,8 @@ export class Writer {
     stored: number;
     private revisions: Revision[] = [];
     private leases = new Map<string, Promise<number>>();
+    /** The leases that were used again since their lookup, and so may have been granted again. */
+    private readonly reused = new Map<string, LookUp>();
     private lookups = 0;
     private readonly unanswered = new Set<string>();
     private bytes = 0;
@@ -60,9 +64,15 @@ export class Writer {
         return this.last.events.length > 0 && digestOf(revision) !== digestOf(this.last);
     }
 
-    async add(revision: Revision, ttlOf: LookUp): Promise<void> {
-        for (const id of [...this.unanswered, ...revision.events.map((event) => eventIn(event).kv.lease)]) {
-            await this.lookUp(id, ttlOf);
+    async add(revision: Revision, fetchTtl: LookUp): Promise<void> {
+        const ids = new Set([...this.unanswered, ...revision.events.map((event) => eventIn(event).kv.lease)]);
+        ids.delete("0");
+        // A segment may be sealed during the lookups, and the TTLs belong into the same one as the revision.
+        for (const [id, ttl] of await this.startLookups(ids, fetchTtl)) {
+            if (this.leases.has(id)) {
+                this.reused.set(id, fetchTtl);
+            }
+            this.leases.set(id, ttl);
         }
         this.bytes += sizeOf(revision);
         this.weight += (sizeOf(revision) - this.weight) / 100;
@@ -85,6 +95,8 @@ export class Writer {
     seal(): Promise<void> {
         const { revisions, leases } = this;
         if (revisions.length > 0) {
+            this.reused.forEach((fetchTtl, id) => leases.set(id, latestTtl(leases.get(id)!, fetchTtl(id))));
+            this.reused.clear();
             [this.revisions, this.leases, this.bytes] = [[], new Map<string, Promise<number>>(), 0];
             this.sealingSince.push(earliestOf(revisions[0]!));
             this.sealing = this.sealing.then(() => this.write(revisions, leases));
@@ -111,17 +123,24 @@ export class Writer {
     }
 
     /** An event names its lease, but not the TTL. A lease may end soon, so this asks at once. */
-    private async lookUp(id: string, ttlOf: LookUp): Promise<void> {
-        if (id === "0" || this.leases.has(id)) {
-            return;
+    private async startLookups(ids: Set<string>, fetchTtl: LookUp): Promise<Map<string, Promise<number>>> {
+        const ttls = new Map<string, Promise<number>>();
+        for (const id of ids) {
+            let ttl = this.leases.get(id);
+            if (!ttl) {
+                ttl = fetchTtl(id).finally(() => this.lookups--);
+                await (++this.lookups >= MAX_LOOKUPS && ttl);
+            }
+            ttls.set(id, ttl);
         }
-        this.lookups++;
-        const ttl = ttlOf(id).finally(() => this.lookups--);
-        this.leases.set(id, ttl);
-        if (this.lookups >= MAX_LOOKUPS) {
-            await ttl;
-        }
+        return ttls;
     }
 }
 
 const sizeOf = ({ events }: Revision): number => events.reduce((sum, event) => sum + event.length + EVENT_OVERHEAD, 0);
+
+/** A segment has one TTL for each ID. If the members have just gone, their last writes must not wait for the second answer. */
+async function latestTtl(first: Promise<number>, second: Promise<number>): Promise<number> {
+    const ttl = await Promise.race([second, sleep(SECOND, UNANSWERED)]);
+    return ttl > 0 ? ttl : first;
+}

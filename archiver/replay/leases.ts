@@ -1,86 +1,75 @@
-/** Keeps the leases of a temporary etcd alive. An expiry there would delete keys and add a revision. */
-import { setTimeout as sleep } from "timers/promises";
-
-import type { Connection } from "../etcd/connection";
-import { SECOND } from "../support";
+/** The leases of a temporary etcd. A watch shows a grant only by a put, and the end of a lease only by the deletion of its keys. */
+import type { Pipeline } from "./pipeline";
+import type { Step } from "./transactions";
 
 /** For a lease that ended before the archiver could ask for its TTL. */
 const UNKNOWN_TTL = 60;
 const MIN_SWEEP = 1000;
 
 export class Leases {
-    /** When each is renewed next, on the monotonic clock. */
-    private readonly due = new Map<string, number>();
-    private sweepAt = MIN_SWEEP;
+    shortestTtl = Infinity;
+    /** The TTL that the members granted. The temporary etcd may have raised it. */
+    readonly ttls = new Map<string, number>();
+    private sweepAt: number;
 
-    private constructor(private readonly etcd: Connection) {}
-
-    /** The renewals end with the connection. */
-    static async keptAlive(etcd: Connection): Promise<Leases> {
-        const leases = new Leases(etcd);
-        (await etcd.call("Lease/LeaseLeases")).leases.forEach(({ id }) => leases.due.set(id, 0));
-        void leases.renewUntilClosed();
-        return leases;
+    /** `initial` has the leases of the base. */
+    constructor(initial: Map<string, number>) {
+        initial.forEach((ttl, id) => this.add(id, ttl));
+        this.sweepAt = Math.max(MIN_SWEEP, 2 * initial.size);
     }
 
-    get ids(): string[] {
-        return [...this.due.keys()];
-    }
-
-    /** Call this between revisions. It keeps the number of leases near the number in use. */
-    async sweepIfGrown(): Promise<void> {
-        if (this.due.size >= this.sweepAt) {
-            await this.revokeUnused();
+    /** Grants the leases of the first steps, and returns those steps. They end before one that uses an ID with a new TTL. */
+    async grantFor(steps: Step[], pipeline: Pipeline): Promise<Step[]> {
+        if (this.ttls.size >= this.sweepAt) {
+            await this.revokeUnused(pipeline);
         }
-    }
-
-    async grant(id: string, ttl = 0): Promise<void> {
-        if (!this.due.has(id)) {
-            await this.etcd.call("Lease/LeaseGrant", { id, ttl: ttl > 0 ? ttl : UNKNOWN_TTL });
-            this.due.set(id, 0);
-        }
-    }
-
-    /** A watch shows the end of a lease only by the deletion of its keys. Revoking a lease without keys adds no revision. */
-    async revokeUnused(): Promise<void> {
-        for (const id of this.ids) {
-            const { grantedTtl, keys } = await this.etcd.call("Lease/LeaseTimeToLive", { id, keys: true });
-            if (keys.length === 0) {
-                this.due.delete(id);
-                await (grantedTtl === "0" ? undefined : this.etcd.call("Lease/LeaseRevoke", { id }));
+        const granted = new Map<string, number>();
+        const ready: Step[] = [];
+        for (const step of steps) {
+            const ids = new Set(step.events.map(({ kv }) => kv.lease).filter((id) => id !== "0"));
+            const regranted = [...ids].filter((id) => isNewTtl(step.ttls[id], granted.get(id) ?? this.ttls.get(id)));
+            if (regranted.length > 0 && ready.length > 0) {
+                break;
             }
+            await (regranted.length > 0 && this.revokeIfUnused(regranted, pipeline));
+            for (const id of [...ids].filter((each) => !this.ttls.has(each) && !granted.has(each))) {
+                granted.set(id, step.ttls[id]! > 0 ? step.ttls[id]! : UNKNOWN_TTL);
+            }
+            ready.push(step);
         }
-        this.sweepAt = Math.max(MIN_SWEEP, 2 * this.due.size);
+        await pipeline.callAll(
+            "Lease/LeaseGrant",
+            Array.from(granted, ([id, ttl]) => ({ id, ttl })),
+            /already exists/,
+        );
+        granted.forEach((ttl, id) => this.add(id, ttl));
+        return ready;
     }
 
-    /** etcd ends the stream if a revision takes over a second to apply. The replay notices an expiry by its revision. */
-    private async renewUntilClosed(): Promise<void> {
-        for (; !this.etcd.isClosed; await sleep(50)) {
-            await this.renew().catch(() => {});
-            this.due.forEach((time, id) => this.due.set(id, time === Infinity ? 0 : time));
-        }
+    /** Revoking a lease without keys adds no revision. The next sweep waits until the number has doubled. */
+    async revokeUnused(pipeline: Pipeline): Promise<void> {
+        await this.revokeIfUnused([...this.ttls.keys()], pipeline);
+        this.sweepAt = Math.max(MIN_SWEEP, 2 * this.ttls.size);
     }
 
-    private async renew(): Promise<void> {
-        const stream = this.etcd.stream("Lease/LeaseKeepAlive");
-        const timer = setInterval(() => {
-            const now = performance.now();
-            for (const [id, time] of this.due) {
-                if (time <= now) {
-                    this.due.set(id, Infinity);
-                    stream.send({ id });
-                }
-            }
-        }, 200);
-        try {
-            for await (const { id, ttl } of stream) {
-                if (this.due.has(id)) {
-                    this.due.set(id, performance.now() + (Number(ttl) * SECOND) / 4);
-                }
-            }
-        } finally {
-            clearInterval(timer);
-            stream.abort();
-        }
+    private async revokeIfUnused(ids: string[], pipeline: Pipeline): Promise<void> {
+        const answers = await pipeline.callAll(
+            "Lease/LeaseTimeToLive",
+            ids.map((id) => ({ id, keys: true })),
+        );
+        const unused = ids.filter((_, index) => answers[index]!.lastKey.length === 0);
+        await pipeline.callAll(
+            "Lease/LeaseRevoke",
+            unused.map((id) => ({ id })),
+            /lease not found/,
+        );
+        unused.forEach((id) => this.ttls.delete(id));
+    }
+
+    private add(id: string, ttl: number): void {
+        this.ttls.set(id, ttl);
+        this.shortestTtl = Math.min(this.shortestTtl, ttl);
     }
 }
+
+const isNewTtl = (ttl = 0, known?: number): boolean => ttl > 0 && known !== undefined && ttl !== known;

@@ -25,7 +25,7 @@ export const withPastKeys = <T>(
 ): Promise<T> =>
     inDirectory(async (directory) => {
         const keys = new Keys(`${directory}/values`, prefix);
-        const from = await fromFirstBase(point, progress, (base) =>
+        const { start: from } = await fromFirstBase(point, progress, (base) =>
             withBase(base, (file) => Promise.resolve(keys.load(file, point.revision))),
         );
         const report = reporting(point, progress);

@@ -1,11 +1,12 @@
 /**
- * Sends many small transactions to the temporary etcd in one write. Node's HTTP/2 client needs twice as much CPU for a request as etcd
+ * Sends many small requests to the temporary etcd in one write. Node's HTTP/2 client needs twice as much CPU for a request as etcd
  * needs to apply it, so this writes the few frames itself (RFC 9113). It does not decode headers, and so learns no error's text.
  */
 import * as net from "net";
 
-import { decode, typeOf, type Responses } from "../etcd/messages";
-import { MINUTE } from "../support";
+import type { Connection } from "../etcd/connection";
+import { decode, encode, typeOf, type Method, type Responses } from "../etcd/messages";
+import { messageOf, MINUTE } from "../support";
 
 const [DATA, HEADERS, RESET, SETTINGS, PING, WINDOW_UPDATE] = [0, 1, 3, 4, 6, 8];
 const [END_STREAM, ACK, END_HEADERS] = [1, 1, 4];
@@ -16,48 +17,84 @@ const PREFIX = 5;
 /** A request must fit into one frame. */
 export const MAX_REQUEST_BYTES = 16_384 - PREFIX;
 
-type Response = Responses["KV/Txn"];
+const IN_FLIGHT = 256;
+/** The setting INITIAL_WINDOW_SIZE at its maximum. The list of a lease's keys can be long. */
+const ANY_RESPONSE_SIZE = Buffer.from("00047fffffff", "hex");
 
 export class Pipeline {
     private readonly socket: net.Socket;
-    private readonly headers: Buffer;
-    private readonly waiting = new Map<number, { chunks: Buffer[]; resolve: (response?: Response) => void }>();
+    private readonly waiting = new Map<number, { chunks: Buffer[]; resolve: (response?: Buffer) => void }>();
     private nextStream = 1;
     /** How many bytes etcd accepts now. */
     private window = 65_535;
     private unread: Buffer = Buffer.alloc(0);
 
-    constructor(url: string, token: string) {
-        const { hostname, host, port } = new URL(url);
-        const request = { ":method": "POST", ":scheme": "http", ":authority": host, ":path": "/etcdserverpb.KV/Txn" };
-        const headers = Object.entries({ ...request, "content-type": "application/grpc", te: "trailers", token });
-        this.headers = Buffer.concat(headers.flatMap(([name, value]) => [Buffer.of(0), literal(name), literal(value)]));
+    constructor(private readonly etcd: Connection) {
+        const { hostname, port } = new URL(etcd.url);
         this.socket = net.connect({ host: hostname, port: Number(port), noDelay: true });
         this.socket.on("data", (chunk: Buffer) => this.receive(chunk));
         this.socket.on("error", () => {}).on("close", () => this.waiting.forEach(({ resolve }) => resolve()));
         this.socket.setTimeout(MINUTE, () => this.waiting.size > 0 && this.close());
-        this.socket.write(Buffer.concat([Buffer.from("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"), ...frame(SETTINGS, 0, 0)]));
+        this.socket.write(
+            Buffer.concat([
+                Buffer.from("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"),
+                ...frame(SETTINGS, 0, 0, ANY_RESPONSE_SIZE),
+            ]),
+        );
     }
 
     close(): void {
         this.socket.destroy();
     }
 
+    /**
+     * For requests whose order does not matter. One that fails is sent again by itself, which shows why. It may have been applied
+     * the first time, so the error `harmless` leaves it without a response.
+     */
+    async callAll<M extends Method>(
+        method: M,
+        requests: object[],
+        harmless?: RegExp,
+    ): Promise<(Responses[M] | undefined)[]> {
+        const responses: (Responses[M] | undefined)[] = [];
+        const callNext = () =>
+            this.etcd.call(method, requests[responses.length], MINUTE).catch((error: unknown) => {
+                if (!harmless?.test(messageOf(error))) {
+                    throw error;
+                }
+                return undefined;
+            });
+        while (responses.length < requests.length) {
+            const next = requests.slice(responses.length, responses.length + IN_FLIGHT);
+            const sent = await this.send(
+                method,
+                next.map((request) => encode(typeOf(method, "Request"), request)),
+            );
+            for (const response of sent.length > 0 ? sent : [undefined]) {
+                responses.push(response ?? (await callNext()));
+            }
+        }
+        return responses;
+    }
+
     /** Sends as many of the encoded requests as etcd accepts now, which may be none. A failed one has no response. */
-    send(requests: Buffer[]): Promise<(Response | undefined)[]> {
-        const [frames, responses]: [Buffer[], Promise<Response | undefined>[]] = [[], []];
+    async send<M extends Method>(method: M, requests: Buffer[]): Promise<(Responses[M] | undefined)[]> {
+        const headers = encodeHeaders(this.etcd, method);
+        const frames: Buffer[] = [];
+        const responses: Promise<Buffer | undefined>[] = [];
         for (const request of requests) {
             if (this.socket.destroyed || PREFIX + request.length > this.window) {
                 break;
             }
             const stream = this.nextStream;
             [this.nextStream, this.window] = [stream + 2, this.window - PREFIX - request.length];
-            frames.push(...frame(HEADERS, END_HEADERS, stream, this.headers));
+            frames.push(...frame(HEADERS, END_HEADERS, stream, headers));
             frames.push(...frame(DATA, END_STREAM, stream, Buffer.of(0), uint32(request.length), request));
             responses.push(new Promise((resolve) => this.waiting.set(stream, { chunks: [], resolve })));
         }
         this.socket.write(Buffer.concat(frames));
-        return Promise.all(responses);
+        const type = typeOf(method, "Response");
+        return (await Promise.all(responses)).map((bytes) => bytes && decode<Responses[M]>(type, bytes));
     }
 
     private receive(chunk: Buffer): void {
@@ -73,7 +110,7 @@ export class Pipeline {
             } else if (type === RESET || (type === HEADERS && flags & END_STREAM)) {
                 // etcd answers an error with headers alone.
                 const isAnswered = type === HEADERS && call !== undefined && call.chunks.length > 0;
-                call?.resolve(isAnswered ? decode(RESPONSE, Buffer.concat(call.chunks).subarray(PREFIX)) : undefined);
+                call?.resolve(isAnswered ? Buffer.concat(call.chunks).subarray(PREFIX) : undefined);
                 this.waiting.delete(stream);
             } else if ((type === SETTINGS || type === PING) && !(flags & ACK)) {
                 this.socket.write(Buffer.concat(frame(type, ACK, 0, ...(type === PING ? [payload] : []))));
@@ -88,7 +125,18 @@ export class Pipeline {
     }
 }
 
-const RESPONSE = typeOf("KV/Txn", "Response");
+function encodeHeaders({ url, token }: Connection, method: Method): Buffer {
+    const headers = Object.entries({
+        ":method": "POST",
+        ":scheme": "http",
+        ":authority": new URL(url).host,
+        ":path": `/etcdserverpb.${method}`,
+        "content-type": "application/grpc",
+        te: "trailers",
+        token,
+    });
+    return Buffer.concat(headers.flatMap(([name, value]) => [Buffer.of(0), literal(name), literal(value)]));
+}
 
 function frame(type: number, flags: number, stream: number, ...payload: Buffer[]): Buffer[] {
     const header = Buffer.allocUnsafe(FRAME_HEADER);

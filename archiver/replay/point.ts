@@ -27,18 +27,17 @@ export function basesOf({ history, revision, time }: Point): Backup[] {
     return inTime.length > 0 ? inTime.slice(-2).reverse() : older.slice(0, 1);
 }
 
-/** Runs `load` on the best base that works, and returns that base's revision. */
-export async function fromFirstBase(
+/** Runs `load` on the best base that works, and returns its result with that base's revision. */
+export async function fromFirstBase<T>(
     point: Point,
     progress: Progress,
-    load: (base: Backup) => Promise<void>,
-): Promise<number> {
+    load: (base: Backup) => Promise<T>,
+): Promise<{ start: number; loaded: T }> {
     for (const bases = basesOf(point); ;) {
         const base = bases.shift()!;
         progress(`downloading base ${base.name}`);
         try {
-            await load(base);
-            return Math.max(1, base.revision);
+            return { start: Math.max(1, base.revision), loaded: await load(base) };
         } catch (error) {
             if (bases.length === 0) {
                 throw error;
@@ -67,9 +66,9 @@ export const withPoint = <T>(point: Point, progress: Progress, work: (rebuilt: R
 
 const rebuild = <T>(point: Point, progress: Progress, work: (rebuilt: Rebuilt) => Promise<T>, mode: Mode): Promise<T> =>
     inDirectory(async (directory) => {
-        const start = await fromFirstBase(point, progress, (base) => restoreBase(base, directory));
-        return withScratch(directory, mode, async (etcd) => {
-            const replayer = await Replayer.on(etcd, () => Promise.resolve(true));
+        const { start, loaded: leases } = await fromFirstBase(point, progress, (base) => restoreBase(base, directory));
+        return withScratch(directory, mode, leases, async (etcd) => {
+            const replayer = await Replayer.on(etcd, leases, () => Promise.resolve(true));
             // A short lease can expire before its first renewal.
             if (mode === "exact" && replayer.revision !== start) {
                 throw new LeaseExpired();

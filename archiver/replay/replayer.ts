@@ -7,7 +7,7 @@ import type { Connection } from "../etcd/connection";
 import { eventIn } from "../etcd/messages";
 import { read } from "../store/client";
 import { messageOf, MINUTE, SECOND, Timer } from "../support";
-import { Leases } from "./leases";
+import type { Leases } from "./leases";
 import { Pipeline } from "./pipeline";
 import { Wave, type Step } from "./transactions";
 
@@ -34,27 +34,24 @@ export class Replayer {
 
     private constructor(
         private readonly etcd: Connection,
-        private readonly kept: Leases,
+        private readonly leases: Leases,
         private readonly mayCompact: MayCompact,
         public revision: number,
     ) {}
 
-    static async on(etcd: Connection, mayCompact: MayCompact): Promise<Replayer> {
-        return new Replayer(etcd, await Leases.keptAlive(etcd), mayCompact, (await etcd.position()).revision);
+    static async on(etcd: Connection, leases: Leases, mayCompact: MayCompact): Promise<Replayer> {
+        return new Replayer(etcd, leases, mayCompact, (await etcd.position()).revision);
     }
 
     /** How the result differs from the cluster, as sentences. */
     get caveats(): string[] {
-        const ids = this.leases.filter((id) => this.guessed.has(id));
+        const ids = [...this.guessed].filter((id) => this.leases.ttls.has(id));
         return ids.length > 0 ? [`The TTLs of these leases are unknown, so they get 60 s: ${ids.join(", ")}`] : [];
     }
 
-    get leases(): string[] {
-        return this.kept.ids;
-    }
-
     revokeUnusedLeases(): Promise<void> {
-        return this.kept.revokeUnused();
+        const pipeline = new Pipeline(this.etcd);
+        return this.leases.revokeUnused(pipeline).finally(() => pipeline.close());
     }
 
     /** Prepares the next wave while etcd applies this one. `onProgress` gets the revision reached. */
@@ -64,7 +61,7 @@ export class Replayer {
         to: number,
         onProgress?: (revision: number) => void,
     ): Promise<void> {
-        const pipeline = new Pipeline(this.etcd.url, this.etcd.token);
+        const pipeline = new Pipeline(this.etcd);
         let [wave, applying] = [new Wave(), Promise.resolve()];
         const flush = async () => {
             await applying;
@@ -112,13 +109,13 @@ export class Replayer {
     }
 
     private async laterTtl(id: string, history: History, later: Segment[]): Promise<number> {
-        for (const segment of this.leases.includes(id) ? [] : later.slice(0, LOOK_AHEAD)) {
+        for (const segment of this.leases.ttls.has(id) ? [] : later.slice(0, LOOK_AHEAD)) {
             const ttl = unpack(history, segment, await read(segment)).leases[id] ?? UNANSWERED;
             if (ttl !== UNANSWERED) {
                 return ttl;
             }
         }
-        if (!this.leases.includes(id)) {
+        if (!this.leases.ttls.has(id)) {
             this.guessed.add(id);
         }
         return 0;
@@ -135,14 +132,12 @@ export class Replayer {
     }
 
     private async applyAll(steps: Step[], pipeline: Pipeline): Promise<void> {
-        await this.kept.sweepIfGrown();
-        for (const { events, ttls } of steps) {
-            for (const { kv } of events.filter((event) => event.kv.lease !== "0")) {
-                await this.kept.grant(kv.lease, ttls[kv.lease]);
-            }
-        }
         for (let left = steps; left.length > 0; left = left.filter(({ revision }) => revision > this.revision)) {
-            const responses = await pipeline.send(left.flatMap(({ encoded }) => encoded ?? []));
+            const ready = await this.leases.grantFor(left, pipeline);
+            const responses = await pipeline.send(
+                "KV/Txn",
+                ready.flatMap(({ encoded }) => encoded ?? []),
+            );
             const failed = responses.findIndex((response) => !response?.succeeded);
             for (const response of responses.slice(0, failed < 0 ? undefined : failed)) {
                 this.advance(Number(response!.header.revision));

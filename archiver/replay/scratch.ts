@@ -12,7 +12,10 @@ import type { Backup } from "../catalogue/names";
 import { withBase } from "../contents/base";
 import { Connection } from "../etcd/connection";
 import { authRevisionOf } from "../etcd/logins";
+import { SnapshotFile } from "../etcd/snapshot-file";
 import { messageOf, MINUTE, Timer } from "../support";
+import { Leases } from "./leases";
+import { renewAllLeases } from "./renewal";
 
 /**
  * etcd raises every TTL to one and a half election timeouts. `exact` keeps the TTLs. `patient` raises short ones, so that no lease
@@ -28,8 +31,8 @@ const DISARM = 2;
 const running = new Set<ChildProcess>();
 process.on("exit", () => running.forEach((child) => child.kill("SIGKILL")));
 
-/** Turns a base into a data directory. */
-export const restoreBase = (base: Backup, target: string): Promise<void> =>
+/** Turns a base into a data directory, and returns its leases. */
+export const restoreBase = (base: Backup, target: string): Promise<Leases> =>
     withBase(base, async (file) => {
         fs.rmSync(`${target}/data`, { recursive: true, force: true });
         const flags = [
@@ -40,21 +43,29 @@ export const restoreBase = (base: Backup, target: string): Promise<void> =>
         await promisify(execFile)("etcdutl", ["snapshot", "restore", file, ...flags]).catch((error: unknown) => {
             throw new Error(`cannot restore base ${base.name}: ${messageOf(error).trim().split("\n").at(-1)!}`);
         });
+        const snapshot = new SnapshotFile(file);
+        try {
+            return new Leases(snapshot.leases);
+        } finally {
+            snapshot.close();
+        }
     });
 
 /** Runs `work` as root, and stops etcd cleanly, so that it can start again from that directory. */
 export async function withScratch<T>(
     directory: string,
     mode: Mode,
+    leases: Leases,
     work: (etcd: Connection) => Promise<T>,
 ): Promise<T> {
     const key = randomBytes(32).toString("hex");
-    const url = `http://127.0.0.1:${await freePort()}`;
-    const child = launch(directory, url, key, mode);
+    const [url, peerUrl] = await Promise.all([findFreeUrl(), findFreeUrl()]);
+    const child = launch(directory, url, peerUrl, key, mode);
     const exited = once(child, "exit").finally(() => running.delete(child));
     let etcd: Connection | undefined;
     try {
         etcd = await connectWhenReady(child, url, key, directory);
+        void renewAllLeases(etcd, peerUrl, () => Math.max(leases.shortestTtl, mode === "patient" ? PATIENT_TTL : 0));
         // A base may have been taken under alarm NOSPACE.
         for (const alarm of (await etcd.call("Maintenance/Alarm")).alarms) {
             await etcd.call("Maintenance/Alarm", { action: DISARM, ...alarm });
@@ -70,14 +81,14 @@ export async function withScratch<T>(
 
 const isEtcd35 = (): boolean => execFileSync("etcd", ["--version"]).includes("Version: 3.5.");
 
-function launch(directory: string, url: string, key: string, mode: Mode): ChildProcess {
+function launch(directory: string, url: string, peerUrl: string, key: string, mode: Mode): ChildProcess {
     fs.writeFileSync(path.join(directory, "key"), key, { mode: 0o600 });
     const experimental = isEtcd35() ? "experimental-" : "";
     const flags = {
         "data-dir": path.join(directory, "data"),
         "listen-client-urls": url,
         "advertise-client-urls": url,
-        "listen-peer-urls": "http://127.0.0.1:0",
+        "listen-peer-urls": peerUrl,
         "auth-token": `jwt,sign-method=HS256,priv-key=${path.join(directory, "key")}`,
         "election-timeout": ELECTION_TIMEOUTS[mode],
         // One revision is one transaction, however large.
@@ -130,10 +141,10 @@ function rootToken(key: string, revision: number): string {
     return `${claims}.${createHmac("sha256", key).update(claims).digest("base64url")}`;
 }
 
-async function freePort(): Promise<number> {
+async function findFreeUrl(): Promise<string> {
     const server = net.createServer().listen(0, "127.0.0.1");
     await once(server, "listening");
     const { port } = server.address() as net.AddressInfo;
     await once(server.close(), "close");
-    return port;
+    return `http://127.0.0.1:${port}`;
 }

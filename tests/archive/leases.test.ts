@@ -1,10 +1,7 @@
 // Leases between the members, the archive and a replay.
 import assert from "assert";
 
-import { Connection } from "../../archiver/etcd/connection";
-import { Leases } from "../../archiver/replay/leases";
 import { Site } from "../support/archive/archiver";
-import { login } from "../support/shell/client";
 import { sleep } from "../support/shell/wait";
 
 describe("a lease", () => {
@@ -32,25 +29,43 @@ describe("a lease", () => {
             }));
     }
 
-    it("is still renewed in a replay after a revision has taken over a second", () =>
-        Site.with({}, async ({ members }) => {
-            for (let from = 0; from < 10_000; from += 125) {
-                const keys = [...Array(125).keys()].map((index) => btoa(`${from + index}`));
-                await members.call("kv/txn", { success: keys.map((key) => ({ request_put: { key } })) });
+    it("has its new TTL if its ID is granted again, after a base, in a later segment or in the same one", () =>
+        Site.with({}, async (site) => {
+            const { members } = site;
+            const ID = "7";
+            const grant = async (TTL: number) => {
+                await members.call("lease/grant", { ID, TTL });
+                return members.put("a", "", ID);
+            };
+            const grantAgain = (TTL: number) => members.call("lease/revoke", { ID }).then(() => grant(TTL));
+            await grant(600);
+            const archiver = site.archiver();
+            await archiver.caughtUp();
+            const revisions = [await grantAgain(700)];
+            await archiver.caughtUp();
+            await grantAgain(800);
+            await sleep(1000);
+            revisions.push(await grantAgain(900));
+            await archiver.caughtUp();
+            const ttls = [];
+            for (const revision of revisions) {
+                ttls.push((await site.restored(revision, (etcd) => etcd.call("lease/timetolive", { ID }))).grantedTTL);
             }
-            const scan = { request_range: { key: "AA==", range_end: "AA==", min_mod_revision: 1e9 } };
-            const slow = { success: [{ request_put: { key: "AQ==" } }, ...Array(120).fill(scan)] };
-            const etcd = await Connection.open(members.url(), () => login(members.url(), members.password));
-            try {
-                await members.put("lock", "", (await members.call("lease/grant", { TTL: 30 })).ID);
-                const [expired, began] = [sleep(36_000), performance.now()];
-                await Leases.keptAlive(etcd);
-                await Promise.all([1, 2, 3].map(() => members.call("kv/txn", slow).catch(() => {})));
-                assert.ok(performance.now() - began > 1500, "the revisions were too fast");
-                await expired;
-                assert.equal((await members.call("kv/range", { key: btoa("lock") })).count, "1");
-            } finally {
-                etcd.close();
+            assert.deepEqual(ttls, ["700", "900"]);
+        }));
+
+    it("is restored only if it has keys, however many leases and keys there are", () =>
+        Site.with({}, async (site) => {
+            const { members } = site;
+            const archiver = site.archiver({ VERIFY_SECONDS: "3" });
+            await archiver.caughtUp();
+            for (let ID = 1; ID <= 1200; ID++) {
+                await members.call("lease/grant", { ID, TTL: 600 });
+                await members.put(`${ID % 3}`, "", `${ID}`);
+                await members.put(`long/${ID}`.padEnd(100), "", "1");
             }
+            assert.equal((await archiver.verified()).gap, undefined);
+            const { leases } = await site.restored("latest", (etcd) => etcd.call("lease/leases"));
+            assert.deepEqual(leases.map(({ ID }: { ID: string }) => ID).sort(), ["1", "1198", "1199", "1200"]);
         }));
 });

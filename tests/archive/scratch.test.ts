@@ -1,13 +1,17 @@
-// The temporary etcd of a replay shares a member's memory limit with the archiver.
+// The temporary etcd of a replay. It shares a member's memory limit with the archiver.
 import assert from "assert";
 import * as fs from "fs";
 import * as path from "path";
 
+import type { Connection } from "../../archiver/etcd/connection";
+import { Leases } from "../../archiver/replay/leases";
 import { withScratch } from "../../archiver/replay/scratch";
 import { OTHER_ETCDS } from "../../tools/toolchain/pins";
 import { Members } from "../support/archive/members";
+import { sleep } from "../support/shell/wait";
 
 const MEGABYTES = 700;
+const TTL = 3;
 
 /** The anonymous memory in MB of the process that uses this directory. */
 function memoryOf(directory: string): number {
@@ -17,24 +21,35 @@ function memoryOf(directory: string): number {
     return Number(/RssAnon:\s*(\d+)/.exec(read(pid, "status"))![1]) / 1000;
 }
 
-describe("the temporary etcd", () => {
-    for (const version of [undefined, Object.keys(OTHER_ETCDS).find((each) => each.startsWith("3.5."))]) {
-        it(`does not keep ${MEGABYTES} MB of overwrites in memory, on etcd ${version ?? "3.6"}`, async () => {
-            const members = await Members.start({ version });
-            const [directory, { PATH }] = [fs.mkdtempSync(path.join(members.directory, "scratch-")), process.env];
-            process.env.PATH = members.bin;
-            try {
-                await withScratch(directory, "exact", async (etcd) => {
-                    const success = [{ put: { key: Buffer.from("a"), value: Buffer.alloc(1e6) } }];
-                    for (let count = 0; count < MEGABYTES; count++) {
-                        await etcd.call("KV/Txn", { success }, 60_000);
-                    }
-                    assert.ok(memoryOf(directory) < MEGABYTES, `${memoryOf(directory)} MB`);
-                });
-            } finally {
-                process.env.PATH = PATH;
-                await members.remove();
-            }
-        });
+async function withEtcd(version: string | undefined, work: (etcd: Connection, directory: string) => Promise<void>) {
+    const members = await Members.start({ version });
+    const directory = fs.mkdtempSync(path.join(members.directory, "scratch-"));
+    const { PATH } = process.env;
+    process.env.PATH = members.bin;
+    try {
+        await withScratch(directory, "exact", new Leases(new Map([["1", TTL]])), (etcd) => work(etcd, directory));
+    } finally {
+        process.env.PATH = PATH;
+        await members.remove();
     }
-});
+}
+
+for (const version of [undefined, ...Object.keys(OTHER_ETCDS).filter((each) => !each.startsWith("3.4."))]) {
+    describe(`the temporary etcd ${version ?? "3.6"}`, () => {
+        it(`does not keep ${MEGABYTES} MB of overwrites in memory`, () =>
+            withEtcd(version, async (etcd, directory) => {
+                const success = [{ put: { key: Buffer.from("a"), value: Buffer.alloc(1e6) } }];
+                for (let count = 0; count < MEGABYTES; count++) {
+                    await etcd.call("KV/Txn", { success }, 60_000);
+                }
+                assert.ok(memoryOf(directory) < MEGABYTES, `${memoryOf(directory)} MB`);
+            }));
+
+        it("keeps a lease alive with its own TTL", () =>
+            withEtcd(version, async (etcd) => {
+                await etcd.call("Lease/LeaseGrant", { id: 1, ttl: TTL });
+                await sleep(3 * TTL * 1000);
+                assert.equal((await etcd.call("Lease/LeaseTimeToLive", { id: 1 })).grantedTtl, String(TTL));
+            }));
+    });
+}

@@ -8,6 +8,7 @@ import { peakMemoryOf, Site, type Pod } from "../support/archive/archiver";
 import { PacedWrites } from "../support/archive/load";
 import { login } from "../support/shell/client";
 import { sleep } from "../support/shell/wait";
+import { measureAlone, measureWithArchiver } from "./registry/measure";
 
 const RATE = 500;
 const ROUNDS = 5;
@@ -189,4 +190,11 @@ describe("continuous backups with encryption", function () {
                 `lost with the members and the archiver: ${loss.count} writes of the last ${loss.seconds.toFixed(1)} s`,
             );
         }));
+});
+
+describe("a service registry with leases of 20 s, and 50 new ones a second", () => {
+    for (const leases of [5000, 20_000]) {
+        it(`${leases} leases without the archiver`, () => Site.with({}, (site) => measureAlone(site, leases)));
+        it(`${leases} leases with the archiver`, () => Site.with({}, (site) => measureWithArchiver(site, leases)));
+    }
 });

@@ -4,6 +4,7 @@ import { randomBytes } from "crypto";
 import * as fs from "fs";
 import * as path from "path";
 
+import { Connection } from "../../archiver/etcd/connection";
 import { encode, typeOf } from "../../archiver/etcd/messages";
 import { Pipeline } from "../../archiver/replay/pipeline";
 import { must } from "../../tools/support/run";
@@ -31,16 +32,19 @@ async function burst({ members }: Site, count: number): Promise<void> {
     const put = (index: number) => ({ success: [{ put: { key: Buffer.from(`flood/${index}`), value: value() } }] });
     const requests = [...Array(1024).keys()].map((index) => encode(typeOf("KV/Txn", "Request"), put(index)));
     const writing = members.ordinals.map(async (ordinal) => {
-        const pipeline = new Pipeline(members.url(ordinal), await login(members.url(ordinal), members.password));
+        const url = members.url(ordinal);
+        const etcd = await Connection.open(url, () => login(url, members.password));
+        const pipeline = new Pipeline(etcd);
         const lanes = [0, 1, 2, 3].map(async () => {
             while (count > 0) {
                 const from = 64 * Math.floor(Math.random() * 16);
-                const written = (await pipeline.send(requests.slice(from, from + 64))).filter(Boolean).length;
+                const written = (await pipeline.send("KV/Txn", requests.slice(from, from + 64))).filter(Boolean).length;
                 count -= written;
                 await (written === 0 && new Promise(setImmediate));
             }
         });
         await Promise.all(lanes).finally(() => pipeline.close());
+        etcd.close();
     });
     await Promise.all(writing);
 }

@@ -4,6 +4,7 @@ import { localClusterUnavailable } from "../dev-cluster/kubernetes";
 import { runTests } from "../test-runner";
 import { runAlone } from "../test-runner/processes";
 import { benchmark, clusterBenchmark } from "../test-runner/tiers";
+import { resolveTools } from "../toolchain";
 import { clientPrograms } from "../toolchain/client-programs";
 
 const IN_SANDBOX = ["backup", "archive", "replay", "defragment", "logins"];
@@ -21,7 +22,8 @@ export async function bench([name = "backup"]: string[], options: { size?: strin
     const settings = options.size === undefined ? {} : { BENCH_MEGABYTES: options.size };
     if (!onCluster) {
         const clients = name === "logins" ? { TEST_CLIENTS: await clientPrograms() } : {};
-        return runAlone(await benchmark(name, { ...settings, ...clients }, options.grep));
+        const registry = name === "archive" ? { TEST_REGISTRY: (await resolveTools(["registry"])).registry } : {};
+        return runAlone(await benchmark(name, { ...settings, ...clients, ...registry }, options.grep));
     }
     const tier = clusterBenchmark(name, settings);
     return runTests([tier.name], options.grep, { gate: [], rest: [], apart: [tier] });

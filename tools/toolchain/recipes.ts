@@ -52,6 +52,8 @@ const mentions = (version: string) => (printed: string) =>
     new RegExp(`(^|[^0-9.])v?${version.replace(/\./g, "\\.")}([^0-9.]|$)`, "m").test(printed);
 
 const CHECKER = path.join(CHECKOUT, "tests/chaos/faults/judge");
+/** The load of a service registry, for a benchmark. */
+const REGISTRY = path.join(CHECKOUT, "tests/bench/registry");
 /**
  * rclone's own main package includes about seventy backends and takes minutes to build. This one has only what backups
  * use.
@@ -185,6 +187,14 @@ export const RECIPES: Record<string, Recipe> = {
         "kube-network-policies",
         "sigs.k8s.io/kube-network-policies/cmd",
     ),
+    registry: {
+        get version() {
+            return hashOfSource(REGISTRY);
+        },
+        programs: { registry: "registry" },
+        source: REGISTRY,
+        modules: [],
+    },
     judge: {
         get version() {
             return hashOfSource(CHECKER);

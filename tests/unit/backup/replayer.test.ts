@@ -4,6 +4,7 @@ import assert from "assert";
 import fc from "fast-check";
 
 import { decode, typeOf } from "../../../archiver/etcd/messages";
+import { Leases } from "../../../archiver/replay/leases";
 import { Replayer } from "../../../archiver/replay/replayer";
 import { Wave } from "../../../archiver/replay/transactions";
 
@@ -18,12 +19,12 @@ class Etcd {
 
     position = async () => ({ revision: this.changes.length + 1 });
 
-    async call(method: string, request: object = {}): Promise<object> {
+    async call(_: string, request: object = {}): Promise<object> {
         if (this.onTimeout && "success" in request) {
             this.onTimeout(request);
             throw new Error("etcdserver: request timed out");
         }
-        return method === "KV/Txn" ? this.apply(request) : { leases: [] };
+        return this.apply(request);
     }
 
     apply({ compare, success = [] }: any) {
@@ -43,9 +44,10 @@ class Etcd {
 
 /** A change is a key, or a key with a minus for its deletion. `send` takes the pipeline's place. */
 async function replay(etcd: Etcd, changes: string[], send: (requests: object[]) => unknown[]) {
-    const replayer = await Replayer.on(etcd as never, async () => true);
+    const replayer = await Replayer.on(etcd as never, new Leases(new Map()), async () => true);
     const pipeline = {
-        send: async (all: Buffer[]) => send(all.map((each) => decode(typeOf("KV/Txn", "Request"), each))),
+        callAll: async () => [],
+        send: async (_: string, all: Buffer[]) => send(all.map((each) => decode(typeOf("KV/Txn", "Request"), each))),
     };
     for (let index = 0; index < changes.length;) {
         const wave = new Wave();

@@ -12,7 +12,7 @@ import {
 } from "../store-pod";
 import { input, isSet, type Options } from "../../config/options";
 import { millisecondsIn } from "../../config/spelling/durations";
-import { ARCHIVER_CONTAINER, archiverLabelsOf, METRICS_PORT, namesOf } from "../../names";
+import { ARCHIVER_CONTAINER, archiverLabelsOf, labelsOf, METRICS_PORT, namesOf } from "../../names";
 import { scriptEnvironment } from "../../pods/pod";
 import { variables } from "../../pods/variables";
 import { TOKEN_MOUNT, tokenVolume } from "../../pods/volumes";
@@ -81,6 +81,7 @@ function archiverPod(options: RestoringOptions, token: pulumi.Input<string>): k8
         // Only the courier gets a token, to record each base like any backup.
         automountServiceAccountToken: false,
         restartPolicy: "Always",
+        affinity: awayFromMembers(name),
         initContainers: programTools(options),
         containers: [
             {
@@ -98,6 +99,12 @@ function archiverPod(options: RestoringOptions, token: pulumi.Input<string>): k8
         spec: k8s.types.input.core.v1.PodSpec;
     };
     return { metadata: { ...own, annotations: { ...WITHOUT_IDENTITY, ...own.annotations } }, spec };
+}
+
+/** A verification takes a whole CPU, and a node that is lost should not take both a member and the buffered writes. */
+function awayFromMembers(name: string): k8s.types.input.core.v1.Affinity {
+    const podAffinityTerm = { labelSelector: { matchLabels: labelsOf(name) }, topologyKey: "kubernetes.io/hostname" };
+    return { podAntiAffinity: { preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 100, podAffinityTerm }] } };
 }
 
 /** Admits only the monitoring namespace. */
