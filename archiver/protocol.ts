@@ -14,6 +14,8 @@ export interface ArchiveStatus {
     /** Without a base, nothing of the current history can be restored. */
     hasBase: boolean;
     verified?: { revision: number; time: number };
+    /** When a verification last passed. Unlike `verified`, it outlasts a catch-up or a loss. */
+    lastVerifiedAt?: number;
     /** No write up to this time has a later revision of this history. */
     current?: { history: string; revision: number; time: number };
     /** How many earlier revisions have no segment yet. */

@@ -6,6 +6,7 @@
  *         HOUR/FIRST-LAST-MILLISECONDS-HASH.gz                  a segment: its revisions, when it ends, and its SHA-256
  *         HOUR/FIRST-LAST-MILLISECONDS-HASH.damaged             says that this segment does not count
  *         logins/MILLISECONDS-AUTH-REVISION.json                the users and roles from that time on
+ *         MILLISECONDS-MILLISECONDS.clock                       says that the clock was set back from the first time to the second
  *
  * A history is one unbroken line of revisions. Even under one cluster ID, a revision may be used twice after a volume rollback, so
  * segments are only ever replayed onto a base of their own history.
@@ -36,6 +37,12 @@ export interface LoginsFile extends StoredFile {
     authRevision: number;
 }
 
+/** Times in a history never decrease, so all that it has up to `from` may be too late. */
+export interface ClockCorrection {
+    from: number;
+    to: number;
+}
+
 /** Every reason but `first` is a gap. */
 export const REASONS = {
     first: "archiving began",
@@ -59,6 +66,7 @@ export interface Contents extends History {
     hours: string[];
     segments: Segment[];
     logins: LoginsFile[];
+    corrections: ClockCorrection[];
     /** The last revision in the name of any segment, even of one that cannot be read. */
     listedUpTo?: number;
     /** The next history of the same cluster ID. */
@@ -73,6 +81,7 @@ const HOUR = /\/(\d{8}T\d\d)\/$/;
 const SEGMENT = new RegExp(String.raw`/\d{8}T\d\d/(\d+)-(\d+)-(\d+)-([0-9a-f]{64})\.gz${SUFFIX}`);
 const DAMAGED = new RegExp(String.raw`-([0-9a-f]{64})\.damaged${SUFFIX}`);
 const LOGINS = new RegExp(String.raw`/logins/(\d+)-(\d+)\.json${SUFFIX}`);
+const CORRECTION = new RegExp(String.raw`/(\d{1,15})-(\d{1,15})\.clock${SUFFIX}`);
 
 const ENCRYPTED = /\.([0-9a-f]{16})\.enc$/;
 
@@ -95,6 +104,9 @@ export const damagePath = ({ path }: Segment): string => path.replace(/\.gz[^/]*
 export const loginsPath = (history: History, time: number, authRevision: number): string =>
     `${history.directory}/logins/${time}-${authRevision}.json`;
 
+export const correctionPath = ({ directory }: History, { from, to }: ClockCorrection): string =>
+    `${directory}/${from}-${to}.clock`;
+
 /** The histories that these files or directories belong to, oldest first. */
 export function historiesIn(files: StoredFile[]): Contents[] {
     const found = new Map<string, Contents>();
@@ -110,6 +122,7 @@ export function historiesIn(files: StoredFile[]): Contents[] {
                 hours: [],
                 segments: [],
                 logins: [],
+                corrections: [],
             };
             found.set(start.id, found.get(start.id) ?? { ...start, ...empty });
             addFile(found.get(start.id)!, file);
@@ -136,14 +149,17 @@ export function historiesIn(files: StoredFile[]): Contents[] {
     return histories;
 }
 
-function addFile({ hours, segments, logins }: Contents, file: StoredFile): void {
+function addFile({ hours, segments, logins, corrections }: Contents, file: StoredFile): void {
     const [, first, last, time, hash] = SEGMENT.exec(file.path) ?? [];
     const [, since, authRevision] = LOGINS.exec(file.path) ?? [];
+    const [, from, to] = CORRECTION.exec(file.path) ?? [];
     hours.push(...(HOUR.exec(file.path)?.slice(1) ?? []));
     if (hash !== undefined) {
         segments.push({ ...file, first: Number(first), last: Number(last), time: Number(time), hash });
     } else if (authRevision !== undefined) {
         logins.push({ ...file, time: Number(since), authRevision: Number(authRevision) });
+    } else if (from !== undefined) {
+        corrections.push({ from: Number(from), to: Number(to) });
     }
 }
 

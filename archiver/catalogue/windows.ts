@@ -19,7 +19,7 @@ export function windowsOf(history: Contents): Window[] {
             continue;
         }
         const end = endOfRun(segments, revision);
-        const endTime = segments.find(({ last }) => last === end)?.time ?? 0;
+        const endTime = segments.find(({ last }) => last === end)?.time ?? history.time;
         windows.push({ history, from: { revision, time }, to: { revision: end, time: Math.max(time, endTime) } });
     }
     const to = windows.at(-1)?.to;

@@ -15,8 +15,9 @@ import { emit } from "./queries";
 /** Well below etcd's default limits of 128 operations and 1.5 MiB. */
 const BATCH = { keys: 32, bytes: 512 << 10 };
 const PAGE = { keys: 5000, bytes: 4 << 20 };
-/** The targets of a comparison. */
-const [MOD_REVISION, VALUE, LEASE] = [2, 3, 4];
+/** The target of a comparison. */
+const MOD_REVISION = 2;
+const IMPOSSIBLE_REVISION = "-1";
 
 /** Prints each key that differs. */
 export async function compare(pointName: string, encodedPrefix: string): Promise<void> {
@@ -107,20 +108,21 @@ function spaceGuard(etcd: Connection, limit: number): (batch: Difference[]) => P
     };
 }
 
-function conditionsOf({ key, current, modRevision }: Difference): object[] {
-    return modRevision === undefined && current !== undefined
-        ? [
-              { target: VALUE, key, value: current },
-              { target: LEASE, key, lease: 0 },
-          ]
-        : [{ target: MOD_REVISION, key, modRevision: modRevision ?? 0 }];
+/** An undo knows only the value that the key must still have. With both values in it, a request could be too large. */
+async function fetchExpectedRevision(etcd: Connection, { key, current, modRevision }: Difference): Promise<string> {
+    if (modRevision !== undefined || current === undefined) {
+        return modRevision ?? "0";
+    }
+    const [live] = (await etcd.call("KV/Range", { key }, MINUTE)).kvs;
+    return live?.lease === "0" && live.value.toString("base64") === current ? live.modRevision : IMPOSSIBLE_REVISION;
 }
 
 /** Each key has its own condition. A key that already has the old value was written by an interrupted run. */
 async function write(etcd: Connection, batch: Difference[]): Promise<Applied> {
+    const expected = await Promise.all(batch.map((difference) => fetchExpectedRevision(etcd, difference)));
     const success = batch.map(({ key, past }, index) => ({
         txn: {
-            compare: conditionsOf(batch[index]!),
+            compare: [{ target: MOD_REVISION, key, modRevision: expected[index] }],
             success: [past === undefined ? { remove: { key } } : { put: { key, value: past } }],
             failure: [{ range: { key } }],
         },

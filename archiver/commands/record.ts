@@ -19,7 +19,7 @@ import { LeaseExpired } from "../replay/replayer";
 import { call } from "../store/client";
 import { HOUR, log, MINUTE, SECOND, statusPort, Timer, Trouble, variable, workPath } from "../support";
 
-/** A new pod replaces the old one only once it has caught up. */
+/** A new pod replaces the old one only once it has caught up, and its store has a base. */
 const READY_LAG_SECONDS = 30;
 /** Within the pod's grace period. */
 const FLUSH_TIMEOUT = 20 * SECOND;
@@ -39,24 +39,19 @@ export function record(): void {
     const verify = verification(recorder, bases, verifier, audit);
     const mayDelete = variable("RETENTION") === "job";
     const hasBase = (writer: Writer) => bases.isOf(writer);
-    const isSettled = (writer: Writer) => hasBase(writer) && !outbox.hasPostponed && backlog.holes.length === 0;
+    const canUpload = () => outbox.trouble.text === undefined;
+    const isProtecting = (writer: Writer) => hasBase(writer) && canUpload();
+    const isSettled = (writer: Writer) => isProtecting(writer) && !outbox.hasPostponed && backlog.holes.length === 0;
     const troubles = [
         recorder.trouble,
         outbox.trouble,
         recorder.loginsTrouble,
-        repeat(
-            recorder,
-            "take a base",
-            SECOND,
-            () => true,
-            async (writer) => {
-                await bases.takeIfNeeded(writer, verifier.rate);
-                const { skippedSince: since, writer: current } = recorder;
-                recorder.skippedSince =
-                    since && !hasBase(current!) ? Math.max(since, bases.newest?.time ?? 0) : undefined;
-            },
-        ),
-        repeat(recorder, "verify the archive", verifySeconds * SECOND, hasBase, verify),
+        repeat(recorder, "take a base", SECOND, canUpload, async (writer) => {
+            await bases.takeIfNeeded(writer, verifier.rate);
+            const { skippedSince: since, writer: current } = recorder;
+            recorder.skippedSince = since && !hasBase(current!) ? Math.max(since, bases.newest?.time ?? 0) : undefined;
+        }),
+        repeat(recorder, "verify the archive", verifySeconds * SECOND, isProtecting, verify),
         repeat(recorder, "check the older files", verifySeconds * SECOND, isSettled, async ({ history }) => {
             for (const missing of await audit.checkOlder(history)) {
                 await backlog.addMissing(missing);
@@ -66,7 +61,7 @@ export function record(): void {
             recorder,
             "fill in the backlog",
             SECOND,
-            (writer) => hasBase(writer) && !outbox.hasPostponed && backlog.holes.length > 0,
+            (writer) => isProtecting(writer) && !outbox.hasPostponed && backlog.holes.length > 0,
             async (writer) => {
                 if (!(await backlog.fillOne(writer.history, () => !hasBase(recorder.writer!)))) {
                     // This reports the cause.
@@ -78,6 +73,7 @@ export function record(): void {
         ),
         // The notes are renewed before they expire, so that a list of the windows does not have to wait for that.
         repeat(recorder, "list the windows", HOUR, isSettled, () => listOutline(22 * HOUR).then(deleteOldNotes)),
+        // This also runs while uploads fail, because the store may be full.
         ...(mayDelete
             ? [
                   repeat(recorder, "delete expired files", 60 * MINUTE, hasBase, ({ history }) =>
@@ -95,6 +91,7 @@ export function record(): void {
             revision: writer?.last.revision,
             hasBase: writer !== undefined && hasBase(writer),
             verified: writer && hasBase(writer) ? verifier.verified : undefined,
+            lastVerifiedAt: verifier.passedAt,
             current: writer && { history: writer.history.id, revision: writer.stored, time: recorder.archivedUntil },
             backlog: backlog.revisions,
             gap: gaps.filter((gap) => gap !== undefined).sort((a, b) => b.time - a.time)[0],
@@ -109,7 +106,7 @@ export function record(): void {
     });
 }
 
-/** Runs a task at that interval while etcd and the store work, and at once for a new history. After a failure, it backs off. */
+/** Runs a task at that interval while etcd works, and at once for a new history. After a failure, it backs off. */
 function repeat(
     recorder: Recorder,
     name: string,
@@ -122,7 +119,7 @@ function repeat(
     void (async () => {
         for (let failures = 0, previous: Writer | undefined; ; await sleep(200)) {
             const { writer } = recorder;
-            const isBlocked = Boolean(recorder.trouble.text ?? recorder.outbox.trouble.text);
+            const isBlocked = Boolean(recorder.trouble.text);
             if (!writer || isBlocked || !isPossible(writer) || (!timer.isDue && writer === previous)) {
                 continue;
             }
@@ -182,7 +179,7 @@ function verification(
 function serve(status: () => ArchiveStatus): void {
     http.createServer(({ url }, response) => {
         const current = status();
-        const isReady = current.revision !== undefined && current.lagSeconds < READY_LAG_SECONDS;
+        const isReady = current.hasBase && current.lagSeconds < READY_LAG_SECONDS;
         response.writeHead(url === "/ready" && !isReady ? 503 : 200, { "content-type": "text/plain; version=0.0.4" });
         response.end(url === "/metrics" ? metricsOf(current) : JSON.stringify(current));
     }).listen(statusPort());

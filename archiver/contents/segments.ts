@@ -7,7 +7,7 @@ import { parse } from "protobufjs";
 
 import { endOfRun, type History, type Segment } from "../catalogue/histories";
 import { decode, encode } from "../etcd/messages";
-import { download, existing } from "../store/client";
+import { download, existing, read } from "../store/client";
 import { SECOND } from "../support";
 
 const FORMAT = parse(`syntax = "proto3";
@@ -81,24 +81,35 @@ export function unpack(history: History, segment: Segment, bytes: Buffer): Conte
 
 /**
  * Downloads the revisions after `from` up to `to`, and passes each to `use` once, in order. Segments overlap if two archivers ran
- * at once. They must then agree.
+ * at once. They must then agree, and one can stand in for a damaged one. Returns the damage that was passed over.
  */
 export async function readRevisions(
     history: History,
     all: Segment[],
     { from, to }: { from: number; to: number },
     use: (revision: Revision, leases: Content["leases"]) => Promise<void> | void,
-): Promise<void> {
+): Promise<BrokenSegment[]> {
     const segments = all.filter(({ first, last }) => last > from && first <= to && from < to);
     const missing = endOfRun(segments, from) + 1;
     if (missing <= to) {
         throw new BrokenSegment(`the segment with revision ${missing} is missing from ${history.directory}`);
     }
     const overlapping = new Map<number, string>();
+    const skipped: BrokenSegment[] = [];
     let [position, index] = [from, 0];
     for await (const [segment, bytes] of downloaded(segments)) {
-        const { revisions, leases } = unpack(history, segment, bytes);
         const nextFirst = segments[++index]?.first ?? Infinity;
+        let content: Content;
+        try {
+            content = unpack(history, segment, bytes);
+        } catch (error) {
+            if (!(error instanceof BrokenSegment) || endOfRun(segments.slice(index), position) < to) {
+                throw error;
+            }
+            skipped.push(error);
+            continue;
+        }
+        const { revisions, leases } = content;
         for (const each of revisions.filter(({ revision }) => revision > from && revision <= to)) {
             if (each.revision > position) {
                 await use(each, leases);
@@ -112,6 +123,19 @@ export async function readRevisions(
                 overlapping.delete(each.revision);
             }
         }
+    }
+    return skipped;
+}
+
+/** The content of the first of these segments that is not damaged. */
+export async function readFirstIntact(history: History, [segment, ...others]: Segment[]): Promise<Content> {
+    try {
+        return unpack(history, segment!, await read(segment!));
+    } catch (error) {
+        if (error instanceof BrokenSegment && others.length > 0) {
+            return readFirstIntact(history, others);
+        }
+        throw error;
     }
 }
 

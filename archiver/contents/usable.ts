@@ -56,7 +56,7 @@ const missingKey = (fingerprint: string): string =>
 function damageOf({ name, sizes }: Backup, manifest?: Manifest): string | undefined {
     const uploaded = storedSizeOf(manifest);
     if (uploaded === undefined) {
-        return `the manifest of base ${name} is damaged`;
+        return `the manifest of base ${name} is damaged, or in a cold storage class`;
     }
     return uploaded === sizes[1] ? undefined : `base ${name} has ${sizes[1]!} bytes instead of ${uploaded}`;
 }

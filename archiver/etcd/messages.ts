@@ -15,7 +15,7 @@ message RangeResponse { Header header = 1; repeated KeyValue kvs = 2; bool more 
 message Put { bytes key = 1; bytes value = 2; int64 lease = 3; }
 message Delete { bytes key = 1; bytes rangeEnd = 2; }
 message Operation { oneof request { RangeRequest range = 1; Put put = 2; Delete remove = 3; TxnRequest txn = 4; } }
-message Compare { int32 target = 2; bytes key = 3; oneof expected { int64 modRevision = 6; bytes value = 7; int64 lease = 8; } }
+message Compare { int32 target = 2; bytes key = 3; oneof expected { int64 modRevision = 6; } }
 message TxnRequest { repeated Compare compare = 1; repeated Operation success = 2; repeated Operation failure = 3; }
 message Result { RangeResponse range = 1; TxnResponse txn = 4; }
 message TxnResponse { Header header = 1; bool succeeded = 2; repeated Result results = 3; }

@@ -3,7 +3,7 @@
  * files, or a key. A listing that fails throws an ordinary error, so it never counts as a loss.
  */
 import { damagePath, endOfRun, hourOf, type Contents, type History, type Segment } from "../catalogue/histories";
-import type { Backup } from "../catalogue/names";
+import { byAge, type Backup } from "../catalogue/names";
 import { isBefore, listHistories, listHours, listIn, listSince } from "../contents/listing";
 import { usable, type Usable } from "../contents/usable";
 import { DAY, HOUR, log, MINUTE } from "../support";
@@ -145,7 +145,8 @@ export class Audit {
         // Retention thins older bases to one for each hour.
         const isLeft = ({ name, time }: Backup) =>
             left.some((base) => base.name === name || (time < soon - DAY && hourOf(base.time) === hourOf(time)));
-        for (const { id, bases } of needed(this.bases.filter((history) => history.clusterId === clusterId))) {
+        const known = this.bases.filter((history) => history.clusterId === clusterId);
+        for (const { id, bases } of needed(known.map((history) => withNews(history, histories)))) {
             for (const { name } of bases.filter((base) => !isLeft(base))) {
                 const flaw = histories.find((history) => history.id === id)?.flaws[0];
                 this.loss = { time: Date.now(), reason: flaw ?? `base ${name} is no longer in the store` };
@@ -165,6 +166,14 @@ export class Audit {
         }
         return all;
     }
+}
+
+/** Adds the bases and the successor that have appeared since, because they let retention delete older bases. */
+function withNews(known: Contents, current: Contents[]): Contents {
+    const listed = current.find(({ id }) => id === known.id)?.bases ?? [];
+    const added = listed.filter(({ name }) => !known.bases.some((base) => base.name === name));
+    const successor = known.successor ?? current.find(({ time }) => time > known.time);
+    return { ...known, successor, bases: [...known.bases, ...added].sort(byAge) };
 }
 
 /** The holes that end in this hour, and within the window. */

@@ -36,6 +36,10 @@ export class Bases {
             this.hasSkipped = writer.history === this.writer?.history;
             this.writer = writer;
         }
+        if (this.newest && this.newest.time > Date.now() + MINUTE) {
+            // The clock was set back, and a later change to users must still get a base.
+            this.newest.time = Date.now();
+        }
         const reason = this.reasonFor(writer, rate);
         if (reason !== undefined) {
             log(`taking a base, because ${reason}`);

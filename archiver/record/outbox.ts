@@ -4,10 +4,13 @@ import { setTimeout as sleep } from "timers/promises";
 
 import { forgetHourOf } from "../contents/outline";
 import { upload } from "../store/client";
-import { SECOND, Trouble, workPath } from "../support";
+import { MINUTE, SECOND, Trouble, workPath } from "../support";
 
 /** Beyond this, the revisions wait in etcd until it compacts them. The pod requests the space. */
 const MAX_BYTES = Number(process.env.OUTBOX_BYTES ?? 1 << 30);
+
+/** A segment is five seconds old when it is sealed, so one stall of this length leaves time for another attempt within ten. */
+const MIN_PATIENCE = 3 * SECOND;
 
 interface Item {
     file: string;
@@ -16,6 +19,7 @@ interface Item {
     /** When the oldest change in it was made. */
     since: number;
     onStored?: () => void;
+    isRetry?: boolean;
 }
 
 let count = 0;
@@ -26,6 +30,8 @@ export class Outbox {
     /** These wait until `items` is empty. */
     private readonly postponed: Item[] = [];
     private isDraining = false;
+    /** How long an upload may make no progress. It grows for a store that is always slow. */
+    private patience = MIN_PATIENCE;
 
     get isEmpty(): boolean {
         return this.items.length === 0;
@@ -80,7 +86,9 @@ export class Outbox {
         this.isDraining = true;
         for (let item; (item = this.items[0] ?? this.postponed[0]);) {
             try {
-                await upload(item.file, item.target);
+                const began = performance.now();
+                await upload(item.file, item.target, { patience: this.patience, isRetry: item.isRetry });
+                this.patience = Math.max(MIN_PATIENCE, Math.round(2 * (performance.now() - began)));
                 forgetHourOf(item.target);
                 this.trouble.clear();
                 const queue = this.items[0] === item ? this.items : this.postponed;
@@ -89,7 +97,9 @@ export class Outbox {
                 fs.rmSync(item.file);
             } catch (error) {
                 this.trouble.report(error);
-                await sleep(3 * SECOND);
+                this.patience = Math.min(MINUTE, 2 * this.patience);
+                await sleep(item.isRetry ? 3 * SECOND : 0);
+                item.isRetry = true;
             }
         }
         this.isDraining = false;

@@ -12,6 +12,7 @@ import { eventIn } from "../etcd/messages";
 import { read } from "../store/client";
 import { log, messageOf, SECOND, Timer, Trouble } from "../support";
 import { Backlog } from "./backlog";
+import { Clock } from "./clock";
 import { Outbox } from "./outbox";
 import { Compacted, TooFarBehind, Watch } from "./watch";
 import { Writer } from "./writer";
@@ -26,6 +27,7 @@ export class Recorder {
     writer?: Writer;
     /** After revisions were skipped, only a later base protects the writes from this time on. */
     skippedSince?: number;
+    private readonly clock = new Clock();
     private etcd?: Connection;
     /** Set if the next connection must skip to the newest revision. */
     private mustSkip = false;
@@ -38,12 +40,17 @@ export class Recorder {
 
     /** Every write that was acknowledged before this time is in the store. */
     get archivedUntil(): number {
-        const waiting = [this.skippedSince, this.writer?.since, this.outbox.since];
-        return Math.min(this.currentAt, ...waiting.map((since) => since ?? Infinity));
+        const waiting = [this.currentAt, this.skippedSince, this.writer?.since, this.outbox.since];
+        return Math.min(...waiting.map((since) => (since === undefined ? Infinity : this.clock.inPast(since))));
     }
 
     start(): void {
-        setInterval(() => void this.writer?.sealIfDue(), 200);
+        setInterval(() => {
+            if (this.writer) {
+                this.clock.recordCorrection(this.writer.history, this.outbox);
+                void this.writer.sealIfDue();
+            }
+        }, 200);
         void this.followCluster();
         void this.followLogins();
     }
@@ -87,7 +94,8 @@ export class Recorder {
         let isCatchingUp = writer.last.revision < atConnect;
         const watch = new Watch(etcd, writer.last.revision, {
             onCurrent: (time) => {
-                [this.currentAt, isCatchingUp] = [Math.max(this.currentAt, time), false];
+                this.currentAt = Math.max(this.clock.inPast(this.currentAt), time);
+                isCatchingUp = false;
                 this.trouble.clear();
             },
             maxBacklog: () => writer.maxBacklog,
@@ -95,12 +103,18 @@ export class Recorder {
         try {
             for await (const { revision, events } of watch.changes(atConnect - writer.last.revision)) {
                 this.trouble.clear();
-                const notBefore = isCatchingUp || Date.now() - this.currentAt > TOLERANCE ? this.currentAt : 0;
-                const each = { revision, events, notBefore, time: Math.max(Date.now(), writer.last.time) };
+                const time = this.clock.now();
+                const since = this.clock.inPast(this.currentAt);
+                const each = {
+                    revision,
+                    events,
+                    time,
+                    notBefore: isCatchingUp || time - since > TOLERANCE ? since : 0,
+                };
                 if (this.gap || this.outbox.isFull) {
                     return;
                 } else if (revision === writer.last.revision + 1) {
-                    await writer.add(each, (id) => this.ttlOf(id));
+                    await writer.add(each, (id) => this.fetchLeaseTtl(id));
                 } else if (revision !== writer.last.revision || writer.contradicts(each)) {
                     this.gap = "diverged";
                     return;
@@ -118,7 +132,7 @@ export class Recorder {
     }
 
     /** Outlasts an election, and a change of members. After that, the segment must not wait any longer. */
-    private async ttlOf(id: string): Promise<number> {
+    private async fetchLeaseTtl(id: string): Promise<number> {
         const patience = new Timer();
         for (patience.set(LOOKUP_PATIENCE); !patience.isDue; await sleep(200)) {
             const answer = await this.etcd?.call("Lease/LeaseTimeToLive", { id }, 3 * SECOND).catch(() => undefined);
@@ -143,7 +157,7 @@ export class Recorder {
         let reason = this.gap ?? (!writer ? "first" : revision < writer.last.revision ? "diverged" : undefined);
         reason ??= skips ? await breakAfter(writer.last, etcd) : undefined;
         if (skips || reason) {
-            const start = { revision, time: Date.now() };
+            const start = { revision, time: this.clock.now() };
             await writer?.seal();
             if (skips) {
                 this.skippedSince = this.archivedUntil;
@@ -169,7 +183,7 @@ export class Recorder {
             );
             writer.logins = previous!.logins;
         }
-        [this.gap, this.mustSkip, this.currentAt] = [undefined, false, start.time];
+        [this.gap, this.mustSkip, this.currentAt] = [undefined, false, Date.now()];
         return writer;
     }
 
@@ -193,6 +207,7 @@ export class Recorder {
             log(`cannot read the last segment: ${messageOf(error)}`);
         }
         writer.logins = logins.at(-1);
+        this.clock.now(writer.last.time);
         this.currentAt = earliestOf(writer.last);
         this.loginsSeenAt = Math.max(this.currentAt, logins.at(-1)?.time ?? 0);
         log(`continuing history ${history.id} after revision ${writer.last.revision}`);

@@ -1,4 +1,6 @@
 /** Deletes what the recovery window no longer needs. Other cluster IDs are left alone, because clusters may share a name. */
+import { join } from "path";
+
 import { endOfRun, type Contents, type History } from "../catalogue/histories";
 import type { Backup } from "../catalogue/names";
 import { isBefore, listHistories, listHours, listIn, LOGINS } from "../contents/listing";
@@ -37,7 +39,7 @@ export async function applyRetention(current: History, window: number, now = Dat
         // An idle history was current until the next one began.
         const hasEnded = history.id !== current.id && (histories[index + 1]?.time ?? now) < now - window;
         if (hasEnded && hours.every((hour) => isBefore(hour, now - window))) {
-            await removeAll(history, history.bases, [...hours, LOGINS]);
+            await removeAll(history, history.bases, [...hours, LOGINS, ""]);
             continue;
         }
         const [{ bases }] = (await usable([history])) as [Usable];
@@ -65,7 +67,8 @@ async function removeAll({ id, directory }: Contents, bases: Backup[], directori
     await remove(bases.map(({ files }) => files[0]!));
     await remove(bases.map(({ files }) => files[1]!));
     for (const name of directories) {
-        await remove((await list({ directory: `${directory}/${name}` })).map(({ path }) => path));
+        const listed = await list({ directory: join(directory, name) });
+        await remove(listed.map(({ path }) => path).filter((path) => !path.endsWith("/")));
     }
     if (bases.length + directories.length > 0) {
         log(`deleted ${bases.length} bases and ${directories.length} directories of history ${id}`);

@@ -23,6 +23,8 @@ export class WrongLease extends Error {}
 
 export class Verifier {
     verified?: Moment;
+    /** When a verification last passed, even if its copy has been discarded since. */
+    passedAt?: number;
     /** The work that a replay does in a second. */
     rate = 1000;
     private copy?: Moment & { writer: Writer; leases: Leases };
@@ -56,7 +58,8 @@ export class Verifier {
                 await withMember((member) => compareLeases(member, etcd, copy.leases));
             });
         }
-        this.verified = { revision: copy.revision, time: Date.now() };
+        this.passedAt = Date.now();
+        this.verified = { revision: copy.revision, time: this.passedAt };
     }
 
     private async catchUp(history: History, replayer: Replayer): Promise<void> {
@@ -64,7 +67,11 @@ export class Verifier {
         const segments = (await listSince(history, copy.time)).segments.filter(({ last }) => last > replayer.revision);
         const to = segments.reduce((end, { last }) => Math.max(end, last), replayer.revision);
         const began = performance.now();
-        await replayer.replay(history, segments, to);
+        const [damage] = await replayer.replay(history, segments, to);
+        if (damage) {
+            // The segment must be marked before the one that stood in for it is lost too.
+            throw damage;
+        }
         segments.forEach(this.onRead);
         const work = segments.reduce((sum, segment) => sum + workOf(segment), 0);
         if (work >= MEASURED_WORK) {

@@ -2,10 +2,9 @@
 import { setTimeout as sleep } from "timers/promises";
 
 import type { History, Segment } from "../catalogue/histories";
-import { Damage, readRevisions, UNANSWERED, unpack } from "../contents/segments";
+import { BrokenSegment, Damage, readFirstIntact, readRevisions, UNANSWERED } from "../contents/segments";
 import type { Connection } from "../etcd/connection";
 import { eventIn } from "../etcd/messages";
-import { read } from "../store/client";
 import { messageOf, MINUTE, SECOND, Timer } from "../support";
 import type { Leases } from "./leases";
 import { Pipeline } from "./pipeline";
@@ -54,13 +53,13 @@ export class Replayer {
         return this.leases.revokeUnused(pipeline).finally(() => pipeline.close());
     }
 
-    /** Prepares the next wave while etcd applies this one. `onProgress` gets the revision reached. */
+    /** Prepares the next wave while etcd applies this one. `onProgress` gets the revision reached. Returns what `readRevisions` does. */
     async replay(
         history: History,
         segments: Segment[],
         to: number,
         onProgress?: (revision: number) => void,
-    ): Promise<void> {
+    ): Promise<BrokenSegment[]> {
         const pipeline = new Pipeline(this.etcd);
         let [wave, applying] = [new Wave(), Promise.resolve()];
         const flush = async () => {
@@ -71,7 +70,7 @@ export class Replayer {
             applying.catch(() => {});
         };
         try {
-            await readRevisions(history, segments, { from: this.revision, to }, async (each, ttls) => {
+            const skipped = await readRevisions(history, segments, { from: this.revision, to }, async (each, ttls) => {
                 const events = each.events.map(eventIn);
                 for (const { lease } of events.map(({ kv }) => kv).filter(({ lease }) => ttls[lease] === UNANSWERED)) {
                     ttls[lease] = await this.laterTtl(
@@ -86,6 +85,7 @@ export class Replayer {
                 this.bytes += bytes;
             });
             await flush();
+            return skipped;
         } finally {
             await applying.finally(() => pipeline.close());
         }
@@ -110,7 +110,10 @@ export class Replayer {
 
     private async laterTtl(id: string, history: History, later: Segment[]): Promise<number> {
         for (const segment of this.leases.ttls.has(id) ? [] : later.slice(0, LOOK_AHEAD)) {
-            const ttl = unpack(history, segment, await read(segment)).leases[id] ?? UNANSWERED;
+            const content = await readFirstIntact(history, [segment]).catch((error: Error) =>
+                error instanceof BrokenSegment ? undefined : Promise.reject(error),
+            );
+            const ttl = content?.leases[id] ?? UNANSWERED;
             if (ttl !== UNANSWERED) {
                 return ttl;
             }

@@ -3,8 +3,7 @@ import type { Contents } from "../catalogue/histories";
 import { nameOf, pointIn, type Moment } from "../catalogue/names";
 import { windowsOf, type Window } from "../catalogue/windows";
 import type { Archive, Target } from "../contents/archive";
-import { TOLERANCE, unpack } from "../contents/segments";
-import { read } from "../store/client";
+import { readFirstIntact, TOLERANCE } from "../contents/segments";
 import { messageOf } from "../support";
 
 export interface Point extends Moment {
@@ -151,8 +150,8 @@ function latestOf({ histories, backups }: Archive, own: Window[]): Point {
 }
 
 async function revisionsAround({ history }: Window, revision: number) {
-    const segment = history.segments.find(({ first, last }) => first <= revision && revision <= last);
-    return segment ? unpack(history, segment, await read(segment)).revisions : [];
+    const segments = history.segments.filter(({ first, last }) => first <= revision && revision <= last);
+    return segments.length > 0 ? (await readFirstIntact(history, segments)).revisions : [];
 }
 
 async function atRevision(window: Window, revision: number): Promise<Point> {
@@ -171,6 +170,13 @@ async function atTime(window: Window, time: number): Promise<Point> {
     if (revision < from.revision) {
         throw new NotRestorable(
             `the oldest base was taken just after that time. The nearest is ${offer([pointAt(history, from)])}`,
+        );
+    }
+    const correction = history.corrections.find((each) => time <= each.from);
+    if (correction) {
+        const [wrong, right] = [correction.from, correction.to].map((each) => new Date(each).toISOString());
+        throw new NotRestorable(
+            `the archiver's clock was set back from ${wrong!} to ${right!}, so the times of its revisions may be too late. Choose a revision, which etcd-cluster history shows. If the clock was still right at your time, choose ${offer([pointAt(history, { revision, time })])}`,
         );
     }
     if (next && next.notBefore > 0 && next.notBefore + TOLERANCE < time) {

@@ -6,7 +6,7 @@ import { setTimeout as sleep } from "timers/promises";
 
 import type { StoredFile } from "../catalogue/names";
 import { HOUR, MINUTE, Timer } from "../support";
-import type { Listing, OPERATIONS } from "./operations";
+import type { Listing, OPERATIONS, Upload } from "./operations";
 import { itemsIn, messagesOn, send, socketPath, StoreError } from "./wire";
 
 type Name = keyof typeof OPERATIONS;
@@ -67,10 +67,10 @@ async function connect(patience: number): Promise<net.Socket> {
 
 export const list = async (listing: Listing): Promise<StoredFile[]> => (await call("list", listing)).flat();
 
-export const upload = (file: string, target: string): Promise<unknown> =>
-    call("put", { target }, () => fs.createReadStream(file));
+export const upload = (file: string, target: string, options?: Omit<Upload, "target">): Promise<unknown> =>
+    call("put", { target, ...options }, () => fs.createReadStream(file));
 
-/** The content of each file, or undefined if it does not exist. */
+/** The content of each file. It is empty if the file is unreadable, and undefined if it does not exist. */
 export const download = async (files: { path: string }[]): Promise<(Buffer | undefined)[]> =>
     files.length === 0 ? [] : call("get", { paths: files.map(({ path }) => path) });
 

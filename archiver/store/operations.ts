@@ -8,8 +8,8 @@ import * as path from "path";
 
 import { keyOf, withoutKey } from "../catalogue/histories";
 import type { StoredFile } from "../catalogue/names";
-import { MINUTE, workPath } from "../support";
-import { rclone, remoteOf, type Context } from "./rclone";
+import { MINUTE, variable, workPath } from "../support";
+import { rclone, remoteOf, type Context, type LogEntry } from "./rclone";
 import { runStep } from "./scripts";
 import { StoreError } from "./wire";
 
@@ -21,7 +21,6 @@ export interface Listing {
     only?: string[];
 }
 
-/** A directory exists only once it has a file, so a missing one is empty. */
 async function* list({ directory, depth = 1, only }: Listing, context: Context): AsyncGenerator<StoredFile[]> {
     const scope = only ? ["--max-depth=2", "--files-only", "--include-from=-"] : [`--max-depth=${depth}`];
     const args = ["lsf", "--format=sp", "--recursive", ...scope, remoteOf(directory)];
@@ -32,36 +31,96 @@ async function* list({ directory, depth = 1, only }: Listing, context: Context):
             yield Array.from(found, ([, size, name]) => ({ path: path.join(directory, name!), size: Number(size) }));
         }
     } catch (error) {
-        if (!(error instanceof StoreError && error.code === "missing")) {
+        if (!isMissing(error)) {
+            throw error;
+        }
+        if (!(await hasRealDirectories(context))) {
+            const cause = "the store answers 404. Check the bucket's name and the endpoint";
+            throw new StoreError("store", `cannot list files in ${remoteOf("")}: ${cause}`);
+        }
+    }
+}
+
+const isMissing = (error: unknown): boolean => error instanceof StoreError && error.code === "missing";
+
+/** Only Azure's hierarchical namespace answers 404 for a directory without files. A SAS may forbid listing its container. */
+async function hasRealDirectories(context: Context): Promise<boolean> {
+    const container = variable("DESTINATION").split("/")[0]!;
+    return (
+        process.env.RCLONE_CONFIG_STORE_TYPE === "azureblob" &&
+        finished(rclone(context, "list", ["lsf", "--dirs-only", container])).then(
+            () => true,
+            (error: Error) => /\b403\b|Authorization/.test(error.message),
+        )
+    );
+}
+
+export interface Upload {
+    target: string;
+    /** How many milliseconds the upload may make no progress. The caller repeats it. */
+    patience?: number;
+    /** Whether an earlier attempt may have stored the file, which the store may then refuse to overwrite. */
+    isRetry?: boolean;
+}
+
+/** Uploads the input with a single request to the store. The verification reads it back later. */
+async function put({ target, patience = MINUTE, isRetry = false }: Upload, context: Context): Promise<void> {
+    const name = path.basename(target);
+    const files = path.join(context.directory, "files");
+    const remote = remoteOf(path.dirname(target));
+    // From a file, rclone sends the checksum that a bucket with Object Lock requires.
+    fs.mkdirSync(files);
+    await fs.promises.writeFile(path.join(files, name), context.input);
+    const sealed = process.env.ENCRYPTED_WITH ? { key: "current", remote } : undefined;
+    const place = sealed ? "sealed:" : remote;
+    const once = ["--retries=1", "--low-level-retries=1", `--timeout=${patience}ms`, `--contimeout=${patience}ms`];
+    const copy = (...args: string[]) =>
+        finished(rclone(context, "put", ["copy", ...once, ...args], { sealed, input: [name], timeout: MINUTE }));
+    const isStored = async () => {
+        const back = path.join(context.directory, "back");
+        await copy("--no-traverse", "--files-from-raw=-", place, back);
+        return fs.readFileSync(path.join(back, name)).equals(fs.readFileSync(path.join(files, name)));
+    };
+    try {
+        await copy("--no-check-dest", "--s3-no-head", "--s3-no-head-object", files, place);
+    } catch (error) {
+        if (!isRetry || !(await isStored().catch(() => false))) {
             throw error;
         }
     }
 }
 
-/** Uploads the input with a single request to the store. The verification reads it back later. */
-async function put({ target }: { target: string }, context: Context): Promise<void> {
-    const [files, remote] = [path.join(context.directory, "files"), remoteOf(path.dirname(target))];
-    // From a file, rclone sends the checksum that a bucket with Object Lock requires.
-    fs.mkdirSync(files);
-    await fs.promises.writeFile(path.join(files, path.basename(target)), context.input);
-    const sealed = process.env.ENCRYPTED_WITH ? { key: "current", remote } : undefined;
-    const args = ["copy", "--no-check-dest", "--s3-no-head", "--s3-no-head-object", files, sealed ? "sealed:" : remote];
-    await finished(rclone(context, "put", args, { sealed, timeout: MINUTE }));
-}
+const UNDECRYPTABLE =
+    /failed to authenticate decrypted block|bad magic string|too short to be encrypted|truncated block header/;
+const IN_COLD_STORAGE = /InvalidObjectState|Object in GLACIER|archive tier|BlobArchived/;
 
-/** Yields the decrypted content of each file in order, or undefined if it does not exist. */
+/** Whether the error is about this file alone, and would come again. A cold segment is intact, so it must not count as damaged. */
+const isUnreadable = ({ msg, object = "" }: LogEntry): boolean =>
+    UNDECRYPTABLE.test(msg) || (IN_COLD_STORAGE.test(msg) && object.endsWith(".json"));
+
+/** Yields the decrypted content of each file in order. It is empty if the file is unreadable, and undefined if it does not exist. */
 async function* get({ paths }: { paths: string[] }, context: Context): AsyncGenerator<Buffer | undefined> {
-    const [files, remote] = [path.join(context.directory, "files"), remoteOf("", ...paths)];
+    const files = path.join(context.directory, "files");
+    const remote = remoteOf("", ...paths);
+    const unreadable = new Set<string | undefined>();
+    const onLog = (entry: LogEntry) => void (isUnreadable(entry) && unreadable.add(entry.object));
     for (const key of new Set(paths.map(keyOf))) {
-        const input = paths.filter((file) => keyOf(file) === key).map(withoutKey);
+        const wanted = paths.filter((file) => keyOf(file) === key).map(withoutKey);
         const sealed = key ? { key, remote } : undefined;
         const options = ["--no-traverse", "--transfers=8", "--buffer-size=0", "--files-from-raw=-"];
-        await finished(
-            rclone(context, "get", ["copy", ...options, key ? "sealed:" : remote, files], { input, sealed }),
-        );
+        const args = ["copy", ...options, key ? "sealed:" : remote, files];
+        const copy = (input: string[]) => finished(rclone(context, "get", args, { input, sealed, onLog }));
+        await copy(wanted).catch(async (error: unknown) => {
+            const others = wanted.filter((file) => !unreadable.has(file));
+            if (others.length === wanted.length) {
+                throw error;
+            }
+            await (others.length > 0 && copy(others));
+        });
     }
-    for (const file of paths.map((each) => path.join(files, withoutKey(each)))) {
-        yield fs.existsSync(file) ? fs.readFileSync(file) : undefined;
+    for (const name of paths.map(withoutKey)) {
+        const file = path.join(files, name);
+        yield unreadable.has(name) ? Buffer.of() : fs.existsSync(file) ? fs.readFileSync(file) : undefined;
     }
 }
 

@@ -1,5 +1,6 @@
 /** Runs rclone with the store's credentials. A script loads them for each call, so a rotated Secret needs no restart. */
 import { once } from "events";
+import { createInterface } from "readline";
 
 import { MINUTE, SECOND, variable } from "../support";
 import { failureIn, startScript } from "./scripts";
@@ -18,12 +19,19 @@ export interface Context {
     signal: AbortSignal;
 }
 
+/** A line of rclone's log. `object` is the path of the file that it is about. */
+export interface LogEntry {
+    msg: string;
+    object?: string;
+}
+
 interface Options {
     /** Lines for standard input. */
     input?: string[];
     /** Makes the remote `sealed:` show the files in `remote` decrypted. `key` is a fingerprint, or `current`. */
     sealed?: { key: string; remote: string };
     timeout?: number;
+    onLog?: (entry: LogEntry) => void;
 }
 
 /** rclone's name for a directory. Throws if it, or one of the other paths, leads out of the cluster's directory. */
@@ -41,13 +49,20 @@ export async function* rclone(
     { directory, signal }: Context,
     verb: string,
     args: string[],
-    { input = [], sealed, timeout = 10 * MINUTE }: Options = {},
+    { input = [], sealed, timeout = 10 * MINUTE, onLog }: Options = {},
 ): AsyncGenerator<string> {
     const all = [sealed?.key ?? "", sealed?.remote ?? "", "--use-json-log", ...args];
     const child = startScript("rclone", directory, all, { RESULTS_NAME: "" }, { timeout, signal });
     const closed = once(child, "close").catch(() => [null]);
-    let [log, rest] = ["", ""];
-    child.stderr.setEncoding("utf8").on("data", (text: string) => (log = (log + text).slice(-20_000)));
+    let lastError = "rclone gave no reason";
+    let rest = "";
+    createInterface({ input: child.stderr }).on("line", (line) => {
+        const entry = parseLogEntry(line);
+        if (entry) {
+            lastError = entry.msg;
+            onLog?.(entry);
+        }
+    });
     child.stdin.on("error", () => {}).end(input.map((line) => `${line}\n`).join(""));
     for await (const chunk of child.stdout.setEncoding("utf8") as AsyncIterable<string>) {
         const end = chunk.lastIndexOf("\n") + 1;
@@ -56,22 +71,24 @@ export async function* rclone(
     }
     const [status] = (await closed) as [number | null];
     if (status !== 0) {
-        const reason = child.killed ? `rclone timed out after ${timeout / SECOND} s` : reasonIn(log);
+        const reason = child.killed ? `rclone timed out after ${timeout / SECOND} s` : shorten(lastError);
         const code = child.killed ? "timeout" : status === NOT_FOUND ? "missing" : "store";
         throw failureIn(directory) ?? new StoreError(code, `cannot ${verb} files in ${remoteOf("")}: ${reason}`);
     }
 }
 
-/** rclone's last error, without URL signatures and passwords. A long one keeps its start and its end, which has the reason. */
-function reasonIn(log: string): string {
-    const messages = log.split("\n").flatMap((line) => {
-        try {
-            return (JSON.parse(line) as { msg?: string }).msg ?? [];
-        } catch {
-            return [];
-        }
-    });
-    const text = (messages.at(-1) ?? "rclone gave no reason")
+function parseLogEntry(line: string): LogEntry | undefined {
+    try {
+        const entry = JSON.parse(line) as LogEntry;
+        return typeof entry.msg === "string" ? entry : undefined;
+    } catch {
+        return undefined;
+    }
+}
+
+/** Removes URL signatures and passwords. A long error keeps its start and its end, which has the reason. */
+function shorten(error: string): string {
+    const text = error
         .replace(/^(Attempt|Failed to) .* errors?( and)?: (last error was: )?| HostID: \S*,/g, "")
         .replace(/sig=[^& "]*/g, "sig=...")
         .replace(/:\/\/[^/ "]*@/g, "://...@")

@@ -20,12 +20,15 @@ export type Objects = Pick<View, "cluster" | "objects">;
 export const isContinuous = (view: Objects): boolean =>
     objectOf(view, "Job", view.cluster.names.replayTemplate) !== undefined;
 
-/** A pod in which the archiver runs, by preference a Ready one. */
+/** A pod in which the archiver runs, by preference a Ready one. Without a quorum none is, and the newest has the current store. */
 export function archiverOf({ objects }: Objects): string | undefined {
     const containerOf = ({ status }: V1Pod) =>
         status?.containerStatuses?.find(({ name }) => name === ARCHIVER_CONTAINER);
     const running = (objects as V1Pod[]).filter(
         (pod) => pod.kind === "Pod" && containerOf(pod)?.state?.running && !pod.metadata?.deletionTimestamp,
+    );
+    running.sort(
+        (a, b) => +new Date(b.metadata?.creationTimestamp ?? 0) - +new Date(a.metadata?.creationTimestamp ?? 0),
     );
     return (running.find(isReady) ?? running[0])?.metadata?.name;
 }

@@ -77,8 +77,9 @@ export function archiveFinding({ cluster, archive }: View, now: Date): Finding |
     if (!hasBase && problems.length > 0) {
         return { id: "archive-unverified", problem: `The newest writes cannot be restored${cause}.`, ...repair };
     }
-    const age = (now.getTime() - (verified?.time ?? startedAt)) / 1000;
-    return age > FIRST_VERIFICATION_SECONDS + (verified ? 2 * verifySeconds : 0)
+    const passedAt = verified?.time ?? archive.lastVerifiedAt;
+    const age = (now.getTime() - (passedAt ?? startedAt)) / 1000;
+    return age > FIRST_VERIFICATION_SECONDS + (passedAt === undefined ? 0 : 2 * verifySeconds)
         ? {
               id: "archive-unverified",
               problem: `The archive has not been verified for ${ageOf(age)}${cause}.`,

@@ -33,6 +33,13 @@ export const expiresRequests = (view: View): boolean => oldestMember(view) >= EX
 export const keepsVolumes = (view: View): boolean =>
     versionOf(view, view.statefulSet?.spec?.template.spec) >= KEEPS_VOLUMES;
 
+/** Whether the archiver in this pod can undo `restore --prefix`. An older one would take every key for changed. */
+export const undoesPrefixes = (view: View, pod: string): boolean => {
+    const { containers = [] } = objectOf(view, "Pod", pod)?.spec ?? {};
+    // Only version 0.2.0 has this script. The ConfigMap cannot tell, because Pulumi deletes it while an old pod still runs.
+    return !containers.some(({ command }) => command?.includes("/scripts/backup/courier.sh"));
+};
+
 /** The name of a running rollout or defragmentation that disrupts members without the lock. */
 export function unlockedJobOf(view: View): string | undefined {
     const { name, names } = view.cluster;

@@ -9,10 +9,11 @@ import { Readable } from "stream";
 
 import { growthOf, USABLE_QUOTA, type Applied, type Difference } from "../../archiver/protocol";
 import { differencesIn, reverseOf, saveDifferences } from "../archive/comparison";
-import { clusterIdOf, describePoint, query, resolvePoint } from "../archive/pod";
+import { archiverOf, clusterIdOf, describePoint, query, resolvePoint } from "../archive/pod";
 import { base64, shown } from "../archive/text";
 import type { Cluster } from "../cluster/cluster";
 import { byQuorum, cannotSee } from "../cluster/evidence";
+import { undoesPrefixes } from "../cluster/versions";
 import { quotaOf, readView, type View } from "../cluster/view";
 import { carryOut, type SafetyOptions } from "../plans/plan";
 import { EXIT, Refusal } from "../support/errors";
@@ -35,6 +36,7 @@ export async function restorePrefix(
     if (problem) {
         throw new Refusal(`${problem} Next: ${cluster.command("doctor")}`);
     }
+    refuseUnsupportedUndo(view, target);
     const id = createHash("sha256")
         .update(JSON.stringify([clusterIdOf(view), prefix, target]))
         .digest("hex");
@@ -90,6 +92,14 @@ export async function restorePrefix(
         );
     } finally {
         fs.rmSync(`${unfinished}.part`, { force: true });
+    }
+}
+
+export function refuseUnsupportedUndo(view: View, target: string): void {
+    if (!target.startsWith("archive:") && !undoesPrefixes(view, archiverOf(view) ?? "")) {
+        throw new Refusal(
+            "the archiver is too old to undo a restore from its file. Upgrade the Pulumi program to the version of this command, or use --to with a time just before that restore.",
+        );
     }
 }
 

@@ -69,6 +69,16 @@ describe("the archiver's program", () => {
             assert.deepEqual(await members.values(), { ...undone, ...untouched });
         }));
 
+    it("undoes the restore of a value that is more than half as large as a request may be", () =>
+        Site.with({}, async (site) => {
+            const [restored, replaced] = ["r", "x"].map((letter) => letter.repeat(800_000));
+            await site.members.put("a", restored!);
+            const { header } = await site.members.call("maintenance/status");
+            const undo = JSON.stringify({ key: btoa("a"), past: btoa(replaced!), current: btoa(restored!) });
+            await site.archiver({}, "").query(["apply", BigInt(header.cluster_id).toString(16)], undo);
+            assert.ok((await site.members.values()).a === replaced);
+        }));
+
     it("stops bringing keys back before the database is full", () =>
         Site.with({ flags: [`--quota-backend-bytes=${QUOTA}`] }, async (site) => {
             const archiver = site.archiver();

@@ -114,10 +114,13 @@ describe("a replay gives the keys, revisions, leases and hash that etcd had", ()
 
 describe("every point that is listed restores with the right hash", () => {
     for (const seed of SEEDS) {
-        it(`although the archiver is killed, members lag and files are deleted, with seed ${seed}`, () =>
+        it(`although the archiver is killed, members lag, and files and responses are lost, with seed ${seed}`, () =>
             Site.with({ count: 3 }, async (site) => {
                 const { members } = site;
-                let archiver = site.archiver({ VERIFY_SECONDS: "5" });
+                const settings = { VERIFY_SECONDS: "5", WINDOW_SECONDS: "60" };
+                const losses = fc.sample(fc.noBias(fc.nat(2)), { seed, numRuns: 1000 });
+                site.store.loseResponses(() => losses.pop() === 0);
+                let archiver = site.archiver(settings);
                 await archiver.caughtUp();
                 const choices = fc.sample(fc.noBias(fc.nat()), { seed, numRuns: 100 });
                 const choose = <T>(all: T[]) => all[choices.pop()! % all.length];
@@ -125,7 +128,7 @@ describe("every point that is listed restores with the right hash", () => {
                     async () => {
                         archiver.kill();
                         await members.flood(choose([50, 11_000])!);
-                        archiver = site.archiver({ VERIFY_SECONDS: "5" });
+                        archiver = site.archiver(settings);
                     },
                     async () => {
                         for (const ordinal of members.ordinals) {

@@ -5,7 +5,11 @@ import * as path from "path";
 
 import { loginsPath, newHistory, segmentPath } from "../../archiver/catalogue/histories";
 import { backupsIn, nameOf, pointIn } from "../../archiver/catalogue/names";
+import { Audit } from "../../archiver/record/audit";
+import { Outbox } from "../../archiver/record/outbox";
+import { applyRetention } from "../../archiver/record/retention";
 import { Site } from "../support/archive/archiver";
+import { GeneratedHistory } from "../support/archive/generated";
 import { waitFor } from "../support/shell/wait";
 
 const HOUR = 3_600_000;
@@ -89,5 +93,30 @@ describe("the archiver's retention", () => {
             await waitFor("the thinning", () => /deleted \d+ bases/.test(archiver.log), { limit: 120 });
             const kept = site.files(new RegExp(`${history.id}\\.json$`)).map((name) => Number(name.split("-")[1]));
             assert.deepEqual(kept, [1, 4, 6, 8]);
+        }));
+
+    it("is not reported as a loss with a short window, unlike the deletion of the base that the window needs", () =>
+        Site.with({}, async (site) => {
+            process.env.WORK_DIR = site.archiver({}, "").work;
+            let files: Record<string, string | Buffer> = {};
+            const generated = new GeneratedHistory("c1", 1, Date.now() - 26 * HOUR, (name, content) => {
+                files[`${site.members.name}/${name}`] = content;
+            });
+            const audit = new Audit(new Outbox(), HOUR, HOUR / 4);
+            try {
+                for (const age of [26, 2]) {
+                    generated.base(Date.now() - age * HOUR);
+                    await site.store.putAll(files);
+                    files = {};
+                    await applyRetention(generated.history, HOUR);
+                    await audit.checkOlder(generated.history);
+                }
+                assert.deepEqual([site.files(/\.db/).length, audit.loss], [1, undefined]);
+                fs.rmSync(site.fileOf(site.files(/\.db/)[0]!));
+                await audit.checkOlder(generated.history);
+                assert.match(audit.loss!.reason, /no longer in the store/);
+            } finally {
+                delete process.env.WORK_DIR;
+            }
         }));
 });

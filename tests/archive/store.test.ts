@@ -4,7 +4,7 @@ import * as fs from "fs";
 
 import { call, download, list, remove, upload } from "../../archiver/store/client";
 import { Site } from "../support/archive/archiver";
-import { waitFor } from "../support/shell/wait";
+import { sleep, waitFor } from "../support/shell/wait";
 
 const withCourier = (work: (site: Site, file: string) => Promise<void>) =>
     Site.with({}, async (site) => {
@@ -65,5 +65,41 @@ describe("the store", () => {
             site.store.intercept = () => {};
             await archiver.caughtUp();
             await site.assertRestores();
+        }));
+
+    it("does not take a listing that gets 404 for an empty one", () =>
+        withCourier(async (site) => {
+            site.store.refuse(404, "NoSuchBucket", () => true);
+            await assert.rejects(list({ directory: "a" }), /answers 404. Check the bucket's name/);
+        }));
+
+    it("reads the other manifests if one is in a cold class, but takes no cold segment for damaged", () =>
+        withCourier(async (site) => {
+            const names = ["cold.json", "warm.json", "cold.gz"];
+            await site.store.putAll(Object.fromEntries(names.map((name) => [`${site.members.name}/${name}`, name])));
+            site.store.refuse(403, "InvalidObjectState", ({ method, url }) => method === "GET" && /cold/.test(url!));
+            const files = names.map((path) => ({ path }));
+            assert.deepEqual((await download(files.slice(0, 2))).map(String), ["", "warm.json"]);
+            await assert.rejects(download(files), /restore first/);
+        }));
+
+    it("counts a repeated upload that it may not overwrite only if the content is equal", () =>
+        withCourier(async (site, file) => {
+            await upload(file, "a/x");
+            site.store.loseResponses(() => false);
+            await upload(file, "a/x", { isRetry: true });
+            fs.appendFileSync(file, "more");
+            await assert.rejects(upload(file, "a/x", { isRetry: true }), /AccessDenied/);
+        }));
+
+    it("gets a stalled upload again long before its timeout of a minute, and may also be slow for good", () =>
+        Site.with({}, async (site) => {
+            const archiver = site.archiver();
+            await archiver.caughtUp();
+            let uploads = 0;
+            site.store.intercept = async ({ method }) => method === "PUT" && (++uploads === 1 || sleep(7000));
+            await site.members.put("a", "1");
+            await waitFor("the second attempt", () => uploads > 1, { limit: 30 });
+            await archiver.caughtUp();
         }));
 });

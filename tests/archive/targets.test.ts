@@ -206,6 +206,57 @@ describe("a restore from the archive", () => {
             await site.assertRefused("latest", /overlaps another that differs/);
         }));
 
+    it("passes over a damaged encrypted segment that another overlaps, which the archiver then marks", () =>
+        Site.with({}, async (site) => {
+            site.rotateKey();
+            const both: Pod[] = [];
+            for (const count of [0, 1]) {
+                both.push(site.archiver());
+                await both[count]!.verified();
+            }
+            both[1]!.program.kill("SIGSTOP");
+            const revision = await site.members.put("a", "1");
+            await sleep(500);
+            both[1]!.program.kill("SIGCONT");
+            await waitFor("both segments", () => site.files().length === 2, { limit: 60 });
+            both.forEach((pod) => pod.kill());
+            const [name = ""] = site.files();
+            await site.store.put(
+                path.join(site.members.name, name),
+                fs.readFileSync(site.fileOf(name)).fill(0, 60, 70),
+            );
+            assert.deepEqual(await valuesAt(site, revision), { a: "1" });
+            assert.equal((await site.archiver().verified()).gap, undefined);
+            assert.equal(site.files(/\.damaged/).length, 1);
+        }));
+
+    it("refuses a time after the archiver's clock was set back, and the lag stays true", () =>
+        Site.with({}, async (site) => {
+            const { members } = site;
+            const clock = path.join(members.directory, "clock.js");
+            const toggle = `let ahead = 0; process.on("SIGUSR2", () => (ahead = 8 * 3600000 - ahead));`;
+            fs.writeFileSync(clock, `${toggle} const { now } = Date; Date.now = () => now() + ahead;`);
+            const archiver = site.archiver({ NODE_OPTIONS: `--require=${clock}` });
+            await archiver.verified();
+            const toggleAndPut = async (value: string) => {
+                archiver.program.kill("SIGUSR2");
+                await sleep(3000);
+                const revision = await members.put("a", value);
+                await archiver.until("the upload", ({ current }) => current?.revision === revision);
+                return revision;
+            };
+            const revision = await toggleAndPut("1");
+            const time = now();
+            await toggleAndPut("2");
+            await site.assertRefused(time, /clock was set back/);
+            assert.deepEqual(await valuesAt(site, revision), { a: "1" });
+            await site.assertRestores();
+            await archiver.caughtUp();
+            await site.store.stop();
+            await members.put("a", "3");
+            await archiver.until("the lag", ({ lagSeconds }) => lagSeconds > 8 && lagSeconds < 60, 30);
+        }));
+
     it("starts a new history after a restore, and still restores the old one by name", () =>
         Site.with({}, async (site) => {
             const archiver = site.archiver();

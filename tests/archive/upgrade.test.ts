@@ -1,17 +1,21 @@
-// An archive is stored data, so what version 0.2.0 wrote must open whole.
+// An archive is stored data, so what an earlier version wrote must open whole.
 import assert from "assert";
 
 import { Site } from "../support/archive/archiver";
 
-describe("an archive of version 0.2.0", () => {
-    for (const isEncrypted of [false, true]) {
-        it(`is restored and continued ${isEncrypted ? "with" : "without"} encryption`, () =>
+describe("an archive", () => {
+    for (const [format, isEncrypted] of [
+        [4, false],
+        [4, true],
+        [5, true],
+    ] as const) {
+        it(`of format ${format} is restored and continued ${isEncrypted ? "with" : "without"} encryption`, () =>
             Site.with({}, async (site) => {
                 const { members } = site;
                 if (isEncrypted) {
                     site.rotateKey();
                 }
-                const old = site.archiver(await site.released());
+                const old = site.archiver(await site.released(format));
                 await old.caughtUp();
                 await members.put("lock", "", (await members.call("lease/grant", { TTL: 900, ID: 7 })).ID);
                 await members.flood(300);

@@ -1,5 +1,9 @@
-import { conflict, type FeatureCheck } from "../config/findings";
+import { conflict, warning, type FeatureCheck } from "../config/findings";
 import { namesOf } from "../names";
+import { revisionsIn } from "../storage/settings";
+
+/** About five minutes of a busy cluster's writes. */
+const SAFE_REVISIONS = 100_000;
 
 export const BACKUP_CHECKS: FeatureCheck[] = [
     conflict(
@@ -30,5 +34,12 @@ export const BACKUP_CHECKS: FeatureCheck[] = [
                 value: backup.beforeChange,
                 fix: "With allowDowngrade, the older etcd cannot verify a backup of the newer one. Run a backup first, then set this to try or off. See docs/backups.md, 'Run a backup now'.",
             },
+    ),
+    warning(
+        ["autoCompaction"],
+        ({ autoCompaction, layout }) =>
+            layout.backup?.isContinuous &&
+            Number(revisionsIn(autoCompaction)) < SAFE_REVISIONS &&
+            `autoCompaction is ${autoCompaction} with backup.recoveryWindow: if more are written while the archiver restarts, the archive can get a gap. Set autoCompaction to a duration, such as 1h.`,
     ),
 ];

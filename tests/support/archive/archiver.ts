@@ -151,7 +151,9 @@ export class Pod {
 
     private startCourier(): ChildProcess {
         const { store, storeSecrets } = this.site;
-        const command = this.env.SCRIPTS_DIR === SCRIPTS ? ["archiver.sh", "courier"] : ["courier.sh"];
+        const command = fs.existsSync(`${this.env.SCRIPTS_DIR}/backup/courier.sh`)
+            ? ["courier.sh"]
+            : ["archiver.sh", "courier"];
         return this.spawn(command, { ...this.env, ...store.env, SECRETS_DIR: storeSecrets });
     }
 
@@ -223,11 +225,13 @@ export class Site {
         return pod.start(command);
     }
 
-    /** The variables that make a pod run the scripts and the program of version 0.2.0. */
-    async released(): Promise<NodeJS.ProcessEnv> {
-        const directory = await programOf(FORMATS[4], this.members.directory);
+    /** The variables that make a pod run the scripts and the program of an earlier format. */
+    async released(format: 4 | 5 = 4): Promise<NodeJS.ProcessEnv> {
+        const directory = await programOf(FORMATS[format], this.members.directory);
         const component = `${directory}/components/etcd-cluster`;
-        const entryPoints = [`${component}/backup/archive/program/main.ts`];
+        const entryPoints = [
+            format === 4 ? `${component}/backup/archive/program/main.ts` : `${directory}/archiver/main.ts`,
+        ];
         buildSync({ entryPoints, bundle: true, platform: "node", outdir: directory, tsconfigRaw: "{}" });
         return { SCRIPTS_DIR: `${component}/scripts`, PROGRAM_DIR: directory };
     }

@@ -27,8 +27,11 @@ export const BUCKET = "backups";
 /** Keeps the AWS SDK from looking for the metadata service of a cloud machine. */
 const NO_METADATA = { AWS_EC2_METADATA_DISABLED: "true" };
 
-/** Inspects or changes a request before the server receives it. Returning true leaves the request unanswered. */
-type Intercept = (request: http.IncomingMessage) => boolean | void | Promise<boolean | void>;
+/** Inspects or changes a request before the server receives it. Returning true keeps it from the server. */
+type Intercept = (
+    request: http.IncomingMessage,
+    response: http.ServerResponse,
+) => boolean | void | Promise<boolean | void>;
 
 /** The domain of a store with virtual-host addressing. */
 const DOMAIN = "s3.example";
@@ -173,6 +176,25 @@ export class Store {
         return { env: this.env, secrets: { "store/access-key-id": id, "store/secret-access-key": secret } };
     }
 
+    /** Answers the matching requests with this S3 error. */
+    refuse(status: number, code: string, matches: (request: http.IncomingMessage) => boolean): void {
+        this.intercept = (request, response) => {
+            if (!matches(request)) {
+                return false;
+            }
+            const body = `<Error><Code>${code}</Code><Message>${code}</Message></Error>`;
+            request.resume().once("end", () => response.writeHead(status).end(body));
+            return true;
+        };
+    }
+
+    /** Refuses overwrites from now on, and loses the response to the matching uploads. */
+    loseResponses(matches: (url: string) => boolean): void {
+        const exists = (url: string) => fs.existsSync(path.join(this.folder, "data", url));
+        this.refuse(403, "AccessDenied", ({ method, url }) => method === "PUT" && exists(url!));
+        this.rewrite = ({ method, url, socket }) => void (method === "PUT" && matches(url!) && socket.destroy());
+    }
+
     /** Stops the server, so that connections are refused. */
     async stop(): Promise<void> {
         this.server?.kill("SIGKILL");
@@ -203,7 +225,7 @@ export class Store {
     }
 
     private async pass(request: http.IncomingMessage, response: http.ServerResponse): Promise<void> {
-        if (await this.intercept(request)) {
+        if (await this.intercept(request, response)) {
             return;
         }
         const { method, url: target, headers } = request;

@@ -1,0 +1,38 @@
+/** The times that the archiver gives to revisions. They must never decrease, because they order the files in the store. */
+import { correctionPath, type ClockCorrection, type History } from "../catalogue/histories";
+import { TOLERANCE } from "../contents/segments";
+import { log, MINUTE } from "../support";
+import type { Outbox } from "./outbox";
+
+export class Clock {
+    private latest = 0;
+    /** The last time that the node's clock was found behind a time that it, or an earlier archiver's, had shown. */
+    private correction?: ClockCorrection;
+    private recordedIn?: History;
+
+    /** The current time, or the latest one so far if the node's clock was set back. `known` is a time from the store. */
+    now(known = 0): number {
+        const real = Date.now();
+        this.latest = Math.max(this.latest, known, real);
+        if (this.latest > real + TOLERANCE && this.latest !== this.correction?.from) {
+            this.correction = { from: this.latest, to: real };
+            this.recordedIn = undefined;
+        }
+        return this.latest;
+    }
+
+    /** A time that has passed, but seems to be in the future, was before the correction. */
+    inPast(time: number): number {
+        this.now();
+        return time > Date.now() + TOLERANCE ? (this.correction?.to ?? time) : time;
+    }
+
+    /** Tells later restores that the history's times are doubtful. Nodes may differ by some seconds without that. */
+    recordCorrection(history: History, outbox: Outbox): void {
+        if (this.now() > Date.now() + MINUTE && this.correction && this.recordedIn !== history) {
+            this.recordedIn = history;
+            log(`the clock was set back from ${new Date(this.latest).toISOString()}. Until then, restore by revision`);
+            outbox.add(correctionPath(history, this.correction), Buffer.from("set back\n"), Date.now());
+        }
+    }
+}
