@@ -18,7 +18,7 @@ import { registerReplacement } from "./replace";
 import { registerRollout } from "./rollout";
 import { watchDryRuns } from "./shared/applied";
 import { trackChildren } from "./shared/children";
-import type { Context } from "./shared/context";
+import type { After, Context } from "./shared/context";
 import { extended } from "./shared/extension";
 import { isFirstUpdate, watchHistory } from "./shared/history";
 import { PROTECTION } from "./shared/protection";
@@ -132,7 +132,12 @@ export class EtcdCluster extends pulumi.ComponentResource {
         const { prepared, ...members } = registerPrerequisites(context, generated);
         const endpoints = registerEndpoints(context, { prepared });
         const clients = registerClients(context, endpoints, certificates);
-        const { backupPrepared, backedUp } = registerBackups(context, token, { prepared });
+        const { backupPrepared, storeChecked, backedUp } = registerBackups(
+            context,
+            token,
+            { prepared },
+            (): After<"rolledOut"> => ({ rolledOut }),
+        );
         const secretChecked = registerSecretCheck(context, { prepared });
         const storageChecked = registerStorageMigration(context, token, members.request, {
             prepared,
@@ -154,7 +159,7 @@ export class EtcdCluster extends pulumi.ComponentResource {
         );
         const { delivered, expiries: ofClients } = clients.registerSecrets({ rolledOut });
         const expiries = registerExpiries(context, certificates, ofClients, { rolledOut, delivered });
-        registerBackupSchedule(context, token, { rolledOut, backupPrepared });
+        registerBackupSchedule(context, token, { rolledOut, backupPrepared, storeChecked });
         registerDefragmentation(context, token, { rolledOut });
         registerReplacement(context, token, { rolledOut });
         registerMonitoring(context, expiries, { rolledOut, delivered });

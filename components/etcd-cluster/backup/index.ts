@@ -19,6 +19,7 @@ import { backupMetrics, backupMetricsPolicy } from "./metrics";
 import { backupAccess, restoreAccess } from "./rbac";
 import { restoreJob, safetyBackupJob } from "./restore";
 import { backupResults } from "./results";
+import { leavesWorkingStore } from "./store-change";
 import { mayOwnVolume } from "./store-pod";
 import { registerRestoreTemplates } from "./templates";
 import { backupVolumeJob } from "./volume-job";
@@ -42,14 +43,16 @@ export function backupLocation({ name, backup }: Options<"backup">): string | un
         : `PersistentVolumeClaim ${volume}, folder ${name}`;
 }
 
+/** `later` is available once the component has been constructed. */
 export function registerBackups(
     context: Context,
     token: pulumi.Output<string>,
     after: After<"prepared">,
-): { backupPrepared: Stage; backedUp: Stage } {
+    later: () => After<"rolledOut">,
+): After<"backupPrepared" | "storeChecked" | "backedUp"> {
     const { name, options, parent } = context;
     if (!options.layout.backup) {
-        return { backupPrepared: [], backedUp: [] };
+        return { backupPrepared: [], storeChecked: [], backedUp: [] };
     }
     const backupPrepared = [
         registerScripts(context, "backup"),
@@ -69,46 +72,69 @@ export function registerBackups(
         );
     }
     const dependsOn = allOf({ ...after, backupPrepared });
-    registerJob(context, "backup-list", backupListJob(options, token), dependsOn);
-    registerRestoreTemplates(context, token, dependsOn);
-    if (options.layout.backup.isContinuous) {
-        registerArchiver(context, token, dependsOn);
-    }
+    const { storeChecked, moved } = registerStoreUsers(context, token, dependsOn, later);
     new k8s.apps.v1.Deployment(`${name}-backup-metrics`, backupMetrics(options, token), { parent, dependsOn });
     if (isSet(options, "monitoringNamespace")) {
         new k8s.networking.v1.NetworkPolicy(`${name}-backup-metrics`, backupMetricsPolicy(options), { parent });
     }
     if (options.layout.backup.beforeChange === "off") {
-        return { backupPrepared, backedUp: [] };
+        return { backupPrepared, storeChecked, backedUp: moved };
     }
     const backup = registerJob(context, "before-change", beforeChangeJob(options, token), dependsOn);
     return {
         backupPrepared,
-        backedUp: [registerJob(context, "backup-gate", backupGate(options, token), [...dependsOn, backup])],
+        storeChecked,
+        backedUp: [registerJob(context, "backup-gate", backupGate(options, token), [...dependsOn, ...moved, backup])],
     };
 }
 
 /**
- * Registers the check of the store and then the CronJob. They follow the rollout, so a store that is down cannot
- * hold up the members. The CronJob keeps its old settings until the new etcd image and the new store have both worked.
+ * Registers the check of the store, the archiver, and the templates for listing and restoring. A cluster without a quorum needs
+ * those, so they never wait for the rollout.
+ *
+ * The check normally follows the rollout, so that a store that is down cannot hold up the members. But an update that leaves a working
+ * store checks the new one first. The members then wait for `moved`, because a failure of theirs would end the update before that.
  */
-export function registerBackupSchedule(
+function registerStoreUsers(
     context: Context,
     token: pulumi.Output<string>,
-    after: After<"rolledOut" | "backupPrepared">,
-): void {
+    prepared: Stage,
+    later: () => After<"rolledOut">,
+): { storeChecked: Stage; moved: Stage } {
     const { name, options, parent } = context;
-    if (!options.layout.backup) {
-        return;
-    }
-    const check =
-        options.layout.backup.check === "off"
+    const { check, isContinuous } = options.layout.backup!;
+    const isMoving = check === "off" ? Promise.resolve(false) : leavesWorkingStore(context);
+    // A stage has a fixed length, so its entries otherwise name a resource that everything waits for anyway.
+    const ifMoving = (stage: pulumi.Resource[]): Stage =>
+        stage.map((resource) => isMoving.then((moving) => (moving ? resource : (prepared[0] as pulumi.Resource))));
+    const checkAfter = isMoving.then((moving) => [...prepared, ...(moving ? [] : allOf(later()))]);
+    const storeChecked =
+        check === "off"
             ? []
-            : [registerJob(context, "backup-check", storeCheckJob(options, token), allOf(after))];
-    new k8s.batch.v1.CronJob(`${name}-backup`, backupCronJob(options, token), {
-        parent,
-        dependsOn: [...allOf(after), ...check],
-    });
+            : [
+                  new k8s.batch.v1.Job(`${name}-backup-check`, storeCheckJob(options, token), {
+                      parent,
+                      dependsOn: checkAfter,
+                  }),
+              ];
+    const dependsOn = [...prepared, ...ifMoving(storeChecked)];
+    const users = [
+        registerJob(context, "backup-list", backupListJob(options, token), dependsOn),
+        ...registerRestoreTemplates(context, token, dependsOn),
+        ...(isContinuous ? [registerArchiver(context, token, dependsOn)] : []),
+    ];
+    return { storeChecked, moved: ifMoving(users) };
+}
+
+/** The CronJob keeps its old settings until the new etcd image and the new store have both worked. */
+export function registerBackupSchedule(
+    { name, options, parent }: Context,
+    token: pulumi.Output<string>,
+    after: After<"rolledOut" | "backupPrepared" | "storeChecked">,
+): void {
+    if (options.layout.backup) {
+        new k8s.batch.v1.CronJob(`${name}-backup`, backupCronJob(options, token), { parent, dependsOn: allOf(after) });
+    }
 }
 
 /** Registers the restore Job while `recoverSnapshot` names a backup. Without it, the rollout would find nothing to recover from. */

@@ -19,7 +19,7 @@ export function registerRestoreTemplates(
     { name, options, parent }: Context,
     token: pulumi.Input<string>,
     dependsOn: Stage,
-): void {
+): pulumi.Resource[] {
     const {
         restoreTemplate,
         replayTemplate,
@@ -28,20 +28,20 @@ export function registerRestoreTemplates(
         safetyNow: safetyJob,
     } = namesOf(options.name);
     const rollback = { confirmation: PLACEHOLDER, safetyJob };
-    for (const replays of options.layout.backup?.isContinuous ? [false, true] : [false]) {
+    const restores = (options.layout.backup?.isContinuous ? [false, true] : [false]).map((replays) => {
         const template = replays ? replayTemplate : restoreTemplate;
         const restore = { backupName: PLACEHOLDER, request: PLACEHOLDER, job, rollback, replays };
         const pod = withBackup(options, RESTORING_KEYS, (plain) => restorePod(plain, token, restore));
         const { spec } = awaitedJob(options, "restore", template, pod, { deadlineSeconds: deadlineOf(restore) });
         const suspended = backgroundJob(options, "restore", template, pod, "suspended");
-        new k8s.batch.v1.Job(
+        return new k8s.batch.v1.Job(
             `${name}-${replays ? "replay" : "restore"}-template`,
             { ...suspended, spec: { ...spec, suspend: true, template: pod } },
             { parent, dependsOn },
         );
-    }
+    });
     const safety = withBackup(options, RESTORING_KEYS, (plain) => safetyBackupPod(plain, token, PLACEHOLDER, job));
-    new k8s.batch.v1.Job(
+    const safetyBackup = new k8s.batch.v1.Job(
         `${name}-safety-template`,
         backgroundJob(options, "backup", safetyTemplate, safety, "suspended"),
         { parent, dependsOn },
@@ -52,4 +52,5 @@ export function registerRestoreTemplates(
         { metadata: metadata(options, restoreTemplate), rules },
         { parent },
     );
+    return [...restores, safetyBackup];
 }

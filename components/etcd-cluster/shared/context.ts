@@ -39,6 +39,8 @@ interface Stages {
     restored: Stage;
     /** All members run the new template, and the applications' users exist. */
     rolledOut: Stage;
+    /** The backup store works. If it replaces another, this comes before `backedUp`. */
+    storeChecked: Stage;
     /** The applications' Secrets have their current content. */
     delivered: Stage;
 }

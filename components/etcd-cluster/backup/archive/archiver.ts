@@ -37,11 +37,11 @@ export function registerArchiver(
     { name, options, parent }: Context,
     token: pulumi.Input<string>,
     dependsOn: Stage,
-): void {
-    new k8s.apps.v1.Deployment(`${name}-archiver`, archiver(options, token), { parent, dependsOn });
+): pulumi.Resource {
     if (isSet(options, "monitoringNamespace")) {
         new k8s.networking.v1.NetworkPolicy(`${name}-archiver`, archiverPolicy(options), { parent });
     }
+    return new k8s.apps.v1.Deployment(`${name}-archiver`, archiver(options, token), { parent, dependsOn });
 }
 
 function archiver(options: Options, token: pulumi.Input<string>): k8s.apps.v1.DeploymentArgs {
