@@ -17,6 +17,9 @@ const STEPS: Record<string, string> = {
     publish: "writes the manifest, and deletes expired backups",
 };
 
+/** The Job itself may wait for a node until the next scheduled run. */
+const PATIENCE_MS = 3_600_000;
+
 export async function runBackup(cluster: Cluster): Promise<{ job: string; failure?: string }> {
     const cronJob = cluster.names.backup;
     const job = `${cronJob}-${Date.now().toString(36)}`;
@@ -40,7 +43,7 @@ export async function runBackup(cluster: Cluster): Promise<{ job: string; failur
 /** Shows the Job's progress until it finishes. Returns why it failed, if it did. */
 async function follow(cluster: Cluster, name: string): Promise<string | undefined> {
     const report = sayOnce();
-    for (; ; await sleep(1000)) {
+    for (const end = performance.now() + PATIENCE_MS; performance.now() < end; await sleep(1000)) {
         // Read the Job first: once it has finished, the status of its pods is final. The API server may be briefly unavailable.
         const job = await cluster.get<V1Job>("job", name).catch((): V1Job => ({}));
         if (!job) {
@@ -53,6 +56,7 @@ async function follow(cluster: Cluster, name: string): Promise<string | undefine
             return end.type === "Complete" ? undefined : (end.message ?? "the Job failed");
         }
     }
+    return `Job ${name} has not finished within an hour`;
 }
 
 /** One line per event, for pods in the order of their creation. A line never changes once it has appeared. */

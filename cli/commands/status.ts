@@ -5,6 +5,7 @@ import type { V1CronJob } from "@kubernetes/client-node";
 
 import { nextRunOf } from "../../components/etcd-cluster/config/cron";
 import { describeArchive, readArchive, type ArchiveState } from "../archive/state";
+import { overdueFinding } from "../backup/overdue";
 import { describeResults, NOT_SCHEDULED, type Results } from "../backup/results";
 import { firstExpiryOf } from "../cluster/certificates";
 import type { Cluster } from "../cluster/cluster";
@@ -50,6 +51,10 @@ export interface Status {
     /** Absent without continuous backups. */
     archive?: ArchiveState;
     nextBackup?: Date;
+    /** Set if the backups' CronJob is suspended. */
+    backupsSuspended?: true;
+    /** Why the newest verified backup is older than the schedule allows. */
+    backupsOverdue?: string;
     nextDefragmentation?: Date;
 }
 
@@ -115,6 +120,8 @@ export function statusOf(view: View, now = new Date()): Status {
         backups: results && (results.data ?? {}),
         archive: view.archive,
         nextBackup: nextRun(objectOf(view, "CronJob", names.backup), now),
+        backupsSuspended: objectOf(view, "CronJob", names.backup)?.spec?.suspend ? true : undefined,
+        backupsOverdue: overdueFinding(view, [], now)?.problem,
         nextDefragmentation: nextRun(objectOf(view, "CronJob", names.defragmentation), now),
     };
 }
@@ -181,7 +188,9 @@ export function describe(status: Status, cluster: Cluster, now = Date.now()): st
         ...(status.request ? [`pending: ${status.request}`] : []),
         ...(problem ? [problem] : []),
         ...reasons,
+        ...(status.backupsOverdue ? [status.backupsOverdue] : []),
     ];
+    const unscheduled = status.backupsSuspended ? "none, because the CronJob is suspended" : NOT_SCHEDULED;
     const lines = [
         table([["NAME", "ID", "ROLE", "VERSION", "DB-SIZE", "QUOTA", "RAFT-INDEX", "LAG", "HEALTH"], ...cells]),
         trouble.length > 0 && `${trouble.join("\n")}\nNext: ${cluster.command("doctor")}\n`,
@@ -192,7 +201,7 @@ export function describe(status: Status, cluster: Cluster, now = Date.now()): st
             `certificates: ${status.certificate} ${+expiry > now ? `expires first, ${until(expiry)}` : "has EXPIRED"}`,
         status.replacement && `replacement: ${status.replacement.text}`,
         describeResults(backups, now),
-        backups && `next backup: ${nextBackup ? until(nextBackup) : NOT_SCHEDULED}`,
+        backups && `next backup: ${nextBackup ? until(nextBackup) : unscheduled}`,
         archive && describeArchive(archive, now),
         nextDefragmentation && `next defragmentation: ${until(nextDefragmentation)}`,
     ];

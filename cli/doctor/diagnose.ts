@@ -3,6 +3,7 @@ import type { CoreV1Event, V1Pod } from "@kubernetes/client-node";
 
 import { archiveFinding } from "../archive/state";
 import { PREVIOUS_CA } from "../../components/etcd-cluster/names";
+import { overdueFinding } from "../backup/overdue";
 import { failureOf, NOT_SCHEDULED } from "../backup/results";
 import { firstExpiryOf } from "../cluster/certificates";
 import type { Cluster } from "../cluster/cluster";
@@ -52,6 +53,7 @@ export function diagnose(view: View, warnings: CoreV1Event[], now = new Date()):
         ...view.members.map((member) => halfReplaced(view, member)),
         staleLogins(view),
         ...jobs(view, warnings),
+        overdueFinding(view, warnings, now),
         byQuorum(view, { serving: true, down: false, unknown: false }) && archiveFinding(view, now),
         quotaLow(view),
         certificate(view, now, EXPIRY_DAYS),

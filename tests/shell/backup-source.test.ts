@@ -148,3 +148,17 @@ describe("a snapshot transfer", () => {
         assert.match(saves(': >"$SNAPSHOT"').join("\n"), /^failed: .*$/);
     });
 });
+
+describe("a backup of a cluster that is switched off", () => {
+    const wait = (job: string, late: number) =>
+        step(`JOB_NAME=set-backup-${job} LATE_SECONDS=${late}
+            etcd_serving() { :; }
+            source_choose() { CTL_ERROR=off; [ "$CLOCK" -gt 15 ]; }
+            source_await; echo taken`);
+    const REPORT = "no-source at 4: cannot take a snapshot: off";
+
+    it("reports that, and is taken once the members serve, unless a person waits or the next run is due", () => {
+        assert.deepEqual(wait("29979360", 100), [REPORT, "taken"]);
+        assert.deepEqual([wait("mjv3k2a1", 100), wait("29979360", 4)], [[REPORT], [REPORT]]);
+    });
+});

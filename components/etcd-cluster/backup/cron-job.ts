@@ -6,6 +6,7 @@
 import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 
+import { shortestInterval } from "../config/cron";
 import type { Options } from "../config/options";
 import { namesOf } from "../names";
 import { cronJob } from "../pods/jobs";
@@ -25,10 +26,15 @@ import {
 
 type Container = k8s.types.input.core.v1.Container;
 
-/** The time limit of a backup, including its retries. */
+/** The time limit of a backup, including its retries, once the cluster is there. */
 const DEADLINE_SECONDS = 3600;
+const WEEK_SECONDS = 7 * 86_400;
 /** Each retry is a new pod and uses a new name in the store. */
 const RETRIES = 2;
+
+/** How long a run waits for a node and for the members, which may be switched off. By then the next run is due, so none pile up. */
+const secondsToWait = ({ schedule }: Backup): number =>
+    Math.max(0, Math.min(shortestInterval(schedule), WEEK_SECONDS) - DEADLINE_SECONDS);
 
 export function backupCronJob(options: Options, token: pulumi.Input<string>): k8s.batch.v1.CronJobArgs {
     const schedule = {
@@ -37,11 +43,14 @@ export function backupCronJob(options: Options, token: pulumi.Input<string>): k8
         // A Job whose node has died never finishes. With Forbid it would block all later backups. Concurrent
         // backups use different names.
         concurrencyPolicy: "Allow",
+        // Kubernetes makes up the last missed run, however late.
+        startingDeadlineSeconds: undefined,
         successfulJobsHistoryLimit: 3,
         failedJobsHistoryLimit: 3,
     };
     const template = withBackup(options, RESTORING_KEYS, (plain) => backupPod(plain, token));
-    const job = { backoffLimit: RETRIES, activeDeadlineSeconds: DEADLINE_SECONDS, template };
+    const activeDeadlineSeconds = withBackup(options, [], ({ backup }) => secondsToWait(backup) + DEADLINE_SECONDS);
+    const job = { backoffLimit: RETRIES, activeDeadlineSeconds, template };
     return cronJob(options, "backup", namesOf(options.name).backup, schedule, job);
 }
 
@@ -57,17 +66,21 @@ export function backupPod(
         ...jobEnvironment(),
         { name: "RESULTS_NAME", value: namesOf(options.name).backup },
         { name: "STACK", value: `${pulumi.getProject()}/${pulumi.getStack()}` },
-        ...(reason === undefined ? [] : [{ name: "REASON", value: reason }]),
+        ...(reason === undefined ? lateness(options.backup) : [{ name: "REASON", value: reason }]),
     ];
     const etcdStep = (name: string): Container => etcdImageContainer(options, `backup/${name}.sh`, name, env);
-    const storeStep = (name: string, more: Variables = []): Container =>
-        storeContainer(options, `backup/${name}.sh`, name, [...env, ...more]);
+    const storeStep = (name: string): Container =>
+        storeContainer(options, `backup/${name}.sh`, name, [...env, ...retention(options.backup)]);
     return storePod(options, "backup", {
         serviceAccountName: backupAccount(options),
         initContainers: [withWorkSpace(options, etcdStep("save")), storeStep("copy"), etcdStep("verify")],
-        containers: [storeStep("publish", retention(options.backup))],
+        containers: [storeStep("publish")],
     });
 }
+
+/** A pod that waits with `backup.volume` could keep it from the pod of a restore. */
+const lateness = (backup: Backup): Variables =>
+    backup.volume === undefined ? [{ name: "LATE_SECONDS", value: String(secondsToWait(backup)) }] : [];
 
 function retention({ keep, recoveryWindow }: Backup): Variables {
     return Object.entries({ ...keep, ...(recoveryWindow && { bases: "yes" }) }).map(([period, count]) => ({

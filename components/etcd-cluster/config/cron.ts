@@ -70,17 +70,23 @@ const DAYS = 366 * 9;
 const DAY = 24 * 60;
 
 /** The longest interval between two runs of a valid schedule, in seconds. Ignores daylight saving time. */
-export function longestInterval(schedule: string): number {
+export const longestInterval = (schedule: string): number => extremeInterval(schedule, Math.max);
+
+export const shortestInterval = (schedule: string): number => extremeInterval(schedule, Math.min);
+
+function extremeInterval(schedule: string, choose: (a: number, b: number) => number): number {
     if (EVERY.test(schedule)) {
         return fixedInterval(schedule);
     }
-    let longest = 0;
+    let extreme: number | undefined;
     let last: number | undefined;
     for (const minute of runsOf(schedule, Date.UTC(2024, 0, 1))) {
-        longest = Math.max(longest, minute - (last ?? minute));
+        if (last !== undefined) {
+            extreme = choose(extreme ?? minute - last, minute - last);
+        }
         last = minute;
     }
-    return longest * 60;
+    return (extreme ?? 0) * 60;
 }
 
 /** The next run after `now`. `@every` counts from the `last` one. Undefined for a schedule or zone that is not understood. */

@@ -12,7 +12,7 @@ type Annotations = Record<string, pulumi.Input<string>>;
 /** A backstop for a pod that never starts. The scripts give up sooner if they see no progress. */
 const DEADLINE_SECONDS = 1800;
 
-/** A scheduled run that is later than this is skipped. The next one does the same work. */
+/** By default, a scheduled run that is later than this is skipped. The next one does the same work. */
 const STARTING_DEADLINE_SECONDS = 600;
 
 /** The next `pulumi up` could not resume a Job that has failed. Whoever waits for it decides when to give up. */
@@ -89,6 +89,6 @@ export function cronJob(
     const jobTemplate = { metadata: { labels: own.labels }, spec: job };
     return {
         metadata: { ...own, annotations: FORCED },
-        spec: { ...schedule, startingDeadlineSeconds: STARTING_DEADLINE_SECONDS, jobTemplate },
+        spec: { startingDeadlineSeconds: STARTING_DEADLINE_SECONDS, ...schedule, jobTemplate },
     };
 }

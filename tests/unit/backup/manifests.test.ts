@@ -82,12 +82,18 @@ describe("the restore Job", () => {
 });
 
 describe("scheduled backups", () => {
-    it("never block each other, have a deadline, and are skipped if late", () => {
+    it("never block each other, have a deadline, and are made up however late", () => {
         const { schedule, timeZone, concurrencyPolicy, startingDeadlineSeconds, jobTemplate } = cronJob(TO_S3).spec;
         assert.deepEqual([schedule, timeZone, concurrencyPolicy], ["0 * * * *", "Etc/UTC", "Allow"]);
-        assert.equal(startingDeadlineSeconds, 600);
+        assert.equal(startingDeadlineSeconds, undefined);
         const { backoffLimit, activeDeadlineSeconds, template } = jobTemplate.spec;
         assert.deepEqual([backoffLimit, activeDeadlineSeconds, template.spec.restartPolicy], [2, 3600, "Never"]);
+    });
+
+    it("wait for a cluster that is switched off until the next run is due, but at most a week", () => {
+        const hours = (schedule: string) =>
+            cronJob({ ...TO_S3, schedule }).spec.jobTemplate.spec.activeDeadlineSeconds / 3600;
+        assert.deepEqual(["*/5 9-17 * * *", "0 0 * * 1-5", "@every 6h", "@yearly"].map(hours), [1, 24, 6, 168]);
     });
 
     it("run their steps in order, without privileges", () => {

@@ -5,13 +5,14 @@
 # Sets: CTL_ERROR SOURCE STALLED
 
 QUORUM_SECONDS=${QUORUM_SECONDS:-60}      # seconds to wait for a quorum and a follower
+LATE_SECONDS=${LATE_SECONDS:-0}           # the same for a scheduled backup, whose members may be switched off
 SAVE_SECONDS=${SAVE_SECONDS:-900}         # timeout for the whole snapshot
 STALL_SECONDS=${STALL_SECONDS:-60}        # timeout without progress
 
 # source_await: sets SOURCE (the client URL of a serving follower, or of the only voter), LIST and CLUSTER. Fails the step if no
 # member serves: a snapshot needs a login, and a login needs a quorum.
 source_await() {
-    local since
+    local since reported=no
     since=$(clock_now)
     until source_choose; do
         if query_is_wrong_password; then
@@ -27,10 +28,21 @@ source_await() {
             if [ -n "$(etcd_serving --ignore-corruption $(pod_ordinals "$MAX_REPLICAS"))" ]; then
                 step_fail corrupt "no snapshot was taken because alarm CORRUPT is active: a member may have corrupt data. Earlier backups are unchanged. See docs/troubleshooting.md, 'Alarm CORRUPT'"
             fi
-            step_fail no-source "cannot take a snapshot: $CTL_ERROR. Logging in requires a quorum. Earlier backups are unchanged. See docs/troubleshooting.md, 'No leader'"
+            if [ "$reported" = no ]; then
+                step_report_failure no-source "cannot take a snapshot: $CTL_ERROR. Logging in requires a quorum. Earlier backups are unchanged. See docs/troubleshooting.md, 'No leader'"
+                reported=yes
+            fi
+            if ! source_is_scheduled || clock_elapsed "$since" "$LATE_SECONDS"; then exit 1; fi
+            sleep 10
         fi
         sleep 2
     done
+    if [ "$reported" = yes ]; then : >"$TERMINATION_LOG"; fi
+}
+
+# source_is_scheduled: whether the CronJob has started this Job, which it names after the minute. Nobody waits for such a backup.
+source_is_scheduled() {
+    printf '%s\n' "${JOB_NAME:-}" | grep -Eq -e '-backup-[0-9]{8}$'
 }
 
 # source_choose: makes one attempt to set SOURCE; fails with CTL_ERROR.

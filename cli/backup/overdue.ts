@@ -1,0 +1,90 @@
+/** Judges the scheduled backups by their result: the age of the newest verified one. */
+import type { CoreV1Event, V1CronJob, V1Job, V1Pod } from "@kubernetes/client-node";
+
+import { nextRunOf } from "../../components/etcd-cluster/config/cron";
+import { containersOf } from "../cluster/pods";
+import { endOf, objectOf, type View } from "../cluster/view";
+import type { Finding } from "../doctor/finding";
+import { ageOf, printable } from "../support/output";
+import { failureOf } from "./results";
+
+/** How long a run may take to start, and to finish. */
+const START_MS = 300_000;
+const FINISH_MS = 3_600_000;
+/** A node's clock may be behind that of the CronJob's controller. */
+const SKEW_MS = 30_000;
+
+export function overdueFinding(view: View, warnings: CoreV1Event[], now: Date): Finding | undefined {
+    const cronJob = objectOf(view, "CronJob", view.cluster.names.backup);
+    const results = objectOf(view, "ConfigMap", view.cluster.names.backup)?.data ?? {};
+    const { schedule = "", timeZone = "Etc/UTC", suspend = false } = cronJob?.spec ?? {};
+    const taken = 1000 * Number(results["proven-time"] ?? 0);
+    const since = new Date((taken || +new Date(cronJob?.metadata?.creationTimestamp ?? now)) + SKEW_MS);
+    const due = nextRunOf(schedule, timeZone, since, since);
+    const failure = failureOf(results);
+    if (!cronJob || !due || +now < +due + (suspend ? 0 : START_MS)) {
+        return undefined;
+    }
+    const runs = runsSince(view, since);
+    const unfinished = runs.find((job) => !endOf(job));
+    // A run that is being made up is no excuse if an earlier one has ended without a backup.
+    if (!suspend && failure === undefined && unfinished && unfinished === runs[0] && isOnTime(view, unfinished, now)) {
+        return undefined;
+    }
+    const age = taken ? `the newest verified one is ${ageOf((+now - taken) / 1000)} old` : "there is none";
+    const { cause, ...repair } = explain(view, cronJob, unfinished, failure, warnings);
+    return {
+        id: "backup-overdue",
+        problem: `Backups are overdue: ${age}, and one was due ${ageOf((+now - +due) / 1000)} ago. ${cause}.`,
+        data: "The data is safe, but the newest backup is older than planned.",
+        manual: "docs/backups.md, 'When a backup fails'",
+        ...repair,
+    };
+}
+
+const createdAt = ({ metadata }: V1Job): number => +new Date(metadata?.creationTimestamp ?? 0);
+
+/** The CronJob's Jobs, oldest first. Those of `backup now` belong to it too. */
+const runsSince = ({ objects, cluster }: View, since: Date): V1Job[] =>
+    (objects as V1Job[])
+        .filter(({ metadata }) =>
+            metadata?.ownerReferences?.some(({ kind, name }) => kind === "CronJob" && name === cluster.names.backup),
+        )
+        .filter((job) => createdAt(job) > +since)
+        .sort((a, b) => createdAt(a) - createdAt(b));
+
+function isOnTime({ objects }: View, job: V1Job, now: Date): boolean {
+    const isRunning = (objects as V1Pod[]).some(
+        (pod) =>
+            pod.kind === "Pod" &&
+            pod.metadata?.labels?.["job-name"] === job.metadata?.name &&
+            containersOf(pod).some(({ state }) => state?.running),
+    );
+    return +now - createdAt(job) < (isRunning ? FINISH_MS : START_MS);
+}
+
+function explain(
+    { cluster }: View,
+    cronJob: V1CronJob,
+    job: V1Job | undefined,
+    failure: string | undefined,
+    warnings: CoreV1Event[],
+): Pick<Finding, "advice" | "next"> & { cause: string } {
+    const name = cluster.names.backup;
+    if (cronJob.spec?.suspend) {
+        return {
+            cause: `The CronJob ${name} is suspended`,
+            advice: "Once it is resumed, it makes up the last missed run.",
+            next: cluster.kubectlCommand(`patch cronjob ${name} --patch '{"spec":{"suspend":false}}'`),
+        };
+    }
+    const isAboutRun = ({ involvedObject: { name: object = "" } }: CoreV1Event) =>
+        object === name || new RegExp(`^${name}-\\d{8}`).test(object);
+    const warning = warnings.filter(isAboutRun).at(-1)?.message;
+    const state = job ? `Job ${job.metadata?.name} has not finished` : "No run has reported a result";
+    return {
+        cause: failure === undefined ? `${state}${warning ? `: ${printable(warning)}` : ""}` : "The last one failed",
+        advice: "This takes a backup, or shows what stops it.",
+        next: cluster.command("backup now"),
+    };
+}
