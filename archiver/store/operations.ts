@@ -92,7 +92,7 @@ async function put({ target, patience = MINUTE, isRetry = false }: Upload, conte
 
 const UNDECRYPTABLE =
     /failed to authenticate decrypted block|bad magic string|too short to be encrypted|truncated block header/;
-const IN_COLD_STORAGE = /InvalidObjectState|Object in GLACIER|archive tier|BlobArchived/;
+const IN_COLD_STORAGE = /InvalidObjectState|restore first|archive tier|BlobArchived/;
 
 /** Whether the error is about this file alone, and would come again. A cold segment is intact, so it must not count as damaged. */
 const isUnreadable = ({ msg, object = "" }: LogEntry): boolean =>

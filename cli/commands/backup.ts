@@ -37,7 +37,9 @@ export async function listBackups(cluster: Cluster, options: OutputOptions & { w
         print(options, backups, backupTable(backups));
     }
     for (const { name } of backups.filter(({ manifest }) => !manifest)) {
-        say(`warning: the manifest of ${name} is not a JSON object. That backup may be damaged`);
+        say(
+            `warning: the manifest of ${name} cannot be read, or is not a JSON object. That backup may be damaged, or in a cold storage class`,
+        );
     }
     say(
         backups.length === 0

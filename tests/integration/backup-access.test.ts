@@ -93,6 +93,16 @@ describe("access to the backup store", () => {
             await assertWorks(webIdentity());
         });
 
+        it("trusts the Secret's ca.crt for the token request too", async () => {
+            const ca = await TestCa.make();
+            const files = await ca.sign({ commonName: "sts", dnsNames: [], ipAddresses: ["127.0.0.1"] });
+            const { env, secrets } = webIdentity();
+            env.AWS_ENDPOINT_URL_STS = await aws.serveWithTls(files["tls.crt"]!, files["tls.key"]!);
+            assert.match(await Backup.check(cluster, { env, secrets }), /certificate/);
+            const trusting = { ...secrets, "store/ca.crt": files["ca.crt"]! };
+            assert.equal(await Backup.check(cluster, { env, secrets: trusting }), "");
+        });
+
         it("works through EKS Pod Identity", async () => {
             await assertWorks(podIdentity());
         });

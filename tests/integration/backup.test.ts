@@ -364,7 +364,7 @@ describe("a backup", () => {
         assert.deepEqual(store.objects(), [...all, ...made].filter((name) => !gone.includes(name)).sort());
     });
 
-    it("fails on a full volume and keeps the existing files", async () => {
+    it("says that a volume is full, keeps other files, and recovers once backup.keep allows it", async () => {
         const folder = path.join(cluster.folder, "backup");
         fs.mkdirSync(folder, { recursive: true });
         execFileSync("mount", ["-t", "tmpfs", "-o", "size=64k", "full", folder]);
@@ -372,8 +372,16 @@ describe("a backup", () => {
             fs.writeFileSync(path.join(folder, "before"), "b".repeat(56 * 1024));
             const backup = await Backup.make(cluster);
             assert.equal(await backup.all(), "copy");
-            assert.match(backup.verdict, /^upload: .*(no space left|remaining disk space)/);
+            assert.match(backup.verdict, /^full: the store \/backup is full.*backup.keep needs up to \d+ MB/);
             assert.equal(fs.statSync(path.join(folder, "before")).size, 56 * 1024);
+
+            execFileSync("mount", ["-o", "remount,size=16m", folder]);
+            const volume = { env: { DESTINATION: "/backup" }, secrets: {} };
+            await Backup.take(cluster, volume);
+            await Backup.take(cluster, volume);
+            assert.throws(() => fs.appendFileSync(path.join(folder, "before"), Buffer.alloc(16 << 20)), /ENOSPC/);
+            assert.equal(await Backup.check(cluster, volume), "");
+            await Backup.take(cluster, volume, { KEEP_LAST: "1", KEEP_HOURLY: "0", KEEP_DAILY: "0", KEEP_WEEKLY: "0" });
         } finally {
             await Promise.all(cluster.jobs.map((pod) => pod.vanish()));
             execFileSync("umount", [folder]);

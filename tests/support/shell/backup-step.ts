@@ -88,6 +88,8 @@ export const rclone = (faults = "") => `
         case "$1 $2" in
             'copy '*) for each in $(cat "$6"); do mkdir -p "$to/\${each%/*}" && cp "$from$each" "$to/$each"; done ;;
             copyto*) mkdir -p "\${to%/*}" && cp "$from" "$to" ;;
+            hashsum*) sha256sum ;;
+            cat*) cat "$to" ;;
             deletefile*) rm "$to" ;;
             'lsf --recursive') cd "$to" && find * -type f ;;
             lsf*) cd "$to" && for each in \${only#/}; do if [ -e "$each" ]; then echo "$each"; fi; done ;;

@@ -1,6 +1,7 @@
 // Small loopback servers that stand in for a cloud's token services, for Google Cloud Storage and for an HTTP proxy.
 import { createHash, createVerify, generateKeyPairSync, randomBytes } from "crypto";
 import * as http from "http";
+import * as https from "https";
 import * as net from "net";
 import { buffer } from "stream/consumers";
 
@@ -32,6 +33,14 @@ export abstract class Service {
         await new Promise<void>((resolve) => this.server.listen(0, "127.0.0.1", resolve));
         this.host = `127.0.0.1:${(this.server.address() as net.AddressInfo).port}`;
         return this;
+    }
+
+    /** Also answers on a second port, as through a proxy with its own CA. Returns that URL. */
+    async serveWithTls(cert: string, key: string): Promise<string> {
+        const server = https.createServer({ cert, key }, (request, response) => void this.respond(request, response));
+        this.server.once("close", () => server.close());
+        await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
+        return `https://127.0.0.1:${(server.address() as net.AddressInfo).port}`;
     }
 
     stop(): void {

@@ -4,7 +4,7 @@ import assert from "assert";
 import { archiveFinding } from "../../../cli/archive/state";
 import { relativeSelector } from "../../../cli/archive/pod";
 import { shown } from "../../../cli/archive/text";
-import { refuseIfTooLarge } from "../../../cli/commands/restore-prefix";
+import { refuseIfTooLarge, refuseUnsupportedUndo } from "../../../cli/commands/restore-prefix";
 import type { EtcdClusterArgs } from "../../../components";
 import { bundle } from "../../../components/etcd-cluster/backup/archive/bundle";
 import { growthOf } from "../../../archiver/protocol";
@@ -17,7 +17,7 @@ import { pointSelector } from "../../../components/etcd-cluster/recovery/points"
 import { member, view } from "../../support/unit/cli-view";
 import { registerCluster } from "../../support/unit/component";
 import { CONFIGURATIONS } from "../../support/unit/configurations";
-import { validated } from "../../support/unit/validation";
+import { validated, warningsOf } from "../../support/unit/validation";
 
 /* eslint-disable @typescript-eslint/no-explicit-any -- plain objects, read at any depth */
 const { backup } = CONFIGURATIONS.continuous;
@@ -236,6 +236,27 @@ describe("continuous backups", () => {
         );
         assert.equal(found(healthy, DAY + 2 * HOUR)?.id, "archive-unverified");
         assert.equal(found({ ...healthy, verified: undefined }, 10 * MINUTE), undefined);
+        const catchingUp = { ...healthy, verified: undefined, lastVerifiedAt: 12 * DAY };
+        assert.equal(found(catchingUp, 12 * DAY + MINUTE), undefined);
+        assert.match(found(catchingUp, 12 * DAY + 5 * HOUR)!.problem, /not been verified for 5 h/);
+    });
+
+    it("warns of a compaction that keeps few revisions", () => {
+        const warns = (args: EtcdClusterArgs) => /the archive can get a gap/.test(warningsOf(args as never).join());
+        assert.ok(warns({ backup, autoCompaction: "1000 revisions" }));
+        assert.ok(!warns({ backup, autoCompaction: "1h" }) && !warns({ autoCompaction: "1000 revisions" }));
+    });
+
+    it("refuses the undo of a prefix while the archiver is that of version 0.2.0", () => {
+        const restore = (script: string, target: string) => () => {
+            const spec = { containers: [{ command: ["/toolbox/sh", `/scripts/backup/${script}`] }] };
+            const status = { containerStatuses: [{ name: "archive", state: { running: {} } }] };
+            const pod = { kind: "Pod", metadata: { name: "archiver" }, spec, status };
+            refuseUnsupportedUndo(view([], { objects: [pod] }), target);
+        };
+        assert.throws(restore("courier.sh", "replaced.jsonl"), /too old to undo.*use --to/);
+        assert.doesNotThrow(restore("courier.sh", "archive:17"));
+        assert.doesNotThrow(restore("archiver.sh", "replaced.jsonl"));
     });
 
     it("show keys and values without bytes that a terminal would act on", () => {

@@ -38,7 +38,11 @@ main() {
     # The test file gets a directory of its own, in place of a cluster ID.
     facts_set cluster check
     printf '%s\n' "$POD_UID" >"$WORK_DIR/manifest.json"
-    store_put "$WORK_DIR/manifest.json" "$POD_UID" || fail_to_write
+    if ! store_put "$WORK_DIR/manifest.json" "$POD_UID"; then
+        is_full_of_backups || fail_to_write
+        event_emit Warning Unprotected "$DESTINATION is full. The next backup frees it, if backup.keep allows that. See docs/backups.md, 'The store is full'"
+        return
+    fi
     store_get "$POD_UID" "$WORK_DIR/back.json" || fail_to 'read from'
     if ! cmp -s "$WORK_DIR/manifest.json" "$WORK_DIR/back.json"; then step_fail store "$DESTINATION returned other bytes than were written"; fi
     store_list >"$WORK_DIR/names" || fail_to list
@@ -46,6 +50,11 @@ main() {
         step_fail store "cannot delete from $DESTINATION: $STORE_ERROR. Grant the permission, or set backup.retention to bucket"
     fi
     log "$DESTINATION can hold backups"
+}
+
+# is_full_of_backups: whether the write failed for lack of space beside backups of this name. The new settings may be what frees it.
+is_full_of_backups() {
+    store_is_full && store_list_by_name | grep -q '[.]json$'
 }
 
 # fail_to VERB: fails the step with STORE_ERROR.

@@ -19,6 +19,7 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/backup/lib/names.sh"
 . "$SCRIPTS_DIR/backup/lib/retention.sh"
 . "$SCRIPTS_DIR/backup/lib/archive.sh"
+. "$SCRIPTS_DIR/backup/lib/space.sh"
 . "$SCRIPTS_DIR/backup/lib/ownership.sh"
 
 # main: packs and uploads the snapshot, then downloads and unpacks it, and compares checksums.
@@ -36,7 +37,7 @@ main() {
     file=$SNAPSHOT$(facts_get extension)
     facts_set stored "$(stat -c %s "$file")"
     log "uploading $name to $(store_directory)"
-    if ! store_put "$file" "$name"; then
+    if ! space_put "$file" "$name"; then
         step_fail upload "cannot upload $name to $(store_directory): $STORE_ERROR. $FAILURE_HINT"
     fi
     log 'reading it back'
@@ -44,7 +45,7 @@ main() {
         step_fail read-back "$name was uploaded to $(store_directory) but cannot be read back: $STORE_ERROR. It does not count as a backup. $FAILURE_HINT"
     fi
     archive_unpack "the download of $name" "$(facts_get extension)"
-    sum=$(sha256sum "$SNAPSHOT" | cut -c 1-64)
+    sum=$(archive_sha256 <"$SNAPSHOT")
     if [ "$sum" != "$(facts_get sha256)" ]; then
         step_fail read-back "the store returned $(stat -c %s "$SNAPSHOT") bytes with SHA-256 $sum for $name, but the upload had $(facts_get size) bytes with $(facts_get sha256). It does not count as a backup. Do not trust this store. $FAILURE_HINT"
     fi

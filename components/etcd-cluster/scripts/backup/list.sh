@@ -1,6 +1,7 @@
 #!/bin/sh
 # Prints one line for each verified backup in the store, for `etcd-cluster backup list`: "backup PATH MANIFEST". PATH is
-# NAME/CLUSTER_ID/STEM, and MANIFEST is JSON. With BASES=newest, it omits the older bases, of which a month may have a thousand.
+# NAME/CLUSTER_ID/STEM, and MANIFEST is JSON, or empty if it is unreadable.
+# With BASES=newest, it omits the older bases, of which a month may have a thousand.
 set -eu
 
 SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
@@ -21,18 +22,23 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 
 # main: lists the store and downloads the manifests.
 main() {
-    local path
+    local path complete=yes
     step_begin
     store_open
     # Other directories on a volume may be unreadable.
     if ! store_list_all >"$WORK_DIR/names" && ! store_list_by_name >"$WORK_DIR/names"; then step_fail store "cannot read $DESTINATION: $STORE_ERROR"; fi
     choice_verified_backups <"$WORK_DIR/names" | choice_manifest_paths | names_with_bases "${BASES:-all}" >"$WORK_DIR/verified"
     if [ ! -s "$WORK_DIR/verified" ]; then return 0; fi
-    store_rclone 600 copy --no-traverse --transfers 16 --files-from-raw "$WORK_DIR/verified" "${DESTINATION%/}/" "$WORK_DIR/manifests" ||
-        step_fail store "cannot read the manifests in $DESTINATION: $STORE_ERROR"
+    if ! store_rclone 600 copy --no-traverse --transfers 16 --files-from-raw "$WORK_DIR/verified" "${DESTINATION%/}/" "$WORK_DIR/manifests"; then
+        # A lifecycle rule may have moved old ones to a cold storage class.
+        if [ -z "$(find "$WORK_DIR/manifests" -type f 2>/dev/null)" ]; then step_fail store "cannot read the manifests in $DESTINATION: $STORE_ERROR"; fi
+        complete=no
+    fi
     while read -r path; do
-        # Retention may have deleted it meanwhile.
-        if [ -e "$WORK_DIR/manifests/$path" ]; then printf 'backup %s %s\n' "${path%.json}" "$(tr -d '\n' <"$WORK_DIR/manifests/$path")"; fi
+        # After a complete download, a missing one was deleted by retention.
+        if [ -e "$WORK_DIR/manifests/$path" ] || [ "$complete" = no ]; then
+            printf 'backup %s %s\n' "${path%.json}" "$(file_read "$WORK_DIR/manifests/$path" | tr -d '\n')"
+        fi
     done <"$WORK_DIR/verified"
 }
 

@@ -18,6 +18,8 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/backup/lib/store.sh"
 . "$SCRIPTS_DIR/backup/lib/names.sh"
 . "$SCRIPTS_DIR/backup/lib/retention.sh"
+. "$SCRIPTS_DIR/backup/lib/archive.sh"
+. "$SCRIPTS_DIR/backup/lib/space.sh"
 
 # main: publishes the backup and applies retention.
 main() {
@@ -44,7 +46,7 @@ main() {
 # write_manifest NAME: uploads the manifest and reads it back. Also checks that the snapshot still exists: another run, whose
 # clock is hours ahead, may have deleted it as abandoned.
 write_manifest() {
-    if ! store_put "$WORK_DIR/manifest.json" "$1.json"; then
+    if ! space_put "$WORK_DIR/manifest.json" "$1.json"; then
         step_fail publish "cannot upload the manifest of $1 to $(store_directory): $STORE_ERROR. The backup is incomplete. $FAILURE_HINT"
     fi
     if ! store_get "$1.json" "$WORK_DIR/back.json" || ! cmp -s "$WORK_DIR/manifest.json" "$WORK_DIR/back.json"; then

@@ -3,7 +3,7 @@
 # Access to the backup store: a bucket, or a directory on a volume. rclone is configured only through the environment, so that no
 # credential appears in a config file, an argument or a log.
 #
-# Sets: HTTPS_PROXY HTTP_PROXY NO_PROXY STORE_ERROR
+# Sets: HTTPS_PROXY HTTP_PROXY NO_PROXY SSL_CERT_DIR STORE_ERROR
 
 : "${DESTINATION:?}"                      # root of the store: store:BUCKET/PREFIX, or a path
 STORE_SECONDS=${STORE_SECONDS:-1200}      # timeout for one file transfer
@@ -23,7 +23,11 @@ store_open() {
         azureblob) store_load_azure_keys ;;
         gcs) store_load_gcs_key ;;
     esac
-    if [ -e "$STORE_SECRET/ca.crt" ]; then export RCLONE_CA_CERT="$STORE_SECRET/ca.crt"; fi
+    if [ -e "$STORE_SECRET/ca.crt" ]; then
+        export RCLONE_CA_CERT="$STORE_SECRET/ca.crt"
+        # The clouds' SDKs request tokens with a client of their own. Unlike AWS_CA_BUNDLE, this keeps the public CAs.
+        export SSL_CERT_DIR="$STORE_SECRET:${SSL_CERT_DIR:-/etc/ssl/certs}"
+    fi
     store_use_proxy
 }
 
@@ -119,9 +123,14 @@ store_rclone() {
 store_error() {
     local text
     text=$(sed -e 's/^[0-9/]* [0-9:]* //; s/^ERROR : Attempt .* errors and: //; s/ HostID: [^ ]*,//; s/[.]$//' \
-        -e 's/sig=[^& "]*/sig=.../g; s|://[^/ "]*@|://...@|g' "$SCRATCH_DIR/store-error.$$" | grep -v '^$' | tail -n 1 |
+        -e 's/sig=[^& "]*/sig=.../g; s|://[^/ "]*@|://...@|g' "$SCRATCH_DIR/store-error.$$" | grep -v -e '^$' -e "Can't retry any" | tail -n 1 |
         awk '{ if (length($0) > 400) $0 = substr($0, 1, 150) " ... " substr($0, length($0) - 244); print }') || true
     printf '%s' "${text:-rclone gave no reason}"
+}
+
+# store_is_full: whether the last call failed for lack of space, on a volume or in a bucket with a quota.
+store_is_full() {
+    grep -Eqis 'no space left|disk quota exceeded|file too big for remaining|QuotaExceeded|StorageFull|InsufficientStorage|StatusCode: 507' "$SCRATCH_DIR/store-error.$$"
 }
 
 # store_may_delete: whether the scripts delete old files, rather than the bucket's lifecycle rules.
@@ -143,7 +152,7 @@ store_put() {
 store_flush() {
     case $DESTINATION in
         /*)
-            if ! file_flush "$(store_directory)/$1"; then
+            if ! file_flush "$(store_directory)/$1" 2>"$SCRATCH_DIR/store-error.$$"; then
                 STORE_ERROR='the file could not be synced to disk'
                 return 1
             fi
