@@ -2,6 +2,8 @@
 import { X509Certificate } from "crypto";
 
 export const DATA_ROOT = "/var/run/etcd";
+/** etcd's WAL needs this much of the volume; scripts/lib/snapshot.sh has the same figure. */
+export const RESERVE_BYTES = 144 * 2 ** 20;
 
 export interface Metrics {
     id: string;
@@ -30,6 +32,8 @@ export interface PodReport {
     clusterId?: string;
     generation?: string;
     freeBytes: number;
+    /** Quarantined data and the files of earlier restores, which a restore may replace. */
+    spareBytes?: number;
     certificateEnds?: Date;
     /** When the CA that signed that certificate expires. */
     caEnds?: Date;
@@ -46,6 +50,7 @@ case $metrics in *'has_leader 1'*) get 5 'readyz?exclude=data_corruption' >/dev/
 echo "time $(date -u +%s)"
 sed 's/^/status /' /state/status 2>/dev/null
 cd ${DATA_ROOT} && df -Pk . | awk 'NR == 2 { print "free", $4 }'
+du -sk set-aside incoming snapshot.db backup-*.db/ 2>/dev/null | awk '{ sum += $1 } END { print "spare", sum + 0 }'
 ls default.etcd/member/wal/*.wal >/dev/null 2>&1 && echo data
 [ -e joining ] && echo joining
 for file in cluster-id life; do [ -s $file ] && echo "$file $(cat $file)"; done
@@ -86,6 +91,7 @@ export function parseReport(text: string): PodReport {
         clusterId: value("cluster-id"),
         generation: value("life"),
         freeBytes: number("free") * 1024,
+        spareBytes: number("spare") * 1024,
         certificateEnds: own && new Date(own.validTo),
         caEnds: issuers.sort((a, b) => +b - +a)[0],
         time: number("time"),

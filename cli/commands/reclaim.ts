@@ -1,12 +1,12 @@
 /** `reclaim`: frees space in a full database, and lets writes resume. */
 import type { Cluster } from "../cluster/cluster";
 import { disrupt } from "../cluster/lock";
+import { RESERVE_BYTES } from "../cluster/pod-report";
 import { hasAlarm, memberNamed, quotaOf, readView, type View } from "../cluster/view";
 import { carryOut, type Result, type SafetyOptions } from "../plans/plan";
 import { planReclaim, refuseReclaim } from "../plans/repairs";
 import { afterFirstChange, EXIT, Refusal } from "../support/errors";
 import { say, sizeOf } from "../support/output";
-import { RESERVE_BYTES } from "./snapshot";
 
 /** Above this share of the quota, the alarm would return at once. The defragmentation Job uses the same limit. */
 const FULL = 0.9;

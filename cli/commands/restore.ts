@@ -56,8 +56,10 @@ async function lookUp(view: View, source: string): Promise<Source> {
         const point = await resolvePoint(view, source);
         return { name: point.name, text: describePoint(point), isFile: false };
     }
-    const name = choose(view, backupsIn(await readListing(view.cluster)), source.slice(FROM_BACKUP.length));
-    return { name, text: `the backup ${name}`, isFile: false };
+    const backups = backupsIn(await readListing(view.cluster));
+    const name = choose(view, backups, source.slice(FROM_BACKUP.length));
+    const size = backups.find((backup) => backup.name === name)?.manifest?.size;
+    return { name, text: `the backup ${name}`, isFile: false, size: Number.isSafeInteger(size) ? size : undefined };
 }
 
 async function restoreAll(cluster: Cluster, options: RecoveryOptions, given: string): Promise<number> {
@@ -70,7 +72,9 @@ async function restoreAll(cluster: Cluster, options: RecoveryOptions, given: str
         return resume(view, earlier, options);
     }
     checkRestore(view, snapshot !== undefined);
-    const source = snapshot ? { name: snapshot.sha256, text: given, isFile: true } : await lookUp(view, given);
+    const source = snapshot
+        ? { name: snapshot.sha256, text: given, isFile: true, size: snapshot.size }
+        : await lookUp(view, given);
     const plan = planRestore(view, source, options);
     const { ordinal, report } = plan.target;
     const planFor = (current: View) => planRestore(current, source, { ...options, member: ordinal });

@@ -5,7 +5,7 @@ import * as path from "path";
 
 import { ETCDCTL, execArguments, type Cluster } from "../cluster/cluster";
 import { errorIn, statusOf, succeeding } from "../cluster/kubectl";
-import { DATA_ROOT } from "../cluster/pod-report";
+import { DATA_ROOT, RESERVE_BYTES } from "../cluster/pod-report";
 import { parseReason } from "../cluster/reason";
 import { memberAt, readView, type Member, type View } from "../cluster/view";
 import { EXIT, Refusal, UsageError } from "../support/errors";
@@ -15,8 +15,6 @@ type Options = OutputOptions & { member?: number };
 
 /** The file's name on the volume. It is fixed, so that no upload can replace one of the member's own files. */
 export const UPLOADED = "snapshot.db";
-/** etcd's WAL needs this much of the volume; scripts/lib/snapshot.sh has the same figure. */
-export const RESERVE_BYTES = 144 * 2 ** 20;
 const HASH_BYTES = 32;
 const PROGRESS_MS = 10_000;
 

@@ -15,6 +15,7 @@ import {
 } from "../recovery/request";
 import { Refusal, UsageError } from "../support/errors";
 import { volumeDeletion, type Plan, type SafetyOptions, type Step } from "./plan";
+import { refuseUnlessFitting } from "./space";
 
 export interface RecoveryOptions extends SafetyOptions {
     member?: number;
@@ -178,6 +179,8 @@ export interface Source {
     name: string;
     text: string;
     isFile: boolean;
+    /** In bytes. That of a point is known only after its replay. */
+    size?: number;
 }
 
 /** What can be refused before the store is read. Returns whether the restore is a rollback. */
@@ -213,6 +216,9 @@ export function planRestore(
     const isRollback = checkRestore(view, source.isFile);
     const target = targetOf(view, options);
     refuseForeignVolumes(view, view.state?.formed ? [target] : view.members);
+    if (source.size !== undefined) {
+        refuseUnlessFitting(view, target, source.size, source.isFile);
+    }
     const survivor = view.members.find((member) => member.report && !isLost(member));
     const silent = view.members.filter(
         (member) => !member.report && member !== target && !options.replace?.includes(member.ordinal),

@@ -26,6 +26,8 @@ export const STORAGE_MIGRATION = "etcd-cluster/storage-migration";
 export const PUBLISHED_SETTINGS = "etcd-cluster/settings";
 /** The annotation that marks a StatefulSet's second revision of one template; see preflight/kubectl-rollout.ts. */
 export const STAMP = "etcd-cluster/stamped-generation";
+/** The desired volume size after a resize. The scripts in scripts/lib/ read this annotation by name. */
+export const STORAGE_SIZE = "etcd-cluster/storage-size";
 /** The annotation of a scripts ConfigMap from which `etcd-cluster` learns what the pods can do; see cli/cluster/versions.ts. */
 export const SCRIPTS_VERSION = "etcd-cluster/scripts-version";
 /** The StatefulSet's annotation with the URN of its component; see preflight/owner.ts. */

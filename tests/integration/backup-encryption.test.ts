@@ -78,16 +78,12 @@ describe("a compressed and encrypted backup", () => {
     it("is restored into a new cluster with that cluster's root password, and without its alarm", async () => {
         const password = `another "root" password's \\ $end`;
         await Cluster.with({ replicas: 1, password }, async (fresh) => {
-            await fresh.ask("0 word backup.db");
+            await fresh.ask("0 word backup-word.db");
             await fresh.createPods();
             const { file, verdict, restore } = await Backup.fetch(fresh, withKeys({ key: KEY }), "latest");
             assert.ok(file, verdict);
-            assert.equal(await restore.run("prepare"), 0, restore.verdict);
-            assert.notEqual(sha256(fs.readFileSync(file)), backup.fact("sha256"));
-
+            await restore.prepareAndPlace("0 word backup-word.db");
             const pod = fresh.pod(0);
-            fs.copyFileSync(file, pod.path("data/backup.db.part"));
-            fs.renameSync(pod.path("data/backup.db.part"), pod.path("data/backup.db"));
             await fresh.allReady();
             assert.equal(await fresh.etcdctl(pod, ["get", "", "--prefix"]), `kept\n${VALUE}`);
             assert.equal(await fresh.etcdctl(pod, ["alarm", "list"]), "");
@@ -173,6 +169,20 @@ describe("a compressed and encrypted backup", () => {
         });
     }
 
+    it("is read back with a previous key before a full bucket is freed", async () => {
+        const { name, folder } = await Backup.take(cluster, withKeys({ key: KEY }));
+        const files = () => fs.readdirSync(store.file(folder));
+        store.refuse(403, "QuotaExceeded", ({ method }) => method === "PUT" && files().length > 3);
+        const keep = { KEEP_LAST: "1", KEEP_HOURLY: "0", KEEP_DAILY: "0", KEEP_WEEKLY: "0" };
+        const next = await Backup.make(cluster, withKeys({ key: OTHER_KEY, old: KEY }), keep);
+        assert.equal(
+            await next.all(["save", "copy"]).finally(() => (store.intercept = () => {})),
+            undefined,
+            next.verdict,
+        );
+        assert.deepEqual(files(), [`${name}.db.gz.enc`, `${name}.json`, `${next.name}.db.gz.enc`]);
+    });
+
     it("can share its store with a backup of format 2, which is restored unchanged", async function () {
         const image = imageOfFormat2() ?? this.skip();
         const old = await Backup.make(cluster, store);
@@ -184,9 +194,8 @@ describe("a compressed and encrypted backup", () => {
         const { file, verdict, fact, restore } = await Backup.fetch(cluster, withKeys({ key: KEY }), "latest");
         assert.ok(file, verdict);
         assert.match(fact("backup"), new RegExp(`/${old.name}, revision \\d+, \\d+ keys$`));
-        assert.equal(await restore.run("prepare"), 0, restore.verdict);
-        // The password is the same and there is no alarm, so the file stays as it was stored.
         assert.equal(sha256(fs.readFileSync(file)), sha256(fs.readFileSync(store.file(old.folder, `${old.name}.db`))));
+        await restore.prepareAndPlace("0 word backup-word.db");
     });
 });
 

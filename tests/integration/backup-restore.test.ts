@@ -6,6 +6,7 @@ import * as fs from "fs";
 import * as path from "path";
 import { gunzipSync } from "zlib";
 
+import { backupsIn } from "../../cli/backup/table";
 import { Backup, Store, type Fetched } from "../support/shell/backup";
 import { Cluster, type ClusterOptions } from "../support/shell/cluster";
 import { environment, imageOf } from "../support/shell/environment";
@@ -29,7 +30,7 @@ const THEIRS = {
  */
 const ask = (cluster: Cluster, ordinal: number) => cluster.ask(`${ordinal} word ${FILE}`);
 
-/** Requests the restore, and copies the file onto the volume as backup/place.sh does. */
+/** Requests the restore, and copies a snapshot file onto the volume. */
 async function restoreInto(cluster: Cluster, ordinal: number, file: string): Promise<void> {
     await ask(cluster, ordinal);
     const { code, output } = await cluster
@@ -82,7 +83,7 @@ describe("restoring a backup", () => {
                 cluster.pod(0).wipeData();
                 await cluster.createPods();
                 await cluster.saysUnready(cluster.pod(0), /WAITING to join/);
-                const { file, verdict, fact } = await Backup.fetch(cluster, store, "latest", clusterId);
+                const { file, verdict, fact, restore } = await Backup.fetch(cluster, store, "latest", clusterId);
                 assert.ok(file, verdict);
                 assert.match(
                     fact("backup"),
@@ -90,19 +91,19 @@ describe("restoring a backup", () => {
                         `/${name}, revision \\d+, \\d+ keys, taken in namespace ${cluster.namespace} by stack prod$`,
                     ),
                 );
-                await restoreInto(cluster, 0, file);
+                await ask(cluster, 0);
+                await restore.prepareAndPlace(`0 word ${FILE}`);
                 await cluster.allReady();
                 assert.equal(await cluster.etcdctl(cluster.pod(0), ["get", "kept", "--print-value-only"]), "yes");
             });
 
             await Cluster.with(OPTIONS, async (cluster) => {
-                cluster.pods.forEach((pod) => pod.mountSecrets({ "root-password/previous": old }));
                 await ask(cluster, 1);
                 await cluster.createPods();
                 // No cluster ID is known here, and the store holds the backups of only one cluster.
                 const fetched: Fetched = await Backup.fetch(cluster, store, "latest");
                 assert.ok(fetched.file, fetched.verdict);
-                await restoreInto(cluster, 1, fetched.file);
+                await fetched.restore.prepareAndPlace(`1 word ${FILE}`);
                 await assertServes(cluster, "kept", "yes", old);
                 assert.ok(cluster.pods.every((pod) => !/bootstrapping a new cluster/.test(pod.said)));
             });
@@ -170,10 +171,9 @@ describe("restoring from a bucket that two clusters of one name share", () => {
     }
 
     /** Tests the downloaded backup in a temporary etcd, and hands it to ordinal 0. */
-    async function prepareAndPlace(cluster: Cluster, { file, verdict, restore }: Fetched): Promise<void> {
+    async function prepareAndPlace({ file, verdict, restore }: Fetched): Promise<void> {
         assert.ok(file, verdict);
-        assert.equal(await restore.run("prepare"), 0, restore.verdict);
-        await restoreInto(cluster, 0, file);
+        await restore.prepareAndPlace(`0 word ${FILE}`);
     }
 
     before(async () => {
@@ -223,6 +223,22 @@ describe("restoring from a bucket that two clusters of one name share", () => {
         });
     });
 
+    it("lists both backups if the manifest of one is in a cold storage class", async () => {
+        await Cluster.with({ replicas: 1 }, async (cluster) => {
+            store.refuse(
+                403,
+                "InvalidObjectState",
+                ({ method, url }) => method === "GET" && url!.includes(production.name),
+            );
+            const list = await Backup.make(cluster, store);
+            assert.equal(await list.run("list").finally(() => (store.intercept = () => {})), 0, list.verdict);
+            assert.deepEqual(
+                backupsIn(list.pod.log).map(({ manifest }) => manifest?.stack),
+                [undefined, "staging"],
+            );
+        });
+    });
+
     it("refuses a backup of a newer minor version before the download, and restores it once version is raised", async () => {
         const { name, clusterId, version } = production;
         await Cluster.with(
@@ -245,7 +261,7 @@ describe("restoring from a bucket that two clusters of one name share", () => {
                 await cluster.createPods();
                 const fetched = await Backup.fetch(cluster, store, name, "none", { DESIRED_VERSION: version });
                 fetched.restore.pod.spec.image = environment().image;
-                await prepareAndPlace(cluster, fetched);
+                await prepareAndPlace(fetched);
                 await cluster.allReady();
                 assert.equal(await cluster.etcdctl(pod, ["get", "stack", "--print-value-only"]), "production");
             },
@@ -256,7 +272,7 @@ describe("restoring from a bucket that two clusters of one name share", () => {
         await Cluster.with({ ...OPTIONS, replicas: 1 }, async (cluster) => {
             await ask(cluster, 0);
             await cluster.createPods();
-            await prepareAndPlace(cluster, await Backup.fetch(cluster, store, staging.name));
+            await prepareAndPlace(await Backup.fetch(cluster, store, staging.name));
             const pod = cluster.pod(0);
             const outcome = await cluster.waitFor("auth", () =>
                 /auth is (on|off and there is a user 'root')/.exec(pod.said),

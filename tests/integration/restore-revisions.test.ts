@@ -19,19 +19,22 @@ describe("the revisions after a restore", () => {
                 await cluster.allReady();
                 seen.push(JSON.parse(await cluster.etcdctl(pod, ["put", "a", "1", "-w", "json"])).header.revision);
             };
-            /** Loses the disk, and puts the files onto the new one as backup/place.sh does. */
+            /** Loses the disk, and restores the file, or the backup as the Job does if a listing shows high revisions. */
             const restore = async (source: string, isMarked = false) => {
-                const file = `backup-${seen.length}.db`;
+                const file = `backup-n${seen.length}.db`;
+                const request = `0 n${seen.length} ${file}`;
                 await pod.vanish();
                 pod.wipeData();
                 await cluster.createPods();
                 await cluster.saysUnready(pod, /WAITING to join/);
-                await cluster.ask(`0 n${seen.length} ${file}`);
+                await cluster.ask(request);
                 if (isMarked) {
-                    fs.writeFileSync(pod.path(`data/${file}.high`), "");
+                    const fetched = await Backup.fetch(cluster, store, path.basename(source));
+                    await fetched.restore.prepareAndPlace(request, "high-revisions yes\n");
+                } else {
+                    fs.copyFileSync(source, pod.path(`data/${file}.part`));
+                    fs.renameSync(pod.path(`data/${file}.part`), pod.path(`data/${file}`));
                 }
-                fs.copyFileSync(source, pod.path(`data/${file}.part`));
-                fs.renameSync(pod.path(`data/${file}.part`), pod.path(`data/${file}`));
                 await write();
             };
             const backUp = async () => {

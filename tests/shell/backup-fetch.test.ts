@@ -28,17 +28,12 @@ function failure(shell: Shell, faults = ""): string {
 }
 
 describe("fetching a backup", () => {
-    it("waits for the cluster ID from place.sh, and hands over the file with its hash", () => {
+    it("waits for the cluster ID from place.sh, and hands over the file", () => {
         const shell = fetching("");
         const { status, out, said } = shell.run(`${clock(1, "facts_set life a1")}${rclone()}\nmain`);
         assert.deepEqual([status, out], [0, ["sleep"]], said);
         assert.equal(shell.file("work/snapshot.db"), CONTENT);
-        assert.deepEqual(results(shell), [
-            `backup ${CHOSEN}, revision 27, 5 keys`,
-            "downloaded yes",
-            `sha256 ${SAVED.sha256}`,
-            "fetched yes",
-        ]);
+        assert.deepEqual(results(shell), [`backup ${CHOSEN}, revision 27, 5 keys`, "downloaded yes", "fetched yes"]);
     });
 
     it("succeeds without a search when no restore is needed", () => {
@@ -91,5 +86,12 @@ describe("fetching a backup", () => {
             failure(fetching().has(FILE, "other")),
             `downloaded yes\nfailed read-back: ${CHOSEN}.db does not match the SHA-256 in its manifest (6 bytes downloaded, 11 expected). Choose another backup`,
         );
+    });
+
+    it("downloads nothing for a rollback that cannot fit", () => {
+        const withRoom = (room: number) =>
+            fetching(`a1\nroom ${room}`).has(MANIFEST, JSON.stringify({ sha256: SAVED.sha256, size: 2048 }));
+        assert.match(failure(withRoom(1)), /^room 1\nfailed rollback: the member's volume lacks 1 MB/);
+        assert.equal(withRoom(2).run(`${rclone()}\nmain`).status, 0);
     });
 });

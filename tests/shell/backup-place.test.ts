@@ -1,28 +1,28 @@
 // backup/place.sh: its waits and timeouts, and failures in the member's container.
 import assert from "assert";
 
-import { clock, SAVED, step } from "../support/shell/backup-step";
+import { clock, step } from "../support/shell/backup-step";
 
 const REQUEST = "1 nonce b.db";
 const STARTED = { begun: "yes", "begun-prepare": "yes" };
 
-/** `out` lists the sleeps and the programs run in the member's container. The program named in $broken fails. */
+/** `out` lists the sleeps and the steps of member/receive.sh. The step named in $broken fails. */
 function runPlace(code: string, facts: Record<string, string> = STARTED) {
-    const shell = step("backup/place", { sha256: SAVED.sha256, ...facts }).with({
+    const shell = step("backup/place", { minor: "3.6", ...facts }).with({
         RECOVERY: REQUEST,
         JOB_NAME: "restore",
     });
-    const { status, out } = shell.has("work/snapshot.db").has("state/place/cluster-state", 'formed "a1"').run(`
+    const { status, out } = shell.has("work/proof/member/snap/db").has("state/place/cluster-state", 'formed "a1"').run(`
         exec 3>&1
         broken=''
         timeout() {
             while [ "$1" != -- ]; do shift; done
-            if [ "$2" = /toolbox/sh ]; then set -- -- "\${4%% *}"; fi
-            echo "\${2##*/}" >&3
-            case \${2##*/} in
+            cat >/dev/null
+            echo "$4" >&3
+            case $4 in
                 "$broken") printf '%s\\n' "$broken: I/O error" 'command terminated with exit code 1' >&2; return 1 ;;
-                stat) stat -c %s "$SNAPSHOT" ;;
-                sha256sum) echo ${SAVED.sha256} ;;
+                describe) echo "\${described:-0 3.6}" ;;
+                unpack) snapshot_checksums "$WORK_DIR/proof" ;;
             esac
         }
         recovered() { echo 'recovered "${REQUEST}"' >"$STATE_DIR/cluster-state"; }
@@ -40,15 +40,15 @@ describe("the restore Job", () => {
         const onSleep = 'if [ "$slept" = 1 ]; then facts_set prepared yes; else recovered; fi';
         assert.deepEqual(runPlace(`${clock(1, onSleep)}\nmain`, { ...STARTED, backup: "b" }), {
             status: 0,
-            out: "sleep, dd, stat, mv, sleep, rm",
+            out: "sleep, describe, unpack, accept, sleep, discard",
             verdict: "the recovery from backup b was completed or refused",
         });
     });
 
     it("only cleans up, without downloading a backup, when the request is already completed", () => {
-        assert.deepEqual(runPlace(`${clock(1)}\nrecovered; rm "$SNAPSHOT"; main`), {
+        assert.deepEqual(runPlace(`${clock(1)}\nrecovered; rm -r "$WORK_DIR/proof"; main`), {
             status: 0,
-            out: "rm",
+            out: "discard",
             verdict: undefined,
         });
     });
@@ -122,36 +122,63 @@ describe("the restore Job", () => {
         assert.equal(poll("old True", { confirmation: "b@a1" }), "runs");
     });
 
-    for (const [broken, round, facts] of [
-        ["dd", "dd, rm", STARTED],
-        ["stat", "dd, stat, rm", STARTED],
-        ["sha256sum", "dd, sha256sum, rm", { ...STARTED, confirmation: "b@a1" }],
-        ["mv", "dd, stat, mv, rm", STARTED],
-    ] as const) {
+    for (const [broken, round] of [
+        ["describe", "describe"],
+        ["unpack", "describe, unpack"],
+        ["accept", "describe, unpack, accept"],
+    ]) {
         it(`tries three times when ${broken} fails in the member's container, and reports the error`, () => {
             assert.deepEqual(
-                runPlace(`broken=${broken}; place`, facts),
+                runPlace(`broken=${broken}; place`),
                 gaveUp(
                     `place: cannot copy the backup to the volume of set-1: ${broken}: I/O error`,
-                    [round, round, round].join(", "),
+                    [round, round, round, "discard"].join(", "),
                 ),
             );
         });
     }
 
     it("advises raising storageSize when the backup does not fit on the member's volume", () => {
-        const { verdict } = runPlace("send() { KUBE_ERROR='dd: No space left on device'; return 1; }; place");
+        const { verdict } = runPlace("target_send() { KUBE_ERROR='tar: No space left on device'; return 1; }; place");
         assert.match(verdict!, /No space left on device\. Raise storageSize, or restore onto an empty volume/);
+    });
+
+    it("sends nothing to a member that lacks the space, or has another etcd or older scripts", () => {
+        for (const [code, why] of [
+            ["described='-1 3.6'", /lacks 1 MB for the backup/],
+            ["described='9 3.5'", /runs etcd 3.5, and this Job etcd 3.6. An update has not finished/],
+            [`target_exec() { KUBE_ERROR="sh: can't open '$3'"; return 1; }`, /older scripts.*Run pulumi up/],
+        ] as const) {
+            const { out, verdict } = runPlace(`${code}; place`);
+            assert.doesNotMatch(out, /unpack/);
+            assert.match(verdict!, why);
+        }
+    });
+
+    it("sends nothing once the member has restored what an evicted pod had sent", () => {
+        assert.equal(runPlace("recovered; place").out, "");
+    });
+
+    it("continues after the request's expiry only if an earlier pod of the Job had started in time", () => {
+        const request = (expires: number) => `
+            printf '%s\\n' 'recover-from "${REQUEST}"' 'expires "${expires}"' >"$STATE_DIR/cluster-state"
+            kube() { case $1 in patch) echo yes >"$DATA_ROOT/job" ;; get) file_read "$DATA_ROOT/job" ;; esac; }
+            read_cluster_id; check_expiry`;
+        assert.equal(runPlace(request(9e9) + request(1)).status, 0);
+        assert.match(runPlace(request(1)).verdict!, /the request expired before this pod started/);
     });
 
     it("expands the member's volume before it copies the file", () => {
         const expands = 'pvc_expand() { echo "expand $1" >&3; EXPANSION_STATUS=growing; [ "${slept:-0}" = 1 ]; }';
-        assert.equal(runPlace(`${clock(1)}\n${expands}\nplace`).out, "expand 1, sleep, expand 1, dd, stat, mv");
+        assert.equal(
+            runPlace(`${clock(1)}\n${expands}\nplace`).out,
+            "expand 1, sleep, expand 1, describe, unpack, accept",
+        );
     });
 
     it("copies the file anyway when the volume does not expand while in use", () => {
         const never = "pvc_expand() { EXPANSION_STATUS=growing; return 1; }";
-        assert.equal(runPlace(`${clock(90)}\n${never}\nplace`).out, "sleep, sleep, dd, stat, mv");
+        assert.equal(runPlace(`${clock(90)}\n${never}\nplace`).out, "sleep, sleep, describe, unpack, accept");
     });
 
     const fileKept = { status: 0, out: "sleep, sleep", verdict: undefined };

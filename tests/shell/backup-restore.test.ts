@@ -43,7 +43,7 @@ const REQUEST = "1 nonce backup-nonce.db";
 
 /** backup/place.sh for member 1, whose volume is a local directory. `kubectl exec` runs the program locally. */
 function placing(): Shell {
-    const shell = new Shell(["backup/place"], 7).has("work/snapshot.db", "the backup");
+    const shell = new Shell(["backup/place"], 7).has("work/proof/member/snap/db", "the backup");
     return shell.with({
         RECOVERY: REQUEST,
         POD_UID: "uid",
@@ -55,69 +55,71 @@ function placing(): Shell {
 const LOCAL_EXEC = `
     mkdir -p "$STATE_DIR"
     event_emit() { echo "event $*"; }
-    facts_set sha256 "$(sha256sum "$SNAPSHOT" | cut -c 1-64)"
+    facts_set minor 3.6
+    mkdir -p "$WORK_DIR/bin"
+    echo 'echo etcd Version: 3.6.1' >"$WORK_DIR/bin/etcd"
+    chmod +x "$WORK_DIR/bin/etcd"
+    PATH=$PATH:$WORK_DIR/bin
     timeout() { shift 3; "$@"; }
     damaged=0
-    damage() { head -c 4; }
+    damage() { head -c 1540; }
     kubectl() {
         echo "$*" >>"$STATE_DIR/calls"
         while [ "$1" != -- ]; do shift; done
-        shift
-        local applet="\${1#/toolbox/}"
-        shift
-        if [ "$applet" = sh ] && [ "$(grep -c ' dd of=' "$STATE_DIR/calls")" -le "$damaged" ]; then damage; else cat; fi | "$applet" "$@"
+        shift 3
+        if [ "$1" = unpack ] && [ "$(grep -c unpack "$STATE_DIR/calls")" -le "$damaged" ]; then damage; else cat; fi |
+            sh "$SCRIPTS_DIR/member/receive.sh" "$@"
     }`;
 
 describe("copying a backup to a member", () => {
-    const placedFile = (shell: Shell) => shell.file("data/backup-nonce.db");
+    const PLACED = "data/backup-nonce.db/member/snap/db";
+    const PARTIAL = "data/incoming/member/snap/db";
+    const placedFile = (shell: Shell) => shell.file(PLACED);
 
-    it("renames the file only once all of it has arrived", () => {
-        const shell = placing();
-        const { status, said } = shell.run(`${LOCAL_EXEC}\nmember_runs() { :; }; damaged=2; place`);
-        assert.equal(status, 0, said);
-        assert.equal(placedFile(shell), "the backup");
-        assert.equal(said.match(/copy attempt \d of 3 failed: the copy has the wrong size/g)?.length, 2, said);
-        assert.match(shell.file("state/place/calls")!, /^--namespace=default exec -i set-1 -c etcd -- \/toolbox\/sh /);
-        assert.equal(shell.file("data/backup-nonce.db.part"), undefined);
-    });
-
-    it("marks the file if a backup has a revision of 10^14 or more, and places none without that mark", () => {
-        const placed = (code: string) => {
-            const shell = placing();
-            shell.run(`${LOCAL_EXEC}\nmember_runs() { :; }\n${code}\nplace`);
-            return [placedFile(shell), shell.file("data/backup-nonce.db.high")];
-        };
-        assert.deepEqual(placed(""), ["the backup", undefined]);
-        assert.deepEqual(placed("facts_set high-revisions yes"), ["the backup", ""]);
-        assert.deepEqual(placed("facts_set high-revisions yes; touch() { return 1; }"), [undefined, undefined]);
-    });
-
-    for (const [what, code] of [
-        ["the manifest's hash", ""],
-        ["the hash of a snapshot that prepare.sh has replaced", "facts_set sha256 ''"],
-    ] as const) {
-        it(`compares ${what} before a rollback, because the members stop before they check the file`, () => {
+    for (const [what, damage] of [
+        ["cut short in a file", "head -c 1540"],
+        ["cut short between files", "head -c 1024"],
+        ["changed", "tr k K"],
+    ]) {
+        it(`is repeated if the stream is ${what}`, () => {
             const shell = placing();
             const { status, said } = shell.run(`${LOCAL_EXEC}
-                ${code}
-                facts_set confirmation b@a1
-                member_runs() { :; }; damage() { tr b B; }; damaged=2; place`);
-            assert.deepEqual([status, placedFile(shell)], [0, "the backup"], said);
-            assert.equal(said.match(/failed: the copy has the wrong checksum/g)?.length, 2, said);
+                member_runs() { :; }; damage() { ${damage}; }; damaged=2; place`);
+            assert.deepEqual([status, placedFile(shell), shell.file(PARTIAL)], [0, "the backup", undefined], said);
+            assert.equal(said.match(/copy attempt \d of 3 failed/g)?.length, 2, said);
+            assert.match(
+                shell.file("state/place/calls")!,
+                /^--namespace=default exec -i set-1 -c etcd -- \/toolbox\/sh /,
+            );
         });
     }
 
-    it("leaves no file and reports the reason to pulumi up when every copy is damaged", () => {
+    it("leaves nothing and reports the reason to pulumi up when every copy is damaged", () => {
         const shell = placing();
-        const { status, out } = shell.run(`${LOCAL_EXEC}\nmember_runs() { :; }; damaged=3; place`);
-        assert.equal(status, 1);
-        assert.equal(placedFile(shell), undefined);
-        assert.equal(shell.file("data/backup-nonce.db.part"), undefined);
+        const { status, out } = shell.run(
+            `${LOCAL_EXEC}\nmember_runs() { :; }; damage() { tr k K; }; damaged=3; place`,
+        );
+        assert.deepEqual([status, placedFile(shell), shell.file(PARTIAL)], [1, undefined, undefined]);
         assert.match(
             out.at(-1)!,
-            /^event Warning Failed not restored: .*volume of set-1: the copy has the wrong size\. Nothing was changed/,
+            /^event Warning Failed not restored: .*volume of set-1: the copy has the wrong checksum\. Nothing was changed/,
         );
         assert.match(shell.file("work/verdict")!, /^place: .*Nothing was changed/);
+    });
+
+    it("deletes an earlier restore's directory, never a user's file, and quarantined data only if space is short", () => {
+        const FILES = ["backup-earlier.db/db", "backup-20270101.db", "set-aside/db", "default.etcd/member/wal/0.wal"];
+        const left = (needed: number, files = FILES) => {
+            const shell = new Shell(["member/receive"]).has("state/member/snap/db");
+            files.forEach((name) => shell.has(`data/${name}`));
+            shell.run(
+                `df() { printf 'head\\nx 1 1 16394\\n'; }\ntar -c -C "$STATE_DIR" member | main unpack ${needed}`,
+            );
+            return files.map((name) => shell.file(`data/${name}`) !== undefined);
+        };
+        assert.deepEqual(left(10), [false, true, true, true]);
+        assert.deepEqual(left(11), [false, true, false, true]);
+        assert.deepEqual(left(10, FILES.slice(0, -1)), [false, true, false], "an empty volume needs space for a WAL");
     });
 
     it("is skipped when the request is already completed or refused", () => {
@@ -137,15 +139,15 @@ describe("copying a backup to a member", () => {
     });
 
     it("deletes the file of an interrupted pod when the request has been settled since", () => {
-        const shell = placing().has("data/backup-nonce.db").has("data/backup-nonce.db.part");
+        const shell = placing().has(PLACED).has(PARTIAL);
         const { status, said } = shell.run(`${LOCAL_EXEC}\nstep_begin() { :; }\nawait() { :; }\nmain`);
         assert.equal(status, 0, said);
-        assert.deepEqual([placedFile(shell), shell.file("data/backup-nonce.db.part")], [undefined, undefined]);
+        assert.deepEqual([placedFile(shell), shell.file(PARTIAL)], [undefined, undefined]);
     });
 
     it("deletes the file once the recovery is completed, refused or blocked, and fails only if it is blocked", () => {
         const ends = (clusterState: string, limit = 30) => {
-            const shell = placing().has("data/backup-nonce.db").has("state/place/cluster-state", clusterState);
+            const shell = placing().has(PLACED).has("state/place/cluster-state", clusterState);
             const { status, out } = shell.run(`${LOCAL_EXEC}\nclock_elapsed() { [ "$2" = ${limit} ]; }\nawait_outcome`);
             return { status, said: out.join(), fileExists: placedFile(shell) !== undefined };
         };

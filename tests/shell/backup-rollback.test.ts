@@ -27,6 +27,10 @@ describe("what the restore Job passes to fetch.sh", () => {
         }
     });
 
+    it("says whether clients may have seen revision 10^14", () => {
+        assert.deepEqual(facts([key("revisions", "high")]), ["high-revisions yes", "life a1"]);
+    });
+
     it("is nothing once the restored member serves", () => {
         assert.deepEqual(facts([key("recovered"), key("rollback")], serving), []);
         assert.deepEqual(facts([key("recovery-begun")], serving), []);
@@ -56,8 +60,6 @@ describe("what the restore Job passes to fetch.sh", () => {
 });
 
 describe("a rollback", () => {
-    const NEEDED_KB = 147456 + 2;
-
     /**
      * Runs place.sh. `steps` lists its calls, apart from a first one that looks for an earlier pod's alarm. Everything
      * succeeds, except for the stubs that `code` replaces.
@@ -65,13 +67,12 @@ describe("a rollback", () => {
     function rollBack(code = "") {
         const shell = step("backup/place", { begun: "yes", "begun-prepare": "yes", prepared: "yes", backup: "b" })
             .with({ RECOVERY: REQUEST, CONFIRMATION, SAFETY_JOB: "safety", SAFETY_RESULTS: "safety-results" })
-            .has("work/snapshot.db", "x".repeat(2048))
             .has("state/place/cluster-state", [key("formed", "a1"), key("recover-from")].join("\n"));
         const { status, out } = shell.run(`
             exec 3>&1
             did() { echo "$*" >&3; }
             no() { KUBE_ERROR=unreachable; return 1; }
-            free=${NEEDED_KB} succeeded='' active='' alarm=no
+            succeeded='' active='' alarm=no
             event_emit() { echo "$2 $3" >>"$DATA_ROOT/events"; }
             event_report_status() { :; }
             etcd_serving() { echo 0; }
@@ -80,12 +81,11 @@ describe("a rollback", () => {
             await_outcome() { did await; }
             target_exec() {
                 case "$2 $3 $4" in
-                    df*) free_space ;;
-                    rm*) did delete ;;
+                    *describe) echo 9 3.6 ;;
+                    *discard) did delete ;;
                     'sh /scripts/member/writes.sh '*) did "$4"; "writes_\${4#are-}" ;;
                 esac
             }
-            free_space() { printf 'header\\ndisk 1 1 %s\\n' "$free"; }
             writes_stop() { alarm=yes; }
             writes_resume() { alarm=no; }
             writes_stopped() { [ "$alarm" = yes ]; }
@@ -110,7 +110,7 @@ describe("a rollback", () => {
     const ALL_STEPS = "place stop backup are-stopped claim await";
 
     it("does not begin once its request has expired", () => {
-        const { status, steps, verdict } = rollBack("request_has_expired() { :; }");
+        const { status, steps, verdict } = rollBack("JOB_NAME=restore; request_has_expired() { :; }");
         assert.equal(status, 1);
         assert.doesNotMatch(steps, /place|stop/);
         assert.match(verdict!, /the request expired before this pod started/);
@@ -152,12 +152,6 @@ describe("a rollback", () => {
     for (const [what, code, why] of [
         ["the pods cannot be read", "pods_read() { no; }", /^rollback: cannot read the pods: unreachable/],
         ["a member runs older scripts", "revision=old", /^rollback: some members have not been restarted/],
-        [
-            "the free space is unknown",
-            "free_space() { no; }",
-            /^rollback: cannot read the free space of set-1: unreachable/,
-        ],
-        ["the volume is too small", `free=${NEEDED_KB - 1}`, /^rollback: the volume of set-1 lacks 1 MB/],
         ["the safety Job cannot be read", "read_job() { no; }", /^rollback: cannot read Job safety: unreachable/],
     ] as const) {
         it(`does not stop writes if ${what}`, () => {
@@ -252,7 +246,24 @@ describe("a rollback", () => {
         const begun = /^held: blocked\. The rollback has begun, and the safety backup has the previous data$/;
         assertFails(HELD, ALL_STEPS, begun);
         assertFails(`alarm=yes; ${CLAIMED}; ${HELD}`, "place await", begun);
-        assertFails(FAILED_BACKUP, "place stop backup delete suspend resume", /denied\. Nothing was changed$/);
+        assertFails(FAILED_BACKUP, "place stop backup delete suspend resume", /denied\. .*Nothing was changed$/);
+    });
+
+    it("names a restore into a new stack if the store takes no safety backup", () => {
+        for (const [backup, kind] of [
+            ["b", "backup"],
+            ["archive:b", "archive"],
+        ]) {
+            const { verdict } = rollBack(`${FAILED_BACKUP}; facts_set backup ${backup}`);
+            assert.ok(
+                verdict!.includes(`new stack with backup.check off and recoverSnapshot ${kind}:${STEM}.`),
+                verdict,
+            );
+        }
+    });
+
+    it("tells a user of the command to repeat that, and not pulumi up", () => {
+        assert.match(rollBack("JOB_NAME=set-restore-now succeeded=1").verdict!, /the same etcd-cluster command/);
     });
 
     it("reports how to resume writes only if it cannot do so itself", () => {

@@ -24,18 +24,10 @@ describe("a restore", () => {
     });
 
     const NOW = 1_800_000_000;
-    const firstRevision = (revision: number, seconds = NOW, state: string[] = [], file = "other") => {
+    const firstRevision = (revision: number, seconds = NOW, state: string[] = []) => {
         const shell = new Shell(["member/start"]).has("state/snapshot-status", `fe01cf57, ${revision}, 7, 2.1 MB`);
         const code = `date() { echo ${seconds}; }\nsnapshot_file_problem() { :; }\ncluster_state_read\nrestore_revision_bump "$DATA_ROOT/f"`;
-        return (
-            revision +
-            Number(
-                shell
-                    .has(`data/${file}`)
-                    .clusterState(...state)
-                    .run(code).out[0],
-            )
-        );
+        return revision + Number(shell.clusterState(...state).run(code).out[0]);
     };
 
     it("starts at a revision that no client has seen, and that Lua holds exactly for decades", () => {
@@ -53,7 +45,6 @@ describe("a restore", () => {
         assert.equal(firstRevision(5e13), 1.8e15, "a snapshot that is ahead of the clock");
         assert.equal(firstRevision(29, NOW, ["revisions high"]), 1.8e15);
         assert.equal(firstRevision(29, NOW, ["recovered 0 a f"]), 1.8e15, "restored by version 0.2.0");
-        assert.equal(firstRevision(29, NOW, ["revisions low"], "f.high"), 1.8e15);
     });
 
     it("finds in the cluster state whether the members have reached 10^14", () => {
@@ -145,6 +136,19 @@ describe("a restore", () => {
         assert.equal(shell.file("data/epoch"), "51", "otherwise the volume would look rolled back");
         assert.match(shell.file("data/identity") ?? "", /^[0-9a-f]{64}$/);
         assert.match(said, /restored .*f: set-1 is a cluster of one/);
+    });
+
+    it("takes the restore Job's directory as it is, even without free space", () => {
+        const prepare = (shell: Shell) => {
+            fs.rmSync(path.join(shell.folder, "data/f"));
+            shell.has("data/f/db", "prepared");
+        };
+        const { data, calls } = resume(
+            prepare,
+            requested,
+            "df() { printf 'head\\nx 1 1 0\\n'; }; snapshot_file_problem f",
+        );
+        assert.deepEqual([data, calls], ["prepared", undefined]);
     });
 
     it("keeps previously quarantined data on a volume without data", () => {

@@ -41,6 +41,7 @@ function filesIn(directory: string, code: string): string[] {
         names.map((name) =>
             name
                 .replace(/\.\$\$$/, ".PID")
+                .replace(/^backup-.*/, "backup-NONCE.db")
                 .replace(/^last-.*/, "last-NAME")
                 .replace(/^unready-.*/, "unready-UID")
                 .replace(/^released-.*/, "released-ORDINAL")
@@ -165,7 +166,7 @@ describe("the names that outlive a release", () => {
         assertPinned(
             volumeFiles,
             `default.etcd identity inherited ordinal member-id cluster-id epoch held formation-nonce formed unlaunched joining repairs
-            set-aside life unnoted newer-life recovering forced restoring restored.part restored write-proof namespace`,
+            set-aside life unnoted newer-life recovering forced restoring incoming backup-NONCE.db restored.part restored write-proof namespace`,
         );
     });
 

@@ -179,7 +179,7 @@ describe("script text", () => {
             // first revision from the time, and a replacement records its time for `status`.
             const others = {
                 "backup/": "date -u +%s",
-                "restore.sh": "date -u +%s",
+                "snapshot.sh": "date -u +%s",
                 "replace.sh": "date -u +%s",
                 "request.sh": "date -u +%s",
                 "expiry.sh": "date -u +%Y%m%d%H%M%S",

@@ -7,6 +7,7 @@ import { kubectl, kubectlWith } from "./e2e/kubectl";
 import { waitFor } from "./shell/wait";
 
 const PORT = 7070;
+const READ_ONLY_PORT = 7071;
 const BUCKET = "backups";
 const SECRET = "etcd-store";
 const BUSYBOX = "docker.io/library/busybox:1.37.0-musl";
@@ -40,6 +41,12 @@ export class Bucket {
         await kubectlWith(JSON.stringify(object), "--namespace", namespace, "apply", "-f", "-");
     }
 
+    /** Sends all requests to a second server on the same files, which is read-only. */
+    async refuseWrites(): Promise<void> {
+        const patch = JSON.stringify({ spec: { ports: [{ port: PORT, targetPort: READ_ONLY_PORT }] } });
+        await kubectl("--namespace", this.namespace, "patch", "service", "store", "--patch", patch);
+    }
+
     async remove(): Promise<void> {
         await kubectl("delete", "namespace", this.namespace, "--ignore-not-found", "--wait=false");
     }
@@ -49,6 +56,18 @@ export class Bucket {
         const labels = { app: "store" };
         const { id, secret } = this.keys;
         const volumeMounts = [{ name: "data", mountPath: "/data" }];
+        const server = (name: string, port: number, ...flags: string[]) => ({
+            name,
+            image: `ghcr.io/versity/versitygw:v${VERSITYGW}`,
+            command: ["/usr/local/bin/versitygw", "--port", `:${port}`, "--quiet", ...flags, "posix"],
+            args: ["--sidecar", "/data/sidecar", "/data/buckets"],
+            env: [
+                { name: "ROOT_ACCESS_KEY", value: id },
+                { name: "ROOT_SECRET_KEY", value: secret },
+            ],
+            readinessProbe: { tcpSocket: { port }, periodSeconds: 1 },
+            volumeMounts,
+        });
         const items = [
             {
                 apiVersion: "v1",
@@ -71,20 +90,7 @@ export class Bucket {
                             volumeMounts,
                         },
                     ],
-                    containers: [
-                        {
-                            name: "server",
-                            image: `ghcr.io/versity/versitygw:v${VERSITYGW}`,
-                            command: ["/usr/local/bin/versitygw", "--port", `:${PORT}`, "--quiet", "posix"],
-                            args: ["--sidecar", "/data/sidecar", "/data/buckets"],
-                            env: [
-                                { name: "ROOT_ACCESS_KEY", value: id },
-                                { name: "ROOT_SECRET_KEY", value: secret },
-                            ],
-                            readinessProbe: { tcpSocket: { port: PORT }, periodSeconds: 1 },
-                            volumeMounts,
-                        },
-                    ],
+                    containers: [server("server", PORT), server("read-only", READ_ONLY_PORT, "--readonly")],
                     volumes: [{ name: "data", emptyDir: {} }],
                 },
             },

@@ -1,6 +1,6 @@
 /**
- * The restore Job, which exists while `recoverSnapshot` names a backup. It downloads the backup, tests it, and copies it to
- * the target member's volume, where the member treats it like any snapshot file. The work is split between the store's
+ * The restore Job, which exists while `recoverSnapshot` names a backup. It downloads the backup, turns it into a tested data
+ * directory, and copies that to the target member's volume. The work is split between the store's
  * credentials (`fetch`), the root password (`prepare-backup`) and the permission to exec into a member (`place`).
  * For a point of the continuous backups, `courier` and `replay` take the place of `fetch`.
  */

@@ -8,7 +8,7 @@ import { createHash } from "crypto";
 import { ownershipContainers } from "../adoption/ownership";
 import { resolved, type Options, type OptionsIn } from "../config/options";
 import type { EtcdAuthTokenType } from "../credentials/args";
-import { labelsOf, namesOf, OWNER } from "../names";
+import { labelsOf, namesOf, OWNER, STORAGE_SIZE } from "../names";
 import { initContainers, podSecurity } from "../pods/pod";
 import { GRACE_SECONDS } from "../pods/reserved-names";
 import { MEMBER_POD_KEYS, memberTemplate } from "../pods/templates";
@@ -17,9 +17,6 @@ import { FORCED, metadata } from "../shared/metadata";
 import type { Scripts } from "../shared/scripts";
 import { pvcTemplate, type Volumes } from "../storage/template";
 import { CONTAINER_KEYS, etcdContainer } from "./etcd-container";
-
-/** The desired volume size after a resize. The scripts in scripts/lib/ read this annotation by name. */
-const STORAGE_SIZE = "etcd-cluster/storage-size";
 
 export function statefulSet(
     options: Options,

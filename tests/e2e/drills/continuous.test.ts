@@ -1,4 +1,4 @@
-// Continuous backups of 200 MB to an encrypted S3 bucket, from the setting to the loss of everything.
+// Continuous backups to an encrypted S3 bucket, from the setting to the loss of everything.
 import assert from "assert";
 import * as fs from "fs";
 import * as path from "path";
@@ -15,9 +15,9 @@ import { runbook, typed } from "../../support/runbook";
 import { base64, call, login, put, readPrefix } from "../../support/shell/client";
 import { sleep, waitFor } from "../../support/shell/wait";
 
-const MEGABYTES = 200;
+/** With the other writes, this stays below the share of the default quota at which `doctor` warns. */
+const MEGABYTES = 120;
 const ORDERS = 3000;
-const SIZE = { storageSize: "2Gi" };
 const ARCHIVER = ["--selector", "etcd-cluster/archiver"];
 
 describe("continuous backups", function () {
@@ -48,7 +48,7 @@ describe("continuous backups", function () {
     }
 
     before(async () => {
-        [stack] = await Promise.all([EtcdStack.create(SIZE), bucket.start()]);
+        [stack] = await Promise.all([EtcdStack.create(), bucket.start()]);
         await withStore(stack);
         await stack.upped();
         view = await EtcdView.of(stack);
@@ -178,7 +178,7 @@ describe("continuous backups", function () {
     });
 
     it("restore the first history into a new stack that has only the bucket and the key", async () => {
-        stack = await EtcdStack.create({ ...SIZE, replicas: 1, recoverFrom: 0, recoverSnapshot: "archive:latest" });
+        stack = await EtcdStack.create({ replicas: 1, recoverFrom: 0, recoverSnapshot: "archive:latest" });
         await withStore(stack);
         assert.match((await stack.up()).text, /belongs to another cluster ID/);
         await stack.configure({ recoverSnapshot: `archive:${beforeTheLoss}` });

@@ -46,5 +46,5 @@ export const unsetRestore = (stack: EtcdStack) =>
     typed(stack, runbook("Remove the request", "docs/config-procedures.md")[0]!);
 
 /** Runs the documented commands for a new stack. */
-export const restoreIntoNewStack = (stack: EtcdStack) =>
-    typed(stack, runbook("Restore into a new stack", "docs/disaster-recovery.md")[0]!);
+export const restoreIntoNewStack = (stack: EtcdStack, source = "backup:latest") =>
+    typed(stack, runbook("Restore into a new stack", "docs/disaster-recovery.md")[0]!.replace("backup:latest", source));

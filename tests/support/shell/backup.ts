@@ -369,6 +369,20 @@ export class Backup {
         return { file, verdict: fetching.verdict, fact: (key) => fetching.fact(key), restore: fetching };
     }
 
+    /** Runs prepare.sh on the fetched backup, and sends the result to the member as place.sh does. */
+    async prepareAndPlace(request: string, facts = ""): Promise<void> {
+        fs.appendFileSync(this.pod.path("work/facts"), `request ${request}\n${facts}`);
+        assert.equal(await this.run("prepare"), 0, this.verdict + this.pod.said);
+        const archive = this.pod.path("work/member.tar");
+        await promisify(execFile)("tar", ["-cf", archive, "-C", this.pod.path("work/proof"), "member"]);
+        const [ordinal, , name] = request.split(" ");
+        for (const [args, input] of [[["unpack", "0"], archive], [["accept", name!]]] as const) {
+            const command = ["/toolbox/sh", "/scripts/member/receive.sh", ...args];
+            const { code, output } = await this.cluster.pod(Number(ordinal)).exec(command, 60, input);
+            assert.equal(code, 0, output);
+        }
+    }
+
     fact(key: string): string {
         const lines = this.pod.file("work/facts").split("\n");
         return lines

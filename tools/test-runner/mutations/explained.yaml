@@ -53,12 +53,6 @@
 - id: member/probes/live.sh:memory_hint:1:true
   line: pid=$(pidof etcd) || return 0
   why: only saves time; without a process awk reads /proc//status, which does not exist, and prints nothing
-- id: backup/prepare.sh:save_snapshot:1:true
-  line: 'query_etcd "$SAVE_SECONDS" "$RESTORED_URL" snapshot save "$SNAPSHOT" >/dev/null || step_fail restore "cannot save the corrected backup: $CTL_ERROR"'
-  why: step_fail exits, so the list never returns a failure
-- id: backup/prepare.sh:save_snapshot:3:false
-  line: 'query_etcd "$SAVE_SECONDS" "$RESTORED_URL" snapshot save "$SNAPSHOT" >/dev/null || step_fail restore "cannot save the corrected backup: $CTL_ERROR"'
-  why: step_fail exits, so nothing reads its status
 - id: lib/env.sh:top:2:true
   line: if [ -n "$TLS_OTHER_DIR" ] && [ -e "$TLS_OTHER_DIR/ca.crt" ]; then
   why: matters only in an image that has a file /ca.crt, which the tests' sandbox does not have

@@ -43,6 +43,7 @@ main() {
     find_backup
     read_manifest
     check_version
+    check_space
     check_confirmation
     download
     facts_set fetched yes
@@ -79,7 +80,7 @@ read_manifest() {
 
 # manifest_text KEY: prints a string from the manifest, or nothing. Backups of format 2 lack some keys.
 manifest_text() {
-    sed -n 's/.*"'"$1"'":"\([^"]*\)".*/\1/p' "$WORK_DIR/manifest.json"
+    json_text "$WORK_DIR/manifest.json" "$1"
 }
 
 # check_version: refuses a backup of a newer minor version, on which the members' etcd would crash.
@@ -91,6 +92,15 @@ check_version() {
     fi
 }
 
+# check_space: refuses a backup that is larger than the fact `room`, in KB, which place.sh knows for a serving member.
+check_space() {
+    local room size
+    room=$(facts_get room)
+    size=$(json_number "$WORK_DIR/manifest.json" size)
+    if [ -z "$room" ] || [ $((${size:-0} / 1024)) -le "$room" ]; then return 0; fi
+    step_fail rollback "the member's volume lacks $(((size / 1024 - room) / 1024 + 1)) MB to hold $CHOSEN beside its data. See docs/disaster-recovery.md, 'The backup does not fit'"
+}
+
 # check_confirmation: refuses to replace the data of a serving cluster, unless the user has confirmed this backup for this cluster.
 # A restore changes the cluster ID, so a confirmation works only once.
 check_confirmation() {
@@ -100,7 +110,7 @@ check_confirmation() {
     step_fail unconfirmed "the cluster has a quorum, so a restore would discard its writes since backup $(facts_get backup). If you want that, run 'pulumi config set confirmRollback $expected'; if not, unset recoverFrom and recoverSnapshot. See docs/disaster-recovery.md, 'Roll back to an earlier backup'"
 }
 
-# download: downloads and unpacks the snapshot, and checks it against its manifest while prepare.sh starts an etcd from it.
+# download: downloads and unpacks the snapshot, and checks it against its manifest while prepare.sh restores it.
 download() {
     local extension size
     extension=$(manifest_text file | grep -oE '([.]gz)?([.]enc)?$' || true)
@@ -109,10 +119,9 @@ download() {
     if ! store_get_path "$CHOSEN.db$extension" "$SNAPSHOT$extension"; then step_fail store "cannot download $CHOSEN.db$extension: $STORE_ERROR"; fi
     archive_unpack "$CHOSEN.db$extension" "$extension"
     facts_set downloaded yes
-    if [ "$(sha256sum "$SNAPSHOT" | cut -c 1-64)" != "$(manifest_text sha256)" ]; then
+    if [ "$(archive_sha256 <"$SNAPSHOT")" != "$(manifest_text sha256)" ]; then
         step_fail read-back "$CHOSEN.db$extension does not match the SHA-256 in its manifest ($(stat -c %s "$SNAPSHOT") bytes downloaded, ${size:-?} expected). Choose another backup"
     fi
-    facts_set sha256 "$(manifest_text sha256)"
 }
 
 main "$@"

@@ -1,7 +1,6 @@
 #!/bin/sh
-# Copies the backup that fetch.sh downloads to the volume of the member that will restore it. The member treats it like a snapshot
-# file supplied by a user (see ../lib/request.sh), and this script deletes it afterwards. It reports progress and failures for
-# all containers, and has no credentials for the store.
+# Copies the data directory from prepare.sh to the volume of the member that the request names (see ../lib/request.sh), and deletes
+# it if the member does not use it. It reports progress and failures for all containers, and has no credentials for the store.
 set -eu
 
 SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
@@ -16,6 +15,7 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/lib/request.sh"
 . "$SCRIPTS_DIR/lib/etcd.sh"
 . "$SCRIPTS_DIR/lib/pvc.sh"
+. "$SCRIPTS_DIR/lib/snapshot.sh"
 . "$SCRIPTS_DIR/lib/kept.sh"
 . "$SCRIPTS_DIR/job/json.sh"
 . "$SCRIPTS_DIR/job/event.sh"
@@ -40,6 +40,7 @@ CLIENT_SECONDS=${CLIENT_SECONDS:-1800}    # timeout for fetch.sh and prepare.sh
 env_use_state_dir "$STATE_DIR/place"      # the containers have separate PID namespaces, so $$ is not unique
 
 UNTOUCHED='Nothing was changed'
+UNFINISHED='An update has not finished. Run pulumi up without recoverFrom and recoverSnapshot, and then restore again'
 ROLLBACK_BEGUN='The rollback has begun, and the safety backup has the previous data'
 
 # results_record_failure: overrides lib/results.sh, because a failed restore must not raise a backup alert.
@@ -54,14 +55,15 @@ main() {
     : >"$STATE_DIR/pods"
     # shellcheck disable=SC2034 # read by job/pods.sh and job/cause.sh
     STS_REPLICAS=0 REVISION=''
+    facts_set request "$RECOVERY"
     await 'the cluster-state ConfigMap' read_cluster_id
     if [ -z "$(facts_get life)" ]; then
         log 'nothing to restore: the request was already completed or refused'
         # An interrupted pod of this Job may have left the file behind.
-        delete_file
+        target_discard
         return
     fi
-    if request_has_expired "$RECOVERY"; then give_up patience 'the request expired before this pod started'; fi
+    check_expiry
     await_backup
     place
     if [ -n "$(facts_get confirmation)" ]; then roll_back; fi
@@ -69,10 +71,25 @@ main() {
     await_outcome
 }
 
+# check_expiry: gives up unless a pod of this Job has started in time. The Job's deadline then limits a pod that replaces it.
+check_expiry() {
+    if request_has_expired "$RECOVERY"; then
+        await 'its Job' read_start
+        if [ ! -s "$SCRATCH_DIR/answer" ]; then give_up patience 'the request expired before this pod started'; fi
+    elif [ -n "$(cluster_state_get expires)" ]; then
+        kube patch job "$JOB_NAME" --type=merge -p '{"metadata":{"annotations":{"etcd-cluster/started":"yes"}}}' >/dev/null || log "cannot record the start: $KUBE_ERROR"
+    fi
+}
+
+# read_start: reads what check_expiry has recorded.
+read_start() {
+    kube get job "$JOB_NAME" -o 'jsonpath={.metadata.annotations.etcd-cluster/started}' >"$SCRATCH_DIR/answer"
+}
+
 # roll_back: makes the serving members stop for the restore.
 roll_back() {
     if ! rollback_prepare; then
-        delete_file
+        target_discard
         give_up rollback "$WHY"
     fi
     UNTOUCHED='The rollback may have begun, and the safety backup has the previous data'
@@ -127,6 +144,7 @@ read_cluster_id() {
         # The restored member serves a moment before it records that.
         if [ "$(cluster_state_get recovery-begun)" = "$RECOVERY" ]; then return 0; fi
         rollback_inherit_alarm
+        if target_describe; then facts_set room "$ROOM_KB"; fi
         facts_set confirmation "${CONFIRMATION:-none}"
     elif [ -n "$id" ] && [ "${CONFIRMATION##*@}" = "$id" ]; then
         log_status "waiting: a rollback needs a quorum for its safety backup. To restore without one, unset confirmRollback and run $REPEAT_REQUEST"
@@ -134,6 +152,7 @@ read_cluster_id() {
     elif is_settled; then
         return 0
     fi
+    if request_had_high_revisions; then facts_set high-revisions yes; fi
     facts_set life "${id:-none}"
 }
 
@@ -215,72 +234,48 @@ volume_is_expanded() {
     return 1
 }
 
-# place: copies the file and renames it only once it is complete, so that the member never sees a partial file. A stream through
-# the API server can end early without an error.
+# place: copies the data directory.
 place() {
-    local try
+    local try why
     for try in 1 2 3; do
         # Checked on every attempt, because a crashing member's container is restarted a few times.
         await "$TARGET to run" member_runs
         await "the volume of $TARGET to expand" volume_is_expanded
+        # An evicted pod of this Job may have delivered it.
+        if cluster_state_read && [ "$(cluster_state_get recovered)" = "$RECOVERY" ]; then return 0; fi
         log_status "waiting: copying the backup to the volume of $TARGET"
         event_report_status
-        if mark_high_revisions && send && has_arrived && target_exec /dev/null mv "$FILE.part" "$FILE"; then return 0; fi
+        if check_target && target_send; then return 0; fi
         log "copy attempt $try of 3 failed: $KUBE_ERROR"
-        target_exec /dev/null rm -f "$FILE.part" || true
     done
-    case $KUBE_ERROR in
-        *'No space left'*) KUBE_ERROR="$KUBE_ERROR. $NO_SPACE_HINT" ;;
+    why=$KUBE_ERROR
+    case $why in
+        *'No space left'*) why="$why. $NO_SPACE_HINT" ;;
+        *"can't open"*receive.sh*) why="it runs older scripts than this Job. $UNFINISHED" ;;
     esac
-    give_up place "cannot copy the backup to the volume of $TARGET: $KUBE_ERROR"
+    target_discard
+    give_up place "cannot copy the backup to the volume of $TARGET: $why"
 }
 
-# mark_high_revisions: tells restore_revision_bump if a backup of this name has a revision of 10^14 or more.
-mark_high_revisions() {
-    [ -z "$(facts_get high-revisions)" ] || target_exec /dev/null touch "$FILE.high"
+# check_target: gives up unless the member can hold and run the directory. Fails with KUBE_ERROR if it does not answer.
+check_target() {
+    local missing
+    target_describe || return 1
+    if [ "$TARGET_MINOR" != "$(facts_get minor)" ]; then
+        give_up place "$TARGET runs etcd $TARGET_MINOR, and this Job etcd $(facts_get minor). $UNFINISHED"
+    fi
+    missing=$(($(target_needed_kb) - ROOM_KB))
+    if [ "$missing" -gt 0 ]; then give_up place "the volume of $TARGET lacks $((missing / 1024 + 1)) MB for the backup. $NO_SPACE_HINT"; fi
 }
 
-# send: streams the backup into the member's container. containerd 1.6 cuts the input of a process that closes its output, as
-# busybox's `dd of=` does, and still reports success. The shell around dd keeps the output open; the final `exit` stops it from
-# becoming dd.
-send() {
-    # shellcheck disable=SC2016 # the member's shell expands it
-    target_exec "$SNAPSHOT" sh -c 'dd of="$1" bs=1M conv=fsync; exit' sh "$FILE.part"
-}
-
-# has_arrived: whether the file on the member's volume is complete. The member checks the hash at the end of the file before it
-# changes anything, so the size is enough, except for a rollback, which stops the members before that check.
-has_arrived() {
-    if [ -n "$(facts_get confirmation)" ]; then has_same_hash; else has_same_size; fi
-}
-
-# has_same_size: whether the copy is as large as SNAPSHOT; fails with KUBE_ERROR.
-has_same_size() {
-    target_exec /dev/null stat -c %s "$FILE.part" >"$SCRATCH_DIR/there" || return 1
-    if [ "$(cat "$SCRATCH_DIR/there")" = "$(stat -c %s "$SNAPSHOT")" ]; then return 0; fi
-    KUBE_ERROR='the copy has the wrong size'
-    return 1
-}
-
-# has_same_hash: whether the copy has the SHA-256 of SNAPSHOT, which is known unless prepare.sh has replaced the file; fails with
-# KUBE_ERROR.
-has_same_hash() {
-    local known
-    known=$(facts_get sha256)
-    target_exec /dev/null sha256sum "$FILE.part" >"$SCRATCH_DIR/there" || return 1
-    if [ "$(cut -c 1-64 "$SCRATCH_DIR/there")" = "${known:-$(sha256sum "$SNAPSHOT" | cut -c 1-64)}" ]; then return 0; fi
-    KUBE_ERROR='the copy has the wrong checksum'
-    return 1
-}
-
-# await_outcome: waits until the recovery is completed, refused or blocked, then deletes the file. After a blocked recovery, the
-# next `pulumi up` copies a file again. If nothing happens in time, the rollout reports why.
+# await_outcome: waits until the recovery is completed, refused or blocked, then deletes what is left. After a blocked recovery,
+# the next `pulumi up` copies the backup again. If nothing happens in time, the rollout reports why.
 await_outcome() {
     local since obstacle
     since=$(clock_now)
     until cluster_state_read && is_settled; do
         if is_blocked; then
-            delete_file
+            target_discard
             obstacle=$(cluster_state_get recovery-hold)
             give_up held "the recovery is blocked on $TARGET: ${obstacle#*: }"
         fi
@@ -292,14 +287,9 @@ await_outcome() {
         event_report_status
         sleep 1
     done
-    delete_file
+    target_discard
     log_status "the recovery from backup $(facts_get backup) was completed or refused"
     file_read "$STATE_DIR/status" >"$TERMINATION_LOG" || true
-}
-
-# delete_file: deletes the complete or partial file from the member's volume.
-delete_file() {
-    target_exec /dev/null rm -f "$FILE" "$FILE.part" "$FILE.high" || log "$FILE stays on the volume of $TARGET: $KUBE_ERROR"
 }
 
 # is_blocked: whether the member has reported an obstacle for long enough that it must concern this file, not its earlier absence.

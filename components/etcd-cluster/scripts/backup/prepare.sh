@@ -1,6 +1,8 @@
 #!/bin/sh
-# Starts a temporary etcd from the backup that fetch.sh downloads, which shows that the members' etcd version can run it. If the
-# backup's root user or an alarm would keep the cluster from serving, it corrects that and saves a new snapshot for place.sh.
+# Turns the backup that fetch.sh downloads into the member's data directory, so that its volume never holds a snapshot file too. A
+# temporary etcd runs on that directory, which tests it, gives root this stack's password and disarms the backup's alarms.
+#
+# Nothing logs in. The member may apply the WAL again, and with simple tokens it would derive one that anyone can guess.
 set -eu
 
 SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
@@ -23,27 +25,22 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/backup/lib/scratch.sh"
 
 env_use_state_dir "$STATE_DIR/prepare"    # the containers have separate PID namespaces, so $$ is not unique
-SAVE_SECONDS=${SAVE_SECONDS:-900}         # timeout for the new snapshot
 
-# main: waits for fetch.sh, then tests and corrects the snapshot.
+# main: waits for fetch.sh, then restores, tests and corrects the data.
 main() {
-    local changed=no
     trap 'step_report_exit prepared' EXIT
     step_begin
+    facts_set minor "$(snapshot_minor_version)"
     facts_set begun-prepare yes
     await_fact downloaded
     facts_set doing 'testing the backup in a temporary etcd'
     start_etcd
-    if ! scratch_await_login; then
-        if [ -n "$SCRATCH_ERROR" ]; then step_fail restore "$SCRATCH_ERROR. Choose another backup"; fi
-        reset_password
-        changed=yes
+    scratch_await root_disarm_alarms "$CLIENT_PORT" || step_fail restore "$SCRATCH_ERROR. Choose another backup"
+    if ! stays_without_auth && ! root_reset "$CLIENT_PORT"; then
+        step_fail login "cannot replace the root password in the backup: $CTL_ERROR. The password must have at most 72 bytes"
     fi
-    if [ "$AUTH" = on ] && delete_unused_root; then changed=yes; fi
-    if disarm_alarms; then changed=yes; fi
-    if [ "$changed" = yes ]; then save_snapshot; fi
-    kill -9 "$RESTORED_PID"
-    rm -rf "$WORK_DIR/proof"
+    stop_etcd
+    trim_wal
     facts_set prepared yes
 }
 
@@ -56,45 +53,47 @@ await_fact() {
 }
 
 # start_etcd: starts the temporary etcd, without a quota, and makes it accept the token of root_token. fetch.sh hashes the file
-# meanwhile. Nothing continues or is reported before that has passed, because a wrong hash explains every other failure.
+# during its restore. Nothing is reported before that has passed, because a wrong hash explains every other failure.
 start_etcd() {
-    local started=yes
-    scratch_start --quota-backend-bytes=-1 "$(root_token_flag)" || started=no
+    local request member restored=yes
+    request=$(facts_get request)
+    member=${request%% *}
+    restore_for "$member" "$request" || restored=no
     await_fact fetched
-    if [ "$started" = no ]; then step_fail restore "$SCRATCH_ERROR. Choose another backup"; fi
-}
-
-# reset_password: gives root this stack's password.
-reset_password() {
-    log "the backup has another root password; replacing it with this stack's"
-    root_set_password "$CLIENT_PORT" || step_fail login "cannot replace the root password in the backup: $CTL_ERROR. The password must have at most 72 bytes"
-    if ! scratch_await_login; then step_fail login "the backup still rejects this stack's root password: ${SCRATCH_ERROR:-$CTL_ERROR}"; fi
-}
-
-# delete_unused_root: succeeds if the backup has auth off and a root user, which would block the members. They create root again
-# when they enable auth, and still check for other unknown users. With auth on, etcd refuses this anonymous request.
-delete_unused_root() {
-    if step_run_bounded 15 etcdctl --endpoints="$RESTORED_URL" --dial-timeout=5s --command-timeout=10s user delete root >/dev/null 2>"$SCRATCH_DIR/ctl-error.$$"; then
-        log "the backup has auth off and a root user; the members will create root again with this stack's password"
-        return 0
+    if [ "$restored" = no ]; then
+        step_fail restore "cannot restore the downloaded snapshot: $(snapshot_error_line "$SCRATCH_DIR/snapshot-error"). Choose another backup"
     fi
-    case $(etcd_ctl_error) in
-        *'user name is empty' | *'user name not found') return 1 ;;
-    esac
-    step_fail login "cannot check the root user in the backup: $(etcd_ctl_error)"
-}
-
-# disarm_alarms: succeeds if there was an alarm, as in the safety backup of a rollback. The restored cluster would refuse writes.
-disarm_alarms() {
-    query_etcd 10 "$RESTORED_URL" alarm disarm >"$SCRATCH_DIR/answer.$$" || step_fail restore "cannot disarm the alarms in the backup: $CTL_ERROR"
-    grep -q alarm "$SCRATCH_DIR/answer.$$"
-}
-
-# save_snapshot: replaces SNAPSHOT with the temporary etcd's data, to which the manifest's hash does not apply.
-save_snapshot() {
     rm "$SNAPSHOT"
-    facts_set sha256 ''
-    query_etcd "$SAVE_SECONDS" "$RESTORED_URL" snapshot save "$SNAPSHOT" >/dev/null || step_fail restore "cannot save the corrected backup: $CTL_ERROR"
+    scratch_launch --name="$SET_NAME-$member" --advertise-client-urls="$(pod_client_url "$member")" --quota-backend-bytes=-1 "$(root_token_flag)"
+}
+
+# restore_for ORDINAL REQUEST: creates the data directory of that member.
+restore_for() {
+    log 'restoring the downloaded snapshot'
+    snapshot_etcdutl snapshot status "$SNAPSHOT" >"$STATE_DIR/snapshot-status" 2>"$SCRATCH_DIR/snapshot-error" || return 1
+    snapshot_restore_member "$SNAPSHOT" "$WORK_DIR/proof" "$SET_NAME-$1" "$(pod_peer_url "$1")" "$2" \
+        "$(snapshot_revision_bump "$(facts_get high-revisions)")" --skip-hash-check
+}
+
+# stays_without_auth: whether both this stack and the backup have auth off. Its users then stay as they are.
+stays_without_auth() {
+    [ "$AUTH" = off ] && step_run_bounded 15 etcdctl --endpoints="$RESTORED_URL" --dial-timeout=5s --command-timeout=10s user list >/dev/null 2>&1
+}
+
+# stop_etcd: stops the temporary etcd. If it has to be killed, its WAL has the corrections.
+stop_etcd() {
+    # shellcheck disable=SC2034 # read by lib/step.sh
+    CHILD=$RESTORED_PID
+    step_stop_child
+}
+
+# trim_wal: drops the 64 MB that etcd preallocates for each WAL file. A full member has no space for them beside its own.
+trim_wal() {
+    local file
+    rm -f "$WORK_DIR"/proof/member/wal/*.tmp
+    for file in "$WORK_DIR"/proof/member/wal/*.wal; do
+        if [ "$(dd if="$file" bs=1M skip=1 count=1 2>/dev/null | tr -d '\0' | wc -c)" = 0 ]; then truncate -s 1M "$file"; fi
+    done
 }
 
 main "$@"

@@ -1,5 +1,4 @@
 #!/bin/sh
-# shellcheck disable=SC2119 # scratch_start's arguments are optional
 # Backup step 3 (see lib/step.sh): restores the downloaded snapshot into a private etcd on loopback, logs in with the root
 # password, and compares the data with the live members. Only then does it create the manifest.
 set -eu
@@ -40,7 +39,7 @@ main() {
 
 # await_login: waits until the restored etcd accepts the root password.
 await_login() {
-    if scratch_await_login; then return 0; fi
+    if scratch_await query_etcd 10 "$RESTORED_URL" get --limit=1 --keys-only /; then return 0; fi
     if [ -n "$SCRATCH_ERROR" ]; then step_fail restore "$SCRATCH_ERROR. $NO_BACKUP"; fi
     step_fail login "the restored etcd rejects the root password in Secret $SET_NAME-root-password, or the one that rootPasswordSecret names: $CTL_ERROR. If the password was rotated during this backup, the next backup will succeed. $NO_BACKUP"
 }

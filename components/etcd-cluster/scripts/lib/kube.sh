@@ -6,7 +6,7 @@
 #
 # Sets: KUBE_ERROR STS_LIVE STS_PODS STS_REPLICAS STS_SETTLED STS_SIZE STS_UID
 
-STORAGE_SIZE=etcd-cluster/storage-size    # must match members/stateful-set.ts
+STORAGE_SIZE=etcd-cluster/storage-size    # must match names.ts
 
 KUBE_ERROR=''                             # why the last call failed
 

@@ -56,6 +56,13 @@ request_wants_snapshot() {
     [ -n "$(request_snapshot_name "$(request_pending)")" ]
 }
 
+# request_had_high_revisions: whether the cluster state shows that clients may have seen revision 10^14. Version 0.2.0 counted
+# microseconds in every restore, and did not record that.
+request_had_high_revisions() {
+    if [ "$(cluster_state_get revisions)" = high ]; then return 0; fi
+    [ -z "$(cluster_state_get revisions)" ] && [ -n "$(request_snapshot_name "$(cluster_state_get recovered)")" ]
+}
+
 # request_blocked_message REQUEST OBSTACLE: prints the status of a blocked recovery, for both the pod and the Job that waits.
 request_blocked_message() {
     printf "RECOVERY from ordinal %s is blocked: %s. Nothing was changed. It continues automatically once that is fixed. See docs/disaster-recovery.md, 'Quorum lost'." "${1%% *}" "${2%.}"

@@ -55,7 +55,25 @@ root_write_request() {
     until [ -s "$3" ] || clock_elapsed "$since" 60; do sleep 0.1; done
 }
 
-# root_set_password PORT: gives root the password from the Secret; fails with CTL_ERROR.
-root_set_password() {
-    root_post "$1" auth/user/changepw "$(text_root_login_json name)" >/dev/null
+# root_reset PORT: gives root the password from the Secret; fails with CTL_ERROR. If the data has auth off, it deletes root instead,
+# which auth_enable would take for an unknown user. With auth on, etcd refuses that anonymous request.
+root_reset() {
+    if timeout 9 etcdctl --endpoints="http://$LOCAL_ADDRESS:$1" --dial-timeout=2s --command-timeout=5s user delete root >/dev/null 2>"$SCRATCH_DIR/ctl-error.$$"; then
+        return 0
+    fi
+    CTL_ERROR=$(etcd_ctl_error)
+    case $CTL_ERROR in
+        *'user name not found') return 0 ;;
+        *'user name is empty') root_post "$1" auth/user/changepw "$(text_root_login_json name)" >/dev/null ;;
+        *) return 1 ;;
+    esac
+}
+
+# root_disarm_alarms PORT: disarms all alarms; fails with CTL_ERROR.
+root_disarm_alarms() {
+    local alarm
+    root_post "$1" maintenance/alarm '{"action":"GET"}' >"$SCRATCH_DIR/alarms" || return 1
+    for alarm in $(tr -d ' ' <"$SCRATCH_DIR/alarms" | tr '{}' '\n' | grep '"alarm":'); do
+        root_post "$1" maintenance/alarm "{\"action\":\"DEACTIVATE\",$alarm}" >/dev/null || return 1
+    done
 }

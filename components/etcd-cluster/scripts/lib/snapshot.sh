@@ -1,5 +1,5 @@
 #!/bin/sh
-# Read-only checks of a snapshot file.
+# Checks a snapshot file, and creates a data directory from it. The file is only read.
 #
 # Sets: no globals
 
@@ -31,4 +31,41 @@ snapshot_check() {
     else
         awk -F ', ' -v file="$1" 'NF > 2 { print file " (revision " $2 ", " $3 " keys)" }' "$STATE_DIR/snapshot-status" >"$STATE_DIR/snapshot-content"
     fi
+}
+
+# snapshot_restore_member FILE DIRECTORY NAME PEER_URL REQUEST BUMP [FLAGS...]: creates the data of a cluster of one. The request is
+# part of the cluster token, so the member and cluster IDs are new, and members of the previous generation cannot connect. Earlier
+# revisions are compacted, so a watcher is told to read again.
+snapshot_restore_member() {
+    local file="$1" directory="$2" name="$3" url="$4" request="$5" bump="$6"
+    shift 6
+    snapshot_etcdutl snapshot restore "$file" --data-dir="$directory" \
+        --name="$name" --initial-cluster="$name=$url" --initial-advertise-peer-urls="$url" \
+        --initial-cluster-token="$INITIAL_CLUSTER_TOKEN $request" \
+        --bump-revision="$bump" --mark-compacted "$@" >"$SCRATCH_DIR/snapshot-error" 2>&1
+}
+
+# snapshot_revision_bump HIGH: prints the amount to add to the revision in snapshot-status. The first revision comes from the clock,
+# so it exceeds every earlier restore and the writes since. 50,000 a second since 2026 stay below 10^14, where Lua starts to round,
+# until 2089. If HIGH is yes, the cluster is above that already, and counts microseconds. If the clock is behind, this adds one billion.
+snapshot_revision_bump() {
+    local revision bump now
+    revision=$(file_read "$STATE_DIR/snapshot-status" | cut -d , -f 2 | tr -d ' ')
+    if ! text_is_number "$revision"; then revision=0; fi
+    now=$(date -u +%s)
+    bump=$(((now - 1767225600) * 50000 - revision))
+    if [ "$bump" -lt 1 ] || [ "$1" = yes ]; then bump=$((now * 1000000 - revision)); fi
+    if [ "$bump" -lt 1 ]; then bump=1000000000; fi
+    echo "$bump"
+}
+
+# snapshot_checksums DIRECTORY: prints a line for each file of a data directory. It only has to expose an accident, and busybox takes
+# several times as long for SHA-256.
+snapshot_checksums() {
+    (cd "$1" && md5sum member/*/*)
+}
+
+# snapshot_minor_version: prints the minor version of this container's etcd, such as 3.6.
+snapshot_minor_version() {
+    etcd --version | awk -F '[ .]' 'NR == 1 { print $3 "." $4 }'
 }

@@ -7,7 +7,7 @@
 #
 # Nothing logs in on that port. A member with simple tokens would derive a token that anyone can guess from such a login.
 #
-# Sets: CTL_ERROR
+# Sets: no globals
 
 PRIVATE_PORT=2377
 PRIVATE_URL=http://$LOCAL_ADDRESS:$PRIVATE_PORT
@@ -21,7 +21,7 @@ inherit_mark() {
 # inherit_finish: one attempt to correct the data and restart etcd. Several members may do this at once.
 inherit_finish() {
     if [ ! -e "$DATA_ROOT/inherited" ]; then return 0; fi
-    if ! inherit_reset_root || ! inherit_disarm_alarms; then
+    if ! root_reset "$PRIVATE_PORT" || ! inherit_disarm_alarms; then
         log_reason unready-password-unusable "NOT READY: the data of this $INHERITED has not accepted the stack's root password yet, which must have at most 72 bytes: $CTL_ERROR"
         return 0
     fi
@@ -30,26 +30,7 @@ inherit_finish() {
     kill "$ETCD"
 }
 
-# inherit_reset_root: sets the root password. If the data has auth off, it deletes root instead, which auth_enable would take for
-# an unknown user.
-inherit_reset_root() {
-    if timeout 9 etcdctl --endpoints="$PRIVATE_URL" --dial-timeout=2s --command-timeout=5s user delete root >/dev/null 2>"$SCRATCH_DIR/ctl-error.$$"; then
-        return 0
-    fi
-    CTL_ERROR=$(etcd_ctl_error)
-    case $CTL_ERROR in
-        *'user name not found') return 0 ;;
-        *'user name is empty') root_set_password "$PRIVATE_PORT" ;;
-        *) return 1 ;;
-    esac
-}
-
 # inherit_disarm_alarms: disarms a snapshot's alarms, whose members no longer exist. Those of a kept volume are still true.
 inherit_disarm_alarms() {
-    local alarm
-    if [ "$INHERITED" != snapshot ]; then return 0; fi
-    root_post "$PRIVATE_PORT" maintenance/alarm '{"action":"GET"}' >"$SCRATCH_DIR/alarms" || return 1
-    for alarm in $(tr -d ' ' <"$SCRATCH_DIR/alarms" | tr '{}' '\n' | grep '"alarm":'); do
-        root_post "$PRIVATE_PORT" maintenance/alarm "{\"action\":\"DEACTIVATE\",$alarm}" >/dev/null || return 1
-    done
+    [ "$INHERITED" != snapshot ] || root_disarm_alarms "$PRIVATE_PORT"
 }

@@ -10,7 +10,6 @@
 #
 # Sets: WHY WRITES_STOPPED
 
-RESTORE_OVERHEAD_KB=${RESTORE_OVERHEAD_KB:-147456}      # must match lib/snapshot.sh
 WRITES_STOPPED=no                         # whether the alarm must be disarmed if this pod exits
 
 # rollback_inherit_alarm: takes over the alarm of an earlier pod that was killed, so that a failure of this one disarms it.
@@ -20,7 +19,7 @@ rollback_inherit_alarm() {
 
 # rollback_prepare: runs steps 1 and 2; fails with WHY.
 rollback_prepare() {
-    rollback_check_members && rollback_check_space && rollback_check_safety_job || return 1
+    rollback_check_members && rollback_check_safety_job || return 1
     log_status 'waiting: stopping client writes'
     WRITES_STOPPED=yes
     if ! rollback_writes stop; then
@@ -39,24 +38,12 @@ rollback_prepare() {
 
 # rollback_check_members: whether all pods run the current scripts. Older ones would ignore step 3.
 rollback_check_members() {
-    WHY='some members have not been restarted for an earlier change. Unset the request, finish that change with pulumi up, and then roll back'
+    WHY='some members have not been restarted for an earlier change. Finish it with pulumi up, without recoverFrom and recoverSnapshot, and then roll back'
     if ! pods_read; then
         WHY="cannot read the pods: $KUBE_ERROR"
         return 1
     fi
     [ -z "$(pods_outdated)" ]
-}
-
-# rollback_check_space: whether the member can restore the file beside its data. It would find out only after it has stopped.
-rollback_check_space() {
-    local missing
-    if ! target_exec /dev/null df -Pk "$DATA_ROOT" >"$SCRATCH_DIR/there"; then
-        WHY="cannot read the free space of $TARGET: $KUBE_ERROR"
-        return 1
-    fi
-    missing=$(($(stat -c %s "$SNAPSHOT") / 1024 + RESTORE_OVERHEAD_KB - $(awk 'NR == 2 { print $4 }' "$SCRATCH_DIR/there")))
-    WHY="the volume of $TARGET lacks $((missing / 1024 + 1)) MB to restore the backup beside its data. Unset the request, raise storageSize, and then roll back"
-    [ "$missing" -le 0 ]
 }
 
 # rollback_check_safety_job: fails if an earlier attempt began the safety backup and writes have continued since. A Job runs once.
@@ -71,7 +58,10 @@ rollback_check_safety_job() {
 
 # rollback_repeat_command: prints the command that repeats the rollback with a new safety backup.
 rollback_repeat_command() {
-    printf "pulumi up --replace '**:Job::*-safety-backup'"
+    case ${JOB_NAME:-} in
+        *-restore-now) printf 'the same etcd-cluster command' ;;
+        *) printf "pulumi up --replace '**:Job::*-safety-backup'" ;;
+    esac
 }
 
 # rollback_writes stop|resume|are-stopped: runs member/writes.sh in the member's container.
@@ -86,8 +76,16 @@ rollback_take_safety_backup() {
         event_emit Warning SafetyBackup "the data before the rollback is kept: $(file_read "$SCRATCH_DIR/safety-backup" | cut -d ";" -f 1)"
         return 0
     fi
-    WHY="the safety backup failed: $(file_read "$SCRATCH_DIR/safety-backup")"
+    WHY="the safety backup failed: $(file_read "$SCRATCH_DIR/safety-backup" | cut -c 1-600). If the store cannot take one, restore into a new stack with backup.check off and recoverSnapshot $(rollback_source). See docs/disaster-recovery.md, 'Restore into a new stack'"
     return 1
+}
+
+# rollback_source: prints the value of recoverSnapshot that selects the confirmed backup.
+rollback_source() {
+    case $(facts_get backup) in
+        archive:*) printf 'archive:%s' "${CONFIRMATION%@*}" ;;
+        *) printf 'backup:%s' "${CONFIRMATION%@*}" ;;
+    esac
 }
 
 # rollback_claim: step 3. A call that timed out may have been applied, so client writes stay stopped from here on.

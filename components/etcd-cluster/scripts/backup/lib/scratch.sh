@@ -7,7 +7,7 @@
 START_SECONDS=${START_SECONDS:-300}       # timeout for it to answer
 RESTORED_URL=http://$LOCAL_ADDRESS:$CLIENT_PORT
 
-# scratch_start [FLAGS...]: starts a single-member cluster; fails with SCRATCH_ERROR. The revision is not bumped, because it is
+# scratch_start: restores and starts a single-member cluster; fails with SCRATCH_ERROR. The revision is not bumped, because it is
 # compared.
 scratch_start() {
     local peer="http://$LOCAL_ADDRESS:$PEER_PORT"
@@ -18,18 +18,22 @@ scratch_start() {
         SCRATCH_ERROR="cannot restore the downloaded snapshot: $(snapshot_error_line "$SCRATCH_DIR/snapshot-error")"
         return 1
     fi
-    etcd --data-dir="$WORK_DIR/proof" --name=proof --listen-client-urls="$RESTORED_URL" --advertise-client-urls="$RESTORED_URL" \
-        --listen-peer-urls="$peer" "$@" >"$WORK_DIR/etcd.log" 2>&1 &
+    scratch_launch --name=proof --advertise-client-urls="$RESTORED_URL"
+}
+
+# scratch_launch FLAGS...: starts etcd on the restored directory.
+scratch_launch() {
+    etcd --data-dir="$WORK_DIR/proof" --listen-client-urls="$RESTORED_URL" --listen-peer-urls="http://$LOCAL_ADDRESS:$PEER_PORT" \
+        "$@" >"$WORK_DIR/etcd.log" 2>&1 &
     RESTORED_PID=$!
 }
 
-# scratch_await_login: waits until it accepts the root password. Fails with SCRATCH_ERROR, which is empty if it rejects the
-# password.
-scratch_await_login() {
+# scratch_await COMMAND...: repeats a request until it succeeds. Fails with SCRATCH_ERROR, which is empty if etcd rejects the password.
+scratch_await() {
     local since
     since=$(clock_now)
     SCRATCH_ERROR=''
-    until query_etcd 10 "$RESTORED_URL" get --limit=1 --keys-only / >/dev/null; do
+    until "$@" >/dev/null; do
         if query_is_wrong_password; then return 1; fi
         if ! kill -0 "$RESTORED_PID" 2>/dev/null; then
             SCRATCH_ERROR="the restored etcd failed to start: $(tail -n 1 "$WORK_DIR/etcd.log" | cut -c 1-300)"

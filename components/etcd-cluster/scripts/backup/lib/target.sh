@@ -1,8 +1,8 @@
 #!/bin/sh
 # shellcheck disable=SC2034 # other modules read these globals
-# The member that restores the backup.
+# The member that restores the backup, and the copy of the data directory to its volume; see member/receive.sh.
 #
-# Sets: KUBE_ERROR
+# Sets: KUBE_ERROR ROOM_KB TARGET_MINOR
 
 : "${RECOVERY:?}"                         # the recovery request: ORDINAL NONCE FILE
 MEMBER=$(request_ordinal_of "$RECOVERY")
@@ -14,7 +14,7 @@ FILE=$DATA_ROOT/$(request_snapshot_name "$RECOVERY")
 target_exec() {
     local input="$1" applet="$2" limit code=0
     shift 2
-    limit=$((120 + $(stat -c %s "$SNAPSHOT" 2>/dev/null || echo 0) / 4194304))
+    limit=$((120 + $(target_needed_kb) / 4096))
     timeout -k 5 "$limit" kubectl --namespace="$POD_NAMESPACE" exec -i "$TARGET" -c etcd -- "/toolbox/$applet" "$@" \
         <"$input" 2>"$SCRATCH_DIR/kube-error.$$" &
     wait $! || code=$?
@@ -22,4 +22,43 @@ target_exec() {
     KUBE_ERROR=$(grep -v '^command terminated' "$SCRATCH_DIR/kube-error.$$" | tail -n 1 | cut -c 1-300) || true
     KUBE_ERROR=${KUBE_ERROR:-"kubectl exec exited with status $code"}
     return 1
+}
+
+# target_needed_kb: prints the size of the prepared data directory, or 0.
+target_needed_kb() {
+    stat -c %s "$WORK_DIR"/proof/member/*/* 2>/dev/null | awk '{ sum += $1 } END { print int(sum / 1024) }'
+}
+
+# target_receive INPUT ARGS...: runs member/receive.sh; fails with KUBE_ERROR.
+target_receive() {
+    local input="$1"
+    shift
+    target_exec "$input" sh /scripts/member/receive.sh "$@"
+}
+
+# target_describe: sets ROOM_KB, the space for a data directory, and TARGET_MINOR, the version of etcd; fails with KUBE_ERROR.
+target_describe() {
+    target_receive /dev/null describe >"$SCRATCH_DIR/there" || return 1
+    KUBE_ERROR='its answer was cut short'
+    read -r ROOM_KB TARGET_MINOR <"$SCRATCH_DIR/there"
+}
+
+# target_send: copies the data directory, and compares checksums, because a stream through the API server can end early without an
+# error. Only then can the member see it. Fails with KUBE_ERROR.
+target_send() {
+    local summing sent=yes
+    snapshot_checksums "$WORK_DIR/proof" >"$SCRATCH_DIR/here" &
+    summing=$!
+    rm -f "$SCRATCH_DIR/stream"
+    mkfifo "$SCRATCH_DIR/stream"
+    tar -c -C "$WORK_DIR/proof" member >"$SCRATCH_DIR/stream" &
+    target_receive "$SCRATCH_DIR/stream" unpack "$(target_needed_kb)" >"$SCRATCH_DIR/there" || sent=no
+    if ! wait "$summing" || [ "$sent" = no ]; then return 1; fi
+    KUBE_ERROR='the copy has the wrong checksum'
+    cmp -s "$SCRATCH_DIR/here" "$SCRATCH_DIR/there" && target_receive /dev/null accept "${FILE##*/}"
+}
+
+# target_discard: deletes the complete or partial directory from the member's volume.
+target_discard() {
+    target_receive /dev/null discard || log "$FILE stays on the volume of $TARGET: $KUBE_ERROR"
 }

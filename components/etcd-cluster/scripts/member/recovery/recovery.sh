@@ -99,5 +99,5 @@ recovery_publish() {
 recovery_delete_fetched_backup() {
     local name
     name=backup-$(request_nonce "$1").db
-    if [ "$(request_snapshot_name "$1")" = "$name" ]; then rm -f "$DATA_ROOT/$name"; fi
+    if [ "$(request_snapshot_name "$1")" = "$name" ]; then rm -rf "${DATA_ROOT:?}/$name"; fi
 }

@@ -3,14 +3,10 @@
 # killed and resumed:
 #
 #   on the volume   meaning
-#   FILE            the snapshot, which is only read
+#   FILE            the snapshot, which is only read; or the data directory from the restore Job, which becomes `restored`
 #   restoring       the request in progress
 #   restored        the new data directory, complete and synced; the old one is untouched until this exists
 #   life            equal to the request once the old data is quarantined and the new directory only has to be moved
-#
-# The request is part of the cluster token, so the member and cluster IDs are new and members of the previous generation cannot
-# connect. Revisions start above any that a client has seen, and all earlier ones are compacted. A watcher is therefore told to
-# read again instead of seeing revisions decrease.
 #
 # Sets: REQUEST
 
@@ -31,43 +27,26 @@ restore_or_wait() {
 
 # restore_to_staging FILE: creates the new data directory beside the old one.
 restore_to_staging() {
-    local bump paths
+    local paths
     log_reason restoring "restoring the snapshot $1"
     rm -rf "$DATA_ROOT/restored.part"
+    if [ -d "$1" ]; then
+        mv "$1" "$DATA_ROOT/restored" && file_flush "$DATA_ROOT"
+        return
+    fi
     if [ "$(snapshot_file_space_left "$1" keep)" -lt 0 ]; then rm -rf "$DATA_ROOT/set-aside"; fi
-    bump=$(restore_revision_bump "$1")
-    snapshot_etcdutl snapshot restore "$1" --data-dir="$DATA_ROOT/restored.part" \
-        --name="$POD_NAME" --initial-cluster="$POD_NAME=$(pod_peer_url "$ORDINAL")" \
-        --initial-advertise-peer-urls="$(pod_peer_url "$ORDINAL")" \
-        --initial-cluster-token="$INITIAL_CLUSTER_TOKEN $REQUEST" \
-        --bump-revision="$bump" --mark-compacted >"$SCRATCH_DIR/snapshot-error" 2>&1 || return 1
+    snapshot_restore_member "$1" "$DATA_ROOT/restored.part" "$POD_NAME" "$(pod_peer_url "$ORDINAL")" "$REQUEST" "$(restore_revision_bump "$1")" || return 1
     # shellcheck disable=SC2086 # one word per path; etcd's paths contain no spaces
     paths=$(find "$DATA_ROOT/restored.part") && file_flush $paths &&
         mv "$DATA_ROOT/restored.part" "$DATA_ROOT/restored" &&
         file_flush "$DATA_ROOT"
 }
 
-# restore_revision_bump FILE: prints the amount to add to the snapshot's revision. The first revision comes from the clock, so it
-# exceeds every earlier restore and the writes since. 50,000 a second since 2026 stay below 10^14, where Lua starts to round, until
-# 2089. A cluster that is above that already counts microseconds. If the clock is behind, this adds one billion.
+# restore_revision_bump FILE: prints the amount to add to the snapshot's revision.
 restore_revision_bump() {
-    local revision bump now
     # The check is cached, unless the pod was recreated.
     snapshot_file_problem "${1##*/}" >/dev/null
-    revision=$(file_read "$STATE_DIR/snapshot-status" | cut -d , -f 2 | tr -d ' ')
-    if ! text_is_number "$revision"; then revision=0; fi
-    now=$(date -u +%s)
-    bump=$(((now - 1767225600) * 50000 - revision))
-    if [ "$bump" -lt 1 ] || restore_had_high_revisions "$1"; then bump=$((now * 1000000 - revision)); fi
-    if [ "$bump" -lt 1 ]; then bump=1000000000; fi
-    echo "$bump"
-}
-
-# restore_had_high_revisions FILE: whether a backup of this name or the cluster state shows that clients may have seen 10^14.
-# Version 0.2.0 counted microseconds in every restore, and did not record that.
-restore_had_high_revisions() {
-    if [ -e "$1.high" ] || [ "$(cluster_state_get revisions)" = high ]; then return 0; fi
-    [ -z "$(cluster_state_get revisions)" ] && [ -n "$(request_snapshot_name "$(cluster_state_get recovered)")" ]
+    if request_had_high_revisions; then snapshot_revision_bump yes; else snapshot_revision_bump no; fi
 }
 
 # restore_cancel: undoes restore_to_staging. The existing data was not touched.

@@ -22,6 +22,11 @@ snapshot_file_should_recheck() {
 # etcdutl verifies it again during the restore.
 snapshot_file_problem() {
     local file="$DATA_ROOT/$1" fingerprint
+    # The restore Job has tested its directory, which needs no further space.
+    if [ -d "$file" ]; then
+        file_write "$STATE_DIR/snapshot-content" "$file"
+        return
+    fi
     if [ ! -f "$file" ]; then
         printf '%s does not exist' "$file"
         return

@@ -1,0 +1,26 @@
+/** Whether a restore fits on a member's volume. The pods check that again; see scripts/member/receive.sh. */
+import { parseQuantity } from "../../components/etcd-cluster/config/quantity";
+import { STORAGE_SIZE } from "../../components/etcd-cluster/names";
+import { RESERVE_BYTES } from "../cluster/pod-report";
+import type { Member, View } from "../cluster/view";
+import { Refusal } from "../support/errors";
+import { sizeOf } from "../support/output";
+
+/** Beside old data, whose WAL files later make space for the new ones. */
+const MARGIN_BYTES = 16 * 2 ** 20;
+
+/** A snapshot file is unpacked on the volume, whereas a backup arrives unpacked. */
+export function refuseUnlessFitting(view: View, { name, report, claim }: Member, size: number, isFile: boolean): void {
+    const desired = parseQuantity(view.statefulSet?.metadata?.annotations?.[STORAGE_SIZE] ?? "0") ?? 0;
+    const willExpand = !isFile && desired > (parseQuantity(claim?.status?.capacity?.storage ?? "0") ?? 0);
+    if (!report || willExpand) {
+        return;
+    }
+    const needed = isFile ? 2 * size + RESERVE_BYTES : size + (report.hasData ? MARGIN_BYTES : RESERVE_BYTES);
+    const missing = needed - report.freeBytes - (report.spareBytes ?? 0);
+    if (missing > 0) {
+        throw new Refusal(
+            `the volume of ${name} lacks ${sizeOf(missing)} for this restore. Raise storageSize, or choose a member with more space by --member. See docs/disaster-recovery.md, 'The backup does not fit'.`,
+        );
+    }
+}

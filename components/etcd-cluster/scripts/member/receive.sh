@@ -1,0 +1,61 @@
+#!/bin/sh
+# Receives the data directory that the restore Job has prepared from a backup. The Job runs this with `kubectl exec`. The directory
+# gets the name in the request only when it is complete, and loses it before it is deleted, so restore.sh never sees a part of one.
+set -eu
+
+SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
+. "$SCRIPTS_DIR/lib/env.sh"
+. "$SCRIPTS_DIR/lib/text.sh"
+. "$SCRIPTS_DIR/lib/file.sh"
+. "$SCRIPTS_DIR/lib/snapshot.sh"
+
+INCOMING=$DATA_ROOT/incoming
+MARGIN_KB=16384                           # for a member that keeps writing; must match cli/plans/space.ts
+
+# main describe | unpack KB | accept NAME | discard: runs that step.
+main() {
+    case $1 in
+        describe) echo "$(($(free_kb) + $(disposable_kb))) $(snapshot_minor_version)" ;;
+        unpack) unpack "$2" ;;
+        accept) mv "$INCOMING" "$DATA_ROOT/$2" && file_flush "$DATA_ROOT" ;;
+        discard) discard ;;
+        *) exit 2 ;;
+    esac
+}
+
+# free_kb: prints how large a new data directory may be. Its WAL files later take the space of the old ones, if there are any.
+free_kb() {
+    local reserve="$RESTORE_OVERHEAD_KB"
+    if [ -d "$DATA_DIR/member/wal" ]; then reserve=$MARGIN_KB; fi
+    echo $(($(df -Pk "$DATA_ROOT" | awk 'NR == 2 { print $4 }') - reserve))
+}
+
+# disposable_kb: prints the size of what unpack may delete.
+disposable_kb() {
+    du -sk "$DATA_ROOT/set-aside" "$INCOMING" "$DATA_ROOT"/backup-*.db/ 2>/dev/null | awk '{ sum += $1 } END { print sum + 0 }'
+}
+
+# unpack KB: extracts the archive on standard input, and prints the checksums of its files.
+unpack() {
+    local flushing
+    discard
+    if [ "$(free_kb)" -lt "$1" ]; then rm -rf "$DATA_ROOT/set-aside"; fi
+    mkdir -m 700 "$INCOMING"
+    tar -x -o -C "$INCOMING"
+    # shellcheck disable=SC2046 # one word per path; etcd's paths contain no spaces
+    file_flush $(find "$INCOMING") &
+    flushing=$!
+    snapshot_checksums "$INCOMING"
+    wait "$flushing"
+}
+
+# discard: deletes what this and earlier restores have left. A user's snapshot of such a name is a file, and stays.
+discard() {
+    local directory
+    rm -rf "$INCOMING"
+    for directory in "$DATA_ROOT"/backup-*.db; do
+        if [ -d "$directory" ]; then mv "$directory" "$INCOMING" && rm -rf "$INCOMING"; fi
+    done
+}
+
+main "$@"

@@ -1,0 +1,87 @@
+// What the commands say about overdue backups, and about a restore that cannot fit.
+import assert from "assert";
+
+import { describe as describeStatus, statusOf } from "../../../cli/commands/status";
+import { diagnose } from "../../../cli/doctor/diagnose";
+import { planRestore } from "../../../cli/plans/recoveries";
+import { cluster, member, SUPPORTED, view } from "../../support/unit/cli-view";
+
+const at = (time: string) => new Date(`2027-01-01T${time}Z`);
+
+describe("hourly backups, of which the newest was taken at 01:00", () => {
+    const scheduled = (
+        spec: object = {},
+        others: object[] = [],
+        data: object = { "proven-time": +at("01:00") / 1000 },
+    ) => {
+        const metadata = { name: "db-backup", creationTimestamp: at("00:30") };
+        const cronJob = { kind: "CronJob", metadata, spec: { schedule: "@hourly", ...spec } };
+        const results = { kind: "ConfigMap", metadata, data };
+        return view([member(0)], { objects: [cronJob, results, ...others] });
+    };
+    const overdue = (time: string, ...args: Parameters<typeof scheduled>) => {
+        const warning = { involvedObject: { name: "db-backup-29979480-x" }, metadata: {}, message: "no node" };
+        return diagnose(scheduled(...args), [warning], at(time)).find(({ id }) => id === "backup-overdue");
+    };
+    const job = (time: string, conditions: object[] = []) => ({
+        kind: "Job",
+        metadata: {
+            name: "run",
+            creationTimestamp: at(time),
+            ownerReferences: [{ kind: "CronJob", name: "db-backup" }],
+        },
+        status: { conditions },
+    });
+    const RUNNING = {
+        kind: "Pod",
+        metadata: { labels: { "job-name": "run" } },
+        status: { initContainerStatuses: [{ name: "save", state: { running: {} } }] },
+    };
+
+    it("are overdue once the next run has had time to start, whatever the cause", () => {
+        assert.equal(overdue("02:04"), undefined);
+        assert.match(overdue("02:06")!.problem, /due 6 min ago\. No run has reported a result/);
+        assert.match(overdue("02:06", {}, [job("02:00")])!.problem, /Job run has not finished: no node/);
+        assert.match(overdue("01:06", {}, [], {})!.problem, /there is none/);
+        assert.equal(overdue("07:59", { schedule: "0 9 * * *", timeZone: "Europe/Berlin" }), undefined);
+        assert.ok(overdue("03:00", { schedule: "@every 90m" }));
+    });
+
+    it("are on time for an hour while that run works, unless one before it has failed", () => {
+        assert.equal(overdue("02:59", {}, [job("02:00"), RUNNING]), undefined);
+        assert.ok(overdue("03:01", {}, [job("02:00"), RUNNING]));
+        assert.ok(overdue("03:01", {}, [job("02:00", [{ type: "Failed", status: "True" }]), job("03:00")]));
+    });
+
+    it("name a suspended CronJob in doctor and in status", () => {
+        assert.equal(overdue("01:59", { suspend: true }), undefined);
+        assert.match(overdue("02:01", { suspend: true })!.next, /patch cronjob db-backup .*"suspend":false/);
+        const text = describeStatus(statusOf(scheduled({ suspend: true }), at("06:30")), cluster);
+        assert.match(text, /Backups are overdue[^]*next backup: none, because the CronJob is suspended/);
+    });
+});
+
+describe("the plan of a restore of 256 MB", () => {
+    const MEBI = 2 ** 20;
+    const fits = (free: number, report: object = {}, isFile = false, annotations = {}) => {
+        const current = view([member(0, { freeBytes: free * MEBI, ...report })], { objects: SUPPORTED });
+        current.statefulSet!.metadata = { annotations };
+        try {
+            return Boolean(planRestore(current, { name: "b", text: "b", isFile, size: 256 * MEBI }, {}));
+        } catch (error) {
+            assert.match((error as Error).message, /the volume of db-0 lacks .* Raise storageSize/);
+            return false;
+        }
+    };
+
+    it("needs space for one copy of a backup, and for two of a file", () => {
+        const empty = { hasQuorum: false, hasData: false };
+        assert.deepEqual([fits(272), fits(400, empty), fits(656, empty, true)], [true, true, true]);
+        assert.deepEqual([fits(271), fits(399, empty), fits(655, empty, true)], [false, false, false]);
+    });
+
+    it("counts quarantined data as free, and leaves a volume that will be expanded to the Job", () => {
+        assert.ok(fits(0, { spareBytes: 272 * MEBI }));
+        assert.ok(fits(0, {}, false, { "etcd-cluster/storage-size": "2Gi" }));
+    });
+});
