@@ -73,11 +73,15 @@ export function record(): void {
         ),
         // The notes are renewed before they expire, so that a list of the windows does not have to wait for that.
         repeat(recorder, "list the windows", HOUR, isSettled, () => listOutline(22 * HOUR).then(deleteOldNotes)),
-        // This also runs while uploads fail, because the store may be full.
+        // This also runs while uploads and bases fail, because the store may be full.
         ...(mayDelete
             ? [
-                  repeat(recorder, "delete expired files", 60 * MINUTE, hasBase, ({ history }) =>
-                      applyRetention(history, window),
+                  repeat(
+                      recorder,
+                      "delete expired files",
+                      60 * MINUTE,
+                      () => true,
+                      ({ history }) => applyRetention(history, window),
                   ),
               ]
             : []),

@@ -1,5 +1,6 @@
 /** Takes a base when a history needs one. It runs the four steps of a backup in this pod, so the archiver creates no Job. */
 import { workOf, type History } from "../catalogue/histories";
+import { listHistories } from "../contents/listing";
 import { call } from "../store/client";
 import { inDirectory, runStep } from "../store/scripts";
 import { DAY, log, MINUTE, SECOND, Timer } from "../support";
@@ -88,9 +89,12 @@ async function findNewest(writer: Writer): Promise<Bases["newest"]> {
     }
 }
 
-const takeBase = ({ id }: History, reason: string): Promise<void> =>
+const takeBase = ({ id, clusterId }: History, reason: string): Promise<void> =>
     inDirectory(async (directory) => {
-        const env = { POD_UID: id, REASON: reason };
+        // The names order the bases, so they must not go back with the clock.
+        const previous = (await listHistories(clusterId)).find((history) => history.id === id)?.bases.at(-1)?.time ?? 0;
+        const taken = previous > Date.now() ? new Date(previous + SECOND).toISOString().replace(".000", "") : "";
+        const env = { POD_UID: id, REASON: reason, TAKEN: taken };
         await runStep("save", directory, env);
         await call("step", { step: "copy", directory });
         await runStep("verify", directory, env);

@@ -38,7 +38,8 @@ export async function applyRetention(current: History, window: number, now = Dat
         const hours = await listHours(history);
         // An idle history was current until the next one began.
         const hasEnded = history.id !== current.id && (histories[index + 1]?.time ?? now) < now - window;
-        if (hasEnded && hours.every((hour) => isBefore(hour, now - window))) {
+        const isReplaced = histories.slice(index + 1).some(({ bases }) => bases.length > 0);
+        if (hasEnded && isReplaced && hours.every((hour) => isBefore(hour, now - window))) {
             await removeAll(history, history.bases, [...hours, LOGINS, ""]);
             continue;
         }

@@ -10,7 +10,6 @@ import { ARCHIVER_CONTAINER } from "../../components/etcd-cluster/names";
 import { pointSelector } from "../../components/etcd-cluster/recovery/points";
 import { endingWithInput } from "../cluster/cluster";
 import { errorIn, statusOf } from "../cluster/kubectl";
-import { isReady } from "../cluster/pods";
 import { objectOf, type View } from "../cluster/view";
 import { Refusal, UsageError } from "../support/errors";
 import { printable, say } from "../support/output";
@@ -20,7 +19,7 @@ export type Objects = Pick<View, "cluster" | "objects">;
 export const isContinuous = (view: Objects): boolean =>
     objectOf(view, "Job", view.cluster.names.replayTemplate) !== undefined;
 
-/** A pod in which the archiver runs, by preference a Ready one. Without a quorum none is, and the newest has the current store. */
+/** The newest pod in which the archiver runs. An older one may be Ready, but have another store than a restore would read. */
 export function archiverOf({ objects }: Objects): string | undefined {
     const containerOf = ({ status }: V1Pod) =>
         status?.containerStatuses?.find(({ name }) => name === ARCHIVER_CONTAINER);
@@ -30,7 +29,7 @@ export function archiverOf({ objects }: Objects): string | undefined {
     running.sort(
         (a, b) => +new Date(b.metadata?.creationTimestamp ?? 0) - +new Date(a.metadata?.creationTimestamp ?? 0),
     );
-    return (running.find(isReady) ?? running[0])?.metadata?.name;
+    return running[0]?.metadata?.name;
 }
 
 export const inArchiver = (pod: string, command: string[], flags: string[] = []): string[] => [

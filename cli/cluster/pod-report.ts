@@ -34,6 +34,8 @@ export interface PodReport {
     freeBytes: number;
     /** Quarantined data and the files of earlier restores, which a restore may replace. */
     spareBytes?: number;
+    /** The size of an uploaded snapshot file, which only the next upload replaces. */
+    uploadBytes?: number;
     certificateEnds?: Date;
     /** When the CA that signed that certificate expires. */
     caEnds?: Date;
@@ -50,7 +52,8 @@ case $metrics in *'has_leader 1'*) get 5 'readyz?exclude=data_corruption' >/dev/
 echo "time $(date -u +%s)"
 sed 's/^/status /' /state/status 2>/dev/null
 cd ${DATA_ROOT} && df -Pk . | awk 'NR == 2 { print "free", $4 }'
-du -sk set-aside incoming snapshot.db backup-*.db/ 2>/dev/null | awk '{ sum += $1 } END { print "spare", sum + 0 }'
+du -sk set-aside incoming backup-*.db/ 2>/dev/null | awk '{ sum += $1 } END { print "spare", sum + 0 }'
+stat -c 'upload %s' snapshot.db 2>/dev/null
 ls default.etcd/member/wal/*.wal >/dev/null 2>&1 && echo data
 [ -e joining ] && echo joining
 for file in cluster-id life; do [ -s $file ] && echo "$file $(cat $file)"; done
@@ -92,6 +95,7 @@ export function parseReport(text: string): PodReport {
         generation: value("life"),
         freeBytes: number("free") * 1024,
         spareBytes: number("spare") * 1024,
+        uploadBytes: number("upload"),
         certificateEnds: own && new Date(own.validTo),
         caEnds: issuers.sort((a, b) => +b - +a)[0],
         time: number("time"),

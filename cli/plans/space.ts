@@ -1,7 +1,7 @@
 /** Whether a restore fits on a member's volume. The pods check that again; see scripts/member/receive.sh. */
 import { parseQuantity } from "../../components/etcd-cluster/config/quantity";
 import { STORAGE_SIZE } from "../../components/etcd-cluster/names";
-import { RESERVE_BYTES } from "../cluster/pod-report";
+import { DATA_ROOT, RESERVE_BYTES } from "../cluster/pod-report";
 import type { Member, View } from "../cluster/view";
 import { Refusal } from "../support/errors";
 import { sizeOf } from "../support/output";
@@ -17,7 +17,14 @@ export function refuseUnlessFitting(view: View, { name, report, claim }: Member,
         return;
     }
     const needed = isFile ? 2 * size + RESERVE_BYTES : size + (report.hasData ? MARGIN_BYTES : RESERVE_BYTES);
-    const missing = needed - report.freeBytes - (report.spareBytes ?? 0);
+    const { freeBytes, spareBytes = 0, uploadBytes = 0 } = report;
+    const missing = needed - freeBytes - spareBytes - (isFile ? uploadBytes : 0);
+    if (missing > 0 && !isFile && missing <= uploadBytes) {
+        const deletion = view.cluster.kubectlCommand(`exec ${name} -c etcd -- /toolbox/rm ${DATA_ROOT}/snapshot.db`);
+        throw new Refusal(
+            `the snapshot file that was uploaded to ${name} takes the space for this restore. If you no longer need it: ${deletion}`,
+        );
+    }
     if (missing > 0) {
         throw new Refusal(
             `the volume of ${name} lacks ${sizeOf(missing)} for this restore. Raise storageSize, or choose a member with more space by --member. See docs/disaster-recovery.md, 'The backup does not fit'.`,

@@ -119,4 +119,20 @@ describe("the archiver's retention", () => {
                 delete process.env.WORK_DIR;
             }
         }));
+
+    it("frees a bucket that takes no base, but keeps the last one that can be restored", () =>
+        Site.with({}, async (site) => {
+            const files: Record<string, string | Buffer> = {};
+            const store = (name: string, content: string | Buffer) => (files[`${site.members.name}/${name}`] = content);
+            const id = BigInt((await site.members.call("maintenance/status")).header.cluster_id).toString(16);
+            const ended = new GeneratedHistory(id, 1, Date.now() - 9 * HOUR, store);
+            [9, 8].forEach((age) => ended.base(Date.now() - age * HOUR));
+            new GeneratedHistory(id, 1, Date.now() - 7 * HOUR, store, "compacted");
+            await site.store.putAll(files);
+            const [, newest] = site.files(/\.db/);
+            site.store.refuse(403, "QuotaExceeded", ({ method }) => method === "PUT");
+            const archiver = site.archiver({ WINDOW_SECONDS: "3600" });
+            await waitFor("the deletion", () => /deleted \d+ bases/.test(archiver.log), { limit: 60 });
+            assert.deepEqual(site.files(/\.db/), [newest]);
+        }));
 });

@@ -5,6 +5,7 @@ import * as path from "path";
 
 import { pack, sha256, unpack } from "../../archiver/contents/segments";
 import { historiesIn } from "../../archiver/catalogue/histories";
+import { stampOf } from "../../archiver/catalogue/names";
 import { Site, type Pod } from "../support/archive/archiver";
 import { sleep, waitFor } from "../support/shell/wait";
 
@@ -255,6 +256,31 @@ describe("a restore from the archive", () => {
             await site.store.stop();
             await members.put("a", "3");
             await archiver.until("the lag", ({ lagSeconds }) => lagSeconds > 8 && lagSeconds < 60, 30);
+        }));
+
+    it("has the revisions and users on both sides of a base that follows one from the future", () =>
+        Site.with({}, async (site) => {
+            const { members } = site;
+            const clock = path.join(members.directory, "clock.js");
+            fs.writeFileSync(clock, "const { now } = Date; Date.now = () => now() + 8 * 3600000;");
+            const ahead = site.archiver({ NODE_OPTIONS: `--require=${clock}` });
+            await ahead.caughtUp();
+            await ahead.terminate();
+            // The backup steps name a base by the real clock.
+            const stamp = stampOf(Date.now() + 8 * 3_600_000);
+            for (const name of site.files(/^[^/]+\/[^/]+$/)) {
+                const later = path.join(members.name, name.replace(/\d{8}T\d{6}Z/, stamp));
+                await site.store.put(later, fs.readFileSync(site.fileOf(name)));
+                fs.rmSync(site.fileOf(name));
+            }
+            await site.archiver().caughtUp();
+            const revision = await members.put("a", "1");
+            await members.put("a", "2");
+            await members.call("auth/user/add", { name: "orders", password: "secret" });
+            await waitFor("a second base", () => site.files(/^[^/]+\/[^/]+\.json$/).length === 2, { limit: 120 });
+            assert.deepEqual(await valuesAt(site, revision), { a: "1" });
+            const { users } = await site.restored("latest", (etcd) => etcd.call("auth/user/list"));
+            assert.deepEqual(users, ["orders", "root"]);
         }));
 
     it("starts a new history after a restore, and still restores the old one by name", () =>

@@ -155,7 +155,7 @@ describe("a rollback", () => {
         ["the safety Job cannot be read", "read_job() { no; }", /^rollback: cannot read Job safety: unreachable/],
     ] as const) {
         it(`does not stop writes if ${what}`, () => {
-            assertFails(code, "place delete", why);
+            assertFails(`place() { did place; ${code}; }`, "place delete", why);
         });
     }
 
@@ -224,7 +224,7 @@ describe("a rollback", () => {
     }
 
     it("resumes the writes that a killed pod stopped, even if it fails before stopping them itself", () => {
-        assertFails("alarm=yes revision=old", "place delete suspend resume", /^rollback: some members/);
+        assertFails("alarm=yes revision=old", "suspend resume", /^rollback: some members/);
         assertFails(
             "alarm=yes; facts_set prepared ''; facts_set failed 'store: denied'",
             "suspend resume",

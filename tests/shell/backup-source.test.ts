@@ -150,8 +150,8 @@ describe("a snapshot transfer", () => {
 });
 
 describe("a backup of a cluster that is switched off", () => {
-    const wait = (job: string, late: number) =>
-        step(`JOB_NAME=set-backup-${job} LATE_SECONDS=${late}
+    const wait = (job: string, late: number, more = "") =>
+        step(`JOB_NAME=set-backup-${job} LATE_SECONDS=${late} ${more}
             etcd_serving() { :; }
             source_choose() { CTL_ERROR=off; [ "$CLOCK" -gt 15 ]; }
             source_await; echo taken`);
@@ -160,5 +160,12 @@ describe("a backup of a cluster that is switched off", () => {
     it("reports that, and is taken once the members serve, unless a person waits or the next run is due", () => {
         assert.deepEqual(wait("29979360", 100), [REPORT, "taken"]);
         assert.deepEqual([wait("mjv3k2a1", 100), wait("29979360", 4)], [[REPORT], [REPORT]]);
+    });
+
+    it("keeps backup.volume from a restore only while the StatefulSet is scaled to 0", () => {
+        assert.deepEqual(wait("29979360", 100, "HOLDS_VOLUME=yes STS_REPLICAS=0"), [REPORT, "taken"]);
+        for (const more of ["", "STS_REPLICAS=0; kube_read_statefulset() { false; }"]) {
+            assert.deepEqual(wait("29979360", 100, `HOLDS_VOLUME=yes ${more}`), [REPORT]);
+        }
     });
 });

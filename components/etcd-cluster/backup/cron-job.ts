@@ -11,7 +11,7 @@ import type { Options } from "../config/options";
 import { namesOf } from "../names";
 import { cronJob } from "../pods/jobs";
 import { jobEnvironment, POD_UID, scriptEnvironment } from "../pods/pod";
-import type { Variables } from "../pods/variables";
+import { variables, type Variables } from "../pods/variables";
 import type { Backup } from "./fields";
 import {
     backupAccount,
@@ -78,9 +78,8 @@ export function backupPod(
     });
 }
 
-/** A pod that waits with `backup.volume` could keep it from the pod of a restore. */
 const lateness = (backup: Backup): Variables =>
-    backup.volume === undefined ? [{ name: "LATE_SECONDS", value: String(secondsToWait(backup)) }] : [];
+    variables({ LATE_SECONDS: String(secondsToWait(backup)), HOLDS_VOLUME: backup.volume !== undefined && "yes" });
 
 function retention({ keep, recoveryWindow }: Backup): Variables {
     return Object.entries({ ...keep, ...(recoveryWindow && { bases: "yes" }) }).map(([period, count]) => ({

@@ -92,7 +92,7 @@ describe("scheduled backups", () => {
 
     it("wait for a cluster that is switched off until the next run is due, but at most a week", () => {
         const hours = (schedule: string) =>
-            cronJob({ ...TO_S3, schedule }).spec.jobTemplate.spec.activeDeadlineSeconds / 3600;
+            cronJob({ backup: { ...TO_S3.backup, schedule } }).spec.jobTemplate.spec.activeDeadlineSeconds / 3600;
         assert.deepEqual(["*/5 9-17 * * *", "0 0 * * 1-5", "@every 6h", "@yearly"].map(hours), [1, 24, 6, 168]);
     });
 

@@ -40,7 +40,7 @@ CLIENT_SECONDS=${CLIENT_SECONDS:-1800}    # timeout for fetch.sh and prepare.sh
 env_use_state_dir "$STATE_DIR/place"      # the containers have separate PID namespaces, so $$ is not unique
 
 UNTOUCHED='Nothing was changed'
-UNFINISHED='An update has not finished. Run pulumi up without recoverFrom and recoverSnapshot, and then restore again'
+UNFINISHED='An update has not finished. Run pulumi up, and then restore again. If you have set recoverFrom and recoverSnapshot, unset them first'
 ROLLBACK_BEGUN='The rollback has begun, and the safety backup has the previous data'
 
 # results_record_failure: overrides lib/results.sh, because a failed restore must not raise a backup alert.
@@ -64,6 +64,7 @@ main() {
         return
     fi
     check_expiry
+    if [ -n "$(facts_get confirmation)" ] && ! rollback_check_members; then give_up rollback "$WHY"; fi
     await_backup
     place
     if [ -n "$(facts_get confirmation)" ]; then roll_back; fi

@@ -22,6 +22,7 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/backup/lib/source.sh"
 
 : "${POD_UID:?}"
+TAKEN=${TAKEN:-}                          # the time for the name of a base that follows one from the future
 
 # main: saves one snapshot in the work directory.
 main() {
@@ -29,7 +30,7 @@ main() {
     step_begin
     source_await
     source_check_free_space
-    facts_set taken "$(date -u +%Y-%m-%dT%H:%M:%SZ)"
+    facts_set taken "${TAKEN:-$(date -u +%Y-%m-%dT%H:%M:%SZ)}"
     facts_set time "$(date -u +%s)"
     log "saving from $SOURCE"
     if ! source_save_snapshot; then

@@ -38,7 +38,7 @@ rollback_prepare() {
 
 # rollback_check_members: whether all pods run the current scripts. Older ones would ignore step 3.
 rollback_check_members() {
-    WHY='some members have not been restarted for an earlier change. Finish it with pulumi up, without recoverFrom and recoverSnapshot, and then roll back'
+    WHY='some members have not been restarted for an earlier change. Finish it with pulumi up, and then roll back. If you have set recoverFrom and recoverSnapshot, unset them first'
     if ! pods_read; then
         WHY="cannot read the pods: $KUBE_ERROR"
         return 1

@@ -32,7 +32,7 @@ source_await() {
                 step_report_failure no-source "cannot take a snapshot: $CTL_ERROR. Logging in requires a quorum. Earlier backups are unchanged. See docs/troubleshooting.md, 'No leader'"
                 reported=yes
             fi
-            if ! source_is_scheduled || clock_elapsed "$since" "$LATE_SECONDS"; then exit 1; fi
+            if ! source_may_wait || clock_elapsed "$since" "$LATE_SECONDS"; then exit 1; fi
             sleep 10
         fi
         sleep 2
@@ -40,9 +40,11 @@ source_await() {
     if [ "$reported" = yes ]; then : >"$TERMINATION_LOG"; fi
 }
 
-# source_is_scheduled: whether the CronJob has started this Job, which it names after the minute. Nobody waits for such a backup.
-source_is_scheduled() {
-    printf '%s\n' "${JOB_NAME:-}" | grep -Eq -e '-backup-[0-9]{8}$'
+# source_may_wait: whether nobody waits for this backup, or for its volume. The CronJob names its own Jobs after the minute. A restore
+# may need backup.volume on another node, unless the StatefulSet is scaled to 0.
+source_may_wait() {
+    printf '%s\n' "${JOB_NAME:-}" | grep -Eq -e '-backup-[0-9]{8}$' || return 1
+    [ -z "${HOLDS_VOLUME:-}" ] || { kube_read_statefulset && [ "$STS_REPLICAS" = 0 ]; }
 }
 
 # source_choose: makes one attempt to set SOURCE; fails with CTL_ERROR.

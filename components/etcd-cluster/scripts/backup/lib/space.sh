@@ -47,7 +47,7 @@ space_free() {
     newest=$(names_of_backups <"$WORK_DIR/names" | names_with_bases none | sed -n 's/[.]json$//p' | sort | tail -n 1)
     names_with_bases none <"$WORK_DIR/names" | retention_expired "$newest" >"$WORK_DIR/too-old"
     if [ ! -s "$WORK_DIR/too-old" ]; then return 0; fi
-    WHY="No backup was deleted, because the newest one, $newest, could not be read back intact"
+    WHY="No backup was deleted, because the newest one, $newest, could not be read back intact. If its encryption key is missing, add that to the Secret. If it is damaged, delete its two files"
     space_is_intact "$newest" || return 1
     while read -r manifest && read -r snapshot; do
         if ! store_get "$manifest" "$WORK_DIR/back.json" || grep -q '"reason":"before a rollback' "$WORK_DIR/back.json"; then continue; fi
