@@ -155,6 +155,13 @@ describe("the restore Job", () => {
         }
     });
 
+    it("tries SPDY first, and then WebSockets", () => {
+        const { out } = runPlace(
+            'target_describe() { echo "${KUBECTL_REMOTE_COMMAND_WEBSOCKETS:-on}"; false; }; place',
+        );
+        assert.equal(out, "false, on, on, discard");
+    });
+
     it("sends nothing once the member has restored what an evicted pod had sent", () => {
         assert.equal(runPlace("recovered; place").out, "");
     });

@@ -23,6 +23,20 @@ describe("a restore", () => {
         assert.deepEqual(stage("", NEEDED - 1), { staged: true, restored: "new", quarantined: undefined });
     });
 
+    it("polls slowly until the restore Job has delivered its backup", () => {
+        const pauses = (name: string, onSleep = ":") =>
+            new Shell(["member/start"])
+                .clusterState("version 1", "formed id", `recover-from 0 a ${name}`)
+                .run(
+                    `
+                preflight_recovery() { false; }; sleep() { echo pause; ${onSleep}; }
+                cluster_state_read; restore_or_wait`,
+                )
+                .out.filter((line) => line === "pause").length;
+        const arrives = 'mkdir "$DATA_ROOT/backup-a.db"';
+        assert.deepEqual([pauses("f"), pauses("backup-a.db"), pauses("backup-a.db", arrives)], [0, 8, 1]);
+    });
+
     const NOW = 1_800_000_000;
     const firstRevision = (revision: number, seconds = NOW, state: string[] = []) => {
         const shell = new Shell(["member/start"]).has("state/snapshot-status", `fe01cf57, ${revision}, 7, 2.1 MB`);

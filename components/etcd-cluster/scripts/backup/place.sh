@@ -238,6 +238,8 @@ volume_is_expanded() {
 # place: copies the data directory.
 place() {
     local try why
+    # The API server translates WebSockets to SPDY, which doubles the time. A proxy may pass only WebSockets, so a retry uses those.
+    export KUBECTL_REMOTE_COMMAND_WEBSOCKETS=false
     for try in 1 2 3; do
         # Checked on every attempt, because a crashing member's container is restarted a few times.
         await "$TARGET to run" member_runs
@@ -248,6 +250,7 @@ place() {
         event_report_status
         if check_target && target_send; then return 0; fi
         log "copy attempt $try of 3 failed: $KUBE_ERROR"
+        unset KUBECTL_REMOTE_COMMAND_WEBSOCKETS
     done
     why=$KUBE_ERROR
     case $why in

@@ -90,7 +90,7 @@ archive_unpack() {
     if [ "$file" != "$SNAPSHOT" ]; then archive_run read-back "$1 is damaged: it cannot be decompressed" gunzip "$file"; fi
 }
 
-# archive_sha256: prints the SHA-256 of its input. rclone is several times as fast as busybox.
+# archive_sha256: prints the SHA-256 of its input. rclone is faster than busybox.
 archive_sha256() {
     rclone --config '' hashsum sha256 | cut -c 1-64
 }

@@ -22,7 +22,18 @@ restore_or_wait() {
         return
     fi
     if [ ! -e "$STATE_DIR/recovery-since" ]; then preflight_report_waiting "$request"; fi
+    if text_contains ' backup-' "$request"; then restore_await_backup "$DATA_ROOT/$(request_snapshot_name "$request")"; fi
     return 1
+}
+
+# restore_await_backup PATH: pauses for up to eight seconds while that is missing. Each poll starts kubectl twice, which takes CPU
+# from the restore Job and from the API server that relays its copy.
+restore_await_backup() {
+    local seconds
+    for seconds in 1 1 1 1 1 1 1 1; do
+        if [ -e "$1" ]; then return 0; fi
+        sleep "$seconds"
+    done
 }
 
 # restore_to_staging FILE: creates the new data directory beside the old one.
