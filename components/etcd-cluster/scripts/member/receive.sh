@@ -17,7 +17,7 @@ main() {
     case $1 in
         describe) echo "$(($(free_kb) + $(disposable_kb))) $(snapshot_minor_version)" ;;
         unpack) unpack "$2" ;;
-        accept) mv "$INCOMING" "$DATA_ROOT/$2" && file_flush "$DATA_ROOT" ;;
+        accept) accept "$DATA_ROOT/$2" ;;
         discard) discard ;;
         *) exit 2 ;;
     esac
@@ -49,12 +49,21 @@ unpack() {
     wait "$flushing"
 }
 
+# accept PATH: lets the member see the directory. The Job of an earlier version may have left a snapshot file there.
+accept() {
+    rm -f "$1"
+    mv "$INCOMING" "$1"
+    file_flush "$DATA_ROOT"
+}
+
 # discard: deletes what this and earlier restores have left. A user's snapshot of such a name is a file, and stays.
 discard() {
     local directory
     rm -rf "$INCOMING"
     for directory in "$DATA_ROOT"/backup-*.db; do
-        if [ -d "$directory" ]; then mv "$directory" "$INCOMING" && rm -rf "$INCOMING"; fi
+        if [ ! -d "$directory" ]; then continue; fi
+        mv "$directory" "$INCOMING"
+        rm -rf "$INCOMING"
     done
 }
 

@@ -21,7 +21,7 @@ TIME_FUNCTIONS='
 '
 
 # retention_abandoned NAME: reads file names and prints the snapshots that have no manifest and are over three hours older than
-# NAME. No Job runs that long, so they will never be verified.
+# NAME. The steps of a backup time out sooner, so they will never be verified.
 retention_abandoned() {
     names_of_backups | awk -v now="$1" "$TIME_FUNCTIONS"'
         { name = $0; sub(/[.].*$/, "", name); has[$0] = 1 }
