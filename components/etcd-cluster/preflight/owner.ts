@@ -4,7 +4,7 @@
  */
 import * as pulumi from "@pulumi/pulumi";
 
-import { OWNER, type Names } from "../names";
+import { OWNER, selectorOf, type Names } from "../names";
 import { redacted } from "../util/redact";
 import { kubectlFor, rejectionOf, tryRequest, type ApiServer } from "./api-server";
 
@@ -35,17 +35,20 @@ export async function refuseSecondOwner(
     const set = await tryRequest(apps.readNamespacedStatefulSet({ name: names.statefulSet, namespace }));
     const owner = set?.metadata?.annotations?.[OWNER];
     if (exists || owner !== undefined) {
-        // `pulumi destroy` leaves what an interrupted update has not recorded.
+        // `pulumi destroy` leaves what an interrupted update has not recorded. Its pods have lost their ServiceAccount and
+        // Secrets. They are deleted separately, because a cascading deletion may include the PVCs.
+        const kubectl = kubectlFor(api, namespace);
         const leftover = exists
             ? !live.data && !set && `configmap ${names.clusterState}`
-            : owner === urn && `statefulset ${names.statefulSet} --cascade=orphan`;
+            : owner === urn &&
+              `statefulset ${names.statefulSet} --cascade=orphan && ${kubectl} delete pod -l ${selectorOf(names.statefulSet)}`;
         const lines = [
             `refused, nothing was changed: this component is new, but ${cluster} exists already.`,
             ...remedy(owner, urn),
             ...(leftover !== false
                 ? [
                       "If you destroyed this stack after an interrupted update:",
-                      `  ${kubectlFor(api, namespace)} delete ${leftover} && pulumi up`,
+                      `  ${kubectl} delete ${leftover} && pulumi up`,
                   ]
                 : []),
             "See docs/component.md, 'Rename or move the component'.",

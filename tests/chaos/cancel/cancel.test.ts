@@ -131,7 +131,7 @@ describe("the first update is killed", () => {
                 assert.ok(printed && steps < 2, text);
                 text = await runPrinted(stack, printed[0]).then(
                     () => "",
-                    ({ stdout }) => stdout,
+                    ({ stdout, message }) => stdout || message,
                 );
             }
             await (await EtcdView.of(stack)).complete(1);
