@@ -193,7 +193,7 @@ describe("a stack that pulumi up created", () => {
             const { status, stdout, stderr } = await run("backup", "--list");
             assert.equal(status, 0, stderr);
             assert.match(stdout, new RegExp(`^Cluster db, .*\nTIME .*\n2026-11-27T03:00:00Z .* backup:${name}\n$`));
-            assert.match(stderr, /^warning: the manifest of \S+ is not a JSON object/m);
+            assert.match(stderr, /^warning: the manifest of \S+ cannot be read, or is not a JSON object/m);
             assert.equal(JSON.parse(fs.readFileSync(at("job"), "utf8")).kind, "Job");
             assert.match(calls(), /-n infra delete job db-list-/);
             assert.doesNotMatch(calls(), /cronjob/);

@@ -88,6 +88,6 @@ describe("the plan of a restore of 256 MB", () => {
     it("names an uploaded file that is in the way", () => {
         const current = view([member(0, { freeBytes: 0, uploadBytes: 300 * MEBI })], { objects: SUPPORTED });
         const source = { name: "b", text: "b", isFile: false, size: 256 * MEBI };
-        assert.throws(() => planRestore(current, source, {}), /exec db-0 .*rm \/var\/run\/etcd\/snapshot\.db$/);
+        assert.throws(() => planRestore(current, source, {}), /exec db-0 .*rm \/var\/run\/etcd\/snapshot\.db$/m);
     });
 });
