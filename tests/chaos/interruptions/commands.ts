@@ -6,7 +6,7 @@ import { scriptNames } from "../../support/shell/directory";
 
 /** These programs only read or print. Their output goes to a variable, or to a file that takes effect through `mv`. */
 export const HARMLESS = new Set(
-    "[ awk base64 cat cut date df dirname du echo free grep head hexdump id ls mktemp pidof printf sed seq sha1sum sha256sum sleep sort stat tail test tr true wc xxd".split(
+    "[ awk base64 cat cut date df dirname du echo free grep head hexdump id ls md5sum mktemp pidof printf sed seq sha1sum sha256sum sleep sort stat tail test tr true wc xxd".split(
         " ",
     ),
 );
@@ -21,12 +21,12 @@ const POSITION = String.raw`(?:^|[;&|({!]|\b(?:then|do|else|if|while|until|timeo
 /** Comments and arithmetic, which contain no commands. */
 const NOT_CODE = [/(^|\s)#.*$/gm, /\$\(\([^()]*\)\)/g];
 
-/** The restore Job runs this script with `kubectl exec`, and so without shim.sh. */
-const WITHOUT_SHIM = "member/writes.sh";
+/** The restore Job runs these scripts with `kubectl exec`, and so without shim.sh. */
+const WITHOUT_SHIM = ["member/writes.sh", "member/receive.sh"];
 
 /** The code of each script that a member's container runs itself, by name, without comments and plain arithmetic. */
 export function codeOf(directory: string): Map<string, string> {
-    const names = scriptNames(directory).filter((name) => /^(lib|member)\//.test(name) && name !== WITHOUT_SHIM);
+    const names = scriptNames(directory).filter((name) => /^(lib|member)\//.test(name) && !WITHOUT_SHIM.includes(name));
     const code = (name: string) =>
         NOT_CODE.reduce(
             (text, aside) => text.replaceAll(aside, ""),

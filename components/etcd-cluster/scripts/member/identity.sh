@@ -49,8 +49,8 @@ identity_next_steps() {
     elif identity_matches_kept_cluster; then
         printf 'To keep this volume too: "%s".' "$(kept_command || echo etcd-cluster doctor)"
     elif kept_list "$ORDINAL" >/dev/null; then
-        printf 'This stack has other data already. To delete the data on this volume for good, in this Kubernetes context: "%s && kubectl -n %s delete pvc/datadir-%s pod/%s". To use it instead, run pulumi destroy without deletePvcsOnDestroy, and then pulumi up.' \
-            "$(kept_context_guard)" "$POD_NAMESPACE" "$POD_NAME" "$POD_NAME"
+        printf 'This stack has other data already. To delete the data on this volume for good, in this Kubernetes context: "%s && %s delete pvc/datadir-%s pod/%s". To use it instead, run pulumi destroy without deletePvcsOnDestroy, and then pulumi up.' \
+            "$(kept_context_guard)" "kubectl -n $POD_NAMESPACE" "$POD_NAME" "$POD_NAME"
     else
         printf 'This stack has other data already, and the PVC cannot be read: %s.' "$KUBE_ERROR"
     fi
