@@ -52,7 +52,7 @@ case $metrics in *'has_leader 1'*) get 5 'readyz?exclude=data_corruption' >/dev/
 echo "time $(date -u +%s)"
 sed 's/^/status /' /state/status 2>/dev/null
 cd ${DATA_ROOT} && df -Pk . | awk 'NR == 2 { print "free", $4 }'
-du -sk set-aside incoming backup-*.db/ 2>/dev/null | awk '{ sum += $1 } END { print "spare", sum + 0 }'
+du -sk set-aside incoming* backup-*.db/ 2>/dev/null | awk '{ sum += $1 } END { print "spare", sum + 0 }'
 stat -c 'upload %s' snapshot.db 2>/dev/null
 ls default.etcd/member/wal/*.wal >/dev/null 2>&1 && echo data
 [ -e joining ] && echo joining

@@ -33,7 +33,12 @@ describe("fetching a backup", () => {
         const { status, out, said } = shell.run(`${clock(1, "facts_set life a1")}${rclone()}\nmain`);
         assert.deepEqual([status, out], [0, ["sleep"]], said);
         assert.equal(shell.file("work/snapshot.db"), CONTENT);
-        assert.deepEqual(results(shell), [`backup ${CHOSEN}, revision 27, 5 keys`, "downloaded yes", "fetched yes"]);
+        assert.deepEqual(results(shell), [
+            `backup ${CHOSEN}, revision 27, 5 keys`,
+            "revision 27",
+            "downloaded yes",
+            "fetched yes",
+        ]);
     });
 
     it("succeeds without a search when no restore is needed", () => {
@@ -84,7 +89,7 @@ describe("fetching a backup", () => {
     it("rejects a snapshot that does not match its manifest", () => {
         assert.equal(
             failure(fetching().has(FILE, "other")),
-            `downloaded yes\nfailed read-back: ${CHOSEN}.db does not match the SHA-256 in its manifest (6 bytes downloaded, 11 expected). Choose another backup`,
+            `revision 27\ndownloaded yes\nfailed read-back: ${CHOSEN}.db does not match the SHA-256 in its manifest (6 bytes downloaded, 11 expected). Choose another backup`,
         );
     });
 

@@ -73,7 +73,7 @@ const LOCAL_EXEC = `
 
 describe("copying a backup to a member", () => {
     const PLACED = "data/backup-nonce.db/member/snap/db";
-    const PARTIAL = "data/incoming/member/snap/db";
+    const PARTIAL = "data/incoming-uid/member/snap/db";
     const placedFile = (shell: Shell) => shell.file(PLACED);
 
     for (const [what, damage] of [
@@ -107,13 +107,21 @@ describe("copying a backup to a member", () => {
         assert.match(shell.file("work/verdict")!, /^place: .*Nothing was changed/);
     });
 
+    it("never shows the member the half of a copy that a second pod has begun", () => {
+        const shell = new Shell(["member/receive"]).has("state/member/snap/db", "the backup");
+        shell.run(`tar -c -C "$STATE_DIR" member | main unpack 1 first
+            tar -c -C "$STATE_DIR" member | head -c 1540 | main unpack 1 second || true
+            main accept backup-nonce.db first`);
+        assert.deepEqual([placedFile(shell), shell.file("data/incoming-second/member/snap/db")], [undefined, "the"]);
+    });
+
     it("deletes an earlier restore's directory, never a user's file, and quarantined data only if space is short", () => {
         const FILES = ["backup-earlier.db/db", "backup-20270101.db", "set-aside/db", "default.etcd/member/wal/0.wal"];
         const left = (needed: number, files = FILES) => {
             const shell = new Shell(["member/receive"]).has("state/member/snap/db");
             files.forEach((name) => shell.has(`data/${name}`));
             shell.run(
-                `df() { printf 'head\\nx 1 1 16394\\n'; }\ntar -c -C "$STATE_DIR" member | main unpack ${needed}`,
+                `df() { printf 'head\\nx 1 1 16394\\n'; }\ntar -c -C "$STATE_DIR" member | main unpack ${needed} uid`,
             );
             return files.map((name) => shell.file(`data/${name}`) !== undefined);
         };

@@ -377,7 +377,7 @@ export class Backup {
         await promisify(execFile)("tar", ["-cf", archive, "-C", this.pod.path("work/proof"), "member"]);
         const [ordinal, , name] = request.split(" ");
         for (const [args, input] of [[["unpack", "0"], archive], [["accept", name!]]] as const) {
-            const command = ["/toolbox/sh", "/scripts/member/receive.sh", ...args];
+            const command = ["/toolbox/sh", "/scripts/member/receive.sh", ...args, "copy"];
             const { code, output } = await this.cluster.pod(Number(ordinal)).exec(command, 60, input);
             assert.equal(code, 0, output);
         }

@@ -118,6 +118,7 @@ download() {
     facts_set doing "downloading $CHOSEN (${size:-?} bytes)"
     if ! store_get_path "$CHOSEN.db$extension" "$SNAPSHOT$extension"; then step_fail store "cannot download $CHOSEN.db$extension: $STORE_ERROR"; fi
     archive_unpack "$CHOSEN.db$extension" "$extension"
+    facts_set revision "$(json_number "$WORK_DIR/manifest.json" revision)"
     facts_set downloaded yes
     if [ "$(archive_sha256 <"$SNAPSHOT")" != "$(manifest_text sha256)" ]; then
         step_fail read-back "$CHOSEN.db$extension does not match the SHA-256 in its manifest ($(stat -c %s "$SNAPSHOT") bytes downloaded, ${size:-?} expected). Choose another backup"

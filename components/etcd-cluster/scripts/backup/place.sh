@@ -177,7 +177,7 @@ await_backup() {
         fi
         log_status "waiting: $doing"
         event_report_status
-        sleep 1
+        sleep 0.5
     done
 }
 

@@ -69,10 +69,16 @@ start_etcd() {
 
 # restore_for ORDINAL REQUEST: creates the data directory of that member.
 restore_for() {
+    local revision
     log 'restoring the downloaded snapshot'
-    snapshot_etcdutl snapshot status "$SNAPSHOT" >"$STATE_DIR/snapshot-status" 2>"$SCRATCH_DIR/snapshot-error" || return 1
+    # Reading the revision from the file takes a pass over all of it.
+    revision=$(facts_get revision)
+    if [ -z "$revision" ]; then
+        snapshot_etcdutl snapshot status "$SNAPSHOT" >"$STATE_DIR/snapshot-status" 2>"$SCRATCH_DIR/snapshot-error" || return 1
+        revision=$(snapshot_revision)
+    fi
     snapshot_restore_member "$SNAPSHOT" "$WORK_DIR/proof" "$SET_NAME-$1" "$(pod_peer_url "$1")" "$2" \
-        "$(snapshot_revision_bump "$(facts_get high-revisions)")" --skip-hash-check
+        "$(snapshot_revision_bump "$revision" "$(facts_get high-revisions)")" --skip-hash-check
 }
 
 # stays_without_auth: whether both this stack and the backup have auth off. Its users then stay as they are.

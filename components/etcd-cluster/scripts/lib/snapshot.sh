@@ -45,16 +45,20 @@ snapshot_restore_member() {
         --bump-revision="$bump" --mark-compacted "$@" >"$SCRATCH_DIR/snapshot-error" 2>&1
 }
 
-# snapshot_revision_bump HIGH: prints the amount to add to the revision in snapshot-status. The first revision comes from the clock,
+# snapshot_revision: prints the revision in snapshot-status.
+snapshot_revision() {
+    file_read "$STATE_DIR/snapshot-status" | cut -d , -f 2 | tr -d ' '
+}
+
+# snapshot_revision_bump REVISION HIGH: prints the amount to add to a snapshot's revision. The first revision comes from the clock,
 # so it exceeds every earlier restore and the writes since. 50,000 a second since 2026 stay below 10^14, where Lua starts to round,
 # until 2089. If HIGH is yes, the cluster is above that already, and counts microseconds. If the clock is behind, this adds one billion.
 snapshot_revision_bump() {
-    local revision bump now
-    revision=$(file_read "$STATE_DIR/snapshot-status" | cut -d , -f 2 | tr -d ' ')
+    local revision="$1" bump now
     if ! text_is_number "$revision"; then revision=0; fi
     now=$(date -u +%s)
     bump=$(((now - 1767225600) * 50000 - revision))
-    if [ "$bump" -lt 1 ] || [ "$1" = yes ]; then bump=$((now * 1000000 - revision)); fi
+    if [ "$bump" -lt 1 ] || [ "$2" = yes ]; then bump=$((now * 1000000 - revision)); fi
     if [ "$bump" -lt 1 ]; then bump=1000000000; fi
     echo "$bump"
 }

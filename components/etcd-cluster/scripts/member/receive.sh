@@ -1,6 +1,7 @@
 #!/bin/sh
 # Receives the data directory that the restore Job has prepared from a backup. The Job runs this with `kubectl exec`. The directory
 # gets the name in the request only when it is complete, and loses it before it is deleted, so restore.sh never sees a part of one.
+# Each copy has its own directory, because an evicted pod of the Job may overlap with its successor.
 set -eu
 
 SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
@@ -9,15 +10,15 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/lib/file.sh"
 . "$SCRIPTS_DIR/lib/snapshot.sh"
 
-INCOMING=$DATA_ROOT/incoming
+INCOMING=$DATA_ROOT/incoming              # with a suffix, a copy in progress; without one, a directory that is being deleted
 MARGIN_KB=16384                           # for a member that keeps writing; must match cli/plans/space.ts
 
-# main describe | unpack KB | accept NAME | discard: runs that step.
+# main describe | unpack KB COPY | accept NAME COPY | discard: runs that step.
 main() {
     case $1 in
         describe) echo "$(($(free_kb) + $(disposable_kb))) $(snapshot_minor_version)" ;;
-        unpack) unpack "$2" ;;
-        accept) accept "$DATA_ROOT/$2" ;;
+        unpack) unpack "$2" "$INCOMING-$3" ;;
+        accept) accept "$DATA_ROOT/$2" "$INCOMING-$3" ;;
         discard) discard ;;
         *) exit 2 ;;
     esac
@@ -32,27 +33,27 @@ free_kb() {
 
 # disposable_kb: prints the size of what unpack may delete.
 disposable_kb() {
-    du -sk "$DATA_ROOT/set-aside" "$INCOMING" "$DATA_ROOT"/backup-*.db/ 2>/dev/null | awk '{ sum += $1 } END { print sum + 0 }'
+    du -sk "$DATA_ROOT/set-aside" "$INCOMING"* "$DATA_ROOT"/backup-*.db/ 2>/dev/null | awk '{ sum += $1 } END { print sum + 0 }'
 }
 
-# unpack KB: extracts the archive on standard input, and prints the checksums of its files.
+# unpack KB DIRECTORY: extracts the archive on standard input, and prints the checksums of its files.
 unpack() {
     local flushing
     discard
     if [ "$(free_kb)" -lt "$1" ]; then rm -rf "$DATA_ROOT/set-aside"; fi
-    mkdir -m 700 "$INCOMING"
-    tar -x -o -C "$INCOMING"
+    mkdir -m 700 "$2"
+    tar -x -o -C "$2"
     # shellcheck disable=SC2046 # one word per path; etcd's paths contain no spaces
-    file_flush $(find "$INCOMING") &
+    file_flush $(find "$2") &
     flushing=$!
-    snapshot_checksums "$INCOMING"
+    snapshot_checksums "$2"
     wait "$flushing"
 }
 
-# accept PATH: lets the member see the directory. The Job of an earlier version may have left a snapshot file there.
+# accept PATH DIRECTORY: lets the member see the directory. The Job of an earlier version may have left a snapshot file there.
 accept() {
     rm -f "$1"
-    mv "$INCOMING" "$1"
+    mv "$2" "$1"
     file_flush "$DATA_ROOT"
 }
 
@@ -60,7 +61,7 @@ accept() {
 discard() {
     local directory
     rm -rf "$INCOMING"
-    for directory in "$DATA_ROOT"/backup-*.db; do
+    for directory in "$INCOMING"-* "$DATA_ROOT"/backup-*.db; do
         if [ ! -d "$directory" ]; then continue; fi
         mv "$directory" "$INCOMING"
         rm -rf "$INCOMING"

@@ -43,6 +43,6 @@ scratch_await() {
             SCRATCH_ERROR="the restored etcd did not answer within $START_SECONDS s: $CTL_ERROR"
             return 1
         fi
-        sleep 1
+        sleep 0.3
     done
 }

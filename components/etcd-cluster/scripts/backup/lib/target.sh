@@ -52,10 +52,10 @@ target_send() {
     rm -f "$SCRATCH_DIR/stream"
     mkfifo "$SCRATCH_DIR/stream"
     tar -c -C "$WORK_DIR/proof" member >"$SCRATCH_DIR/stream" &
-    target_receive "$SCRATCH_DIR/stream" unpack "$(target_needed_kb)" >"$SCRATCH_DIR/there" || sent=no
+    target_receive "$SCRATCH_DIR/stream" unpack "$(target_needed_kb)" "$POD_UID" >"$SCRATCH_DIR/there" || sent=no
     if ! wait "$summing" || [ "$sent" = no ]; then return 1; fi
     KUBE_ERROR='the copy has the wrong checksum'
-    cmp -s "$SCRATCH_DIR/here" "$SCRATCH_DIR/there" && target_receive /dev/null accept "${FILE##*/}"
+    cmp -s "$SCRATCH_DIR/here" "$SCRATCH_DIR/there" && target_receive /dev/null accept "${FILE##*/}" "$POD_UID"
 }
 
 # target_discard: deletes the complete or partial directory from the member's volume.

@@ -8,7 +8,7 @@
 #   restored        the new data directory, complete and synced; the old one is untouched until this exists
 #   life            equal to the request once the old data is quarantined and the new directory only has to be moved
 #
-# Sets: REQUEST
+# Sets: AGAIN REQUEST
 
 # restore_or_wait: one poll by a pod without data while a restore is requested. Succeeds when the restore has begun on this pod.
 restore_or_wait() {
@@ -30,9 +30,14 @@ restore_or_wait() {
 # from the restore Job and from the API server that relays its copy.
 restore_await_backup() {
     local seconds
+    if [ -e "$1" ]; then return 0; fi
     for seconds in 1 1 1 1 1 1 1 1; do
-        if [ -e "$1" ]; then return 0; fi
         sleep "$seconds"
+        if [ -e "$1" ]; then
+            # shellcheck disable=SC2034 # read by start.sh
+            AGAIN=yes
+            return 0
+        fi
     done
 }
 
@@ -57,7 +62,7 @@ restore_to_staging() {
 restore_revision_bump() {
     # The check is cached, unless the pod was recreated.
     snapshot_file_problem "${1##*/}" >/dev/null
-    if request_had_high_revisions; then snapshot_revision_bump yes; else snapshot_revision_bump no; fi
+    snapshot_revision_bump "$(snapshot_revision)" "$(if request_had_high_revisions; then echo yes; fi)"
 }
 
 # restore_cancel: undoes restore_to_staging. The existing data was not touched.
