@@ -30,6 +30,7 @@ import { PODS } from "./pods/settings";
 import { PREFLIGHT } from "./preflight/settings";
 import { RECOVERY_CHECKS } from "./recovery/checks";
 import { RECOVERY } from "./recovery/settings";
+import { REPLACEMENT_CHECKS } from "./replace/checks";
 import { REPLACEMENT } from "./replace/settings";
 import { SERVER_CHECKS } from "./server/checks";
 import { SERVER } from "./server/settings";
@@ -91,6 +92,7 @@ export const CHECKS: FeatureCheck[] = [
     SERVER_CHECKS,
     POD_CHECKS,
     STORAGE_CHECKS,
+    REPLACEMENT_CHECKS,
     TLS_CHECKS,
     NETWORK_CHECKS,
     CREDENTIAL_CHECKS,

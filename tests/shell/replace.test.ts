@@ -9,15 +9,21 @@ const PODS = {
     pending: "Unschedulable <none> <none>",
     deadNode: "<none> False True",
     crashing: "<none> False False",
+    neverStarted: "<none> <none> <none>",
 };
 const THREE = [voter(0), voter(1), voter(2)];
 const GOING = "Bound 2026-01-01T00:00:00Z";
+const LONG_AGO = "1969-12-31T23:00:00Z";
 
 interface World {
     pods?: (keyof typeof PODS)[];
     /** The phase and deletion timestamp of the last PVC, and its UID. */
     claim?: string;
     uid?: string;
+    /** The last pod's deletion deadline, its last change of readiness, and why it is evicted. The time is 7 s after 1970. */
+    deadline?: string;
+    since?: string;
+    eviction?: string;
     list?: string[];
     state?: string[];
     env?: Record<string, string>;
@@ -29,9 +35,12 @@ interface World {
 /** One run, which polls every 300 s of a delay of 900 s. `between` runs after each poll, whose number is in $polls. */
 function run(world: World, polls = 4, between = ":") {
     const { pods = ["ready", "ready", "pending"], claim = "Bound <none>", uid = "c2", broken = "nothing" } = world;
+    const { deadline = "<none>", since = "1970-01-01T00:00:00Z", eviction = "<none>" } = world;
     const rows = pods.flatMap((pod, i) => [
         `PersistentVolumeClaim datadir-set-${i} ${i === pods.length - 1 ? `${uid} ${claim}` : `c${i} Bound <none>`}`,
-        `Pod set-${i} p${i} Running <none> ${PODS[pod]} since`,
+        i === pods.length - 1
+            ? `Pod set-${i} p${i} Running ${deadline} ${PODS[pod]} ${since} ${eviction} ${LONG_AGO}`
+            : `Pod set-${i} p${i} Running <none> ${PODS[pod]} since`,
     ]);
     const shell = new Shell(["replace/replace"])
         .with({ DELAY_SECONDS: "900", ...world.env })
@@ -42,7 +51,7 @@ function run(world: World, polls = 4, between = ":") {
         `REVISION=new STS_REPLICAS=${pods.length} STS_PODS=${pods.length} COUNTED='' ROWS=$STATE_DIR/../rows polls=0
         exec 3>&1
         clock_read() { NOW=$((1000 + 300 * polls)); }
-        date() { echo 7; }
+        date() { if [ "$2" = -d ]; then command date "$@"; else echo 7; fi; }
         pods_read() { :; }
         etcd_serves() { :; }
         etcd_read_members() { :; }
@@ -81,8 +90,22 @@ const deletion = (uid = "c2", grace = ',"gracePeriodSeconds":0') => [
     `delete pods/set-2 p2${grace}`,
 ];
 const HEALTHY: World = { pods: ["ready", "ready", "ready"] };
+const CRASHING: World = { pods: ["ready", "ready", "crashing"], since: LONG_AGO };
+const EVICTED: World = { eviction: "DeletionByTaintManager", deadline: LONG_AGO };
 
 describe("a lost member", () => {
+    for (const [when, world] of Object.entries<World>({
+        "after it became unready": { ...CRASHING, ...EVICTED },
+        "before its pod started": { pods: ["ready", "ready", "neverStarted"], ...EVICTED },
+        "while it was a learner": { ...CRASHING, ...EVICTED, list: [voter(0), voter(1), learner(2)] },
+        "while it was a learner, and the Node was deleted": { list: [voter(0), voter(1), learner(2)] },
+    })) {
+        it(`is replaced after the whole delay if its node died ${when}`, () => {
+            assert.deepEqual(run(world, 3).changes, []);
+            assert.deepEqual(run(world).changes, deletion());
+        });
+    }
+
     for (const pod of ["pending", "deadNode"] as const) {
         it(`is replaced after the whole delay, if its pod is ${pod === "pending" ? "unschedulable" : "on a dead node"}`, () => {
             const early = run({ pods: ["ready", "ready", pod] }, 3);
@@ -125,7 +148,16 @@ describe("a lost member", () => {
         ["the StatefulSet is being deleted", "scaling", { code: "STS_LIVE=no" }],
         ["a surplus member exists", "membership", { list: [...THREE, voter(3)] }],
         ["a foreign member exists", "membership", { list: [...THREE, voter(3).replaceAll("set-", "other-")] }],
-        ["it is a learner", "membership", { list: [voter(0), voter(1), learner(2)] }],
+        ["it has been crashing for the whole delay", "no-evidence", CRASHING],
+        [
+            "it has not started for the whole delay",
+            "no-evidence",
+            { pods: ["ready", "ready", "neverStarted"], since: "<none>" },
+        ],
+        ["it has no pod", "no-evidence", { code: `sed -i '$d' "$ROWS"` }],
+        ["its eviction is not overdue", "no-evidence", { ...CRASHING, ...EVICTED, deadline: "1970-01-01T00:01:00Z" }],
+        ["its eviction was given up", "no-evidence", { ...CRASHING, ...EVICTED, deadline: "<none>" }],
+        ["someone else has deleted its pod", "no-evidence", { ...CRASHING, deadline: LONG_AGO }],
         ["another PVC is being deleted", "other-volume", { code: `sed -i '1s/Bound <none>/${GOING}/' "$ROWS"` }],
         [
             "another replacement is unfinished",

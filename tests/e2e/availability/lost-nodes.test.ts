@@ -155,10 +155,27 @@ describe("with replaceLostMemberAfter", function () {
         assert.match(await stack.kubectl("get", "events", "--field-selector=reason=MemberReplaced"), /serves again/);
     });
 
+    it("a volume that does not mount is kept, until the node of that unready member dies", async () => {
+        const pod = await onWorker();
+        const ordinal = Number(ordinalOf(pod));
+        const before = await claims();
+        const volume = await volumeOf(stack, ordinal);
+        fs.renameSync(volume, `${volume}-away`);
+        await forceDelete(pod);
+        await records("replacement", /^blocked \d no-evidence/);
+        assert.deepEqual(await claims(), before);
+        await frozen(daemons("kubelet", [pod.node]), async () => {
+            // Kubernetes evicts after five minutes, and the grace period is three more.
+            await seconds(480);
+            await waitFor("a new PVC", async () => !(await claims()).includes(before[ordinal]!), SLOW);
+        });
+        await records("replaced", new RegExp(`^done ${ordinal} ${before[ordinal]}`));
+    });
+
     it("a member on a dead node is replaced, and its old pod does no harm when it returns", async () => {
         // Its successor must share a node.
         await stack.unset("affinity");
-        await stack.upped();
+        assert.match((await stack.upped()).text, /replaceLostMemberAfter is set, but affinity is soft/);
         const pod = await onWorker();
         const done = new RegExp(`^done ${ordinalOf(pod)} ${(await claims())[Number(ordinalOf(pod))]}`);
         await frozen(daemons("kubelet", [pod.node]), async () => {

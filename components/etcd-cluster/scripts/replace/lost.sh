@@ -3,7 +3,8 @@
 # Finds a member whose node is gone, and the reasons not to replace it.
 #
 # A pod is lost if its PVC is bound, and it is unschedulable or on a dead node. There, Kubernetes sets the condition Ready to False
-# and leaves ContainersReady as the kubelet last reported it. A pod that crashes, is fenced or lacks its image has neither sign.
+# and leaves ContainersReady as the kubelet last reported it. A pod that was not Ready before shows it later: the taint manager evicts
+# it, and no kubelet finishes that. A pod that crashes, is fenced, or lacks its image or its mount has none of these signs.
 #
 # Sets: CLAIM_GOING CLAIM_UID EVIDENCE LOST LOST_POD_UID OBJECTION STATE
 
@@ -16,17 +17,33 @@ lost_read() {
     pods_read || return 1
     for i in $(pod_ordinals "$MAX_REPLICAS"); do names="$names persistentvolumeclaim/datadir-$SET_NAME-$i pod/$SET_NAME-$i"; done
     columns='KIND:.kind,NAME:.metadata.name,UID:.metadata.uid,PHASE:.status.phase,GOING:.metadata.deletionTimestamp'
-    for i in PodScheduled.reason Ready.status ContainersReady.status Ready.lastTransitionTime; do
+    for i in PodScheduled.reason Ready.status ContainersReady.status Ready.lastTransitionTime DisruptionTarget.reason PodScheduled.lastTransitionTime; do
         columns="$columns,C:.status.conditions[?(@.type==\"${i%.*}\")].${i#*.}"
     done
     # shellcheck disable=SC2086 # one word per object
     kube get $names --ignore-not-found --no-headers -o "custom-columns=$columns" >"$SCRATCH_DIR/rows" || return 1
-    awk -v count="$STS_REPLICAS" '{ sub(/^.*-/, "", $2) }
+    awk -v count="$STS_REPLICAS" -v now="$(lost_time_ago 0)" '{ sub(/^.*-/, "", $2) }
         $1 != "Pod" { claim[$2] = $3 " " ($5 == "<none>" ? "no" : "yes"); is_bound[$2] = $4 != "Pending" }
         $1 == "Pod" && $2 in claim && $2 + 0 < count {
-            is_lost = is_bound[$2] && ($6 == "Unschedulable" || ($7 == "False" && $8 == "True"))
-            print $2, ($7 == "True" ? "ready" : is_lost ? "lost" : "other"), $3, claim[$2], $9
+            is_abandoned = $10 == "DeletionByTaintManager" && $5 ~ /Z$/ && $5 < now
+            is_lost = is_bound[$2] && (is_abandoned || $6 == "Unschedulable" || ($7 == "False" && $8 == "True"))
+            print $2, ($7 == "True" ? "ready" : is_lost ? "lost" : "other"), $3, claim[$2], ($9 == "<none>" ? $11 : $9)
         }' "$SCRATCH_DIR/rows" >"$STATE_DIR/claims"
+}
+
+# lost_time_ago SECONDS: prints that time as Kubernetes does. The delay itself never depends on this clock.
+lost_time_ago() {
+    date -u -d "@$(($(date -u +%s) - $1))" +%Y-%m-%dT%H:%M:%SZ
+}
+
+# lost_choose_other: sets LOST and OBJECTION for the first member that is not lost, but has no pod, or has been down for the whole
+# delay. Fails if there is none.
+lost_choose_other() {
+    LOST=$(awk -v count="$STS_REPLICAS" -v limit="$(lost_time_ago "$DELAY_SECONDS")" '
+        $2 == "ready" || $6 > limit { is_fine[$1] = 1 }
+        END { for (i = 0; i < count; i++) if (!is_fine[i]) { print i; exit } }' "$STATE_DIR/claims")
+    OBJECTION='no-evidence it is down, but nothing shows that its node is gone. A crash or a mount error never costs a volume, so follow etcd-cluster doctor'
+    [ -n "$LOST" ]
 }
 
 # lost_choose DELETED_UID: sets LOST to the first ordinal that is lost or still has the PVC that an earlier run deleted, and STATE,
@@ -46,11 +63,11 @@ lost_serving_claim() {
     awk -v ordinal="$1" '$1 == ordinal && $2 == "ready" && $5 == "no" { print $4 }' "$STATE_DIR/claims"
 }
 
-# lost_is_replaceable UNFINISHED: whether LOST may lose its volume now; fails with OBJECTION, which is a code and a sentence.
-# UNFINISHED is the ordinal whose replacement has begun. It may be a learner, or no member at all.
+# lost_is_replaceable: whether LOST may lose its volume now; fails with OBJECTION, which is a code and a sentence.
+# It may be a learner, or no member at all.
 lost_is_replaceable() {
     OBJECTION=$(lost_operation)
-    OBJECTION=${OBJECTION:-$(lost_member_problem "$1")}
+    OBJECTION=${OBJECTION:-$(lost_member_problem)}
     [ -z "$OBJECTION" ]
 }
 
@@ -73,7 +90,7 @@ lost_operation() {
     fi
 }
 
-# lost_member_problem UNFINISHED: prints the objection unless all other members serve, and none of them reaches the lost one.
+# lost_member_problem: prints the objection unless all other members serve, and none of them reaches the lost one.
 lost_member_problem() {
     local others problems
     others=$(pods_ready "$LOST")
@@ -86,7 +103,7 @@ lost_member_problem() {
         echo "unknown the member list cannot be read: $CTL_ERROR"
         return
     fi
-    problems=$(disruption_member_problems "$(if [ "$1" = "$LOST" ]; then echo "$LOST"; fi)")
+    problems=$(disruption_member_problems "$LOST")
     # shellcheck disable=SC2153 # etcd_read_members sets LIST
     if [ -n "$problems" ] || [ "$(printf '%s\n' "$LIST" | wc -l)" -gt "$STS_REPLICAS" ]; then
         echo "membership ${problems}members are joining or leaving"

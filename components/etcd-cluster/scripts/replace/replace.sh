@@ -1,7 +1,7 @@
 #!/bin/sh
 # The CronJob that gives a member a new volume once its node has been gone for DELAY_SECONDS. The new pod joins by itself.
 #
-#   no member is lost                   exit
+#   no member is lost                   report one that is down for another reason, and exit
 #   lost.sh has an objection            report it; the delay starts again
 #   the delay has not passed            count
 #   otherwise                           take the lock, check again, record the intent, delete the PVC and then the pod
@@ -50,13 +50,12 @@ poll() {
     fi
     conclude
     if ! lost_choose "$DELETED"; then
-        cluster_state_set_if_changed replacement ''
+        if lost_choose_other; then report_objection; else cluster_state_set_if_changed replacement ''; fi
         return 1
     fi
-    if ! lost_is_replaceable "$UNFINISHED"; then
+    if ! lost_is_replaceable; then
         COUNTED=''
-        cluster_state_set_if_changed replacement "blocked $LOST $(json_escape "$OBJECTION")"
-        report Warning MemberReplacementBlocked "$SET_NAME-$LOST is not replaced: ${OBJECTION#* }"
+        report_objection
     elif [ "$CLAIM_GOING" = no ] && ! has_waited; then
         report Warning MemberLost "$SET_NAME-$LOST has lost its node, and gets a new volume once that has lasted for $DELAY_SECONDS s"
     elif lock_run replace; then
@@ -108,13 +107,19 @@ has_waited() {
 replace() {
     local decided="$EVIDENCE $CLAIM_GOING"
     observe || return 1
-    if ! lost_choose "$DELETED" || [ "$EVIDENCE $CLAIM_GOING" != "$decided" ] || ! lost_is_replaceable "$UNFINISHED"; then
+    if ! lost_choose "$DELETED" || [ "$EVIDENCE $CLAIM_GOING" != "$decided" ] || ! lost_is_replaceable; then
         KUBE_ERROR='the cluster has just changed'
         return 1
     fi
     cluster_state_set replaced "begun $LOST $CLAIM_UID $(date -u +%s)" &&
         disruption_delete "persistentvolumeclaims/datadir-$SET_NAME-$LOST" "$CLAIM_UID" &&
         disruption_delete "pods/$SET_NAME-$LOST" "$LOST_POD_UID" "$(if [ "$STATE" = lost ]; then echo 0; fi)"
+}
+
+# report_objection: records and reports why LOST is not replaced.
+report_objection() {
+    cluster_state_set_if_changed replacement "blocked $LOST $(json_escape "$OBJECTION")"
+    report Warning MemberReplacementBlocked "$SET_NAME-$LOST is not replaced: ${OBJECTION#* }"
 }
 
 # report TYPE REASON TEXT: logs the text and writes it as an event about the StatefulSet, unless it was the last one.
