@@ -67,4 +67,13 @@ describe("a silent member without a quorum while the new revision does not start
                 .succeeds("REVISION=new; clock_read() { NOW=9000; }; etcd_http_get() { return 1; }; restart_is_safe 1");
         assert.deepEqual(["yes", "no"].map(isSafe), [false, true]);
     });
+
+    it("is replaced at once if it lacks its image", () => {
+        const isSafe = (runs: string, cause: string) =>
+            new Shell(["rollout/rollout"])
+                .has("state/pods", `1 u1 old False ${runs}\n2 u2 new False no`)
+                .has("state/causes", `1 ${cause} wait text`)
+                .succeeds("REVISION=new; etcd_http_get() { return 1; }; restart_is_safe 1");
+        assert.deepEqual([isSafe("no", "image"), isSafe("yes", "image"), isSafe("no", "start")], [true, false, false]);
+    });
 });

@@ -26,7 +26,7 @@ disruption_others_stay() {
     # shellcheck disable=SC2086 # one word per PVC
     kube get persistentvolumeclaims $names --ignore-not-found --no-headers -o custom-columns=NAME:.metadata.name,GOING:.metadata.deletionTimestamp >"$SCRATCH_DIR/pvcs" || return 1
     i=$(awk -v own="$1" '{ sub(/^.*-/, "", $1) } $1 != own && $2 ~ /Z$/ { print $1; exit }' "$SCRATCH_DIR/pvcs")
-    KUBE_ERROR="the PVC of $SET_NAME-$i is being deleted. To finish that, run: etcd-cluster member replace $i"
+    KUBE_ERROR="the PVC of $SET_NAME-$i is being deleted. To finish that, run: etcd-cluster member replace $i -n $POD_NAMESPACE --name $SET_NAME"
     [ -z "$i" ]
 }
 

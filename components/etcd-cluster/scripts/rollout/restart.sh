@@ -39,8 +39,12 @@ restart_keeps_quorum() {
 # only if the new revision is not suspect, or if its container has been down for minutes.
 restart_is_safe_without_quorum() {
     if etcd_http_get "$(pod_metrics_url "$1")/metrics" >/dev/null; then return 1; fi
-    # A pod that refuses its volume never starts etcd.
-    if [ "$(causes_file_get kind "$(causes_file_line "$1")")" = foreign ] || ! restart_new_revision_is_suspect; then return 0; fi
+    # A pod that refuses its volume or lacks its image starts no etcd.
+    case $(causes_file_get kind "$(causes_file_line "$1")") in
+        foreign) return 0 ;;
+        image) if ! pods_is_running "$1"; then return 0; fi ;;
+    esac
+    if ! restart_new_revision_is_suspect; then return 0; fi
     ! pods_is_running "$1" && clock_elapsed "$(restart_unready_since "$1")" "$SUSPECT_REVISION_SECONDS"
 }
 

@@ -167,7 +167,8 @@ restart_next() {
         finish
         return
     fi
-    if restart_under_lock restart_member "$ordinal"; then
+    # Outside the lock, because the repair of such a PVC needs it. A storage migration restarts that member first.
+    if { [ -n "$STORAGE_MIGRATION" ] || disruption_others_stay "$ordinal"; } && restart_under_lock restart_member "$ordinal"; then
         log_status "restarting $SET_NAME-$ordinal${outdated:+ with a new volume}"
     else
         log_status "waiting to restart $SET_NAME-$ordinal: $KUBE_ERROR"
@@ -177,8 +178,7 @@ restart_next() {
 
 # restart_member ORDINAL: stops that member, and in a storage migration gives up its volume.
 restart_member() {
-    # A storage migration restarts a member whose PVC is being deleted first.
-    { [ -n "$STORAGE_MIGRATION" ] || disruption_others_stay "$1"; } && volumes_release "$1" && restart_evict "$1"
+    volumes_release "$1" && restart_evict "$1"
 }
 
 # members_are_unchanged: whether an earlier rollout has finished with the same settings, apart from the clients.
