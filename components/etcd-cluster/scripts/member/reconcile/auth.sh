@@ -8,11 +8,13 @@
 # Enables auth or rotates the password if needed. An earlier result stays in place meanwhile: etcd is still protected, and a wrong
 # Secret must not make serving members unready.
 auth_verify() {
-    local secret
+    local secret previous="$SECRETS_DIR/root-password/previous"
     if ! secret=$(sha256sum "$PASSWORD_FILE"); then
         log_reason unready-password-unusable "NOT READY: the Secret with the root password ($SET_NAME-root-password, or the one that rootPasswordSecret names) has no key '$PASSWORD_KEY'"
         return 1
     fi
+    # If someone has changed the password in etcd, only this key changes.
+    if [ -e "$previous" ]; then secret="$secret $(sha256sum <"$previous")"; fi
     file_first_line "$STATE_DIR/auth-verified"
     if [ "$LINE" = "$secret" ] || [ "$LINE $AUTH" = 'open off' ]; then return 0; fi
     if [ -e "$STATE_DIR/auth-verified" ] && ! clock_every 5 verify-auth; then
