@@ -66,7 +66,7 @@ function addInspection(program: Command): void {
     add(
         program,
         "status",
-        "Shows the members, alarms, rollout, certificate and backups. Exits with 1 unless a member confirms a quorum.",
+        "Shows the members, alarms, rollout, certificate and backups. Exits with 1 unless a member confirms a quorum and lets root log in.",
         ["status --watch", "status -n data -o json"],
         status,
     ).option("-w, --watch", "keep showing changes");

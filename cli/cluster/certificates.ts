@@ -1,5 +1,5 @@
 /** Which certificate expires first. The pods report what they have mounted, and the program publishes what it has issued. */
-import { EXPIRIES, INHERITED_LIFETIME, PREVIOUS_CA } from "../../components/etcd-cluster/names";
+import { CURRENT_CA, EXPIRIES, INHERITED_LIFETIME, PREVIOUS_CA } from "../../components/etcd-cluster/names";
 import { printable } from "../support/output";
 import { objectOf, type View } from "./view";
 
@@ -21,16 +21,38 @@ function issued(view: View): Expiry[] {
     }
 }
 
+const soonestFirst = (all: Partial<Expiry>[]): Expiry[] =>
+    all.filter((each): each is Expiry => !Number.isNaN(Number(each.ends))).sort((a, b) => +a.ends - +b.ends);
+
+/** The certificates that the members use. Only these can explain a lost quorum. */
+export const mountedExpiries = ({ members }: View): Expiry[] =>
+    soonestFirst(
+        members.flatMap(({ report }) => [
+            { certificate: "the members' certificate", ends: report?.certificateEnds },
+            { certificate: CURRENT_CA, ends: report?.caEnds },
+        ]),
+    );
+
 /** Once the previous CA has expired, no client can be using it, so it no longer counts. */
-export function firstExpiryOf(view: View, now: Date): Expiry | undefined {
-    const mounted = view.members.flatMap(({ report }) => [
-        { certificate: "the members' certificate", ends: report?.certificateEnds },
-        { certificate: "the CA", ends: report?.caEnds },
-    ]);
-    return [...mounted, ...issued(view)]
-        .filter((each): each is Expiry => !Number.isNaN(Number(each.ends)))
-        .filter(({ certificate, ends }) => certificate !== PREVIOUS_CA || ends > now)
-        .sort((a, b) => +a.ends - +b.ends)[0];
+export const allExpiries = (view: View, now: Date): Expiry[] =>
+    soonestFirst([...mountedExpiries(view), ...issued(view)]).filter(
+        ({ certificate, ends }) => certificate !== PREVIOUS_CA || ends > now,
+    );
+
+export const firstExpiryOf = (view: View, now: Date): Expiry | undefined => allExpiries(view, now)[0];
+
+/** The threshold of the alert EtcdCertificateEnds. */
+const WARNING_MS = 30 * 86_400_000;
+
+/**
+ * Whether it expires soon, and its renewal is due. `pulumi up` renews with half the lifetime left, and cert-manager with a third.
+ * The clients' certificates last as long as the members'.
+ */
+export function needsRenewal(view: View, { certificate, ends }: Expiry, now: Date): boolean {
+    const own = view.members.find(({ report }) => report?.certificateBegins)?.report;
+    const isCa = certificate === CURRENT_CA || certificate === PREVIOUS_CA;
+    const lifetime = own && !isCa ? +own.certificateEnds! - +own.certificateBegins! : Infinity;
+    return +ends - +now < Math.min(WARNING_MS, lifetime * (issued(view).length > 0 ? 0.5 : 0.33));
 }
 
 /** Whether the stack is older than `tlsLifetime`, and has not set it. */

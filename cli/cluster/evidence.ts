@@ -32,11 +32,31 @@ export const isLeaving = ({ pod, claim }: Member): boolean =>
     Boolean(pod?.metadata?.deletionTimestamp ?? claim?.metadata?.deletionTimestamp);
 
 /** Whether the voters other than this member are known to be a majority that serves and stays. */
-export function quorumSurvives({ members, membership }: View, { name }: Member): boolean {
+export const quorumSurvives = (view: View, { name }: Member): boolean =>
+    isServingQuorum(
+        view,
+        view.members.filter((each) => each.name !== name && !isLeaving(each)),
+    );
+
+/** Whether those of `some` that serve are a majority of the voters. */
+export function isServingQuorum({ membership }: View, some: Member[]): boolean {
     const voters = membership?.members.filter(({ isLearner }) => !isLearner) ?? [];
-    const staying = members.filter((each) => each.name !== name && each.report?.hasQuorum && !isLeaving(each));
+    const serving = voters.filter(({ id }) =>
+        some.some(({ report }) => report?.hasQuorum && report.metrics?.id === id),
+    );
+    return serving.length > voters.length / 2;
+}
+
+/**
+ * Whether a member that is not Ready may be replaced although the quorum depends on a pod whose PVC is being deleted. Each would
+ * otherwise wait for the other's replacement. A member that stays has every acknowledged write.
+ */
+export function quorumSurvivesForNow(view: View, member: Member): boolean {
+    const running = view.members.filter(({ pod }) => !pod?.metadata?.deletionTimestamp);
     return (
-        voters.filter(({ id }) => staying.some(({ report }) => report!.metrics?.id === id)).length > voters.length / 2
+        !byState(member, { serving: true, unknown: member.isReady, down: false }) &&
+        isServingQuorum(view, running) &&
+        running.some((each) => isHealthy(each) && !isLeaving(each))
     );
 }
 

@@ -13,6 +13,8 @@ export interface Metrics {
     /** The last committed entry that this member knows of. */
     raftIndex: number;
     revision: number;
+    /** The history before this revision was discarded. */
+    compactRevision?: number;
     /** In bytes. */
     dbSize: number;
     dbInUse: number;
@@ -21,6 +23,10 @@ export interface Metrics {
 export interface PodReport {
     /** The scripts' last status; see parseReason. It is stale while the pod is Ready. */
     status: string;
+    /** For how long that has not changed. */
+    statusSeconds?: number;
+    /** This etcd process has finished starting. */
+    wasUp?: boolean;
     /** Absent while etcd does not run. */
     metrics?: Metrics;
     /** It is a voter and can confirm a quorum. That also holds under alarm CORRUPT. */
@@ -36,6 +42,7 @@ export interface PodReport {
     spareBytes?: number;
     /** The size of an uploaded snapshot file, which only the next upload replaces. */
     uploadBytes?: number;
+    certificateBegins?: Date;
     certificateEnds?: Date;
     /** When the CA that signed that certificate expires. */
     caEnds?: Date;
@@ -43,14 +50,17 @@ export interface PodReport {
     time: number;
 }
 
-/** It uses only files and ports that the pods of earlier versions have too. */
+/** It works in the pods of earlier versions too. On a hung disk, it would hang at the first look at the volume. */
 export const REPORT_SCRIPT = `
+echo "time $(date -u +%s)"
+sed 's/^/status /' /state/stalled 2>/dev/null && echo data && exit 0
 get() { timeout "$1" wget -Y off -q -O - "http://127.0.0.1:2381/$2" 2>/dev/null; }
-metrics=$(get 10 metrics | grep -E '^etcd_(server_(id|version|is_le|has_leader|proposals_)|mvcc_db_total|debugging_mvcc_current)')
+metrics=$(get 10 metrics | grep -E '^etcd_(server_(id|version|is_le|has_leader|proposals_)|mvcc_db_total|debugging_mvcc_(current|compact)_rev)')
 echo "$metrics"
 case $metrics in *'has_leader 1'*) get 5 'readyz?exclude=data_corruption' >/dev/null && echo quorum ;; esac
-echo "time $(date -u +%s)"
 sed 's/^/status /' /state/status 2>/dev/null
+stat -c 'status-time %Y' /state/status 2>/dev/null
+[ -e /state/auth-verified ] && echo was-up
 cd ${DATA_ROOT} && df -Pk . | awk 'NR == 2 { print "free", $4 }'
 du -sk set-aside incoming* backup-*.db/ 2>/dev/null | awk '{ sum += $1 } END { print "spare", sum + 0 }'
 stat -c 'upload %s' snapshot.db 2>/dev/null
@@ -82,11 +92,14 @@ export function parseReport(text: string): PodReport {
             number("etcd_server_proposals_applied_total"),
         ),
         revision: number("etcd_debugging_mvcc_current_revision"),
+        compactRevision: number("etcd_debugging_mvcc_compact_revision"),
         dbSize: number("etcd_mvcc_db_total_size_in_bytes"),
         dbInUse: number("etcd_mvcc_db_total_size_in_use_in_bytes"),
     });
     return {
         status: lines.flatMap((line) => /^status (.*)/.exec(line)?.[1] ?? []).join("\n"),
+        statusSeconds: value("status-time") ? number("time") - number("status-time") : undefined,
+        wasUp: lines.includes("was-up"),
         metrics: id === undefined ? undefined : metrics(),
         hasQuorum: lines.includes("quorum"),
         hasData: lines.includes("data"),
@@ -96,6 +109,7 @@ export function parseReport(text: string): PodReport {
         freeBytes: number("free") * 1024,
         spareBytes: number("spare") * 1024,
         uploadBytes: number("upload"),
+        certificateBegins: own && new Date(own.validFrom),
         certificateEnds: own && new Date(own.validTo),
         caEnds: issuers.sort((a, b) => +b - +a)[0],
         time: number("time"),

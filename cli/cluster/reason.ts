@@ -24,6 +24,7 @@ export const POD_CODES = [
     "starting",
     "unready-cannot-leave",
     "unready-certificate",
+    "unready-disk",
     "unready-generation",
     "unready-no-leader",
     "unready-password",
@@ -51,7 +52,8 @@ export const POD_CODES = [
 ] as const;
 
 /** The other codes are what Kubernetes reports. */
-export type Code = (typeof POD_CODES)[number] | "image" | "pod-refused" | "silent" | "unschedulable" | "other";
+export type Code =
+    (typeof POD_CODES)[number] | "image" | "pod-refused" | "silent" | "unmountable" | "unschedulable" | "other";
 
 export interface Reason {
     code: Code;

@@ -68,8 +68,8 @@ export async function findCluster(
     const connection = await connectionOf(connect(flagsOf({ kubeconfig, context: selection.context })));
     const context = selection.context ?? connection.context;
     const inNamespace = (chosen?: string) => connect(flagsOf({ kubeconfig, context, namespace: chosen }));
-    const clusterAt = (place: { name: string; namespace: string }) =>
-        new Cluster(place.name, place.namespace, inNamespace(place.namespace), selection, { ...connection, context });
+    const clusterAt = (place: { name: string; namespace: string }, printed = selection) =>
+        new Cluster(place.name, place.namespace, inNamespace(place.namespace), printed, { ...connection, context });
     if (name !== undefined && namespace !== undefined) {
         return clusterAt({ name, namespace });
     }
@@ -98,12 +98,13 @@ export async function findCluster(
         throw new UsageError(["found several etcd clusters. Add one of:", ...choices].join("\n"));
     }
     const own = namespace ?? connection.namespace ?? "default";
-    if (canLoseData && own !== "default" && own !== only.namespace) {
+    const isElsewhere = own !== "default" && own !== only.namespace;
+    if (canLoseData && isElsewhere) {
         throw new UsageError(
             `the context's namespace, ${own}, has no etcd cluster, and this command can lose data. For ${only.name} in another namespace, add: -n ${only.namespace}`,
         );
     }
-    return clusterAt(only);
+    return clusterAt(only, isElsewhere ? { ...selection, namespace: only.namespace } : selection);
 }
 
 const LOCATIONS = '{range .items[*]}{.metadata.namespace} {.metadata.labels.k8s-app} {.metadata.name}{"\\n"}{end}';

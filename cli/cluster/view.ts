@@ -158,17 +158,29 @@ const OBSTACLES: Record<string, Code> = {
     Unschedulable: "unschedulable",
 };
 
+/** A member that was up keeps that status until its scripts notice a fault, and they do not notice every fault. */
+function reportedReason({ status, wasUp, hasQuorum, metrics }: PodReport, isPodReady: boolean): Reason {
+    const reason = parseReason(status);
+    const isStale = isPodReady ? reason.code !== "unready-disk" : wasUp && reason.code === "starting";
+    if (!isStale) {
+        return reason;
+    }
+    if (hasQuorum) {
+        return { code: "starting", text: "etcd serves, but the pod is not Ready" };
+    }
+    return isPodReady || metrics?.hasLeader === false
+        ? { code: "unready-no-leader", text: "etcd has no quorum" }
+        : { code: "other", text: "etcd has stopped answering reads" };
+}
+
 /** Why the member is not healthy, as its pod or Kubernetes reports it. */
 export function reasonOf(member: Member): Reason {
     const { pod, report, silence } = member;
     if (!pod) {
         return { code: "other", text: "the pod does not exist" };
     }
-    if (report && member.isReady) {
-        return { code: "unready-no-leader", text: "etcd has no quorum" };
-    }
-    if (report?.status) {
-        return parseReason(report.status);
+    if (report && (report.status || member.isReady)) {
+        return reportedReason(report, member.isReady);
     }
     if (silence !== undefined) {
         return { code: "silent", text: `the pod on node ${pod.spec?.nodeName} does not answer: ${silence}` };

@@ -5,7 +5,8 @@ import { withHashes } from "../cluster/hashes";
 import { replacementOf } from "../cluster/replacement";
 import { readView } from "../cluster/view";
 import { openItems } from "../doctor/checklist";
-import { diagnose, readWarnings } from "../doctor/diagnose";
+import { advise } from "../doctor/accepted";
+import { readWarnings } from "../doctor/diagnose";
 import type { Finding } from "../doctor/finding";
 import { EXIT } from "../support/errors";
 import { print, type OutputOptions } from "../support/output";
@@ -13,7 +14,7 @@ import { print, type OutputOptions } from "../support/output";
 export async function doctor(cluster: Cluster, options: OutputOptions): Promise<number> {
     const [view, warnings] = await Promise.all([readView(cluster), readWarnings(cluster)]);
     const archive = await readArchive(view);
-    const findings = diagnose({ ...(await withHashes(view)), archive }, warnings);
+    const findings = advise({ ...(await withHashes(view)), archive }, warnings);
     const replacement = replacementOf(view);
     const automatic = replacement ? [`Automatic replacement: ${replacement.text}.`] : [];
     if (findings.length > 0) {

@@ -3,13 +3,12 @@ import type { Cluster } from "../cluster/cluster";
 import { disrupt } from "../cluster/lock";
 import { RESERVE_BYTES } from "../cluster/pod-report";
 import { hasAlarm, memberNamed, quotaOf, readView, type View } from "../cluster/view";
-import { carryOut, type Result, type SafetyOptions } from "../plans/plan";
-import { planReclaim, refuseReclaim } from "../plans/repairs";
+import { tooManyKeys } from "../doctor/database";
+import { carryOut, refuseIfChanged, type Plan, type Result, type SafetyOptions } from "../plans/plan";
+import { FULL, planReclaim, servingMembers } from "../plans/reclaim";
 import { afterFirstChange, EXIT, Refusal } from "../support/errors";
 import { say, sizeOf } from "../support/output";
 
-/** Above this share of the quota, the alarm would return at once. The defragmentation Job uses the same limit. */
-const FULL = 0.9;
 const SLOW = ["--command-timeout=10m"];
 const LIMIT = { seconds: 660 };
 
@@ -18,7 +17,7 @@ export async function reclaim(cluster: Cluster, options: SafetyOptions): Promise
     const plan = planReclaim(first);
     const [compaction, ...pauses] = plan.steps;
     const checked = (view: View): View => {
-        refuseReclaim(view);
+        refuseIfChanged(withoutOrder(plan), withoutOrder(planReclaim(view)));
         if (view.state?.formed !== first.state?.formed) {
             throw new Refusal("the cluster was restored since the plan was shown. Run the command again.");
         }
@@ -37,6 +36,12 @@ export async function reclaim(cluster: Cluster, options: SafetyOptions): Promise
         return work().catch(afterFirstChange());
     });
 }
+
+/** The revision and the leader may change meanwhile, but the members may not. */
+const withoutOrder = (plan: Plan): Plan => ({
+    ...plan,
+    steps: plan.steps.slice(1).sort((a, b) => a.member!.localeCompare(b.member!)),
+});
 
 /** Each member compacts in the background. This call returns once this one has finished, even if it is a repeat. */
 async function compact(cluster: Cluster, name: string, revision: string): Promise<void> {
@@ -59,16 +64,18 @@ function defragmentation(view: View, name: string): () => Promise<unknown> {
 
 /** etcdctl can only disarm all alarms, so the view must be fresh and have no other kind. */
 async function disarm(view: View): Promise<Result> {
-    const size = Math.max(...view.members.map(({ report }) => report!.metrics!.dbSize));
+    const members = servingMembers(view);
+    const size = Math.max(...members.map(({ report }) => report!.metrics!.dbSize));
     const quota = quotaOf(view) ?? Infinity;
     const summary = `the largest database has ${sizeOf(size)}, and the quota is ${sizeOf(quota)}`;
     const value = { dbBytes: size, quota, isFull: size > FULL * quota };
     if (value.isFull) {
-        const remedy = `Delete keys with ${view.cluster.command("etcdctl -- del --prefix PREFIX")}, or raise the quota, and run this again. See docs/troubleshooting.md, 'The database is full'.`;
+        const { advice, next } = tooManyKeys(view);
+        const remedy = `${advice}\nNext: ${next}`;
         return { value, text: `the current keys alone need too much: ${summary}.\n${remedy}`, code: EXIT.unhealthy };
     }
     if (hasAlarm(view, "NOSPACE")) {
-        await view.cluster.etcdctl(view.members[0]!.name, ["alarm", "disarm"]);
+        await view.cluster.etcdctl(members[0]!.name, ["alarm", "disarm"]);
     }
     return { value, text: `writes are accepted: ${summary}` };
 }

@@ -9,7 +9,8 @@ import type { CoreV1Event, KubernetesObject, V1Pod } from "@kubernetes/client-no
 import { CONTAINER } from "../../components/etcd-cluster/names";
 import type { Cluster } from "../cluster/cluster";
 import { readView } from "../cluster/view";
-import { diagnose, readWarnings } from "../doctor/diagnose";
+import { advise } from "../doctor/accepted";
+import { readWarnings } from "../doctor/diagnose";
 import { EXIT } from "../support/errors";
 import { print, type OutputOptions } from "../support/output";
 import { statusOf } from "./status";
@@ -26,7 +27,7 @@ export async function report(
     const content = {
         created: new Date(),
         status: attempt(() => statusOf(view)),
-        findings: attempt(() => diagnose(view, warnings)),
+        findings: attempt(() => advise(view, warnings)),
         clusterState: view.state,
         objects: view.objects.map(summaryOf),
         warnings: warnings.map(warningOf),

@@ -11,7 +11,14 @@ import { disrupt } from "../cluster/lock";
 import { memberAt, readView, type View } from "../cluster/view";
 import { awaitSuccessor, deleteVolume } from "../cluster/wait";
 import { carryOut, refuseIfChanged } from "../plans/plan";
-import { checkRestore, planRestore, resumable, type RecoveryOptions, type Source } from "../plans/recoveries";
+import {
+    awaitsCleanup,
+    checkRestore,
+    planRestore,
+    resumable,
+    type RecoveryOptions,
+    type Source,
+} from "../plans/recoveries";
 import { follow, resume } from "../recovery/follow";
 import { makeRequest, newNonce, type Request } from "../recovery/request";
 import { startRestoreJob } from "../recovery/restore-job";
@@ -71,10 +78,20 @@ async function restoreAll(cluster: Cluster, options: RecoveryOptions, given: str
     if (earlier) {
         return resume(view, earlier, options);
     }
-    checkRestore(view, snapshot !== undefined);
-    const source = snapshot
-        ? { name: snapshot.sha256, text: given, isFile: true, size: snapshot.size }
-        : await lookUp(view, given);
+    let source: Source;
+    try {
+        checkRestore(view, snapshot !== undefined);
+        source = snapshot
+            ? { name: snapshot.sha256, text: given, isFile: true, size: snapshot.size }
+            : await lookUp(view, given);
+    } catch (error) {
+        // A restore brings a quorum and a new cluster ID, so its own success may be the cause.
+        const finished = error instanceof Refusal && awaitsCleanup(view, purpose);
+        if (!finished) {
+            throw error;
+        }
+        return resume(view, finished, options);
+    }
     const plan = planRestore(view, source, options);
     const { ordinal, report } = plan.target;
     const planFor = (current: View) => planRestore(current, source, { ...options, member: ordinal });

@@ -87,7 +87,8 @@ export async function status(cluster: Cluster, options: OutputOptions & { watch?
         }
         shown = text;
         if (!options.watch) {
-            return (current as Status).quorum === "serving" ? EXIT.ok : EXIT.failed;
+            const { quorum, problem } = current as Status;
+            return quorum === "serving" && !problem ? EXIT.ok : EXIT.failed;
         }
     }
 }

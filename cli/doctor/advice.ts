@@ -1,6 +1,6 @@
 /** The advice for each reason code. The pods and Kubernetes have already found the cause; this adds the command. */
 import { PVC_TEMPLATE } from "../../components/etcd-cluster/names";
-import { quorumSurvives } from "../cluster/evidence";
+import { quorumSurvives, quorumSurvivesForNow } from "../cluster/evidence";
 import type { Code } from "../cluster/reason";
 import { objectOf, replicasOf, type Member, type View } from "../cluster/view";
 import { SAFE, UNCHANGED, type Advice } from "./finding";
@@ -44,7 +44,7 @@ const run =
 const replace =
     (advice: string, manual: string) =>
     (found: Case): Advice =>
-        (quorumSurvives(found.view, found.member)
+        (quorumSurvives(found.view, found.member) || quorumSurvivesForNow(found.view, found.member)
             ? run(
                   `member replace ${found.member.ordinal}`,
                   manual,
@@ -95,10 +95,45 @@ function bootstrapWaiting(found: Case): Advice {
           };
 }
 
+export const wrongPassword = (view: View): Advice => ({
+    data: SAFE,
+    advice: [
+        "Enter the password that etcd knows. With rootPasswordSecret, put it into that Secret's key previous instead.",
+        keptPassword(view),
+    ]
+        .filter(Boolean)
+        .join("\n"),
+    next: "pulumi config set --secret previousRootPassword && pulumi up",
+    manual: PASSWORD,
+});
+
+/** For a state that has outlasted its usual duration. A pod that cannot stop would not restart either. */
+export const STUCK: Rule = [
+    "member-stuck",
+    (found) => {
+        const { member, command } = found;
+        if (member.pod?.metadata?.deletionTimestamp) {
+            return replace(
+                "The pod does not stop. Repair its node, or if that is gone for good, replace the member.",
+                DOWN,
+            )(found);
+        }
+        const advice = `Fix what a warning names. A new pod keeps the data, and starts over.\nIf a new pod has not helped, run: ${command(`member replace ${member.ordinal}`)}`;
+        return run(`restart ${member.ordinal}`, DOWN, advice, UNCHANGED)(found);
+    },
+];
+
 const volumeFull: Rule = ["volume-full", setting("pulumi config set storageSize SIZE && pulumi up", RESIZE)];
 const wrongVersion: Rule = ["wrong-version", setting("pulumi config set version VERSION && pulumi up", CRASHES)];
 const recovering: Rule = ["recovering", run("status --watch", QUORUM_LOST, "A recovery is pending.", LOSS)];
-const passing: Rule = ["starting", run("status --watch", DOWN, "This normally ends by itself within minutes.")];
+const passing: Rule = [
+    "starting",
+    run(
+        "status --watch",
+        DOWN,
+        "This normally ends by itself within minutes. If it does not, the doctor names a repair.",
+    ),
+];
 
 /** Causes that outrank a missing quorum, because a recovery would be the wrong remedy. */
 export const CAUSES = {
@@ -158,15 +193,7 @@ export const CAUSES = {
         ),
     ],
     "unready-generation": ["fenced", inspect(FENCED)],
-    "unready-password": [
-        "wrong-root-password",
-        ({ view }) => ({
-            data: SAFE,
-            advice: ["Enter the password that etcd knows.", keptPassword(view)].filter(Boolean).join("\n"),
-            next: "pulumi config set --secret previousRootPassword && pulumi up",
-            manual: PASSWORD,
-        }),
-    ],
+    "unready-password": ["wrong-root-password", ({ view }) => wrongPassword(view)],
     "unready-scaled-down": [
         "scaled-down-too-far",
         ({ view, fields, kubectl }) => ({
@@ -272,6 +299,20 @@ export const LESSER: Record<Exclude<Code, keyof typeof CAUSES>, Rule> = {
             "status --watch",
             "docs/operations.md, 'Scale'",
             "Bring back the members that are down, or scale up again.",
+        ),
+    ],
+    unmountable: [
+        "volume-unmountable",
+        replace(
+            "If the volume comes back, so does the member. If it is gone for good, replace the member.",
+            "docs/troubleshooting.md, 'Unreadable or unwritable volume'",
+        ),
+    ],
+    "unready-disk": [
+        "disk-hung",
+        replace(
+            "If the storage recovers, so does the member. If it does not, replace the member.",
+            "docs/troubleshooting.md, 'A disk hangs'",
         ),
     ],
     "unready-no-leader": [

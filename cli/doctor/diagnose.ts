@@ -1,28 +1,22 @@
-/** Lists what is wrong with a cluster. The first finding is the one to act on. */
+/** Lists what is wrong with a cluster. accepted.ts then checks the advice against the plans. */
 import type { CoreV1Event, V1Pod } from "@kubernetes/client-node";
 
 import { archiveFinding } from "../archive/state";
-import { PREVIOUS_CA } from "../../components/etcd-cluster/names";
 import { overdueFinding } from "../backup/overdue";
 import { failureOf, NOT_SCHEDULED } from "../backup/results";
-import { firstExpiryOf } from "../cluster/certificates";
 import type { Cluster } from "../cluster/cluster";
 import { byQuorum, isHealthy, isUnseen } from "../cluster/evidence";
-import { wrongMembers } from "../cluster/hashes";
-import { isRollbackAlarm } from "../cluster/membership";
 import { failureOf as failureOfPod, oldestFirst } from "../cluster/pods";
-import { hasAlarm, objectOf, quotaOf, replicasOf, rolloutOf, type View } from "../cluster/view";
-import { requestOf } from "../recovery/request";
-import { ageOf, printable } from "../support/output";
-import { compareHashes } from "./advice";
-import { SAFE, type Advice, type Finding, type Found } from "./finding";
+import { hasAlarm, objectOf, replicasOf, rolloutOf, type View } from "../cluster/view";
+import { printable } from "../support/output";
+import { wrongPassword } from "./advice";
+import { dueCertificate, expiredElsewhere, expiredOnMembers } from "./certificates";
+import { alarms, quotaLow } from "./database";
+import { SAFE, type Finding, type Found } from "./finding";
 import { explainMember } from "./members";
+import { quorumOnOneNode } from "./placement";
 import { explainQuorum } from "./quorum";
-import { abandoned, commandOf, halfReplaced, pending, unseen } from "./unfinished";
-
-/** The thresholds of the alerts EtcdQuotaLow and EtcdCertificateEnds. */
-const QUOTA_LOW = 0.75;
-const EXPIRY_DAYS = 30;
+import { abandoned, halfReplaced, pending, unseen } from "./unfinished";
 
 /** The Warning events of the cluster's objects, oldest first. */
 export async function readWarnings(cluster: Cluster): Promise<CoreV1Event[]> {
@@ -32,15 +26,25 @@ export async function readWarnings(cluster: Cluster): Promise<CoreV1Event[]> {
     return oldestFirst(events.filter(isOwn));
 }
 
-export function diagnose(view: View, warnings: CoreV1Event[], now = new Date()): Finding[] {
+export const diagnose = (view: View, warnings: CoreV1Event[], now = new Date()): Finding[] => [
+    ...faults(view, warnings, now),
+    ...risks(view, warnings, now),
+];
+
+const isFinding = (found: Found): found is Finding => found !== false && found !== undefined;
+
+/** The findings that can block another repair. */
+export function faults(view: View, warnings: CoreV1Event[], now: Date): Finding[] {
     const down = view.members.filter(
         (member) => !isHealthy(member) && !isUnseen(member) && !(hasAlarm(view, "CORRUPT") && member.report?.hasQuorum),
     );
-    const members = down.map((member) => explainMember(view, member, warnings));
+    const members = down.map((member) => explainMember(view, member, warnings, now));
     const causes = members.filter(({ outranksQuorum }) => outranksQuorum).map(({ finding }) => finding);
+    const login = noLogin(view);
     const all: Found[] = [
         ...missingObjects(view),
-        certificate(view, now, 0),
+        expiredOnMembers(view, now),
+        login?.id === "wrong-root-password" && login,
         ...alarms(view),
         byQuorum(view, { serving: pending(view), down: abandoned(view), unknown: unseen(view) }),
         // A pod that waits to bootstrap is waiting for the other pods' causes.
@@ -51,14 +55,24 @@ export function diagnose(view: View, warnings: CoreV1Event[], now = new Date()):
         ...members.map(({ finding, outranksQuorum }) => !outranksQuorum && finding),
         byQuorum(view, { serving: unseen(view), down: undefined, unknown: undefined }),
         ...view.members.map((member) => halfReplaced(view, member)),
+        login?.id === "member-list-unreadable" && login,
+    ];
+    return all.filter(isFinding);
+}
+
+/** The findings whose repairs need healthy members. */
+export function risks(view: View, warnings: CoreV1Event[], now: Date): Finding[] {
+    const all: Found[] = [
+        expiredElsewhere(view, now),
         staleLogins(view),
         ...jobs(view, warnings),
         overdueFinding(view, warnings, now),
         byQuorum(view, { serving: true, down: false, unknown: false }) && archiveFinding(view, now),
         quotaLow(view),
-        certificate(view, now, EXPIRY_DAYS),
+        dueCertificate(view, now),
+        quorumOnOneNode(view),
     ];
-    return all.filter((found) => found !== false && found !== undefined);
+    return all.filter(isFinding);
 }
 
 function missingObjects(view: View): Found[] {
@@ -91,88 +105,26 @@ function missingObjects(view: View): Found[] {
     ];
 }
 
-/** With `days` 0, reports an expired certificate. Otherwise reports one that is valid for fewer days. */
-function certificate(view: View, now: Date, days: number): Found {
-    const { certificate: name = "", ends = Infinity } = firstExpiryOf(view, now) ?? {};
-    const seconds = (+ends - +now) / 1000;
-    return (
-        (days === 0 ? seconds <= 0 : seconds > 0 && seconds < days * 86_400) && {
-            id: days === 0 ? "certificate-expired" : "certificate-expires",
-            problem: `T${name.slice(1)} ${days === 0 ? "has expired, so new connections fail" : `expires in ${ageOf(seconds)}`}.`,
-            data: SAFE,
-            ...(name === PREVIOUS_CA
-                ? {
-                      advice: "Give every client that has its own copy the current one.",
-                      next: "pulumi stack output caCert",
-                  }
-                : {
-                      advice: "Do not start a recovery. This command renews a generated certificate; renew any other at its source.",
-                      next: "pulumi up",
-                  }),
-            manual: "docs/tls-and-secrets.md, 'Expired certificates'",
-        }
-    );
-}
-
-function alarms(view: View): Found[] {
-    const { membership } = view;
-    const full = membership?.alarms.filter(({ type }) => type === "NOSPACE") ?? [];
-    return [
-        hasAlarm(view, "CORRUPT") && {
-            id: "corrupt",
-            problem: "Alarm CORRUPT: the members have different data, and refuse writes.",
-            ...corruption(view),
-        },
-        full.some(isRollbackAlarm) && {
-            id: "rollback",
-            problem: "A rollback has stopped client writes.",
-            data: SAFE,
-            ...(requestOf(view)?.backup
-                ? {
-                      advice: "This follows the rollback to its end.",
-                      next: commandOf(view, requestOf(view)!),
-                  }
-                : {
-                      advice: "If no pulumi up is running, this finishes the rollback. To abandon it, unset confirmRollback, recoverSnapshot and recoverFrom first.",
-                      next: "pulumi up",
-                  }),
-            manual: "docs/disaster-recovery.md, 'Roll back to an earlier backup'",
-        },
-        !full.every(isRollbackAlarm) && {
-            id: "database-full",
-            problem: "Alarm NOSPACE: the database is full, and all members refuse writes.",
-            ...reclaim(view),
-        },
-    ];
-}
-
-function corruption(view: View): Advice {
-    const { cluster, members } = view;
-    const wrong = wrongMembers(view);
-    const unknown = compareHashes((words) => cluster.command(words));
-    if (!wrong || (wrong.length === 0 && members.some(({ report, hash }) => report?.hasQuorum && !hash))) {
-        return unknown;
+/** Ready pods keep serving after someone has changed root's password. Without a login, alarms stay hidden. */
+function noLogin(view: View): Finding | undefined {
+    const { problem, cluster } = view;
+    if (problem === undefined || !byQuorum(view, { serving: true, down: false, unknown: false })) {
+        return undefined;
     }
-    const member = members.find(({ name }) => name === wrong[0]);
-    return member
+    return problem.includes("authentication failed")
         ? {
-              data: `The data of ${member.name} differs from the majority's, and clients may read it.`,
-              next: cluster.command(`member replace ${member.ordinal}`),
-              manual: unknown.manual,
+              id: "wrong-root-password",
+              problem: "etcd rejects the root password in the Secret.",
+              ...wrongPassword(view),
           }
         : {
-              data: "All running members have the same data now.",
-              advice: "Continue only if every member that is down has an empty volume.",
-              next: cluster.command("etcdctl -- alarm disarm"),
-              manual: unknown.manual,
+              id: "member-list-unreadable",
+              problem: `The member list and the alarms cannot be read, and the cause is unknown: ${printable(problem)}`,
+              data: "A quorum serves.",
+              next: cluster.command("etcdctl -- member list"),
+              manual: "docs/troubleshooting.md, 'Slow disks and networks'",
           };
 }
-
-const reclaim = ({ cluster }: View) => ({
-    data: SAFE,
-    next: cluster.command("reclaim"),
-    manual: "docs/troubleshooting.md, 'The database is full'",
-});
 
 /** Only the rollout Job applies `clients`, and a recovery by this command does not run it. */
 function staleLogins(view: View): Found {
@@ -187,19 +139,6 @@ function staleLogins(view: View): Found {
             data: SAFE,
             next: "pulumi up --replace '**:Job::*-rollout'",
             manual: "docs/disaster-recovery.md, 'After a restore'",
-        }
-    );
-}
-
-function quotaLow(view: View): Found {
-    const used =
-        Math.max(...view.members.map(({ report }) => report?.metrics?.dbSize ?? 0)) / (quotaOf(view) ?? Infinity);
-    return (
-        used >= QUOTA_LOW &&
-        !hasAlarm(view, "NOSPACE") && {
-            id: "quota-low",
-            problem: `The database has ${Math.round(used * 100)}% of its quota.`,
-            ...reclaim(view),
         }
     );
 }

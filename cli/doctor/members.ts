@@ -4,8 +4,9 @@ import type { CoreV1Event } from "@kubernetes/client-node";
 import { byQuorum } from "../cluster/evidence";
 import { parseReason, type Reason } from "../cluster/reason";
 import { containerOf, reasonOf, type Member, type View } from "../cluster/view";
-import { printable } from "../support/output";
-import { CAUSES, LESSER } from "./advice";
+import { ageOf, printable } from "../support/output";
+import { CAUSES, LESSER, STUCK } from "./advice";
+import { currentWarnings, downSince, overdueSeconds, predatesFault } from "./deadlines";
 import type { Finding } from "./finding";
 
 /** `outranksQuorum` is set if the cause also explains a missing quorum. */
@@ -13,9 +14,16 @@ export function explainMember(
     view: View,
     member: Member,
     warnings: CoreV1Event[],
+    now: Date,
 ): { finding: Finding; outranksQuorum: boolean } {
-    const { code, text, fields = {} } = causeOf(view, member, warnings);
-    const [id, advise] = { ...CAUSES, ...LESSER }[code];
+    const own = currentWarnings(member, warnings);
+    const { code, text, fields = {} } = volumeFault(member, own, now) ?? causeOf(view, member, warnings);
+    const isQuorumDown = byQuorum(view, { serving: false, down: true, unknown: false });
+    const waitsForOthers = isQuorumDown && (code === "unready-no-leader" || code === "wait-quorum");
+    const overdue = waitsForOthers ? undefined : overdueSeconds(view, member, code, now);
+    const [id, advise] = overdue === undefined ? { ...CAUSES, ...LESSER }[code] : STUCK;
+    const state = text.replace(/ See docs\/.*/, "");
+    const problem = overdue === undefined ? state : `${state.replace(/\.$/, "")}. ${describeDelay(overdue, own)}`;
     const { cluster } = view;
     const advice = advise({
         view,
@@ -25,9 +33,51 @@ export function explainMember(
         kubectl: (words) => cluster.kubectlCommand(words),
     });
     return {
-        finding: { id, problem: `${member.name}: ${text.replace(/ See docs\/.*/, "")}`, ...advice },
-        outranksQuorum: code in CAUSES && byQuorum(view, { serving: false, down: true, unknown: false }),
+        finding: { id, problem: `${member.name}: ${problem}`, ...advice },
+        // Once a recovery is overdue, the members that merely wait for it explain nothing.
+        outranksQuorum: code in CAUSES && isQuorumDown && !(overdue && code === "wait-recovery"),
     };
+}
+
+const quote = ({ reason, message = "" }: CoreV1Event): string =>
+    printable(`${reason}: ${message.trim().split("\n")[0]}`);
+
+/** A failed readiness or startup probe only repeats the pod's status, which may be an old one. */
+function describeDelay(seconds: number, warnings: CoreV1Event[]): string {
+    const newest = warnings.filter(({ message = "" }) => !/^(Readiness|Startup) probe failed/.test(message)).at(-1);
+    const cause = newest
+        ? `The newest warning is ${quote(newest)}`
+        : "No warning explains it, so the cause is unknown.";
+    return `This has lasted for ${ageOf(seconds)}, which is longer than usual. ${cause}`;
+}
+
+/** A volume that moves to another node fails to attach for a while. */
+const MOUNT_SECONDS = 90;
+
+/** Only events show a volume that does not mount, and a hung disk once its container no longer answers. */
+function volumeFault(member: Member, warnings: CoreV1Event[], now: Date): Reason | undefined {
+    const { code } = reasonOf(member);
+    if (member.report) {
+        return undefined;
+    }
+    if (code === "silent") {
+        const probes = warnings.flatMap(
+            ({ message = "" }) => /^Readiness probe failed: (.*reason-code: .*)/s.exec(message)?.[1] ?? [],
+        );
+        const last = parseReason(probes.at(-1) ?? "");
+        return last.code === "unready-disk" ? last : undefined;
+    }
+    const seconds = (+now - downSince(member)) / 1000;
+    const volume = `"${member.claim?.spec?.volumeName}"`;
+    const failure = warnings
+        .filter(({ reason = "", message }) => /^Failed(Mount|AttachVolume)$/.test(reason) && message?.includes(volume))
+        .at(-1);
+    const isMounted = member.pod?.status?.conditions?.some(
+        ({ type, status }) => type === "PodReadyToStartContainers" && status === "True",
+    );
+    return code === "starting" && failure && !isMounted && seconds > MOUNT_SECONDS
+        ? { code: "unmountable", text: `its volume has not mounted for ${ageOf(seconds)}. ${quote(failure)}` }
+        : undefined;
 }
 
 /** Adds what only Kubernetes knows: why a pod was not created, and how a container ended that is not running. */
@@ -46,7 +96,9 @@ function causeOf({ cluster }: View, member: Member, warnings: CoreV1Event[]): Re
         ? undefined
         : (container?.state?.terminated ?? container?.lastState?.terminated);
     const current = reasonOf(member);
-    if (member.silence !== undefined || (member.report && /^(wait|held|refused|crash)-/.test(current.code))) {
+    const knowsCause =
+        member.report && (member.report.wasUp || /^(wait-|held-|refused-|crash-|unready-disk)/.test(current.code));
+    if (member.silence !== undefined || knowsCause || predatesFault(member, ended?.finishedAt)) {
         return current;
     }
     const lastWords = parseReason(ended?.message ?? "");

@@ -42,7 +42,9 @@ export function explainQuorum(view: View): Finding {
             manual: "docs/disaster-recovery.md, 'Quorum lost'",
         };
     }
-    const newest = survivors[0] ? ` If they are gone for good, run: ${cluster.command("recover")}` : "";
+    const newest = survivors[0]
+        ? `\nIf they are gone for good, run: ${cluster.command("recover")}`
+        : "\nIf they are gone for good, see docs/disaster-recovery.md, 'Restore a backup'.";
     return {
         id: "no-quorum",
         problem: `No quorum, so reads and writes fail.${indexes.length > 0 ? ` ${indexes.join("; ")}.` : ""}`,

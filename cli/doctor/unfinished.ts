@@ -1,4 +1,5 @@
 /** Findings about the command itself: what it cannot see, and what an earlier run has left unfinished. */
+import { MAX_REPLICAS } from "../../components/etcd-cluster/names";
 import { cannotSee, isHealthy, isUnseen } from "../cluster/evidence";
 import type { Member, View } from "../cluster/view";
 import {
@@ -10,7 +11,7 @@ import {
     type Request,
 } from "../recovery/request";
 import { quoted } from "../support/output";
-import type { Found } from "./finding";
+import type { Advice, Found } from "./finding";
 
 export const unseen = (view: View): Found =>
     view.members.some(isUnseen) && {
@@ -23,10 +24,12 @@ export const unseen = (view: View): Found =>
     };
 
 /** The command that made the request, which continues it. The name of a file is not recorded. */
-export const commandOf = ({ cluster }: View, { purpose, backup }: Request): string =>
-    cluster.command(
-        purpose.startsWith("restore") && !backup ? "restore FILE" : purpose.split(" ").map(quoted).join(" "),
-    );
+export function commandOf({ cluster }: View, { purpose, backup, replays }: Request): string {
+    if (backup === undefined) {
+        return cluster.command(purpose.startsWith("restore") ? "restore FILE" : "recover");
+    }
+    return cluster.command(replays ? `restore --to ${quoted(backup)}` : `restore ${quoted(`backup:${backup}`)}`);
+}
 
 export function pending(view: View): Found {
     const request = pendingRequestOf(view);
@@ -59,12 +62,34 @@ export function abandoned(view: View): Found {
     );
 }
 
-export const halfReplaced = ({ cluster }: View, member: Member): Found =>
+export const halfReplaced = (view: View, member: Member): Found =>
     isHealthy(member) &&
     member.claim?.metadata?.deletionTimestamp && {
         id: "volume-deleted",
         problem: `The PVC of ${member.name} is being deleted, and goes when that pod stops.`,
         data: "The data is safe while the other members have a quorum.",
-        next: cluster.command(`member replace ${member.ordinal}`),
+        next: view.cluster.command(`member replace ${member.ordinal}`),
         manual: "docs/commands.md, 'Safety'",
+        ...withoutSpareQuorum(view),
     };
+
+/** No such member can be replaced until those that keep their volumes are a majority. */
+function withoutSpareQuorum({ members, cluster }: View): Partial<Advice> {
+    const needed = 2 * members.filter(({ claim }) => claim?.metadata?.deletionTimestamp).length + 1;
+    if (needed <= members.length) {
+        return {};
+    }
+    const data = "Too few volumes would be left for a quorum. Do not stop any pod.";
+    const save = cluster.command("snapshot save snapshot.db");
+    return needed > MAX_REPLICAS
+        ? {
+              data,
+              advice: "Stop the applications, and save the data. Then delete the pods, and restore that file.",
+              next: save,
+          }
+        : {
+              data,
+              advice: "This saves the data, and adds members. The others can then be replaced, and you can scale down again.",
+              next: `${save} && pulumi config set replicas ${needed} && pulumi up`,
+          };
+}

@@ -2,11 +2,14 @@
 import { byQuorum, byState, cannotSee } from "../cluster/evidence";
 import { takesRequests } from "../cluster/versions";
 import { endOf, hasAlarm, memberAt, objectOf, reasonOf, type Member, type View } from "../cluster/view";
+import { expiredOnMembers } from "../doctor/certificates";
 import { diagnose } from "../doctor/diagnose";
 import { otherCluster } from "../doctor/kept-volumes";
 import { isLost, survivorsOf } from "../doctor/quorum";
 import {
     describeRequest,
+    exactPurpose,
+    hasExpired,
     isCompleted,
     ordinalOf,
     pendingRequestOf,
@@ -26,7 +29,7 @@ export interface RecoveryOptions extends SafetyOptions {
 export const RECOVER = "recover";
 
 /** These look like a lost quorum, but their remedies lose nothing. */
-const HARMLESS = ["certificate-expired", "certificate-refused", "scaled-down-too-far", "scaled-to-zero"];
+const HARMLESS = ["certificate-refused", "scaled-down-too-far", "scaled-to-zero"];
 /** The data of such a member is intact, but its etcd cannot report how new it is. */
 const REPAIRABLE = ["out-of-memory", "volume-full", "bad-flag", "wrong-version"];
 
@@ -40,14 +43,14 @@ const newerWritesOn = (members: Member[]): string[] =>
 function hasQuorum(view: View): boolean {
     const answer = byQuorum(view, { serving: true, down: false, unknown: undefined });
     if (answer === undefined) {
-        throw new Refusal(`${cannotSee(view)} Next: ${view.cluster.command("doctor")}`);
+        throw new Refusal(cannotSee(view), view.cluster.command("doctor"));
     }
     return answer;
 }
 
 function refuseUnlessSupported(view: View, manual: string): void {
     if (!view.statefulSet || !view.state || !objectOf(view, "ConfigMap", view.cluster.names.recoveryRequest)) {
-        throw new Refusal("the StatefulSet or one of its ConfigMaps does not exist. Run pulumi up --refresh first.");
+        throw new Refusal("the StatefulSet or one of its ConfigMaps does not exist.", "pulumi up --refresh");
     }
     if (!takesRequests(view)) {
         throw new Refusal(
@@ -61,7 +64,7 @@ function refuseForeignVolumes(view: View, members: Member[]): void {
     const member = members.find((each) => reasonOf(each).code === "refused-other-cluster");
     if (member) {
         const { advice, next } = otherCluster(view, member);
-        throw new Refusal(`the volume of ${member.name} holds data of another cluster. ${advice}\nNext: ${next}`);
+        throw new Refusal(`the volume of ${member.name} holds data of another cluster. ${advice}`, next);
     }
 }
 
@@ -99,13 +102,28 @@ export function resumable(view: View, purpose: string, { member }: RecoveryOptio
         isCompleted(view, last) &&
         byQuorum(view, { serving: true, down: false, unknown: false });
     const request = isRejoining ? last : pendingRequestOf(view);
-    return request?.purpose === purpose && (member ?? ordinalOf(request)) === ordinalOf(request) ? request : undefined;
+    return request && isSameCommand(request, purpose) && (member ?? ordinalOf(request)) === ordinalOf(request)
+        ? request
+        : undefined;
+}
+
+const isSameCommand = (request: Request, purpose: string): boolean =>
+    [request.purpose, exactPurpose(request)].includes(purpose);
+
+/** After that long, the user does not mean the earlier restore. */
+const CLEANUP_SECONDS = 7200;
+
+/** The same restore, if it has replaced the data a short while ago, and its command did not get to clean up. */
+export function awaitsCleanup(view: View, purpose: string): Request | undefined {
+    const request = requestOf(view);
+    const isRecent = request && isCompleted(view, request) && !hasExpired(view, request, CLEANUP_SECONDS);
+    return isRecent && isSameCommand(request, purpose) && hasQuorum(view) ? request : undefined;
 }
 
 export function planContinuation(view: View, request: Request, options: RecoveryOptions): Plan {
     const isDone = isCompleted(view, request);
     const text = isDone
-        ? `This waits for the members to rejoin after the finished request: ${describeRequest(request)}.`
+        ? `This waits for the members to rejoin after the finished request: ${describeRequest(request)}. It does not replace the data again.`
         : `This continues an earlier request: ${describeRequest(request)}. All later writes are lost.`;
     const plan = completed(view, options, [text], [{ action: "continue", source: request.request }]);
     return { ...plan, isHarmless: isDone && !options.replace };
@@ -114,13 +132,14 @@ export function planContinuation(view: View, request: Request, options: Recovery
 export function planRecovery(view: View, options: RecoveryOptions): Plan & { target: Member } {
     if (hasQuorum(view)) {
         throw new Refusal(
-            `the cluster has a quorum, so a recovery could only lose writes. Next: ${view.cluster.command("doctor")}`,
+            "the cluster has a quorum, so a recovery could only lose writes.",
+            view.cluster.command("doctor"),
         );
     }
     const findings = diagnose(view, []);
-    const harmless = findings.find(({ id }) => HARMLESS.includes(id));
+    const harmless = expiredOnMembers(view, new Date()) ?? findings.find(({ id }) => HARMLESS.includes(id));
     if (harmless) {
-        throw new Refusal(`no recovery is needed. ${harmless.problem} Next: ${harmless.next}`);
+        throw new Refusal(`no recovery is needed. ${harmless.problem}`, harmless.next);
     }
     // Volumes that wait for their confirmation may be a quorum.
     refuseForeignVolumes(view, view.state?.formed ? [] : view.members);

@@ -1,26 +1,33 @@
-/** The plans that disrupt one member at a time: `restart`, `member replace` and `reclaim`. */
+/** The plans that disrupt one member at a time: `restart` and `member replace`. */
 import { CONTAINER } from "../../components/etcd-cluster/names";
-import { byQuorum, byState, cannotSee, isHealthy, isLeaving, quorumSurvives } from "../cluster/evidence";
+import {
+    byQuorum,
+    byState,
+    cannotSee,
+    isHealthy,
+    isLeaving,
+    quorumSurvives,
+    quorumSurvivesForNow,
+} from "../cluster/evidence";
 import { wrongMembers } from "../cluster/hashes";
-import { isRollbackAlarm } from "../cluster/membership";
 import { unlockedJobOf } from "../cluster/versions";
 import { hasAlarm, memberAt, reasonOf, rolloutOf, type Member, type View } from "../cluster/view";
 import { pendingRequestOf } from "../recovery/request";
 import { Refusal } from "../support/errors";
 import { volumeDeletion, type Plan } from "./plan";
 
-const refusal = ({ cluster }: View, why: string): Refusal => new Refusal(`${why} Next: ${cluster.command("doctor")}`);
+export const refusal = ({ cluster }: View, why: string): Refusal => new Refusal(why, cluster.command("doctor"));
 
 export const isSmall = ({ members }: View): boolean => members.length <= 2;
 
 /** The followers, highest ordinal first, and then the leader. */
-export function leaderLast({ members }: View): Member[] {
+export function leaderLast({ members }: Pick<View, "members">): Member[] {
     const leads = ({ report }: Member) => Number(report?.metrics?.role === "leader");
     return [...members].sort((a, b) => leads(a) - leads(b) || b.ordinal - a.ordinal);
 }
 
 /** A member that is down may always be repaired: whatever else is under way is probably waiting for it. */
-function refuseIfBusy(view: View, member: Member): void {
+export function refuseIfBusy(view: View, member: Member): void {
     const job = unlockedJobOf(view);
     const activity = job ? `Job ${job}` : pendingRequestOf(view) && "a recovery or restore";
     if (activity && !isLeaving(member) && byState(member, { serving: true, unknown: member.isReady, down: false })) {
@@ -69,13 +76,15 @@ function restartInterrupts(view: View, member: Member): boolean {
     }
     if (claim?.metadata?.deletionTimestamp) {
         throw new Refusal(
-            `the PVC of ${name} is being deleted, so a restart would delete its data. If you want that: ${view.cluster.command(`member replace ${ordinal}`)}`,
+            `the PVC of ${name} is being deleted, so a restart would delete its data. A replacement checks that this is safe.`,
+            view.cluster.command(`member replace ${ordinal}`),
         );
     }
     const isOutdated = pod.metadata?.labels?.["controller-revision-hash"] !== view.statefulSet.status?.updateRevision;
     if (isOutdated && imageOf(pod.spec) !== imageOf(view.statefulSet.spec?.template.spec)) {
         throw new Refusal(
-            `${name} would return with another etcd image, without the rollout's checks. Finish or revert that change with pulumi up.`,
+            `${name} would return with another etcd image, without the rollout's checks. Finish or revert that change.`,
+            "pulumi up",
         );
     }
     refuseIfBusy(view, member);
@@ -93,11 +102,10 @@ export function planReplacement(view: View, ordinal: number): Plan {
     const member = memberAt(view, ordinal);
     const { name } = member;
     if (!view.statefulSet) {
-        throw new Refusal(
-            "the StatefulSet does not exist, so nothing would recreate the pod. Run pulumi up --refresh.",
-        );
+        throw new Refusal("the StatefulSet does not exist, so nothing would recreate the pod.", "pulumi up --refresh");
     }
-    if (!quorumSurvives(view, member)) {
+    const isSafe = quorumSurvives(view, member);
+    if (!isSafe && !quorumSurvivesForNow(view, member)) {
         const why = `the other members cannot confirm a quorum without ${name}${view.problem ? ` (${view.problem})` : ""}, so this volume may hold the only copy of some writes.`;
         throw refusal(view, byQuorum(view, { serving: why, down: why, unknown: cannotSee(view) }));
     }
@@ -109,9 +117,14 @@ export function planReplacement(view: View, ordinal: number): Plan {
         text: [
             `This deletes the pod ${name} and its PVC, and with it this member's copy of the data and any quarantined data.`,
             "The other members have a quorum, and the new member copies the data from them.",
+            ...(isSafe
+                ? []
+                : [
+                      "Another member's PVC is being deleted. If its pod stops before this one has joined, the cluster needs a recovery.",
+                  ]),
         ],
         steps: [volumeDeletion(member)],
-        risks: [],
+        risks: isSafe ? [] : ["outage"],
     };
 }
 
@@ -130,42 +143,4 @@ function refuseGoodMember(view: View, name: string): void {
             `${unhashed.name} gave no hash of its data, so it may be the one that caused alarm CORRUPT.`,
         );
     }
-}
-
-export function planReclaim(view: View): Plan {
-    refuseReclaim(view);
-    const revision = Math.min(...view.members.map(({ report }) => report!.metrics!.revision));
-    return {
-        text: [
-            `This discards the history before revision ${revision}. Current keys and values stay.`,
-            "Watchers and readers of older revisions must read again. Each member then pauses while it is defragmented.",
-        ],
-        steps: [
-            { action: "compact", source: String(revision) },
-            ...leaderLast(view).map(({ name }) => ({ action: "defragment" as const, member: name })),
-        ],
-        risks: isSmall(view) ? ["outage"] : [],
-    };
-}
-
-/** Throws unless all members serve, and every alarm is about a full database. */
-export function refuseReclaim(view: View): void {
-    if (hasAlarm(view, "CORRUPT")) {
-        throw refusal(view, "alarm CORRUPT is raised, and a compaction would discard the evidence.");
-    }
-    if (view.membership?.alarms.some(isRollbackAlarm)) {
-        throw refusal(view, "a rollback has stopped client writes, and they must stay stopped until it ends.");
-    }
-    const other = view.members.find(
-        (member) => !member.report?.hasQuorum || !member.report.metrics || isLeaving(member),
-    );
-    if (other || !view.membership) {
-        const why =
-            other && `${other.name} does not (${isLeaving(other) ? "it is being deleted" : reasonOf(other).text})`;
-        throw refusal(view, `every member must serve, but ${why ?? view.problem}.`);
-    }
-    if (!isSmall(view) && !quorumSurvives(view, view.members[0]!)) {
-        throw refusal(view, "the member list has too many voters without a pod.");
-    }
-    refuseIfBusy(view, view.members[0]!);
 }

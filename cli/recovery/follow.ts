@@ -69,7 +69,10 @@ export async function follow(cluster: Cluster, request: Request, plan: Plan, alr
         return { value: { ...value, next }, text, code: EXIT.unhealthy };
     }
     await withdraw(view, request);
-    return { value, text: `recovered: all ${view.members.length} members are Ready` };
+    return {
+        value,
+        text: `recovered${alreadyDone ? " by the earlier command" : ""}: all ${view.members.length} members are Ready`,
+    };
 }
 
 /** A member that answers needs no new volume: it quarantines its data and joins by itself. */

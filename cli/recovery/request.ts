@@ -60,8 +60,8 @@ function timeOf({ members }: View): number | undefined {
     return times.length === 0 ? undefined : Math.max(...times);
 }
 
-export const hasExpired = (view: View, { expires }: Request): boolean =>
-    (timeOf(view) ?? 0) > Number(expires ?? Infinity);
+export const hasExpired = (view: View, { expires }: Request, graceSeconds = 0): boolean =>
+    (timeOf(view) ?? 0) > Number(expires ?? Infinity) + graceSeconds;
 
 export function restoreJobOf(view: View, { request }: Request): V1Job | undefined {
     const job = objectOf(view, "Job", view.cluster.names.restoreNow);
@@ -80,6 +80,10 @@ export function pendingRequestOf(view: View): Request | undefined {
     const hasSource = request.backup ? endOf(job)?.type === "Complete" : !hasExpired(view, request);
     return hasBegun(view, request) || hasRunningJob || (hasSource && !isRefused(view, request)) ? request : undefined;
 }
+
+/** The purpose with the name of its source, because "latest" and "2 hours ago" soon mean another one. */
+export const exactPurpose = ({ purpose, backup, replays }: Request): string =>
+    backup === undefined ? purpose : `restore ${replays ? "archive" : "backup"}:${backup}`;
 
 export const describeRequest = (request: Request): string =>
     printable(

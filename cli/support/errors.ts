@@ -11,8 +11,16 @@ export const EXIT_MEANINGS: Record<keyof typeof EXIT, string> = {
 };
 
 export class Refusal extends Error {
-    constructor(readonly reason: string) {
+    readonly reason: string;
+
+    /** `next` is the command that must come first, if the refusal knows it. */
+    constructor(
+        readonly why: string,
+        readonly next?: string,
+    ) {
+        const reason = next ? `${why} Next: ${next}` : why;
         super(`${reason}\nNothing was changed.`);
+        this.reason = reason;
     }
 }
 

@@ -33,6 +33,8 @@ export const SCRIPTS_VERSION = "etcd-cluster/scripts-version";
 /** The StatefulSet's annotation with the URN of its component; see preflight/owner.ts. */
 export const OWNER = "etcd-cluster/owner";
 
+export const CURRENT_CA = "the CA";
+
 /** The keys of the ConfigMap of tls/expiries.ts, and the one certificate there that may expire without harm. */
 export const [EXPIRIES, INHERITED_LIFETIME, PREVIOUS_CA] = [
     "expiries",

@@ -27,7 +27,8 @@ describe("reason codes", () => {
         assert.doesNotMatch(members, /log_status/);
         const causes = /crash_cause STATUS: prints (.*?)\./.exec(members)![1]!.split(/, | or /);
         const reported = calls.flatMap(({ code }) => causes.map((cause) => code.replace("$cause", cause)));
-        assert.deepEqual([...new Set([...reported, "wait-other"])].sort(), [...POD_CODES].sort());
+        const written = Array.from(members.matchAll(/'reason-code: ([\w-]+)'/g), ([, code]) => code);
+        assert.deepEqual([...new Set([...reported, ...written, "wait-other"])].sort(), [...POD_CODES].sort());
     });
 
     it("each have more advice than an unknown code", () => {

@@ -15,7 +15,7 @@ import { capacityAlerts, databaseAlerts, defragmentationOverdue } from "./storag
 
 /** `members` holds the label matchers for the members' metrics. */
 export function alerts(
-    options: Options<"resources">,
+    options: Options<"resources" | "tlsLifetime">,
     members: string,
     namespace: string,
     expiries?: Expiries,

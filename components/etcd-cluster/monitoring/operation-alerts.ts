@@ -1,6 +1,7 @@
 /** Alerts on what must happen in time: rollouts, renewals of certificates, and backups. */
 import type { Options } from "../config/options";
-import { clientCertificateName, namesOf, PREVIOUS_CA } from "../names";
+import { millisecondsIn } from "../config/spelling/durations";
+import { clientCertificateName, CURRENT_CA, namesOf, PREVIOUS_CA } from "../names";
 import { certificateObjects } from "../tls/cert-manager";
 import type { Expiries } from "../tls/expiries";
 import { PER_CLUSTER, type Alert } from "./alert";
@@ -29,8 +30,15 @@ export function rolloutAlerts({ name }: Options, members: string, namespace: str
  * etcd has no metric for certificate expiry. The dates come from cert-manager, or this program writes them into the rule. The label
  * `certificate` names the one that expires first.
  */
-export function certificateAlerts(options: Options, namespace: string, generated: Expiries = {}): Alert[] {
-    const sources = [...fromCertManager(options, namespace), ...Object.entries(generated).map(fixedDate)];
+export function certificateAlerts(
+    options: Options<"tlsLifetime">,
+    namespace: string,
+    generated: Expiries = {},
+): Alert[] {
+    const dates = Object.entries(generated).map(([certificate, end]) =>
+        fixedDate(certificate, end, options.tlsLifetime),
+    );
+    const sources = [...fromCertManager(options, namespace), ...dates];
     const expiresWithin = (severity: Alert["severity"], days: number): Alert => ({
         name: "EtcdCertificateEnds",
         severity,
@@ -45,8 +53,14 @@ export function certificateAlerts(options: Options, namespace: string, generated
     return sources.length > 0 ? [expiresWithin("warning", 30), expiresWithin("critical", 7)] : [];
 }
 
-function fixedDate([certificate, end]: [string, string]): string {
-    const date = `vector(${Math.floor(Date.parse(end) / 1000)})${certificate === PREVIOUS_CA ? " > time()" : ""}`;
+/** A certificate counts only in the second half of its life, because `pulumi up` would not renew it sooner. */
+function fixedDate(certificate: string, end: string, lifetime?: string): string {
+    let date = `vector(${Math.floor(Date.parse(end) / 1000)})`;
+    if (certificate === PREVIOUS_CA) {
+        date += " > time()";
+    } else if (certificate !== CURRENT_CA && lifetime !== undefined) {
+        date += ` < time() + ${Math.floor(millisecondsIn(lifetime) / 3_600_000) * 1800}`;
+    }
     return `label_replace(${date}, "certificate", "${certificate}", "", "")`;
 }
 

@@ -77,7 +77,7 @@ export function prometheusRule(options: Options, expiries?: pulumi.Input<Expirie
     };
 }
 
-const RULE_KEYS = ["namespace", "monitoring", "resources"] as const;
+const RULE_KEYS = ["namespace", "monitoring", "resources", "tlsLifetime"] as const;
 
 function ruleGroups(options: OptionsIn<typeof RULE_KEYS>, expiries?: Expiries): IPrometheusRule["spec"] {
     const { name, namespace, monitoring } = options;

@@ -2,7 +2,7 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 
-import { EXPIRIES, INHERITED_LIFETIME, namesOf, PREVIOUS_CA } from "../names";
+import { CURRENT_CA, EXPIRIES, INHERITED_LIFETIME, namesOf, PREVIOUS_CA } from "../names";
 import { allOf, type After, type Context } from "../shared/context";
 import { metadata } from "../shared/metadata";
 import type { Certificates } from "./generated-certificates";
@@ -28,7 +28,7 @@ export function registerExpiries(
             ...Object.fromEntries(
                 Object.entries(clients).map(([client, end]) => [`the certificate of client ${client}`, end]),
             ),
-            "the CA": ca,
+            [CURRENT_CA]: ca,
             ...(firstCa !== ca && { [PREVIOUS_CA]: firstCa }),
         }));
     const data = {

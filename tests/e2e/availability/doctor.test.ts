@@ -49,14 +49,16 @@ describe("etcd-cluster doctor on three nodes repairs", function () {
         await repaired(stack, "corrupt");
     });
 
-    it("a member on a dead node", async () => {
+    it("a member on a dead node, and then the quorum that this leaves on one node", async () => {
         // The first node also runs the control plane.
         const { node } = (await view.pods()).find((pod) => pod.node !== nodes[0])!;
+        const taints = () => kubectl("get", "node", node, "-o", "jsonpath={.spec.taints}");
         await nodeCutOff(node, async () => {
-            const taints = () => kubectl("get", "node", node, "-o", "jsonpath={.spec.taints}");
             await waitFor("Kubernetes to notice", taints, { limit: 180 });
-            await repaired(stack, "member-unreachable");
+            await repaired(stack, "member-unreachable", stack.name, "quorum-on-one-node");
         });
+        await waitFor("the node", async () => (await taints()) === "", { limit: 180 });
+        await repaired(stack, "quorum-on-one-node");
     });
 
     it("two members whose volumes no node can mount, by a recovery that replaces only the named ones", async () => {
@@ -68,6 +70,10 @@ describe("etcd-cluster doctor on three nodes repairs", function () {
         assert.match((await diagnosed(stack, "no-quorum")).advice!, /etcd-cluster recover/);
         assert.equal((await cli(stack, `recover --yes --replace ${ordinalOf(survivor)}`)).status, 2);
         assert.equal((await cli(stack, `recover --yes --replace ${ordinalOf(lost[0]!)}`)).status, 4);
-        await repaired(stack, "member-unschedulable");
+        await cliOk(
+            stack,
+            `${/member replace \d/.exec((await diagnosed(stack, "member-unschedulable")).next)![0]} --yes`,
+        );
+        await view.complete(3);
     });
 });

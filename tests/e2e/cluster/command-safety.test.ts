@@ -108,4 +108,15 @@ describe("etcd-cluster under stress", function () {
         );
         assert.equal(await greeting(), "old\n");
     });
+
+    it("finishes a restore that was killed after it had replaced the data", async () => {
+        await cliOk(stack, "backup now");
+        const earlier = await state("recovered");
+        await killedWhen(stack, "restore backup:latest --yes", async () => (await state("recovered")) !== earlier);
+        await view.settled(3);
+        await cliOk(stack, "etcdctl -- put greeting later");
+        assert.equal(JSON.parse(await cliOk(stack, "restore backup:latest --yes -o json")).alreadyDone, true);
+        assert.equal(await greeting(), "later\n");
+        assert.doesNotMatch(await stack.kubectl("get", "jobs", "-o", "name"), /-now$/m);
+    });
 });

@@ -90,6 +90,7 @@ describe("etcd-cluster doctor repairs", function () {
 
     it("a root password that someone changed in etcd", async () => {
         await cliOk(stack, "etcdctl -- user passwd root --interactive=false", "changed-password\n");
+        assert.equal((await cli(stack, "status")).status, 1);
         await stack.kubectl("delete", "pod", `${stack.name}-0`);
         await repaired(stack, "wrong-root-password", "changed-password");
     });

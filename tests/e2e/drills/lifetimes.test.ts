@@ -3,7 +3,7 @@ import assert from "assert";
 import { X509Certificate } from "crypto";
 
 import { endingTomorrow } from "../../support/certificates";
-import { cli, cliOk } from "../../support/e2e/cli";
+import { cliOk } from "../../support/e2e/cli";
 import { EtcdStack } from "../../support/e2e/stack";
 
 const [HOUR, DAY] = [3_600_000, 86_400_000];
@@ -52,7 +52,7 @@ describe("generated certificates", () => {
             await stack.kubectl("delete", "pod", `${stack.name}-0`);
             await stack.kubectl("wait", "--for=condition=Ready", `pod/${stack.name}-0`, "--timeout=180s");
             assert.deepEqual(await firstToExpire(stack), ["the certificate of client orders", ofClient]);
-            assert.match((await cli(stack, "doctor")).stdout, /Problem: The certificate of client orders expires in/);
+            assert.match(await cliOk(stack, "doctor"), /is healthy/, "pulumi up would not renew it yet");
 
             await stack.configure({ tlsLifetime: "5y" });
             await stack.upped();

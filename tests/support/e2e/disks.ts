@@ -1,7 +1,9 @@
 // Locates, deletes and fills volumes of the local test cluster.
-import { spawnSync } from "child_process";
+import assert from "assert";
+import { execFile, spawnSync } from "child_process";
 import * as fs from "fs";
 import * as path from "path";
+import { promisify } from "util";
 
 import { findSandbox } from "../../../tools/dev-cluster/kubernetes/sandbox";
 import { home } from "./processes";
@@ -44,4 +46,19 @@ export function fill(disk: string): string {
         while (spawnSync("fallocate", grow()).status === 0);
     }
     return file;
+}
+
+/** Makes every write to a volume hang. Returns a function that ends that, even after the volume was unmounted. */
+export async function freeze(volume: string): Promise<() => Promise<void>> {
+    assert.notEqual(fs.statSync(volume).dev, fs.statSync(home()).dev, "this would freeze the machine's disk");
+    let directory: number | undefined = fs.openSync(volume, "r");
+    const run = (flag: string) => promisify(execFile)("fsfreeze", [flag, `/proc/${process.pid}/fd/${directory}/`]);
+    await run("--freeze");
+    return async () => {
+        if (directory !== undefined) {
+            await run("--unfreeze");
+            fs.closeSync(directory);
+            directory = undefined;
+        }
+    };
 }

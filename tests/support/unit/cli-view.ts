@@ -71,3 +71,28 @@ export const SUPPORTED = [
 
 /** Its pod is Ready, but kubectl exec fails. */
 export const unseen = (ordinal: number): Member => ({ ...silent(ordinal), isReady: true });
+
+export const LEADERLESS = { hasQuorum: false, status: "NOT READY: member a0 has no leader" };
+export const supported = (members: Member[], more: Partial<View> = {}) =>
+    view(members, { ...more, objects: [...SUPPORTED, ...(more.objects ?? [])] });
+export const deleting = (each: Member, part: "pod" | "claim"): Member => ({
+    ...each,
+    [part]: { ...each[part], metadata: { ...each[part]!.metadata, deletionTimestamp: new Date(0) } },
+});
+
+/** What a member can look like. */
+export const KINDS = {
+    serving: (n: number) => member(n),
+    "serving, PVC deleted": (n: number) => deleting(member(n), "claim"),
+    "serving, pod deleted": (n: number) => ({ ...deleting(member(n), "pod"), isReady: false }),
+    "unknown, Ready": unseen,
+    "unknown, check timed out": (n: number) => ({
+        ...member(n, { hasQuorum: false, metrics: undefined }),
+        isReady: true,
+    }),
+    "unknown, not Ready": silent,
+    "down, leaderless": (n: number) => member(n, LEADERLESS),
+    "down, empty": (n: number) => member(n, { hasQuorum: false, hasData: false, metrics: undefined }),
+    "down, no pod": (n: number) => ({ ...silent(n), pod: undefined, silence: undefined }),
+};
+export type Kind = keyof typeof KINDS;

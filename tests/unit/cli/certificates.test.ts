@@ -32,6 +32,13 @@ describe("the certificate that expires first", () => {
         assert.match(found({ ...days, "the CA": 90 }, 80)!.problem, /^The CA expires/);
     });
 
+    it("is reported only once pulumi up would renew it", () => {
+        const members = [member(0, { certificateBegins: new Date(0), certificateEnds: new Date(30 * DAY) })];
+        const reading = { ...publishing({ "the certificate of client orders": 30 }), members };
+        const on = (day: number) => diagnose(reading, [], new Date(day * DAY))[0]?.id;
+        assert.deepEqual([on(1), on(15), on(16)], [undefined, undefined, "certificate-expires"]);
+    });
+
     it("is the previous copy of the CA only until that has expired", () => {
         const days = { "the CA": 3000, "the previous copy of the CA": 100 };
         assert.equal(found(days, 80)!.next, "pulumi stack output caCert");

@@ -174,6 +174,11 @@ describe("the search for the cluster", () => {
         assert.deepEqual([(await from()).namespace, (await from("default")).namespace], ["prod", "prod"]);
     });
 
+    it("prints commands with the namespace that they need", async () => {
+        const found = await findCluster({}, connect("", "prod db db\n", "staging"));
+        assert.equal(found.command("reclaim"), "etcd-cluster reclaim -n prod");
+    });
+
     it("finds the only one, also in another namespace or without its StatefulSet", async () => {
         assert.equal((await findCluster({}, connect("a db db\na db db-formation\na db db-recovery\n"))).name, "db");
         assert.equal((await findCluster({}, connect("", "b db db-formation\n"))).namespace, "b");

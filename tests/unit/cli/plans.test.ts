@@ -3,41 +3,27 @@ import assert from "assert";
 
 import fc from "fast-check";
 
-import type { Member, View } from "../../../cli/cluster/view";
 import { statusOf } from "../../../cli/commands/status";
 import { diagnose } from "../../../cli/doctor/diagnose";
 import { refuseIfChanged, type Plan } from "../../../cli/plans/plan";
 import { planContinuation, planRecovery, planRestore, resumable } from "../../../cli/plans/recoveries";
-import { planReclaim, planReplacement, planRestart } from "../../../cli/plans/repairs";
+import { planReclaim } from "../../../cli/plans/reclaim";
+import { planReplacement, planRestart } from "../../../cli/plans/repairs";
 import { Refusal, UsageError } from "../../../cli/support/errors";
-import { member, silent, SUPPORTED, unseen, view } from "../../support/unit/cli-view";
+import {
+    deleting,
+    KINDS,
+    LEADERLESS,
+    member,
+    silent,
+    supported,
+    unseen,
+    view,
+    type Kind,
+} from "../../support/unit/cli-view";
 
 const BACKUP = { name: "b1", text: "the backup b1", isFile: false };
-const LEADERLESS = { hasQuorum: false, status: "NOT READY: member a0 has no leader" };
-const supported = (members: Member[], more: Partial<View> = {}) =>
-    view(members, { ...more, objects: [...SUPPORTED, ...(more.objects ?? [])] });
-const deleting = (each: Member, part: "pod" | "claim"): Member => ({
-    ...each,
-    [part]: { ...each[part], metadata: { ...each[part]!.metadata, deletionTimestamp: new Date(0) } },
-});
 const healthy = () => [0, 1, 2].map((n) => member(n));
-
-/** What a member can look like. */
-const KINDS = {
-    serving: (n: number) => member(n),
-    "serving, PVC deleted": (n: number) => deleting(member(n), "claim"),
-    "serving, pod deleted": (n: number) => ({ ...deleting(member(n), "pod"), isReady: false }),
-    "unknown, Ready": unseen,
-    "unknown, check timed out": (n: number) => ({
-        ...member(n, { hasQuorum: false, metrics: undefined }),
-        isReady: true,
-    }),
-    "unknown, not Ready": silent,
-    "down, leaderless": (n: number) => member(n, LEADERLESS),
-    "down, empty": (n: number) => member(n, { hasQuorum: false, hasData: false, metrics: undefined }),
-    "down, no pod": (n: number) => ({ ...silent(n), pod: undefined, silence: undefined }),
-};
-type Kind = keyof typeof KINDS;
 
 describe("any plan", () => {
     const ordinal = fc.nat(4);
@@ -87,7 +73,13 @@ describe("any plan", () => {
                 for (const { action, member: name } of plan.steps) {
                     const n = Number(name?.at(-1));
                     seen.add(`${command} ${action}`);
-                    if (action === "delete-volume" && !remainsWithout(n)) {
+                    if (command === "replace" && plan.risks.includes("outage")) {
+                        const running = kinds.filter((kind) => kind === "serving" || kind === "serving, PVC deleted");
+                        assert.ok(
+                            running.includes("serving") && running.length > (kinds.length + votersWithoutPod) / 2,
+                        );
+                        assert.ok(!reading.members[n]!.isReady && !kinds[n]!.startsWith("serving"));
+                    } else if (action === "delete-volume" && !remainsWithout(n)) {
                         assert.ok(
                             plan.risks.includes("data-loss") && replace.includes(n),
                             `${command} deletes ${name}`,

@@ -383,6 +383,14 @@ const CASES: Case[] = [
         expiresInDays: 6,
         fire: ["EtcdCertificateEnds critical", "EtcdCertificateEnds warning"],
     },
+    ...[16, 14].map((expiresInDays) => ({
+        what: `a certificate of 30 days expires in ${expiresInDays}`,
+        series: HEALTHY,
+        args: { tlsLifetime: "30d" },
+        certificate: "the certificate of client orders",
+        expiresInDays,
+        fire: expiresInDays < 15 ? ["EtcdCertificateEnds warning"] : [],
+    })),
     {
         what: "the previous copy of the CA has expired",
         series: HEALTHY,

@@ -6,7 +6,7 @@
 
 # launch_etcd: runs etcd as planned, with the reconcile loop beside it, and returns etcd's exit status.
 launch_etcd() {
-    local state members token relay force='' result=0
+    local state members token relay watcher force='' result=0
     rm -f "$STATE_DIR/fatal" "$SCRATCH_DIR/log"
     { read -r state && read -r members && read -r token; } <"$STATE_DIR/plan"
     if [ "$state" = restart ]; then state=existing; fi
@@ -41,10 +41,13 @@ launch_etcd() {
             --pre-vote=true ${force:+--force-new-cluster} "$@" &
     } 2>"$SCRATCH_DIR/log"
     ETCD=$!
+    stall_loop &
+    watcher=$!
     reconcile_loop &
     RECONCILER=$!
     process_run_child "$ETCD" || result=$?
     process_stop_reconcile
+    process_stop "$watcher"
     process_wait "$relay" || true
     return "$result"
 }

@@ -3,7 +3,7 @@
 # Signal handling and waiting for process 1. start.sh sources this module first.
 #
 # Process 1 only waits. It has one CHILD at a time (the start decision, then etcd, then the pause before a restart). The
-# RECONCILER and the log relay run beside etcd. The kubelet signals only process 1:
+# RECONCILER, the log relay and stall_loop run beside etcd. The kubelet signals only process 1:
 #
 #   when                        sender             signal  receiver           effect
 #   preStop has finished        kubelet            TERM    process 1          process_on_term sets TERMINATING
@@ -12,6 +12,7 @@
 #   TERM arrived during a fork  process_run_child  TERM    CHILD              reaches a child that process_on_term missed
 #   etcd has exited             launch_etcd        TERM    RECONCILER         the loop belongs to that etcd process
 #   etcd must be restarted      RECONCILER         TERM    etcd               process 1 decides again
+#   the disk hangs              stall_loop         TERM    etcd               it closes its clients' connections
 #   180 s after preStop began   kubelet            KILL    everything         after 60 s if the liveness probe failed
 #
 # Two shell quirks matter. A trapped signal interrupts `wait` although the process still runs, so process_wait waits again. Right
@@ -63,10 +64,15 @@ process_run_child() {
     return "$result"
 }
 
+# process_stop PID: stops that child, and waits for it.
+process_stop() {
+    process_terminate "$1" &
+    process_wait "$1" || true
+}
+
 # process_stop_reconcile: stops the reconcile loop after etcd has exited.
 process_stop_reconcile() {
-    process_terminate "$RECONCILER" &
-    process_wait "$RECONCILER" || true
+    process_stop "$RECONCILER"
     RECONCILER=''
 }
 

@@ -56,6 +56,7 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 . "$SCRIPTS_DIR/member/crash.sh"
 . "$SCRIPTS_DIR/member/identity.sh"
 . "$SCRIPTS_DIR/member/inherit.sh"
+. "$SCRIPTS_DIR/member/stall.sh"
 . "$SCRIPTS_DIR/member/launch.sh"
 . "$SCRIPTS_DIR/member/bootstrap/report.sh"
 . "$SCRIPTS_DIR/member/bootstrap/bootstrap.sh"
@@ -83,7 +84,7 @@ SCRIPTS_DIR=${SCRIPTS_DIR:-/scripts}
 main() {
     local result began
     log_phase waiting
-    rm -f "$STATE_DIR"/last-* "$STATE_DIR/surplus" "$STATE_DIR/no-surplus" "$STATE_DIR/starting" "$STATE_DIR/begun"
+    rm -f "$STATE_DIR"/last-* "$STATE_DIR/surplus" "$STATE_DIR/no-surplus" "$STATE_DIR/starting" "$STATE_DIR/begun" "$STATE_DIR/stalled"
     PAUSE=1
     while :; do
         if [ "$TERMINATING" = yes ]; then exit 0; fi
@@ -187,7 +188,7 @@ start_without_data() {
 
 # handle_exit STATUS SECONDS: handles etcd's exit after SECONDS. Returns if etcd is to be restarted in this container.
 handle_exit() {
-    rm -f "$STATE_DIR/auth-verified"
+    rm -f "$STATE_DIR/auth-verified" "$STATE_DIR/stalled"
     if [ "$TERMINATING" = yes ]; then
         record_clean_stop
         exit 0

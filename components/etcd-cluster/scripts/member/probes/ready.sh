@@ -36,9 +36,18 @@ warnings() {
     fi
 }
 
+# current_status: prints the status, unless it still says that the member is up.
+current_status() {
+    grep -qsx 'reason-code: starting' "$STATE_DIR/status" || file_read "$STATE_DIR/status"
+}
+
 # main: exits 0 when ready.
 main() {
     local began text
+    if [ -e "$STATE_DIR/stalled" ]; then
+        file_read "$STATE_DIR/stalled"
+        exit 1
+    fi
     if [ -e "$STATE_DIR/leaving" ] || [ ! -e "$STATE_DIR/auth-verified" ]; then
         file_read "$STATE_DIR/status"
         exit 1
@@ -49,7 +58,7 @@ main() {
         if ! clock_elapsed "$began" 4 && has_corrupt_alarm; then
             echo "alarm CORRUPT: members have inconsistent data, and writes are refused. etcd-cluster doctor finds the wrong one. See docs/troubleshooting.md, 'Alarm CORRUPT'."
         else
-            echo "etcd's /readyz fails: no leader, or too slow to answer. $(file_read "$STATE_DIR/status")"
+            echo "etcd's /readyz fails: no leader, or too slow to answer. $(current_status)"
         fi
         exit 1
     fi

@@ -1,0 +1,78 @@
+/** Asks each command's plan before the doctor advises it. The first finding of the result is the one to act on. */
+import type { CoreV1Event } from "@kubernetes/client-node";
+
+import type { View } from "../cluster/view";
+import { planReclaim } from "../plans/reclaim";
+import { planRecovery, planRestore, RECOVER, resumable } from "../plans/recoveries";
+import { planReplacement, planRestart } from "../plans/repairs";
+import { pendingRequestOf, requestOf } from "../recovery/request";
+import { Refusal } from "../support/errors";
+import { faults, risks } from "./diagnose";
+import type { Finding } from "./finding";
+import { commandOf } from "./unfinished";
+
+export function advise(view: View, warnings: CoreV1Event[], now = new Date()): Finding[] {
+    const ask = refusals(view);
+    const withoutRefusedLines = (finding: Finding): Finding => {
+        const lines = finding.advice?.split("\n").filter((line) => !ask(line));
+        return { ...finding, advice: lines?.join("\n") };
+    };
+    const blocking = faults(view, warnings, now).map(withoutRefusedLines);
+    const all = [...blocking, ...risks(view, warnings, now).map(withoutRefusedLines)];
+    const first = blocking.find(({ next }) => !ask(next));
+    const ordered = first ? [first, ...all.filter((finding) => finding !== first)] : all;
+    return ordered.map((finding) => {
+        const refusal = ask(finding.next);
+        if (!refusal) {
+            return finding;
+        }
+        const { why, next } = refusal;
+        const leadsOn = next !== undefined && next !== view.cluster.command("doctor") && !ask(next);
+        return {
+            ...finding,
+            advice: `Its repair would be refused now: ${why.split(" Next: ")[0]}`,
+            next: leadsOn ? next : (first?.next ?? view.cluster.command("status")),
+        };
+    });
+}
+
+/** Returns a function that finds the refusal of the command with which a line ends. */
+function refusals(view: View): (line: string) => Refusal | undefined {
+    const all = [...planners(view)];
+    return (line) => {
+        try {
+            all.find(([command]) => line.endsWith(command))?.[1]();
+            return undefined;
+        } catch (error) {
+            if (error instanceof Refusal) {
+                return error;
+            }
+            throw error;
+        }
+    };
+}
+
+/** Each line that the doctor may print and that has a plan. The doctor does not read the store, so a source has no size. */
+function planners(view: View): Map<string, () => unknown> {
+    const all = new Map<string, () => unknown>();
+    const add = (words: string, planner: () => unknown) => all.set(view.cluster.command(words), planner);
+    const recover = (member?: number) => () => resumable(view, RECOVER, { member }) ?? planRecovery(view, { member });
+    const restore = (isFile: boolean) => () => planRestore(view, { name: "", text: "", isFile }, {});
+    add("reclaim", () => planReclaim(view));
+    add("recover", recover());
+    add("restore backup:latest", restore(false));
+    add("restore --to latest", restore(false));
+    add("restore FILE", restore(true));
+    for (const { ordinal } of view.members) {
+        add(`restart ${ordinal}`, () => planRestart(view, ordinal));
+        add(`member replace ${ordinal}`, () => planReplacement(view, ordinal));
+        add(`recover --member ${ordinal}`, recover(ordinal));
+    }
+    const request = requestOf(view);
+    if (request && pendingRequestOf(view)) {
+        all.delete(commandOf(view, request));
+    } else if (request?.backup) {
+        all.set(commandOf(view, request), restore(false));
+    }
+    return all;
+}

@@ -1,0 +1,37 @@
+/** The findings about certificates. */
+import { PREVIOUS_CA } from "../../components/etcd-cluster/names";
+import { allExpiries, mountedExpiries, needsRenewal, type Expiry } from "../cluster/certificates";
+import type { View } from "../cluster/view";
+import { ageOf } from "../support/output";
+import { SAFE, type Finding } from "./finding";
+
+const RENEW = "This command renews a generated certificate; renew any other at its source.";
+
+export function expiredOnMembers(view: View, now: Date): Finding | undefined {
+    const expiry = mountedExpiries(view).find(({ ends }) => ends <= now);
+    return expiry && { ...describe(expiry, now), advice: `Do not start a recovery. ${RENEW}` };
+}
+
+/** Such as a client's, which `pulumi up` delivers only after the rollout. */
+export function expiredElsewhere(view: View, now: Date): Finding | undefined {
+    const expiry = allExpiries(view, now).find(({ ends }) => ends <= now);
+    return expiry && !expiredOnMembers(view, now) ? describe(expiry, now) : undefined;
+}
+
+export function dueCertificate(view: View, now: Date): Finding | undefined {
+    const expiry = allExpiries(view, now).find((each) => needsRenewal(view, each, now));
+    return expiry && expiry.ends > now ? describe(expiry, now) : undefined;
+}
+
+function describe({ certificate, ends }: Expiry, now: Date): Finding {
+    const seconds = (+ends - +now) / 1000;
+    return {
+        id: seconds > 0 ? "certificate-expires" : "certificate-expired",
+        problem: `T${certificate.slice(1)} ${seconds > 0 ? `expires in ${ageOf(seconds)}` : "has expired, so new connections fail"}.`,
+        data: SAFE,
+        ...(certificate === PREVIOUS_CA
+            ? { advice: "Give every client that has its own copy the current one.", next: "pulumi stack output caCert" }
+            : { advice: RENEW, next: "pulumi up" }),
+        manual: "docs/tls-and-secrets.md, 'Expired certificates'",
+    };
+}

@@ -1,0 +1,108 @@
+/** The findings about the database: its alarms and its size. */
+import { isHealthy } from "../cluster/evidence";
+import { wrongMembers } from "../cluster/hashes";
+import { isRollbackAlarm } from "../cluster/membership";
+import { hasAlarm, quotaOf, type View } from "../cluster/view";
+import { FULL, servingMembers } from "../plans/reclaim";
+import { requestOf } from "../recovery/request";
+import { compareHashes } from "./advice";
+import { SAFE, type Advice, type Found } from "./finding";
+import { commandOf } from "./unfinished";
+
+/** The threshold of the alert EtcdQuotaLow. */
+const QUOTA_LOW = 0.75;
+const MANUAL = "docs/troubleshooting.md, 'The database is full'";
+
+export function alarms(view: View): Found[] {
+    const { membership } = view;
+    const full = membership?.alarms.filter(({ type }) => type === "NOSPACE") ?? [];
+    return [
+        hasAlarm(view, "CORRUPT") && {
+            id: "corrupt",
+            problem: "Alarm CORRUPT: the members have different data, and refuse writes.",
+            ...corruption(view),
+        },
+        full.some(isRollbackAlarm) && {
+            id: "rollback",
+            problem: "A rollback has stopped client writes.",
+            data: SAFE,
+            ...(requestOf(view)?.backup
+                ? {
+                      advice: "This follows the rollback to its end.",
+                      next: commandOf(view, requestOf(view)!),
+                  }
+                : {
+                      advice: "If no pulumi up is running, this finishes the rollback. To abandon it, unset confirmRollback, recoverSnapshot and recoverFrom first.",
+                      next: "pulumi up",
+                  }),
+            manual: "docs/disaster-recovery.md, 'Roll back to an earlier backup'",
+        },
+        !full.every(isRollbackAlarm) && {
+            id: "database-full",
+            problem: "Alarm NOSPACE: the database is full, and all members refuse writes.",
+            ...shrinkBelow(view, FULL),
+        },
+    ];
+}
+
+function corruption(view: View): Advice {
+    const { cluster, members } = view;
+    const wrong = wrongMembers(view);
+    const unknown = compareHashes((words) => cluster.command(words));
+    if (!wrong || (wrong.length === 0 && members.some(({ report, hash }) => report?.hasQuorum && !hash))) {
+        return unknown;
+    }
+    const member = members.find(({ name }) => name === wrong[0]);
+    return member
+        ? {
+              data: `The data of ${member.name} differs from the majority's, and clients may read it.`,
+              next: cluster.command(`member replace ${member.ordinal}`),
+              manual: unknown.manual,
+          }
+        : {
+              data: "All running members have the same data now.",
+              advice: "Continue only if every member that is down has an empty volume.",
+              next: cluster.command("etcdctl -- alarm disarm"),
+              manual: unknown.manual,
+          };
+}
+
+export function quotaLow(view: View): Found {
+    const used =
+        Math.max(...view.members.map(({ report }) => report?.metrics?.dbSize ?? 0)) / (quotaOf(view) ?? Infinity);
+    return (
+        used >= QUOTA_LOW &&
+        !hasAlarm(view, "NOSPACE") && {
+            id: "quota-low",
+            problem: `The database has ${Math.round(used * 100)}% of its quota.`,
+            advice: "If you have just run this, the current keys need that much: delete some, or raise quotaBackendBytes.",
+            ...shrinkBelow(view, QUOTA_LOW),
+        }
+    );
+}
+
+/** `reclaim` frees only history and unused pages. */
+function shrinkBelow(view: View, share: number): Advice {
+    const isFutile = servingMembers(view).every(({ report }) => {
+        const { revision, compactRevision, dbInUse, dbSize } = report!.metrics!;
+        return revision === compactRevision && dbInUse > 0.99 * dbSize && dbSize > share * (quotaOf(view) ?? Infinity);
+    });
+    return isFutile && view.membership
+        ? tooManyKeys(view)
+        : { data: SAFE, next: view.cluster.command("reclaim"), manual: MANUAL };
+}
+
+export function tooManyKeys({ cluster, members }: View): Advice {
+    const down = members.find((member) => !isHealthy(member));
+    const advice = [
+        "No history is left to discard. Delete keys that you do not need, or raise quotaBackendBytes and storageSize.",
+        ...(down
+            ? [
+                  `A larger quota cannot roll out while ${down.name} is down.`,
+                  `If it is gone for good, first run: ${cluster.command(`member replace ${down.ordinal}`)}`,
+              ]
+            : []),
+    ];
+    const next = `${cluster.command("etcdctl -- del --prefix PREFIX")} && ${cluster.command("reclaim")}`;
+    return { data: SAFE, advice: advice.join("\n"), next, manual: MANUAL };
+}

@@ -1,0 +1,72 @@
+/** For how long a member has been down, and for how long its state may last before waiting is no advice. */
+import type { CoreV1Event } from "@kubernetes/client-node";
+
+import type { Code } from "../cluster/reason";
+import { endOf, objectOf, type Member, type View } from "../cluster/view";
+
+/** The states that may end by themselves. */
+const USUAL_SECONDS: Partial<Record<Code, number>> = {
+    "crash-unknown": 300,
+    leaving: 300,
+    other: 180,
+    queued: 600,
+    restoring: 300,
+    starting: 300,
+    "unready-no-leader": 300,
+    "wait-expansion": 900,
+    "wait-other": 600,
+    "wait-quorum": 300,
+    "wait-recovery": 600,
+};
+
+/** A running member may be receiving or loading its database, at least this fast. */
+const BYTES_PER_SECOND = 5e6;
+
+/** When the pod was last Ready, or else created. In milliseconds, and NaN without a pod. */
+export function downSince({ pod }: Member): number {
+    const { creationTimestamp, deletionTimestamp, deletionGracePeriodSeconds = 0 } = pod?.metadata ?? {};
+    const ready = pod?.status?.conditions?.find(({ type }) => type === "Ready");
+    if (ready?.status === "True") {
+        return +new Date(deletionTimestamp ?? NaN) - deletionGracePeriodSeconds * 1000;
+    }
+    return +new Date(ready?.lastTransitionTime ?? creationTimestamp ?? NaN);
+}
+
+/** The probe's failures precede the change of the pod's condition. */
+const LEAD_MS = 60_000;
+
+export const predatesFault = (member: Member, time: Date | undefined): boolean =>
+    +new Date(time ?? NaN) < downSince(member) - LEAD_MS;
+
+/** The warnings about this very pod and PVC since the member went down, oldest first. */
+export function currentWarnings(member: Member, warnings: CoreV1Event[]): CoreV1Event[] {
+    const uids = [member.pod, member.claim].flatMap((object) => object?.metadata?.uid ?? []);
+    return warnings.filter(
+        ({ involvedObject, lastTimestamp }) =>
+            uids.includes(involvedObject.uid!) && !predatesFault(member, lastTimestamp),
+    );
+}
+
+/** For how many seconds the state has lasted, if that is longer than usual. */
+export function overdueSeconds(view: View, member: Member, code: Code, now: Date): number | undefined {
+    const { restore, restoreNow } = view.cluster.names;
+    const isRecovery = code === "restoring" || code === "wait-recovery";
+    // A restore Job has its own deadlines.
+    if (isRecovery && [restore, restoreNow].some((name) => isRunning(view, name))) {
+        return undefined;
+    }
+    // A member that has been down for long may have made progress just now.
+    const isStep = member.report && (isRecovery || (code === "starting" && !member.report.wasUp));
+    const seconds = (isStep ? member.report!.statusSeconds : undefined) ?? (+now - downSince(member)) / 1000;
+    const largest = Math.max(
+        0,
+        ...view.members.map(({ report }) => report?.metrics?.dbSize ?? report?.uploadBytes ?? 0),
+    );
+    const usual = (USUAL_SECONDS[code] ?? Infinity) + (member.report ? largest / BYTES_PER_SECOND : 0);
+    return seconds > usual ? seconds : undefined;
+}
+
+function isRunning(view: View, name: string): boolean {
+    const job = objectOf(view, "Job", name);
+    return job !== undefined && !job.spec?.suspend && !endOf(job);
+}

@@ -1,0 +1,80 @@
+#!/bin/sh
+# Notices a disk that hangs. etcd then keeps its connections and answers pings, so its clients time out but never move. TERM makes it
+# close them, although it cannot exit. Nothing here may touch the volume.
+#
+# Sets: SCRATCH_DIR STUCK
+
+STALL_SECONDS=${STALL_SECONDS:-6}         # clients are free about three seconds later, and watches about nine
+PROC=${PROC:-/proc}
+
+# stall_loop: runs beside etcd. The disk hangs if a thread stays in one uninterruptible sleep while the device completes no write. A
+# slow disk, a defragmentation and an incoming snapshot all complete writes.
+stall_loop() {
+    local evidence previous='' since
+    # The reconcile loop has the same $$.
+    SCRATCH_DIR=$SCRATCH_DIR/stall STUCK=''
+    while sleep 2; do
+        stall_find_thread
+        evidence=${STUCK:+$(stall_wakeups) $(stall_writes)}
+        if [ -z "$evidence" ] || [ "$STUCK $evidence" != "$previous" ]; then
+            previous="$STUCK $evidence" since=${STUCK:+$(clock_now)}
+            stall_end
+        elif clock_elapsed "$since" "$STALL_SECONDS"; then
+            stall_handle
+        fi
+    done
+}
+
+# stall_find_thread: sets STUCK to a thread of etcd in uninterruptible sleep, by preference the same as before, or to nothing. It
+# starts no process, because it runs all the time.
+stall_find_thread() {
+    local stat
+    for STUCK in $STUCK "$PROC/$ETCD"/task/*; do
+        if read -r stat 2>/dev/null <"$STUCK/stat" && text_contains ') D ' "$stat"; then return 0; fi
+    done
+    STUCK=''
+}
+
+# stall_wakeups: prints how often that thread has slept.
+stall_wakeups() {
+    grep '^voluntary_ctxt_switches' "$STUCK/status" 2>/dev/null || true
+}
+
+# stall_writes: prints how many writes the volume's block device has completed, or nothing if it has none, as with NFS. In some
+# images, /var/run is a link to /run.
+stall_writes() {
+    awk -v root="$DATA_ROOT" '
+        NR == FNR { if ($5 == root || "/var" $5 == root) device = $3; next }
+        $1 ":" $2 == device { print $8 }' "$PROC/self/mountinfo" "$PROC/diskstats" 2>/dev/null || true
+}
+
+# stall_handle: reports the hung disk, and stops etcd once that is safe. The liveness probe must then leave the container alone: it
+# could not be killed, but would no longer report the cause.
+stall_handle() {
+    local text="NOT READY: the disk of $POD_NAME hangs, and etcd waits for it. See docs/troubleshooting.md, 'A disk hangs'."
+    if [ ! -e "$STATE_DIR/stalled" ]; then
+        file_write "$STATE_DIR/stalled" "$(printf '%s\n' "$text" 'reason-code: unready-disk')"
+        log "$text"
+    fi
+    if [ "$(file_read "$STATE_DIR/phase")" = running ] && [ -n "$(stall_writes)" ] && stall_is_only_one_down; then
+        log 'all other members serve: stopping etcd, so that its clients move to them'
+        log_phase waiting
+        kill "$ETCD"
+    fi
+}
+
+# stall_is_only_one_down: whether all members serve, except this one. That can hold for only one member at a time.
+stall_is_only_one_down() {
+    mkdir -p "$SCRATCH_DIR"
+    kube_read_statefulset && [ "$STS_REPLICAS" -ge 3 ] || return 1
+    # shellcheck disable=SC2046 # one word per ordinal
+    [ "$(etcd_serving --quick $(pod_ordinals "$STS_REPLICAS"))" = "$(pod_other_ordinals "$STS_REPLICAS")" ]
+}
+
+# stall_end: withdraws the report. An etcd that was stopped must now exit, so the liveness probe applies again.
+stall_end() {
+    if [ ! -e "$STATE_DIR/stalled" ]; then return 0; fi
+    rm -f "$STATE_DIR/stalled"
+    if [ "$(file_read "$STATE_DIR/phase")" = waiting ]; then log_phase running; fi
+    log 'the disk makes progress again'
+}

@@ -1,0 +1,269 @@
+// The doctor's advice leads out: it is accepted as printed, and waiting has a deadline.
+import assert from "assert";
+
+import type { Command } from "commander";
+import fc from "fast-check";
+
+import { POD_CODES } from "../../../cli/cluster/reason";
+import type { Member, View } from "../../../cli/cluster/view";
+import { advise } from "../../../cli/doctor/accepted";
+import { planReclaim } from "../../../cli/plans/reclaim";
+import { awaitsCleanup, planRecovery, planRestore, resumable } from "../../../cli/plans/recoveries";
+import { planReplacement, planRestart } from "../../../cli/plans/repairs";
+import { createProgram } from "../../../cli/program";
+import { KINDS, LEADERLESS, member, silent, supported } from "../../support/unit/cli-view";
+
+const NOW = new Date();
+const ago = (minutes: number) => new Date(+NOW - minutes * 60_000);
+const first = (reading: View, warnings: object[] = []) => advise(reading, warnings as never, NOW)[0]!;
+const beside = (other: Member) => supported([member(0), member(1), other]);
+
+function downFor(minutes: number, each: Member): Member {
+    each.pod!.status!.conditions = [{ type: "Ready", status: "False", lastTransitionTime: ago(minutes) }];
+    return each;
+}
+
+const reporting = (code: string, n: number) =>
+    member(n, {
+        hasQuorum: false,
+        hasData: !/^wait-(all-empty|quorum|bootstrap)/.test(code),
+        status: `text\nreason-code: ${code}`,
+        ...(!code.startsWith("unready") && { metrics: undefined }),
+    });
+
+const sized = (metrics: object) => (reading: View) =>
+    reading.members.forEach(({ report }) => Object.assign(report?.metrics ?? {}, metrics));
+const alarm = (type: string) => (reading: View) => void reading.membership?.alarms.push({ memberId: "a0", type });
+const having = (kind: string, name: string, rest: object) => (reading: View) =>
+    void reading.objects.push({ kind, metadata: { name }, ...rest });
+
+const REQUEST = {
+    request: "0 n backup-n.db",
+    purpose: "restore archive:2 hours ago",
+    backup: "p1",
+    replays: "yes",
+    expires: "900",
+};
+
+const CLUSTER_FAULTS = {
+    full: alarm("NOSPACE"),
+    corrupt: alarm("CORRUPT"),
+    nearlyFull: sized({ dbSize: 1.7e9 }),
+    liveKeys: (reading: View) =>
+        [alarm("NOSPACE"), sized({ dbSize: 2e9, dbInUse: 2e9, compactRevision: 5 })].forEach((fault) => fault(reading)),
+    failedRollout: having("Job", "db-rollout", { status: { conditions: [{ type: "Failed", status: "True" }] } }),
+    oldRollout: having("Job", "db-rollout", {}),
+    expiredClient: having("ConfigMap", "db-certificates", {
+        data: { expiries: '{"the certificate of client a":"2020-01-01"}' },
+    }),
+    interruptedRestore: having("ConfigMap", "db-recovery-command", { data: { ...REQUEST, "valid-for": "7" } }),
+    wrongPassword: (reading: View) =>
+        Object.assign(reading, { membership: undefined, problem: "authentication failed" }),
+    noStatefulSet: (reading: View) => delete reading.statefulSet,
+    noClusterState: (reading: View) => delete reading.state,
+    noBackups: (reading: View) => (reading.objects = reading.objects.filter(({ kind }) => kind !== "Job")),
+    sharedNode: ({ members }: View) => Object.assign(members[0]!.pod?.spec ?? {}, { nodeName: "other" }),
+};
+
+const MEMBER_FAULTS: Record<string, (n: number) => Member> = {
+    ...KINDS,
+    ...Object.fromEntries(POD_CODES.map((code) => [code, (n: number) => reporting(code, n)])),
+};
+
+function withFaults(size: number, names: string[], minutes = 0): View {
+    const members = Array.from({ length: size }, (_, n) => (MEMBER_FAULTS[names[n]!] ?? member)(n));
+    const hasQuorum = members.filter(({ report, isReady }) => isReady || report?.hasQuorum).length > size / 2;
+    const reading = supported(
+        members.map((each, n) => (each.report?.hasQuorum && !hasQuorum ? member(n, LEADERLESS) : each)),
+    );
+    reading.members.filter(({ pod, isReady }) => pod && !isReady).forEach((each) => downFor(minutes, each));
+    reading.statefulSet!.spec!.template.spec!.affinity = { podAntiAffinity: {} };
+    names.forEach((name) => CLUSTER_FAULTS[name as keyof typeof CLUSTER_FAULTS]?.(reading));
+    return reading;
+}
+
+/** Parses the line with the real command line, and computes its plan. Returns the command's name. */
+function plan(reading: View, line: string): string {
+    let parsed!: Command;
+    const intercept = (command: Command): unknown =>
+        command.commands.length > 0
+            ? command.commands.forEach(intercept)
+            : command.action(() => void (parsed = command));
+    const program = createProgram();
+    intercept(program);
+    const words = line.match(/'[^']*'|\S+/g)!.map((word) => word.replaceAll("'", ""));
+    program.parse(words.slice(1), { from: "user" });
+    const options = parsed.optsWithGlobals();
+    const [argument] = parsed.processedArgs;
+    assert.equal(options.context, "my context");
+    const planners: Record<string, () => unknown> = {
+        restart: () => planRestart(reading, argument),
+        replace: () => planReplacement(reading, argument),
+        reclaim: () => planReclaim(reading),
+        recover: () => planRecovery(reading, options),
+        restore: () => planRestore(reading, { name: "b", text: "b", isFile: argument === "FILE" }, options),
+    };
+    planners[parsed.name()]?.();
+    return parsed.name();
+}
+
+describe("the advice for any two faults", () => {
+    it("parses, passes its own plan, and never leads back to the doctor", () => {
+        const fault = fc.oneof(
+            ...[CLUSTER_FAULTS, MEMBER_FAULTS, KINDS].map((all) => fc.constantFrom(...Object.keys(all))),
+        );
+        const seen = new Set<string>();
+        const holds = fc.property(
+            fc.constantFrom(3, 5, 1),
+            fc.tuple(fault, fault),
+            fc.constantFrom(0, 60),
+            (size, names, minutes) => {
+                const reading = withFaults(size, names, minutes);
+                const findings = advise(reading, [], NOW);
+                const text = findings.map(({ advice, next }) => `${advice}\n${next}`).join("\n");
+                for (const [line] of text.matchAll(/etcd-cluster [^&\n]*/g)) {
+                    seen.add(plan(reading, line));
+                }
+                assert.ok(!seen.has("doctor"));
+                // `status` points to the doctor, so it is advice only for a wait.
+                if (findings[0]?.next.startsWith("etcd-cluster status")) {
+                    assert.match(
+                        findings[0].advice!,
+                        minutes === 0 ? /Wait|by itself|pending|Bring back/ : /Wait until|^Fix|^Bring back/,
+                    );
+                }
+            },
+        );
+        fc.assert(holds, { seed: 1, numRuns: 3000 });
+        assert.deepEqual([...seen].sort(), [
+            "etcdctl",
+            "reclaim",
+            "recover",
+            "replace",
+            "restart",
+            "restore",
+            "save",
+            "status",
+        ]);
+    });
+});
+
+describe("a full database beside a missing member", () => {
+    const MISSING = "unknown, not Ready";
+
+    it("is reclaimed on the others, and the plan names the pause", () => {
+        const reading = withFaults(3, [MISSING, "full"]);
+        assert.match(first(reading).next, /^etcd-cluster reclaim/);
+        const { steps, risks, text } = planReclaim(reading);
+        assert.deepEqual([steps.map((step) => step.member), risks], [[undefined, "db-2", "db-1"], ["outage"]]);
+        assert.match(text.join(), /reads may stop.*leaves out db-0/);
+    });
+
+    it("needs fewer keys or that member first, once no history is left", () => {
+        const { advice, next } = first(withFaults(3, [MISSING, "liveKeys"]));
+        assert.match(`${advice} ${next}`, /member replace 0.* del --prefix PREFIX && etcd-cluster reclaim/);
+    });
+
+    it("waits for that member while writes still work", () => {
+        const [, low] = advise(withFaults(3, [MISSING, "nearlyFull"]), [], NOW);
+        assert.match(`${low!.id} ${low!.advice} ${low!.next}`, /^quota-low .*refused now.*member replace 0/);
+    });
+});
+
+describe("a member that stays down", () => {
+    const pending = (minutes: number) =>
+        beside(
+            downFor(minutes, {
+                ...silent(2),
+                silence: undefined,
+                pod: { metadata: { uid: "pod" }, status: {} },
+                claim: { metadata: { uid: "pvc" }, spec: { volumeName: "pv" } },
+            }),
+        );
+    const warning = (reason: string, message: string, uid = "pod", minutes = 0) => ({
+        involvedObject: { uid },
+        reason,
+        message,
+        lastTimestamp: ago(minutes),
+    });
+    const MOUNT = 'failed for volume "pv" : path does not exist';
+
+    it("is waited for only as long as usual", () => {
+        assert.equal(first(pending(4)).id, "starting");
+        const { problem, next } = first(pending(6));
+        assert.match(`${problem} ${next}`, /lasted for 6 min.*cause is unknown.* restart 2/);
+        const warnings = [warning("First", "a"), warning("VolumeResizeFailed", "b", "pvc")];
+        assert.match(first(pending(6), warnings).problem, /newest warning is VolumeResizeFailed: b$/);
+    });
+
+    it("is waited for while it makes progress", () => {
+        const joining = (statusSeconds: number) =>
+            beside(downFor(60, member(2, { hasQuorum: false, status: "joining", statusSeconds })));
+        assert.deepEqual([first(joining(10)).id, first(joining(400)).id], ["starting", "member-stuck"]);
+    });
+
+    it("is replaced if its own volume does not mount", () => {
+        const { problem, next } = first(pending(6), [warning("FailedMount", MOUNT)]);
+        assert.match(`${problem} ${next}`, /6 min. FailedMount: .*path does not exist.* member replace 2/);
+        assert.equal(first(pending(1), [warning("FailedMount", MOUNT)]).id, "starting");
+        assert.match(first(pending(6), [warning("FailedMount", 'failed for volume "tls"')]).next, /restart 2/);
+    });
+
+    it("is not explained by what happened before", () => {
+        const earlier = [warning("FailedMount", MOUNT, "an earlier pod"), warning("FailedMount", MOUNT, "pod", 30)];
+        assert.match(first(pending(6), earlier).problem, /cause is unknown/);
+        const stopped = downFor(
+            1,
+            member(2, { hasQuorum: false, metrics: undefined, wasUp: true, status: "member a2 is up" }),
+        );
+        stopped.pod!.status!.containerStatuses![0]!.lastState = {
+            terminated: { exitCode: 137, reason: "OOMKilled", finishedAt: ago(90) },
+        };
+        assert.equal(first(beside(stopped)).problem, "db-2: etcd has stopped answering reads");
+    });
+
+    it("is named for its hung disk, also once its container no longer answers", () => {
+        const probe = warning("Unhealthy", "Readiness probe failed: it hangs\nreason-code: unready-disk\n", "pod-2");
+        assert.equal(first(beside(silent(2)), [probe]).id, "disk-hung");
+    });
+
+    it("is replaced before a serving member whose PVC is being deleted", () =>
+        assert.match(first(withFaults(3, ["serving, PVC deleted", "unknown, not Ready"])).next, /member replace 1/));
+});
+
+describe("the doctor", () => {
+    it("does not blame a client's certificate for a lost quorum", () => {
+        const reading = withFaults(3, ["down, empty", "down, empty", "expiredClient"]);
+        assert.match(first(reading).next, /^etcd-cluster recover/);
+        reading.members[2]!.report!.certificateEnds = ago(1);
+        assert.throws(() => planRecovery(reading, {}), /no recovery is needed/);
+    });
+
+    it("notices a wrong root password while all pods are Ready", () =>
+        assert.equal(first(withFaults(3, ["wrongPassword"])).id, "wrong-root-password"));
+
+    it("reports a quorum on one node of several", () => {
+        const { id, next } = first(withFaults(3, ["sharedNode"]));
+        assert.match(`${id} ${next}`, /^quorum-on-one-node etcd-cluster member replace 2/);
+        assert.equal(first(withFaults(3, [])), undefined);
+    });
+});
+
+describe("an interrupted restore", () => {
+    const interrupted = (state: Record<string, string>) => ({ ...withFaults(3, ["interruptedRestore"]), state });
+
+    it("is continued by the name of its point", () => {
+        const reading = interrupted({ "recovery-begun": REQUEST.request });
+        assert.match(first(reading).next, /^etcd-cluster restore --to p1 --context/);
+        assert.ok(resumable(reading, "restore archive:p1", {}));
+    });
+
+    it("is cleaned up only by the same command, and only soon afterwards", () => {
+        const reading = interrupted({ recovered: REQUEST.request });
+        assert.ok(awaitsCleanup(reading, REQUEST.purpose));
+        assert.equal(awaitsCleanup(reading, "restore backup:latest"), undefined);
+        assert.equal(awaitsCleanup(interrupted({}), REQUEST.purpose), undefined);
+        reading.members[0]!.report!.time = 86_400;
+        assert.equal(awaitsCleanup(reading, REQUEST.purpose), undefined);
+    });
+});
