@@ -53,7 +53,7 @@ export interface PodReport {
 /** It works in the pods of earlier versions too. On a hung disk, it would hang at the first look at the volume. */
 export const REPORT_SCRIPT = `
 echo "time $(date -u +%s)"
-sed 's/^/status /' /state/stalled 2>/dev/null && echo data && exit 0
+sed 's/^/status /' /state/stalled 2>/dev/null && exit 0
 get() { timeout "$1" wget -Y off -q -O - "http://127.0.0.1:2381/$2" 2>/dev/null; }
 metrics=$(get 10 metrics | grep -E '^etcd_(server_(id|version|is_le|has_leader|proposals_)|mvcc_db_total|debugging_mvcc_(current|compact)_rev)')
 echo "$metrics"

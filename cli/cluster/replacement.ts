@@ -1,5 +1,6 @@
 /** What the CronJob for lost members has recorded in the cluster state; see scripts/replace/replace.sh. */
 import { ageOf, printable } from "../support/output";
+import { isHealthy, isLeaving } from "./evidence";
 import { objectOf, type View } from "./view";
 
 export interface Replacement {
@@ -23,6 +24,10 @@ export function replacementOf(view: View, now = Date.now()): Replacement | undef
             return { state, member, text: `${member} has lost its node, and gets a new volume in about ${left}` };
         }
         case "blocked":
+            // The next run withdraws it.
+            if (view.members.some((each) => each.name === member && isHealthy(each) && !isLeaving(each))) {
+                return undefined;
+            }
             return { state, member, code: words[0], text: `${member} is not replaced: ${words.slice(1).join(" ")}` };
         case "begun":
             return { state, member, text: `the replacement of ${member} began ${ago} ago, and it does not serve yet` };

@@ -21,6 +21,8 @@ export interface Member {
     report?: PodReport;
     /** Why a running container gave no report. */
     silence?: string;
+    /** Its pod could not look at its volume, so it counts as one that does not answer. */
+    hasHungDisk?: boolean;
     /** The hash of its data; see hashes.ts. */
     hash?: string;
 }
@@ -100,7 +102,14 @@ async function askMembers(cluster: Cluster, members: Member[], hurried: boolean)
             member.silence = printable(errorIn(stderr));
             return;
         }
-        member.report = parseReport(stdout);
+        const report = parseReport(stdout);
+        const { code, text } = parseReason(report.status);
+        if (code === "unready-disk") {
+            member.silence = text;
+            member.hasHungDisk = true;
+            return;
+        }
+        member.report = report;
         if (member.report.hasQuorum) {
             membership ??= readMembership(cluster, member.name);
         }
@@ -161,7 +170,7 @@ const OBSTACLES: Record<string, Code> = {
 /** A member that was up keeps that status until its scripts notice a fault, and they do not notice every fault. */
 function reportedReason({ status, wasUp, hasQuorum, metrics }: PodReport, isPodReady: boolean): Reason {
     const reason = parseReason(status);
-    const isStale = isPodReady ? reason.code !== "unready-disk" : wasUp && reason.code === "starting";
+    const isStale = isPodReady || (wasUp && reason.code === "starting");
     if (!isStale) {
         return reason;
     }
@@ -181,6 +190,9 @@ export function reasonOf(member: Member): Reason {
     }
     if (report && (report.status || member.isReady)) {
         return reportedReason(report, member.isReady);
+    }
+    if (member.hasHungDisk) {
+        return { code: "unready-disk", text: silence! };
     }
     if (silence !== undefined) {
         return { code: "silent", text: `the pod on node ${pod.spec?.nodeName} does not answer: ${silence}` };

@@ -44,8 +44,8 @@ export function awaitSuccessor(cluster: Cluster, { name, pod }: Member, isDone =
 }
 
 /**
- * Deletes a member's PVC and pod. The StatefulSet recreates both. A pod on a dead node or a hung disk would never finish stopping,
- * but one that is Ready gets its grace period even if it does not answer.
+ * Deletes a member's PVC and pod. The StatefulSet recreates both. A pod on a dead node would never finish stopping, but one that is
+ * Ready gets its grace period even if it does not answer.
  */
 export async function deleteVolume(cluster: Cluster, member: Member): Promise<void> {
     const { claim, pod, report, isReady } = member;
@@ -53,8 +53,7 @@ export async function deleteVolume(cluster: Cluster, member: Member): Promise<vo
         await cluster.remove("persistentvolumeclaims", claim);
     }
     if (pod) {
-        const responds = report !== undefined && reasonOf(member).code !== "unready-disk";
-        const canStop = byState(member, { serving: true, down: responds, unknown: isReady });
+        const canStop = byState(member, { serving: true, down: report !== undefined, unknown: isReady });
         await cluster.remove("pods", pod, canStop ? undefined : 0);
     }
 }

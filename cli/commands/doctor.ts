@@ -50,9 +50,11 @@ function describe([first, ...others]: Finding[]): string {
         ...(advice ? [`Advice:  ${advice.replaceAll("\n", "\n         ")}`] : []),
         `Next:    ${next}`,
         `Manual:  ${manual}`,
-        ...(others.length > 0
-            ? ["", "Also found:", ...others.map((other) => `  - ${other.problem.split(/(?<=\.) /)[0]}`)]
-            : []),
+        ...(others.length > 0 ? ["", "Also found:", ...others.map((other) => `  - ${summary(other)}`)] : []),
     ];
     return lines.join("\n");
 }
+
+/** The other problems go on with advice, but these with their cause. */
+const summary = ({ id, problem }: Finding): string =>
+    ["member-stuck", "volume-unmountable"].includes(id) ? problem : problem.split(/(?<=\.) /)[0]!;

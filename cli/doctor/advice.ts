@@ -3,6 +3,7 @@ import { PVC_TEMPLATE } from "../../components/etcd-cluster/names";
 import { quorumSurvives, quorumSurvivesForNow } from "../cluster/evidence";
 import type { Code } from "../cluster/reason";
 import { objectOf, replicasOf, type Member, type View } from "../cluster/view";
+import { wasNeverReady } from "./deadlines";
 import { SAFE, UNCHANGED, type Advice } from "./finding";
 import { keptPassword, otherCluster } from "./kept-volumes";
 
@@ -34,7 +35,12 @@ const setting =
 
 const inspect =
     (manual: string, advice?: string, data = UNCHANGED) =>
-    ({ member, kubectl }: Case): Advice => ({ data, advice, next: kubectl(`describe pod ${member.name}`), manual });
+    ({ view, member, kubectl }: Case): Advice => ({
+        data,
+        advice,
+        next: kubectl(member.pod ? `describe pod ${member.name}` : `describe statefulset ${view.cluster.name}`),
+        manual,
+    });
 
 const run =
     (words: string, manual: string, advice: string, data = SAFE) =>
@@ -107,21 +113,27 @@ export const wrongPassword = (view: View): Advice => ({
     manual: PASSWORD,
 });
 
-/** For a state that has outlasted its usual duration. A pod that cannot stop would not restart either. */
-export const STUCK: Rule = [
-    "member-stuck",
-    (found) => {
-        const { member, command } = found;
-        if (member.pod?.metadata?.deletionTimestamp) {
-            return replace(
-                "The pod does not stop. Repair its node, or if that is gone for good, replace the member.",
-                DOWN,
-            )(found);
-        }
-        const advice = `Fix what a warning names. A new pod keeps the data, and starts over.\nIf a new pod has not helped, run: ${command(`member replace ${member.ordinal}`)}`;
-        return run(`restart ${member.ordinal}`, DOWN, advice, UNCHANGED)(found);
-    },
-];
+/** Replaces the advice to wait, once a state has outlasted its usual duration. Other advice only gains a repair. */
+export function whenOverdue(found: Case, usual: Advice, hasWarning: boolean): Advice {
+    const { member, command } = found;
+    const restart = `restart ${member.ordinal}`;
+    const isNewPod = wasNeverReady(member);
+    if (usual.next !== command("status --watch")) {
+        const repair = `If you find no cause, run: ${command(isNewPod ? `member replace ${member.ordinal}` : restart)}`;
+        return { ...usual, advice: [usual.advice, repair].filter(Boolean).join("\n") };
+    }
+    if (member.pod?.metadata?.deletionTimestamp) {
+        return replace(
+            "The pod does not stop. Repair its node, or if that is gone for good, replace the member.",
+            DOWN,
+        )(found);
+    }
+    if (isNewPod && !hasWarning && quorumSurvives(found.view, member)) {
+        return replace("This pod has never been Ready, so a restart is unlikely to help.", DOWN)(found);
+    }
+    const advice = `${hasWarning ? "Fix what the warning names first. " : ""}A new pod keeps the volume, and tries again.`;
+    return run(restart, usual.manual, advice, usual.data)(found);
+}
 
 const volumeFull: Rule = ["volume-full", setting("pulumi config set storageSize SIZE && pulumi up", RESIZE)];
 const wrongVersion: Rule = ["wrong-version", setting("pulumi config set version VERSION && pulumi up", CRASHES)];
@@ -286,7 +298,7 @@ export const LESSER: Record<Exclude<Code, keyof typeof CAUSES>, Rule> = {
         }),
     ],
     leaving: passing,
-    other: ["member-down", inspect(DOWN)],
+    other: ["member-down", inspect(DOWN, "The doctor does not know the cause.")],
     queued: passing,
     silent: [
         "member-unreachable",

@@ -2,6 +2,7 @@
 import { isHealthy } from "../cluster/evidence";
 import { wrongMembers } from "../cluster/hashes";
 import { isRollbackAlarm } from "../cluster/membership";
+import { RESERVE_BYTES } from "../cluster/pod-report";
 import { hasAlarm, quotaOf, type View } from "../cluster/view";
 import { FULL, servingMembers } from "../plans/reclaim";
 import { requestOf } from "../recovery/request";
@@ -83,26 +84,37 @@ export function quotaLow(view: View): Found {
 
 /** `reclaim` frees only history and unused pages. */
 function shrinkBelow(view: View, share: number): Advice {
-    const isFutile = servingMembers(view).every(({ report }) => {
-        const { revision, compactRevision, dbInUse, dbSize } = report!.metrics!;
-        return revision === compactRevision && dbInUse > 0.99 * dbSize && dbSize > share * (quotaOf(view) ?? Infinity);
-    });
-    return isFutile && view.membership
-        ? tooManyKeys(view)
-        : { data: SAFE, next: view.cluster.command("reclaim"), manual: MANUAL };
+    const reports = servingMembers(view).map(({ report }) => ({ ...report!, ...report!.metrics! }));
+    const isCompacted =
+        reports.length > 0 && reports.every(({ revision, compactRevision }) => revision === compactRevision);
+    const limit = share * (quotaOf(view) ?? Infinity);
+    if (isCompacted && reports.every(({ dbInUse, dbSize }) => dbInUse > 0.99 * dbSize && dbSize > limit)) {
+        return tooManyKeys(view);
+    }
+    if (isCompacted && reports.some(({ freeBytes, dbInUse }) => freeBytes < dbInUse + RESERVE_BYTES)) {
+        const advice = "A volume cannot hold the second copy of the data that a defragmentation needs.";
+        return { data: SAFE, advice, next: "pulumi config set storageSize SIZE && pulumi up", manual: MANUAL };
+    }
+    return { data: SAFE, next: view.cluster.command("reclaim"), manual: MANUAL };
 }
 
 export function tooManyKeys({ cluster, members }: View): Advice {
     const down = members.find((member) => !isHealthy(member));
-    const advice = [
-        "No history is left to discard. Delete keys that you do not need, or raise quotaBackendBytes and storageSize.",
-        ...(down
-            ? [
-                  `A larger quota cannot roll out while ${down.name} is down.`,
-                  `If it is gone for good, first run: ${cluster.command(`member replace ${down.ordinal}`)}`,
-              ]
-            : []),
-    ];
-    const next = `${cluster.command("etcdctl -- del --prefix PREFIX")} && ${cluster.command("reclaim")}`;
-    return { data: SAFE, advice: advice.join("\n"), next, manual: MANUAL };
+    const deletion = ["snapshot save snapshot.db", "etcdctl -- del --prefix PREFIX", "reclaim"]
+        .map((words) => cluster.command(words))
+        .join(" && ");
+    if (!down) {
+        return {
+            data: SAFE,
+            advice: `No history is left to discard. A larger quota may need a larger storageSize.\nTo delete keys instead: ${deletion}`,
+            next: "pulumi config set quotaBackendBytes SIZE && pulumi up",
+            manual: MANUAL,
+        };
+    }
+    return {
+        data: "The data is safe now. The keys that you delete remain only in the snapshot file.",
+        advice: `No history is left to discard, and a larger quota cannot roll out while ${down.name} is down. Delete keys that you do not need.\nTo keep them all, first bring that member back, or run: ${cluster.command(`member replace ${down.ordinal}`)}`,
+        next: deletion,
+        manual: MANUAL,
+    };
 }

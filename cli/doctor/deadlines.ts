@@ -2,7 +2,7 @@
 import type { CoreV1Event } from "@kubernetes/client-node";
 
 import type { Code } from "../cluster/reason";
-import { endOf, objectOf, type Member, type View } from "../cluster/view";
+import { containerOf, endOf, objectOf, quotaOf, type Member, type View } from "../cluster/view";
 
 /** The states that may end by themselves. */
 const USUAL_SECONDS: Partial<Record<Code, number>> = {
@@ -32,6 +32,10 @@ export function downSince({ pod }: Member): number {
     return +new Date(ready?.lastTransitionTime ?? creationTimestamp ?? NaN);
 }
 
+/** The kubelet sets the condition when it first sees the pod. */
+export const wasNeverReady = (member: Member): boolean =>
+    downSince(member) - +new Date(member.pod?.metadata?.creationTimestamp ?? NaN) < 10_000;
+
 /** The probe's failures precede the change of the pod's condition. */
 const LEAD_MS = 60_000;
 
@@ -56,13 +60,15 @@ export function overdueSeconds(view: View, member: Member, code: Code, now: Date
         return undefined;
     }
     // A member that has been down for long may have made progress just now.
-    const isStep = member.report && (isRecovery || (code === "starting" && !member.report.wasUp));
-    const seconds = (isStep ? member.report!.statusSeconds : undefined) ?? (+now - downSince(member)) / 1000;
-    const largest = Math.max(
-        0,
-        ...view.members.map(({ report }) => report?.metrics?.dbSize ?? report?.uploadBytes ?? 0),
+    const started = code === "crash-unknown" ? undefined : containerOf(member)?.state?.running?.startedAt;
+    const unchanged = isRecovery || code === "starting" ? member.report?.statusSeconds : undefined;
+    const seconds = Math.min(
+        (+now - Math.max(downSince(member), +new Date(started ?? 0))) / 1000,
+        unchanged ?? Infinity,
     );
-    const usual = (USUAL_SECONDS[code] ?? Infinity) + (member.report ? largest / BYTES_PER_SECOND : 0);
+    const sizes = view.members.map(({ report }) => report?.metrics?.dbSize ?? 0);
+    const bytes = (!isRecovery && Math.max(...sizes)) || (quotaOf(view) ?? 0);
+    const usual = (USUAL_SECONDS[code] ?? Infinity) + (member.report ? bytes / BYTES_PER_SECOND : 0);
     return seconds > usual ? seconds : undefined;
 }
 

@@ -36,7 +36,10 @@ const isFinding = (found: Found): found is Finding => found !== false && found !
 /** The findings that can block another repair. */
 export function faults(view: View, warnings: CoreV1Event[], now: Date): Finding[] {
     const down = view.members.filter(
-        (member) => !isHealthy(member) && !isUnseen(member) && !(hasAlarm(view, "CORRUPT") && member.report?.hasQuorum),
+        (member) =>
+            !isHealthy(member) &&
+            (!isUnseen(member) || member.hasHungDisk) &&
+            !(hasAlarm(view, "CORRUPT") && member.report?.hasQuorum),
     );
     const members = down.map((member) => explainMember(view, member, warnings, now));
     const causes = members.filter(({ outranksQuorum }) => outranksQuorum).map(({ finding }) => finding);

@@ -5,7 +5,7 @@ import { byQuorum } from "../cluster/evidence";
 import { parseReason, type Reason } from "../cluster/reason";
 import { containerOf, reasonOf, type Member, type View } from "../cluster/view";
 import { ageOf, printable } from "../support/output";
-import { CAUSES, LESSER, STUCK } from "./advice";
+import { CAUSES, LESSER, whenOverdue } from "./advice";
 import { currentWarnings, downSince, overdueSeconds, predatesFault } from "./deadlines";
 import type { Finding } from "./finding";
 
@@ -21,19 +21,28 @@ export function explainMember(
     const isQuorumDown = byQuorum(view, { serving: false, down: true, unknown: false });
     const waitsForOthers = isQuorumDown && (code === "unready-no-leader" || code === "wait-quorum");
     const overdue = waitsForOthers ? undefined : overdueSeconds(view, member, code, now);
-    const [id, advise] = overdue === undefined ? { ...CAUSES, ...LESSER }[code] : STUCK;
-    const state = text.replace(/ See docs\/.*/, "");
-    const problem = overdue === undefined ? state : `${state.replace(/\.$/, "")}. ${describeDelay(overdue, own)}`;
+    const [id, advise] = { ...CAUSES, ...LESSER }[code];
     const { cluster } = view;
-    const advice = advise({
+    const found = {
         view,
         member,
         fields,
-        command: (words) => cluster.command(words),
-        kubectl: (words) => cluster.kubectlCommand(words),
-    });
+        command: (words: string) => cluster.command(words),
+        kubectl: (words: string) => cluster.kubectlCommand(words),
+    };
+    const problem = `${member.name}: ${text.replace(/ See docs\/.*/, "")}`;
+    // A failed readiness or startup probe only repeats the pod's status, which may be an old one.
+    const warning = own.filter(({ message = "" }) => !/^(Readiness|Startup) probe failed/.test(message)).at(-1);
+    const finding =
+        overdue === undefined
+            ? { id, problem, ...advise(found) }
+            : {
+                  id: id === "starting" ? "member-stuck" : id,
+                  problem: `${problem.replace(/\.$/, "")}. ${describeDelay(overdue, warning)}`,
+                  ...whenOverdue(found, advise(found), warning !== undefined),
+              };
     return {
-        finding: { id, problem: `${member.name}: ${problem}`, ...advice },
+        finding,
         // Once a recovery is overdue, the members that merely wait for it explain nothing.
         outranksQuorum: code in CAUSES && isQuorumDown && !(overdue && code === "wait-recovery"),
     };
@@ -42,17 +51,15 @@ export function explainMember(
 const quote = ({ reason, message = "" }: CoreV1Event): string =>
     printable(`${reason}: ${message.trim().split("\n")[0]}`);
 
-/** A failed readiness or startup probe only repeats the pod's status, which may be an old one. */
-function describeDelay(seconds: number, warnings: CoreV1Event[]): string {
-    const newest = warnings.filter(({ message = "" }) => !/^(Readiness|Startup) probe failed/.test(message)).at(-1);
+function describeDelay(seconds: number, newest?: CoreV1Event): string {
     const cause = newest
         ? `The newest warning is ${quote(newest)}`
         : "No warning explains it, so the cause is unknown.";
     return `This has lasted for ${ageOf(seconds)}, which is longer than usual. ${cause}`;
 }
 
-/** A volume that moves to another node fails to attach for a while. */
-const MOUNT_SECONDS = 90;
+/** Kubernetes takes a volume away from a dead node only after six minutes. */
+const MOUNT_SECONDS: Record<string, number> = { FailedMount: 90, FailedAttachVolume: 480 };
 
 /** Only events show a volume that does not mount, and a hung disk once its container no longer answers. */
 function volumeFault(member: Member, warnings: CoreV1Event[], now: Date): Reason | undefined {
@@ -70,12 +77,14 @@ function volumeFault(member: Member, warnings: CoreV1Event[], now: Date): Reason
     const seconds = (+now - downSince(member)) / 1000;
     const volume = `"${member.claim?.spec?.volumeName}"`;
     const failure = warnings
-        .filter(({ reason = "", message }) => /^Failed(Mount|AttachVolume)$/.test(reason) && message?.includes(volume))
+        .filter(
+            ({ reason = "", message }) => seconds > (MOUNT_SECONDS[reason] ?? Infinity) && message?.includes(volume),
+        )
         .at(-1);
     const isMounted = member.pod?.status?.conditions?.some(
         ({ type, status }) => type === "PodReadyToStartContainers" && status === "True",
     );
-    return code === "starting" && failure && !isMounted && seconds > MOUNT_SECONDS
+    return code === "starting" && failure && !isMounted
         ? { code: "unmountable", text: `its volume has not mounted for ${ageOf(seconds)}. ${quote(failure)}` }
         : undefined;
 }
@@ -96,8 +105,7 @@ function causeOf({ cluster }: View, member: Member, warnings: CoreV1Event[]): Re
         ? undefined
         : (container?.state?.terminated ?? container?.lastState?.terminated);
     const current = reasonOf(member);
-    const knowsCause =
-        member.report && (member.report.wasUp || /^(wait-|held-|refused-|crash-|unready-disk)/.test(current.code));
+    const knowsCause = member.report && (member.report.wasUp || /^(wait|held|refused|crash)-/.test(current.code));
     if (member.silence !== undefined || knowsCause || predatesFault(member, ended?.finishedAt)) {
         return current;
     }

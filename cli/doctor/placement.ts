@@ -17,7 +17,8 @@ export function quorumOnOneNode({ members, objects, statefulSet, cluster }: View
     }
     const together = membersOn(node);
     const { ordinal } = leaderLast({ members: together })[0]!;
-    const first = "First make sure that a node without a member is Ready and schedulable.";
+    const first =
+        "First make sure that a node without a member is Ready and schedulable. Without one, the next step does not help.";
     return {
         id: "quorum-on-one-node",
         problem: `Node ${node} has ${together.length} of the ${members.length} members, which is a quorum.`,

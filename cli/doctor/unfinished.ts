@@ -14,7 +14,7 @@ import { quoted } from "../support/output";
 import type { Advice, Found } from "./finding";
 
 export const unseen = (view: View): Found =>
-    view.members.some(isUnseen) && {
+    view.members.some((member) => isUnseen(member) && !member.hasHungDisk) && {
         id: "cannot-see",
         problem: cannotSee(view),
         data: "Nothing shows that data is in danger.",

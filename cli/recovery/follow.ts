@@ -24,6 +24,8 @@ import { deleteRestoreJob, progressOf, startRestoreJob } from "./restore-job";
 
 /** A pod reports an obstacle that may be seconds old, and a new pod needs a moment to be scheduled. */
 const GRACE_MS = 45_000;
+/** A pod whose volume does not mount looks like one that is starting. */
+const START_MS = 420_000;
 
 /** Continues the request of an earlier command. `alreadyDone` means that the data was replaced before this one started. */
 export function resume(view: View, request: Request, options: RecoveryOptions): Promise<number> {
@@ -52,7 +54,8 @@ export async function follow(cluster: Cluster, request: Request, plan: Plan, alr
         await replaceLostVolume(cluster, step).catch(afterFirstChange());
     }
     const since = performance.now();
-    const isStuck = (member: Member) => isLost(member) && performance.now() - since > GRACE_MS;
+    const isStuck = (member: Member) =>
+        !member.report && !member.isReady && performance.now() - since > (isLost(member) ? GRACE_MS : START_MS);
     const view = await awaitView(cluster, "all members", ({ members }) =>
         members.every((each) => isHealthy(each) || isStuck(each)),
     );

@@ -35,7 +35,7 @@ describe("reason codes", () => {
         const adviceFor = (code: string) => JSON.stringify(findingFor(`text\nreason-code: ${code}`));
         assert.deepEqual(
             POD_CODES.filter((code) => adviceFor(code) === adviceFor("from-a-later-version")),
-            ["wait-other"],
+            [],
         );
     });
 

@@ -21,6 +21,7 @@ function watch(each = ":", polls = 6) {
         kill() { echo "stop $1 at $polls"; }
         kube_read_statefulset() { STS_REPLICAS=$replicas; }
         etcd_serves() { text_contains "$1" "$serving"; }
+        etcd_http_get() { false; }
         stall_loop`);
     assert.equal(status, 0, said);
     return [out.join(), /unready-disk/.test(shell.file("state/stalled") ?? ""), shell.file("state/phase")];
@@ -52,7 +53,6 @@ describe("a disk that hangs", () => {
         "it is the only member": "replicas=1 serving=''",
         "all disks hang": "serving=''",
         "another of five members is down": "replicas=5 serving='1 2 3'",
-        "this member still serves": "serving='0 1 2'",
         "the number of members is unknown": "kube_read_statefulset() { false; }",
         "the volume has no block device": `: >"$PROC/diskstats"`,
     })) {
@@ -62,6 +62,7 @@ describe("a disk that hangs", () => {
     for (const [situation, code] of Object.entries({
         "completes writes during one long flush": `echo "7 0 loop0 1 0 0 0 $((polls / 3))" >"$PROC/diskstats"`,
         "is slow to read": `echo "voluntary_ctxt_switches: $polls" >"$THREAD/status"`,
+        "still lets etcd serve": "etcd_http_get() { :; }",
         "is idle": `echo '12 (etcd) S 1' >"$THREAD/stat"`,
     })) {
         it(`is not one that ${situation}`, () => assert.deepEqual(watch(code, 12), ["", false, "running"]));

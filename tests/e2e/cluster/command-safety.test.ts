@@ -74,7 +74,7 @@ describe("etcd-cluster under stress", function () {
             assert.equal((await cli(stack, "member replace 2 --yes")).status, 3);
             await stack.configure({ restartTrigger: "now" });
             const [{ told }] = await Promise.all([stack.upped(), repaired(stack, "volume-deleted")]);
-            assert.match(told.join("\n"), /member replace 1 .*holds the lock/);
+            assert.match(told.join("\n"), /member replace 1 .*holds the lock|PVC of \S+-1 is being deleted/);
         }));
 
     it("does not carry out a restore that was killed before its Job existed", async () => {

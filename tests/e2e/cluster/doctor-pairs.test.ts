@@ -123,7 +123,11 @@ describe("etcd-cluster doctor leads out of", function () {
                 await fault.remove?.(findings[0]);
             }
             const answer = id === "wrong-root-password" ? changedPassword : stack.name;
-            const { status, stdout, stderr } = await shell(stack, next.replace("PREFIX", "old/"), `${answer}\n`);
+            const { status, stdout, stderr } = await shell(
+                stack,
+                next.replace("PREFIX", "old/").replace("snapshot.db", `${process.env.TEST_WORK}/${randomUUID()}.db`),
+                `${answer}\n`,
+            );
             console.log(`      ${id}: ${next}: exit ${status}`);
             transcript.push(`${next}\n${stdout.slice(-2000)}${stderr}`);
             assert.ok(status !== 2 && status !== 3, transcript.join("\n"));

@@ -27,7 +27,7 @@ describe("a disk that hangs", function () {
     }
 
     before(async () => {
-        stack = await EtcdStack.create({ etcdFlags: { "snapshot-count": "20", "snapshot-catchup-entries": "20" } });
+        stack = await EtcdStack.create({ etcdFlags: { "snapshot-count": "100", "snapshot-catchup-entries": "100" } });
         await stack.upped();
         view = await EtcdView.of(stack);
         writer = view.writer();

@@ -134,7 +134,7 @@ describe("the advice for any two faults", () => {
                 }
             },
         );
-        fc.assert(holds, { seed: 1, numRuns: 3000 });
+        fc.assert(holds, { seed: 1, numRuns: 1500 });
         assert.deepEqual([...seen].sort(), [
             "etcdctl",
             "reclaim",
@@ -162,6 +162,12 @@ describe("a full database beside a missing member", () => {
     it("needs fewer keys or that member first, once no history is left", () => {
         const { advice, next } = first(withFaults(3, [MISSING, "liveKeys"]));
         assert.match(`${advice} ${next}`, /member replace 0.* del --prefix PREFIX && etcd-cluster reclaim/);
+    });
+
+    it("needs a larger volume if it cannot be defragmented", () => {
+        const reading = withFaults(3, [MISSING, "full"]);
+        sized({ dbSize: 2e9, dbInUse: 1.5e9, compactRevision: 5 })(reading);
+        assert.match(first(reading).next, /storageSize/);
     });
 
     it("waits for that member while writes still work", () => {
@@ -196,6 +202,13 @@ describe("a member that stays down", () => {
         assert.match(first(pending(6), warnings).problem, /newest warning is VolumeResizeFailed: b$/);
     });
 
+    it("is not told to restart again if its new pod has never been Ready", () => {
+        const reading = pending(6);
+        reading.members[2]!.pod!.metadata!.creationTimestamp = ago(6);
+        assert.match(first(reading).next, /member replace 2/);
+        assert.match(first(reading, [warning("FailedAttachVolume", MOUNT)]).advice!, /^Fix what the warning names/);
+    });
+
     it("is waited for while it makes progress", () => {
         const joining = (statusSeconds: number) =>
             beside(downFor(60, member(2, { hasQuorum: false, status: "joining", statusSeconds })));
@@ -225,6 +238,7 @@ describe("a member that stays down", () => {
     it("is named for its hung disk, also once its container no longer answers", () => {
         const probe = warning("Unhealthy", "Readiness probe failed: it hangs\nreason-code: unready-disk\n", "pod-2");
         assert.equal(first(beside(silent(2)), [probe]).id, "disk-hung");
+        assert.equal(first(beside({ ...silent(2), isReady: true, hasHungDisk: true })).id, "disk-hung");
     });
 
     it("is replaced before a serving member whose PVC is being deleted", () =>

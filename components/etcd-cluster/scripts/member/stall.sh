@@ -4,7 +4,7 @@
 #
 # Sets: SCRATCH_DIR STUCK
 
-STALL_SECONDS=${STALL_SECONDS:-6}         # clients are free about three seconds later, and watches about nine
+STALL_SECONDS=${STALL_SECONDS:-6}         # without any progress, before a disk counts as hung
 PROC=${PROC:-/proc}
 
 # stall_loop: runs beside etcd. The disk hangs if a thread stays in one uninterruptible sleep while the device completes no write. A
@@ -52,23 +52,24 @@ stall_writes() {
 # could not be killed, but would no longer report the cause.
 stall_handle() {
     local text="NOT READY: the disk of $POD_NAME hangs, and etcd waits for it. See docs/troubleshooting.md, 'A disk hangs'."
+    if etcd_http_get "$LOCAL_METRICS_URL/readyz" 1 >/dev/null; then return 0; fi
     if [ ! -e "$STATE_DIR/stalled" ]; then
         file_write "$STATE_DIR/stalled" "$(printf '%s\n' "$text" 'reason-code: unready-disk')"
         log "$text"
     fi
-    if [ "$(file_read "$STATE_DIR/phase")" = running ] && [ -n "$(stall_writes)" ] && stall_is_only_one_down; then
+    if [ "$(file_read "$STATE_DIR/phase")" = running ] && [ -n "$(stall_writes)" ] && stall_others_serve; then
         log 'all other members serve: stopping etcd, so that its clients move to them'
         log_phase waiting
         kill "$ETCD"
     fi
 }
 
-# stall_is_only_one_down: whether all members serve, except this one. That can hold for only one member at a time.
-stall_is_only_one_down() {
+# stall_others_serve: whether all other members serve. This one does not, so that holds for only one member at a time.
+stall_others_serve() {
     mkdir -p "$SCRATCH_DIR"
     kube_read_statefulset && [ "$STS_REPLICAS" -ge 3 ] || return 1
     # shellcheck disable=SC2046 # one word per ordinal
-    [ "$(etcd_serving --quick $(pod_ordinals "$STS_REPLICAS"))" = "$(pod_other_ordinals "$STS_REPLICAS")" ]
+    [ "$(etcd_serving --quick $(pod_other_ordinals "$STS_REPLICAS"))" = "$(pod_other_ordinals "$STS_REPLICAS")" ]
 }
 
 # stall_end: withdraws the report. An etcd that was stopped must now exit, so the liveness probe applies again.

@@ -17,11 +17,11 @@ lost_read() {
     pods_read || return 1
     for i in $(pod_ordinals "$MAX_REPLICAS"); do names="$names persistentvolumeclaim/datadir-$SET_NAME-$i pod/$SET_NAME-$i"; done
     columns='KIND:.kind,NAME:.metadata.name,UID:.metadata.uid,PHASE:.status.phase,GOING:.metadata.deletionTimestamp'
-    for i in PodScheduled.reason Ready.status ContainersReady.status Ready.lastTransitionTime DisruptionTarget.reason PodScheduled.lastTransitionTime; do
+    for i in PodScheduled.reason Ready.status ContainersReady.status Ready.lastTransitionTime DisruptionTarget.reason; do
         columns="$columns,C:.status.conditions[?(@.type==\"${i%.*}\")].${i#*.}"
     done
     # shellcheck disable=SC2086 # one word per object
-    kube get $names --ignore-not-found --no-headers -o "custom-columns=$columns" >"$SCRATCH_DIR/rows" || return 1
+    kube get $names --ignore-not-found --no-headers -o "custom-columns=$columns,CREATED:.metadata.creationTimestamp" >"$SCRATCH_DIR/rows" || return 1
     awk -v count="$STS_REPLICAS" -v now="$(lost_time_ago 0)" '{ sub(/^.*-/, "", $2) }
         $1 != "Pod" { claim[$2] = $3 " " ($5 == "<none>" ? "no" : "yes"); is_bound[$2] = $4 != "Pending" }
         $1 == "Pod" && $2 in claim && $2 + 0 < count {

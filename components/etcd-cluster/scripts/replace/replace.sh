@@ -50,8 +50,8 @@ poll() {
     fi
     conclude
     if ! lost_choose "$DELETED"; then
-        if lost_choose_other; then report_objection; else cluster_state_set_if_changed replacement ''; fi
-        return 1
+        report_other
+        return
     fi
     if ! lost_is_replaceable; then
         COUNTED=''
@@ -114,6 +114,21 @@ replace() {
     cluster_state_set replaced "begun $LOST $CLAIM_UID $(date -u +%s)" &&
         disruption_delete "persistentvolumeclaims/datadir-$SET_NAME-$LOST" "$CLAIM_UID" &&
         disruption_delete "pods/$SET_NAME-$LOST" "$LOST_POD_UID" "$(if [ "$STATE" = lost ]; then echo 0; fi)"
+}
+
+# report_other: reports a member that is down but not lost. Succeeds if it must look again first, because a pod that is being
+# recreated is missing for a moment.
+report_other() {
+    if ! lost_choose_other; then
+        cluster_state_set_if_changed replacement ''
+    elif [ "$COUNTED" != "other $LOST" ]; then
+        COUNTED="other $LOST"
+        if cluster_state_get replacement | grep -q '^waiting '; then cluster_state_set_if_changed replacement ''; fi
+        return 0
+    else
+        report_objection
+    fi
+    return 1
 }
 
 # report_objection: records and reports why LOST is not replaced.
