@@ -13,8 +13,6 @@ export interface Metrics {
     /** The last committed entry that this member knows of. */
     raftIndex: number;
     revision: number;
-    /** The history before this revision was discarded. */
-    compactRevision?: number;
     /** In bytes. */
     dbSize: number;
     dbInUse: number;
@@ -55,7 +53,7 @@ export const REPORT_SCRIPT = `
 echo "time $(date -u +%s)"
 sed 's/^/status /' /state/stalled 2>/dev/null && exit 0
 get() { timeout "$1" wget -Y off -q -O - "http://127.0.0.1:2381/$2" 2>/dev/null; }
-metrics=$(get 10 metrics | grep -E '^etcd_(server_(id|version|is_le|has_leader|proposals_)|mvcc_db_total|debugging_mvcc_(current|compact)_rev)')
+metrics=$(get 10 metrics | grep -E '^etcd_(server_(id|version|is_le|has_leader|proposals_)|mvcc_db_total|debugging_mvcc_current)')
 echo "$metrics"
 case $metrics in *'has_leader 1'*) get 5 'readyz?exclude=data_corruption' >/dev/null && echo quorum ;; esac
 sed 's/^/status /' /state/status 2>/dev/null
@@ -92,7 +90,6 @@ export function parseReport(text: string): PodReport {
             number("etcd_server_proposals_applied_total"),
         ),
         revision: number("etcd_debugging_mvcc_current_revision"),
-        compactRevision: number("etcd_debugging_mvcc_compact_revision"),
         dbSize: number("etcd_mvcc_db_total_size_in_bytes"),
         dbInUse: number("etcd_mvcc_db_total_size_in_use_in_bytes"),
     });

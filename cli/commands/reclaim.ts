@@ -1,5 +1,6 @@
 /** `reclaim`: frees space in a full database, and lets writes resume. */
 import type { Cluster } from "../cluster/cluster";
+import { recordLiveBytes } from "../cluster/live-size";
 import { disrupt } from "../cluster/lock";
 import { RESERVE_BYTES } from "../cluster/pod-report";
 import { hasAlarm, memberNamed, quotaOf, readView, type View } from "../cluster/view";
@@ -52,9 +53,10 @@ async function compact(cluster: Cluster, name: string, revision: string): Promis
     });
 }
 
-function defragmentation(view: View, name: string): () => Promise<unknown> {
+async function defragmentation(view: View, name: string): Promise<() => Promise<unknown>> {
     const { freeBytes, metrics } = memberNamed(view, name).report!;
     if (freeBytes < metrics!.dbInUse + RESERVE_BYTES) {
+        await recordLiveBytes(view, metrics!.dbInUse);
         throw new Error(
             `the volume of ${name} cannot hold a second copy of the data, which defragmentation needs. See docs/operations.md, 'Resize volumes'.`,
         );
@@ -69,6 +71,8 @@ async function disarm(view: View): Promise<Result> {
     const quota = quotaOf(view) ?? Infinity;
     const summary = `the largest database has ${sizeOf(size)}, and the quota is ${sizeOf(quota)}`;
     const value = { dbBytes: size, quota, isFull: size > FULL * quota };
+    // Only the doctor needs that, so writes resume without it.
+    await recordLiveBytes(view, size).catch(({ message }: Error) => say(message));
     if (value.isFull) {
         const { advice, next } = tooManyKeys(view);
         const remedy = `${advice}\nNext: ${next}`;

@@ -1,6 +1,7 @@
 /** The findings about the database: its alarms and its size. */
 import { isHealthy } from "../cluster/evidence";
 import { wrongMembers } from "../cluster/hashes";
+import { liveBytes } from "../cluster/live-size";
 import { isRollbackAlarm } from "../cluster/membership";
 import { RESERVE_BYTES } from "../cluster/pod-report";
 import { hasAlarm, quotaOf, type View } from "../cluster/view";
@@ -76,7 +77,6 @@ export function quotaLow(view: View): Found {
         !hasAlarm(view, "NOSPACE") && {
             id: "quota-low",
             problem: `The database has ${Math.round(used * 100)}% of its quota.`,
-            advice: "If you have just run this, the current keys need that much: delete some, or raise quotaBackendBytes.",
             ...shrinkBelow(view, QUOTA_LOW),
         }
     );
@@ -84,14 +84,11 @@ export function quotaLow(view: View): Found {
 
 /** `reclaim` frees only history and unused pages. */
 function shrinkBelow(view: View, share: number): Advice {
-    const reports = servingMembers(view).map(({ report }) => ({ ...report!, ...report!.metrics! }));
-    const isCompacted =
-        reports.length > 0 && reports.every(({ revision, compactRevision }) => revision === compactRevision);
-    const limit = share * (quotaOf(view) ?? Infinity);
-    if (isCompacted && reports.every(({ dbInUse, dbSize }) => dbInUse > 0.99 * dbSize && dbSize > limit)) {
+    const live = liveBytes(view);
+    if (live >= share * (quotaOf(view) ?? Infinity)) {
         return tooManyKeys(view);
     }
-    if (isCompacted && reports.some(({ freeBytes, dbInUse }) => freeBytes < dbInUse + RESERVE_BYTES)) {
+    if (live > 0 && servingMembers(view).some(({ report }) => report!.freeBytes < live + RESERVE_BYTES)) {
         const advice = "A volume cannot hold the second copy of the data that a defragmentation needs.";
         return { data: SAFE, advice, next: "pulumi config set storageSize SIZE && pulumi up", manual: MANUAL };
     }
@@ -106,14 +103,14 @@ export function tooManyKeys({ cluster, members }: View): Advice {
     if (!down) {
         return {
             data: SAFE,
-            advice: `No history is left to discard. A larger quota may need a larger storageSize.\nTo delete keys instead: ${deletion}`,
+            advice: `The last reclaim freed too little. A larger quota may need a larger storageSize.\nTo delete keys instead: ${deletion}\nIf keys were deleted since: ${cluster.command("reclaim")}`,
             next: "pulumi config set quotaBackendBytes SIZE && pulumi up",
             manual: MANUAL,
         };
     }
     return {
         data: "The data is safe now. The keys that you delete remain only in the snapshot file.",
-        advice: `No history is left to discard, and a larger quota cannot roll out while ${down.name} is down. Delete keys that you do not need.\nTo keep them all, first bring that member back, or run: ${cluster.command(`member replace ${down.ordinal}`)}`,
+        advice: `The last reclaim freed too little, and a larger quota cannot roll out while ${down.name} is down. Delete keys that you do not need.\nTo keep them all, first bring that member back, or run: ${cluster.command(`member replace ${down.ordinal}`)}`,
         next: deletion,
         manual: MANUAL,
     };

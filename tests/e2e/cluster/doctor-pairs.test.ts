@@ -116,7 +116,9 @@ describe("etcd-cluster doctor leads out of", function () {
         const transcript: string[] = [];
         const named = new Set<string>();
         for (let findings = await diagnosis(); findings[0]; findings = await diagnosis()) {
-            const { id, next } = findings[0];
+            const { id, advice = "" } = findings[0];
+            // The other choice would leave the later pairs a larger quota.
+            const next = /^To delete keys instead: (.*)/m.exec(advice)?.[1] ?? findings[0].next;
             assert.ok(transcript.length < 4, `${transcript.join("\n")}\n${JSON.stringify(findings)}`);
             findings.forEach((finding) => named.add(finding.id));
             for (const fault of faults.filter((each) => named.has(each.id))) {

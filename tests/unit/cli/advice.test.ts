@@ -49,8 +49,7 @@ const CLUSTER_FAULTS = {
     full: alarm("NOSPACE"),
     corrupt: alarm("CORRUPT"),
     nearlyFull: sized({ dbSize: 1.7e9 }),
-    liveKeys: (reading: View) =>
-        [alarm("NOSPACE"), sized({ dbSize: 2e9, dbInUse: 2e9, compactRevision: 5 })].forEach((fault) => fault(reading)),
+    liveKeys: (reading: View) => alarm("NOSPACE")(Object.assign(reading, { state: { reclaimed: "900 2000000000" } })),
     failedRollout: having("Job", "db-rollout", { status: { conditions: [{ type: "Failed", status: "True" }] } }),
     oldRollout: having("Job", "db-rollout", {}),
     expiredClient: having("ConfigMap", "db-certificates", {
@@ -166,7 +165,7 @@ describe("a full database beside a missing member", () => {
 
     it("needs a larger volume if it cannot be defragmented", () => {
         const reading = withFaults(3, [MISSING, "full"]);
-        sized({ dbSize: 2e9, dbInUse: 1.5e9, compactRevision: 5 })(reading);
+        reading.state = { reclaimed: "900 1500000000" };
         assert.match(first(reading).next, /storageSize/);
     });
 
@@ -251,6 +250,13 @@ describe("the doctor", () => {
         assert.match(first(reading).next, /^etcd-cluster recover/);
         reading.members[2]!.report!.certificateEnds = ago(1);
         assert.throws(() => planRecovery(reading, {}), /no recovery is needed/);
+    });
+
+    it("does not advise reclaim again within an hour after it has freed too little", () => {
+        const after = (time: number) =>
+            first({ ...withFaults(3, ["nearlyFull"]), state: { reclaimed: `${time} 1600000000` } }).next;
+        assert.match(after(900), /quotaBackendBytes SIZE/);
+        assert.match(after(-3000), /^etcd-cluster reclaim/);
     });
 
     it("notices a wrong root password while all pods are Ready", () =>
