@@ -8,7 +8,7 @@ import { freeze, volumeOf } from "../../support/e2e/disks";
 import { EtcdView } from "../../support/e2e/etcd";
 import { seconds } from "../../support/e2e/processes";
 import { EtcdStack } from "../../support/e2e/stack";
-import type { Writer } from "../../support/shell/client";
+import { Writer } from "../../support/shell/client";
 
 const STOPPING = /stopping etcd, so that its clients move/;
 
@@ -41,9 +41,12 @@ describe("a disk that hangs", function () {
     });
 
     it("is not a slow one that receives a snapshot and is defragmented", async () => {
-        const ordinal = ((await view.leader()) + 1) % 3;
+        const leader = await view.leader();
+        const ordinal = (leader + 1) % 3;
+        const fast = new Writer(() => [view.endpoints[leader]!], view.password, "fast/", "root", 0);
         let isDone = false;
         const work = cliOk(stack, `restart ${ordinal}`)
+            .finally(() => fast.stop())
             .then(() => cliOk(stack, `etcdctl --member ${ordinal} -- defrag --command-timeout=5m`))
             .finally(() => (isDone = true));
         while (!isDone) {
