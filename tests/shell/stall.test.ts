@@ -42,6 +42,11 @@ describe("a disk that hangs", () => {
         assert.deepEqual([status, out], [1, ["it hangs"]]);
     });
 
+    it("stops nothing if all disks recover while it asks the other members", () => {
+        const recover = `kube_read_statefulset() { STS_REPLICAS=3; echo '12 (etcd) S 1' >"$THREAD/stat"; }`;
+        assert.deepEqual(watch(recover), ["", false, "running"]);
+    });
+
     it("leaves etcd to the liveness probe again once it has recovered", () =>
         assert.deepEqual(watch(`[ $polls != 6 ] || echo '12 (etcd) S 1' >"$THREAD/stat"`), [
             "stop 9 at 4",

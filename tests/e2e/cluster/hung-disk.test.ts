@@ -63,7 +63,8 @@ describe("a disk that hangs", function () {
             await seconds(35);
             assert.match((await cli(stack, "doctor")).stdout, /the disk of \S+ hangs/);
         });
-        assert.doesNotMatch((await Promise.all([0, 1, 2].map(logs))).join(), STOPPING);
+        await seconds(10);
+        assert.doesNotMatch((await Promise.all([0, 1, 2].map(logs))).join("\n").replace(/^\{.*\n?/gm, ""), STOPPING);
     });
 
     for (const role of ["follower", "leader"]) {

@@ -2,7 +2,7 @@
 # Notices a disk that hangs. etcd then keeps its connections and answers pings, so its clients time out but never move. TERM makes it
 # close them, although it cannot exit. Nothing here may touch the volume.
 #
-# Sets: SCRATCH_DIR STUCK
+# Sets: SCRATCH_DIR STALL_SEEN STUCK
 
 STALL_SECONDS=${STALL_SECONDS:-6}         # without any progress, before a disk counts as hung
 PROC=${PROC:-/proc}
@@ -10,19 +10,25 @@ PROC=${PROC:-/proc}
 # stall_loop: runs beside etcd. The disk hangs if a thread stays in one uninterruptible sleep while the device completes no write. A
 # slow disk, a defragmentation and an incoming snapshot all complete writes.
 stall_loop() {
-    local evidence previous='' since
+    local since
     # The reconcile loop has the same $$.
-    SCRATCH_DIR=$SCRATCH_DIR/stall STUCK=''
+    SCRATCH_DIR=$SCRATCH_DIR/stall STUCK='' STALL_SEEN=''
     while sleep 2; do
-        stall_find_thread
-        evidence=${STUCK:+$(stall_wakeups) $(stall_writes)}
-        if [ -z "$evidence" ] || [ "$STUCK $evidence" != "$previous" ]; then
-            previous="$STUCK $evidence" since=${STUCK:+$(clock_now)}
+        if ! stall_continues; then
+            since=${STUCK:+$(clock_now)}
             stall_end
         elif clock_elapsed "$since" "$STALL_SECONDS"; then
             stall_handle
         fi
     done
+}
+
+# stall_continues: whether a thread waits, and neither it nor the device has made progress since the last call.
+stall_continues() {
+    local previous="$STALL_SEEN"
+    stall_find_thread
+    STALL_SEEN=${STUCK:+$STUCK $(stall_wakeups) $(stall_writes)}
+    [ -n "$STALL_SEEN" ] && [ "$STALL_SEEN" = "$previous" ]
 }
 
 # stall_find_thread: sets STUCK to a thread of etcd in uninterruptible sleep, by preference the same as before, or to nothing. It
@@ -57,7 +63,8 @@ stall_handle() {
         file_write "$STATE_DIR/stalled" "$(printf '%s\n' "$text" 'reason-code: unready-disk')"
         log "$text"
     fi
-    if [ "$(file_read "$STATE_DIR/phase")" = running ] && [ -n "$(stall_writes)" ] && stall_others_serve; then
+    # The disk is checked last: the others may serve only because shared storage has just recovered. The subshell leaves that news to the loop.
+    if [ "$(file_read "$STATE_DIR/phase")" = running ] && [ -n "$(stall_writes)" ] && stall_others_serve && (stall_continues); then
         log 'all other members serve: stopping etcd, so that its clients move to them'
         log_phase waiting
         kill "$ETCD"
