@@ -74,12 +74,18 @@ describe("etcd-cluster doctor leads out of", function () {
         },
         "a hung disk": async () => ({ id: "disk-hung", cleanUp: await freeze(await volumeOf(stack, 2)) }),
         async "a failed rollout"() {
-            await stack.configure({ etcdFlags: { "cipher-suites": "NO_SUCH_SUITE" } });
-            assert.match((await stack.up()).text, /etcd rejects a flag/);
-            return {
-                id: "bad-flag",
-                remove: ({ id }: Finding) => id === "bad-flag" && stack.unsetAt("etcdFlags.cipher-suites"),
+            await stack.configure({ version: "3.6.16", image: "etcd.invalid/etcd:none", imagePullPolicy: "Never" });
+            const { text } = await stack.up();
+            const errors = text.match(/^ +error: (?!update failed).*/gm) ?? [];
+            assert.match(errors.at(-1) ?? "", /cannot be pulled.*pulumi up again/, text.slice(-6000));
+            const remove = async ({ id }: Finding) => {
+                for (const key of id === "rollout-failed" || id === "image"
+                    ? ["version", "image", "imagePullPolicy"]
+                    : []) {
+                    await stack.unset(key);
+                }
             };
+            return { id: "rollout-failed", remove };
         },
         /** The shortest lifetime is an hour, so this moves the date in the state and in the ConfigMap. */
         async "an expired client certificate"() {
