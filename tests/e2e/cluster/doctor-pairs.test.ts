@@ -112,7 +112,7 @@ describe("etcd-cluster doctor leads out of", function () {
         const read = async () => {
             output = (await cli(stack, "doctor -o json")).stdout;
             const findings: Finding[] = JSON.parse(output).findings;
-            return !findings.some(({ id }) => id === "starting" || id === "cannot-see") && findings;
+            return findings.some(({ id }) => id === "starting" || id === "cannot-see") ? undefined : findings;
         };
         return waitFor("advice", read, { limit: 420, interval: 5000, report: () => output });
     }
