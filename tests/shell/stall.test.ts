@@ -28,9 +28,9 @@ function watch(each = ":", polls = 6) {
 }
 
 describe("a disk that hangs", () => {
-    it("stops etcd once, after six seconds, whatever other disks do", () => {
+    it("stops etcd once, after four seconds, whatever other disks do", () => {
         const otherDisk = `echo "8 0 sda 1 0 0 0 $polls" >>"$PROC/diskstats"`;
-        assert.deepEqual(watch(otherDisk), ["stop 9 at 4", true, "waiting"]);
+        assert.deepEqual(watch(otherDisk), ["stop 9 at 3", true, "waiting"]);
     });
 
     it("fails the readiness probe with that cause, not with an earlier status", () => {
@@ -49,7 +49,7 @@ describe("a disk that hangs", () => {
 
     it("leaves etcd to the liveness probe again once it has recovered", () =>
         assert.deepEqual(watch(`[ $polls != 6 ] || echo '12 (etcd) S 1' >"$THREAD/stat"`), [
-            "stop 9 at 4",
+            "stop 9 at 3",
             false,
             "running",
         ]));
@@ -65,7 +65,7 @@ describe("a disk that hangs", () => {
     }
 
     for (const [situation, code] of Object.entries({
-        "completes writes during one long flush": `echo "7 0 loop0 1 0 0 0 $((polls / 3))" >"$PROC/diskstats"`,
+        "completes writes during one long flush": `echo "7 0 loop0 1 0 0 0 $((polls / 2))" >"$PROC/diskstats"`,
         "is slow to read": `echo "voluntary_ctxt_switches: $polls" >"$THREAD/status"`,
         "still lets etcd serve": "etcd_http_get() { :; }",
         "is idle": `echo '12 (etcd) S 1' >"$THREAD/stat"`,

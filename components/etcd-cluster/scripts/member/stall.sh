@@ -4,7 +4,7 @@
 #
 # Sets: SCRATCH_DIR STALL_SEEN STUCK
 
-STALL_SECONDS=${STALL_SECONDS:-6}         # without any progress, before a disk counts as hung
+STALL_SECONDS=${STALL_SECONDS:-4}         # without any progress, before a disk counts as hung
 PROC=${PROC:-/proc}
 
 # stall_loop: runs beside etcd. The disk hangs if a thread stays in one uninterruptible sleep while the device completes no write. A
