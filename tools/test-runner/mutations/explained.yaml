@@ -75,5 +75,5 @@
   line: if [ ! -d "$SCRATCH_DIR" ]; then mkdir -p "$SCRATCH_DIR"; fi
   why: only saves a process; mkdir -p does nothing to a directory that exists
 - id: replace/replace.sh:replace:3:false
-  line: if ! lost_choose "$DELETED" || [ "$EVIDENCE $CLAIM_GOING" != "$decided" ] || ! lost_is_replaceable "$UNFINISHED"; then
+  line: if ! lost_choose "$DELETED" || [ "$EVIDENCE $CLAIM_GOING" != "$decided" ] || ! lost_is_replaceable; then
   why: when lost_choose fails it has emptied CLAIM_GOING, so the next comparison refuses as well
