@@ -162,12 +162,13 @@ describe("recovery from a snapshot", () => {
             damaged[damaged.length >> 1]! ^= 1;
             const alien = Buffer.alloc(8192, "x");
             const signed = Buffer.concat([alien, createHash("sha256").update(alien).digest()]);
+            // Neighbors differ in their reason, or the status about the previous file would match.
             const bad: [Buffer | undefined, RegExp][] = [
                 [undefined, /does not exist/],
                 [good.subarray(0, good.length - 32), /has no hash at its end/],
                 [good.subarray(0, good.length - 4096), /is damaged/],
-                [damaged, /is damaged/],
                 [signed, /cannot be read: (Error|panic|fatal)/],
+                [damaged, /is damaged/],
                 [Buffer.alloc(0), /has no hash at its end/],
             ];
             await cluster.ask(`2 fourth ${NAME}`);
