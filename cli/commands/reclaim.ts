@@ -71,15 +71,15 @@ async function disarm(view: View): Promise<Result> {
     const quota = quotaOf(view) ?? Infinity;
     const summary = `the largest database has ${sizeOf(size)}, and the quota is ${sizeOf(quota)}`;
     const value = { dbBytes: size, quota, isFull: size > FULL * quota };
-    // Only the doctor needs that, so writes resume without it.
+    if (!value.isFull && hasAlarm(view, "NOSPACE")) {
+        await view.cluster.etcdctl(members[0]!.name, ["alarm", "disarm"]);
+    }
+    // Only the doctor needs this record, so it must neither delay the disarming nor fail the command.
     await recordLiveBytes(view, size).catch(({ message }: Error) => say(message));
     if (value.isFull) {
         const { advice, next } = tooManyKeys(view);
         const remedy = `${advice}\nNext: ${next}`;
         return { value, text: `the current keys alone need too much: ${summary}.\n${remedy}`, code: EXIT.unhealthy };
-    }
-    if (hasAlarm(view, "NOSPACE")) {
-        await view.cluster.etcdctl(members[0]!.name, ["alarm", "disarm"]);
     }
     return { value, text: `writes are accepted: ${summary}` };
 }
