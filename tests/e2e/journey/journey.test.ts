@@ -23,8 +23,10 @@ import { login, Writer } from "../../support/shell/client";
 import { waitFor } from "../../support/shell/wait";
 
 const MEGABYTES = 60;
-/** Still fast enough that a restarted member needs a snapshot. At full speed, etcd takes CPU from every step. */
+/** At full speed, etcd takes CPU from every step. */
 const BUSY_INTERVAL_MS = 60;
+/** A member needs a snapshot once it has missed about 300 entries, and a fast machine restarts it within seconds. */
+const SNAPSHOT_INTERVAL_MS = 5;
 const ORDERS = { access: [{ prefix: "/orders/" }] };
 
 describe("a cluster with 60 MB of data", function () {
@@ -36,9 +38,9 @@ describe("a cluster with 60 MB of data", function () {
     let application: Worker;
 
     /** Runs `work` while clients write. No acknowledged write may be lost, and the application must keep working. */
-    async function underLoad(work: () => Promise<unknown>): Promise<void> {
+    async function underLoad(work: () => Promise<unknown>, intervalMs = BUSY_INTERVAL_MS): Promise<void> {
         const writer = new Writer(() => [view.endpoint], view.password, `w/${Date.now()}/`, "root", 100);
-        await underBusyClient(view, work, BUSY_INTERVAL_MS).finally(() => writer.stop());
+        await underBusyClient(view, work, intervalMs).finally(() => writer.stop());
         assert.deepEqual((await application.check()).faults, [], application.report);
         assert.ok(writer.acknowledged.size > 0);
         assert.deepEqual(await writer.lost(view.endpoint), []);
@@ -123,7 +125,8 @@ describe("a cluster with 60 MB of data", function () {
     it("gets larger volumes in a rolling change, and every member is reachable by its name once it is Ready", async () => {
         const members = await view.members();
         await stack.configureAll({ storageSize: "2Gi", backup: bucket.backup });
-        await underLoad(async () => assert.equal(await readyMeansReachable(view, () => stack.upped()), 3));
+        const restartAll = async () => assert.equal(await readyMeansReachable(view, () => stack.upped()), 3);
+        await underLoad(restartAll, SNAPSHOT_INTERVAL_MS);
         assert.deepEqual(await view.complete(3), members);
         assert.ok((await membersSentASnapshot(view)) > 0, "the load was too light");
         const { blocks, bsize } = fs.statfsSync(await volumeOf(stack, 0));
