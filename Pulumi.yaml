@@ -271,7 +271,7 @@ config:
     description: Adopt a running StatefulSet of the same name, with its data. Auth stays unchanged until you unset this. A change restarts one member at a time; unsetting it enables auth.
   joinExisting:
     default: []
-    description: Client URLs of a running etcd cluster to join instead of bootstrapping. Auth stays unchanged until you unset this. [] means none. A change restarts one member at a time; the peer port is open to everyone while it is set.
+    description: Client URLs of a running etcd cluster to join instead of bootstrapping. Auth stays unchanged until you unset this. [] means none. A change restarts one member at a time; while it is set, the peer port is open to everyone and pulumi destroy is refused.
   backup:
     default: {}
     description: "Backups on a schedule to an existing volume, s3 or gcs bucket, or azure container. {} means none. A change is applied in place, without restarts. Example: pulumi config set --path backup.schedule '0 * * * *'; pulumi config set --path backup.volume etcd-backups."

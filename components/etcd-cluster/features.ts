@@ -34,6 +34,7 @@ import { REPLACEMENT_CHECKS } from "./replace/checks";
 import { REPLACEMENT } from "./replace/settings";
 import { SERVER_CHECKS } from "./server/checks";
 import { SERVER } from "./server/settings";
+import { JOIN_GUARD } from "./shared/join-protection";
 import { STORAGE_CHECKS } from "./storage/checks";
 import { STORAGE_GUARD } from "./storage/guards";
 import { STORAGE } from "./storage/settings";
@@ -103,4 +104,4 @@ export const CHECKS: FeatureCheck[] = [
     MONITORING_CHECKS,
 ].flat();
 
-export const GUARDS: Guard[] = [ROTATION_GUARD, VERSION_GUARD, TLS_GUARD, STORAGE_GUARD, PASSWORD_GUARD];
+export const GUARDS: Guard[] = [ROTATION_GUARD, VERSION_GUARD, TLS_GUARD, STORAGE_GUARD, PASSWORD_GUARD, JOIN_GUARD];

@@ -77,12 +77,13 @@ describe("the version of a cluster that is taken over", () => {
 });
 
 describe("a foreign cluster", () => {
-    const joins = (list: string[], answers = true, state = "version 1") =>
+    const joins = (list: string[], answers = true, state = "version 1", version = "3.6.4") =>
         new Shell(["member/start"], 1)
             .with({ JOIN_EXISTING: FOREIGN })
             .clusterState(state)
             .run(
                 `etcd_serves() { return 1; }
+                etcd_http_get() { echo '{"etcdserver":"${version}"}'; }
                 volume_is_writable() { :; }; cluster_state_is_initialized() { :; }; pvc_expand() { :; }
                 etcd_read_members() { if [ "$1" != ${FOREIGN} ]; then return 1; fi; CLUSTER=c1; CTL_ERROR=nobody; ${answers}; }
                 join_add_learner() { echo "joins $VOTER"; }
@@ -99,6 +100,30 @@ describe("a foreign cluster", () => {
             joins([theirs("etcd-0")], true, "formed c2"),
             /no voter with a quorum answers .* belongs to another cluster, c1/,
         );
+    });
+
+    it("is not joined if its etcd forgets promotions, or does not show its version", () => {
+        const withVersion = (version: string) => joins([theirs("etcd-0")], true, "version 1", version);
+        for (const version of ["3.5.9", "3.5.14", "3.5.19"]) {
+            assert.match(withVersion(version), /^WAITING .* forgets that a learner was promoted.*copy a snapshot/);
+        }
+        assert.equal(withVersion("3.5.20"), `joins ${FOREIGN}`);
+        assert.equal(withVersion(""), "");
+    });
+
+    it("has the number of its remaining members recorded", () => {
+        const records = (list: string[], joined = FOREIGN, answers = true) =>
+            new Shell(["member/start"])
+                .with({ JOIN_EXISTING: joined })
+                .run(
+                    `etcd_read_members() { ${answers}; }; cluster_state_set_if_changed() { echo "$*"; }; adoption_publish_old_members`,
+                    list,
+                )
+                .out.join();
+        assert.equal(records([voter(0), voter(1), theirs("etcd-0")]), "old-members 1");
+        assert.equal(records([voter(0)]), "old-members 0");
+        assert.equal(records([voter(0)], FOREIGN, false), "");
+        assert.equal(records([voter(0)], ""), "");
     });
 
     it("is not joined if its members have our pods' names, because they would be treated as lost", () => {

@@ -15,8 +15,8 @@ export interface AdoptionArgs {
      * `["http://etcd-0.etcd-headless.old.svc.cluster.local:2379"]`. The new members join that cluster instead of bootstrapping,
      * and get its data and users (docs/migration.md, 'Migrate without downtime'). `rootPassword` must be its root password. If
      * auth is off, it stays off until you unset this. Requires `tls: off`.
-     * Changing it restarts one member at a time. The peer port is open to everyone while it is set. A cluster that has already
-     * bootstrapped never joins another.
+     * Changing it restarts one member at a time. While it is set, the peer port is open to everyone and `pulumi destroy` is
+     * refused. A cluster that has already bootstrapped never joins another.
      * @default none
      */
     joinExisting?: pulumi.Input<pulumi.Input<string>[]>;

@@ -35,7 +35,7 @@ export const ADOPTION_CHECKS: FeatureCheck[] = [
         ["joinExisting"],
         (options) =>
             options.joinExisting.length > 0 &&
-            `${withoutAuth("joinExisting", options)} Until then the peer port, which has no authentication, is also open to everyone.`,
+            `${withoutAuth("joinExisting", options)} Until then the peer port, which has no authentication, is also open to everyone. The new members hold votes of that cluster, so run etcd-cluster migrate back before pulumi destroy.`,
     ),
 ];
 

@@ -26,6 +26,6 @@ export const ADOPTION = {
         fallback: [],
         description:
             "Client URLs of a running etcd cluster to [join instead of bootstrapping](docs/migration.md#migrate-without-downtime). Auth stays unchanged until you unset this",
-        change: `${RESTARTS}; the peer port is open to everyone while it is set`,
+        change: `${RESTARTS}; while it is set, the peer port is open to everyone and \`pulumi destroy\` is refused`,
     },
 } satisfies Partial<Settings>;

@@ -6,10 +6,16 @@ import { isImage, isOneOf, type Check } from "../config/checks";
 import { BOOLEAN, RESTARTS, type Settings } from "../config/setting";
 import { address, lowerCase } from "../config/spelling/scalars";
 import { derive } from "../util/unresolved";
-import { isSupportedVersion, SUPPORTED_VERSIONS, SUPPORTED_VERSIONS_SHORT, versionOfImage } from "./supported-versions";
+import {
+    isSupportedVersion,
+    SUPPORTED_VERSIONS,
+    SUPPORTED_VERSIONS_SHORT,
+    TESTED_VERSIONS,
+    versionOfImage,
+} from "./supported-versions";
 
 /** The defaults are the versions that the tests use. */
-const VERSION = "3.6.16";
+const VERSION = TESTED_VERSIONS["3.6"]!;
 const REPOSITORY = "gcr.io/etcd-development/etcd";
 const TOOLBOX = "docker.io/library/busybox:1.37.0-musl";
 const KUBECTL = "registry.k8s.io/kubectl:v1.34.4";

@@ -12,6 +12,7 @@ import { registerNetworkPolicies } from "../network/policies";
 import { headlessService, stableService } from "../network/services";
 import { hasMigrated } from "../preflight";
 import { allOf, type After, type Context, type Stage } from "../shared/context";
+import { protectedDuringJoin } from "../shared/join-protection";
 import { PERMANENT } from "../shared/protection";
 import { pvcVerbsFor, registerAccess } from "../shared/rbac";
 import { registerScripts, scriptsFor } from "../shared/scripts";
@@ -103,11 +104,12 @@ export function registerStatefulSet(
         podTemplate(plain, scriptsFor("member"), credentials.initialClusterToken, certificates?.ca, tokenType),
     );
     const owner = awaited.apply(async () => (await history).urn);
-    const register = (isMigrating: boolean): k8s.apps.v1.StatefulSet =>
+    const register = (isMigrating: boolean, protection?: pulumi.ResourceOptions): k8s.apps.v1.StatefulSet =>
         new k8s.apps.v1.StatefulSet(name, statefulSet(options, template, volumes, owner), {
             parent,
             dependsOn: allOf(after),
             ...PERMANENT,
+            ...protection,
             // In a storage migration, the check has already deleted it without its pods. At any other time a replacement
             // must fail on the name conflict instead of deleting them, because `--target` skips the guards.
             deleteBeforeReplace: isMigrating,
@@ -118,7 +120,7 @@ export function registerStatefulSet(
         });
     return pulumi.output(
         options.confirmStorageMigration === undefined
-            ? register(false)
+            ? protectedDuringJoin(options, (protection) => register(false, protection))
             : hasMigrated(options, parent).then((done) => register(!done)),
     );
 }

@@ -21,6 +21,7 @@ import { HAS_EXCLUSIVE_FIELDS, moveFields, type Created } from "./field-manager"
 import { findKeptVolumes, KEPT_KEYS } from "./kept-volumes";
 import { reportIgnoredRestart, stampRevision } from "./kubectl-rollout";
 import { checkNamespace, warnIfOtherNamespace } from "./namespace";
+import { refuseWhileOldMembersRemain } from "./old-members";
 import { refuseSecondOwner } from "./owner";
 import { refuseWithoutPvcDeletion } from "./permission";
 import { providerValuesOf } from "./provider-settings";
@@ -90,6 +91,13 @@ export function preflight(name: string, context: () => Context): Extension {
         if (refusal !== undefined) {
             throw new Error(redacted(refusal, await secrets));
         }
+    });
+    const oldMembers = hook("old-members", true, async ({ oldInputs, newInputs }) => {
+        const next = await known<{ isJoining?: boolean }>({ isJoining: newInputs?.isJoining as unknown });
+        const endsJoin = (await known(oldInputs?.isJoining)) === true && next !== undefined && next.isJoining !== true;
+        const found = endsJoin ? await known<string>(input(context().options, "namespace")) : undefined;
+        const api = found === undefined ? undefined : await connect();
+        await (api && refuseWhileOldMembersRemain(api, names().clusterState, found!));
     });
     const permission = hook("permission", true, async () => {
         const found = await known<string>(input(context().options, "namespace"));
@@ -173,7 +181,7 @@ export function preflight(name: string, context: () => Context): Extension {
               ? { beforeCreate: [permission] }
               : undefined;
     return {
-        hooks: { beforeCreate: [owner, keptVolumes, namespace] },
+        hooks: { beforeCreate: [owner, keptVolumes, namespace], beforeUpdate: [oldMembers] },
         forChild: ({ name: child, type, opts }) =>
             withHooks(
                 withHooks(opts, HAS_EXCLUSIVE_FIELDS.test(type) ? { afterCreate: [fields] } : {}),

@@ -60,9 +60,15 @@ row() {
     print_row "${name:-(not started)}" "$id" "$role" "$version" "$size" "$health"
 }
 
-# metrics_url_in LINE: prints the plaintext metrics URL for the member's first client URL, or nothing.
+# metrics_url_in LINE: prints the plaintext metrics URL for the member's first client URL, or nothing. A member of a joined
+# cluster has its metrics on its client port. It may also advertise a Service, so the host comes from its peer URL.
 metrics_url_in() {
-    membership_get client-urls "$1" | sed "s/,.*//; s/^https:/http:/; s/:$CLIENT_PORT\$/:$METRICS_PORT/"
+    if [ -n "$(membership_ordinals "$1")" ]; then
+        membership_get client-urls "$1" | sed "s/,.*//; s/^https:/http:/; s/:$CLIENT_PORT\$/:$METRICS_PORT/"
+    else
+        membership_get client-urls "$1" | tr ',' '\n' | grep -m 1 -F "$(membership_get peer-urls "$1" | cut -d : -f 2):" ||
+            membership_get client-urls "$1" | cut -d , -f 1
+    fi
 }
 
 # parse_metrics: prints the role, version and database size from the metrics just fetched.

@@ -5,6 +5,7 @@ import { namesOf } from "../names";
 import { isUnknownInUpdate } from "../util/unresolved";
 import type { Context } from "./context";
 import type { Extension } from "./extension";
+import { protectedDuringJoin } from "./join-protection";
 import { PERMANENT } from "./protection";
 
 /** Call `finish` after all other resources are registered. The last resource also waits for `pending`. */
@@ -26,9 +27,9 @@ export function trackChildren(name: string): Extension & { finish(context: Conte
         },
         finish: (context, pending) => {
             const others = [...all];
-            registerLast(
-                context,
-                pending.then(() => others),
+            const dependsOn = pending.then(() => others);
+            pulumi.output(
+                protectedDuringJoin(context.options, (opts) => registerLast(context, { ...opts, dependsOn })),
             );
         },
     };
@@ -40,8 +41,8 @@ export function trackChildren(name: string): Extension & { finish(context: Conte
  * With `--continue-on-error`, the engine skips it after any failure. It would then delete the previous scripts and keys, which
  * running pods still mount, unless the program fails.
  */
-function registerLast({ name, parent }: Context, dependsOn: Promise<pulumi.Resource[]>): void {
-    const last = new pulumi.Stash(`${name}-complete`, { input: true }, { parent, dependsOn, ...PERMANENT });
+function registerLast({ name, parent }: Context, opts: pulumi.ResourceOptions): void {
+    const last = new pulumi.Stash(`${name}-complete`, { input: true }, { parent, ...PERMANENT, ...opts });
     pulumi.output(isUnknownInUpdate(last.output)).apply((isSkipped) => {
         if (isSkipped) {
             throw new pulumi.RunError(

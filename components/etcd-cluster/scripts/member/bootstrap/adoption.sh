@@ -51,3 +51,26 @@ adoption_is_compatible() {
     log_reason wait-version "WAITING: this is etcd $own, but the existing cluster runs $theirs. etcd must be upgraded one minor version at a time, so it was not started. Set version to that minor version or the next one."
     return 1
 }
+
+# adoption_keeps_promotions: fails with a status if a member in JOIN_EXISTING runs etcd 3.5.0 to 3.5.19. Those do not record the
+# promotion of a learner in their database, which the new members would copy.
+adoption_keeps_promotions() {
+    local url version
+    for url in ${JOIN_EXISTING:-}; do
+        version=$(etcd_http_get "$url/version" | sed -n 's/.*"etcdserver":"\([0-9.]*\).*/\1/p')
+        case $version in
+            3.5.[0-9] | 3.5.1[0-9])
+                log_reason wait-existing-cluster "WAITING to join the cluster that joinExisting names: $url runs etcd $version, which forgets that a learner was promoted. Nothing was changed there. Upgrade it to 3.5.20 or later, or run etcd-cluster migrate back and copy a snapshot. See docs/migration.md, 'Migrate with a snapshot'."
+                return 1
+                ;;
+            '') if [ "$url" = "$VOTER" ]; then return 1; fi ;;
+        esac
+    done
+}
+
+# adoption_publish_old_members: records how many members of the joined cluster remain. Until that is 0, Pulumi refuses to remove
+# joinExisting.
+adoption_publish_old_members() {
+    if [ -z "${JOIN_EXISTING:-}" ] || ! etcd_read_members "$LOCAL_CLIENT_URL"; then return 0; fi
+    cluster_state_set_if_changed old-members $(($(membership_sorted | wc -l) - $(membership_own_members | wc -l)))
+}

@@ -42,6 +42,7 @@ publish_reconcile() {
         return 0
     fi
     veto_recovery
+    adoption_publish_old_members
     if [ "$IS_LEADER" != 1 ]; then
         publish_check_as_follower
         return 0

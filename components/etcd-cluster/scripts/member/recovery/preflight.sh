@@ -24,7 +24,7 @@ preflight_recovery() {
         cluster_state_compare_and_set "\"recovery-refused\":\"$REQUEST\"" || true
         return 1
     fi
-    if ! preflight_disks_are_empty; then return 1; fi
+    if ! preflight_disks_are_empty || preflight_awaits_migration; then return 1; fi
     obstacle=$(preflight_obstacle)
     preflight_publish_obstacle "$obstacle"
     if [ -n "$obstacle" ]; then
@@ -45,6 +45,14 @@ preflight_disks_are_empty() {
     file_write "$STATE_DIR/recovery-since" held
     log_reason wait-bootstrap "WAITING to restore $(request_snapshot_name "$REQUEST"): ${missing%; }. No new cluster is created while data may exist. See docs/troubleshooting.md, 'Bootstrap is waiting'."
     return 1
+}
+
+# preflight_awaits_migration: whether REQUEST names the file of `etcd-cluster migrate from`, and that is missing. The command
+# uploads it while the rollout waits, so this is no obstacle.
+preflight_awaits_migration() {
+    if [ "$(request_snapshot_name "$REQUEST")" != migrate-from.db ] || [ -e "$DATA_ROOT/migrate-from.db" ]; then return 1; fi
+    file_write "$STATE_DIR/recovery-since" held
+    log_reason wait-recovery 'WAITING for the snapshot of etcd-cluster migrate from. If that command has ended, run it again.'
 }
 
 # preflight_targets_this_pod: whether REQUEST names this pod and this disk has not carried it out yet.
