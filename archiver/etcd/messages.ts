@@ -1,4 +1,4 @@
-/** The parts of etcd's public gRPC API that the archiver uses. 64-bit integers are decimal strings, because lease IDs need all bits. */
+/** The parts of etcd's public gRPC API that this project uses. 64-bit integers are decimal strings, because lease IDs need all bits. */
 import { parse, type Type } from "protobufjs";
 
 /** A method without a message here sends or receives `Empty`. */
@@ -33,7 +33,7 @@ message LeaseRevokeRequest { int64 id = 1; }
 message LeaseTimeToLiveRequest { int64 id = 1; bool keys = 2; }
 message LeaseTimeToLiveResponse { int64 grantedTtl = 4; bytes lastKey = 5; }
 
-message Member { repeated string clientUrls = 4; bool isLearner = 5; }
+message Member { string name = 2; repeated string peerUrls = 3; repeated string clientUrls = 4; bool isLearner = 5; }
 message MemberListResponse { repeated Member members = 2; }
 message HashKVRequest { int64 revision = 1; }
 message HashKVResponse { Header header = 1; uint32 hash = 2; int64 compactRevision = 3; }
@@ -92,7 +92,7 @@ export interface Responses {
     "Lease/LeaseRevoke": unknown;
     /** etcd sends a list of keys, of which this keeps the last. */
     "Lease/LeaseTimeToLive": { grantedTtl: string; lastKey: Buffer };
-    "Cluster/MemberList": { members: { clientUrls: string[]; isLearner: boolean }[] };
+    "Cluster/MemberList": { members: { name: string; peerUrls: string[]; clientUrls: string[]; isLearner: boolean }[] };
     "Maintenance/HashKV": { header: Header; hash: number; compactRevision: string };
     "Maintenance/Status": { header: Header; version: string; dbSize: string };
     "Maintenance/Snapshot": { blob: Buffer };

@@ -38,11 +38,13 @@ export const quorumSurvives = (view: View, { name }: Member): boolean =>
         view.members.filter((each) => each.name !== name && !isLeaving(each)),
     );
 
-/** Whether those of `some` that serve are a majority of the voters. */
-export function isServingQuorum({ membership }: View, some: Member[]): boolean {
+/** Whether those of `some` that serve, with the serving members of a joined cluster, are a majority of the voters. */
+export function isServingQuorum({ membership, oldMembers = [] }: View, some: Member[]): boolean {
     const voters = membership?.members.filter(({ isLearner }) => !isLearner) ?? [];
-    const serving = voters.filter(({ id }) =>
-        some.some(({ report }) => report?.hasQuorum && report.metrics?.id === id),
+    const serving = voters.filter(
+        ({ id }) =>
+            some.some(({ report }) => report?.hasQuorum && report.metrics?.id === id) ||
+            oldMembers.some((old) => old.hasQuorum && old.id === id),
     );
     return serving.length > voters.length / 2;
 }

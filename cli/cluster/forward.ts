@@ -16,11 +16,12 @@ export class Forward {
     constructor(
         private readonly cluster: Cluster,
         private readonly choosePod: () => Promise<string>,
+        private readonly podPort = CLIENT_PORT,
     ) {}
 
     /** Returns the local port once it listens. kubectl exits when a connection to its pod fails. */
     start(pod: string, port?: number): Promise<number> {
-        const args = ["port-forward", "--address=127.0.0.1", `pod/${pod}`, `${port ?? ""}:${CLIENT_PORT}`];
+        const args = ["port-forward", "--address=127.0.0.1", `pod/${pod}`, `${port ?? ""}:${this.podPort}`];
         const kubectl = (this.kubectl = this.cluster.kubectl.start(args, ["ignore", "pipe", "inherit"]));
         return new Promise((resolve, reject) => {
             let listening: number | undefined;

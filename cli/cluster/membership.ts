@@ -7,6 +7,8 @@ export interface ListedMember {
     /** Empty until the member has started. */
     name: string;
     isLearner: boolean;
+    peerUrls?: string[];
+    clientUrls?: string[];
 }
 
 export interface Alarm {
@@ -20,7 +22,7 @@ export interface Membership {
 }
 
 /** A rollback stops client writes with an alarm for this ID, which no member has. */
-export const isRollbackAlarm = ({ memberId }: Alarm): boolean => memberId === "1";
+export const isRollbackAlarm = ({ memberId }: Pick<Alarm, "memberId">): boolean => memberId === "1";
 
 /** Returns the error text if the member does not answer. */
 export async function readMembership(cluster: Cluster, pod: string): Promise<Membership | string> {
@@ -30,10 +32,16 @@ export async function readMembership(cluster: Cluster, pod: string): Promise<Mem
 }
 
 export function parseMembership(text: string): Membership {
-    const members = [...text.matchAll(/^([0-9a-f]+), (?:un)?started, ([^,]*), .*, (true|false)$/gm)];
+    const members = [...text.matchAll(/^([0-9a-f]+), (?:un)?started, ([^,]*), (\S*), (\S*), (true|false)$/gm)];
     const alarms = [...text.matchAll(/^memberID:(\d+) +alarm:(\w+)/gm)];
     return {
-        members: members.map(([, id, name, learner]) => ({ id: id!, name: name!, isLearner: learner === "true" })),
+        members: members.map(([, id, name, peers, clients, learner]) => ({
+            id: id!,
+            name: name!,
+            isLearner: learner === "true",
+            peerUrls: peers!.split(","),
+            clientUrls: clients!.split(","),
+        })),
         alarms: alarms.map(([, id, type]) => ({ memberId: BigInt(id!).toString(16), type: type! })),
     };
 }

@@ -8,6 +8,7 @@ import { printable } from "../support/output";
 import type { Cluster } from "./cluster";
 import { errorIn } from "./kubectl";
 import { readMembership, type Membership } from "./membership";
+import { askOldMembers, type OldMember } from "./old-members";
 import { isReady, obstacleOf } from "./pods";
 import { parseReport, REPORT_SCRIPT, type PodReport } from "./pod-report";
 import { isFence, parseReason, type Code, type Reason } from "./reason";
@@ -37,6 +38,8 @@ export interface View {
     /** One for each desired ordinal, and for each surplus pod. */
     members: Member[];
     membership?: Membership;
+    /** Only while `joinExisting` is set, and there is a membership. */
+    oldMembers?: OldMember[];
     /** Why there is no membership. */
     problem?: string;
     /** Only `status` and the doctor read this. */
@@ -79,7 +82,19 @@ export async function readView(cluster: Cluster, hurried = false): Promise<View>
     const state = objectOf({ objects }, "ConfigMap", cluster.names.clusterState);
     const answer = await askMembers(cluster, members, hurried);
     const membership = typeof answer === "string" ? { problem: answer } : { membership: answer };
-    return { cluster, objects, statefulSet, state: state && (state.data ?? {}), members, ...membership };
+    const view: View = { cluster, objects, statefulSet, state: state && (state.data ?? {}), members, ...membership };
+    if (view.membership && joinedUrls(view).length > 0) {
+        const { name } = members.find(({ report }) => report?.hasQuorum)!;
+        view.oldMembers = await askOldMembers(cluster, name, view.membership.members);
+    }
+    return view;
+}
+
+/** The value of `joinExisting`. `migrate back` deletes the StatefulSet before its pods. */
+export function joinedUrls({ statefulSet, members }: View): string[] {
+    const spec = statefulSet?.spec?.template.spec ?? members[0]?.pod?.spec;
+    const variables = spec?.containers?.find(({ name }) => name === CONTAINER)?.env;
+    return variables?.find(({ name }) => name === "JOIN_EXISTING")?.value?.split(" ") ?? [];
 }
 
 function memberOf(cluster: Cluster, objects: k8s.KubernetesObject[], ordinal: number): Member {

@@ -8,6 +8,7 @@ import { openItems } from "../doctor/checklist";
 import { advise } from "../doctor/accepted";
 import { readWarnings } from "../doctor/diagnose";
 import type { Finding } from "../doctor/finding";
+import { describeJoin } from "../doctor/old-members";
 import { EXIT } from "../support/errors";
 import { print, type OutputOptions } from "../support/output";
 
@@ -33,6 +34,7 @@ export async function doctor(cluster: Cluster, options: OutputOptions): Promise<
     ];
     const lines = [
         `${cluster.name} in namespace ${cluster.namespace} is healthy.`,
+        ...describeJoin(view),
         ...(archive ? [describeArchive(archive)] : []),
         ...automatic,
         ...(checklist.length > 0 ? open : []),

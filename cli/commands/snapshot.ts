@@ -28,7 +28,7 @@ const COPY = `cd ${DATA_ROOT}/default.etcd/member/snap && cat db && sha256sum <d
 
 /** The shell keeps the output open: containerd 1.6 cuts the input of a process that closes it. */
 const RECEIVE = `cd ${DATA_ROOT} && dd of=${UPLOADED}.part bs=1M conv=fsync; exit`;
-const ACCEPT = `cd ${DATA_ROOT} && [ "$(sha256sum <${UPLOADED}.part | cut -c 1-64)" = "$1" ] && mv ${UPLOADED}.part ${UPLOADED} && exit
+const ACCEPT = `cd ${DATA_ROOT} && [ "$(sha256sum <${UPLOADED}.part | cut -c 1-64)" = "$1" ] && mv ${UPLOADED}.part "$2" && exit
 rm -f ${UPLOADED}.part; echo 'the copy has another SHA-256; run the command again' >&2; exit 1`;
 
 export async function saveSnapshot(cluster: Cluster, options: Options, file: string): Promise<number> {
@@ -94,6 +94,7 @@ export async function upload(
     { name, report }: Member,
     file: string,
     { size, sha256 }: Snapshot,
+    nameOnVolume = UPLOADED,
 ): Promise<void> {
     if (!report) {
         throw new Refusal(`the pod ${name} does not run. Choose another member.`);
@@ -111,7 +112,7 @@ export async function upload(
         [descriptor, "ignore"],
         () => "still uploading",
     ).finally(() => fs.closeSync(descriptor));
-    await succeeding(cluster.shell(name, ACCEPT, [sha256], { seconds: 1800 }), `upload ${file}`);
+    await succeeding(cluster.shell(name, ACCEPT, [sha256, nameOnVolume], { seconds: 1800 }), `upload ${file}`);
 }
 
 async function transfer(

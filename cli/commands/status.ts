@@ -11,6 +11,7 @@ import { firstExpiryOf } from "../cluster/certificates";
 import type { Cluster } from "../cluster/cluster";
 import { byQuorum, cannotSee, isHealthy } from "../cluster/evidence";
 import { isRollbackAlarm } from "../cluster/membership";
+import type { Metrics } from "../cluster/pod-report";
 import { replacementOf, type Replacement } from "../cluster/replacement";
 import {
     hasAlarm,
@@ -128,9 +129,18 @@ export function statusOf(view: View, now = new Date()): Status {
 }
 
 /** One row for each pod, and for each listed member that has none. */
-function rowsOf({ members, membership }: View): Row[] {
-    const newest = Math.max(...members.map(({ report }) => report?.metrics?.raftIndex ?? 0));
+function rowsOf({ members, membership, oldMembers = [] }: View): Row[] {
+    const newest = Math.max(
+        ...[...members.map(({ report }) => report), ...oldMembers].map((each) => each?.metrics?.raftIndex ?? 0),
+    );
     const unknown = { role: "-", version: "-", dbSize: "-", health: "unreachable" };
+    const measuredRow = (name: string, { id, role, version, dbSize, raftIndex }: Metrics, hasQuorum: boolean): Row => {
+        const alarm = membership?.alarms.find(({ memberId }) => memberId === id)?.type;
+        const serves = hasQuorum && !membership?.alarms.some(({ type }) => type === "CORRUPT");
+        const health = alarm ?? (role === "learner" ? role : serves ? "healthy" : "unhealthy");
+        const figures = { dbSize: sizeOf(dbSize), dbBytes: dbSize, raftIndex, lag: newest - raftIndex };
+        return { name, id, role, version, ...figures, health };
+    };
     const rowOf = (member: Member): Row => {
         const { name, report } = member;
         const reason = isHealthy(member) ? undefined : reasonOf(member).text;
@@ -143,14 +153,14 @@ function rowsOf({ members, membership }: View): Row[] {
                 reason,
             };
         }
-        const { id, role, version, dbSize, raftIndex } = report.metrics;
-        const alarm = membership?.alarms.find(({ memberId }) => memberId === id)?.type;
-        const serves = report.hasQuorum && !membership?.alarms.some(({ type }) => type === "CORRUPT");
-        const health = alarm ?? (role === "learner" ? role : serves ? "healthy" : "unhealthy");
-        const figures = { dbSize: sizeOf(dbSize), dbBytes: dbSize, raftIndex, lag: newest - raftIndex };
-        return { name, id, role, version, ...figures, health, reason };
+        return { ...measuredRow(name, report.metrics, report.hasQuorum), reason };
     };
-    const rows = members.map(rowOf);
+    const rows = [
+        ...members.map(rowOf),
+        ...oldMembers.flatMap(({ name, metrics, hasQuorum }) =>
+            metrics ? [measuredRow(printable(name), metrics, hasQuorum)] : [],
+        ),
+    ];
     const others = membership?.members.filter(({ id }) => !rows.some((row) => row.id === id)) ?? [];
     return [...rows, ...others.map(({ id, name }) => ({ name: printable(name) || "(not started)", id, ...unknown }))];
 }

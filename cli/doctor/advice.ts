@@ -247,11 +247,14 @@ export const CAUSES = {
         setting(
             "pulumi up",
             JOINING,
-            "Correct joinExisting, or the network, certificates or password for that cluster, first.",
+            "Correct joinExisting, or the network, version or password of that cluster, first.",
             UNCHANGED,
         ),
     ],
-    "wait-name-conflict": ["member-down", inspect(JOINING, "Recreate this stack with another name.")],
+    "wait-name-conflict": [
+        "member-down",
+        run("migrate back", JOINING, "Afterwards, recreate this stack with another name.", UNCHANGED),
+    ],
     "wait-recovery": recovering,
     "wait-recovery-blocked": [
         "recovering",

@@ -14,6 +14,7 @@ import { dueCertificate, expiredElsewhere, expiredOnMembers } from "./certificat
 import { alarms, quotaLow } from "./database";
 import { SAFE, type Finding, type Found } from "./finding";
 import { explainMember } from "./members";
+import { oldMemberDown, withOldVoters } from "./old-members";
 import { quorumOnOneNode } from "./placement";
 import { explainQuorum } from "./quorum";
 import { abandoned, halfReplaced, pending, unseen } from "./unfinished";
@@ -54,10 +55,12 @@ export function faults(view: View, warnings: CoreV1Event[], now: Date): Finding[
         ...causes.filter(({ id }) => id !== "bootstrap-waiting"),
         ...causes.filter(({ id }) => id === "bootstrap-waiting"),
         byQuorum(view, { serving: undefined, down: pending(view), unknown: pending(view) }),
-        byQuorum(view, { serving: false, down: replicasOf(view) > 0, unknown: false }) && explainQuorum(view),
+        byQuorum(view, { serving: false, down: replicasOf(view) > 0, unknown: false }) &&
+            withOldVoters(view, explainQuorum(view)),
         ...members.map(({ finding, outranksQuorum }) => !outranksQuorum && finding),
         byQuorum(view, { serving: unseen(view), down: undefined, unknown: undefined }),
         ...view.members.map((member) => halfReplaced(view, member)),
+        oldMemberDown(view),
         login?.id === "member-list-unreadable" && login,
     ];
     return all.filter(isFinding);

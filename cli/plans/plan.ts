@@ -27,7 +27,11 @@ export interface Step {
         | "roll-back"
         | "continue"
         | "cancel"
-        | "update";
+        | "update"
+        | "join"
+        | "copy"
+        | "remove-member"
+        | "destroy";
     member?: string;
     /** The UIDs that the step is for. */
     pod?: string;

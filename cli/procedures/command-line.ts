@@ -5,6 +5,7 @@ import { parseQuantity } from "../../components/etcd-cluster/config/quantity";
 import { choice, size } from "../../components/etcd-cluster/config/spelling/scalars";
 import { EtcdTls } from "../../components/etcd-cluster/tls/args";
 import { perform, type ProcedureOptions } from "../commands/procedure";
+import { addChartMigration } from "../migration/command-line";
 import { confirmed, described } from "../support/arguments";
 import type { Procedure } from "./procedure";
 import { PASSWORD_ROTATION } from "./root-password";
@@ -76,7 +77,9 @@ export function addProcedures(program: Command): void {
         () => CA_ROTATION,
     );
 
-    const migrate = program.command("migrate").description("Changes TLS or the storage of a running cluster");
+    const migrate = program
+        .command("migrate")
+        .description("Changes TLS or the storage of a running cluster, or leaves the Bitnami chart");
     add(
         migrate,
         "tls",
@@ -97,4 +100,5 @@ export function addProcedures(program: Command): void {
         .option("--class <name>", "the new StorageClass, or '' for the default")
         .option("--size <size>", "the new size", quantity)
         .option("--selector <labels>", "the labels of existing volumes, such as disk=ssd");
+    addChartMigration(migrate);
 }

@@ -9,7 +9,7 @@ import { appliedSettings, resumedSettings } from "./applied";
 import { changesOf, stepsOf, type Procedure, type Settings, type Step } from "./procedure";
 import type { Stack } from "./stack";
 
-const PROGRESS_KEY = "stack:procedure";
+export const PROGRESS_KEY = "stack:procedure";
 
 /** It is written before the step's settings are. */
 interface Progress {

@@ -22,19 +22,26 @@ interface Resource {
     outputs?: { metadata?: { name?: string; uid?: string } };
 }
 
-/** Whether the Pulumi project around this directory declares our settings as config keys. */
-export function hasStack(directory = process.cwd()): boolean {
+/** The Pulumi.yaml of the project around this directory. */
+export function findProject(directory = process.cwd()): string | undefined {
     const project = path.join(directory, "Pulumi.yaml");
     if (fs.existsSync(project)) {
-        // A Pulumi YAML program has the same word among its resources.
-        const config = /^config:.*(?:\n(?:[ #].*)?)*/m.exec(fs.readFileSync(project, "utf8").replaceAll("\r", ""))?.[0];
-        return /^ +confirmStorageMigration:/m.test(config ?? "");
+        return project;
     }
-    return path.dirname(directory) !== directory && hasStack(path.dirname(directory));
+    return path.dirname(directory) === directory ? undefined : findProject(path.dirname(directory));
+}
+
+/** Whether that project declares our settings as config keys. */
+export function hasStack(directory?: string): boolean {
+    const project = findProject(directory);
+    const text = project === undefined ? "" : fs.readFileSync(project, "utf8").replaceAll("\r", "");
+    // A Pulumi YAML program has the same word among its resources.
+    const config = /^config:.*(?:\n(?:[ #].*)?)*/m.exec(text)?.[0];
+    return /^ +confirmStorageMigration:/m.test(config ?? "");
 }
 
 export class Stack {
-    private constructor(private readonly name?: string) {}
+    private constructor(readonly name?: string) {}
 
     /** Without a name, it is the stack that is selected now, whatever another terminal selects later. */
     static async select(name?: string): Promise<Stack> {
@@ -86,6 +93,19 @@ export class Stack {
     async up(flags: string[]): Promise<boolean> {
         const args = this.argumentsOf(["up", "--yes", "--skip-preview", "--suppress-outputs", ...flags]);
         return (await statusOf(spawn("pulumi", args, { stdio: ["ignore", process.stderr, process.stderr] }))) === 0;
+    }
+
+    /** Without the values of secrets. */
+    async outputs(): Promise<Record<string, unknown>> {
+        return JSON.parse(await this.read(["stack", "output", "--json"])) as Record<string, unknown>;
+    }
+
+    async unprotect(): Promise<void> {
+        await this.read(["state", "unprotect", "--all", "--yes"]);
+    }
+
+    async destroy(): Promise<void> {
+        await this.read(["destroy", "--yes", "--skip-preview"]);
     }
 
     /** Also proves that no other update is running. Removes a lock only if its process on this machine has ended. */

@@ -21,7 +21,7 @@ const USAGE = `usage: npm run COMMAND [-- OPTIONS]
   test    lint, type check, unit tests, the end-to-end journey and the core script tests; the same on every commit
   test:all    all other tests except the long suites; resumes where the last run stopped
               --shard I/N, --jobs N, --file SUBSTRING[,SUBSTRING], --grep PATTERN, --fresh, --list
-  test:TIER   one tier: unit, functions, scripts, journey, cluster, plugins, tools, drills, examples, clients, upgrade, availability
+  test:TIER   one tier: unit, functions, scripts, journey, cluster, plugins, tools, drills, examples, clients, upgrade, availability, migration
   test:SUITE  a long suite: faults, cancel, commands, interruptions, explore, mutations
   bench:NAME  a benchmark: backup, defragment, sizing, restore, dns, commands; --size MB[,MB]`;
 

@@ -24,6 +24,7 @@ export const PLAN: Plan = {
         tiers.faults,
         tiers.upgrade,
         tiers.availability,
+        tiers.migration,
     ],
     apart: [tiers.cancel, tiers.commands, tiers.performance],
 };

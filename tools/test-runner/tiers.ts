@@ -13,8 +13,8 @@ import { certManagerDefinitions, prometheusOperatorDefinitions } from "../toolch
 import { examplePrograms } from "../toolchain/example-programs";
 import { systemTools } from "../toolchain/packages";
 import { patroniEnvironment } from "../toolchain/patroni";
-import { ADOPTED_ETCD, OTHER_ETCDS } from "../toolchain/pins";
-import { otherEtcd } from "../toolchain/recipes";
+import { ADOPTED_ETCD, CHART_ETCDS, OTHER_ETCDS } from "../toolchain/pins";
+import { chartEtcd, otherEtcd } from "../toolchain/recipes";
 import { userProjects } from "../toolchain/user-projects";
 import { installing, withTools } from "./environment";
 import { functionTests, mocha, scriptTests, testsOf } from "./mocha";
@@ -266,6 +266,11 @@ export const drills = onOneNode("drills", [ADOPTED_ETCD, ...Object.keys(OTHER_ET
     env: { TEST_AZURITE: await azurite(), TEST_PROMETHEUS_OPERATOR: await prometheusOperatorDefinitions() },
 }));
 
+const MIGRATION = [otherEtcd("3.5"), ...CHART_ETCDS.map(chartEtcd)];
+
+/** `etcd-cluster migrate from`, with the etcd versions of the Bitnami chart. */
+export const migration = onCluster("migration", { nodes: 1, tools: MIGRATION });
+
 export const examples: Tier = {
     ...onOneNode("examples", ["pulumi-yaml"], async () => ({
         env: { TEST_EXAMPLES: await examplePrograms(), TEST_USER_PROJECTS: await userProjects() },
@@ -282,7 +287,7 @@ export const clients: Tier = {
 };
 
 /** Each command of `etcd-cluster` that changes something, under faults. */
-export const commands = onCluster("commands", { nodes: 1, timeoutSeconds: 0 });
+export const commands = onCluster("commands", { nodes: 1, tools: MIGRATION, timeoutSeconds: 0 });
 
 /** `pulumi up`, killed at many moments. */
 export const cancel = onCluster("cancel", { nodes: 1 });

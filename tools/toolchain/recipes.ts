@@ -9,6 +9,7 @@ import { hashOfSource } from "./checkout";
 import {
     ACTIONLINT,
     ADOPTED_ETCD,
+    CHART_ETCDS,
     BENCHMARK,
     COREDNS,
     ETCD,
@@ -220,6 +221,16 @@ for (const [version, moduleVersion] of Object.entries(OTHER_ETCDS)) {
             Object.entries(packages).map(([program, each]) => [`${program}-${version}`, each]),
         ),
         modules: Object.values(packages).map((each) => `${each}@${moduleVersion}`),
+    };
+}
+
+export const chartEtcd = (version: string): string => `chart-etcd-${version}`;
+
+for (const version of CHART_ETCDS) {
+    RECIPES[chartEtcd(version)] = {
+        version,
+        programs: { [`etcd-${version}`]: "go.etcd.io/etcd/server/v3" },
+        modules: [`go.etcd.io/etcd/server/v3@v${version}`],
     };
 }
 

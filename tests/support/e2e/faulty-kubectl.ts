@@ -30,7 +30,7 @@ export const killedAfter = (stack: EtcdStack, pattern: string): EtcdStack =>
 
 /** Calls that change something. An exec with input uploads a file or writes keys. */
 const CHANGES =
-    "create,replace,patch,delete,compact,defrag,disarm,exec --stdin,up,config set,config set-all,config rm,config rm-all"
+    "create,replace,patch,delete,scale,member remove,unprotect,destroy,compact,defrag,disarm,exec --stdin,up,config set,config set-all,config rm,config rm-all"
         .split(",")
         .map((words) => `*" ${words} "*`)
         .join("|");

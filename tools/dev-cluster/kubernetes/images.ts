@@ -11,7 +11,7 @@ import * as path from "path";
 import { pack, type Pack } from "tar-stream";
 
 import { NODE_IMAGE } from "../../../components/etcd-cluster/names";
-import { ADOPTED_ETCD, ETCD, KUBECTL, OTHER_ETCDS, RCLONE, VERSITYGW } from "../../toolchain/pins";
+import { ADOPTED_ETCD, CHART_ETCDS, ETCD, KUBECTL, OTHER_ETCDS, RCLONE, VERSITYGW } from "../../toolchain/pins";
 import { KUBECTL_NEEDS } from "../../toolchain/releases";
 import { must } from "../../support/run";
 import type { Context } from "./daemons";
@@ -46,6 +46,13 @@ export function otherTag(version: string): string {
     return version.startsWith("3.4.") ? OLDEST : `v${version}`;
 }
 
+/** Like the Bitnami chart's image, it has a shell. Only the server is of that version. */
+export const chartImage = (version: string): Image => ({
+    name: `example.org/chart/etcd:${version}`,
+    files: { "bin/busybox": "busybox", "usr/local/bin/etcd": `etcd-${version}`, "usr/local/bin/etcdctl": "etcdctl" },
+    links: Object.fromEntries(["sh", "cat", "grep", "cut"].map((applet) => [`bin/${applet}`, "busybox"])),
+});
+
 export const IMAGES: Record<string, Image> = {
     [PAUSE]: { name: "registry.k8s.io/pause:3.10", files: { pause: "catatonit" }, command: ["/pause", "-P"] },
     [BUSYBOX]: {
@@ -57,6 +64,7 @@ export const IMAGES: Record<string, Image> = {
     ...Object.fromEntries(
         Object.keys(OTHER_ETCDS).map((version) => [otherTag(version), etcd(otherTag(version), `-${version}`)]),
     ),
+    ...Object.fromEntries(CHART_ETCDS.map((version) => [`chart-${version}`, chartImage(version)])),
     // The official images of etcd 3.3 had a shell.
     [ADOPTED_ETCD]: {
         name: `gcr.io/etcd-development/etcd:v${ADOPTED_ETCD}`,

@@ -1,0 +1,39 @@
+/** The members of a cluster that this one has joined. They have no pod here, so a new member's pod asks them. */
+import type { Cluster } from "./cluster";
+import type { ListedMember } from "./membership";
+import { parseReport, type Metrics } from "./pod-report";
+
+export interface OldMember extends ListedMember {
+    url: string;
+    /** Absent if it does not answer. */
+    metrics?: Metrics;
+    hasQuorum: boolean;
+}
+
+type Addresses = Pick<ListedMember, "peerUrls" | "clientUrls">;
+
+const ASK = `get() { timeout 8 wget -Y off -q -O - "$1" 2>/dev/null; }
+get "$1/metrics" | grep -E '^etcd_(server|mvcc_db)_' && get "$1/health?exclude=NOSPACE" >/dev/null && echo quorum
+exit 0`;
+
+const host = (url = ""): string => /^\w+:\/\/(.*):\d+$/.exec(url)?.[1] ?? "";
+
+/** The client URL that leads to this member alone. The Bitnami chart also advertises its Service. */
+export const directUrl = ({ peerUrls = [], clientUrls = [] }: Addresses): string =>
+    clientUrls.find((url) => host(url) === host(peerUrls[0])) ?? clientUrls[0] ?? "";
+
+/** By its address, because an old member may have the name of a new one, and a member that has not started has none. */
+export const isOwnMember = ({ name, namespace }: Cluster, { peerUrls = [] }: Addresses): boolean =>
+    new RegExp(`^${name}-\\d(\\.${name})?\\.${namespace}\\.svc(\\.|$)`).test(host(peerUrls[0]));
+
+export function askOldMembers(cluster: Cluster, pod: string, listed: ListedMember[]): Promise<OldMember[]> {
+    const ask = async (member: ListedMember): Promise<OldMember> => {
+        const url = directUrl(member);
+        const { metrics, hasQuorum } = parseReport((await cluster.shell(pod, ASK, [url], { seconds: 30 })).stdout);
+        // Another etcd may have taken the address.
+        return metrics?.id === member.id
+            ? { ...member, url, metrics, hasQuorum }
+            : { ...member, url, hasQuorum: false };
+    };
+    return Promise.all(listed.filter((member) => !isOwnMember(cluster, member)).map(ask));
+}

@@ -1,0 +1,38 @@
+/** The findings about the members of a cluster that this one has joined. */
+import { joinedUrls, type View } from "../cluster/view";
+import { printable } from "../support/output";
+import { SAFE, type Finding, type Found } from "./finding";
+
+const MANUAL = "docs/migration.md, 'Migrate without downtime'";
+
+export function oldMemberDown({ oldMembers = [], cluster }: View): Found {
+    const down = oldMembers.find(({ hasQuorum }) => !hasQuorum);
+    return (
+        down && {
+            id: "old-member-down",
+            problem: `The old member ${printable(down.name) || down.id} does not serve at ${printable(down.url)}, but it is still in the member list.`,
+            data: SAFE,
+            advice: "Start it again, or continue etcd-cluster migrate from if that has stopped it. Remove it only if it is gone for good.",
+            next: cluster.command(`etcdctl -- member remove ${down.id}`),
+            manual: MANUAL,
+        }
+    );
+}
+
+/** The new members alone may be no quorum, so their own pods do not explain its loss. */
+export function withOldVoters(view: View, finding: Finding): Finding {
+    const urls = joinedUrls(view);
+    if (urls.length === 0 || view.state?.["old-members"] === "0") {
+        return finding;
+    }
+    const first = `The members of the old cluster vote too, and may have all writes. First make sure that they run: ${urls.join(", ")}`;
+    return { ...finding, advice: [first, finding.advice].filter(Boolean).join("\n") };
+}
+
+/** For a healthy cluster. */
+export const describeJoin = ({ oldMembers = [] }: View): string[] =>
+    oldMembers.length === 0
+        ? []
+        : [
+              `A join is unfinished. The old members still serve: ${printable(oldMembers.map(({ name }) => name).join(", "))}. See ${MANUAL}.`,
+          ];

@@ -1,0 +1,77 @@
+/** Takes the new members out of a cluster that they have joined. It works through their pods, so the old cluster may be of any kind. */
+import { ETCDCTL, type Cluster } from "../cluster/cluster";
+import { errorIn, succeeding } from "../cluster/kubectl";
+import { parseMembership, type ListedMember } from "../cluster/membership";
+import { askOldMembers, isOwnMember, type OldMember } from "../cluster/old-members";
+import { containerOf, joinedUrls, readView, type Member, type View } from "../cluster/view";
+import { Refusal } from "../support/errors";
+import { printable, say } from "../support/output";
+import { removeMember } from "./removal";
+
+interface Joined {
+    /** A new pod that reaches `voter`, an old member that serves. */
+    pod: string;
+    voter: OldMember;
+    own: ListedMember[];
+}
+
+/** The read needs a quorum, and shows the cluster's ID. */
+const LIST = `sh ${ETCDCTL} --endpoints="$1" get --keys-only -w fields / && sh ${ETCDCTL} --endpoints="$1" member list`;
+
+/** A pod that has never started etcd cannot have a vote. */
+function hasNeverJoined(member: Member): boolean {
+    const { state, restartCount = 0 } = containerOf(member) ?? {};
+    return member.report ? !member.report.hasData : restartCount === 0 && !state?.running && !state?.terminated;
+}
+
+/** Undefined if no new member has joined. Refuses unless the old members can go on alone. */
+export async function readJoined(view: View): Promise<Joined | undefined> {
+    const { cluster, members, state } = view;
+    const pod = members.find(({ report }) => report)?.name;
+    let cause = "no new pod answers";
+    for (const url of pod === undefined ? [] : joinedUrls(view)) {
+        const { status, stdout, stderr } = await cluster.shell(pod!, LIST, [url]);
+        const clusterId = BigInt(/"ClusterID" : (\d+)/.exec(stdout)?.[1] ?? 0).toString(16);
+        if (status !== 0 || (state?.formed ?? clusterId) !== clusterId) {
+            cause = printable(`${url}: ${status === 0 ? "it is another cluster" : errorIn(stderr)}`);
+            continue;
+        }
+        const listed = parseMembership(stdout).members;
+        // A chart that has lost its volumes starts empty, under the same cluster ID.
+        if (view.membership && !view.membership.members.every(({ id }) => listed.some((each) => each.id === id))) {
+            cause = `${url} has another member list than the new members`;
+            continue;
+        }
+        const voters = (await askOldMembers(cluster, pod!, listed)).filter(({ isLearner }) => !isLearner);
+        const serving = voters.filter(({ hasQuorum }) => hasQuorum);
+        if (serving.length > voters.length / 2) {
+            return { pod: pod!, voter: serving[0]!, own: listed.filter((member) => isOwnMember(cluster, member)) };
+        }
+        cause = `${serving.length} of ${voters.length} serve`;
+    }
+    if (!state?.formed && members.every(hasNeverJoined)) {
+        return undefined;
+    }
+    throw new Refusal(`cannot confirm that the old members can go on alone: ${cause}.`, cluster.command("doctor"));
+}
+
+export async function leave(cluster: Cluster): Promise<void> {
+    // Without their StatefulSet, the pods keep running but never join again.
+    const orphan = ["delete", "statefulset", cluster.name, "--cascade=orphan", "--ignore-not-found"];
+    await succeeding(cluster.kubectl.run(orphan, { seconds: 300 }), `delete the StatefulSet ${cluster.name}`);
+    for (;;) {
+        const view = await readView(cluster);
+        const joined = await readJoined(view);
+        if (!joined?.own[0]) {
+            return;
+        }
+        const { pod, voter, own } = joined;
+        const serving = view.members.filter(({ report }) => report?.hasQuorum);
+        const leader = serving.find(({ report }) => report?.metrics?.role === "leader");
+        await (leader && cluster.etcdctl(leader.name, ["move-leader", voter.id]));
+        // A member that is down goes first, because it only raises the quorum.
+        const next = own.find(({ id }) => !serving.some(({ report }) => report?.metrics?.id === id)) ?? own[0]!;
+        say(`- removing ${next.name || next.id}`);
+        await removeMember(cluster, pod, next.id, `--endpoints=${voter.url}`);
+    }
+}

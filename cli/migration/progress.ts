@@ -1,0 +1,105 @@
+/** The stack's config records how far `migrate from` has come, so that the same command continues after a pause or a kill. */
+import type { Cluster, Selection } from "../cluster/cluster";
+import { findCluster } from "../cluster/select";
+import type { Change } from "../procedures/procedure";
+import { PROGRESS_KEY } from "../procedures/run";
+import type { Stack } from "../procedures/stack";
+import { Refusal, UsageError } from "../support/errors";
+import { quoted } from "../support/output";
+import type { Method } from "./method";
+import type { SourceName } from "./source";
+
+export interface Progress {
+    /** The other procedures read these two. */
+    subject: "from";
+    command: string;
+    source: SourceName;
+    /** The ID of the source's etcd cluster. */
+    clusterId: string;
+    method: Method;
+    changes: Change[];
+    copiesPassword: boolean;
+    /** `migrate back` leads from the first three to the last two. */
+    stage: "configuring" | "creating" | "paused" | "removing" | "returning" | "destroying";
+    /** The source's revisions once its writes had stopped. Set before the snapshot is uploaded. */
+    frozen?: { revision: number; authRevision: string };
+    /** The file that was saved before the first old member was removed, or before a copy was given up. */
+    snapshot?: string;
+    /** Set if the PVCs of a copy that was given up may hold the only trace of some writes. */
+    keepsVolumes?: boolean;
+}
+
+export interface Migration {
+    stack: Stack;
+    cluster: Cluster;
+    /** The chart's StatefulSet. */
+    old: Cluster;
+    progress: Progress;
+    /** The command lines that continue and undo it. */
+    next: string;
+    back: string;
+}
+
+export async function readProgress(stack: Stack): Promise<Progress | undefined> {
+    const text = (await stack.config())[PROGRESS_KEY];
+    const progress = text === undefined ? undefined : (JSON.parse(text) as Progress);
+    if (progress && progress.subject !== "from") {
+        throw new Refusal("another procedure is unfinished.", `etcd-cluster ${progress.command}`);
+    }
+    return progress;
+}
+
+export async function record({ stack, progress }: Migration, changes: Partial<Progress> = {}): Promise<void> {
+    await stack.set(PROGRESS_KEY, JSON.stringify({ ...progress, ...changes }), "plaintext");
+    Object.assign(progress, changes);
+}
+
+/** A confirmation is for the stage at which its plan was shown. */
+export async function refuseIfProgressed(stack: Stack, progress?: Progress): Promise<void> {
+    if (JSON.stringify(await readProgress(stack)) !== JSON.stringify(progress)) {
+        throw new Refusal("another command has just changed the stack's config. Run this one again.");
+    }
+}
+
+/** Removes the record, and the settings that the migration has added. */
+export function forget({ stack, progress }: Migration): Promise<void> {
+    const keys = [...progress.changes.map(([key]) => key), ...(progress.copiesPassword ? ["rootPassword"] : [])];
+    return stack.change([...keys, PROGRESS_KEY].map((key) => [key, undefined]));
+}
+
+/** The stack may have no resources yet, so its config says where its cluster is. */
+export async function locate(
+    stack: Stack,
+    source: SourceName,
+    selection: Selection,
+): Promise<Omit<Migration, "progress">> {
+    const config = await stack.config();
+    const place = {
+        context: config["kubernetes:context"],
+        namespace: config.namespace?.trim(),
+        name: config.name?.trim(),
+    };
+    if (place.context === undefined) {
+        throw new Refusal(
+            "the stack does not name its Kubernetes context.",
+            `pulumi config set kubernetes:context ${quoted(selection.context ?? "CONTEXT")}`,
+        );
+    }
+    for (const key of ["context", "namespace", "name"] as const) {
+        if ((selection[key] ?? place[key]) !== place[key]) {
+            throw new UsageError(
+                `--${key} is ${selection[key]}, but the stack's config has ${place[key]} for the new cluster. Omit the option, or change the config.`,
+            );
+        }
+    }
+    const { kubeconfig } = selection;
+    const cluster = await findCluster({ kubeconfig, ...place });
+    const flag = selection.stack === undefined ? "" : ` --stack ${quoted(selection.stack)}`;
+    return {
+        stack,
+        cluster,
+        old: await findCluster({ kubeconfig, ...place, ...source }),
+        next: cluster.command(`migrate from ${source.namespace}/${source.name}${flag}`),
+        back: cluster.command(`migrate back${flag}`),
+    };
+}

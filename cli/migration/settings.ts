@@ -1,0 +1,119 @@
+/** Translates the source's configuration into this program's settings. */
+import { canonicalSize, parseQuantity } from "../../components/etcd-cluster/config/quantity";
+import { millisecondsIn } from "../../components/etcd-cluster/config/spelling/durations";
+import { TESTED_VERSIONS } from "../../components/etcd-cluster/images/supported-versions";
+import { flagProblem, requiresTls } from "../../components/etcd-cluster/server/flag-checks";
+import { formatMi, volumeSizeFor } from "../../components/etcd-cluster/storage/database-quota";
+import { directUrl } from "../cluster/old-members";
+import { minorVersion, type Method } from "./method";
+import { etcdContainer, type Source } from "./source";
+
+export type Derived = Record<string, string | number | boolean | string[] | Record<string, string> | undefined>;
+
+/** The pods wait for a snapshot of this name; see scripts/member/recovery/preflight.sh. */
+export const COPY_NAME = "migrate-from.db";
+
+/** These are set only until the old members are gone. */
+export const TEMPORARY_KEYS = ["joinExisting", "recoverFrom", "recoverSnapshot"];
+
+/** Variables that become other settings, or that only connect the chart's pods. Kubernetes adds some for each Service. */
+const NO_FLAG = [
+    /^ETCD_(ON_K8S|NAME|DATA_DIR|CLUSTER_DOMAIN|START_FROM_SNAPSHOT|DISASTER_RECOVERY|QUOTA_BACKEND_BYTES)$/,
+    /^ETCD_(ROOT_PASSWORD|AUTH_TOKEN|AUTO_COMPACTION_|INIT_SNAPSHOT|INITIAL_CLUSTER|PEER_|CLIENT_CERT_AUTH|AUTO_TLS)/,
+    /_URLS$|_(CERT|KEY|CA)_FILE$/,
+    /_SERVICE_(HOST|PORT)|_PORT($|_\d)/,
+];
+
+const MINUTE_MS = 60_000;
+const roundedSize = (bytes: number): string => canonicalSize(formatMi(bytes, Math.ceil));
+const hasClientTls = ({ variables }: Source): boolean => variables.ETCD_LISTEN_CLIENT_URLS!.includes("https:");
+
+export function deriveSettings(source: Source, method: Method): Derived {
+    const { variables, claim, quota, members } = source;
+    const urls = members.map(directUrl).sort();
+    const volume = parseQuantity(claim?.spec?.resources?.requests?.storage ?? "0") ?? 0;
+    const domain = /\.svc\.(.+):\d+$/.exec(urls[0]!)?.[1];
+    // A trusted CA alone makes etcd require client certificates.
+    const needsCertificates = variables.ETCD_CLIENT_CERT_AUTH === "true" || Boolean(variables.ETCD_TRUSTED_CA_FILE);
+    return {
+        version: TESTED_VERSIONS[minorVersion(source.versions[0]!)],
+        replicas: members.length,
+        storageSize: roundedSize(Math.max(volume, volumeSizeFor(quota))),
+        storageClass: claim?.spec?.storageClassName || undefined,
+        quotaBackendBytes: roundedSize(quota),
+        autoCompaction: deriveCompaction(source),
+        auth: source.hasAuth,
+        ...deriveTokens(source),
+        tls: hasClientTls(source) ? "generated" : "off",
+        tlsClientAuth: (hasClientTls(source) && needsCertificates) || undefined,
+        clusterDomain: domain === "cluster.local" ? undefined : domain,
+        ...(method === "join" ? { joinExisting: urls } : { recoverFrom: 0, recoverSnapshot: COPY_NAME }),
+    };
+}
+
+/** A period outside the setting's range becomes one that keeps more history. */
+function deriveCompaction({ variables }: Source): string {
+    const retention = variables.ETCD_AUTO_COMPACTION_RETENTION ?? "0";
+    if (variables.ETCD_AUTO_COMPACTION_MODE === "revision") {
+        return /^[1-9]\d{0,8}$/.test(retention) ? `${retention} revisions` : "off";
+    }
+    const minutes = Math.ceil(millisecondsIn(/^\d+$/.test(retention) ? `${retention}h` : retention) / MINUTE_MS);
+    if (!(minutes > 0) || minutes > 168 * 60) {
+        return "off";
+    }
+    return minutes % 60 === 0 ? `${minutes / 60}h` : `${Math.max(5, minutes)}m`;
+}
+
+function deriveTokens({ variables: { ETCD_AUTH_TOKEN: token = "", ETCD_AUTH_TOKEN_TTL: seconds } }: Source): Derived {
+    return token.startsWith("jwt")
+        ? { authTokenType: "jwt", authTokenTtl: /,ttl=([^,]+)/.exec(token)?.[1] ?? "5m" }
+        : { authTokenType: "simple", authTokenTtl: seconds && `${seconds}s` };
+}
+
+/** The flags that this etcd version takes, and the names of the other variables. Their values may be secret. */
+export function deriveFlags(source: Source, version: string): { flags: Record<string, string>; dropped: string[] } {
+    const flags: Record<string, string> = {};
+    const dropped: string[] = [];
+    for (const [variable, value] of Object.entries(source.variables).sort()) {
+        if (!variable.startsWith("ETCD_") || !value || NO_FLAG.some((pattern) => pattern.test(variable))) {
+            continue;
+        }
+        const flag = variable.slice("ETCD_".length).toLowerCase().replaceAll("_", "-");
+        if (flagProblem(flag, value, version) !== undefined || (requiresTls(flag) && !hasClientTls(source))) {
+            dropped.push(variable);
+        } else {
+            flags[flag] = value;
+        }
+    }
+    return { flags, dropped };
+}
+
+/** Each item names the setting that replaces it. */
+export function leftBehind(source: Source, method: Method): string[] {
+    const { statefulSet, variables, members } = source;
+    const pod = statefulSet.spec!.template.spec!;
+    const { requests, limits } = etcdContainer(statefulSet)!.resources ?? {};
+    const placement = [
+        "affinity",
+        "nodeSelector",
+        "tolerations",
+        "topologySpreadConstraints",
+        "priorityClassName",
+    ] as const;
+    const fields = [...placement, "imagePullSecrets" as const].filter((field) => pod[field] !== undefined);
+    const containers = [...(pod.initContainers ?? []), ...pod.containers].filter(({ name }) => name !== "etcd");
+    return [
+        "Services, NetworkPolicies and monitoring (clientServiceType, clientNamespaces, monitoring)",
+        "the image, labels, annotations and extra volumes (imageRegistry, podLabels, podAnnotations, pod)",
+        (requests ?? limits) && "CPU and memory (resources)",
+        fields.length > 0 && `the pods' ${fields.join(", ")}`,
+        containers.length > 0 && `the containers ${containers.map(({ name }) => name).join(", ")} (pod)`,
+        variables.GOMAXPROCS !== undefined && "GOMAXPROCS (pod)",
+        source.claim?.spec?.selector && "the volumes' selector (storageSelector)",
+        variables.ETCD_DISASTER_RECOVERY === "yes" && "the scheduled snapshots (backup)",
+        source.hasAuth && "login tokens: clients log in again",
+        hasClientTls(source) && "the CA, and with it all client certificates (tls, clients)",
+        !hasClientTls(source) && members[0]!.peerUrls.join().includes("https:") && "TLS between the members (tls)",
+        method === "copy" && "earlier revisions: the revision jumps ahead, so watchers must reload their keys",
+    ].filter((item) => typeof item === "string");
+}

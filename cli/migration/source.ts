@@ -1,0 +1,147 @@
+/** Reads a running cluster of the Bitnami chart, from its StatefulSet, its pods and its members. It changes nothing. */
+import type { V1Container, V1PersistentVolumeClaim, V1StatefulSet } from "@kubernetes/client-node";
+
+import type { Responses } from "../../archiver/etcd/messages";
+import type { Cluster } from "../cluster/cluster";
+import { succeeding } from "../cluster/kubectl";
+import { Refusal } from "../support/errors";
+import { printable } from "../support/output";
+import { fetchMetrics, withEtcd, type Access } from "./tunnel";
+
+export interface SourceName {
+    namespace: string;
+    name: string;
+}
+
+export interface Source {
+    statefulSet: V1StatefulSet;
+    claim?: V1PersistentVolumeClaim;
+    /** The environment of the first pod. It may hold secrets. */
+    variables: Record<string, string | undefined>;
+    /** Whether etcd has flags or a configuration file, which the environment does not show. */
+    hasArguments: boolean;
+    password?: string;
+    members: Responses["Cluster/MemberList"]["members"];
+    /** One for each pod. */
+    versions: string[];
+    clusterIds: string[];
+    hasAuth: boolean;
+    hasAlarm: boolean;
+    /** In bytes. */
+    quota: number;
+    dbSize: number;
+}
+
+export const WITH_CONFIG_KEYS = "To migrate it with config keys, see docs/migration.md, 'From other sources'.";
+
+/** Each field ends with a NUL, as the variables do. */
+const READ_POD = `show() { cat "$1" 2>/dev/null; printf '\\0'; }
+show "$ETCD_ROOT_PASSWORD_FILE"
+show "$ETCD_CERT_FILE"
+show "$ETCD_KEY_FILE"
+grep -c -e -- /proc/1/cmdline
+printf '\\0'
+cat /proc/self/environ`;
+
+export const etcdContainer = ({ spec }: V1StatefulSet): V1Container | undefined =>
+    spec?.template.spec?.containers.find(({ name }) => name === "etcd");
+
+export const podNames = ({ metadata, spec }: V1StatefulSet): string[] =>
+    Array.from({ length: spec?.replicas ?? 0 }, (_, ordinal) => `${metadata!.name}-${ordinal}`);
+
+export async function readStatefulSet(old: Cluster): Promise<V1StatefulSet> {
+    const statefulSet = await old.get<V1StatefulSet>("statefulset", old.name);
+    if (!statefulSet) {
+        throw new Refusal(
+            `namespace ${old.namespace} has no StatefulSet ${old.name}.`,
+            old.kubectlCommand("get statefulsets"),
+        );
+    }
+    return statefulSet;
+}
+
+export async function readOldPod(
+    old: Cluster,
+    pod: string,
+): Promise<Access & Pick<Source, "variables" | "hasArguments">> {
+    const call = old.kubectl.run(["exec", pod, "--container=etcd", "--", "sh", "-c", READ_POD]);
+    const [passwordFile, cert, key, flags, ...environment] = (await succeeding(call, `read ${pod}`)).split("\0");
+    const variables = Object.fromEntries(environment.map((entry) => entry.split(/=(.*)/s, 2))) as Source["variables"];
+    const url = new URL(variables.ETCD_LISTEN_CLIENT_URLS!.split(",")[0]!);
+    return {
+        cluster: old,
+        pod,
+        port: Number(url.port),
+        password: passwordFile!.replace(/\n+$/, "") || variables.ETCD_ROOT_PASSWORD,
+        tls: url.protocol === "https:" ? { cert: cert || undefined, key: key || undefined } : undefined,
+        variables,
+        hasArguments: Number(flags) > 0,
+    };
+}
+
+/** Access to the first old member that has a quorum. */
+export async function findOldAccess(old: Cluster): Promise<Access> {
+    let cause = "the StatefulSet is scaled to 0";
+    for (const pod of podNames(await readStatefulSet(old))) {
+        try {
+            const access = await readOldPod(old, pod);
+            await withEtcd(access, (etcd) => etcd.position());
+            return access;
+        } catch (error) {
+            cause = printable((error as Error).message);
+        }
+    }
+    throw new Refusal(`no member of ${old.name} serves: ${cause}. Repair that first.`, old.kubectlCommand("get pods"));
+}
+
+export async function readSource(old: Cluster): Promise<Source> {
+    const statefulSet = await readStatefulSet(old);
+    const declared = etcdContainer(statefulSet)?.env?.map(({ name }) => name) ?? [];
+    if (!["ETCD_ON_K8S", "ETCD_LISTEN_CLIENT_URLS"].every((name) => declared.includes(name))) {
+        throw new Refusal(
+            `${old.name} is not from the Bitnami chart: it has no container etcd with the chart's variables. ${WITH_CONFIG_KEYS}`,
+        );
+    }
+    const pods = await Promise.all(podNames(statefulSet).map((pod) => inspect(old, pod)));
+    if (!pods[0]) {
+        throw new Refusal(`${old.name} is scaled to 0. Start its members first.`);
+    }
+    return {
+        ...pods[0].facts,
+        statefulSet,
+        claim: await old.get("persistentvolumeclaim", `data-${old.name}-0`),
+        versions: pods.map(({ version }) => version),
+        clusterIds: pods.map(({ clusterId }) => clusterId),
+    };
+}
+
+interface Inspection {
+    version: string;
+    clusterId: string;
+    facts: Omit<Source, "statefulSet" | "versions" | "clusterIds">;
+}
+
+async function inspect(old: Cluster, pod: string): Promise<Inspection> {
+    try {
+        const { variables, hasArguments, ...access } = await readOldPod(old, pod);
+        return await withEtcd(access, async (etcd) => {
+            const { clusterId } = await etcd.position();
+            const { version, dbSize } = await etcd.call("Maintenance/Status");
+            const facts = {
+                variables,
+                hasArguments,
+                password: access.password,
+                members: (await etcd.call("Cluster/MemberList")).members,
+                hasAuth: (await etcd.call("Auth/AuthStatus")).enabled,
+                hasAlarm: (await etcd.call("Maintenance/Alarm")).alarms.length > 0,
+                quota: Number(/^etcd_server_quota_backend_bytes (.*)/m.exec(await fetchMetrics(access, etcd))?.[1]),
+                dbSize: Number(dbSize),
+            };
+            return { version, clusterId, facts };
+        });
+    } catch (error) {
+        throw new Refusal(
+            `cannot inspect ${pod}: ${printable((error as Error).message)}. Every member must serve with etcd 3.5 or later, and accept the root password in its pod. You need the permissions pods/exec and pods/portforward there.`,
+        );
+    }
+}

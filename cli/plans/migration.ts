@@ -1,0 +1,125 @@
+/** The first plan of `migrate from`: the method, and the settings for the new stack. */
+import { parseQuantity } from "../../components/etcd-cluster/config/quantity";
+import { choice, folded, size } from "../../components/etcd-cluster/config/spelling/scalars";
+import { versionOfImage } from "../../components/etcd-cluster/images/supported-versions";
+import { minorVersion, reasonToCopy, sourceProblems, type Method } from "../migration/method";
+import type { OwnSettings } from "../migration/own-settings";
+import { deriveFlags, deriveSettings, leftBehind, TEMPORARY_KEYS, type Derived } from "../migration/settings";
+import type { Source } from "../migration/source";
+import type { Change } from "../procedures/procedure";
+import { Refusal } from "../support/errors";
+import { printable, sizeOf } from "../support/output";
+import type { Plan } from "./plan";
+
+export interface MigrationPlan extends Plan {
+    method: Method;
+    changes: Change[];
+    /** Whether `rootPassword` is to be the source's. */
+    copiesPassword: boolean;
+    notCarriedOver: string[];
+}
+
+/** Rough figures for the plan. The data passes through this machine, and then goes to each member. */
+const COPY_MINUTES = 2;
+const COPY_BYTES_PER_MINUTE = 250e6;
+
+export const NO_HELM_UPGRADE =
+    "Until the end, do not run helm upgrade, and suspend any controller that manages the release. The chart's hook removes members that it does not know.";
+
+export function planMigration(source: Source, chosen: OwnSettings, name?: string): MigrationPlan {
+    const reason = reasonToCopy(source);
+    const method = reason ? "copy" : "join";
+    const own: OwnSettings = { ...chosen, version: chosen.version ?? versionOfImage(chosen.image ?? "") };
+    const derived = deriveSettings(source, method);
+    const problems = [...sourceProblems(source, method), ...settingProblems(source, method, { ...own, name }, derived)];
+    const { namespace, name: oldName } = source.statefulSet.metadata!;
+    const place = `${namespace}/${oldName}`;
+    if (problems.length > 0) {
+        throw new Refusal([`${place} cannot be migrated yet:`, ...problems.map((line) => `  - ${line}`)].join("\n"));
+    }
+    const { flags, dropped } = deriveFlags(source, minorVersion(own.version ?? String(derived.version)));
+    const ownFlags = [
+        ...Object.keys(JSON.parse(own.etcdFlags ?? "{}") as object),
+        own.maxRequestSize ? "max-request-bytes" : "",
+    ];
+    const settings = [
+        ...Object.entries(derived).map(([key, value]) => ({ key, value, yours: own[key] })),
+        ...Object.entries(flags).map(([flag, value]) => ({
+            key: `etcdFlags["${flag}"]`,
+            value,
+            yours: ownFlags.some((each) => folded(each).replace(/^etcd/, "") === folded(flag)) ? "as set" : undefined,
+        })),
+    ].filter(({ value }) => value !== undefined);
+    const copiesPassword = source.hasAuth && (own.rootPassword ?? own.rootPasswordSecret) === undefined;
+    const notCarriedOver = [...leftBehind(source, method), ...dropped.map((variable) => `the variable ${variable}`)];
+    const text = [
+        `${place} has etcd ${source.versions[0]} and ${sizeOf(source.dbSize)} of data.`,
+        ...describeMethod(source, reason),
+        "Then it pauses for the applications. The old members are removed only after a second confirmation.",
+        NO_HELM_UPGRADE,
+        "Settings:",
+        ...settings.map(({ key, value, yours }) =>
+            yours === undefined
+                ? `  ${key}: ${String(value)}`
+                : `  ${key}: ${yours} (yours; derived: ${String(value)})`,
+        ),
+        ...(source.hasAuth ? [`  rootPassword: ${copiesPassword ? "that of the chart" : "yours"}`] : []),
+        "Not carried over:",
+        ...notCarriedOver.map((item) => `  - ${item}`),
+    ];
+    return {
+        text: text.map(printable),
+        steps: [{ action: method, source: place, clusterId: source.clusterIds[0] }],
+        risks: method === "copy" ? ["outage"] : [],
+        method,
+        changes: settings.filter(({ yours }) => yours === undefined).map(({ key, value }) => [key, value]),
+        copiesPassword,
+        notCarriedOver,
+    };
+}
+
+function describeMethod({ dbSize }: Source, reasonForCopy?: string): string[] {
+    if (!reasonForCopy) {
+        return ["Method: the new members join it. Writes pause for at most a few seconds, when the leader changes."];
+    }
+    return [
+        `Method: a copy of a snapshot, because ${reasonForCopy}.`,
+        `This is an outage of about ${Math.round(COPY_MINUTES + dbSize / COPY_BYTES_PER_MINUTE)} minutes, plus the time that you need to move the applications.`,
+        "Writes stop, and the old pods become unready. Leases expire unless the applications move within their TTL.",
+    ];
+}
+
+function settingProblems(source: Source, method: Method, own: OwnSettings, derived: Derived): string[] {
+    const minor = minorVersion(source.versions[0]!);
+    const ownMinor = minorVersion(own.version ?? minor);
+    const quota = parseQuantity(String(size(own.quotaBackendBytes ?? derived.quotaBackendBytes))) ?? Infinity;
+    const differs = (key: string) =>
+        own[key] !== undefined && choice([String(derived[key])])(own[key]) !== derived[key];
+    const remove = (key: string, why: string) => `${key} is ${own[key]}, but ${why}. Run: pulumi config rm ${key}`;
+    const versionKey = versionOfImage(own.image ?? "") ? "image" : "version";
+    const forJoin = [
+        ownMinor !== minor && remove(versionKey, `a join needs etcd ${minor}. You can upgrade afterwards`),
+        differs("authTokenType") && remove("authTokenType", "tokens can be guessed while members have different types"),
+        quota < source.quota && remove("quotaBackendBytes", "a smaller quota could stop the old cluster's writes"),
+        differs("tls") && remove("tls", "a join needs it off. You can turn it on afterwards"),
+        source.hasAuth &&
+            (own.rootPassword ?? source.password) !== source.password &&
+            "rootPassword is not that of the chart. You can rotate it afterwards. Run: pulumi config rm rootPassword",
+    ];
+    const forCopy = [
+        ownMinor < minor && remove(versionKey, `it cannot read the data of etcd ${minor}`),
+        quota <= source.dbSize && remove("quotaBackendBytes", "the data does not fit"),
+    ];
+    return [
+        ...(method === "join" ? forJoin : forCopy),
+        ...[...TEMPORARY_KEYS, "adopt"].map(
+            (key) => own[key] !== undefined && remove(key, "this command chooses the method"),
+        ),
+        own.name === source.statefulSet.metadata!.name &&
+            `name is ${own.name}, like the chart's StatefulSet. Run: pulumi config set name ${own.name}-new`,
+        source.hasAuth &&
+            !/^[ -~]{8,72}$/.test(own.rootPassword ?? source.password ?? "") &&
+            own.rootPasswordSecret === undefined &&
+            "rootPassword takes 8 to 72 ASCII characters, and the password is not like that. Copy it to a Secret in the new namespace, and set rootPasswordSecret.",
+    ].filter((problem) => typeof problem === "string");
+}
