@@ -150,6 +150,12 @@ export function variableOf({ statefulSet }: View, name: string): string | undefi
     return etcd?.env?.find((each) => each.name === name)?.value;
 }
 
+/** The Unix time on the members' nodes. Undefined if no pod answers. */
+export function clusterTime({ members }: View): number | undefined {
+    const times = members.flatMap(({ report }) => report?.time ?? []);
+    return times.length === 0 ? undefined : Math.max(...times);
+}
+
 export const quotaOf = (view: View): number | undefined =>
     Number(variableOf(view, "ETCD_QUOTA_BACKEND_BYTES")) || undefined;
 

@@ -10,7 +10,7 @@ import type { V1ConfigMap, V1Job, V1OwnerReference, KubernetesObject } from "@ku
 
 import { labelsOf, RECOVER_FROM } from "../../components/etcd-cluster/names";
 import { expiresRequests } from "../cluster/versions";
-import { endOf, objectOf, type View } from "../cluster/view";
+import { clusterTime, endOf, objectOf, type View } from "../cluster/view";
 import { printable } from "../support/output";
 
 export interface Request {
@@ -54,14 +54,8 @@ export const hasBegun = ({ state }: View, { request }: Request): boolean => stat
 
 export const isRefused = ({ state }: View, { request }: Request): boolean => state?.["recovery-refused"] === request;
 
-/** Undefined if no pod answers. */
-function timeOf({ members }: View): number | undefined {
-    const times = members.flatMap(({ report }) => report?.time ?? []);
-    return times.length === 0 ? undefined : Math.max(...times);
-}
-
 export const hasExpired = (view: View, { expires }: Request, graceSeconds = 0): boolean =>
-    (timeOf(view) ?? 0) > Number(expires ?? Infinity) + graceSeconds;
+    (clusterTime(view) ?? 0) > Number(expires ?? Infinity) + graceSeconds;
 
 export function restoreJobOf(view: View, { request }: Request): V1Job | undefined {
     const job = objectOf(view, "Job", view.cluster.names.restoreNow);
@@ -97,7 +91,7 @@ export async function makeRequest(view: View, request: Request): Promise<void> {
     const pulumis = pulumisOf(view)!;
     const supersedes = pulumis.metadata?.annotations?.[RECOVER_FROM] ?? "";
     // Earlier pods would carry it out at any time, so it must stay visible as pending.
-    const expiry = expiresRequests(view) && { expires: String(timeOf(view)! + EXPIRY_SECONDS) };
+    const expiry = expiresRequests(view) && { expires: String(clusterTime(view)! + EXPIRY_SECONDS) };
     await write(view, { ...request, ...expiry, supersedes, "valid-for": pulumis.metadata!.resourceVersion! });
 }
 

@@ -287,3 +287,12 @@ describe("an interrupted restore", () => {
         assert.equal(awaitsCleanup(reading, REQUEST.purpose), undefined);
     });
 });
+
+describe("the size that reclaim has recorded", () => {
+    it("does not count after a restore", () => {
+        const next = (formed: string) =>
+            first({ ...withFaults(3, ["nearlyFull"]), state: { formed, reclaimed: "900 1600000000 c1" } }).next;
+        assert.match(next("c1"), /quotaBackendBytes/);
+        assert.match(next("c2"), /^etcd-cluster reclaim/);
+    });
+});
