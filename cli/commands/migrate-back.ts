@@ -1,19 +1,21 @@
 /** `migrate back`: returns to the old cluster, after `migrate from` or a join with `joinExisting`. */
 import { selectorOf } from "../../components/etcd-cluster/names";
 import type { Cluster } from "../cluster/cluster";
+import { byQuorum, cannotSee } from "../cluster/evidence";
 import { succeeding } from "../cluster/kubectl";
+import { isOwnMember } from "../cluster/old-members";
 import { clusterOfStack, selectCluster } from "../cluster/select";
 import { joinedUrls, readView, type View } from "../cluster/view";
-import { withDifferences } from "../migration/copy";
 import { describeKeys } from "../migration/differences";
 import { setFrozen, withSource } from "../migration/freeze";
-import { leave, readJoined } from "../migration/leave";
+import { leave, readJoined, stopJoining } from "../migration/leave";
 import { forget, locate, readProgress, record, refuseIfProgressed, type Migration } from "../migration/progress";
 import { readOwnAccess, saveOwnSnapshot, withEtcd } from "../migration/tunnel";
+import { withDifferences } from "../migration/verification";
 import { carryOut, type Plan, type Result } from "../plans/plan";
 import { hasStack, Stack } from "../procedures/stack";
 import { afterFirstChange, NoCluster, Refusal } from "../support/errors";
-import { say } from "../support/output";
+import { quoted, say } from "../support/output";
 import type { ProcedureOptions } from "./procedure";
 
 const LEAVING = [
@@ -33,19 +35,21 @@ export async function migrateBack(options: ProcedureOptions): Promise<number> {
 async function undoJoin(cluster: Cluster, options: ProcedureOptions, stack?: Stack): Promise<number> {
     const view = await readView(cluster);
     if (joinedUrls(view).length === 0) {
-        throw new Refusal(`${cluster.name} has no unfinished migration, and none of its pods has joinExisting.`);
+        throw new Refusal(
+            `${cluster.name} has not joined another cluster. To undo a copy, run this in the directory and with the stack of migrate from.`,
+        );
     }
     const steps = ((await readJoined(view))?.own ?? []).map(({ name }) => ({
         action: "remove-member" as const,
         member: name,
     }));
     return carryOut(cluster, options, { text: LEAVING, steps, risks: [] }, async () => {
-        await leave(cluster).catch(afterFirstChange());
+        await leave(cluster);
         await stack?.unprotect();
         await deleteAll(cluster, "pods");
         const deletion = cluster.kubectlCommand(`delete pvc -l ${selectorOf(cluster.name)}`);
         const next = stack
-            ? `pulumi destroy && ${deletion}`
+            ? `pulumi destroy --stack ${quoted(stack.name!)} && ${deletion}`
             : `remove the EtcdCluster from your program, and run pulumi up and the pulumi state unprotect commands that it prints. Then: ${deletion}`;
         return { value: { finished: true, next }, text: `The old cluster serves alone again. To clean up: ${next}` };
     });
@@ -56,7 +60,7 @@ async function undoMigration(migration: Migration, options: ProcedureOptions): P
     if (progress.stage === "removing") {
         throw new Refusal("the removal of the old members has begun, so there is no way back.", next);
     }
-    if (progress.stage === "configuring") {
+    if (progress.stage === "configuring" && !(await stack.place())) {
         const text = ["This removes the migration's settings. No member was created."];
         return carryOut(cluster, options, { text, steps: [], risks: [] }, async () => {
             await refuseIfProgressed(stack, progress);
@@ -64,38 +68,55 @@ async function undoMigration(migration: Migration, options: ProcedureOptions): P
             return { value: { finished: true }, text: "The migration's settings were removed." };
         });
     }
-    const view = await readView(cluster).catch((error: Error) =>
-        error instanceof NoCluster ? undefined : Promise.reject(error),
-    );
-    const plan = await planReturn(migration, view);
+    const plan = await planReturn(migration, await readAnyView(cluster));
     return carryOut(cluster, options, plan, async () => {
         await refuseIfProgressed(stack, progress);
-        if (progress.stage !== "destroying") {
-            await returnToSource(migration, view).catch(afterFirstChange());
-        }
+        await (progress.method === "join" ? undoJoining(migration) : undoCopy(migration)).catch(afterFirstChange());
         return destroy(migration);
     });
 }
 
+/** Undefined if the cluster has no objects. */
+const readAnyView = (cluster: Cluster): Promise<View | undefined> =>
+    readView(cluster).catch((error: Error) => (error instanceof NoCluster ? undefined : Promise.reject(error)));
+
+const sourceListsOwnMembers = (migration: Migration): Promise<boolean> =>
+    withSource(migration, async (etcd) =>
+        (await etcd.call("Cluster/MemberList")).members.some((member) => isOwnMember(migration.cluster, member)),
+    );
+
+/** Whether the new members may have votes, or writes that the source has lost. */
+const hasJoined = async (migration: Migration, view?: View): Promise<boolean> =>
+    (await sourceListsOwnMembers(migration)) ||
+    (migration.progress.stage !== "destroying" && Boolean(view?.state?.formed));
+
+/** Whether the copy serves. One that cannot be seen may be taking writes. */
+function isServing(view?: View): view is View {
+    if (view && byQuorum(view, { serving: false, down: false, unknown: true })) {
+        throw new Refusal(cannotSee(view), view.cluster.command("doctor"));
+    }
+    return view?.membership !== undefined;
+}
+
+const mayHaveWrites = ({ progress }: Migration, view?: View): boolean =>
+    progress.keepsVolumes ?? (progress.stage === "paused" || Boolean(view?.state?.formed));
+
 async function planReturn(migration: Migration, view?: View): Promise<Plan> {
-    const { method, stage, frozen } = migration.progress;
+    const { method, stage } = migration.progress;
     const end = "It destroys this stack's cluster, deletes its PVCs, and removes the migration's settings.";
     const steps: Plan["steps"] = [{ action: "destroy" }];
-    if (stage === "destroying") {
-        return { text: [end], steps, risks: [] };
-    }
     if (method === "join") {
-        await (view && readJoined(view));
+        await ((await hasJoined(migration, view)) && view && readJoined(view));
         return { text: [...LEAVING, end], steps, risks: [] };
     }
     await withSource(migration, async () => {});
     const resumes = "This lets the old cluster take writes again. Then move all applications back to it.";
-    if (!frozen || !view?.state?.formed) {
+    if (!mayHaveWrites(migration, view)) {
         return { text: [resumes, end], steps, risks: [] };
     }
-    if (!view.membership) {
+    if (stage === "destroying" || !isServing(view)) {
         const unknown =
-            "The new cluster does not answer. Any writes that it has taken are LOST. Its PVCs are kept, and the rest is destroyed.";
+            "The new cluster is down. Any writes that it has taken are LOST. It is destroyed, and its PVCs are kept unless deletePvcsOnDestroy is set.";
         return { text: [resumes, unknown], steps, risks: ["data-loss"] };
     }
     const lost = await withDifferences(migration, ({ writtenOnNew, deletedOnNew }) => [
@@ -111,41 +132,63 @@ async function planReturn(migration: Migration, view?: View): Promise<Plan> {
     return { text, steps, risks: ["data-loss"] };
 }
 
-async function returnToSource(migration: Migration, view?: View): Promise<void> {
-    const { cluster, progress } = migration;
-    await record(migration, { stage: "returning" });
-    if (progress.method === "join") {
-        // An update that is still running would create the StatefulSet again.
-        await migration.stack.refresh();
-        await (view && leave(cluster));
-        return record(migration, { stage: "destroying" });
+/** It runs at every stage, because an update in between would have joined again. */
+async function undoJoining(migration: Migration): Promise<void> {
+    const { cluster, stack, progress, back } = migration;
+    await stack.refresh();
+    await (progress.stage !== "destroying" && record(migration, { stage: "returning" }));
+    await ((await hasJoined(migration, await readAnyView(cluster))) ? leave(cluster) : stopJoining(cluster));
+    if (await sourceListsOwnMembers(migration)) {
+        throw new Error(`a new member has just joined. Run this again: ${back}`);
     }
-    let snapshot: string | undefined;
-    if (view?.membership) {
-        await withEtcd(await readOwnAccess(view), (etcd) => setFrozen(etcd, true));
-        snapshot = await saveOwnSnapshot(view);
-        say(`- saved ${snapshot}`);
+    await record(migration, { stage: "destroying" });
+}
+
+async function undoCopy(migration: Migration): Promise<void> {
+    if (migration.progress.stage !== "destroying") {
+        const view = await readAnyView(migration.cluster);
+        const snapshot = isServing(view) ? await freezeAndSave(view) : undefined;
+        await record(migration, {
+            stage: "destroying",
+            snapshot,
+            keepsVolumes: !snapshot && mayHaveWrites(migration, view),
+        });
     }
     await withSource(migration, (etcd) => setFrozen(etcd, false));
     say("- the old cluster takes writes again");
-    await record(migration, { stage: "destroying", snapshot, keepsVolumes: Boolean(view?.state?.formed) && !snapshot });
+    await migration.stack.refresh();
+}
+
+async function freezeAndSave(view: View): Promise<string> {
+    const access = await readOwnAccess(view);
+    say("- stopping the new cluster's writes. If this command is interrupted, run it again");
+    await withEtcd(access, (etcd) => setFrozen(etcd, true));
+    try {
+        return await saveOwnSnapshot(view);
+    } catch (error) {
+        await withEtcd(access, (etcd) => setFrozen(etcd, false));
+        throw new Error(
+            `cannot save a snapshot: ${(error as Error).message}. The new cluster takes writes again. Fix the cause, and run this again.`,
+        );
+    }
 }
 
 async function destroy(migration: Migration): Promise<Result> {
     const { cluster, stack, progress } = migration;
     const { snapshot, keepsVolumes } = progress;
     say("- destroying the new cluster");
-    await stack.refresh();
     await stack.unprotect();
     await stack.destroy();
     // An update that was killed may not have recorded these.
     await deleteAll(cluster, `statefulsets,pods,configmaps${keepsVolumes ? "" : ",persistentvolumeclaims"}`);
     await forget(migration);
-    const kept = snapshot ? ` The data of the new cluster is in ${snapshot}.` : "";
-    return {
-        value: { finished: true, snapshot },
-        text: `The old cluster serves alone again, and this stack is empty.${kept}`,
-    };
+    const lines = [
+        "The old cluster serves alone again, and this stack is empty.",
+        snapshot && `The data of the new cluster is in ${snapshot}.`,
+        keepsVolumes &&
+            `To delete the new cluster's data: ${cluster.kubectlCommand(`delete pvc -l ${selectorOf(cluster.name)}`)}`,
+    ];
+    return { value: { finished: true, snapshot }, text: lines.filter(Boolean).join("\n") };
 }
 
 async function deleteAll({ kubectl, name }: Cluster, kinds: string): Promise<void> {

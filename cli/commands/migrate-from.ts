@@ -152,7 +152,7 @@ async function create(migration: Migration): Promise<Result> {
         ...(endpoint.startsWith("https:")
             ? ["  CA and client certificates: pulumi stack output caCert, and docs/clients.md"]
             : []),
-        "  users and passwords: as before",
+        "  users and passwords: as before, unless you have set another for root",
         describeTraffic(traffic),
         NO_HELM_UPGRADE,
         `To go back: ${back}`,

@@ -21,7 +21,7 @@ export function addChartMigration(migrate: Command): void {
         described(
             migrate,
             "from",
-            "Moves a cluster of the Bitnami chart into this stack, which must be new. It pauses for the applications. After that pause or an interruption, run it again.",
+            "Moves a cluster of the Bitnami chart into this stack, which must be new. Its plan says whether that is an outage. It pauses for the applications. Then run it again to stop the old members for good, or run migrate back.",
             ["migrate from shop/shop-etcd --dry-run"],
         ),
     )

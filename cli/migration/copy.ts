@@ -1,11 +1,7 @@
 /** Copies a snapshot of the source into the new stack. The source's writes stop only once the new pods wait for it. */
 import * as fs from "fs";
-import * as os from "os";
-import * as path from "path";
 import { setTimeout as sleep } from "timers/promises";
 
-import type { Connection } from "../../archiver/etcd/connection";
-import type { KeyValue } from "../../archiver/etcd/messages";
 import type { Cluster } from "../cluster/cluster";
 import { succeeding } from "../cluster/kubectl";
 import { DATA_ROOT } from "../cluster/pod-report";
@@ -13,13 +9,13 @@ import { memberAt, readView, type View } from "../cluster/view";
 import { upload } from "../commands/snapshot";
 import { Refusal } from "../support/errors";
 import { say } from "../support/output";
-import { compareKeys, deleteUnchanged, describeKeys, hasNoLease, listKeys, type Differences } from "./differences";
 import { isFrozen, setFrozen, withSource } from "./freeze";
-import { probeProblems } from "./method";
+import { alarmProblems } from "./method";
 import { readProgress, record, type Migration } from "./progress";
 import { COPY_NAME } from "./settings";
 import { readStatefulSet } from "./source";
-import { downloadSnapshot, readOwnAccess, withEtcd } from "./tunnel";
+import { downloadSnapshot } from "./tunnel";
+import { verifyCopy } from "./verification";
 
 const POLL_MS = 3000;
 
@@ -47,7 +43,7 @@ export async function copy(migration: Migration): Promise<string[]> {
             cluster.shell(`${cluster.name}-0`, `rm -f ${DATA_ROOT}/${COPY_NAME}`),
             "delete the uploaded file",
         );
-        return await verify(migration);
+        return await verifyCopy(migration);
     } catch (error) {
         const cause = error instanceof Refusal ? error.reason : (error as Error).message;
         const outcome = mustResume ? await resumeWrites(migration) : "The old cluster's writes were not stopped.";
@@ -81,12 +77,12 @@ async function awaitPods({ cluster }: Migration, hasEnded: () => boolean): Promi
 
 async function transfer(migration: Migration, view: View): Promise<void> {
     const { cluster, old, progress, back } = migration;
-    const [problem] = probeProblems(await readStatefulSet(old));
+    const [problem] = alarmProblems(await readStatefulSet(old));
     if (problem) {
         throw new Error(`${old.name} has changed. ${problem}`);
     }
-    const directory = fs.mkdtempSync(path.join(os.tmpdir(), "etcd-cluster-"));
-    const file = path.join(directory, COPY_NAME);
+    // A temporary directory may be in memory. After a kill, the next run replaces this file.
+    const file = `${cluster.namespace}-${cluster.name}-${COPY_NAME}`;
     try {
         say(
             `- stopping the writes of ${old.name}. If this command is interrupted, they stay stopped. To undo: ${back}`,
@@ -102,66 +98,18 @@ async function transfer(migration: Migration, view: View): Promise<void> {
         });
         await upload(cluster, memberAt(view, 0), file, snapshot, COPY_NAME);
     } finally {
-        fs.rmSync(directory, { recursive: true, force: true });
+        fs.rmSync(file, { force: true });
     }
 }
 
 async function resumeWrites(migration: Migration): Promise<string> {
-    const current = await readProgress(migration.stack).catch(() => undefined);
-    if (current && current.stage !== "creating") {
-        return "Another command has continued the migration.";
-    }
-    return withSource(migration, (etcd) => setFrozen(etcd, false)).then(
-        () => "The old cluster takes writes again.",
-        () => `The old cluster does not answer, so ITS WRITES MAY STILL BE STOPPED. To resume them: ${migration.back}`,
-    );
-}
-
-/** Runs `work` on the keys that differ between the source and its copy. */
-export async function withDifferences<T>(
-    migration: Migration,
-    work: (differences: Differences, source: Connection, target: Connection) => T | Promise<T>,
-): Promise<T> {
-    const { frozen } = migration.progress;
-    if (!frozen) {
-        throw new Error("the new members have data that this command did not copy.");
-    }
-    const access = await readOwnAccess(await readView(migration.cluster));
-    return withSource(migration, (source) =>
-        withEtcd(access, async (target) =>
-            work(await compareKeys(listKeys(source), listKeys(target), frozen.revision), source, target),
-        ),
-    );
-}
-
-/** The snapshot's hash covers the values. This checks that the source has nothing newer, and repeats its deletions. */
-const verify = (migration: Migration): Promise<string[]> =>
-    withDifferences(migration, async ({ equal, writtenOnOld, deletedOnOld, deletedOnNew }, source, target) => {
-        const [missing] = describeKeys("the copy lacks writes", [...writtenOnOld, ...deletedOnNew.filter(hasNoLease)]);
-        if (missing ?? !(await isFrozen(source))) {
-            throw new Error(missing ?? "the alarm of the old cluster was disarmed during the copy.");
+    try {
+        if ((await readProgress(migration.stack))?.stage !== "creating") {
+            return "Another command has continued the migration.";
         }
-        if ((await source.call("Auth/AuthStatus")).authRevision !== migration.progress.frozen!.authRevision) {
-            throw new Error("users or roles of the old cluster have changed during the copy.");
-        }
-        await revokeEndedLeases(source, target, deletedOnOld);
-        await deleteUnchanged(target, deletedOnOld);
-        return [
-            `The copy is complete: ${equal} keys are the same. The old cluster's writes stay stopped.`,
-            ...describeKeys("Deleted or expired on the old cluster meanwhile, and now here too", deletedOnOld),
-            ...describeKeys("Expired here, because no application has renewed their leases yet", deletedOnNew),
-        ];
-    });
-
-/** The holder of a lock must not be able to renew a lease that has lost its key. */
-async function revokeEndedLeases(source: Connection, target: Connection, deleted: KeyValue[]): Promise<void> {
-    for (const id of new Set(deleted.filter((key) => !hasNoLease(key)).map(({ lease }) => lease))) {
-        if ((await source.call("Lease/LeaseTimeToLive", { id })).grantedTtl === "0") {
-            await target.call("Lease/LeaseRevoke", { id }).catch((error: Error) => {
-                if (!error.message.includes("lease not found")) {
-                    throw error;
-                }
-            });
-        }
+        await withSource(migration, (etcd) => setFrozen(etcd, false));
+        return "The old cluster takes writes again.";
+    } catch {
+        return `THE OLD CLUSTER'S WRITES MAY STILL BE STOPPED. To resume them: ${migration.back}`;
     }
 }

@@ -6,9 +6,9 @@ import { readView, replicasOf, variableOf, type View } from "../cluster/view";
 import { carryOut, type Plan, type Result, type SafetyOptions } from "../plans/plan";
 import { PROGRESS_KEY } from "../procedures/run";
 import { afterFirstChange, Refusal } from "../support/errors";
-import { say } from "../support/output";
-import { withDifferences } from "./copy";
-import { deleteUnchanged, describeKeys, hasNoLease, type Differences } from "./differences";
+import { quoted, say } from "../support/output";
+import { deleteUnchanged } from "./differences";
+import { findLateChanges, type LateChanges } from "./verification";
 import { volumeProblems } from "./method";
 import { record, refuseIfProgressed, type Migration } from "./progress";
 import { failIfScaledUp, removeOldMembers } from "./removal";
@@ -21,9 +21,12 @@ export async function finish(migration: Migration, options: SafetyOptions): Prom
     const { cluster, old, progress, stack } = migration;
     const view = await readView(cluster);
     const statefulSet = await old.get<V1StatefulSet>("statefulset", old.name);
-    const [problem] = statefulSet ? volumeProblems(statefulSet) : [];
-    if (problem) {
-        throw new Refusal(`${old.name} has changed. ${problem}`);
+    if (statefulSet && volumeProblems(statefulSet).length > 0) {
+        const patch = JSON.stringify({ spec: { persistentVolumeClaimRetentionPolicy: { whenScaled: "Retain" } } });
+        throw new Refusal(
+            `scaling ${old.name} down would delete its volumes.`,
+            old.kubectlCommand(`patch statefulset ${old.name} -p ${quoted(patch)}`),
+        );
     }
     const isFirstRun = progress.stage === "paused";
     if (isFirstRun && !(view.membership && view.members.every(isHealthy))) {
@@ -31,7 +34,14 @@ export async function finish(migration: Migration, options: SafetyOptions): Prom
     }
     const pods = statefulSet ? podNames(statefulSet).reverse() : [];
     const traffic = await measureTraffic(old);
-    const late = isFirstRun && progress.method === "copy" ? await findLateChanges(migration) : undefined;
+    const mayHaveClients = pods.length > 0 && !isIdle(traffic);
+    if (isFirstRun && mayHaveClients && options.yes && !options.dryRun) {
+        throw new Refusal(
+            `${describeTraffic(traffic)} Move the applications, or run this without --yes and confirm it.`,
+        );
+    }
+    const compares = isFirstRun && progress.method === "copy" && pods.length > 0;
+    const late = compares ? await findLateChanges(migration) : undefined;
     const plan: Plan = {
         text: [
             ...(isFirstRun
@@ -40,15 +50,18 @@ export async function finish(migration: Migration, options: SafetyOptions): Prom
             ...(pods.length > 0 ? [describeTraffic(traffic)] : []),
             ...(late?.text ?? []),
             ...(isFirstRun ? ["This saves a snapshot in the working directory."] : []),
-            `It scales ${old.name} to 0, one member at a time, and keeps its PVCs and the Helm release.`,
+            `It scales ${old.name} to 0, one member at a time, and keeps any PVCs and the Helm release.`,
             describeLastUpdate(migration, view),
         ],
         steps: [...pods.map((member) => ({ action: "remove-member" as const, member })), { action: "update" }],
-        risks: [...(isIdle(traffic) ? [] : ["outage" as const]), ...(late?.text.length ? ["data-loss" as const] : [])],
+        risks: [
+            ...(mayHaveClients || (progress.method === "join" && replicasOf(view) < 3) ? ["outage" as const] : []),
+            ...(late?.losesWrites ? ["data-loss" as const] : []),
+        ],
     };
     const apply = async () => {
         await refuseIfProgressed(stack, progress);
-        await (isFirstRun ? commit(migration, view, late?.deleted ?? []) : stack.refresh());
+        await (isFirstRun ? commit(migration, view, late) : stack.refresh());
         return complete(migration, view).catch(afterFirstChange());
     };
     return carryOut(cluster, options, plan, apply, { traffic });
@@ -59,28 +72,12 @@ function describeLastUpdate({ progress }: Migration, view: View): string {
         return "Then pulumi up removes the migration's settings. No member restarts.";
     }
     return replicasOf(view) < 3
-        ? "Then pulumi up restarts the new members, which is a short outage. To avoid that, first run: pulumi config set replicas 3 && pulumi up"
+        ? "Then pulumi up restarts the new members, which is a short outage. To avoid that, first set replicas to 3, and run pulumi up."
         : "Then pulumi up restarts the new members, one at a time.";
 }
 
-/** A lease ends on the old cluster when its application moves, so only keys without one count as deleted. */
-const findLateChanges = (migration: Migration): Promise<{ text: string[]; deleted: Differences["deletedOnOld"] }> =>
-    withDifferences(migration, ({ writtenOnOld, deletedOnOld }) => {
-        const deleted = deletedOnOld.filter(hasNoLease);
-        const text = [
-            ...describeKeys("Deleted on the old cluster since the copy. This deletes them here too", deleted),
-            ...describeKeys("Written on the old cluster since the copy, and NOT carried over", writtenOnOld),
-        ];
-        return { text, deleted };
-    }).catch((error: Error) => ({
-        text: [
-            `Changes on the old cluster since the copy are NOT carried over, because they cannot be read: ${error.message.split("\n")[0]}`,
-        ],
-        deleted: [],
-    }));
-
 /** The last checks, and the step after which there is no way back. */
-async function commit(migration: Migration, view: View, deleted: Differences["deletedOnOld"]): Promise<void> {
+async function commit(migration: Migration, view: View, confirmed?: LateChanges): Promise<void> {
     const { status, stdout, stderr } = await migration.stack.preview(["--expect-no-changes"]);
     if (status !== 0) {
         throw new Refusal(
@@ -89,8 +86,15 @@ async function commit(migration: Migration, view: View, deleted: Differences["de
     }
     const snapshot = await saveOwnSnapshot(view);
     say(`- saved ${snapshot}`);
-    await withEtcd(await readOwnAccess(view), (etcd) => deleteUnchanged(etcd, deleted));
-    await refuseIfProgressed(migration.stack, migration.progress).catch(afterFirstChange(deleted.length > 0));
+    await refuseIfProgressed(migration.stack, migration.progress);
+    if (confirmed) {
+        const { text, deleted, losesWrites } = await findLateChanges(migration);
+        if (losesWrites && !confirmed.losesWrites) {
+            throw new Refusal("the old cluster has changed since the plan was shown. Run the command again.");
+        }
+        text.filter((line) => !confirmed.text.includes(line)).forEach((line) => say(line));
+        await withEtcd(await readOwnAccess(view), (etcd) => deleteUnchanged(etcd, deleted));
+    }
     await record(migration, { stage: "removing", snapshot });
 }
 

@@ -1,10 +1,11 @@
 /** Takes the new members out of a cluster that they have joined. It works through their pods, so the old cluster may be of any kind. */
 import { ETCDCTL, type Cluster } from "../cluster/cluster";
 import { errorIn, succeeding } from "../cluster/kubectl";
+import { disrupt } from "../cluster/lock";
 import { parseMembership, type ListedMember } from "../cluster/membership";
 import { askOldMembers, isOwnMember, type OldMember } from "../cluster/old-members";
 import { containerOf, joinedUrls, readView, type Member, type View } from "../cluster/view";
-import { Refusal } from "../support/errors";
+import { afterFirstChange, Refusal } from "../support/errors";
 import { printable, say } from "../support/output";
 import { removeMember } from "./removal";
 
@@ -38,8 +39,9 @@ export async function readJoined(view: View): Promise<Joined | undefined> {
         }
         const listed = parseMembership(stdout).members;
         // A chart that has lost its volumes starts empty, under the same cluster ID.
-        if (view.membership && !view.membership.members.every(({ id }) => listed.some((each) => each.id === id))) {
-            cause = `${url} has another member list than the new members`;
+        const revision = Number(/"Revision" : (\d+)/.exec(stdout)?.[1]);
+        if (!members.every(({ report }) => (report?.metrics?.revision ?? 0) <= revision)) {
+            cause = `${url} lacks writes that the new members have`;
             continue;
         }
         const voters = (await askOldMembers(cluster, pod!, listed)).filter(({ isLearner }) => !isLearner);
@@ -55,10 +57,23 @@ export async function readJoined(view: View): Promise<Joined | undefined> {
     throw new Refusal(`cannot confirm that the old members can go on alone: ${cause}.`, cluster.command("doctor"));
 }
 
+/** Without their StatefulSet, the pods keep running but never join again. */
+export async function stopJoining({ name, kubectl }: Cluster): Promise<void> {
+    const orphan = ["delete", "statefulset", name, "--cascade=orphan", "--ignore-not-found"];
+    await succeeding(kubectl.run(orphan, { seconds: 300 }), `delete the StatefulSet ${name}`);
+}
+
 export async function leave(cluster: Cluster): Promise<void> {
-    // Without their StatefulSet, the pods keep running but never join again.
-    const orphan = ["delete", "statefulset", cluster.name, "--cascade=orphan", "--ignore-not-found"];
-    await succeeding(cluster.kubectl.run(orphan, { seconds: 300 }), `delete the StatefulSet ${cluster.name}`);
+    await disrupt(cluster, "migrate back", async (view) => {
+        await readJoined(view);
+        return () =>
+            stopJoining(cluster)
+                .then(() => removeOwnMembers(cluster))
+                .catch(afterFirstChange());
+    });
+}
+
+async function removeOwnMembers(cluster: Cluster): Promise<void> {
     for (;;) {
         const view = await readView(cluster);
         const joined = await readJoined(view);

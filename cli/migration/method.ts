@@ -29,14 +29,38 @@ export const volumeProblems = ({ spec }: V1StatefulSet): string[] =>
 const survivesAlarm = (probe?: V1Probe): boolean =>
     !probe || probe.tcpSocket !== undefined || /^\/livez|exclude=NOSPACE/.test(probe.httpGet?.path ?? "");
 
-export function probeProblems(statefulSet: V1StatefulSet): string[] {
-    const { livenessProbe, lifecycle } = etcdContainer(statefulSet) ?? {};
+/** What the chart would do to its members under the alarm that stops their writes. */
+export function alarmProblems(statefulSet: V1StatefulSet): string[] {
+    const { livenessProbe, startupProbe, lifecycle, env = [] } = etcdContainer(statefulSet) ?? {};
     const hook = lifecycle?.preStop ? ", and its preStop hook would remove them" : "";
-    return survivesAlarm(livenessProbe)
-        ? []
-        : [
-              `The copy stops writes with an alarm. Its liveness probe would then restart the members${hook}. Set the chart's value livenessProbe.enabled to false, and remove any customLivenessProbe.`,
-          ];
+    const restores = env.some(({ name, value }) => name === "ETCD_DISASTER_RECOVERY" && value === "yes");
+    const isEphemeral = statefulSet.spec?.template.spec?.volumes?.some(
+        ({ name, emptyDir }) => name === "data" && emptyDir,
+    );
+    const problem = (effect: string, value: string) => {
+        const remedy = isEphemeral
+            ? `It has no persistent volumes, so a change to the chart would erase its data. ${WITH_CONFIG_KEYS}`
+            : `Set the chart's value ${value}.`;
+        return `The copy stops writes with an alarm. ${effect}. ${remedy}`;
+    };
+    return [
+        !survivesAlarm(livenessProbe) &&
+            problem(
+                `Its liveness probe would then restart the members${hook}`,
+                "livenessProbe.enabled to false, and remove any customLivenessProbe",
+            ),
+        !survivesAlarm(startupProbe) &&
+            problem(
+                "A member that restarts would then fail its startup probe",
+                "startupProbe.enabled to false, and remove any customStartupProbe",
+            ),
+        restores &&
+            podNames(statefulSet).length > 1 &&
+            problem(
+                "A member that restarts would then replace its data with the last scheduled snapshot",
+                "disasterRecovery.enabled to false, which may delete the PVC with those snapshots",
+            ),
+    ].filter((line) => typeof line === "string");
 }
 
 export function sourceProblems(source: Source, method: Method): string[] {
@@ -60,8 +84,10 @@ export function sourceProblems(source: Source, method: Method): string[] {
         statefulSet.spec?.updateStrategy?.type !== "OnDelete" &&
             currentRevision !== updateRevision &&
             "Its pods are being updated. Wait until that has finished.",
+        source.isFrozen &&
+            "A copy has stopped its writes. Continue with migrate from, or return with migrate back, in the directory and with the stack that began it.",
         source.hasAlarm && "It has an alarm. Fix the cause, and run etcdctl alarm disarm there.",
         ...volumeProblems(statefulSet),
-        ...(method === "copy" ? probeProblems(statefulSet) : []),
+        ...(method === "copy" ? alarmProblems(statefulSet) : []),
     ].filter((problem) => typeof problem === "string");
 }

@@ -24,7 +24,7 @@ export async function printStep(name: SourceName, options: ProcedureOptions): Pr
     const effect =
         method === "join"
             ? `The new members join the old ones. Then run this command again. See ${JOIN}.`
-            : `The new members wait for a snapshot, and the copy is an outage. Continue with ${COPY}.`;
+            : `The new members wait for a snapshot, and the copy is an outage. The remaining steps are in ${COPY}.`;
     const lines = [
         "Create an EtcdCluster with these arguments, and run pulumi up:",
         ...Object.entries(values).map(([key, value]) => `  ${key}: ${JSON.stringify(value)}`),

@@ -37,7 +37,8 @@ export function deriveSettings(source: Source, method: Method): Derived {
     const needsCertificates = variables.ETCD_CLIENT_CERT_AUTH === "true" || Boolean(variables.ETCD_TRUSTED_CA_FILE);
     return {
         version: TESTED_VERSIONS[minorVersion(source.versions[0]!)],
-        replicas: members.length,
+        // A join ends with a rolling restart, which needs three members to keep a quorum.
+        replicas: method === "join" ? Math.max(3, members.length) : members.length,
         storageSize: roundedSize(Math.max(volume, volumeSizeFor(quota))),
         storageClass: claim?.spec?.storageClassName || undefined,
         quotaBackendBytes: roundedSize(quota),

@@ -4,6 +4,7 @@ import type { V1Container, V1PersistentVolumeClaim, V1StatefulSet } from "@kuber
 import type { Responses } from "../../archiver/etcd/messages";
 import type { Cluster } from "../cluster/cluster";
 import { succeeding } from "../cluster/kubectl";
+import { isRollbackAlarm } from "../cluster/membership";
 import { Refusal } from "../support/errors";
 import { printable } from "../support/output";
 import { fetchMetrics, withEtcd, type Access } from "./tunnel";
@@ -26,6 +27,8 @@ export interface Source {
     versions: string[];
     clusterIds: string[];
     hasAuth: boolean;
+    /** Whether it has the alarm of a copy, and whether it has another. */
+    isFrozen?: boolean;
     hasAlarm: boolean;
     /** In bytes. */
     quota: number;
@@ -39,7 +42,7 @@ const READ_POD = `show() { cat "$1" 2>/dev/null; printf '\\0'; }
 show "$ETCD_ROOT_PASSWORD_FILE"
 show "$ETCD_CERT_FILE"
 show "$ETCD_KEY_FILE"
-grep -c -e -- /proc/1/cmdline
+for process in /proc/[0-9]*; do grep -qsx etcd "$process/comm" && cat "$process/cmdline"; done | grep -c -e -
 printf '\\0'
 cat /proc/self/environ`;
 
@@ -127,13 +130,15 @@ async function inspect(old: Cluster, pod: string): Promise<Inspection> {
         return await withEtcd(access, async (etcd) => {
             const { clusterId } = await etcd.position();
             const { version, dbSize } = await etcd.call("Maintenance/Status");
+            const { alarms } = await etcd.call("Maintenance/Alarm");
             const facts = {
                 variables,
                 hasArguments,
                 password: access.password,
                 members: (await etcd.call("Cluster/MemberList")).members,
                 hasAuth: (await etcd.call("Auth/AuthStatus")).enabled,
-                hasAlarm: (await etcd.call("Maintenance/Alarm")).alarms.length > 0,
+                isFrozen: alarms.some(isRollbackAlarm),
+                hasAlarm: !alarms.every(isRollbackAlarm),
                 quota: Number(/^etcd_server_quota_backend_bytes (.*)/m.exec(await fetchMetrics(access, etcd))?.[1]),
                 dbSize: Number(dbSize),
             };

@@ -52,9 +52,13 @@ export function planMigration(source: Source, chosen: OwnSettings, name?: string
     ].filter(({ value }) => value !== undefined);
     const copiesPassword = source.hasAuth && (own.rootPassword ?? own.rootPasswordSecret) === undefined;
     const notCarriedOver = [...leftBehind(source, method), ...dropped.map((variable) => `the variable ${variable}`)];
+    const isFragile = method === "join" && Number(own.replicas) < 3;
     const text = [
         `${place} has etcd ${source.versions[0]} and ${sizeOf(source.dbSize)} of data.`,
         ...describeMethod(source, reason),
+        ...(isFragile
+            ? ["With fewer than three replicas, the restart of one pod can stop the cluster, and the last step does."]
+            : []),
         "Then it pauses for the applications. The old members are removed only after a second confirmation.",
         NO_HELM_UPGRADE,
         "Settings:",
@@ -70,7 +74,7 @@ export function planMigration(source: Source, chosen: OwnSettings, name?: string
     return {
         text: text.map(printable),
         steps: [{ action: method, source: place, clusterId: source.clusterIds[0] }],
-        risks: method === "copy" ? ["outage"] : [],
+        risks: method === "copy" || isFragile ? ["outage"] : [],
         method,
         changes: settings.filter(({ yours }) => yours === undefined).map(({ key, value }) => [key, value]),
         copiesPassword,
@@ -85,7 +89,7 @@ function describeMethod({ dbSize }: Source, reasonForCopy?: string): string[] {
     return [
         `Method: a copy of a snapshot, because ${reasonForCopy}.`,
         `This is an outage of about ${Math.round(COPY_MINUTES + dbSize / COPY_BYTES_PER_MINUTE)} minutes, plus the time that you need to move the applications.`,
-        "Writes stop, and the old pods become unready. Leases expire unless the applications move within their TTL.",
+        "Writes stop, and the old pods become unready, so their Service stops reads too. Leases expire unless the applications move within their TTL.",
     ];
 }
 

@@ -42,7 +42,10 @@ const SITUATIONS: Record<string, Situation> = {
 for (const [method, version] of Object.entries({ join: "3.6.4", copy: "3.5.14" })) {
     for (const [title, situation] of Object.entries(SITUATIONS)) {
         describe(`etcd-cluster: migrate from, as a ${method} that ${title}`, function () {
-            const chart = useChart(this, new Chart({ version, replicas: 1, auth: true, leaseSeconds: 3600 }));
+            const chart = useChart(
+                this,
+                new Chart({ version, replicas: 1, auth: true, leaseSeconds: 3600 }, { replicas: 1 }),
+            );
 
             async function reach(stage: string | undefined, line: string) {
                 const isDone = async () => (await readStage(chart)) === stage;

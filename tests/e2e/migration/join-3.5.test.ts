@@ -9,17 +9,14 @@ import { waitFor } from "../../support/shell/wait";
 describe("one member of etcd 3.5.21 without auth", function () {
     // With a short log, the new members get the old member's database instead of replaying its entries.
     const variables = { ETCD_SNAPSHOT_COUNT: "100", ETCD_EXPERIMENTAL_SNAPSHOT_CATCHUP_ENTRIES: "100" };
-    const chart = useChart(
-        this,
-        new Chart({ version: "3.5.21", replicas: 1, auth: false, variables }, { replicas: 3 }),
-    );
+    const chart = useChart(this, new Chart({ version: "3.5.21", replicas: 1, auth: false, variables }));
     const states = async (): Promise<string[]> =>
         JSON.parse(await cliOk(chart.stack, "status -o json")).members.map(
             ({ version, health }: never) => `${version} ${health}`,
         );
     let pause: { endpoint: string; next: string };
 
-    it("is joined by the three members that the user has set", async () => {
+    it("is joined by three members", async () => {
         pause = JSON.parse((await chart.run(`${chart.command} -o json`, PAUSED)).stdout);
         assert.deepEqual(await states(), [...Array(3).fill("3.5.35 healthy"), "3.5.21 healthy"]);
     });

@@ -66,6 +66,7 @@ describe("three members of etcd 3.6.4 with auth", function () {
 
     it("goes back, and leaves the stack as it was", async () => {
         await chart.application.worksAt(chart.endpoint);
+        assert.match((await chart.run(`${pause.next} --yes`, REFUSED)).text, /STILL HAVE CLIENTS/);
         await chart.run(pause.back, 0);
         assert.deepEqual(
             await chart.memberNames(),

@@ -116,6 +116,16 @@ describe("the plan of migrate from", () => {
     it("refuses a source that it does not understand, or would harm", () => {
         const cases: [Source, RegExp][] = [
             [source({ hasArguments: true }), /configuration file/],
+            [source({ isFrozen: true }), /A copy has stopped its writes/],
+            [source({ versions: ["3.5.9"] }, { startupProbe: { exec: {} } }), /startupProbe.enabled/],
+            [
+                source(
+                    { versions: ["3.5.9"] },
+                    { env: [{ name: "ETCD_DISASTER_RECOVERY", value: "yes" }] },
+                    { replicas: 3 },
+                ),
+                /disasterRecovery.enabled/,
+            ],
             [source({ hasAlarm: true }), /has an alarm/],
             [source({ versions: ["3.5.21", "3.6.4"] }), /must run one of/],
             [source({ clusterIds: ["a", "b"] }), /different clusters/],
