@@ -21,8 +21,16 @@ describe("another member", () => {
     it("of a foreign cluster gets a linearizable read before its list is trusted, because it may be old", () => {
         const { said } = new Shell(START)
             .with({ JOIN_EXISTING: "url" })
-            .run('etcd_ctl() { echo "$*" >&2; }\netcd_read_members url');
+            .run('SERVER_VERSION=3.5.35\netcd_ctl() { echo "$*" >&2; }\netcd_read_members url');
         assert.equal(said, "url get --limit=1 --keys-only /\nurl member list -w fields\n");
+    });
+
+    it("of a foreign cluster gets more time for a login", () => {
+        const { out } = new Shell(START)
+            .has("secrets/root-password/password", "secret")
+            .with({ JOIN_EXISTING: "old-0 old-1" })
+            .run('timeout() { echo "$4"; }\netcd_ctl old-1 get /\netcd_ctl own get /');
+        assert.deepEqual(out, ["--dial-timeout=8s", "--dial-timeout=2s"]);
     });
 
     it("that reports no cluster ID is not taken for a member of cluster 0", () => {

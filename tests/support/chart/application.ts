@@ -31,12 +31,15 @@ export class Application {
     }
 
     async holdLease(seconds: number): Promise<void> {
-        const token = await this.logIn();
+        let token = await this.logIn();
         const { ID } = await call(this.endpoint, "lease/grant", { TTL: seconds }, token);
         await call(this.endpoint, "kv/put", { key: base64(LOCK), value: base64("held"), lease: ID }, token);
-        const renew = async () => call(this.endpoint, "lease/keepalive", { ID }, await this.logIn());
+        const renew = async () => {
+            const answer = await call(this.endpoint, "lease/keepalive", { ID }, token).catch(() => undefined);
+            token = answer?.result ? token : await this.logIn();
+        };
         this.renewals = (async () => {
-            for (; this.isRunning; await sleep(5000)) {
+            for (; this.isRunning; await sleep(2000)) {
                 await renew().catch(() => {});
             }
         })();

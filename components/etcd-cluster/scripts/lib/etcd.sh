@@ -17,12 +17,14 @@ etcd_ctl() {
     etcd_ctl_with_password "$PASSWORD_FILE" "$@"
 }
 
-# etcd_ctl_with_password FILE ENDPOINT ARGS...: etcd_ctl with the root password in FILE.
+# etcd_ctl_with_password FILE ENDPOINT ARGS...: etcd_ctl with the root password in FILE. The dial timeout includes the login, which
+# takes seconds on a member of the Bitnami chart: it has a low CPU limit, and signs its tokens with RSA.
 etcd_ctl_with_password() {
-    local file="$1" endpoint="$2" code=0
+    local file="$1" endpoint="$2" dial=2s code=0
     shift 2
+    if text_contains " $endpoint " " ${JOIN_EXISTING:-} "; then dial=8s; fi
     ETCDCTL_USER=root ETCDCTL_PASSWORD=$(cat "$file") \
-        timeout 9 etcdctl --endpoints="$endpoint" --dial-timeout=2s --command-timeout=5s "$@" \
+        timeout 9 etcdctl --endpoints="$endpoint" --dial-timeout="$dial" --command-timeout=5s "$@" \
         2>"$SCRATCH_DIR/ctl-error.$$" || code=$?
     case $code in
         0) return 0 ;;
@@ -40,10 +42,10 @@ etcd_ctl_error() {
 }
 
 # etcd_read_members ENDPOINT: sets LIST (the linearizable member list) and CLUSTER (the cluster ID) from one voter. Before etcd
-# 3.5 the list may be stale, so a linearizable read on the same endpoint comes first.
+# 3.5 the list may be stale, so a linearizable read on the same endpoint comes first. etcd 3.5 may have joined such a cluster.
 etcd_read_members() {
     case ${SERVER_VERSION:=$(etcd --version | awk '/^etcd Version:/ { print $3 }')}${JOIN_EXISTING:+ foreign} in
-        3.4.* | *foreign) etcd_ctl "$1" get --limit=1 --keys-only / >/dev/null || return 1 ;;
+        3.4.* | 3.5.*foreign) etcd_ctl "$1" get --limit=1 --keys-only / >/dev/null || return 1 ;;
     esac
     etcd_ctl "$1" member list -w fields >"$SCRATCH_DIR/list.$$" || return 1
     CLUSTER=$(text_hex "$(awk '$1 == "\"ClusterID\"" { print $3; exit }' "$SCRATCH_DIR/list.$$")")

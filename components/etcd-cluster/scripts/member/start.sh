@@ -147,8 +147,8 @@ decide() {
             continue
         fi
         attempts=$((attempts + 1))
-        # Polling takes CPU from members that are starting, so it slows down after a while.
-        if [ "$attempts" -lt 60 ]; then sleep 0.5; else sleep 2; fi
+        # Polling takes CPU from members that are starting, so it slows down after a while. Another cluster's members are busy.
+        if [ "$attempts" -lt 60 ] && [ -z "${JOIN_EXISTING:-}" ]; then sleep 0.5; else sleep 2; fi
     done
 }
 

@@ -150,7 +150,7 @@ join_promote() {
     if ! membership_is_started "$mine"; then return 1; fi
     # Try every member: before 3.5.28 and 3.6.6, a follower cannot forward this call to the leader when auth is on.
     # shellcheck disable=SC2046 # one word per ordinal
-    for url in $(pod_client_urls $(pod_other_ordinals "$(cluster_state_max_members)")) ${JOIN_EXISTING:-}; do
+    for url in ${JOIN_EXISTING:-} $(pod_client_urls $(pod_other_ordinals "$(cluster_state_max_members)")); do
         if etcd_ctl "$url" member promote "$SERVER_ID" >/dev/null; then
             log 'promoted to voter'
             return 0
