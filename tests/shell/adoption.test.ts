@@ -177,3 +177,14 @@ describe("auth of a cluster that is taken over", () => {
         assert.equal(foreign("orders", "root "), "root ");
     });
 });
+
+describe("the snapshot of migrate from", () => {
+    const awaits = (name: string, shell = new Shell(["member/start"])) =>
+        shell.succeeds(`REQUEST='0 a ${name}'; preflight_awaits_migration`);
+
+    it("is awaited until it is there, unlike any other file", () => {
+        assert.equal(awaits("migrate-from.db"), true);
+        assert.equal(awaits("migrate-from.db", new Shell(["member/start"]).has("data/migrate-from.db", "x")), false);
+        assert.equal(awaits("snapshot.db"), false);
+    });
+});

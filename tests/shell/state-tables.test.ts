@@ -89,11 +89,11 @@ describe("scripts/README.md", () => {
         assertSameNames(namesUnder("Request ConfigMap"), annotations);
     });
 
-    it("lists every key that the scripts read, and no other", () => {
+    it("lists every key that the scripts or Pulumi read, and no other", () => {
         const requestKeys = namesUnder("Request ConfigMap").map((name) => path.basename(name));
         assertSameNames(
             [...namesUnder("Cluster-state ConfigMap"), ...namesUnder("Derived keys"), ...requestKeys],
-            readKeys,
+            [...readKeys, "old-members"],
         );
     });
 
@@ -148,7 +148,7 @@ describe("the names that outlive a release", () => {
     it("include the cluster-state keys", () => {
         assertPinned(
             writtenKeys,
-            `replacement replaced
+            `replacement replaced old-members
             initialClusterSize kept formation member-N formed root epoch-N repair downgrade storage-N v2-N
             recovery-begun recovered recovered-members recovery-refused recovery-hold
             rolled-out logins logins-recovered rollback empty-N storage-migration retained-volumes pvc-metadata lock revisions`,

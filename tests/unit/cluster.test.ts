@@ -232,7 +232,10 @@ describe("EtcdCluster", () => {
             component!.beforeCreate.join(),
             /^etcd-new(-\d+)?,etcd-owner(-\d+)?,etcd-kept-volumes(-\d+)?,etcd-namespace(-\d+)?$/,
         );
-        assert.match(component!.beforeUpdate.join(), /^etcd-frozen(-\d+)?,etcd-history(-\d+)?$/);
+        assert.match(
+            component!.beforeUpdate.join(),
+            /^etcd-frozen(-\d+)?,etcd-history(-\d+)?,etcd-old-members(-\d+)?$/,
+        );
         // A second cluster can have the same name under a parent of another type.
         const [, again] = await registerCluster();
         const other = again.find(({ type }) => type.endsWith("EtcdCluster"))!.options;
@@ -354,7 +357,10 @@ describe("EtcdCluster's arguments", () => {
             options.beforeCreate.join(),
             /^etcd-problems(-\d+)?,etcd-new(-\d+)?,etcd-owner(-\d+)?,etcd-kept-volumes(-\d+)?,etcd-namespace(-\d+)?$/,
         );
-        assert.match(options.beforeUpdate.join(), /^etcd-problems(-\d+)?,etcd-frozen(-\d+)?,etcd-history(-\d+)?$/);
+        assert.match(
+            options.beforeUpdate.join(),
+            /^etcd-problems(-\d+)?,etcd-frozen(-\d+)?,etcd-history(-\d+)?,etcd-old-members(-\d+)?$/,
+        );
         assert.equal((set.inputs.spec as { replicas: number }).replicas, 3);
     });
 

@@ -64,6 +64,6 @@ describe("stored names", () => {
 
     it("include the hook that validates unresolved arguments", async () => {
         const { hooks } = await storedNames({ namespace: Promise.resolve("apps") });
-        assert.deepEqual(hooks, ["etcd-problems", "etcd-frozen", "etcd-history"]);
+        assert.deepEqual(hooks, ["etcd-problems", "etcd-frozen", "etcd-history", "etcd-old-members"]);
     });
 });

@@ -50,7 +50,9 @@ preflight_disks_are_empty() {
 # preflight_awaits_migration: whether REQUEST names the file of `etcd-cluster migrate from`, and that is missing. The command
 # uploads it while the rollout waits, so this is no obstacle.
 preflight_awaits_migration() {
-    if [ "$(request_snapshot_name "$REQUEST")" != migrate-from.db ] || [ -e "$DATA_ROOT/migrate-from.db" ]; then return 1; fi
+    local name
+    name=$(request_snapshot_name "$REQUEST")
+    if [ "$name" != migrate-from.db ] || [ -e "$DATA_ROOT/$name" ]; then return 1; fi
     file_write "$STATE_DIR/recovery-since" held
     log_reason wait-recovery 'WAITING for the snapshot of etcd-cluster migrate from. If that command has ended, run it again.'
 }
