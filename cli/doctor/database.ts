@@ -110,7 +110,7 @@ export function tooManyKeys({ cluster, members }: View): Advice {
     }
     return {
         data: "The data is safe now. The keys that you delete remain only in the snapshot file.",
-        advice: `The last reclaim freed too little, and a larger quota cannot roll out while ${down.name} is down. Delete keys that you do not need.\nTo keep them all, first bring that member back, or run: ${cluster.command(`member replace ${down.ordinal}`)}\nIf keys were deleted since: ${cluster.command("reclaim")}`,
+        advice: `The last reclaim freed too little, and a larger quota cannot roll out while ${down.name} is down. Delete keys that you do not need.\nTo keep them all, first bring that member back, or run: ${cluster.command(`member replace ${down.ordinal}`)}`,
         next: deletion,
         manual: MANUAL,
     };

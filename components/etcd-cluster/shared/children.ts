@@ -26,11 +26,12 @@ export function trackChildren(name: string): Extension & { finish(context: Conte
                 : child.opts;
         },
         finish: (context, pending) => {
-            const others = [...all];
-            const dependsOn = pending.then(() => others);
-            pulumi.output(
-                protectedDuringJoin(context.options, (opts) => registerLast(context, { ...opts, dependsOn })),
-            );
+            // The StatefulSet may wait for joinExisting too, so the children are listed only once that is known.
+            const register = (opts: pulumi.ResourceOptions) => {
+                const others = [...all];
+                registerLast(context, { ...opts, dependsOn: pending.then(() => others) });
+            };
+            pulumi.output(protectedDuringJoin(context.options, register));
         },
     };
 }

@@ -135,6 +135,7 @@ describe("the advice for any two faults", () => {
         );
         fc.assert(holds, { seed: 1, numRuns: 1500 });
         assert.deepEqual([...seen].sort(), [
+            "back",
             "etcdctl",
             "reclaim",
             "recover",
