@@ -95,7 +95,7 @@ function isServing(view?: View): view is View {
     if (view && byQuorum(view, { serving: false, down: false, unknown: true })) {
         throw new Refusal(cannotSee(view), view.cluster.command("doctor"));
     }
-    return view?.membership !== undefined;
+    return view !== undefined && byQuorum(view, { serving: true, down: false, unknown: true });
 }
 
 const mayHaveWrites = ({ progress }: Migration, view?: View): boolean =>

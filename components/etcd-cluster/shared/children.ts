@@ -29,7 +29,8 @@ export function trackChildren(name: string): Extension & { finish(context: Conte
             // The StatefulSet may wait for joinExisting too, so the children are listed only once that is known.
             const register = (opts: pulumi.ResourceOptions) => {
                 const others = [...all];
-                registerLast(context, { ...opts, dependsOn: pending.then(() => others) });
+                const dependsOn = pending.then(() => others);
+                registerLast(context, { ...opts, dependsOn });
             };
             pulumi.output(protectedDuringJoin(context.options, register));
         },

@@ -95,8 +95,7 @@ export function inMarkdown(text: string): { config: Example[]; programs: Example
     const spans = [...text.replace(BLOCK, "").matchAll(/`([^`]+)`/g)].map(([, span]) => span!);
     const pairs = spans.flatMap((span) => {
         const [, path, key, value] = /^((\w+)[\w.]*): (.+)$/.exec(span) ?? [];
-        // The manual also quotes Bitnami's auth.rbac values.
-        return KEYS.includes(key as Key) && !path!.startsWith("auth.") ? [setPath({}, path!, value!)] : [];
+        return KEYS.includes(key as Key) ? [setPath({}, path!, value!)] : [];
     });
     const config = [
         ...[...blocks(/^sh$/), ...spans].map(afterCommands),
