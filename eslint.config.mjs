@@ -10,6 +10,13 @@ export default tseslint.config(
         rules: {
             "@typescript-eslint/no-unused-vars": ["error", { argsIgnorePattern: "^_" }],
             eqeqeq: ["error", "always"],
+            "no-restricted-imports": [
+                "error",
+                ...["assert", "node:assert", "assert/strict"].map((name) => ({
+                    name,
+                    message: 'Import "node:assert/strict". The legacy mode takes "2379" for 2379.',
+                })),
+            ],
         },
     },
     { files: ["**/*.cjs", "cli/bin/etcd-cluster"], rules: { "@typescript-eslint/no-require-imports": "off" } },

@@ -1,5 +1,5 @@
 // An archiver that is far behind skips to the newest writes, and fills in the rest from a base.
-import assert from "assert";
+import assert from "node:assert/strict";
 import { randomBytes } from "crypto";
 import * as fs from "fs";
 

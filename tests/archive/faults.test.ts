@@ -1,5 +1,5 @@
 // The archiver through faults of the members, the store and itself.
-import assert from "assert";
+import assert from "node:assert/strict";
 import { randomBytes } from "crypto";
 import * as fs from "fs";
 

@@ -1,5 +1,5 @@
 // The commands behind `etcd-cluster restore --prefix` and `etcd-cluster history`.
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as fs from "fs";
 
 import { reverseOf } from "../../cli/archive/comparison";

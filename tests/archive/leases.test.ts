@@ -1,5 +1,5 @@
 // Leases between the members, the archive and a replay.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { Site } from "../support/archive/archiver";
 import { sleep } from "../support/shell/wait";

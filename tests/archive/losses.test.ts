@@ -1,5 +1,5 @@
 // The store loses files behind the archiver's back. "Verified" must then stop, until a restore works again.
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as path from "path";
 

@@ -1,5 +1,5 @@
 // APISIX reads etcd through the JSON gateway with LuaJIT and lua-cjson, which keep 14 digits of a number.
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as path from "path";
 
 import { collect, must } from "../../tools/support/run";

@@ -1,6 +1,6 @@
 // Random histories on real etcd. A replay to a random revision must give exactly what etcd had then.
 // ARCHIVE_SEEDS=4,5,6 chooses other seeds.
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as fs from "fs";
 
 import fc from "fast-check";

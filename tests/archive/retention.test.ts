@@ -1,5 +1,5 @@
 // Retention in a real store. The archiver's clock is moved ahead, because a window lasts at least an hour.
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as path from "path";
 

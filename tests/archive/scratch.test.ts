@@ -1,5 +1,5 @@
 // The temporary etcd of a replay. It shares a member's memory limit with the archiver.
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as path from "path";
 

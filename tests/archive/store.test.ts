@@ -1,5 +1,5 @@
 // The store's operations, through the socket of a real courier.
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as fs from "fs";
 
 import { call, download, list, remove, upload } from "../../archiver/store/client";

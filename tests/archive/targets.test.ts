@@ -1,5 +1,5 @@
 // What a restore from the archive selects, includes and refuses.
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as path from "path";
 

@@ -1,5 +1,5 @@
 // An archive is stored data, so what an earlier version wrote must open whole.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { Site } from "../support/archive/archiver";
 

@@ -1,6 +1,6 @@
 // `npm run bench:logins` shows how ordinary applications fare with each login mechanism. It runs the example workers
 // without their workarounds against plain etcd processes, and prints the faults of each library.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { WORKERS } from "../../tools/toolchain/client-programs";
 import { BareCluster, type Mechanism } from "../support/clients/bare-cluster";

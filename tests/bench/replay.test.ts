@@ -1,5 +1,5 @@
 // `npm run bench:replay` measures reading the continuous backups, beside version 0.2.0, for docs/performance.md. It asserts no figure.
-import assert from "assert";
+import assert from "node:assert/strict";
 import { randomBytes } from "crypto";
 import * as fs from "fs";
 import * as path from "path";

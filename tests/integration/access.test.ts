@@ -1,6 +1,6 @@
 // RBAC as the API server reports it: apart from Kubernetes' defaults, the two service accounts have exactly the
 // permissions that the scripts use. An extra permission fails these tests, whichever object grants it.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { registeredObjects } from "../support/registered-objects";
 import { environment } from "../support/shell/environment";

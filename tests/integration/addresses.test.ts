@@ -1,6 +1,6 @@
 // A member whose peer URL differs from its pod's URL still belongs to that pod. Such URLs are updated one member at a
 // time.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { listsDuring } from "../support/shell/member-lists";
 import { Cluster } from "../support/shell/cluster";

@@ -1,5 +1,5 @@
 // A pod is Ready only when auth is enabled with the configured root password, unless auth is turned off.
-import assert from "assert";
+import assert from "node:assert/strict";
 import { spawn } from "child_process";
 import { createHash } from "crypto";
 import { once } from "events";

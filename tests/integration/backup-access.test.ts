@@ -1,5 +1,5 @@
 // How the pods log in to the store and reach it. Every token service, metadata server and proxy is the test's own.
-import assert from "assert";
+import assert from "node:assert/strict";
 import { randomBytes } from "crypto";
 import * as fs from "fs";
 import * as path from "path";

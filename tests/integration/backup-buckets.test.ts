@@ -1,5 +1,5 @@
 // Buckets as cloud accounts configure them, the check of the store during `pulumi up`, and the list of backups.
-import assert from "assert";
+import assert from "node:assert/strict";
 import { randomUUID } from "crypto";
 import * as fs from "fs";
 import * as path from "path";

@@ -1,5 +1,5 @@
 // Compressed and encrypted backups, and a restore that has only the bucket and the key.
-import assert from "assert";
+import assert from "node:assert/strict";
 import { execFileSync, spawnSync } from "child_process";
 import { createHash, randomBytes } from "crypto";
 import * as fs from "fs";

@@ -1,6 +1,6 @@
 // A backup counts only after it was saved, uploaded, read back, restored and compared with the live cluster. These
 // tests use real etcd and a real S3 server.
-import assert from "assert";
+import assert from "node:assert/strict";
 import { execFileSync } from "child_process";
 import { createHash, randomBytes, randomUUID } from "crypto";
 import * as fs from "fs";

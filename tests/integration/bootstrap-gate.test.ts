@@ -1,5 +1,5 @@
 // No pod bootstraps a cluster unless every disk is known to be empty, and each waiting pod reports why.
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as fs from "fs";
 import { rootCertificates } from "tls";
 

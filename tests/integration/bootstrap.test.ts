@@ -1,5 +1,5 @@
 // A cluster bootstraps exactly once, even when pods are killed along the way.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { Cluster } from "../support/shell/cluster";
 import { killWhen } from "../support/shell/points";

@@ -1,6 +1,6 @@
 // The rollout creates client users in a real etcd from the list that the program generates. They get exactly the
 // declared permissions, and unmanaged users are left alone.
-import assert from "assert";
+import assert from "node:assert/strict";
 import { createHash } from "crypto";
 
 import * as pulumi from "@pulumi/pulumi";

@@ -1,5 +1,5 @@
 // etcd reads its compaction settings from the pod template's variables, and compacts automatically.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { etcdContainer } from "../../components/etcd-cluster/members/etcd-container";
 import { resolve } from "../../components/etcd-cluster/validation/options";

@@ -1,5 +1,5 @@
 // Surplus members that do not leave on their own are removed by the leader or, failing that, by another member.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { Cluster, Member } from "../support/shell/cluster";
 import { sleep } from "../support/shell/wait";

@@ -1,6 +1,6 @@
 // One member's database differs from the others. etcd detects this, the pods report it, and docs/troubleshooting.md has
 // the fix.
-import assert from "assert";
+import assert from "node:assert/strict";
 import { execFileSync } from "child_process";
 
 import { etcdVariables } from "../../components/etcd-cluster/server/corruption-checks";

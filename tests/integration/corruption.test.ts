@@ -1,5 +1,5 @@
 // When a member's etcd crashes, the container exits a few times and reports the cause. Only corrupt data is replaced.
-import assert from "assert";
+import assert from "node:assert/strict";
 import { randomBytes } from "crypto";
 import * as fs from "fs";
 

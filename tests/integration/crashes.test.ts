@@ -1,6 +1,6 @@
 // After etcd crashes or a script is interrupted, a learner's data may be discarded but a voter's never is, and
 // interrupted steps are completed.
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as path from "path";
 

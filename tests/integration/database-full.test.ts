@@ -1,6 +1,6 @@
 // etcd enforces the quota that the program sets, and compaction and defragmentation recover a full database,
 // with and without TLS. Cases 19 and 19b of the fault matrix test this on Kubernetes under load.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { etcdContainer } from "../../components/etcd-cluster/members/etcd-container";
 import { resolve } from "../../components/etcd-cluster/validation/options";

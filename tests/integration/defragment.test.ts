@@ -1,6 +1,6 @@
 // Members are defragmented one at a time and never while they lead. A database that was full of history accepts writes
 // again.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { etcdContainer } from "../../components/etcd-cluster/members/etcd-container";
 import { resolve } from "../../components/etcd-cluster/validation/options";

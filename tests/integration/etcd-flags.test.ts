@@ -1,6 +1,6 @@
 // Checks the program's flag list against the etcd binary. Every flag in its help is either free for users to set or
 // owned by the program, every free flag exists, and etcd starts with all free flags passed as the pods pass them.
-import assert from "assert";
+import assert from "node:assert/strict";
 import { execFileSync, spawn } from "child_process";
 import * as fs from "fs";
 import * as os from "os";

@@ -1,6 +1,6 @@
 // etcdctl.sh, which users run to inspect and repair a cluster. It logs in with every TLS mode, with auth on or off, and
 // during a password rotation. The leak detector checks throughout that no command line contains the password.
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as fs from "fs";
 
 import { login } from "../support/shell/client";

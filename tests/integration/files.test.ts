@@ -1,5 +1,5 @@
 // A write to a full volume must keep the file's previous content. Otherwise the next start would act on an empty file.
-import assert from "assert";
+import assert from "node:assert/strict";
 import { execFileSync, spawnSync } from "child_process";
 import * as fs from "fs";
 import * as path from "path";

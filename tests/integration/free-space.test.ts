@@ -1,6 +1,6 @@
 // Quarantined data is kept while the volume has enough free space. The volume here is small enough for the test to
 // fill.
-import assert from "assert";
+import assert from "node:assert/strict";
 import { execFileSync } from "child_process";
 import * as fs from "fs";
 

@@ -1,6 +1,6 @@
 // Two recovery generations of one cluster: members that were believed dead return after a recovery, or the
 // cluster-state ConfigMap wrongly records a recovery.
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as path from "path";
 

@@ -1,6 +1,6 @@
 // Volume expansion. The rollout, or a pod with a new volume, requests it from a real API server, which refuses if the
 // StorageClass does not allow it. The CSI driver is simulated.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { pvcVerbsFor } from "../../components/etcd-cluster/shared/rbac";
 import { memberAccess } from "../../components/etcd-cluster/members/rbac";

@@ -1,6 +1,6 @@
 // A hung member stays in the member list but answers nothing. Hooks still finish in time, and no removal breaks the
 // quorum of the remaining members.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { listsDuring } from "../support/shell/member-lists";
 import { Cluster, Member } from "../support/shell/cluster";

@@ -1,5 +1,5 @@
 // A new stack, with another token and password, on the volumes or a snapshot file of a destroyed one.
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as fs from "fs";
 
 import { printedKeepStep } from "../support/runbook";

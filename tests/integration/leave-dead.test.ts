@@ -1,5 +1,5 @@
 // A scale-down ends with the desired members Ready, even when surplus members are dead or stop without leaving.
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as path from "path";
 

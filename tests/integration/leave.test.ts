@@ -1,5 +1,5 @@
 // The preStop hook removes its member only when the StatefulSet clearly says that it is surplus.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { Cluster, Member } from "../support/shell/cluster";
 

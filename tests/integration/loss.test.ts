@@ -1,5 +1,5 @@
 // Lost and stale disks.
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as fs from "fs";
 
 import { Cluster } from "../support/shell/cluster";

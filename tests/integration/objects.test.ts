@@ -1,6 +1,6 @@
 // A real API server accepts whatever validation accepts. The tests dry-run every object that the program registers, and
 // the pods and PVCs that controllers would create from them, under the restricted Pod Security level.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import * as fc from "fast-check";
 
@@ -195,7 +195,7 @@ describe("the program's manifests", () => {
         const podOf = (side: 0 | 1) => ({
             pod: everyField(schemas["io.k8s.api.core.v1.PodSpec"]!, schemas, side) as object,
         });
-        assert.deepStrictEqual(normalized(podOf(0)), podOf(1));
-        assert.deepStrictEqual(normalized(podOf(1)), podOf(1));
+        assert.deepEqual(normalized(podOf(0)), podOf(1));
+        assert.deepEqual(normalized(podOf(1)), podOf(1));
     });
 });

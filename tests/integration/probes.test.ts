@@ -1,5 +1,5 @@
 // The probes and the member table: what they report, and that running them leaks nothing.
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as fs from "fs";
 
 import { Cluster } from "../support/shell/cluster";

@@ -1,5 +1,5 @@
 // etcd keeps one "active" flag per peer. A failed request clears it, and only a new connection sets it again.
-import assert from "assert";
+import assert from "node:assert/strict";
 import { once } from "events";
 import { createServer, type AddressInfo, type Socket } from "net";
 

@@ -1,6 +1,6 @@
 // A cluster that lost its data recovers from a snapshot: only on request, only once, and never while a quorum is
 // serving.
-import assert from "assert";
+import assert from "node:assert/strict";
 import { createHash } from "crypto";
 import * as fs from "fs";
 import * as path from "path";

@@ -1,6 +1,6 @@
 // A cluster that permanently lost its quorum recovers from the requested ordinal: only once, and never while a quorum
 // is serving.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { Cluster } from "../support/shell/cluster";
 import { login, put } from "../support/shell/client";

@@ -1,6 +1,6 @@
 // A restart is never a membership change, whichever member restarts, however it restarts, and whatever its pod can
 // reach.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { Writer } from "../support/shell/client";
 import { Cluster, Member } from "../support/shell/cluster";

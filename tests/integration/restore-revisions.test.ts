@@ -1,5 +1,5 @@
 // Where the revisions begin after a restore: below 10^14, unless a client may have seen that many.
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as path from "path";
 

@@ -1,5 +1,5 @@
 // What the volumes hold decides how a restore begins: at once, after the veto period, or from a fenced copy.
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as net from "net";
 import * as path from "path";

@@ -1,6 +1,6 @@
 // When the rollout has nothing to do or cannot do anything, it exits with a reason instead of waiting for its
 // ten-minute timeout.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import type { Cluster } from "../support/shell/cluster";
 import type { FakePod } from "../support/shell/pod";

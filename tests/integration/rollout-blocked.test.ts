@@ -1,6 +1,6 @@
 // While anything is unhealthy the rollout restarts no pod, and if that lasts it fails with the cause. All pods but one
 // are outdated and the disruption budget allows evictions, so only the rollout's own checks prevent a restart.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import type { Cluster } from "../support/shell/cluster";
 import { environment } from "../support/shell/environment";

@@ -1,6 +1,6 @@
 // The events that a waiting rollout writes to a real API server, and how it interprets other events. Pods exist only as
 // objects here; the tests simulate the controllers and the kubelet.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { Cluster } from "../support/shell/cluster";
 import { environment } from "../support/shell/environment";

@@ -1,6 +1,6 @@
 // Which pod the rollout restarts, and when. rollout/rollout.sh runs in a pod like its Job's, the members run real etcd,
 // and the tests simulate the controllers and the kubelet on Pod objects.
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as http from "http";
 
 import { Cluster } from "../support/shell/cluster";

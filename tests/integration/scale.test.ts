@@ -1,5 +1,5 @@
 // Members join one at a time as learners and leave from the highest ordinal down. Other members are unaffected.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { joinedOneAtATime, listsDuring } from "../support/shell/member-lists";
 import { Cluster } from "../support/shell/cluster";

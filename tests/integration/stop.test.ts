@@ -1,5 +1,5 @@
 // SIGTERM stops the pod promptly, whatever the start script is doing.
-import assert from "assert";
+import assert from "node:assert/strict";
 import { setTimeout } from "timers/promises";
 
 import { Cluster } from "../support/shell/cluster";

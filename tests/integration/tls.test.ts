@@ -1,6 +1,6 @@
 // Certificates authenticate members and clients at every cluster size, and keep everyone else out. Set SCRIPTS_TLS=yes
 // to run the other integration tests with TLS too.
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as https from "https";
 import * as tls from "tls";
 

@@ -1,6 +1,6 @@
 // The v2 API on the last minor version that has it. It requires the password, and etcd 3.6 is blocked until the v2 data
 // is deleted.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { Cluster } from "../support/shell/cluster";
 import { environment, imageOf } from "../support/shell/environment";

@@ -1,6 +1,6 @@
 // A volume rollback: the volume is restored from an older copy, so its member has forgotten writes that it
 // acknowledged.
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as fs from "fs";
 
 import { Cluster } from "../support/shell/cluster";

@@ -1,5 +1,5 @@
 // Volumes that are read-only, too small or unreadable, and a learner that never returns.
-import assert from "assert";
+import assert from "node:assert/strict";
 import { execFileSync } from "child_process";
 import * as fs from "fs";
 

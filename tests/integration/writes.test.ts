@@ -1,5 +1,5 @@
 // A rollback stops client writes with member/writes.sh while it takes its safety backup.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { Backup } from "../support/shell/backup";
 import { Cluster, type ClusterOptions } from "../support/shell/cluster";

@@ -1,5 +1,5 @@
 // Taking over an existing cluster: adopted members, joining a foreign cluster, and leaving auth off meanwhile.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { client, Shell, url, voter } from "../support/shell/functions";
 

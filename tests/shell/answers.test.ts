@@ -1,5 +1,5 @@
 // How the scripts handle responses from etcd and Kubernetes, and how they enable and verify auth.
-import assert from "assert";
+import assert from "node:assert/strict";
 import { createHash } from "crypto";
 
 import { Shell } from "../support/shell/functions";

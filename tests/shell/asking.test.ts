@@ -1,5 +1,5 @@
 // How a pod queries other members, the API server and its clock.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { Shell } from "../support/shell/functions";
 import { at } from "../support/shell/stubs";

@@ -1,5 +1,5 @@
 // Enabling auth: which member does it, and what must hold before the pod is Ready.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { Shell } from "../support/shell/functions";
 import { failing, named } from "../support/shell/stubs";

@@ -1,5 +1,5 @@
 // backup/lib/archive.sh: compression, encryption and keys. Also the other steps of a backup with the resulting file names.
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as path from "path";
 import { gunzipSync } from "zlib";

@@ -1,5 +1,5 @@
 // The scripts that start the archiver and its rclone. The archive tier runs them with the real rclone and Node.js.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { fingerprintOf, KEY, step } from "../support/shell/backup-step";
 

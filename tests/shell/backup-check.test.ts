@@ -1,5 +1,5 @@
 // backup/check.sh and backup/list.sh, with a fake store.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { DIRECTORY, rclone, SAVED, STEM, stemOf, step } from "../support/shell/backup-step";
 

@@ -1,5 +1,5 @@
 // The command and the restore Job must choose the same backup, so one table tests the catalogue and the scripts.
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as path from "path";
 
 import { chooseBackup } from "../../archiver/catalogue/choice";

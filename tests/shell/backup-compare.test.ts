@@ -1,5 +1,5 @@
 // backup/lib/compare.sh, with stubbed hashes. The snapshot ends at revision 50.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { client, Shell, voter } from "../support/shell/functions";
 

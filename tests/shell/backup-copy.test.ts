@@ -1,5 +1,5 @@
 // backup/copy.sh, with a fake store.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import {
     CONTENT,

@@ -1,5 +1,5 @@
 // backup/fetch.sh: what it checks before a download (version, key and confirmation), and packed backups.
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as path from "path";
 import { gzipSync } from "zlib";

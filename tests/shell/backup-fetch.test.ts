@@ -1,5 +1,5 @@
 // backup/fetch.sh: downloading a backup for a restore, and the facts that it passes to place.sh.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { clock, CONTENT, DIRECTORY, rclone, SAVED, STEM, stemOf, step } from "../support/shell/backup-step";
 import type { Shell } from "../support/shell/functions";

@@ -1,5 +1,5 @@
 // backup/gate.sh when the API server fails, or returns results of another backup run.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { clock, step } from "../support/shell/backup-step";
 

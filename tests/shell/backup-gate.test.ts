@@ -1,5 +1,5 @@
 // backup/gate.sh with a stubbed API server: which changes wait for a backup, and what happens when it fails. Also backup/serve.sh.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { Shell } from "../support/shell/functions";
 

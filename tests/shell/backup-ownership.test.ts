@@ -1,5 +1,5 @@
 // How a new backup.volume becomes writable: backup/lib/ownership.sh, its callers, and backup/own-volume.sh.
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as path from "path";
 

@@ -1,5 +1,5 @@
 // backup/place.sh: its waits and timeouts, and failures in the member's container.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { clock, step } from "../support/shell/backup-step";
 

@@ -1,5 +1,5 @@
 // backup/prepare.sh, with a stubbed temporary etcd.
-import assert from "assert";
+import assert from "node:assert/strict";
 import { createHmac } from "crypto";
 
 import { clock, step } from "../support/shell/backup-step";

@@ -1,5 +1,5 @@
 // backup/publish.sh, with a fake store.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { DIRECTORY, FAILURE_HINT, rclone, SAVED, STEM, step, stored } from "../support/shell/backup-step";
 

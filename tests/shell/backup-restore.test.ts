@@ -1,5 +1,5 @@
 // How a restore finds a backup and copies it to a member's volume, with stubbed responses.
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as path from "path";
 
 import { Shell } from "../support/shell/functions";

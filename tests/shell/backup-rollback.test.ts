@@ -1,5 +1,5 @@
 // The rollback of a serving cluster: backup/place.sh, backup/lib/rollback.sh, backup/gate.sh and member/writes.sh.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { clock, STEM, step } from "../support/shell/backup-step";
 import { Shell } from "../support/shell/functions";

@@ -1,5 +1,5 @@
 // backup/save.sh with a complete, a missing and a truncated snapshot.
-import assert from "assert";
+import assert from "node:assert/strict";
 import { createHash } from "crypto";
 import * as fs from "fs";
 import * as path from "path";

@@ -1,5 +1,5 @@
 // backup/lib/source.sh: which member provides the snapshot, and when the backup stops waiting.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { learner, Shell, voter } from "../support/shell/functions";
 import { sleepsUpTo } from "../support/shell/stubs";

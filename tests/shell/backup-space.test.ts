@@ -1,5 +1,5 @@
 // A full store: backup/lib/space.sh and the check, with a fake store that holds a fixed number of snapshots.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { CONTENT, DIRECTORY, rclone, SAVED, STEM, stemOf, step, stored } from "../support/shell/backup-step";
 

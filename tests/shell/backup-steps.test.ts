@@ -1,5 +1,5 @@
 // The modules that backup steps share: facts, the child process, and results.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { step } from "../support/shell/backup-step";
 

@@ -1,5 +1,5 @@
 // backup/verify.sh, with a stubbed restored etcd and stubbed members.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { clock, FAILURE_HINT, SAVED, STEM, step } from "../support/shell/backup-step";
 

@@ -1,5 +1,5 @@
 // Backup retention, and how the backup steps handle failures and termination.
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as fc from "fast-check";
 

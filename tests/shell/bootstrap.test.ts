@@ -1,5 +1,5 @@
 // The conditions for bootstrapping a cluster, and the checks of a volume's identity.
-import assert from "assert";
+import assert from "node:assert/strict";
 import { createHash } from "crypto";
 
 import { Shell, url } from "../support/shell/functions";

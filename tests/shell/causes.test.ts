@@ -1,5 +1,5 @@
 // Which cause a Job reports when Kubernetes has several messages about a pod, some of them stale.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { Shell } from "../support/shell/functions";
 

@@ -1,5 +1,5 @@
 // The members' certificate while it is incomplete or its status cannot be read.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { Shell } from "../support/shell/functions";
 

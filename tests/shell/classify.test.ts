@@ -1,5 +1,5 @@
 // Which messages make a cause final. Any sign of a temporary problem takes precedence: in doubt, a Job waits.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { SCOPES_REFUSAL } from "../support/admission-texts";
 import { Shell } from "../support/shell/functions";

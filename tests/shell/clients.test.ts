@@ -1,5 +1,5 @@
 // Reconciling client users: the order of the steps, resuming after a kill, and errors from etcd.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { client, Shell } from "../support/shell/functions";
 

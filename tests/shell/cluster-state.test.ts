@@ -1,5 +1,5 @@
 // What a running member writes to the cluster-state ConfigMap, and what it reports when it cannot.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { Shell } from "../support/shell/functions";
 import { failing, named, unwritten } from "../support/shell/stubs";

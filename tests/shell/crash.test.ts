@@ -1,5 +1,5 @@
 // What a crash is blamed on, and when corrupt data may be quarantined. The log lines are etcd's own, shortened.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { Shell } from "../support/shell/functions";
 

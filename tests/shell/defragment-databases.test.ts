@@ -1,5 +1,5 @@
 // What the defragmentation Job reads from a cluster, and what it reports when a read fails.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { client, Shell, voter } from "../support/shell/functions";
 

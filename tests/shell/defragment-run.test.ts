@@ -1,5 +1,5 @@
 // Whole runs of defrag/defragment.sh against a simulated cluster: the commands, their timing, and how each run ends.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { Shell, voter } from "../support/shell/functions";
 import { sleepsUpTo } from "../support/shell/stubs";

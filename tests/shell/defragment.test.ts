@@ -1,5 +1,5 @@
 // Which database is defragmented next, and when none is, given simulated metrics and member lists.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { learner, Shell, voter } from "../support/shell/functions";
 

@@ -1,5 +1,5 @@
 // Downgrades: which member asks etcd for one, what members publish, and which pods the rollout must not restart yet.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { Shell } from "../support/shell/functions";
 

@@ -1,5 +1,5 @@
 // The volume's epoch: when it is incremented and published, and what a rolled-back volume waits for.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { Shell, voter } from "../support/shell/functions";
 import { at, failing } from "../support/shell/stubs";

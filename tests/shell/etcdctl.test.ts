@@ -1,5 +1,5 @@
 // The defaults that etcdctl.sh passes to a stub etcdctl. tests/integration/etcdctl.test.ts runs the real one.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { Shell } from "../support/shell/functions";
 

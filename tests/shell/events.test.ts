@@ -1,5 +1,5 @@
 // Events of a Job: when none is written, and what happens when the API server rejects one.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { Shell } from "../support/shell/functions";
 

@@ -1,5 +1,5 @@
 // A member that is fenced for another recovery generation: what it records on its volume and in a recreated ConfigMap.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { Shell } from "../support/shell/functions";
 import { at, failing, named } from "../support/shell/stubs";

@@ -1,5 +1,5 @@
 // On a full volume, files keep their old content, and etcd does not start until its state is recorded.
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as path from "path";
 

@@ -1,5 +1,5 @@
 // Recovery generations and volume rollbacks: what fences a member, and that the cluster-state ConfigMap alone never discards data.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { Shell, voter } from "../support/shell/functions";
 

@@ -1,5 +1,5 @@
 // PVC expansion: which PVCs are patched, when the expansion is complete, and what is reported meanwhile.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { Shell } from "../support/shell/functions";
 

@@ -1,5 +1,5 @@
 // How a Job diagnoses and reports a wait. The sample messages are those of Kubernetes 1.34 and container runtimes.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { ADMISSION } from "../support/admission-texts";
 import { Shell } from "../support/shell/functions";

@@ -1,5 +1,5 @@
 // How a Job queries etcd, and the event that records its result.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { Shell } from "../support/shell/functions";
 

@@ -1,5 +1,5 @@
 // What delays a join, how a learner is promoted, and what happens to a learner's data.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { fresh, learner, Shell, voter } from "../support/shell/functions";
 import { failing, named } from "../support/shell/stubs";

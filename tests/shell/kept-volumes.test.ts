@@ -1,5 +1,5 @@
 // Who may take over another stack's volume, how its root password is replaced, and what the rollout reports meanwhile.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { Shell } from "../support/shell/functions";
 import { failing, named } from "../support/shell/stubs";

@@ -1,5 +1,5 @@
 // The last steps before etcd runs: when member/start.sh decides again, and what the volume must record first.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { Shell } from "../support/shell/functions";
 import { failing, named } from "../support/shell/stubs";

@@ -1,5 +1,5 @@
 // How member/start.sh handles a restore request: which pod restores the snapshot, when, and which pods wait for it.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { Shell } from "../support/shell/functions";
 

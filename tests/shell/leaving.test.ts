@@ -1,5 +1,5 @@
 // The steps of a scale-down, in the departing member and in the members that remove it.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { Shell, voter } from "../support/shell/functions";
 import { at, failing, named } from "../support/shell/stubs";

@@ -1,5 +1,5 @@
 // The lock of the Jobs, and the expiry of the command's requests.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { Shell } from "../support/shell/functions";
 import { at, sleepsUpTo } from "../support/shell/stubs";

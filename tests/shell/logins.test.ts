@@ -1,5 +1,5 @@
 // The record of the client users that etcd has, and the warning about access that is not revoked yet.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { Shell } from "../support/shell/functions";
 

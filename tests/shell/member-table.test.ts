@@ -1,5 +1,5 @@
 // What members.sh prints for an unhealthy cluster.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { Shell, voter } from "../support/shell/functions";
 

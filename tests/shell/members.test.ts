@@ -1,5 +1,5 @@
 // How the scripts use the member list: which members they ask, which they may remove, and how a pod joins.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { client, fresh, learner, Shell, url, voter } from "../support/shell/functions";
 

@@ -1,5 +1,5 @@
 // The Jobs that run before a migration changes the StatefulSet: scripts/migration/, and the capacity check that they share.
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as path from "path";
 
 import { Shell } from "../support/shell/functions";

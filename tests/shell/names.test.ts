@@ -1,5 +1,5 @@
 // Which DNS answers count as evidence of a wrong clusterDomain, which fails the rollout.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { Shell } from "../support/shell/functions";
 

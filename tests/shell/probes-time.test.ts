@@ -1,5 +1,5 @@
 // Timing of the probes: how long they wait, when their timers start, and what they skip for a slow etcd.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { Shell } from "../support/shell/functions";
 

@@ -1,5 +1,5 @@
 // What the probes and members.sh report, given stubbed responses from etcd and Kubernetes.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { fresh, learner, Shell, voter } from "../support/shell/functions";
 

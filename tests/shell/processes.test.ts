@@ -1,5 +1,5 @@
 // The processes of a pod: which waits for which, and how TERM reaches all of them at any point.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { Shell } from "../support/shell/functions";
 

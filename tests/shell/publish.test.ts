@@ -1,5 +1,5 @@
 // How running members publish to the cluster-state ConfigMap that the cluster exists, and keep that record correct.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { Shell, voter } from "../support/shell/functions";
 

@@ -1,5 +1,5 @@
 // A member is Ready only once its peers can reach it by name.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { Shell } from "../support/shell/functions";
 

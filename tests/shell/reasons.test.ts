@@ -1,5 +1,5 @@
 // The reason codes: members report them, and the Jobs and the command read them alike.
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as path from "path";
 

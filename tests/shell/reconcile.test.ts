@@ -1,5 +1,5 @@
 // The reconcile loop: when each step acts, and when it does not.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { Shell, url, voter } from "../support/shell/functions";
 

@@ -1,5 +1,5 @@
 // The steps of a recovery from quorum loss: request, veto period, claim and completion.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { Shell, voter } from "../support/shell/functions";
 

@@ -1,5 +1,5 @@
 // Recovery requests: what blocks one, what a veto leaves behind, and what is recorded on completion.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { Shell } from "../support/shell/functions";
 import { failing, named } from "../support/shell/stubs";

@@ -1,5 +1,5 @@
 // When the CronJob replaces a lost member. tests/e2e/availability/lost-nodes.test.ts runs it on real nodes.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { fresh, learner, Shell, voter } from "../support/shell/functions";
 

@@ -1,5 +1,5 @@
 // What a pod with an empty volume writes to the cluster state before the bootstrap, and how it handles concurrent writes.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { Shell } from "../support/shell/functions";
 import { failing, named, unwritten } from "../support/shell/stubs";

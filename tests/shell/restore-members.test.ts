@@ -1,5 +1,5 @@
 // The members' part in a restore: stopping for a rollback, skipping the veto period, and volumes from another namespace.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { Shell } from "../support/shell/functions";
 import { at, failing, named } from "../support/shell/stubs";

@@ -1,5 +1,5 @@
 // How a volume gets from its old data to the restored snapshot, wherever the restore was interrupted.
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as path from "path";
 

@@ -1,5 +1,5 @@
 // Which pods count as outdated when their revisions differ. tests/e2e/cluster/habits.test.ts covers the real templates.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { Shell } from "../support/shell/functions";
 

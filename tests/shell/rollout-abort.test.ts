@@ -1,5 +1,5 @@
 // The rollout's main loop: when it finishes, when it gives up, and its termination message.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { Shell } from "../support/shell/functions";
 

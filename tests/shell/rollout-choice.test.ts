@@ -1,5 +1,5 @@
 // The restart order: an unready pod first if its vote is not needed, then followers, then the leader. Also how a pod is stopped.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { fresh, learner, Shell, voter } from "../support/shell/functions";
 

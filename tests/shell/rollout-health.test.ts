@@ -1,5 +1,5 @@
 // What the rollout reads: the pods, which of them are outdated, and the problems that block a restart.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { learner, Shell, voter } from "../support/shell/functions";
 

@@ -1,5 +1,5 @@
 // Members that the rollout spares when in doubt: the desired etcd may not read their data, or their vote may be needed.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { learner, Shell, voter } from "../support/shell/functions";
 

@@ -1,5 +1,5 @@
 // Single steps of the rollout: the action and the status for each state, including a pending recovery.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { Shell } from "../support/shell/functions";
 import { at } from "../support/shell/stubs";

@@ -1,5 +1,5 @@
 // What the rollout does to PVCs: it replaces them during a storage migration, and applies the user's labels and annotations.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { Shell } from "../support/shell/functions";
 import { at } from "../support/shell/stubs";

@@ -1,5 +1,5 @@
 // Which steps the reconcile loop skips, when it polls the cluster-state ConfigMap, and what it reports without a leader.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { Shell } from "../support/shell/functions";
 import { at, failing, named } from "../support/shell/stubs";

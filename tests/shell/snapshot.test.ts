@@ -1,5 +1,5 @@
 // How a snapshot file is checked before anything is changed.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import type { Shell } from "../support/shell/functions";
 import { CONTENT, NEEDED, place, volume, WHOLE } from "../support/e2e/snapshot-volume";

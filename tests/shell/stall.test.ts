@@ -1,5 +1,5 @@
 // When a member takes its disk for hung. tests/e2e/cluster/hung-disk.test.ts freezes real ones.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { Shell } from "../support/shell/functions";
 

@@ -1,5 +1,5 @@
 // How member/start.sh decides and handles etcd's exit, and how member/pre-stop.sh leaves the cluster and transfers leadership.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { fresh, learner, Shell, voter } from "../support/shell/functions";
 

@@ -1,5 +1,5 @@
 // The state that the scripts keep: scripts/README.md must list all of it, and the stored names must never change.
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as path from "path";
 

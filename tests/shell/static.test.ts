@@ -1,5 +1,5 @@
 // Static checks on the text of the scripts.
-import assert from "assert";
+import assert from "node:assert/strict";
 import { execFileSync } from "child_process";
 import * as fs from "fs";
 import * as path from "path";

@@ -1,5 +1,5 @@
 // backup/lib/store.sh: the credentials that rclone receives, and when an upload counts as complete.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { SAVED, STEM, step } from "../support/shell/backup-step";
 

@@ -1,5 +1,5 @@
 // backup/lib/store.sh: SAS URLs, and the errors that it passes on.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { Shell } from "../support/shell/functions";
 

@@ -1,5 +1,5 @@
 // Surplus members: which member removes them, when, and that a quorum survives every step.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { fresh, learner, Shell, voter } from "../support/shell/functions";
 

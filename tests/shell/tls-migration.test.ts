@@ -1,5 +1,5 @@
 // What the stages of a TLS migration change in a member: its listeners, the CAs that it trusts, and its peer URL.
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as path from "path";
 

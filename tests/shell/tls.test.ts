@@ -1,5 +1,5 @@
 // What TLS changes in the scripts: URLs, etcd's flags and the certificate checks.
-import assert from "assert";
+import assert from "node:assert/strict";
 import { X509Certificate } from "crypto";
 import * as path from "path";
 

@@ -1,5 +1,5 @@
 // The v2 API: what is sent to it, which responses verify its auth, and the limits on checking its data.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { Shell } from "../support/shell/functions";
 

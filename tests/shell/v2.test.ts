@@ -1,5 +1,5 @@
 // The v2 API: when its auth is changed, what a member reports about its v2 data, and which pods the rollout holds back.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { Shell } from "../support/shell/functions";
 

@@ -1,5 +1,5 @@
 // An unreadable volume is not treated as empty, and no pod joins or bootstraps on an unwritable one.
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as path from "path";
 

@@ -1,5 +1,5 @@
 // The rollout pod's watch container: when it exits, and how it fails a Job whose image cannot be pulled.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { Shell } from "../support/shell/functions";
 

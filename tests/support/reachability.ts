@@ -1,5 +1,5 @@
 // Checks that a pod is reachable by name, through the cluster's caching DNS, as soon as it is Ready.
-import assert from "assert";
+import assert from "node:assert/strict";
 import { lookup } from "dns/promises";
 
 import type { EtcdView } from "./e2e/etcd";

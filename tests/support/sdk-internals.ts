@@ -1,5 +1,5 @@
 // The component uses a few undeclared parts of the Pulumi SDK. Users bring their own SDK, so both ends of its range are tested.
-import assert from "assert";
+import assert from "node:assert/strict";
 import { execFileSync } from "child_process";
 
 import { buildSync } from "esbuild";

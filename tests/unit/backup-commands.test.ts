@@ -1,5 +1,5 @@
 // What `etcd-cluster backup now` and `etcd-cluster status` print about backups.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import type { V1Pod } from "@kubernetes/client-node";
 

@@ -1,5 +1,5 @@
 // The component as a whole: which resources it registers, with which options, and how it treats its arguments.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import * as pulumi from "@pulumi/pulumi";
 

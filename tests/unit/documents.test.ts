@@ -1,5 +1,5 @@
 // Pages, messages and alerts link to the manual's headings, and users copy its commands. These tests keep both working.
-import assert from "assert";
+import assert from "node:assert/strict";
 import { spawnSync } from "child_process";
 import * as fs from "fs";
 import * as path from "path";

@@ -1,5 +1,5 @@
 // The dependency rules of components/etcd-cluster.
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as path from "path";
 

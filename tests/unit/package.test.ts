@@ -1,6 +1,6 @@
 // Three package.json files describe what users install: the root's is the npm package, that of components/ is the Pulumi
 // package for other languages, and that of stacks/ is the root program. Each must name the versions that the tests use.
-import assert from "assert";
+import assert from "node:assert/strict";
 import { spawnSync } from "child_process";
 import * as fs from "fs";
 import { isBuiltin } from "module";

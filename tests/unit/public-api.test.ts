@@ -1,5 +1,5 @@
 // Programs keep working in every language. public-api.json lists the API of commit c280124, and never changes.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { CHECKOUT } from "../../tools/support/paths";
 import { breakingChanges, exportedApi, schemaApi, type Api } from "../support/unit/public-api";

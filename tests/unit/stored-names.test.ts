@@ -1,6 +1,6 @@
 // Existing stacks, pods and alert routes depend on the names in stored-names.json. Renaming one replaces a resource, restarts the
 // members, or makes a stack look like one of an older format. Add entries for new features; never change or remove one.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { EtcdCluster, type EtcdClusterArgs } from "../../components";
 import { CONFIGURATIONS } from "../support/unit/configurations";

@@ -1,5 +1,5 @@
 // `npm run bench:commands` times the everyday Pulumi commands beside plain-program/, for docs/performance.md. It asserts no figure.
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as path from "path";
 

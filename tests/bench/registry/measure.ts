@@ -1,5 +1,5 @@
 // One member under the load of main.go, with or without the archiver.
-import assert from "assert";
+import assert from "node:assert/strict";
 import { spawn } from "child_process";
 import { createInterface } from "readline";
 

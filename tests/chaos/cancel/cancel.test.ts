@@ -1,6 +1,6 @@
 // Kills `pulumi up` with all its processes, as a cancelled CI job does. `pulumi cancel` and `pulumi up` must then finish the update
 // or its revert, with no lost write. The only other command is one that the error prints for an object that must not be deleted.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import type { KubernetesObject } from "@kubernetes/client-node";
 

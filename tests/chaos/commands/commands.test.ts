@@ -1,6 +1,6 @@
 // Takes each command that changes something through four situations, while a client writes. No acknowledged write is lost unless
 // the confirmed plan said so, and exit code 0 means done.
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as path from "path";
 

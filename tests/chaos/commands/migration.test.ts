@@ -1,5 +1,5 @@
 // Takes `migrate from` and `migrate back` through the situations of commands.test.ts. A migration uses up its source, so each gets a new one.
-import assert from "assert/strict";
+import assert from "node:assert/strict";
 
 import { Chart, PAUSED, useChart } from "../../support/chart/chart";
 import { NAME } from "../../support/chart/manifests";

@@ -1,5 +1,5 @@
 // Runs random fault sequences against the shipped scripts: a fixed sample, or as many as the command line requests.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import "../../support/shell/environment";
 import { explore } from "./explore";

@@ -1,5 +1,5 @@
 /** Ways to interrupt a `pulumi up` that is migrating the cluster. */
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { killContainer } from "../../support/e2e/faults";
 import { waitFor } from "../../support/shell/wait";

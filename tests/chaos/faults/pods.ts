@@ -1,5 +1,5 @@
 /** Helpers that act on pods and wait for the result. */
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as path from "path";
 

@@ -1,5 +1,5 @@
 /** Checks that each pod has the settings, mounts and scripts of its StatefulSet revision. */
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as path from "path";
 

@@ -1,6 +1,6 @@
 /** Observes a rollout from outside: when each pod restarted, and which client failures the restarts explain. */
 import type { V1PodTemplateSpec } from "@kubernetes/client-node";
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { STAMP } from "../../../components/etcd-cluster/names";
 import { underBusyClient } from "../../support/e2e/busy-client";

@@ -2,7 +2,7 @@
  * The cluster under test: three nodes, the real Pulumi engine, and clients that write continuously. This file asserts
  * the invariants that must hold after every case.
  */
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as path from "path";
 
 import { clientSecretName } from "../../../components/etcd-cluster/names";

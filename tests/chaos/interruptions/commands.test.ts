@@ -1,5 +1,5 @@
 // A run discovers its kill points from a fixed list of commands. These tests check that the list is complete.
-import assert from "assert";
+import assert from "node:assert/strict";
 import { execFileSync } from "child_process";
 import * as fs from "fs";
 import * as path from "path";

@@ -1,6 +1,6 @@
 // Sends SIGKILL at every kill point of the scripts. Each scenario runs once undisturbed to discover its points, and
 // then once per point.
-import assert from "assert";
+import assert from "node:assert/strict";
 import { Suite, Test } from "mocha";
 import * as os from "os";
 

@@ -1,5 +1,5 @@
 /** Runs scenarios one after another, each on the cluster that the previous run left. */
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import type { Scenario } from "./scenarios";
 import { World } from "./world";

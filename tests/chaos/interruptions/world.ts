@@ -1,7 +1,7 @@
 /**
  * A cluster whose scripts log their kill points. Consecutive runs reuse it, and its invariants are checked after each.
  */
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { Writer, login, put, readPrefix } from "../../support/shell/client";
 import { Cluster } from "../../support/shell/cluster";

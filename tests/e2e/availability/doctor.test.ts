@@ -1,5 +1,5 @@
 // The causes of `etcd-cluster doctor` that need several nodes or members. Each case runs the printed command to repair it.
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as fs from "fs";
 
 import { cli, cliOk, diagnosed, repaired } from "../../support/e2e/cli";

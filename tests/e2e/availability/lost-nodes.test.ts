@@ -1,5 +1,5 @@
 // replaceLostMemberAfter on three nodes with local volumes. No test runs a command that repairs anything.
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as fs from "fs";
 
 import { signal } from "../../../tools/support/signal";

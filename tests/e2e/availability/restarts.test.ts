@@ -1,6 +1,6 @@
 // Planned restarts behind a DNS cache. `npm run bench:dns` measures the write gaps, and the journey covers a rolling
 // change.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { ordinalsOf } from "../../../components/etcd-cluster/names";
 import { cliOk } from "../../support/e2e/cli";

@@ -1,5 +1,5 @@
 // Runs the programs in examples/clients/ against a cluster. Each writes a key as its application's user and reads it back.
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as path from "path";
 
 import { COMMANDS } from "../../../tools/toolchain/client-programs";

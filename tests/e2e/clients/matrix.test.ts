@@ -1,6 +1,6 @@
 // The client matrix in docs/clients.md. Every example worker, by password and by certificate, and Patroni with
 // PostgreSQL run together through one sequence of changes. Each step prints the longest write gap of each worker.
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as path from "path";
 

@@ -1,5 +1,5 @@
 // The protection continues, or its end is reported, when the store changes or fails and when the schedule is suspended.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { Bucket } from "../../support/bucket";
 import { loseAllVolumes, restoreIntoNewStack } from "../../support/e2e/backups";

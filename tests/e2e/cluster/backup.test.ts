@@ -1,5 +1,5 @@
 // Backups by real Jobs: on demand, and before a change that requires one.
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as path from "path";
 

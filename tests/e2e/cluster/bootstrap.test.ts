@@ -1,6 +1,6 @@
 // The first `pulumi up` yields one cluster of voters, with auth on and no restarts. Other tests check that at their own
 // sizes; this file covers the largest size and the cases that need existing objects.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { EtcdView } from "../../support/e2e/etcd";
 import { kubectlWith } from "../../support/e2e/kubectl";

@@ -1,6 +1,6 @@
 // TLS with a certificate from cert-manager. cert-manager itself does not run: the API server validates the objects
 // against its CRDs, and the test simulates the controller.
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as fc from "fast-check";
 import * as fs from "fs";
 import * as os from "os";

@@ -1,5 +1,5 @@
 // `etcd-cluster check` on someone else's Kubernetes cluster, played by the test cluster.
-import assert from "assert";
+import assert from "node:assert/strict";
 import { spawn } from "child_process";
 import * as fs from "fs";
 import * as path from "path";

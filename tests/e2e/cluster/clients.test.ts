@@ -1,6 +1,6 @@
 // An application's user is declared in the stack, created by the rollout, published in a Secret, and removed with its
 // declaration.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { secretOf } from "../../support/e2e/application-secret";
 import { changed } from "../../support/e2e/stack";

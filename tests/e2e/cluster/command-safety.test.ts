@@ -1,5 +1,5 @@
 // `etcd-cluster` when it cannot see, runs twice, or is killed. A client writes throughout the repairs.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { createBackupClaim, ON_VOLUME } from "../../support/e2e/backups";
 import { cli, cliOk, diagnosed, killedWhen, repaired } from "../../support/e2e/cli";

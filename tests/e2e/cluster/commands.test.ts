@@ -1,5 +1,5 @@
 // The everyday commands of `etcd-cluster`, as a namespace admin, on one cluster.
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as path from "path";
 

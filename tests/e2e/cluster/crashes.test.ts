@@ -1,5 +1,5 @@
 // Crash-looping members on a real kubelet and kernel: what kubectl and `pulumi up` report, and how to recover.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { backUp, createBackupClaim, ON_VOLUME, restoreIntoNewStack, restoreLatest } from "../../support/e2e/backups";
 import { hashOfData, seed } from "../../support/e2e/data";

@@ -1,5 +1,5 @@
 // The causes that `etcd-cluster doctor` finds in a cluster of any size. Each case runs the printed command to repair it.
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as fs from "fs";
 
 import { DAMAGE } from "../../support/corruption";

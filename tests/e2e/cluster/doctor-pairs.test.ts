@@ -1,5 +1,5 @@
 // Two faults at once. The test runs only what the doctor prints, and removes an outside cause only once the doctor has named it.
-import assert from "assert";
+import assert from "node:assert/strict";
 import { randomUUID } from "crypto";
 import * as fs from "fs";
 

@@ -1,5 +1,5 @@
 // `etcd-cluster doctor` on a broken cluster. Each case asserts the diagnosis, and runs the printed command to repair it.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { createBackupClaim, loseAllVolumes, ON_VOLUME } from "../../support/e2e/backups";
 import { cli, cliOk, diagnosed, killedWhen, repaired } from "../../support/e2e/cli";

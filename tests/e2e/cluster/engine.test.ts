@@ -1,6 +1,6 @@
 // Pulumi's behaviour apart from creating resources: a repeated update changes nothing, an impossible one fails with a
 // clear error, and nothing is deleted unless the user asks for it.
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as os from "os";
 import * as path from "path";

@@ -1,5 +1,5 @@
 // A first `pulumi up` with a mistake in an immutable setting. The test runs the commands that the refusal prints.
-import assert from "assert";
+import assert from "node:assert/strict";
 import { execFile } from "child_process";
 import * as path from "path";
 import { promisify } from "util";

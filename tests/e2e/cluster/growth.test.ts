@@ -1,6 +1,6 @@
 // Raising `storageSize`: Pulumi leaves the StatefulSet and its pods in place, and Kubernetes decides whether a PVC may
 // grow.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { PROVISIONER } from "../../../tools/dev-cluster/kubernetes/addons";
 import { hashOfData, seed } from "../../support/e2e/data";

@@ -1,5 +1,5 @@
 // Standard commands of kubectl and Pulumi do their usual job, are harmless, or are refused with the remedy.
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as fs from "fs";
 
 import { EtcdView } from "../../support/e2e/etcd";

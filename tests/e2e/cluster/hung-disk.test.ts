@@ -1,5 +1,5 @@
 // A member whose disk hangs lets its clients go. No other member is ever stopped for its disk.
-import assert from "assert";
+import assert from "node:assert/strict";
 import { once } from "events";
 import * as http2 from "http2";
 

@@ -1,6 +1,6 @@
 // The component in a program that also creates its namespace and Secret. An invalid Output is reported before any of
 // the cluster's resources is created. Creating a namespace needs a cluster admin.
-import assert from "assert";
+import assert from "node:assert/strict";
 import { randomBytes } from "crypto";
 
 import * as k8s from "@pulumi/kubernetes";

@@ -1,6 +1,6 @@
 // The component as a library, with an explicit provider: the example that creates everything in one program, and the checks
 // that ask the API server. A test deploys as a cluster admin only if its namespace does not exist beforehand.
-import assert from "assert";
+import assert from "node:assert/strict";
 import { randomBytes } from "crypto";
 import * as fs from "fs";
 

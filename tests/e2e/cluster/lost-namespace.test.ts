@@ -1,5 +1,5 @@
 // A stack that has had a cluster never bootstraps another one unless the user asks for it.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { Bucket } from "../../support/bucket";
 import { backUp, loseAllVolumes, restoreLatest, unsetRestore } from "../../support/e2e/backups";

@@ -1,6 +1,6 @@
 // When etcd cannot start, `pulumi up` reports what it is waiting for, and fails if waiting cannot help. The cases are
 // mostly idle, so they run concurrently.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { installDefinitions, issuerIsMissing, removeDefinitions } from "../../support/e2e/cert-manager";
 import { kubectl, kubectlWith } from "../../support/e2e/kubectl";

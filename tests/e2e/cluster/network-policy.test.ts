@@ -1,6 +1,6 @@
 // With NetworkPolicies enforced, a cluster bootstraps in a default-deny namespace and allows only the configured
 // traffic.
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as path from "path";
 

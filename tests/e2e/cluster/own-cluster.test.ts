@@ -1,6 +1,6 @@
 // The npm commands on a user's own Kubernetes cluster, played by the test cluster. They use the named cluster and keep
 // its volumes.
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as path from "path";
 

@@ -1,5 +1,5 @@
 // A new component must not take over the objects of a live cluster: Pulumi would delete them with the old component.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import * as pulumi from "@pulumi/pulumi";
 

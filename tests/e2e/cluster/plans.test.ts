@@ -1,5 +1,5 @@
 // Update plans. A dry run's UIDs, versions and ports are not those of the update, so a plan must not contain them.
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as path from "path";
 
 import { EtcdStack } from "../../support/e2e/stack";

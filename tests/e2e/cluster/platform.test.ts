@@ -1,5 +1,5 @@
 // A cluster on a platform that changes its pods, and on nodes that leave its Jobs little choice.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { Bucket } from "../../support/bucket";
 import { backUp, loseAllVolumes, restoreLatest, unsetRestore } from "../../support/e2e/backups";

@@ -1,6 +1,6 @@
 // Previews a change of every setting as the first update of a fresh stack, when a dry run can differ from the update.
 // Each change must pass, or be refused by one of the program's guards.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import type { PlainArgs } from "../../../components/etcd-cluster/config/setting";
 import { KEYS } from "../../../components/etcd-cluster/features";

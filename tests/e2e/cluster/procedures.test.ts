@@ -1,5 +1,5 @@
 // `etcd-cluster rotate` and `migrate` on a stack. One member keeps the updates short; the fault matrix migrates under load.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { servedTo } from "../../support/certificates";
 import { cli, cliOk, killedWhen, shell } from "../../support/e2e/cli";

@@ -1,5 +1,5 @@
 // The runbook "Quorum lost", as printed, on a cluster whose other volumes are gone for good.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { hashOfData, seed } from "../../support/e2e/data";
 import { loseDiskOf } from "../../support/e2e/disks";

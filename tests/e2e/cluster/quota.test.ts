@@ -1,5 +1,5 @@
 // Large values with default settings. `npm run bench:sizing` fills the whole quota, with several value sizes.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { hashOfData, seed } from "../../support/e2e/data";
 import { EtcdView } from "../../support/e2e/etcd";

@@ -1,6 +1,6 @@
 // A recovery as in docs/disaster-recovery.md. Pulumi must preserve the data that pods write to the cluster-state
 // ConfigMap, and the runbook must copy a snapshot to a volume intact.
-import assert from "assert";
+import assert from "node:assert/strict";
 import { createHash, randomBytes } from "crypto";
 import * as fs from "fs";
 import * as os from "os";

@@ -1,5 +1,5 @@
 // `pulumi destroy` keeps the volumes. A new stack asks whether to keep their data, and needs no value that had to be saved.
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as os from "os";
 import * as path from "path";

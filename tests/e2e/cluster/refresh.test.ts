@@ -1,6 +1,6 @@
 // A refresh of a healthy stack leaves nothing to update. The provider checks each object's health during a refresh,
 // whatever pulumi.com/waitFor says, and the engine updates an unhealthy object even if its inputs are unchanged.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { Bucket } from "../../support/bucket";
 import { backUp } from "../../support/e2e/backups";

@@ -1,6 +1,6 @@
 // A restart is never a membership change. The leader and a follower are deleted and killed in turn under writes, with
 // and without access to the API server.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { EtcdView } from "../../support/e2e/etcd";
 import { killContainer, withoutApiServer } from "../../support/e2e/faults";

@@ -1,6 +1,6 @@
 // Scaling under writes, through Pulumi config and through kubectl. Members join one at a time, no other member
 // restarts, no write is lost, and Pulumi and Kubernetes agree afterwards.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { servedTo } from "../../support/certificates";
 import type { EtcdView, Member, Pod } from "../../support/e2e/etcd";

@@ -1,5 +1,5 @@
 // A change that cannot reach etcd, because `kubectl scale` has stopped all members, must not pass for done.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { EtcdView } from "../../support/e2e/etcd";
 import { EtcdStack, type Outcome } from "../../support/e2e/stack";

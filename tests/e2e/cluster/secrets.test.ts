@@ -1,5 +1,5 @@
 // The root password must not leak during up, scale or destroy. It contains characters that break every kind of quoting.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { EtcdView } from "../../support/e2e/etcd";
 import { EtcdStack } from "../../support/e2e/stack";

@@ -1,6 +1,6 @@
 // A stack's configuration file as people write it, through the real CLI. The preview ends at validation, so the test uses no
 // Kubernetes cluster.
-import assert from "assert";
+import assert from "node:assert/strict";
 import { spawnSync } from "child_process";
 import * as fs from "fs";
 import * as os from "os";

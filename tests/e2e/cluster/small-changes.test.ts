@@ -1,5 +1,5 @@
 // Changes of a running one-member cluster: where its root password is kept, a restart, its PVC's metadata, and its certificate's source.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { servedTo } from "../../support/certificates";
 import { installDefinitions, removeDefinitions, SimulatedCertManager } from "../../support/e2e/cert-manager";

@@ -1,6 +1,6 @@
 // A migration to smaller volumes that are chosen by label, and the volumes that the cluster gets afterwards. A change of the
 // class alone, and faults with the config keys, are cases 80 and 80b of the fault matrix.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { createBackupClaim, loseAllVolumes, ON_VOLUME, restoreLatest } from "../../support/e2e/backups";
 import { cli, cliOk, killedWhen } from "../../support/e2e/cli";

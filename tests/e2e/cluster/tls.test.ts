@@ -1,6 +1,6 @@
 // Generated certificates, from the first `up` to their renewal. A real Kubernetes mounts them and provides the
 // addresses and names that etcd checks for its peers.
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as os from "os";
 import * as path from "path";

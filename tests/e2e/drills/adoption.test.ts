@@ -1,5 +1,5 @@
 // Adopts a plain-YAML StatefulSet of etcd 3.3 while a client writes, with the commands in docs/migration.md.
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as path from "path";
 

@@ -1,6 +1,6 @@
 // An application keeps writing while members start to require client certificates and its credentials are rotated, in
 // the order that docs/clients.md gives.
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as path from "path";
 

@@ -1,6 +1,6 @@
 // The settings that users of the Bitnami chart bring along: no auth, their own password Secret, compaction by revision
 // and their own host names.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { servedTo } from "../../support/certificates";
 import { backUp, createBackupClaim, ON_VOLUME } from "../../support/e2e/backups";

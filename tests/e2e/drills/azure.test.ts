@@ -1,5 +1,5 @@
 // Backups to Azure Blob Storage, against the Azurite emulator on the cluster's node.
-import assert from "assert";
+import assert from "node:assert/strict";
 import { spawn, type ChildProcess } from "child_process";
 import { randomBytes } from "crypto";
 import * as fs from "fs";

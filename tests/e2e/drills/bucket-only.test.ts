@@ -1,5 +1,5 @@
 // The worst case: stack, state, root password and volumes are gone. Only the bucket and the encryption key are left.
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as path from "path";
 

@@ -1,5 +1,5 @@
 // Continuous backups to an encrypted S3 bucket, from the setting to the loss of everything.
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as path from "path";
 

@@ -1,5 +1,5 @@
 // A database at its default quota is rolled back to a backup of the same size, on volumes that enforce their size.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { Bucket } from "../../support/bucket";
 import { cliOk } from "../../support/e2e/cli";

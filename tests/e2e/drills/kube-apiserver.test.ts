@@ -1,6 +1,6 @@
 // A kube-apiserver stores its objects in the cluster and logs in with a client certificate. It keeps creating objects
 // while the cluster scales, loses a disk, renews its certificates and upgrades etcd.
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as path from "path";
 

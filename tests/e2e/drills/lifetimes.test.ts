@@ -1,5 +1,5 @@
 // Certificates that last hours instead of years. The state is edited to let time pass, because the provider's unit is an hour.
-import assert from "assert";
+import assert from "node:assert/strict";
 import { X509Certificate } from "crypto";
 
 import { endingTomorrow } from "../../support/certificates";

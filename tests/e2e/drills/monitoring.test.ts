@@ -1,7 +1,7 @@
 // Monitoring against a real Prometheus. A missing Prometheus operator is reported, no alert fires while members join,
 // leave and restart, and every dashboard panel has data.
 import type { Dashboard } from "@grafana/grafana-foundation-sdk/dashboard";
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as fs from "fs";
 
 import { changed } from "../../support/e2e/stack";

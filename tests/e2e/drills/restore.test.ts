@@ -1,5 +1,5 @@
 // The restores from S3 that the journey does not cover, with the commands in docs/disaster-recovery.md.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { Bucket } from "../../support/bucket";
 import { backUp, loseAllVolumes, unsetRestore } from "../../support/e2e/backups";

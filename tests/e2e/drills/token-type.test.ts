@@ -1,5 +1,5 @@
 // Moves a running cluster from JWTs to simple tokens, with the commands in docs/clients.md.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { EtcdView } from "../../support/e2e/etcd";
 import { EtcdStack } from "../../support/e2e/stack";

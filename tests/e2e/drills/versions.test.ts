@@ -1,6 +1,6 @@
 // Takes each supported etcd minor version through the same steps, because the scripts use etcd differently in each.
 // Upgrades and downgrades are cases 34 and 34b of the fault matrix.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { IMAGES, otherTag } from "../../../tools/dev-cluster/kubernetes/images";
 import { ETCD, OTHER_ETCDS } from "../../../tools/toolchain/pins";

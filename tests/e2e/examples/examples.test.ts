@@ -1,5 +1,5 @@
 // Each program in examples/ creates a cluster, and an application logs in to it.
-import assert from "assert";
+import assert from "node:assert/strict";
 import { execFile } from "child_process";
 import * as fs from "fs";
 import * as path from "path";

@@ -1,5 +1,5 @@
 // An empty TypeScript project with the newest Pulumi SDKs installs the package, from the tarball or from a git URL.
-import assert from "assert";
+import assert from "node:assert/strict";
 import { spawn } from "child_process";
 import { once } from "events";
 import * as fs from "fs";

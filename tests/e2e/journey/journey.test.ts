@@ -1,6 +1,6 @@
 // The lifecycle of one cluster with real data, using the documented commands. Each step builds on the previous one.
 // Pulumi previews each update, and has exactly the permissions of examples/deployer-role.yaml.
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as path from "path";
 

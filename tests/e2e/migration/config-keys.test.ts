@@ -1,5 +1,5 @@
 // The config keys for other sources, with the commands in docs/migration.md.
-import assert from "assert/strict";
+import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as path from "path";
 

@@ -1,5 +1,5 @@
 // `migrate from` copies a snapshot of a source that cannot be joined.
-import assert from "assert/strict";
+import assert from "node:assert/strict";
 
 import { Chart, FAILED, PAUSED, REFUSED, useChart } from "../../support/chart/chart";
 import { NAME } from "../../support/chart/manifests";

@@ -1,5 +1,5 @@
 // The chart's last release with etcd 3.5 can be joined: the result survives the upgrade to 3.6, which reads the members differently.
-import assert from "assert/strict";
+import assert from "node:assert/strict";
 
 import { ETCD } from "../../../tools/toolchain/pins";
 import { Chart, PAUSED, useChart } from "../../support/chart/chart";

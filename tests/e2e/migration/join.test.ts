@@ -1,5 +1,5 @@
 // `migrate from` joins three members of the chart's newest release, goes back, joins again and finishes.
-import assert from "assert/strict";
+import assert from "node:assert/strict";
 
 import { checkSnapshot } from "../../../cli/commands/snapshot";
 import { Chart, FAILED, PAUSED, REFUSED, useChart } from "../../support/chart/chart";

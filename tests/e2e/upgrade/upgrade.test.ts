@@ -1,5 +1,5 @@
 // A running stack of each stored format is upgraded to this checkout under load. Needs the history of the repository.
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as path from "path";
 
 import { CHECKOUT } from "../../../tools/support/paths";

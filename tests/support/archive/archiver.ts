@@ -1,5 +1,5 @@
 // The archiver's pod and the pod of a replay as plain processes: the real bundle and scripts, with a real S3 server.
-import assert from "assert";
+import assert from "node:assert/strict";
 import { type ChildProcess, spawn } from "child_process";
 import { randomBytes } from "crypto";
 import { once } from "events";

@@ -1,5 +1,5 @@
 // An application that writes and holds a lease, and that can be pointed at another endpoint.
-import assert from "assert/strict";
+import assert from "node:assert/strict";
 
 import { base64, call, login, readPrefix, Writer } from "../shell/client";
 import { sleep, waitFor } from "../shell/wait";

@@ -1,5 +1,5 @@
 // A running cluster like the Bitnami chart's, with an application, and a new stack in another namespace to migrate it to.
-import assert from "assert/strict";
+import assert from "node:assert/strict";
 import * as fs from "fs";
 
 import { shell } from "../e2e/cli";

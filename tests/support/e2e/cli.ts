@@ -1,5 +1,5 @@
 // Runs `etcd-cluster` as a user types it, with only the stack's kubeconfig.
-import assert from "assert";
+import assert from "node:assert/strict";
 import { spawn } from "child_process";
 import { once } from "events";
 import * as path from "path";

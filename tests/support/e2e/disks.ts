@@ -1,5 +1,5 @@
 // Locates, deletes and fills volumes of the local test cluster.
-import assert from "assert";
+import assert from "node:assert/strict";
 import { execFile, spawnSync } from "child_process";
 import * as fs from "fs";
 import * as path from "path";

@@ -1,7 +1,7 @@
 // Enforces NetworkPolicies during a test. The local cluster's network does not enforce them, so
 // sigs.k8s.io/kube-network-policies checks each new pod connection. Its rules are in the first node's network namespace
 // and disappear with it.
-import assert from "assert";
+import assert from "node:assert/strict";
 import { spawn, spawnSync } from "child_process";
 import * as fs from "fs";
 import * as os from "os";

@@ -1,5 +1,5 @@
 // The checks that every cluster must pass right after its first `pulumi up`.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { seed } from "./data";
 import { EtcdView } from "./etcd";

@@ -1,5 +1,5 @@
 // The cluster as a user sees it: the member table, and etcdctl configured from the stack's outputs.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { collect, type Outcome } from "../../../tools/support/run";
 import type { EtcdStack } from "./stack";

@@ -1,5 +1,5 @@
 // Checks that a cluster's objects stay small enough to read, and do not embed the scripts.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { scriptsFor } from "../../../components/etcd-cluster/shared/scripts";
 import type { EtcdStack } from "./stack";

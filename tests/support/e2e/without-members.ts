@@ -1,6 +1,6 @@
 // The component's objects on the real API server, created by the real engine and provider, but with no running member. Such a
 // stack takes seconds to create, and can have settings that no pod could start with here.
-import assert from "assert";
+import assert from "node:assert/strict";
 import { randomBytes } from "crypto";
 
 import * as pulumi from "@pulumi/pulumi";

@@ -1,5 +1,5 @@
 // Backup fixtures: the backup pod's four steps, run as the kubelet would run them, and a real S3 server.
-import assert from "assert";
+import assert from "node:assert/strict";
 import { execFile, spawn, type ChildProcess } from "child_process";
 import { createHash, createHmac, randomBytes } from "crypto";
 import * as fs from "fs";

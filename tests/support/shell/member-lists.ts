@@ -1,5 +1,5 @@
 // Records how the member list changes, and asserts that members join one at a time as learners.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { sleep } from "./wait";
 

@@ -1,6 +1,6 @@
 /* eslint-disable @typescript-eslint/no-explicit-any -- plain objects, read at any depth */
 // The members' manifests as plain objects, built without the engine.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import type { EtcdClusterArgs } from "../../../components";
 import { podTemplate, statefulSet } from "../../../components/etcd-cluster/members/stateful-set";

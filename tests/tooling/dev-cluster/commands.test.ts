@@ -1,6 +1,6 @@
 // `npm run up` and the other commands on the local cluster, as a user types them: a killed run, the next run, the
 // README's commands as printed, and a complete cleanup.
-import assert from "assert";
+import assert from "node:assert/strict";
 import { execFileSync, spawn } from "child_process";
 import * as fs from "fs";
 import * as path from "path";

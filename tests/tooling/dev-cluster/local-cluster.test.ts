@@ -1,6 +1,6 @@
 // The local Kubernetes cluster leaves nothing behind, even if the process that starts it or one of its daemons is
 // killed. A killed start does not break the next one.
-import assert from "assert";
+import assert from "node:assert/strict";
 import { execFileSync, spawn } from "child_process";
 import * as fs from "fs";
 import * as path from "path";

@@ -1,5 +1,5 @@
 // Executes docs/tutorial.md as printed, and compares what the commands print with the output that the page shows.
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as path from "path";
 

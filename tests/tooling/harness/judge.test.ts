@@ -1,5 +1,5 @@
 // Tests the fault matrix's linearizability checker on histories that are known to be legal or illegal.
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as path from "path";
 

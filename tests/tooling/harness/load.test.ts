@@ -1,5 +1,5 @@
 // Runs the fault matrix's load against a real etcd. Its history must pass the checker, and fail after tampering.
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as path from "path";
 

@@ -1,5 +1,5 @@
 // `etcd-cluster backup list`, against a kubectl that answers from a script.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { readListing } from "../../../cli/backup/listing";
 import { backupsIn, backupTable } from "../../../cli/backup/table";

@@ -1,6 +1,6 @@
 // A cluster's cgroups are found and removed in every hierarchy, including one that only the kubelet and the container
 // runtime use.
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as os from "os";
 import * as path from "path";

@@ -1,6 +1,6 @@
 // The parts of the commands that need no cluster: arguments, the choice of target, confirmation, and cleanup after a
 // killed run.
-import assert from "assert";
+import assert from "node:assert/strict";
 import { execFileSync } from "child_process";
 import * as fs from "fs";
 import * as os from "os";

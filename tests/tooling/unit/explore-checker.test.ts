@@ -1,5 +1,5 @@
 // Tests the explorer's checker on synthetic histories.
-import assert from "assert";
+import assert from "node:assert/strict";
 import { byDesign, wasDisturbed } from "../../chaos/explore/manual-states";
 import { History, type Ack, type ListSeen } from "../../chaos/explore/history";
 import {

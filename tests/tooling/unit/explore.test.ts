@@ -1,5 +1,5 @@
 // Tests the explorer without a cluster: generating, printing and shrinking sequences, its records, and its settings.
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as fc from "fast-check";
 import * as fs from "fs";
 import * as os from "os";

@@ -1,5 +1,5 @@
 // The parts of the interruption suite that need no cluster: the sample, the resume state and the summary.
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as fc from "fast-check";
 import * as fs from "fs";
 import * as os from "os";

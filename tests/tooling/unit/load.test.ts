@@ -1,5 +1,5 @@
 // The bookkeeping of the fault matrix's load: failures and their causes, the write gap, and the history.
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as os from "os";
 import * as path from "path";

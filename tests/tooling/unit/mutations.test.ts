@@ -1,5 +1,5 @@
 // Tests how the mutation tool finds and mutates guards, and that instrumenting a script does not change its behaviour.
-import assert from "assert";
+import assert from "node:assert/strict";
 import { spawnSync } from "child_process";
 import * as fs from "fs";
 import * as os from "os";

@@ -1,5 +1,5 @@
 // The resume state and the summary of the fault matrix.
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as os from "os";
 import * as path from "path";

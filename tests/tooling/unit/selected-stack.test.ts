@@ -1,5 +1,5 @@
 // `npm run status`, `backup` and `shell` on a stack that `pulumi up` created. pulumi and kubectl are fakes that log their calls.
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as os from "os";
 import * as path from "path";

@@ -1,5 +1,5 @@
 // The fault matrix's client: which failed writes are known not to have happened, and when it logs in again.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { asApplication, asRoot } from "../../chaos/faults/logins";
 import { provesNothingHappened, Session } from "../../chaos/faults/session";

@@ -1,5 +1,5 @@
 // Stand-ins are bundled once, and again when a source changes. Older bundles keep working.
-import assert from "assert";
+import assert from "node:assert/strict";
 import { execFileSync, spawn, type ChildProcess } from "child_process";
 import { once } from "events";
 import * as fs from "fs";

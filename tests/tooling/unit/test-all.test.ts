@@ -1,5 +1,5 @@
 // `npm run test:all` on a made-up checkout, with real mocha processes and tiers that only log their sessions.
-import assert from "assert";
+import assert from "node:assert/strict";
 import { spawn } from "child_process";
 import * as fs from "fs";
 import * as os from "os";

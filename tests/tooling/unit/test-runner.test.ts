@@ -1,6 +1,6 @@
 // Tests the runner: the gate runs first and the other lanes in parallel. Whatever fails in one tier, the others still
 // run, everything is cleaned up, and the last line has the totals.
-import assert from "assert";
+import assert from "node:assert/strict";
 import { spawn } from "child_process";
 import * as fs from "fs";
 import * as os from "os";

@@ -1,5 +1,5 @@
 // Which files `npm test` and `npm run test:all` run, and how shards and lanes divide them.
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as path from "path";
 
 import * as fc from "fast-check";

@@ -1,5 +1,5 @@
 // Finding, downloading and locking tools, with a fake download site on loopback and a temporary cache.
-import assert from "assert";
+import assert from "node:assert/strict";
 import { execFileSync, spawn } from "child_process";
 import * as crypto from "crypto";
 import * as fs from "fs";

@@ -1,5 +1,5 @@
 // Continuous backups: their settings and pods, the names in the store, retention, and what the doctor says.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { archiveFinding } from "../../../cli/archive/state";
 import { relativeSelector } from "../../../cli/archive/pod";

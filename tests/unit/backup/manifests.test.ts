@@ -1,5 +1,5 @@
 // The manifests of backups and restores: what each container can access, and that the members are unaffected.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import type { EtcdClusterArgs } from "../../../components";
 import type { EtcdBackup, EtcdBackupS3 } from "../../../components/etcd-cluster/backup/args";

@@ -1,5 +1,5 @@
 // A question lists only a part of the archive. It must get the answer that a listing of everything would give.
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as fs from "fs";
 import type { Server } from "net";
 import * as os from "os";

@@ -1,5 +1,5 @@
 // The values of `restore --prefix` wait in a file.
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as os from "os";
 import * as path from "path";

@@ -1,5 +1,5 @@
 // The pods that use the backup store, as the engine receives them: identity, permissions, mounts, work space and order.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import type { EtcdClusterArgs } from "../../../components";
 import type { EtcdBackup } from "../../../components/etcd-cluster/backup/args";

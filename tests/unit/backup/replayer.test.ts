@@ -1,5 +1,5 @@
 // The replay against an etcd that applies requests in any order, and answers some with a timeout although it applies them.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import fc from "fast-check";
 

@@ -1,5 +1,5 @@
 // The settings of backups and rollbacks: their defaults, their messages, and what the scripts receive.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import * as pulumi from "@pulumi/pulumi";
 
@@ -82,8 +82,8 @@ describe("the backup settings", () => {
         pulumi.runtime.setAllConfig({ "etcd:backup": JSON.stringify({ schedule: "@daily", ...stored }) });
         try {
             const backup = validated(clusterArgs(new pulumi.Config("etcd"))).backup!;
-            assert.deepStrictEqual([backup.gcs, backup.ephemeralStorage], [{ bucket: "123456" }, "0"]);
-            assert.deepStrictEqual(
+            assert.deepEqual([backup.gcs, backup.ephemeralStorage], [{ bucket: "123456" }, "0"]);
+            assert.deepEqual(
                 Object.entries(backup.serviceAccountAnnotations!),
                 Object.entries(annotations).map(([name, value]) => [name, String(value)]),
             );

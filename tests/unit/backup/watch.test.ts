@@ -1,5 +1,5 @@
 // The archiver's watch on a member that lags behind the quorum, but keeps delivering.
-import assert from "assert";
+import assert from "node:assert/strict";
 import { PassThrough } from "stream";
 
 import { storedEvent } from "../../../archiver/etcd/messages";

@@ -1,5 +1,5 @@
 // The doctor's advice leads out: it is accepted as printed, and waiting has a deadline.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import type { Command } from "commander";
 import fc from "fast-check";

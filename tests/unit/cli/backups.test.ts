@@ -1,5 +1,5 @@
 // What the commands say about overdue backups, and about a restore that cannot fit.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { describe as describeStatus, statusOf } from "../../../cli/commands/status";
 import { diagnose } from "../../../cli/doctor/diagnose";

@@ -1,5 +1,5 @@
 // Which certificate `status` and `doctor` name, and what they say about an automatic replacement.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { firstExpiryOf } from "../../../cli/cluster/certificates";
 import { parseReport } from "../../../cli/cluster/pod-report";

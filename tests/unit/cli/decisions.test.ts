@@ -1,5 +1,5 @@
 // What `etcd-cluster` concludes from a reading of the cluster.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { setting } from "../../../cli/check/command-line";
 import { quorumSurvives } from "../../../cli/cluster/evidence";

@@ -1,5 +1,5 @@
 // What the commands do with ordinary but awkward input and surroundings.
-import assert from "assert";
+import assert from "node:assert/strict";
 import { spawn } from "child_process";
 import { once } from "events";
 import * as fs from "fs";

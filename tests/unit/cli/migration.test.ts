@@ -1,5 +1,5 @@
 // The decisions of `migrate from`, and how the other commands see a join. tests/e2e/migration runs them on a cluster.
-import assert from "assert/strict";
+import assert from "node:assert/strict";
 
 import { quorumSurvives } from "../../../cli/cluster/evidence";
 import { directUrl, isOwnMember } from "../../../cli/cluster/old-members";

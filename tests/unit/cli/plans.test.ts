@@ -1,5 +1,5 @@
 // The plans of the commands that change something. They are pure, so any view can be tried.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import fc from "fast-check";
 

@@ -1,5 +1,5 @@
 // The steps of `etcd-cluster rotate` and `migrate`, checked against the component's own validation and guards.
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as os from "os";
 
 import { changesOf, stepsOf, type Procedure, type Settings } from "../../../cli/procedures/procedure";

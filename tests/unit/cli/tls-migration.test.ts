@@ -1,5 +1,5 @@
 // `etcd-cluster migrate tls` finishes whatever else is set. It starts from the settings that the component publishes.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import type { Cluster } from "../../../cli/cluster/cluster";
 import { resumedSettings } from "../../../cli/procedures/applied";

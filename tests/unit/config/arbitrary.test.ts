@@ -1,6 +1,6 @@
 // Any arguments produce either one error that lists the problems, or manifests. tests/integration/objects.test.ts submits those
 // manifests to a real API server.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import * as pulumi from "@pulumi/pulumi";
 import * as fc from "fast-check";

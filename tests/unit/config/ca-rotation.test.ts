@@ -1,5 +1,5 @@
 // The guard on changes of tlsCaGenerations.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import * as fc from "fast-check";
 

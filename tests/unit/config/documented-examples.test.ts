@@ -1,6 +1,6 @@
 // Every example of a setting in the manual, the example programs and the settings' own texts passes validation. The examples
 // tier runs the Python and Go programs.
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as path from "path";
 

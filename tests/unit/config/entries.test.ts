@@ -1,5 +1,5 @@
 // An error about a map or a list names the entry and the cause, also if the cause is invisible.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import * as pulumi from "@pulumi/pulumi";
 import { parse } from "yaml";

@@ -1,5 +1,5 @@
 // The cleanup commands for a failed first update, run against stubs of kubectl and pulumi.
-import assert from "assert";
+import assert from "node:assert/strict";
 import { spawnSync } from "child_process";
 import * as fs from "fs";
 import * as os from "os";

@@ -1,5 +1,5 @@
 // The guards on immutable settings, and the hooks that run all guards.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import type * as pulumi from "@pulumi/pulumi";
 

@@ -1,5 +1,5 @@
 // Settings as people type them mean what they should, and valid settings stay exactly as they are.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import * as pulumi from "@pulumi/pulumi";
 import * as fc from "fast-check";
@@ -123,14 +123,14 @@ const messagesOf = (args: object): string =>
 describe("normalizing", () => {
     for (const [path, meant, ...typed] of SPELLINGS) {
         it(`reads ${path} ${JSON.stringify(typed[0])} as ${JSON.stringify(meant)}`, () => {
-            typed.forEach((value) => assert.deepStrictEqual(normalized(at(path, value)), at(path, meant)));
+            typed.forEach((value) => assert.deepEqual(normalized(at(path, value)), at(path, meant)));
         });
     }
 
     it("leaves secrets, etcd keys and ambiguous values for validation to refuse", () => {
         for (const [path, ...typed] of LEFT_ALONE) {
             for (const value of typed) {
-                assert.deepStrictEqual(normalized(at(path, value)), at(path, value));
+                assert.deepEqual(normalized(at(path, value)), at(path, value));
                 assert.notEqual(messagesOf(at(path, value)), "", `${path} ${JSON.stringify(value)}`);
             }
         }
@@ -139,13 +139,13 @@ describe("normalizing", () => {
     it("changes nothing but types in pod, and no quantity or port that is valid", () => {
         const container = { name: "a", imagePullPolicy: "always", args: [" a "], resources: { limits: { cpu: 1 } } };
         const pod = { containers: [{ ...container, livenessProbe: { tcpSocket: { port: "http" } }, future: 1 }] };
-        assert.deepStrictEqual(normalized(at("pod", pod)), { pod });
+        assert.deepEqual(normalized(at("pod", pod)), { pod });
     });
 
     it("is the identity on valid values", () => {
         for (const [key, { good, together = [] }] of Object.entries(CASES)) {
             [...good, ...together].forEach((value) =>
-                assert.deepStrictEqual(normalized({ [key]: value }), { [key]: value }),
+                assert.deepEqual(normalized({ [key]: value }), { [key]: value }),
             );
         }
         // JSON also compares the order of keys, which is hashed into names.
@@ -162,7 +162,7 @@ describe("normalizing", () => {
         const property = fc.property(fc.oneof(arbitraryArgs, anything, typed), (args) => {
             const before = JSON.stringify(args);
             const once = normalized(args);
-            assert.deepStrictEqual(normalized(once), once);
+            assert.deepEqual(normalized(once), once);
             assert.equal(JSON.stringify(args), before);
             problemsOf(once);
         });

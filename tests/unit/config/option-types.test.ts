@@ -1,6 +1,6 @@
 // The compiler refuses every use of an option that may be an Output. `npm run typecheck` fails if a line that is marked as an
 // error compiles.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import * as pulumi from "@pulumi/pulumi";
 

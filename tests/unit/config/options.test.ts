@@ -1,5 +1,5 @@
 // Defaults, object names, quantities and versions.
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as path from "path";
 

@@ -1,6 +1,6 @@
 // Outputs as arguments: they give the same cluster as plain values, and make only the parts that read them secret, unknown or
 // dependent on another resource.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
@@ -106,7 +106,7 @@ describe("Outputs as arguments", function () {
             it(`in the "${name}" configuration`, async () => {
                 const plain = comparable(await render(() => args));
                 for (const [what, wrap] of Object.entries(WRAPS)) {
-                    assert.deepStrictEqual(comparable(await render(() => wrapped(args, wrap))), plain, what);
+                    assert.deepEqual(comparable(await render(() => wrapped(args, wrap))), plain, what);
                 }
             });
         }
@@ -121,7 +121,7 @@ describe("Outputs as arguments", function () {
             const property = fc.asyncProperty(valid, fc.infiniteStream(wraps), async (args, choices) => {
                 const wrap: Wrap = (value, path) => (choices.next().value as Wrap)(value, path);
                 const actual = comparable(await render(() => wrapped(args, wrap)));
-                assert.deepStrictEqual(actual, comparable(await render(() => args)));
+                assert.deepEqual(actual, comparable(await render(() => args)));
             });
             await fc.assert(property, { seed: SEED, numRuns: RUNS, endOnFailure: true });
         });

@@ -1,5 +1,5 @@
 // Which moves of the root password between the generated one, rootPassword and rootPasswordSecret a running cluster accepts.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import type { EtcdClusterArgs } from "../../../components";
 import { FAILED, SUCCEEDED, verdictOn } from "../../support/unit/change-hook";

@@ -1,5 +1,5 @@
 // The arguments that cannot be Outputs: the error, the docstring, the schema and the manual agree on them.
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as path from "path";
 

@@ -1,6 +1,6 @@
 // components/schema.json, which the Pulumi SDK infers from the arguments' types and comments for YAML and other languages. `npm
 // run lint` fails if the file is out of date.
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as path from "path";
 

@@ -1,6 +1,6 @@
 // The settings table is consistent with itself, the doc comments in each args.ts and the pages that it links to. `npm run lint` checks
 // the files that are generated from it.
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as path from "path";
 

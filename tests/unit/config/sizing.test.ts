@@ -1,4 +1,4 @@
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import type { EtcdClusterArgs } from "../../../components";
 import { flagProblem } from "../../../components/etcd-cluster/server/flag-checks";

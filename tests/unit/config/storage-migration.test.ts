@@ -1,5 +1,5 @@
 // Which changes of the storage settings a running cluster accepts, and the validation of confirmStorageMigration.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import type { EtcdClusterArgs } from "../../../components";
 import { confirmationOf } from "../../../components/etcd-cluster/storage/target";

@@ -1,5 +1,5 @@
 // Which changes of the certificates' source a running cluster accepts, and the validation of tlsMigration.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import type { EtcdClusterArgs, EtcdTlsMigration } from "../../../components";
 import { FAILED, SUCCEEDED, verdictOn } from "../../support/unit/change-hook";

@@ -1,5 +1,5 @@
 // The guard on changes of version.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { versionRefusals, type Versions } from "../../../components/etcd-cluster/images/guards";
 

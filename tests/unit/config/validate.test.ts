@@ -1,5 +1,5 @@
 // Invalid arguments are refused in one error that lists every problem. Valid ones are accepted.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import * as pulumi from "@pulumi/pulumi";
 import * as fc from "fast-check";

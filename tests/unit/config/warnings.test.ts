@@ -1,5 +1,5 @@
 // Warnings about settings that are valid but probably unintended.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import type { EtcdClusterArgs, EtcdMemberServices } from "../../../components";
 import { warningsOf } from "../../support/unit/validation";

@@ -1,5 +1,5 @@
 // The root password, the token key and the cluster token.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import * as pulumi from "@pulumi/pulumi";
 

@@ -1,5 +1,5 @@
 // Which etcd flags each version accepts, how they reach etcd, and which ones conflict.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import type { EtcdClusterArgs } from "../../../components";
 import { etcdContainer } from "../../../components/etcd-cluster/members/etcd-container";

@@ -1,5 +1,5 @@
 // The type and lifetime of login tokens, in new and existing stacks.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import * as pulumi from "@pulumi/pulumi";
 

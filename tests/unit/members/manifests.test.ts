@@ -1,6 +1,6 @@
 /* eslint-disable @typescript-eslint/no-explicit-any -- plain objects, read at any depth */
 // The objects around the StatefulSet.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import type { EtcdClusterArgs } from "../../../components";
 import { clusterStateConfigMap } from "../../../components/etcd-cluster/members/cluster-state";

@@ -1,5 +1,5 @@
 // How a recovery or a restore is requested.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import type { EtcdClusterArgs } from "../../../components";
 import { registerCluster } from "../../support/unit/component";

@@ -1,5 +1,5 @@
 // The CronJob that replaces a lost member. tests/shell/replace.test.ts has its decisions.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import type { V1CronJobSpec } from "@kubernetes/client-node";
 

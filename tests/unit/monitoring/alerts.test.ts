@@ -1,6 +1,6 @@
 // Uses promtool to check that each alert fires when it should, and that none fires on a healthy cluster.
 // tests/e2e/drills/monitoring.test.ts checks the metric names against a real cluster.
-import assert from "assert";
+import assert from "node:assert/strict";
 import { spawnSync } from "child_process";
 import * as fs from "fs";
 import * as os from "os";

@@ -1,5 +1,5 @@
 // How the component reads the API server's answers: which refusals are final, and which Jobs have no pod.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { apiServerOf, tryRequest } from "../../../components/etcd-cluster/preflight/api-server";
 import { hasNoPod, refusalOf } from "../../../components/etcd-cluster/preflight/refused-job";

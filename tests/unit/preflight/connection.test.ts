@@ -1,5 +1,5 @@
 // The preflight checks reach the API server that the provider reaches, and by the same way.
-import assert from "assert";
+import assert from "node:assert/strict";
 import { once } from "events";
 import * as fs from "fs";
 import * as http from "http";

@@ -1,5 +1,5 @@
 // The checks that ask the API server, called as the engine calls them: the namespace, the members' pod and the Jobs' pods.
-import assert from "assert";
+import assert from "node:assert/strict";
 import timers from "timers/promises";
 
 import type { V1Pod } from "@kubernetes/client-node";

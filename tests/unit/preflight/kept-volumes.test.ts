@@ -1,5 +1,5 @@
 // When the preview of a new stack stops for PVCs that exist, and what it offers.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import type { EtcdClusterArgs } from "../../../components";
 import { apiServerOf } from "../../../components/etcd-cluster/preflight/api-server";

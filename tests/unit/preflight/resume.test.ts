@@ -1,5 +1,5 @@
 // What the program does about the objects that an interrupted update has left. tests/chaos/cancel has the real kills.
-import assert from "assert";
+import assert from "node:assert/strict";
 import timers from "timers/promises";
 
 import * as pulumi from "@pulumi/pulumi";

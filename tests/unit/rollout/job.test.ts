@@ -1,6 +1,6 @@
 /* eslint-disable @typescript-eslint/no-explicit-any -- plain objects, read at any depth */
 // The rollout Job's manifest and permissions.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import * as pulumi from "@pulumi/pulumi";
 

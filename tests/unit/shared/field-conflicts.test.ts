@@ -1,5 +1,5 @@
 // An update overwrites a field that kubectl has changed, instead of failing with a field conflict.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import type { V1ObjectMeta } from "@kubernetes/client-node";
 

@@ -1,5 +1,5 @@
 // The settings that apply only to the members, or only to the other pods.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import type { V1Job } from "@kubernetes/client-node";
 

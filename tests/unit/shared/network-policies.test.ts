@@ -1,5 +1,5 @@
 // The rules for addresses that belong to no pod. Only the rendered policies are checked; nothing connects to those addresses.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import type { EtcdClusterArgs } from "../../../components";
 import { registerCluster } from "../../support/unit/component";

@@ -1,5 +1,5 @@
 // The scripts are the only files that the component reads, so they alone could make manifests differ by platform.
-import assert from "assert";
+import assert from "node:assert/strict";
 import fs from "fs";
 import path from "path";
 import { mock } from "node:test";

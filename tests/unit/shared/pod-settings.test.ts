@@ -1,5 +1,5 @@
 // The pod settings reach every pod template and change no immutable field.
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as path from "path";
 

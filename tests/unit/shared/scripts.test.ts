@@ -1,6 +1,6 @@
 /* eslint-disable @typescript-eslint/no-explicit-any -- plain objects, read at any depth */
 // Each workload mounts its own scripts ConfigMap, so a script change affects only the workloads that run the script.
-import assert from "assert";
+import assert from "node:assert/strict";
 import fs from "fs";
 
 import { EtcdCluster, type EtcdClusterArgs } from "../../../components";

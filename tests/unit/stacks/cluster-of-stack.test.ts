@@ -1,5 +1,5 @@
 // Identifying the Kubernetes cluster of a kubeconfig, and refusing to move a stack to another one.
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as os from "os";
 import * as path from "path";

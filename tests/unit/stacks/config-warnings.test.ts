@@ -1,5 +1,5 @@
 // Warnings about configuration that does not reach the component as written. tests/e2e/cluster/settings.test.ts uses the real CLI.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { prefixWarnings } from "../../../stacks/config-warnings";
 import { conversionWarnings } from "../../../stacks/yaml-conversions";

@@ -1,5 +1,5 @@
 // Pulumi.yaml and stacks/config.ts agree, and values reach the component as the user wrote them.
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as path from "path";
 

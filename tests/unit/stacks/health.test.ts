@@ -1,4 +1,4 @@
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import type { V1Pod } from "@kubernetes/client-node";
 

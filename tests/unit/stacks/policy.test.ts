@@ -1,5 +1,5 @@
 // The policy pack accepts the program's resources, and each rule detects its violation.
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as path from "path";
 

@@ -1,6 +1,6 @@
 // `pulumi up` compiles the program without a type check, using the tsconfig that Pulumi.yaml names. All other compiler options
 // must match tsconfig.json.
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as path from "path";
 

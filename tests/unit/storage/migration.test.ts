@@ -1,6 +1,6 @@
 /* eslint-disable @typescript-eslint/no-explicit-any -- plain objects, read at any depth */
 // What the storage settings register: the PVC template, and the Jobs, order and permissions of a migration.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import type { EtcdClusterArgs } from "../../../components";
 import { testVolumeName } from "../../../components/etcd-cluster/names";

@@ -1,5 +1,5 @@
 // The cert-manager manifests. tests/e2e/cluster/cert-manager.test.ts checks them against the real CRDs.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import * as pulumi from "@pulumi/pulumi";
 

@@ -1,5 +1,5 @@
 // The resources that each TLS mode registers.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import * as pulumi from "@pulumi/pulumi";
 

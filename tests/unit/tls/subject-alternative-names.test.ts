@@ -1,5 +1,5 @@
 // The host names and addresses in the members' certificate.
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import type { EtcdClusterArgs } from "../../../components";
 import { certificateNames } from "../../../components/etcd-cluster/tls/subject-alternative-names";

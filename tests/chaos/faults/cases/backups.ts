@@ -1,5 +1,5 @@
 /** Faults during a backup. Neither a backup nor its failure may affect a member. */
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { seed } from "../../../support/e2e/data";
 import { killContainer } from "../../../support/e2e/faults";

@@ -1,5 +1,5 @@
 /** Certificate and CA rotation under load. Members restart one at a time, and no client is locked out. */
-import assert from "assert";
+import assert from "node:assert/strict";
 import { X509Certificate } from "crypto";
 
 import { answerTo, endingTomorrow, servedTo, type Identity } from "../../../support/certificates";

@@ -1,5 +1,5 @@
 /** A database at its quota. etcd refuses writes, and only writes, until an operator follows the runbook. */
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { base64, call, login, put, readPrefix } from "../../../support/shell/client";
 import { runbook, typed } from "../../../support/runbook";

@@ -1,5 +1,5 @@
 /** Runs `pulumi destroy` on five initial members, then `pulumi up` with all, some or none of their volumes kept. */
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { EtcdView } from "../../../support/e2e/etcd";
 import { etcdOf } from "../../../support/e2e/processes";

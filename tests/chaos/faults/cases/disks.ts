@@ -1,5 +1,5 @@
 /** Disks that are lost, corrupted or reused. */
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as path from "path";
 

@@ -1,5 +1,5 @@
 /** Two pods for the same member, on one disk or on both sides of a partition. At most one of them may vote. */
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { etcdOf, nodeCutOff, seconds } from "../../../support/e2e/processes";
 import { kubectlWith } from "../../../support/e2e/kubectl";

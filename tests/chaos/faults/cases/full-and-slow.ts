@@ -1,5 +1,5 @@
 /** Disks that are full, and disks that are slow. */
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as fs from "fs";
 
 import { fill, volumeOf } from "../../../support/e2e/disks";

@@ -2,7 +2,7 @@
  * Recovery generations: a paused majority that a recovery supersedes, and a cluster-state ConfigMap that records a
  * recovery that never happened.
  */
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as path from "path";
 
 import { cordoned, describes, loseDisk, nameOf, podOf, renewed, quarantinedOrdinals } from "../pods";

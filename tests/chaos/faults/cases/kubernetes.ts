@@ -1,7 +1,7 @@
 /**
  * Kubernetes operations on pods and nodes: daemon restarts, drains, evictions, and a second cluster in the namespace.
  */
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { kubectl, kubectlWith } from "../../../support/e2e/kubectl";
 import { restartOn } from "../../../support/e2e/processes";

@@ -2,7 +2,7 @@
  * Scale-down while departing members are Pending or partitioned, or remaining members are unreachable. The remaining
  * members must serve.
  */
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { cutOff } from "../../../support/e2e/network";
 import { sleep, waitFor } from "../../../support/shell/wait";

@@ -1,7 +1,7 @@
 /**
  * Faults in the network between members, and in the two services that the scripts depend on: DNS and the API server.
  */
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import {
     cutOff,

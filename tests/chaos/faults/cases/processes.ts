@@ -1,5 +1,5 @@
 /** Pods are deleted, and processes are killed or stopped. None of these faults may change the membership. */
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { killContainer } from "../../../support/e2e/faults";
 import { outOfMemory, outOfMemoryUnavailable } from "../../../support/e2e/limits";

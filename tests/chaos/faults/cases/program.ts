@@ -1,5 +1,5 @@
 /** Upgrades a running cluster from an earlier version of this program (scripts, manifests and state), and downgrades it. */
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as path from "path";
 

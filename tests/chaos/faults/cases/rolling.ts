@@ -1,5 +1,5 @@
 /** Pod template changes. Members restart one at a time, the leader last, and an unhealthy member blocks the rollout. */
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { daemons, etcdOf, frozen } from "../../../support/e2e/processes";
 import { login, readPrefix } from "../../../support/shell/client";

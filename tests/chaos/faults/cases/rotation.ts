@@ -1,5 +1,5 @@
 /** Rotation of the root password and the JWT signing key under load. */
-import assert from "assert";
+import assert from "node:assert/strict";
 import { randomBytes } from "crypto";
 
 import { EtcdView } from "../../../support/e2e/etcd";

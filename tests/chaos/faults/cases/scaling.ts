@@ -1,5 +1,5 @@
 /** Faults during scaling: joins and departures that are interrupted, refused or concurrent. */
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { killContainer, withoutApiServer } from "../../../support/e2e/faults";
 import { etcdOf, frozen, seconds } from "../../../support/e2e/processes";

@@ -1,5 +1,5 @@
 /** A database of hundreds of megabytes: a learner joins the cluster, and restarted members replay their WAL. */
-import assert from "assert";
+import assert from "node:assert/strict";
 import { randomBytes } from "crypto";
 import * as fs from "fs";
 import * as path from "path";

@@ -1,5 +1,5 @@
 /** A change of the storage class or a smaller size, under load. */
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { PROVISIONER } from "../../../../tools/dev-cluster/kubernetes/addons";
 import { hashOfData, seed } from "../../../support/e2e/data";

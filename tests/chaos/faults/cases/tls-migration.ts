@@ -1,5 +1,5 @@
 /** TLS is turned on and off, and its source changed, under load. */
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { resolve } from "../../../../components/etcd-cluster/validation/options";
 import { servedTo } from "../../../support/certificates";

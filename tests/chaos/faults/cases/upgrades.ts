@@ -1,5 +1,5 @@
 /** Upgrades and downgrades etcd across the supported minor versions, one minor version and one member at a time. */
-import assert from "assert";
+import assert from "node:assert/strict";
 
 import { IMAGES, otherTag } from "../../../../tools/dev-cluster/kubernetes/images";
 import { ETCD, OTHER_ETCDS } from "../../../../tools/toolchain/pins";

@@ -1,5 +1,5 @@
 /** Volumes that cannot be written, and volumes that went back in time. */
-import assert from "assert";
+import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as path from "path";
 
