@@ -11,7 +11,7 @@ import { must } from "../../tools/support/run";
 import { Site, type Pod } from "../support/archive/archiver";
 import { GeneratedHistory } from "../support/archive/generated";
 import { login } from "../support/shell/client";
-import { SCRIPTS } from "../support/shell/directory";
+import { SCRIPTS } from "../../tools/support/scripts";
 
 const ROUNDS = 3;
 const [HOUR, DAY] = [3_600_000, 86_400_000];

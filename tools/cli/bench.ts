@@ -1,5 +1,5 @@
 /** `npm run bench:NAME`: runs a benchmark on this machine. `--size 10,100` sets the database sizes in MB. */
-import { sandboxUnavailable } from "../../tests/support/shell/sandbox";
+import { sandboxUnavailable } from "../test-runner/sandbox";
 import { localClusterUnavailable } from "../dev-cluster/kubernetes";
 import { runTests } from "../test-runner";
 import { runAlone } from "../test-runner/processes";

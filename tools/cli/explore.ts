@@ -17,7 +17,7 @@ import * as path from "path";
 
 import { finishedSeeds } from "../../tests/chaos/explore/records";
 import { scriptsHash } from "../../tests/chaos/explore/scripts-hash";
-import { sandboxUnavailable } from "../../tests/support/shell/sandbox";
+import { sandboxUnavailable } from "../test-runner/sandbox";
 import { withLock } from "../support/lock";
 import { cacheDirectory, CHECKOUT } from "../support/paths";
 import { runAlone } from "../test-runner/processes";

@@ -15,12 +15,6 @@ export function testsOf(...directories: string[]): string[] {
         .sort();
 }
 
-/** The script tests that need no etcd and no API server: busybox, shellcheck and a sandbox are enough. */
-export const functionTests = () => testsOf("shell");
-
-/** The script tests that need etcd and the API server. */
-export const scriptTests = () => testsOf("integration");
-
 /** The mocha command for `files`. `seconds` is the timeout of each test. */
 export function mocha(files: string[], seconds: number, grep: string | undefined): string[] {
     const options = [

@@ -2,7 +2,7 @@
 import type { Plan } from "./tier";
 import * as tiers from "./tiers";
 
-/** The files of tests/integration that `npm test` runs on every commit. `npm run test:all` runs the others. */
+/** The files of tests/scripts that `npm test` runs on every commit. `npm run test:all` runs the others. */
 const CORE_SCRIPTS: string[] = ["bootstrap", "loss", "backup-restore"];
 
 export const PLAN: Plan = {

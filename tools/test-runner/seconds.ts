@@ -14,7 +14,7 @@ const GUESSES: Record<string, number> = {
     "tests/e2e/upgrade": 600,
     "tests/e2e/drills": 400,
     "tests/e2e/examples": 400,
-    "tests/tooling/dev-cluster": 300,
+    "tests/e2e/tools": 300,
 };
 const DEFAULT_GUESS = 60;
 

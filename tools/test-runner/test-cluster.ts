@@ -14,7 +14,7 @@ import type { Prepared } from "./tier";
 const homeOf = (name: string): string => cacheDirectory("clusters", name);
 const workOf = (name: string): string => cacheDirectory(name);
 
-/** The clusters that tests/tooling/dev-cluster creates in its work directory, and leaves running if it is interrupted. */
+/** The clusters that tests/e2e/tools creates in its work directory, and leaves running if it is interrupted. */
 const NESTED_CLUSTERS = ["other-cluster", "cache/clusters/dev"];
 
 async function removeCluster(name: string): Promise<void> {

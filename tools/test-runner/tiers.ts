@@ -2,7 +2,7 @@
 import * as path from "path";
 
 import { localClusterUnavailable } from "../dev-cluster/kubernetes";
-import { sandboxCommand, sandboxUnavailable } from "../../tests/support/shell/sandbox";
+import { sandboxCommand, sandboxUnavailable } from "./sandbox";
 import { CHECKOUT } from "../support/paths";
 import { say } from "../support/progress";
 import { resolveTools } from "../toolchain";
@@ -17,7 +17,7 @@ import { ADOPTED_ETCD, CHART_ETCDS, OTHER_ETCDS } from "../toolchain/pins";
 import { chartEtcd, otherEtcd } from "../toolchain/recipes";
 import { userProjects } from "../toolchain/user-projects";
 import { installing, withTools } from "./environment";
-import { functionTests, mocha, scriptTests, testsOf } from "./mocha";
+import { mocha, testsOf } from "./mocha";
 import { TestCluster } from "./test-cluster";
 import type { Prepared, Request, Session, Tier } from "./tier";
 
@@ -41,7 +41,7 @@ export const tarball = command("package");
 
 export const unit: Tier = {
     name: "unit",
-    files: () => testsOf("unit", "tooling/unit"),
+    files: () => testsOf("unit"),
     unavailable: () => undefined,
     open: ({ grep }) => ({ prepare: async (files) => ({ argv: mocha(files, 120, grep), env: process.env }) }),
 };
@@ -64,7 +64,7 @@ export async function functionsEnvironment(): Promise<NodeJS.ProcessEnv> {
 /** Single functions of the scripts, and static checks of their text. */
 export const functions: Tier = {
     name: "functions",
-    files: functionTests,
+    files: () => testsOf("functions"),
     unavailable: sandboxUnavailable,
     open: ({ grep }) => inSandbox(functionsEnvironment, 120, grep),
 };
@@ -87,7 +87,7 @@ async function scriptsEnvironment(): Promise<NodeJS.ProcessEnv> {
 export const scripts: Tier = {
     name: "scripts",
     tools: SCRIPTS,
-    files: () => [...scriptTests(), ...testsOf("tooling/harness")],
+    files: () => testsOf("scripts"),
     processes: 2,
     unavailable: sandboxUnavailable,
     open: ({ grep }) => inSandbox(scriptsEnvironment, 900, grep),
@@ -113,9 +113,9 @@ export const archive: Tier = {
         ),
 };
 
-/** The named files of tests/integration. They run in one process, because the journey runs beside them. */
+/** The named files of tests/scripts. They run in one process, because the journey runs beside them. */
 export function coreScripts(names: string[]): Tier {
-    const files = (): string[] => names.map((name) => testFile(`integration/${name}`));
+    const files = (): string[] => names.map((name) => testFile(`scripts/${name}`));
     return { ...scripts, name: "core-scripts", files, processes: 1 };
 }
 
@@ -170,7 +170,7 @@ const KUBERNETES = [...ETCD_AND_API, "judge", "pulumi", "coredns", "volume-drive
 export const tools: Tier = {
     name: "tools",
     tools: KUBERNETES,
-    files: () => testsOf("tooling/dev-cluster"),
+    files: () => testsOf("e2e/tools"),
     inputs: ["README.md", "docs/tutorial.md", "examples/tutorial"],
     unavailable: localClusterUnavailable,
     open: ({ grep }) => {
@@ -202,7 +202,6 @@ interface ClusterOptions {
 
 /** The cluster tiers whose tests are not in tests/e2e/NAME. */
 const DIRECTORIES: Record<string, string> = {
-    plugins: "tooling/providers",
     faults: "chaos/faults",
     cancel: "chaos/cancel",
     commands: "chaos/commands",

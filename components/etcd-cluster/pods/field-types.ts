@@ -1,6 +1,6 @@
 /**
  * The types of a PodSpec's fields at any depth, by name. `parent.field` takes precedence over `field`. Quantities are not listed,
- * because they may be numbers or strings. tests/integration/objects.test.ts compares the lists with the API server's schema.
+ * because they may be numbers or strings. tests/scripts/objects.test.ts compares the lists with the API server's schema.
  */
 
 const names = (text: string): Set<string> => new Set(text.trim().split(/\s+/));

@@ -5,7 +5,7 @@
 import * as fs from "fs";
 import * as path from "path";
 
-import { scriptNames, SCRIPTS } from "../../support/shell/directory";
+import { scriptNames, SCRIPTS } from "../../../tools/support/scripts";
 
 /** A replacement in a script. `from` must occur exactly once. */
 export type Edit = [file: string, from: string, to: string];

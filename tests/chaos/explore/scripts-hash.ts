@@ -3,7 +3,7 @@ import { createHash } from "crypto";
 import * as fs from "fs";
 import * as path from "path";
 
-import { SHIPPED, sourcedBy } from "../../support/shell/directory";
+import { SHIPPED, sourcedBy } from "../../../tools/support/scripts";
 
 /** The entry points that the simulated kubelets run. Rollouts are simulated, so no sequence runs the rollout script. */
 const RUN = ["member/start.sh", "member/pre-stop.sh", "member/probes/ready.sh"];

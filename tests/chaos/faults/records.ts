@@ -7,7 +7,7 @@ import * as path from "path";
 
 import { hashOfFiles } from "../../../tools/support/hash";
 import { cacheDirectory } from "../../../tools/support/paths";
-import { scriptNames, SHIPPED } from "../../support/shell/directory";
+import { scriptNames, SHIPPED } from "../../../tools/support/scripts";
 import type { Case } from "./case";
 import { MATRIX } from "./matrix";
 import { summarize, type Row } from "./report";

@@ -4,7 +4,7 @@ import { execFileSync } from "child_process";
 import * as fs from "fs";
 import * as path from "path";
 
-import { SCRIPTS } from "../../support/shell/directory";
+import { SCRIPTS } from "../../../tools/support/scripts";
 import { codeOf, HARMLESS, POINTS, programsCalled } from "./commands";
 
 const code = [...codeOf(SCRIPTS).values()];

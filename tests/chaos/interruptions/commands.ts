@@ -2,7 +2,7 @@
 import * as fs from "fs";
 import * as path from "path";
 
-import { scriptNames } from "../../support/shell/directory";
+import { scriptNames } from "../../../tools/support/scripts";
 
 /** These programs only read or print. Their output goes to a variable, or to a file that takes effect through `mv`. */
 export const HARMLESS = new Set(

@@ -7,7 +7,7 @@ import * as path from "path";
 
 import { cacheDirectory } from "../../../tools/support/paths";
 import { scriptsHash } from "../explore/scripts-hash";
-import { SCRIPTS } from "../../support/shell/directory";
+import { SCRIPTS } from "../../../tools/support/scripts";
 import { summarize, type Row } from "./report";
 import { SCENARIOS } from "./scenarios";
 

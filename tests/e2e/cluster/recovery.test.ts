@@ -21,7 +21,7 @@ interface Recorded {
 }
 
 /**
- * Rewrites the stack's state as an older version recorded it. tests/tooling/providers/ignored-data.test.ts covers the
+ * Rewrites the stack's state as an older version recorded it. tests/e2e/plugins/ignored-data.test.ts covers the
  * provider's side.
  */
 async function spoil(stack: EtcdStack, initialClusterSize: string, live: object): Promise<void> {

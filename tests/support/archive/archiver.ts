@@ -14,7 +14,7 @@ import { collect, type Outcome } from "../../../tools/support/run";
 import { signal } from "../../../tools/support/signal";
 import { FORMATS, programOf } from "../e2e/earlier-programs";
 import { Store } from "../shell/backup";
-import { SCRIPTS } from "../shell/directory";
+import { SCRIPTS } from "../../../tools/support/scripts";
 import { waitFor } from "../shell/wait";
 import { Members, newAddress, type Options } from "./members";
 

@@ -9,7 +9,7 @@ import { Connection } from "../../../archiver/etcd/connection";
 import { must } from "../../../tools/support/run";
 import { find } from "../../../tools/toolchain/packages";
 import { call, login } from "../shell/client";
-import { sandboxRoot } from "../shell/sandbox";
+import { sandboxRoot } from "../../../tools/test-runner/sandbox";
 import { waitFor } from "../shell/wait";
 
 export interface Options {

@@ -7,7 +7,7 @@ import * as net from "net";
 import * as path from "path";
 
 import { must } from "../../../tools/support/run";
-import { sandboxRoot } from "../shell/sandbox";
+import { sandboxRoot } from "../../../tools/test-runner/sandbox";
 import { TestCa } from "../shell/tls";
 import { sleep, waitFor } from "../shell/wait";
 import { mount } from "./mount";

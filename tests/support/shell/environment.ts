@@ -7,10 +7,10 @@ import * as path from "path";
 import { KUBECTL_NEEDS } from "../../../tools/toolchain/releases";
 import { ApiServer } from "./api";
 import { DnsServer } from "./dns";
-import { scriptNames, SCRIPTS } from "./directory";
+import { scriptNames, SCRIPTS } from "../../../tools/support/scripts";
 import { ResidentKubectl } from "./kubectl";
 import { LeakWatch } from "./leaks";
-import { sandboxRoot } from "./sandbox";
+import { sandboxRoot } from "../../../tools/test-runner/sandbox";
 
 export interface Environment {
     root: string;

@@ -5,8 +5,8 @@ import * as fs from "fs";
 import * as path from "path";
 
 import { signalGroup } from "../../../tools/support/signal";
-import { isEntryPoint, scriptNames, SCRIPTS, SOURCE_LINE, sourcedBy } from "./directory";
-import { sandboxRoot } from "./sandbox";
+import { isEntryPoint, scriptNames, SCRIPTS, SOURCE_LINE, sourcedBy } from "../../../tools/support/scripts";
+import { sandboxRoot } from "../../../tools/test-runner/sandbox";
 
 export interface Called {
     status: number | null;

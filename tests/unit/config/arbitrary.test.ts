@@ -1,4 +1,4 @@
-// Any arguments produce either one error that lists the problems, or manifests. tests/integration/objects.test.ts submits those
+// Any arguments produce either one error that lists the problems, or manifests. tests/scripts/objects.test.ts submits those
 // manifests to a real API server.
 import assert from "node:assert/strict";
 

@@ -116,7 +116,7 @@ describe("the token lifetime", () => {
 
     it("is not also passed as a flag, which would make etcd exit", () => {
         const flagged = Object.entries(scriptsFor("member")).filter(([, script]) => script.includes("--auth-token"));
-        // For that one, member/launch.sh removes the variable; see tests/integration/kept-volumes.test.ts.
+        // For that one, member/launch.sh removes the variable; see tests/scripts/kept-volumes.test.ts.
         assert.deepEqual(
             flagged.map(([file]) => file),
             ["lib/root.sh"],

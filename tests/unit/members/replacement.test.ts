@@ -1,4 +1,4 @@
-// The CronJob that replaces a lost member. tests/shell/replace.test.ts has its decisions.
+// The CronJob that replaces a lost member. tests/functions/replace.test.ts has its decisions.
 import assert from "node:assert/strict";
 
 import type { V1CronJobSpec } from "@kubernetes/client-node";

@@ -2,10 +2,10 @@
 import * as fs from "fs";
 import * as path from "path";
 
-import { scriptNames, SHIPPED } from "../../../tests/support/shell/directory";
+import { scriptNames, SHIPPED } from "../../support/scripts";
 import { hashOfFiles } from "../../support/hash";
 import { CHECKOUT } from "../../support/paths";
-import { functionTests } from "../mocha";
+import { testsOf } from "../mocha";
 
 /** The relative path and text of each script. */
 export const scripts = () =>
@@ -19,7 +19,7 @@ const TEXT_ONLY = ["static.test.ts", "state-tables.test.ts"];
 
 /** The tests of the functions tier that run the scripts, by their paths in the checkout. */
 export const testFiles = () =>
-    functionTests()
+    testsOf("functions")
         .filter((file) => !TEXT_ONLY.includes(path.basename(file)))
         .map((file) => path.relative(CHECKOUT, file));
 

@@ -6,7 +6,7 @@ import { inParallel } from "../../support/parallel";
 import { cacheDirectory } from "../../support/paths";
 import { withLock } from "../../support/lock";
 import { duration, say } from "../../support/progress";
-import { sandboxUnavailable } from "../../../tests/support/shell/sandbox";
+import { sandboxUnavailable } from "../sandbox";
 import { functionsEnvironment } from "../tiers";
 import { explanations, stale } from "./explained";
 import { scripts } from "./files";

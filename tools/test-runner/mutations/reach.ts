@@ -5,7 +5,7 @@
 import * as fs from "fs";
 import * as path from "path";
 
-import { SANDBOX_ROOT } from "../../../tests/support/shell/sandbox";
+import { SANDBOX_ROOT } from "../sandbox";
 import { inParallel } from "../../support/parallel";
 import { cacheDirectory } from "../../support/paths";
 import { say } from "../../support/progress";

@@ -4,8 +4,8 @@ import * as fs from "fs";
 import * as os from "os";
 import * as path from "path";
 
-import { SHIPPED } from "../../../tests/support/shell/directory";
-import { sandboxCommand } from "../../../tests/support/shell/sandbox";
+import { SHIPPED } from "../../support/scripts";
+import { sandboxCommand } from "../sandbox";
 import { CHECKOUT } from "../../support/paths";
 import type { Unit } from "./units";
 
@@ -76,7 +76,7 @@ export class Runner {
     }
 
     private start(): ChildProcess {
-        const node = [process.execPath, "--require", "tsx/cjs", path.join(__dirname, "worker.ts")];
+        const node = [process.execPath, "--require", "tsx/cjs", path.join(CHECKOUT, "tests/support/shell/mutation-worker.ts")];
         const [command, ...args] = sandboxCommand(node);
         const env = { ...this.env, SCRIPTS_UNDER_TEST: this.scripts };
         const worker = spawn(command!, args, { cwd: CHECKOUT, env, stdio: ["ignore", "ignore", "inherit", "ipc"] });

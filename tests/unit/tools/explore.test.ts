@@ -12,7 +12,7 @@ import { parse, print, type Sequence } from "../../chaos/explore/sequence";
 import { finishedSeeds, Records } from "../../chaos/explore/records";
 import { scriptsHash } from "../../chaos/explore/scripts-hash";
 import { SAMPLE, seedsToRun, settingsOf } from "../../chaos/explore/settings";
-import { scriptNames, SCRIPTS } from "../../support/shell/directory";
+import { scriptNames, SCRIPTS } from "../../../tools/support/scripts";
 import { environmentOf } from "../../../tools/cli/explore";
 import { cacheDirectory } from "../../../tools/support/paths";
 import { shrink } from "../../chaos/explore/shrink";

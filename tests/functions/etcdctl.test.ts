@@ -1,4 +1,4 @@
-// The defaults that etcdctl.sh passes to a stub etcdctl. tests/integration/etcdctl.test.ts runs the real one.
+// The defaults that etcdctl.sh passes to a stub etcdctl. tests/scripts/etcdctl.test.ts runs the real one.
 import assert from "node:assert/strict";
 
 import { Shell } from "../support/shell/functions";

@@ -4,8 +4,8 @@ import { execFileSync, spawnSync } from "child_process";
 import * as fs from "fs";
 import * as path from "path";
 
-import { SCRIPTS } from "../support/shell/directory";
-import { sandboxRoot } from "../support/shell/sandbox";
+import { SCRIPTS } from "../../tools/support/scripts";
+import { sandboxRoot } from "../../tools/test-runner/sandbox";
 
 const SETTINGS = [
     "POD_NAME",

@@ -4,7 +4,7 @@ import { X509Certificate } from "crypto";
 import * as path from "path";
 
 import { HOSTS, Shell } from "../support/shell/functions";
-import { SCRIPTS } from "../support/shell/directory";
+import { SCRIPTS } from "../../tools/support/scripts";
 import { TestCa } from "../support/shell/tls";
 
 const START = ["member/start"];

@@ -1,5 +1,5 @@
 // Restores a backup from a real S3 server, both into a cluster that lost all its disks and into one that never
-// bootstrapped. The copy onto the volume is tested in tests/shell/backup-restore.test.ts, and with a real kubectl exec
+// bootstrapped. The copy onto the volume is tested in tests/functions/backup-restore.test.ts, and with a real kubectl exec
 // in tests/e2e/drills/restore.test.ts.
 import assert from "node:assert/strict";
 import * as fs from "fs";

@@ -1,4 +1,4 @@
-// Which pods count as outdated when their revisions differ. tests/e2e/cluster/habits.test.ts covers the real templates.
+// Which pods count as outdated when their revisions differ. tests/e2e/cluster/standard-commands.test.ts covers the real templates.
 import assert from "node:assert/strict";
 
 import { Shell } from "../support/shell/functions";

@@ -2,12 +2,12 @@
 import * as fs from "fs";
 import * as path from "path";
 
-export const SHIPPED = path.join(__dirname, "../../../components/etcd-cluster/scripts");
+export const SHIPPED = path.join(__dirname, "../../components/etcd-cluster/scripts");
 export const SCRIPTS = process.env.SCRIPTS_UNDER_TEST ?? SHIPPED;
 
 /** The relative paths of the scripts in a directory, in the order in which they are shipped. */
-export function scriptNames(folder = SCRIPTS): string[] {
-    const names = fs.readdirSync(folder, { recursive: true, encoding: "utf8" });
+export function scriptNames(directory = SCRIPTS): string[] {
+    const names = fs.readdirSync(directory, { recursive: true, encoding: "utf8" });
     return names.filter((name) => name.endsWith(".sh")).sort();
 }
 

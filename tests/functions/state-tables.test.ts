@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as path from "path";
 
-import { scriptNames, SCRIPTS, SHIPPED } from "../support/shell/directory";
+import { scriptNames, SCRIPTS, SHIPPED } from "../../tools/support/scripts";
 
 const scripts = scriptNames();
 const codeOf = (script: string) => fs.readFileSync(path.join(SCRIPTS, script), "utf8").replaceAll(/^\s*#.*$/gm, "");

@@ -5,9 +5,9 @@
 import Mocha from "mocha";
 import * as path from "path";
 
-import { cleanUp, LIMIT } from "../../../tests/support/shell/functions";
-import { Units } from "./units";
-import type { Answer, Failure, Question } from "./runner";
+import { cleanUp, LIMIT } from "./functions";
+import { Units } from "../../../tools/test-runner/mutations/units";
+import type { Answer, Failure, Question } from "../../../tools/test-runner/mutations/runner";
 
 async function answer({ files, grep, seconds, notes }: Question): Promise<Answer> {
     LIMIT.seconds = seconds;

@@ -101,7 +101,7 @@ describe("member/start.sh decides", () => {
         );
     });
 
-    it("to recover once the request is confirmed, and starts transfer if it is cancelled", () => {
+    it("to recover once the request is confirmed, and starts over if it is cancelled", () => {
         const recovering = () => new Shell(START).has("data/recovering", "1 a");
         const checks = `${wal}\nfence_await_generation() { STATE_WAS_READ=no; echo checks; }`;
         assert.equal(

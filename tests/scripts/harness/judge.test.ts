@@ -5,7 +5,7 @@ import * as path from "path";
 
 import type { Operation } from "../../chaos/faults/history";
 import { judge, type JudgeOptions, type Verdict } from "../../chaos/faults/verdict";
-import { sandboxRoot } from "../../support/shell/sandbox";
+import { sandboxRoot } from "../../../tools/test-runner/sandbox";
 import { collect } from "../../../tools/support/run";
 
 const file = () => path.join(sandboxRoot(), "history.jsonl");

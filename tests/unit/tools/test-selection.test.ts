@@ -35,8 +35,8 @@ describe("the selection of test files", () => {
     });
 
     it("finds files of both commands with --file, and refuses a substring that matches none", () => {
-        const files = selected({ file: "unit/test-selection,faults/matrix" });
-        assert.deepEqual(files, ["tests/chaos/faults/matrix.test.ts", "tests/tooling/unit/test-selection.test.ts"]);
+        const files = selected({ file: "tools/test-selection,faults/matrix" });
+        assert.deepEqual(files, ["tests/chaos/faults/matrix.test.ts", "tests/unit/tools/test-selection.test.ts"]);
         assert.throws(() => selected({ file: "faults/matrix,no-such-file" }), /has "no-such-file" in its path/);
     });
 });

@@ -10,7 +10,7 @@ import type { Figures } from "../../chaos/faults/tally";
 import { judge } from "../../chaos/faults/verdict";
 import { call, login } from "../../support/shell/client";
 import { Cluster } from "../../support/shell/cluster";
-import { sandboxRoot } from "../../support/shell/sandbox";
+import { sandboxRoot } from "../../../tools/test-runner/sandbox";
 
 let cluster: Cluster;
 let url: string;

@@ -6,7 +6,7 @@ import * as path from "path";
 import { parseReport } from "../../cli/cluster/pod-report";
 import { parseReason, POD_CODES } from "../../cli/cluster/reason";
 import { diagnose } from "../../cli/doctor/diagnose";
-import { scriptNames, SCRIPTS } from "../support/shell/directory";
+import { scriptNames, SCRIPTS } from "../../tools/support/scripts";
 import { Shell } from "../support/shell/functions";
 import { member, view } from "../support/unit/cli-view";
 

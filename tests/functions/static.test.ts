@@ -5,7 +5,7 @@ import * as fs from "fs";
 import * as path from "path";
 
 import { scriptsFor, type Workload } from "../../components/etcd-cluster/shared/scripts";
-import { isEntryPoint, scriptNames, SCRIPTS, sourcedBy } from "../support/shell/directory";
+import { isEntryPoint, scriptNames, SCRIPTS, sourcedBy } from "../../tools/support/scripts";
 
 const files = scriptNames();
 
