@@ -19,6 +19,10 @@ export default tseslint.config(
             ],
         },
     },
+    {
+        files: ["tools/**"],
+        rules: { "no-restricted-imports": ["error", { patterns: ["**/tests/**"] }] },
+    },
     { files: ["**/*.cjs", "cli/bin/etcd-cluster"], rules: { "@typescript-eslint/no-require-imports": "off" } },
     {
         // A component that prints bypasses the engine; pulumi.log reaches every front end.

@@ -27,8 +27,6 @@ export interface Tier {
     tools?: string[];
     /** Absolute paths of its test files. A tier that is a single command has none. */
     files?(): string[];
-    /** Paths in the checkout that its results depend on, besides those that fingerprint.ts covers for every tier. */
-    inputs?: string[];
     /** How many processes share its files when the tier runs as a whole. Default: 1. */
     processes?: number;
     /** Its session starts a local cluster, which is worth reusing. */

@@ -18,6 +18,7 @@ import { chartEtcd, otherEtcd } from "../toolchain/recipes";
 import { userProjects } from "../toolchain/user-projects";
 import { installing, withTools } from "./environment";
 import { mocha, testsOf } from "./mocha";
+import { readResultKey } from "./results/key";
 import { TestCluster } from "./test-cluster";
 import type { Prepared, Request, Session, Tier } from "./tier";
 
@@ -136,6 +137,11 @@ async function leanEnvironment(settings: NodeJS.ProcessEnv): Promise<NodeJS.Proc
     return { ...withTools(programs), ...LEAN, ...settings };
 }
 
+/** Lets a long suite store its results. The key is computed here, before the run adds variables that differ each time. */
+export const resumable = (suite: string, env: NodeJS.ProcessEnv = {}): NodeJS.ProcessEnv => ({
+    RESULTS_KEY: readResultKey({ ...process.env, ...env })(suite, testsOf(`chaos/${suite}`)),
+});
+
 /** SIGKILL at every point of the scripts when run by name; otherwise at a sample of the points. */
 export const interruptions: Tier = {
     name: "interruptions",
@@ -144,7 +150,9 @@ export const interruptions: Tier = {
     unavailable: sandboxUnavailable,
     open: ({ grep, byName }) => {
         // mocha's --grep cannot select these tests: they are known only after the scripts have run once without a kill.
-        const settings = byName ? { INTERRUPTIONS: "all", INTERRUPTIONS_GREP: grep ?? "" } : {};
+        const settings = byName
+            ? { INTERRUPTIONS: "all", INTERRUPTIONS_GREP: grep ?? "", ...resumable("interruptions") }
+            : {};
         return inSandbox(() => leanEnvironment(settings), 900);
     },
 };
@@ -171,7 +179,6 @@ export const tools: Tier = {
     name: "tools",
     tools: KUBERNETES,
     files: () => testsOf("e2e/tools"),
-    inputs: ["README.md", "docs/tutorial.md", "examples/tutorial"],
     unavailable: localClusterUnavailable,
     open: ({ grep }) => {
         const place = new TestCluster("tools-test");
@@ -252,12 +259,9 @@ function onOneNode(name: string, tools: string[] = [], more?: () => Promise<Extr
 export const journey = onCluster("journey", { nodes: 3 });
 export const upgrade = onCluster("upgrade", { nodes: 3 });
 export const availability = onCluster("availability", { nodes: 3 });
-export const cluster: Tier = {
-    ...onOneNode("cluster", ["kube-network-policies"], async () => ({
-        env: { TEST_PROMETHEUS_OPERATOR: await prometheusOperatorDefinitions() },
-    })),
-    inputs: ["examples/one-program"],
-};
+export const cluster = onOneNode("cluster", ["kube-network-policies"], async () => ({
+    env: { TEST_PROMETHEUS_OPERATOR: await prometheusOperatorDefinitions() },
+}));
 export const plugins = onOneNode("plugins");
 
 export const drills = onOneNode("drills", [ADOPTED_ETCD, ...Object.keys(OTHER_ETCDS)].map(otherEtcd), async () => ({
@@ -270,20 +274,14 @@ const MIGRATION = [otherEtcd("3.5"), ...CHART_ETCDS.map(chartEtcd)];
 /** `etcd-cluster migrate from`, with the etcd versions of the Bitnami chart. */
 export const migration = onCluster("migration", { nodes: 1, tools: MIGRATION });
 
-export const examples: Tier = {
-    ...onOneNode("examples", ["pulumi-yaml"], async () => ({
-        env: { TEST_EXAMPLES: await examplePrograms(), TEST_USER_PROJECTS: await userProjects() },
-    })),
-    inputs: ["examples", "package.json"],
-};
+export const examples = onOneNode("examples", ["pulumi-yaml"], async () => ({
+    env: { TEST_EXAMPLES: await examplePrograms(), TEST_USER_PROJECTS: await userProjects() },
+}));
 
-export const clients: Tier = {
-    ...onOneNode("clients", [], async () => {
-        await patroniEnvironment();
-        return { env: { TEST_CLIENTS: await clientPrograms() } };
-    }),
-    inputs: ["examples"],
-};
+export const clients = onOneNode("clients", [], async () => {
+    await patroniEnvironment();
+    return { env: { TEST_CLIENTS: await clientPrograms() } };
+});
 
 /** Each command of `etcd-cluster` that changes something, under faults. */
 export const commands = onCluster("commands", { nodes: 1, tools: MIGRATION, timeoutSeconds: 0 });
@@ -327,6 +325,7 @@ async function otherEtcds(grep: string | undefined): Promise<Record<string, stri
 async function wholeMatrix(grep: string | undefined): Promise<Extras> {
     const programs = await otherEtcds(grep);
     const env = {
+        ...resumable("faults"),
         FAULTS: "all",
         FAULTS_AGAIN: grep === undefined ? "" : "yes",
         TEST_OTHER_ETCDS: Object.keys(programs).length > 0 ? "yes" : "",

@@ -4,8 +4,8 @@ import * as os from "os";
 import * as path from "path";
 
 import { inParallel } from "../../../tools/support/parallel";
+import { saveReport } from "../../../tools/test-runner/results/store";
 import { known } from "./known";
-import type { Records } from "./records";
 import { copyWithout, REVERTED, type Reverted } from "./reverted";
 import { BROKE_OFF, run } from "./run";
 import { parse } from "./sequence";
@@ -15,18 +15,14 @@ import type { Settings } from "./settings";
 const TRIES = 3;
 
 /** Returns a line for each reverted fix that the checker missed. */
-export async function checkReverted(
-    settings: Settings,
-    records: Records,
-    say: (line: string) => void,
-): Promise<string[]> {
+export async function checkReverted(settings: Settings, say: (line: string) => void): Promise<string[]> {
     const chosen = REVERTED.filter(({ fault }) => settings.reverted === "all" || settings.reverted === String(fault));
     if (chosen.length === 0) {
         throw new Error(`reverted.ts has no fix for fault ${settings.reverted}`);
     }
     const missed: string[] = [];
     await inParallel(chosen, settings.jobs, async (each) => {
-        if (!(await isDetected(each, records, say))) {
+        if (!(await isDetected(each, say))) {
             missed.push(`fault ${each.fault} was not detected: ${each.again}`);
         }
     });
@@ -34,7 +30,7 @@ export async function checkReverted(
     return missed;
 }
 
-async function isDetected(each: Reverted, records: Records, say: (line: string) => void): Promise<boolean> {
+async function isDetected(each: Reverted, say: (line: string) => void): Promise<boolean> {
     const { fault } = each;
     const scripts = fs.mkdtempSync(path.join(os.tmpdir(), "etcd-reverted-"));
     try {
@@ -44,7 +40,7 @@ async function isDetected(each: Reverted, records: Records, say: (line: string) 
             const violations = all.filter(({ rule }) => rule !== BROKE_OFF);
             const found = violations.map(({ rule, what }) => `${rule} (${what})`).join("; ");
             say(`fault ${fault}, ${seconds.toFixed(0)} s: ${found || (all.length > 0 ? BROKE_OFF : "no violation")}`);
-            records.keepReport(`fault-${fault}`, report);
+            saveReport(`explore-fault-${fault}`, report);
             if (violations.length > 0) {
                 return true;
             }

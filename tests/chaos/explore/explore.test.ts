@@ -3,19 +3,17 @@ import assert from "node:assert/strict";
 
 import "../../support/shell/environment";
 import { explore } from "./explore";
-import { Records } from "./records";
 import { settingsOf } from "./settings";
 import { checkReverted } from "./check-reverted";
 
 const settings = settingsOf(process.env);
-const records = new Records(settings);
 const say = (line: string) => console.log(`      ${line}`);
 
 /** A test without a timeout, because its duration depends on the number of sequences. */
 const all = (title: string, work: typeof explore) =>
     it(title, async function () {
         this.timeout(0);
-        const failures = await work(settings, records, say);
+        const failures = await work(settings, say);
         assert.equal(failures.length, 0, failures.join("\n\n"));
     });
 

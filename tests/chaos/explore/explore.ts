@@ -1,8 +1,9 @@
 /** Runs sequences in parallel, shrinks the ones that fail, and records each result. */
+import { Results, saveReport } from "../../../tools/test-runner/results/store";
 import { ACTIONS } from "./actions";
 import { generate } from "./generate";
 import type { Violation } from "./violation";
-import type { Records } from "./records";
+import { summarize, type Row } from "./report";
 import { BROKE_OFF, run } from "./run";
 import { print, type Sequence } from "./sequence";
 import { seedsToRun, type Settings } from "./settings";
@@ -11,17 +12,19 @@ import { shrink } from "./shrink";
 /** This many aborted runs in a row mean that the environment is broken, for example the API server. */
 const MOST_BROKEN = 10;
 
+const results = new Results<Row>(process.env.RESULTS_KEY);
+
 /** Returns a message for each failed sequence. */
-export async function explore(settings: Settings, records: Records, say: (line: string) => void): Promise<string[]> {
+export async function explore(settings: Settings, say: (line: string) => void): Promise<string[]> {
     const failures: string[] = [];
     const end = Date.now() + settings.minutes * 60_000;
-    const seeds = seedsToRun(settings);
+    const seeds = seedsToRun(settings, results.values());
     let broken = 0;
     const worker = async () => {
         // The workers share one generator, so a `break` ends the loop for all of them.
         for (const seed of seeds) {
             const sequence = settings.sequences?.[seed - settings.seed] ?? generate(seed, ACTIONS);
-            const { failure, brokeOff } = await answer(seed, sequence, settings, records, say);
+            const { failure, brokeOff } = await answer(seed, sequence, settings, say);
             if (failure) {
                 failures.push(failure);
             }
@@ -32,7 +35,7 @@ export async function explore(settings: Settings, records: Records, say: (line: 
         }
     };
     await Promise.all(Array.from({ length: settings.jobs }, worker));
-    records.summary().forEach((line) => say(line));
+    summarize(results.values()).forEach((line) => say(line));
     return failures;
 }
 
@@ -47,7 +50,6 @@ async function answer(
     seed: number,
     sequence: Sequence,
     settings: Settings,
-    records: Records,
     say: (line: string) => void,
 ): Promise<Answer> {
     const outcome = await run(sequence);
@@ -56,13 +58,13 @@ async function answer(
         `seed ${seed}: ${seconds.toFixed(0)} s, ${acknowledged} writes, ${verdictOf(violations)}${excused ? ` (manual remediation: ${excused})` : ""}`,
     );
     const row = { seed, actions: steps, acknowledged, excused, violations };
-    records.keepReport(String(seed), `${print(sequence)}\n\n${report}`);
+    saveReport(`explore-${seed}`, `${print(sequence)}\n\n${report}`);
     if (violations.length === 0) {
-        records.keep(row);
+        results.set(String(seed), row);
         return {};
     }
     const shortest = await shorten(seed, sequence, violations, settings, say);
-    records.keep({ ...row, shortest: shortest && print(shortest) });
+    results.set(String(seed), { ...row, shortest: shortest && print(shortest) });
     const again = settings.sequences ? "--sequence FILE" : `--seed ${seed} --count 1`;
     const lines = violations.map(({ rule, what }) => `  ${rule}: ${what}`);
     const shown = shortest ? `the shortest failing sequence:\n${print(shortest)}` : `the sequence:\n${print(sequence)}`;

@@ -1,13 +1,14 @@
 /** The settings of a run, from environment variables that tools/cli/explore.ts sets. Without them, the sample runs. */
 import * as fs from "fs";
 
+import type { Row } from "./report";
 import { parse, type Sequence } from "./sequence";
 
 export interface Settings {
     /** The first of the seeds, which are consecutive. */
     seed: number;
-    /** Seeds to skip because they have already run. */
-    done: number[];
+    /** Whether to skip the seeds that have passed in an earlier run. */
+    resumes: boolean;
     /** The limits of the run: a number of sequences, and minutes. */
     count: number;
     minutes: number;
@@ -19,10 +20,6 @@ export interface Settings {
     sequences?: Sequence[];
     /** A fault number or `all`: the fixes to revert, instead of running generated sequences. */
     reverted?: string;
-    /** Where the report on each sequence and the resume state are saved. Without it, nothing is saved. */
-    directory?: string;
-    /** Whether the results count towards later runs on the same scripts. */
-    isResumable: boolean;
     isSample: boolean;
 }
 
@@ -44,21 +41,20 @@ export function settingsOf(env: NodeJS.ProcessEnv): Settings {
     const sequences = file === undefined ? undefined : parse(fs.readFileSync(file, "utf8"));
     return {
         seed: number("SEED", SAMPLE.seed),
-        done: value("DONE")?.split(",").map(Number) ?? [],
+        resumes: value("RESUME") === "yes",
         count: sequences?.length ?? number("COUNT", !asked ? SAMPLE.count : minutes < Infinity ? Infinity : 1),
         minutes,
         jobs: number("JOBS", 2),
         shrinkMinutes: number("SHRINK", asked ? 10 : 0),
         sequences,
         reverted: value("REVERTED"),
-        directory: value("DIRECTORY"),
-        isResumable: value("RESUMABLE") === "yes",
         isSample: !asked,
     };
 }
 
 /** Yields `count` seeds in ascending order and skips the finished ones. */
-export function* seedsToRun({ seed, count, done }: Pick<Settings, "seed" | "count" | "done">): Generator<number> {
+export function* seedsToRun({ seed, count, resumes }: Settings, earlier: Row[]): Generator<number> {
+    const done = earlier.filter(({ violations }) => resumes && violations.length === 0).map((row) => row.seed);
     for (let next = seed, left = count; left > 0; next++) {
         if (!done.includes(next)) {
             left--;

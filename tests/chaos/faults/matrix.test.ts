@@ -1,19 +1,19 @@
 // The fault matrix. `npm run test:all` runs the core cases. `npm run test:faults` runs all cases, and resumes a stopped run.
-import * as fs from "fs";
-import * as path from "path";
-
-import { cacheDirectory } from "../../../tools/support/paths";
+import { Results, saveReport } from "../../../tools/test-runner/results/store";
 import { programOf } from "../../support/e2e/earlier-programs";
 import { MATRIX } from "./matrix";
 import type { Case } from "./case";
-import { Records } from "./records";
-import { describeFindings } from "./report";
+import { describeFindings, summarize, type Row } from "./report";
 import { World } from "./world";
 
 const whole = process.env.FAULTS === "all";
 /** A case that is selected by name runs even if it has passed before. */
 const again = process.env.FAULTS_AGAIN === "yes";
-const records = new Records(whole);
+const results = new Results<Row>(process.env.RESULTS_KEY);
+const isDone = ({ id, unavailable }: Case) => results.get(id)?.verdict === "pass" || unavailable?.() !== undefined;
+if (!again && MATRIX.every(isDone)) {
+    results.clear();
+}
 
 /** The cluster of the previous case, if that case passed. */
 let shared: World | undefined;
@@ -36,18 +36,15 @@ async function run(each: Case): Promise<void> {
     try {
         const world = await worldOf(each);
         const findings = await world.judged(each.id, each.quiet ?? false, each.run);
-        records.passed(each, findings);
+        results.set(each.id, { id: each.id, verdict: "pass", operations: findings.operations });
         console.log(`      ${describeFindings(each, findings)}`);
         if (each.alone) {
             await forget();
         }
     } catch (error) {
-        records.failed(each, error as Error);
+        results.set(each.id, { id: each.id, verdict: "fail", reason: (error as Error).message.split("\n")[0] });
         const report = `${(error as Error).stack}\n${await shared?.stack.report()}`;
-        // mocha prints it only at the end, which may be hours away.
-        const file = cacheDirectory("fault-matrix", `${each.id}.txt`);
-        fs.mkdirSync(path.dirname(file), { recursive: true });
-        fs.writeFileSync(file, report);
+        saveReport(`faults-${each.id}`, report);
         await forget();
         throw new Error(report);
     }
@@ -56,11 +53,11 @@ async function run(each: Case): Promise<void> {
 describe(whole ? "the fault matrix" : "the core of the fault matrix", () => {
     const cases = MATRIX.filter(({ core }) => whole || core);
 
-    after(() => records.summary(cases).forEach((line) => console.log(`    ${line}`)));
+    after(() => summarize(cases, results).forEach((line) => console.log(`    ${line}`)));
     after(forget);
 
     for (const each of cases) {
-        if (!each.unavailable?.() && (again || !records.has(each))) {
+        if (!each.unavailable?.() && (again || !isDone(each))) {
             it(`${each.id}: ${each.title}`, () => run(each));
         }
     }

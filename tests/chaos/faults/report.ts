@@ -1,4 +1,5 @@
 /** What the fault matrix prints: a line after each case, and the totals at the end. */
+import type { Results } from "../../../tools/test-runner/results/store";
 import type { Case } from "./case";
 import type { Findings } from "./world";
 
@@ -18,12 +19,12 @@ export function describeFindings({ injected, quiet }: Case, { operations, failed
 }
 
 /** The totals, then a line for each case that failed or cannot run on this machine. */
-export function summarize(cases: Case[], results: ReadonlyMap<string, Row>): string[] {
+export function summarize(cases: Case[], results: Results<Row>): string[] {
     const rows = cases.flatMap(({ id }) => results.get(id) ?? []);
     const failed = rows.filter(({ verdict }) => verdict === "fail");
     const operations = rows.reduce((sum, row) => sum + (row.operations ?? 0), 0);
     const unavailable = cases.flatMap((each) => {
-        const reason = results.has(each.id) ? undefined : each.unavailable?.();
+        const reason = results.get(each.id) ? undefined : each.unavailable?.();
         return reason ? [`case ${each.id} cannot run: ${reason}`] : [];
     });
     return [

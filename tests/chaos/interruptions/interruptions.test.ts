@@ -5,16 +5,25 @@ import { Suite, Test } from "mocha";
 import * as os from "os";
 
 import { inParallel } from "../../../tools/support/parallel";
+import { Results } from "../../../tools/test-runner/results/store";
 import "../../support/shell/environment";
 import { Lane } from "./lane";
 import { SCENARIOS, type Scenario } from "./scenarios";
-import { Records, RECORDS_FILE } from "./records";
-import type { Verdict } from "./report";
+import { summarize, type Row, type Verdict } from "./report";
 import { sampleOf } from "./sample";
 
 const whole = process.env.INTERRUPTIONS === "all";
 const chosen = new RegExp(process.env.INTERRUPTIONS_GREP ?? "");
-const records = new Records(whole ? RECORDS_FILE : undefined);
+const key = process.env.RESULTS_KEY;
+const results = new Results<Row>(key);
+/** The kill points by scenario. */
+const discovered = new Results<string[]>(key && `${key}-points`);
+const isDone = (scenario: string, point: string) =>
+    (results.get(`${scenario}: ${point}`)?.verdict ?? "fail") !== "fail";
+if (SCENARIOS.every(({ id }) => discovered.get(id)?.every((point) => isDone(id, point)))) {
+    results.clear();
+    discovered.clear();
+}
 /** How many runs may miss a point. A pod misses it when another pod does the work first. */
 const ATTEMPTS = 3;
 
@@ -27,7 +36,7 @@ const lanes = Array.from({ length: JOBS }, () => new Lane());
 
 async function kill(lane: Lane, scenario: Scenario, point: string): Promise<void> {
     const answer = (verdict: Verdict, reason?: string) =>
-        records.keep({ scenario: scenario.id, point, verdict, reason });
+        results.set(`${scenario.id}: ${point}`, { scenario: scenario.id, point, verdict, reason });
     try {
         for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
             if ((await lane.goThrough(scenario, point)).struck) {
@@ -46,7 +55,7 @@ async function kill(lane: Lane, scenario: Scenario, point: string): Promise<void
 
 /** Filters out the points that another scenario covers. */
 function ownPoints({ from, besides }: Scenario, points: string[]): string[] {
-    const elsewhere = new Set(besides && records.pointsOf(besides));
+    const elsewhere = new Set(besides && discovered.get(besides));
     const begin = from ? points.findIndex((point) => from.test(point)) : 0;
     const own = points.slice(begin).filter((point) => !elsewhere.has(point));
     assert.ok(begin >= 0 && own.length > 0, "the scenario has no points");
@@ -55,9 +64,9 @@ function ownPoints({ from, besides }: Scenario, points: string[]): string[] {
 
 /** Adds a test for each point of a scenario, and starts the runs. */
 function define(scenario: Scenario, suite: Suite): void {
-    const all = records.pointsOf(scenario.id)!;
+    const all = discovered.get(scenario.id)!;
     const wanted = whole ? all.filter((point) => chosen.test(`${scenario.id}: ${point}`)) : sampleOf(all);
-    const open = wanted.filter((point) => !whole || !records.has(scenario.id, point));
+    const open = wanted.filter((point) => !isDone(scenario.id, point));
     sum.points += all.length;
     sum.now += open.length;
     const known = wanted.length - open.length;
@@ -76,7 +85,7 @@ function define(scenario: Scenario, suite: Suite): void {
     );
 }
 
-/** A pattern that starts with a scenario's ID skips the other scenarios and keeps their records. */
+/** A pattern that starts with a scenario's ID skips the other scenarios and keeps their results. */
 const named = SCENARIOS.find(({ id }) => new RegExp(`^\\^${id}(:|$)`).test(chosen.source));
 const taken = named ? [named] : SCENARIOS.filter(({ inSample }) => whole || inSample);
 
@@ -87,7 +96,9 @@ describe(whole ? "SIGKILL at every point" : "SIGKILL at a sample of all points",
         const rest = left.length > 0 ? `; of ${left.join(", ")} none: npm run test:interruptions runs everything` : "";
         console.log(`    ${sum.now} of ${sum.points} points of ${taken.map(({ id }) => id).join(", ")} ran${rest}`);
         if (whole) {
-            records.summary().forEach((line) => console.log(`    ${line}`));
+            summarize(discovered.values().flat().length, results.values()).forEach((line) =>
+                console.log(`    ${line}`),
+            );
         }
     });
 
@@ -95,9 +106,9 @@ describe(whole ? "SIGKILL at every point" : "SIGKILL at a sample of all points",
         describe(`${scenario.id}: ${scenario.title}`, () => {
             const killed = describe("killed", () => {});
             it("completes without a kill", async () => {
-                if (!records.pointsOf(scenario.id)) {
+                if (!discovered.get(scenario.id)) {
                     const { points } = await lanes[0]!.goThrough(scenario);
-                    records.keepPoints(scenario.id, ownPoints(scenario, points));
+                    discovered.set(scenario.id, ownPoints(scenario, points));
                 }
                 define(scenario, killed);
             });

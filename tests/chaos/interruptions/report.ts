@@ -11,10 +11,9 @@ export interface Row {
     reason?: string;
 }
 
-/** The totals, then a line for each point that did not pass. `points` lists the points by scenario. */
-export function summarize(points: Record<string, string[]>, rows: Row[]): string[] {
+/** The totals, then a line for each point that did not pass. */
+export function summarize(total: number, rows: Row[]): string[] {
     const count = (verdict: Verdict) => rows.filter((row) => row.verdict === verdict).length;
-    const total = Object.values(points).flat().length;
     return [
         `${total} points: ${count("pass")} passed, ${count("fail")} failed, ${count("not reached")} not reached, ` +
             `${total - rows.length} not run`,

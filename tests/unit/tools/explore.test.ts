@@ -1,4 +1,4 @@
-// Tests the explorer without a cluster: generating, printing and shrinking sequences, its records, and its settings.
+// Tests the explorer without a cluster: generating, printing and shrinking sequences, its totals, and its settings.
 import assert from "node:assert/strict";
 import * as fc from "fast-check";
 import * as fs from "fs";
@@ -9,12 +9,10 @@ import { generate } from "../../chaos/explore/generate";
 import { known } from "../../chaos/explore/known";
 import { copyWithout, REVERTED } from "../../chaos/explore/reverted";
 import { parse, print, type Sequence } from "../../chaos/explore/sequence";
-import { finishedSeeds, Records } from "../../chaos/explore/records";
-import { scriptsHash } from "../../chaos/explore/scripts-hash";
-import { SAMPLE, seedsToRun, settingsOf } from "../../chaos/explore/settings";
+import { summarize } from "../../chaos/explore/report";
+import { seedsToRun, settingsOf } from "../../chaos/explore/settings";
 import { scriptNames, SCRIPTS } from "../../../tools/support/scripts";
 import { environmentOf } from "../../../tools/cli/explore";
-import { cacheDirectory } from "../../../tools/support/paths";
 import { shrink } from "../../chaos/explore/shrink";
 
 const textOf = (scratch: string, name: string) => fs.readFileSync(path.join(scratch, name), "utf8");
@@ -122,88 +120,37 @@ describe("each fix in reverted.ts", () => {
     });
 });
 
-describe("the explorer's records", () => {
+describe("a run of the explorer", () => {
     const row = { actions: 2, acknowledged: 5, violations: [] };
-    const scratch = fs.mkdtempSync(path.join(os.tmpdir(), "explore-"));
-    after(() => fs.rmSync(scratch, { recursive: true }));
+    const violations = ["one", "two"].map((what) => ({ rule: "lost writes", what }));
+    const rows = [
+        { ...row, seed: 1, excused: "no quorum" },
+        { ...row, seed: 2, violations },
+        { ...row, seed: 4, excused: "no quorum" },
+    ];
 
-    it("let the next run skip finished seeds and fill the gaps first", () => {
-        const directory = path.join(scratch, "resumed");
-        const next = () => [...seedsToRun({ seed: 1, count: 3, done: finishedSeeds(directory) })];
-        assert.deepEqual(next(), [1, 2, 3]);
-        const records = new Records({ directory, isResumable: true });
-        [3, 9, 4].forEach((seed) => records.keep({ ...row, seed }));
-        new Records({ directory, isResumable: false }).keep({ ...row, seed: 1 });
-        assert.deepEqual(next(), [1, 2, 5]);
+    it("skips the seeds that have passed, unless a seed is given", () => {
+        const next = (seed?: string) => [...seedsToRun(settingsOf(environmentOf({ seed, count: "3" })), rows)];
+        assert.deepEqual(next(), [2, 3, 5]);
+        assert.deepEqual(next("1"), [1, 2, 3]);
     });
 
-    it("are totalled over all runs, using the last result of each seed", () => {
-        const directory = path.join(scratch, "summed");
-        const open = (isResumable = true) => new Records({ directory, isResumable });
-        const violations = ["one", "two"].map((what) => ({ rule: "lost writes", what }));
-        open().keep({ ...row, seed: 1, violations });
-        open().keep({ ...row, seed: 2, violations });
-        open().keep({ ...row, seed: 1, excused: "no quorum" });
-        const last = open();
-        last.keep({ ...row, seed: 3, excused: "no quorum" });
-        assert.deepEqual(last.summary(), [
-            "3 sequences: 2 passed, 1 failed; 6 actions, 15 acknowledged writes",
-            "2 needed a manual remediation: no quorum",
-            "seed 2 failed: lost writes",
-            `reports: ${directory}`,
-        ]);
-        assert.match(open(false).summary()[0]!, /^0 sequences/);
+    it("stores no results of sequences from a file, which have no seeds of their own", () => {
+        assert.ok(environmentOf({}).RESULTS_KEY);
+        assert.equal(environmentOf({ sequence: "known.txt" }).RESULTS_KEY, undefined);
     });
 
-    it("are keyed by the member scripts, ignoring comments and other scripts", () => {
-        const copy = path.join(scratch, "scripts");
-        fs.cpSync(SCRIPTS, copy, { recursive: true });
-        const change = (file: string, from: RegExp, to: string) => {
-            const text = fs.readFileSync(path.join(copy, file), "utf8");
-            assert.match(text, from);
-            fs.writeFileSync(path.join(copy, file), text.replace(from, to));
-            return scriptsHash(copy);
-        };
-        const before = scriptsHash(copy);
-        assert.equal(change("backup/lib/store.sh", /\n/, "\necho other\n"), before);
-        assert.equal(change("rollout/rollout.sh", /^set -eu$/m, "set -u"), before);
-        assert.equal(change("member/bootstrap/join.sh", /^# join_step: .*\n/m, "# something else\n\n"), before);
-        assert.notEqual(change("member/bootstrap/adoption.sh", /echo --learner/, ""), before);
-    });
-});
-
-describe("the explorer's settings", () => {
-    it("default to the sample, and otherwise follow the command line", () => {
-        const defined = Object.entries(settingsOf({})).filter(([, value]) => value !== undefined);
-        const sample = {
-            ...SAMPLE,
-            done: [],
-            minutes: Infinity,
-            jobs: 2,
-            shrinkMinutes: 0,
-            isResumable: false,
-            isSample: true,
-        };
-        assert.deepEqual(Object.fromEntries(defined), sample);
+    it("is limited by a count or by minutes", () => {
         assert.equal(settingsOf({ EXPLORE_SEED: "7" }).count, 1);
         assert.equal(settingsOf({ EXPLORE_SEED: "7", EXPLORE_MINUTES: "5" }).count, Infinity);
         assert.throws(() => settingsOf({ EXPLORE_MINUTES: "soon" }), /minutes: expected a number, got "soon"/);
-        assert.deepEqual(environmentOf({ scripts: "/x", count: "2" }), {
-            EXPLORE_SEED: "1",
-            EXPLORE_COUNT: "2",
-            EXPLORE_DIRECTORY: cacheDirectory("exploration", "others"),
-            SCRIPTS_UNDER_TEST: "/x",
-        });
     });
 
-    it("make a run resumable only for generated sequences on the shipped scripts or a commit", () => {
-        const saved = (...args: Parameters<typeof environmentOf>) => {
-            const { directory, isResumable } = settingsOf({ ...environmentOf(...args), EXPLORE_SEQUENCE: undefined });
-            return [path.relative(cacheDirectory("exploration"), directory!), isResumable];
-        };
-        assert.deepEqual(saved({ seed: "5" }), [scriptsHash(), true]);
-        assert.deepEqual(saved({ scripts: "/x", seed: "5" }, "abc"), ["abc", true]);
-        assert.deepEqual(saved({ scripts: "/x" }), ["others", false]);
-        assert.deepEqual(saved({ sequence: "known.txt" }), [scriptsHash(), false]);
+    it("ends with the totals", () => {
+        assert.deepEqual(summarize(rows), [
+            "3 sequences: 2 passed, 1 failed; 6 actions, 15 acknowledged writes",
+            "2 needed a manual remediation: no quorum",
+            "seed 2 failed: lost writes",
+        ]);
     });
 });

@@ -182,8 +182,8 @@ describe("mutants of the scripts", () => {
             [caught, { result: "caught" as const }],
             [survivor, { result: "survived" as const }],
         ]);
-        const records = { get: (mutant: Mutant) => outcomes.get(mutant) };
-        const { survivors, totals } = summarize(mutants, records, new Set([explained!.id]));
+        const results = new Map([...outcomes].map(([mutant, outcome]) => [mutant!.id, outcome]));
+        const { survivors, totals } = summarize(mutants, results, new Set([explained!.id]));
         assert.equal(totals, "4 mutants, 1 caught, 2 survived, 1 explained");
         assert.deepEqual(
             survivors.map((line) => line.split("  line ")[0]),

@@ -1,64 +1,21 @@
-// The resume state and the summary of the fault matrix.
+// The summary of the fault matrix.
 import assert from "node:assert/strict";
-import * as fs from "fs";
-import * as os from "os";
-import * as path from "path";
 
+import { Results } from "../../../tools/test-runner/results/store";
 import type { Case } from "../../chaos/faults/case";
 import { MATRIX } from "../../chaos/faults/matrix";
-import { Records } from "../../chaos/faults/records";
-import { describeFindings } from "../../chaos/faults/report";
+import { describeFindings, summarize, type Row } from "../../chaos/faults/report";
 
 const [first, second, third] = MATRIX as [Case, Case, Case];
 const FINDINGS = { operations: 7, acknowledged: 6, failed: 1, maybe: 0, gap: 100, renewed: { balanced: 0, pinned: 0 } };
 
-describe("the records of the fault matrix", () => {
-    let directory: string;
-    let file: string;
-
-    beforeEach(() => {
-        directory = fs.mkdtempSync(path.join(os.tmpdir(), "reliability-"));
-        file = path.join(directory, "not-created-yet", "records.json");
-    });
-    afterEach(() => fs.rmSync(directory, { recursive: true }));
-
-    it("resume a stopped run, and retry the cases that failed", () => {
-        const records = new Records(true, file);
-        records.failed(first, new Error("lost"));
-        records.passed(second, FINDINGS);
-        const next = new Records(true, file);
-        assert.deepEqual([next.has(first), next.has(second), next.has(third)], [false, true, false]);
-    });
-
-    it("ignore results that were measured on other scripts", () => {
-        new Records(true, file).passed(first, FINDINGS);
-        fs.writeFileSync(file, fs.readFileSync(file, "utf8").replace(/"scripts":"../, '"scripts":"--'));
-        const next = new Records(true, file);
-        assert.ok(!next.has(first));
-        assert.match(next.summary([first])[0]!, /0 passed, 0 failed, 1 not run/);
-    });
-
-    it("start over after a complete run", () => {
-        const records = new Records(true, file);
-        MATRIX.forEach((each) => records.passed(each, FINDINGS));
-        assert.ok(!new Records(true, file).has(first));
-    });
-
-    it("are neither read nor written by a run of the core cases", () => {
-        new Records(true, file).passed(first, FINDINGS);
-        const before = fs.readFileSync(file, "utf8");
-        const core = new Records(false, file);
-        assert.ok(!core.has(first));
-        core.failed(first, new Error("lost"));
-        assert.equal(fs.readFileSync(file, "utf8"), before);
-    });
-
-    it("sum up all runs, and name the cases that failed or cannot run", () => {
-        new Records(true, file).passed(second, FINDINGS);
-        const records = new Records(true, file);
-        records.failed(first, new Error("lost\nmore"));
+describe("the reports of the fault matrix", () => {
+    it("name the cases that failed or cannot run", () => {
+        const results = new Results<Row>(undefined);
+        results.set(first.id, { id: first.id, verdict: "fail", reason: "lost" });
+        results.set(second.id, { id: second.id, verdict: "pass", operations: 7 });
         assert.deepEqual(
-            records.summary([first, second, third, { ...first, id: "x", unavailable: () => "no such kernel" }]),
+            summarize([first, second, third, { ...first, id: "x", unavailable: () => "no such kernel" }], results),
             [
                 "4 cases: 1 passed, 1 failed, 2 not run; 7 operations checked",
                 `case ${first.id} failed: lost`,

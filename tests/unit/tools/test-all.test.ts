@@ -6,10 +6,11 @@ import * as os from "os";
 import * as path from "path";
 
 import { CHECKOUT } from "../../../tools/support/paths";
-import { fingerprinter } from "../../../tools/test-runner/all/fingerprint";
 import type { Flags } from "../../../tools/test-runner/all/options";
 import { releaseName, reserveName } from "../../../tools/test-runner/cluster-names";
-import type { Tier } from "../../../tools/test-runner/tier";
+import { readResultKey, SWITCHES } from "../../../tools/test-runner/results/key";
+import { Results } from "../../../tools/test-runner/results/store";
+import { sourceFiles } from "../../../tools/test-runner/source-files";
 import { waitFor } from "../../support/shell/wait";
 
 const PROGRAM = `
@@ -45,7 +46,8 @@ describe("test:all", function () {
 
     beforeEach(() => {
         root = fs.mkdtempSync(path.join(os.tmpdir(), "test-all-"));
-        process.env.PULUMI_ETCD_CACHE = path.join(root, "cache");
+        // A directory that does not count as a source.
+        process.env.PULUMI_ETCD_CACHE = path.join(root, "dist");
     });
 
     afterEach(() => {
@@ -105,7 +107,7 @@ describe("test:all", function () {
         try {
             await waitFor("the failure", () => running.output.stderr.includes("stack is"));
             assert.match(running.output.stderr, /stack is 1/);
-            assert.equal(fs.readdirSync(path.join(root, "cache/test-records")).length, 1);
+            assert.equal(fs.readdirSync(path.join(root, "dist/test-results")).length, 1);
         } finally {
             running.stop();
         }
@@ -127,14 +129,12 @@ describe("test:all", function () {
         assert.match(stderr, /cannot load/);
         const steps = stderr.match(/(?<=\] )\w+|session closed/g);
         assert.deepEqual(steps, ["FAILED", "session closed", "FAILED", "passed", "FAILED", "session closed"]);
-        assert.equal(fs.readdirSync(path.join(root, "cache/test-records")).length, 1);
+        assert.equal(fs.readdirSync(path.join(root, "dist/test-results")).length, 1);
     });
 
     it("invalidates a record when an input changes, and only then", () => {
-        writeTest("a", 'import "x"; import { load } from "../chaos/faults/load";');
-        const tier = { inputs: ["examples"] } as Tier;
-        const now = (env: NodeJS.ProcessEnv = {}): string =>
-            fingerprinter(root, env)(path.join(root, "tests/fake/a.test.ts"), tier);
+        writeTest("a", PASSES);
+        const now = (env: NodeJS.ProcessEnv = {}): string => readResultKey(env, root)("file", ["tests/fake/a.test.ts"]);
         const invalidates = (name: string): boolean => {
             const before = now();
             write(name, "changed");
@@ -143,19 +143,53 @@ describe("test:all", function () {
         const inputs = [
             ...["components/a/b.sh", "stacks/a.ts", "index.ts", "Pulumi.yaml", "package-lock.json", "tools/a.ts"],
             ...["examples/a.go", "tests/support/a.ts", "tests/chaos/faults/load.ts", "tests/fake/helper.ts"],
-            "tests/fake/a.test.ts",
+            ...["docs/operations.md", "tests/fake/a.test.ts"],
         ];
-        const others = ["README.md", "tests/seconds.json", "tests/fake/b.test.ts", "tools/x/node_modules/a.js"];
+        const others = ["tests/seconds.json", "tests/fake/b.test.ts", "tools/x/node_modules/a.js"];
         assert.deepEqual([...inputs, ...others].filter(invalidates), inputs);
         assert.notEqual(now({ TEST_TLS: "off" }), now());
         assert.equal(now({ TEST_SECONDS: "yes" }), now());
+        assert.notEqual(now({ ARCHIVE_SEEDS: "4" }), now());
+
+        const other = path.join(root, "dist/other");
+        write("dist/other/index.ts", "first");
+        const first = now({ PROGRAM_UNDER_TEST: other });
+        write("dist/other/index.ts", "second");
+        assert.notEqual(now({ PROGRAM_UNDER_TEST: other }), first);
+
+        const withStandIns = now({ PATH: other });
+        fs.writeFileSync(path.join(other, "pulumi-resource-kubernetes"), "official", { mode: 0o755 });
+        assert.notEqual(now({ PATH: other }), withStandIns);
+    });
+
+    it("has every variable in its key that changes what a resumable test does", () => {
+        const read = sourceFiles(CHECKOUT, "tests")
+            .filter((file) => file.endsWith(".ts") && !/^tests\/(bench|unit)\//.test(file))
+            .flatMap(
+                (file) => fs.readFileSync(path.join(CHECKOUT, file), "utf8").match(/(?<=process\.env\.)\w+/g) ?? [],
+            );
+        // The runner sets these, or they only select tests or add output.
+        const neutral = /^(PATH|KUBECONFIG|RESULTS_KEY|PULUMI_.*|INTERRUPTIONS.*|MONITORING_CURVES)$/;
+        assert.ok(read.includes("ARCHIVE_SEEDS"));
+        assert.deepEqual(
+            read.filter((name) => !SWITCHES.test(name) && !neutral.test(name)),
+            [],
+        );
+    });
+
+    it("keeps the last result of each test, also after a kill in the middle of a write", () => {
+        new Results("key").set("a", "failed");
+        fs.appendFileSync(path.join(root, "dist/test-results/key.jsonl"), '\n["b","pas');
+        new Results("key").set("a", "passed");
+        assert.deepEqual(new Results("key").values(), ["passed"]);
+        assert.deepEqual(new Results("other").values(), []);
     });
 
     it("gives each lane its own cluster name, and removes only the clusters of dead runs", async () => {
         const removed: string[] = [];
         const reserve = (): Promise<string> => reserveName("cluster", async (name) => void removed.push(name));
         // Our process ID with another start time identifies a process that no longer exists.
-        write("cache/test-cluster-names/drills", `${process.pid} 0`);
+        write("dist/test-cluster-names/drills", `${process.pid} 0`);
         assert.deepEqual([await reserve(), await reserve()], ["cluster", "cluster-2"]);
         releaseName("cluster");
         assert.equal(await reserve(), "cluster");

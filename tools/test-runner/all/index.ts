@@ -6,14 +6,14 @@ import { cacheDirectory, CHECKOUT } from "../../support/paths";
 import { say } from "../../support/progress";
 import { PLAN } from "../plan";
 import { Stopping } from "../processes";
+import { readResultKey } from "../results/key";
+import { Results } from "../results/store";
 import { Screen } from "../screen";
 import { secondsOfFiles } from "../seconds";
 import type { Plan } from "../tier";
 import { selectBatches, type Batch } from "./batches";
-import { fingerprinter } from "./fingerprint";
 import { runLane, type Shared } from "./lane";
 import { parseOptions, type Flags, type Options } from "./options";
-import { forgetRecord, readRecord } from "./records";
 import { Report } from "./report";
 
 /** Returns the exit status. */
@@ -44,16 +44,16 @@ export async function runAllTests(flags: Flags, plan: Plan = PLAN, root: string 
 
 /** Reports and leaves out the files that have already passed or cannot run on this machine. */
 function stillToRun(batches: Batch[], root: string, { fresh, grep }: Options, report: Report): Batch[] {
-    const fingerprintOf = fingerprinter(root);
+    const key = readResultKey(process.env, root);
     const reasons = new Map([...new Set(batches.map(({ tier }) => tier))].map((tier) => [tier, tier.unavailable()]));
     const remaining = batches.map(({ tier, files }) => ({
         tier,
         files: files.filter((file) => {
-            const fingerprint = fingerprintOf(file, tier);
+            const results = new Results<number>(key("file", [file]));
             if (fresh) {
-                forgetRecord(fingerprint);
+                results.clear();
             }
-            const passed = grep === undefined ? readRecord(fingerprint) : undefined;
+            const passed = grep === undefined ? results.get("passed") : undefined;
             const reason = reasons.get(tier);
             if (passed) {
                 report.alreadyPassed(file, passed);

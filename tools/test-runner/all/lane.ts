@@ -3,12 +3,12 @@ import * as path from "path";
 
 import { say } from "../../support/progress";
 import type { Stopping } from "../processes";
+import { readResultKey } from "../results/key";
+import { Results } from "../results/store";
 import type { Screen } from "../screen";
 import { noteSeconds } from "../seconds";
 import type { Session, Tier } from "../tier";
 import { takeNext, type Batch, type SecondsOf } from "./batches";
-import { fingerprinter } from "./fingerprint";
-import { writeRecord } from "./records";
 import type { Report } from "./report";
 import { emptyResult, failFile, runBatch, type Listener } from "./run-batch";
 
@@ -56,8 +56,8 @@ async function runInSession({ tier, files }: Batch, session: Session, shared: Sh
     const names = files.map((file) => path.relative(root, file));
     const unfinished = new Set(files);
     let clean = true;
-    const fingerprintOf = fingerprinter(root);
-    const fingerprints = new Map(files.map((file) => [file, fingerprintOf(file, tier)]));
+    const readKey = (file: string): string => readResultKey(process.env, root)("file", [file]);
+    const keys = new Map(files.map((file) => [file, readKey(file)]));
     const listener: Listener = {
         failed: (failure) => {
             clean = false;
@@ -69,8 +69,8 @@ async function runInSession({ tier, files }: Batch, session: Session, shared: Sh
             if (passed > 0 && failed + skipped === 0 && grep === undefined) {
                 noteSeconds({ [path.relative(root, file)]: milliseconds });
                 // After an edit during the run, neither the old nor the new version is known to pass.
-                if (fingerprinter(root)(file, tier) === fingerprints.get(file)) {
-                    writeRecord(fingerprints.get(file)!, passed);
+                if (readKey(file) === keys.get(file)) {
+                    new Results<number>(keys.get(file)).set("passed", passed);
                 }
             }
             report.ended(result);

@@ -3,16 +3,12 @@ import * as fs from "fs";
 import * as path from "path";
 
 import { scriptNames, SHIPPED } from "../../support/scripts";
-import { hashOfFiles } from "../../support/hash";
 import { CHECKOUT } from "../../support/paths";
 import { testsOf } from "../mocha";
 
 /** The relative path and text of each script. */
 export const scripts = () =>
     scriptNames(SHIPPED).map((name) => ({ name, text: fs.readFileSync(path.join(SHIPPED, name), "utf8") }));
-
-/** A hash of all scripts. */
-export const hashOfScripts = () => hashOfFiles(SHIPPED, scriptNames(SHIPPED)).slice(0, 16);
 
 /** These tests only read the scripts, and would fail on changed bytes rather than on changed behaviour. */
 const TEXT_ONLY = ["static.test.ts", "state-tables.test.ts"];
@@ -22,6 +18,3 @@ export const testFiles = () =>
     testsOf("functions")
         .filter((file) => !TEXT_ONLY.includes(path.basename(file)))
         .map((file) => path.relative(CHECKOUT, file));
-
-/** A hash of the given files in the checkout. */
-export const hashOf = (...files: string[]) => hashOfFiles(CHECKOUT, files).slice(0, 16);

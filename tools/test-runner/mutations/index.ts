@@ -6,14 +6,15 @@ import { inParallel } from "../../support/parallel";
 import { cacheDirectory } from "../../support/paths";
 import { withLock } from "../../support/lock";
 import { duration, say } from "../../support/progress";
+import { readResultKey } from "../results/key";
+import { Results } from "../results/store";
 import { sandboxUnavailable } from "../sandbox";
 import { functionsEnvironment } from "../tiers";
 import { explanations, stale } from "./explained";
-import { scripts } from "./files";
+import { scripts, testFiles } from "./files";
 import { findGuards } from "./guards";
 import { type Mutant, mutantsOf } from "./mutants";
 import { type FileUnit, reach } from "./reach";
-import { Records } from "./records";
 import { summarize } from "./report";
 import { Runner } from "./runner";
 import { type Outcome, tryMutant } from "./try";
@@ -68,21 +69,24 @@ async function tryAll(chosen: Mutant[], options: Options): Promise<number> {
     process.once("exit", () => runners.forEach((runner) => runner.end()));
     process.once("SIGINT", () => process.exit(130)).once("SIGTERM", () => process.exit(143));
     const units = await reach(runners);
-    const records = new Records(options.fresh);
+    const results = new Results<Outcome>(readResultKey()("mutations", testFiles()));
+    if (options.fresh) {
+        results.clear();
+    }
     const explained = new Set(explanations().map(({ id }) => id));
-    const open = chosen.filter((mutant) => !explained.has(mutant.id) && !records.get(mutant));
+    const open = chosen.filter((mutant) => !explained.has(mutant.id) && !results.get(mutant.id));
     say(`${chosen.length} mutants, ${open.length} to try`);
     let done = 0;
     await inParallel(open, runners.length, async (mutant, job) => {
         const began = Date.now();
         const outcome = await answer(mutant, units, runners[job]!);
         if (outcome) {
-            records.set(mutant, outcome);
+            results.set(mutant.id, outcome);
         }
         const place = `${++done}/${open.length}`;
         say(`${place} ${mutant.id}: ${describe(outcome)} (${duration(Date.now() - began)})`);
     });
-    const { survivors, totals } = summarize(chosen, records, explained);
+    const { survivors, totals } = summarize(chosen, results, explained);
     survivors.forEach((line) => say(line));
     process.stdout.write(`${totals}\n`);
     return survivors.length === 0 ? 0 : 1;

@@ -1,15 +1,12 @@
-/**
- * Records which guard results each test observes. The record is cached per test file until that file or a script
- * changes.
- */
-import * as fs from "fs";
+/** Records which guard results each test observes. */
 import * as path from "path";
 
 import { SANDBOX_ROOT } from "../sandbox";
 import { inParallel } from "../../support/parallel";
-import { cacheDirectory } from "../../support/paths";
 import { say } from "../../support/progress";
-import { hashOf, hashOfScripts, scripts, testFiles } from "./files";
+import { readResultKey } from "../results/key";
+import { Results } from "../results/store";
+import { scripts, testFiles } from "./files";
 import { findGuards } from "./guards";
 import { instrument } from "./instrument";
 import type { Runner } from "./runner";
@@ -17,8 +14,6 @@ import type { Unit } from "./units";
 
 export type FileUnit = Unit & { file: string };
 
-/** The source files that affect the record, and are therefore part of the cache key. */
-const MAKERS = ["syntax.ts", "guards.ts", "instrument.ts"].map((name) => `tools/test-runner/mutations/${name}`);
 const NOTES = path.join(SANDBOX_ROOT, "notes");
 /** Far longer than any shell takes. */
 const SECONDS = 120;
@@ -29,18 +24,14 @@ const SECONDS = 120;
  */
 export async function reach(runners: Runner[]): Promise<FileUnit[]> {
     const units: FileUnit[] = [];
-    const directory = cacheDirectory("mutations", `reach-${hashOfScripts()}`);
-    fs.mkdirSync(directory, { recursive: true });
+    const key = readResultKey();
     let noting: Promise<Record<string, string>> | undefined;
     await inParallel(testFiles(), runners.length, async (file, job) => {
-        const cached = path.join(directory, `${hashOf(...MAKERS, file)}.json`);
-        if (!fs.existsSync(cached)) {
-            fs.writeFileSync(
-                cached,
-                JSON.stringify(await record(file, await (noting ??= instrumented()), runners[job]!)),
-            );
+        const results = new Results<Unit[]>(key("reach", [file]));
+        if (!results.get(file)) {
+            results.set(file, await record(file, await (noting ??= instrumented()), runners[job]!));
         }
-        units.push(...(JSON.parse(fs.readFileSync(cached, "utf8")) as Unit[]).map((unit) => ({ ...unit, file })));
+        units.push(...results.get(file)!.map((unit) => ({ ...unit, file })));
     });
     return units;
 }
