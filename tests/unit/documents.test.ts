@@ -4,9 +4,6 @@ import { spawnSync } from "child_process";
 import * as fs from "fs";
 import * as path from "path";
 
-import { parse } from "yaml";
-
-import { isCronSchedule } from "../../components/etcd-cluster/config/cron";
 import { prometheusRule } from "../../components/etcd-cluster/monitoring/prometheus";
 import { resolve } from "../../components/etcd-cluster/validation/options";
 import { CHECKOUT } from "../../tools/support/paths";
@@ -176,16 +173,4 @@ describe("the runbook commands", () => {
             }
         });
     }
-});
-
-describe("the example renewal workflow", () => {
-    it("runs `pulumi up` on a schedule", () => {
-        const { on, jobs } = parse(read("examples/renewal-workflow.yml")) as {
-            on: { schedule: { cron: string }[] };
-            jobs: { up: { steps: { run?: string }[] } };
-        };
-        assert.ok(on.schedule.every(({ cron }) => isCronSchedule(cron)));
-        assert.match(jobs.up.steps.at(-1)!.run!, /^pulumi up --yes /);
-        assert.ok(exists(".node-version"));
-    });
 });

@@ -292,7 +292,7 @@ export const cancel = onCluster("cancel", { nodes: 1 });
 /** The program compared with a plain StatefulSet. It needs an otherwise idle machine. */
 export const performance = onCluster("performance", {
     nodes: 3,
-    tools: ["benchmark", otherEtcd(ADOPTED_ETCD)],
+    tools: ["benchmark"],
     timeoutSeconds: 0,
 });
 

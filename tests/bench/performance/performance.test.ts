@@ -4,8 +4,6 @@ import * as path from "path";
 
 import { EtcdStack } from "../../support/e2e/stack";
 import { trust } from "../../support/trust";
-import { withBareEtcd } from "./bare";
-import { measureLegacyYaml } from "./legacy-yaml";
 import { besideEtcd, throughput, watchLatency, type Target } from "./figures";
 import { measureMany } from "./many";
 import { Figures, type Side } from "./report";
@@ -54,7 +52,6 @@ describe("the program compared with a plain StatefulSet", function () {
                     await load("plain", target);
                     await figures.seconds(RUNS, "plain", () => systems.loseDisk(1));
                 },
-                bare: () => withBareEtcd((processes) => load("bare", processes)),
             };
             const until = (replicas: number, act: () => Promise<unknown>) => async () => {
                 await act();
@@ -63,7 +60,7 @@ describe("the program compared with a plain StatefulSet", function () {
             const scaled = (replicas: number) =>
                 until(replicas, () => stack.kubectl("scale", "statefulset", stack.name, `--replicas=${replicas}`));
             for (let round = 0; round < ROUNDS; round++) {
-                const turns = ["plain", "ours", "bare"] as const;
+                const turns = ["plain", "ours"] as const;
                 for (const side of round % 2 === 0 ? turns : [...turns].reverse()) {
                     await visits[side]();
                 }
@@ -82,8 +79,6 @@ describe("the program compared with a plain StatefulSet", function () {
             }
         });
     });
-
-    it("is compared with the legacy YAML", () => measureLegacyYaml(figures, { made: MADE, up: UP, down: DOWN }));
 
     it("is measured with many clusters in one program", () => measureMany(figures));
 

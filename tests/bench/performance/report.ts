@@ -1,10 +1,10 @@
 // Collects the measurements of `npm run bench`, and formats them as a table.
 import * as os from "os";
 
-import { ADOPTED_ETCD, ETCD, KUBERNETES } from "../../../tools/toolchain/pins";
+import { ETCD, KUBERNETES } from "../../../tools/toolchain/pins";
 
-/** What is measured: this program, a StatefulSet without scripts, etcd without Kubernetes, or the legacy YAML for etcd 3.3. */
-export type Side = "ours" | "plain" | "bare" | "legacy";
+/** What is measured: this program, or a StatefulSet without scripts. */
+export type Side = "ours" | "plain";
 
 /** One quantity, with a value per round for each side that supports it. */
 interface Figure extends Partial<Record<Side, number[]>> {
@@ -36,8 +36,8 @@ export class Figures {
         return [
             `etcd ${ETCD}, Kubernetes ${KUBERNETES}, ${cpus.length} cores (${cpus[0]!.model.trim()}); ` +
                 `median (minimum–maximum) of up to ${rounds} rounds`,
-            `| measurement | unit | this program | plain | ratio | bare | legacy YAML (etcd ${ADOPTED_ETCD}) |`,
-            "|---|---|---|---|---|---|---|",
+            "| measurement | unit | this program | plain | ratio |",
+            "|---|---|---|---|---|",
             ...[...this.all.values()].map(row),
         ];
     }
@@ -57,7 +57,7 @@ const spread = (values: number[] = []) =>
         ? values.map(short).join("")
         : `${short(median(values))} (${short(Math.min(...values))}–${short(Math.max(...values))})`;
 
-function row({ what, unit, ours, plain, bare, legacy }: Figure): string {
+function row({ what, unit, ours, plain }: Figure): string {
     const ratio = ours && plain ? (median(ours) / median(plain)).toFixed(2) : "";
-    return `| ${what} | ${unit} | ${spread(ours)} | ${spread(plain)} | ${ratio} | ${spread(bare)} | ${spread(legacy)} |`;
+    return `| ${what} | ${unit} | ${spread(ours)} | ${spread(plain)} | ${ratio} |`;
 }

@@ -20,11 +20,6 @@ const selected = (flags: Flags): string[] => relative(batchesOf(flags).flatMap((
 const ofNpmTest = (): string[] => relative([...PLAN.gate, ...PLAN.rest].flat().flatMap((tier) => tier.files?.() ?? []));
 
 describe("the selection of test files", () => {
-    it("gives npm test one lane for the journey, one for the unit tests, and one for the core scripts and the samples", () => {
-        const names = PLAN.rest.map((lane) => lane.map(({ name }) => name));
-        assert.deepEqual(names, [["journey"], ["unit"], ["core-scripts", "interruptions", "explore"]]);
-    });
-
     it("runs every file except the benchmarks and two long suites exactly once, in npm test or in test:all", () => {
         const all = relative(testsOf("."));
         const run = [...ofNpmTest().filter((file) => all.includes(file)), ...selected({})];

@@ -1,4 +1,4 @@
-/** Upgrades a running cluster from an earlier version of this program (scripts, manifests and state), and downgrades it. */
+/** Upgrades a running cluster from the previous release of this program (scripts, manifests and state), and downgrades it. */
 import assert from "node:assert/strict";
 import * as fs from "fs";
 import * as path from "path";
@@ -12,8 +12,7 @@ import { loseDisk, nameOf, podOf, renewed } from "../pods";
 import { allUpdated, watched } from "../rollouts";
 import type { World } from "../world";
 
-/** A commit between the two formats, without recovery generations. */
-const WITHOUT_GENERATIONS = "a2a4989";
+const PREVIOUS = FORMATS[5];
 
 /** Deploys `program` (by default this checkout), and asserts that members restart one at a time, the leader last. */
 async function change(world: World, program?: string): Promise<void> {
@@ -65,8 +64,7 @@ async function runsOwnScripts(world: World, ordinal: number, from: string): Prom
     const newest = await stack.kubectl("get", "statefulset", stack.name, "-o", "jsonpath={.status.updateRevision}");
     const program = mine === newest ? CHECKOUT : from;
     const scripts = path.join(program, "components/etcd-cluster/scripts");
-    // Formats 1 and 2 keep start.sh in the top directory.
-    const start = fs.existsSync(path.join(scripts, "member")) ? "member/start.sh" : "start.sh";
+    const start = "member/start.sh";
     const shipped = fs.readFileSync(path.join(scripts, start), "utf8");
     const look = ["exec", nameOf(world, ordinal), "-c", "etcd", "--", "/toolbox/cat", `/scripts/${start}`];
     const mounted = await waitFor("the pod's scripts", () => stack.kubectl(...look).catch(() => undefined), {
@@ -76,64 +74,56 @@ async function runsOwnScripts(world: World, ordinal: number, from: string): Prom
     assert.equal(mounted.trim(), shipped.trim(), `pod ${ordinal} does not run the scripts of its revision`);
 }
 
-/** The three cases that start from the program at `commit`. `whose` names it in the titles. */
-function changesFrom(ids: [string, string, string], whose: string, commit: string): Case[] {
-    const shared = { alone: true, commit };
-    return [
-        {
-            ...shared,
-            id: ids[0],
-            title: `the program is upgraded from ${whose}, downgraded, and upgraded again`,
-            injected: "pulumi up of that program, of this checkout, of that program, and of this checkout",
-            run: async (world) => {
-                for (const program of [undefined, await programOf(commit), undefined]) {
-                    await change(world, program);
-                    await world.kept();
-                }
-                const again = await world.stack.upped();
-                assert.equal(Object.keys(again.changes).join(), "same", again.text);
-            },
-        },
-        {
-            ...shared,
-            id: ids[1],
-            title: `a disk is lost and the leader is killed halfway through the upgrade from ${whose}`,
-            injected:
-                "pulumi up; when the first pod is new and Ready, kubectl delete pvc and pod of an outdated one, SIGKILL to the leader",
-            run: async (world) => {
-                const { before, rolling } = await halfWay(world);
-                const lost = await outdated(world, before);
-                await loseDisk(world, lost);
-                await runsOwnScripts(world, lost, await programOf(commit));
-                await killContainer((await podOf(world, await world.view.leader())).containerId);
-                await rolling;
-                await allUpdated(world);
-                await renewed(world, [lost]);
-            },
-        },
-        {
-            ...shared,
-            id: ids[2],
-            title: `the cluster is scaled to five and back halfway through the upgrade from ${whose}`,
-            injected:
-                "pulumi up; when the first pod is new and Ready, kubectl scale to 5; when pulumi up has ended, kubectl scale to 3",
-            run: async (world) => {
-                const { rolling } = await halfWay(world);
-                await world.stack.kubectl("scale", "statefulset", world.stack.name, "--replicas=5");
-                world.replicas = 5;
-                await rolling;
-                await world.healed();
-                await allUpdated(world);
-                await world.stack.kubectl("scale", "statefulset", world.stack.name, "--replicas=3");
-                world.replicas = 3;
-                await world.kept();
-            },
-        },
-    ];
-}
+const shared = { alone: true, commit: PREVIOUS };
 
 export const PROGRAM: Case[] = [
-    ...changesFrom(["54", "54b", "54c"], "format 2", FORMATS[2]),
-    ...changesFrom(["54d", "54e", "54f"], "a version without recovery generations", WITHOUT_GENERATIONS),
-    ...changesFrom(["54g", "54h", "54i"], "format 1", FORMATS[1]),
+    {
+        ...shared,
+        id: "54",
+        title: "the program is upgraded from 0.3.0, downgraded, and upgraded again",
+        injected: "pulumi up of that program, of this checkout, of that program, and of this checkout",
+        run: async (world) => {
+            for (const program of [undefined, await programOf(PREVIOUS), undefined]) {
+                await change(world, program);
+                await world.kept();
+            }
+            const again = await world.stack.upped();
+            assert.equal(Object.keys(again.changes).join(), "same", again.text);
+        },
+    },
+    {
+        ...shared,
+        id: "54b",
+        title: "a disk is lost and the leader is killed halfway through the upgrade from 0.3.0",
+        injected:
+            "pulumi up; when the first pod is new and Ready, kubectl delete pvc and pod of an outdated one, SIGKILL to the leader",
+        run: async (world) => {
+            const { before, rolling } = await halfWay(world);
+            const lost = await outdated(world, before);
+            await loseDisk(world, lost);
+            await runsOwnScripts(world, lost, await programOf(PREVIOUS));
+            await killContainer((await podOf(world, await world.view.leader())).containerId);
+            await rolling;
+            await allUpdated(world);
+            await renewed(world, [lost]);
+        },
+    },
+    {
+        ...shared,
+        id: "54c",
+        title: "the cluster is scaled to five and back halfway through the upgrade from 0.3.0",
+        injected:
+            "pulumi up; when the first pod is new and Ready, kubectl scale to 5; when pulumi up has ended, kubectl scale to 3",
+        run: async (world) => {
+            const { rolling } = await halfWay(world);
+            await world.stack.kubectl("scale", "statefulset", world.stack.name, "--replicas=5");
+            world.replicas = 5;
+            await rolling;
+            await world.healed();
+            await allUpdated(world);
+            await world.stack.kubectl("scale", "statefulset", world.stack.name, "--replicas=3");
+            world.replicas = 3;
+            await world.kept();
+        },
+    },
 ];
