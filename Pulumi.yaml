@@ -34,7 +34,7 @@ config:
     description: Any value, such as a date, to restart the members. Empty means none. A change restarts one member at a time.
   version:
     default: ""
-    description: "etcd version: 3.5.33+, 3.6.14+ or 3.7.1+; with allowVulnerableVersion also 3.4.42+, 3.5.32+, 3.6.12+. Empty means the version in the tag of image, otherwise 3.6.16. A change restarts one member at a time; skipping a minor version is refused, and so is a minor downgrade without allowDowngrade."
+    description: "etcd version: 3.5.33+, 3.6.14+ or 3.7.1+; with allowVulnerableVersion also 3.4.42+, 3.5.32+, 3.6.12+. Empty means the version in the tag of image, otherwise 3.6.18 in a new stack. A change restarts one member at a time; skipping a minor version is refused, and so is a minor downgrade without allowDowngrade."
   allowVulnerableVersion:
     default: false
     description: Allow a version with known vulnerabilities. Not needed to upgrade from one. A change has no effect by itself.
@@ -49,7 +49,7 @@ config:
     description: Image with a static /bin/busybox. Empty means docker.io/library/busybox:1.37.0-musl. A change restarts one member at a time.
   kubectlImage:
     default: ""
-    description: Image with /bin/kubectl. Empty means registry.k8s.io/kubectl:v1.34.4. A change restarts one member at a time.
+    description: Image with /bin/kubectl. Empty means registry.k8s.io/kubectl:v1.36.8 in a new stack. A change restarts one member at a time.
   imagePullPolicy:
     default: IfNotPresent
     description: Always, IfNotPresent or Never, for all images. A change restarts one member at a time.

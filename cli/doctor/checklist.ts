@@ -5,6 +5,7 @@ import { CLIENT_PORT } from "../../components/etcd-cluster/names";
 import { isContinuous } from "../archive/pod";
 import { inheritsLifetime } from "../cluster/certificates";
 import { objectOf, replicasOf, variableOf, type View } from "../cluster/view";
+import { suggestImages } from "./images";
 
 /** The open items, as sentences. */
 export async function openItems(view: View): Promise<string[]> {
@@ -19,6 +20,9 @@ export async function openItems(view: View): Promise<string[]> {
     const nodes = new Set(members.map(({ pod }) => pod?.spec?.nodeName));
     const pod = statefulSet?.spec?.template.spec;
     const images = [...(pod?.initContainers ?? []), ...(pod?.containers ?? [])].map(({ image = "" }) => image);
+    const jobPods = [names.restoreTemplate, names.replayTemplate].map(
+        (name) => objectOf(view, "Job", name)?.spec?.template.spec,
+    );
     const results = objectOf(view, "ConfigMap", names.backup);
     const dashboard = objectOf(view, "ConfigMap", names.dashboard);
     const items = [
@@ -35,6 +39,7 @@ export async function openItems(view: View): Promise<string[]> {
         !state?.logins && "Give each application its own user: set clients.",
         isOpen && "Restrict the client port: set clientNamespaces.",
         images.some((image) => !image.includes("@sha256:")) && "Pin the images to digests.",
+        ...suggestImages([pod, ...jobPods]),
     ];
     return items.filter((item) => typeof item === "string");
 }

@@ -7,6 +7,7 @@ import { registerClients } from "./clients";
 import { input, resolved } from "./config/options";
 import { registerCredentials } from "./credentials";
 import { registerDefragmentation } from "./defrag";
+import { registerDefaultImages } from "./images/select";
 import { registerPrerequisites, registerStatefulSet } from "./members";
 import { registerMonitoring } from "./monitoring";
 import { registerEndpoints } from "./network/endpoints";
@@ -87,7 +88,9 @@ export class EtcdCluster extends pulumi.ComponentResource {
         validate(args);
         const awaited = awaitArguments(args);
         const checked = checkedArguments(args, awaited);
-        const options = optionsFrom(args, checked);
+        // It needs the context, which exists once the constructor has returned.
+        const defaultImages = Promise.resolve().then(() => registerDefaultImages(context));
+        const options = optionsFrom(args, checked, defaultImages);
         const history = watchHistory(name);
         const children = trackChildren(name);
         const dryRuns = watchDryRuns(name);

@@ -219,6 +219,3 @@ export const ordinalsOf = (count = MAX_REPLICAS): number[] => [...Array(count).k
 export const PASSWORD_KEY = "password";
 
 export const DEFAULT_NAMESPACE = "default";
-
-/** The default of `backup.nodeImage`. */
-export const NODE_IMAGE = "docker.io/library/node:22.22.0-alpine";

@@ -136,7 +136,7 @@ describe("restoring a backup", () => {
 });
 
 describe("restoring from a bucket that two clusters of one name share", () => {
-    const OLD_VERSION = "3.5.35";
+    const OLD_VERSION = "3.5.37";
     let store: Store;
     let production: Taken;
     /** Taken later, with auth off and a root user that has another password. */

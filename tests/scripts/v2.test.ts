@@ -6,7 +6,7 @@ import { Cluster } from "../support/shell/cluster";
 import { environment, imageOf } from "../support/shell/environment";
 import type { FakePod } from "../support/shell/pod";
 
-const VERSION = "3.5.35";
+const VERSION = "3.5.37";
 /** The body of a v2 request that adds a member. */
 const MEMBER = JSON.stringify({ peerURLs: ["http://127.0.0.1:1"] });
 

@@ -16,11 +16,11 @@ function required(directory: string, module: string): string {
 
 export const PULUMI = "3.259.0";
 export const PULUMI_YAML = "1.36.0";
-/** The version of the program's default kubectl image. */
-export const KUBECTL = "1.34.4";
+/** For kind. It must be within one minor version of kind's default Kubernetes. */
+export const KUBECTL = "1.36.8";
 /** A version that releases.ts has binaries of. `TEST_KUBERNETES` selects another one to test on. */
 export const KUBERNETES = process.env.TEST_KUBERNETES ?? "1.34.3";
-export const ETCD = "3.6.16";
+export const ETCD = "3.6.18";
 /**
  * One release of each other supported minor version, with the version of its Go module, for the upgrade from the oldest
  * to the newest. etcd 3.4 has only pseudo-versions, and this is the newest that the module proxy serves. It is older
@@ -28,8 +28,8 @@ export const ETCD = "3.6.16";
  */
 export const OTHER_ETCDS: Record<string, string> = {
     "3.4.31": "v0.5.0-alpha.5.0.20240320135013-950cd5fbe6ca",
-    "3.5.35": "v3.5.35",
-    "3.7.3": "v3.7.3",
+    "3.5.37": "v3.5.37",
+    "3.7.5": "v3.7.5",
 };
 /** An unsupported version that old plain-YAML StatefulSets run. Used only to test adoption. */
 export const ADOPTED_ETCD = required("etcd-3.3", "github.com/coreos/etcd").replace("+incompatible", "");
@@ -43,6 +43,9 @@ export const RCLONE = required("rclone", "github.com/rclone/rclone");
 export const VERSITYGW = "1.8.0";
 /** etcd's load generator, from the newest release that publishes it. */
 export const BENCHMARK = "3.6.14";
+export const KIND = "0.33.0";
+export const SHELLCHECK = "0.11.0";
+export const PROMTOOL = "2.53.3";
 export const ACTIONLINT = "1.7.12";
 /** The Azure Storage emulator, for a drill. */
 export const AZURITE = "3.37.0";

@@ -104,12 +104,12 @@ export interface EtcdBackup {
      */
     beforeChange?: EtcdBackupBeforeChange;
     /**
-     * Image with rclone on its PATH; it needs no shell. Defaults to `docker.io/rclone/rclone:1.76.0`, from `imageRegistry` if
+     * Image with rclone on its PATH; it needs no shell. A new stack defaults to `docker.io/rclone/rclone:1.76.1`, from `imageRegistry` if
      * that is set. Continuous backups run its rclone in `nodeImage`, so it must be statically linked, as the official one is.
      */
     image?: pulumi.Input<string>;
     /**
-     * Image with Node.js 20 or later on its PATH, for continuous backups. Defaults to `docker.io/library/node:22.22.0-alpine`, from
+     * Image with Node.js 20 or later on its PATH, for continuous backups. A new stack defaults to `docker.io/library/node:22.24.0-alpine`, from
      * `imageRegistry` if that is set.
      */
     nodeImage?: pulumi.Input<string>;

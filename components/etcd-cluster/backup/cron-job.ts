@@ -58,7 +58,7 @@ export function backupCronJob(options: Options, token: pulumi.Input<string>): k8
 export function backupPod(
     options: RestoringOptions,
     token: pulumi.Input<string>,
-    reason?: string,
+    reason?: pulumi.Input<string>,
 ): k8s.types.input.core.v1.PodTemplateSpec {
     const env = [
         ...scriptEnvironment(options, token),

@@ -12,8 +12,7 @@ import { period } from "../config/spelling/durations";
 import { fieldsOf } from "../config/spelling/respell";
 import { address, size } from "../config/spelling/scalars";
 import { schedule } from "../config/spelling/schedule";
-import { mirrored } from "../images/settings";
-import { NODE_IMAGE } from "../names";
+import { DEFAULT_IMAGES } from "../images/defaults";
 import { omitUndefined } from "../util/omit-undefined";
 import { derive, isUnresolved, type Plain } from "../util/unresolved";
 import {
@@ -28,8 +27,6 @@ import { hasIdentity } from "./store";
 import { AZURE, GCS, isServerUrl, S3, s3Conflicts } from "./store-fields";
 import { isTimeZone, timeZone, zoneMeantBy } from "./time-zone";
 
-/** The rclone version that the tests use. */
-const RCLONE = "docker.io/rclone/rclone:1.76.0";
 const STORES = ["volume", "s3", "azure", "gcs"] as const;
 const KEEP = { last: 6, hourly: 24, daily: 7, weekly: 4 };
 const DEFAULTS = {
@@ -44,19 +41,15 @@ const DEFAULTS = {
 const MAX_KEPT = 1000;
 
 /** `backup` with its defaults applied. */
-export type Backup = Plain<EtcdBackup> & typeof DEFAULTS & { image: string; nodeImage: string; keep: typeof KEEP };
+export type Backup = Plain<EtcdBackup> & typeof DEFAULTS & { keep: typeof KEEP };
 
 export const backupOption = (args: EtcdClusterArgs): Backup | pulumi.Output<Backup> | undefined =>
     args.backup &&
-    derive(
-        { given: args.backup, image: mirrored(args, RCLONE), nodeImage: mirrored(args, NODE_IMAGE) },
-        ({ given, ...images }) => ({
-            ...DEFAULTS,
-            ...images,
-            ...omitUndefined(given),
-            keep: { ...KEEP, ...omitUndefined(given.keep ?? {}) },
-        }),
-    );
+    derive(args.backup, (given) => ({
+        ...DEFAULTS,
+        ...omitUndefined(given),
+        keep: { ...KEEP, ...omitUndefined(given.keep ?? {}) },
+    }));
 
 /** What decides which backup objects exist. */
 export const backupLayout = ({ backup }: EtcdClusterArgs) =>
@@ -90,8 +83,8 @@ const FIELDS: Fields<EtcdBackup> = {
         fix: timeZoneFix,
         allowed: "an IANA time zone name such as Europe/Berlin or Etc/UTC",
     },
-    image: { check: isImage, allowed: `an image reference such as ${RCLONE}` },
-    nodeImage: { check: isImage, allowed: `an image reference such as ${NODE_IMAGE}` },
+    image: { check: isImage, allowed: `an image reference such as ${DEFAULT_IMAGES.rclone}` },
+    nodeImage: { check: isImage, allowed: `an image reference such as ${DEFAULT_IMAGES.node}` },
     // The archiver lists every segment of the window once a day.
     recoveryWindow: period("1h", "35d", "7d"),
     verifyInterval: period("10s", "1d", "15m"),

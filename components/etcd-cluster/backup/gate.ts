@@ -15,6 +15,7 @@ import { JOB_KEYS, jobPod, scriptContainer } from "../pods/job-pod";
 import { awaitedJob, backgroundJob } from "../pods/jobs";
 import { jobEnvironment, scriptEnvironment } from "../pods/pod";
 import { migrationVariables } from "../storage/jobs";
+import { derive } from "../util/unresolved";
 import { backupPod } from "./cron-job";
 import { RESTORING_KEYS, volumeJobVariables, withBackup } from "./store-pod";
 
@@ -26,7 +27,11 @@ export function beforeChangeJob(options: Options, token: pulumi.Input<string>): 
     const volumes =
         options.confirmStorageMigration === undefined ? "" : ` on volumes of ${options.confirmStorageMigration}`;
     const pod = withBackup(options, RESTORING_KEYS, (plain) =>
-        backupPod(plain, token, `before a change to ${plain.replicas} of ${plain.version}${volumes}`),
+        backupPod(
+            plain,
+            token,
+            derive(plain.images.version, (version) => `before a change to ${plain.replicas} of ${version}${volumes}`),
+        ),
     );
     return backgroundJob(options, "backup", namesOf(options.name).beforeChange, pod, "suspended");
 }
@@ -34,7 +39,7 @@ export function beforeChangeJob(options: Options, token: pulumi.Input<string>): 
 /** The Job that Pulumi waits for. It decides when the backup has failed, and suspends it. */
 export function backupGate(options: Options, token: pulumi.Input<string>): k8s.batch.v1.JobArgs {
     const names = namesOf(options.name);
-    const pod = resolved(options, [...JOB_KEYS, "image"], (plain) => {
+    const pod = resolved(options, JOB_KEYS, (plain) => {
         const env = [
             ...scriptEnvironment(plain, token),
             ...jobEnvironment(),
@@ -43,7 +48,7 @@ export function backupGate(options: Options, token: pulumi.Input<string>): k8s.b
             { name: "RESULTS_NAME", value: names.backup },
             { name: "BEFORE_CHANGE", value: plain.layout.backup!.beforeChange },
             { name: "DESIRED_REPLICAS", value: String(plain.replicas) },
-            { name: "DESIRED_IMAGE", value: plain.image },
+            { name: "DESIRED_IMAGE", value: plain.images.etcd },
             ...migrationVariables(plain),
         ];
         const containers = [scriptContainer(plain, "backup/gate.sh", { name: "gate", env })];

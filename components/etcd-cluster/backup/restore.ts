@@ -70,7 +70,7 @@ export function restorePod(
 ): k8s.types.input.core.v1.PodTemplateSpec {
     const names = namesOf(options.name);
     const env = [...scriptEnvironment(options, token), POD_UID];
-    const selecting = [...env, ...variables({ BACKUP_SELECTOR: backupName, DESIRED_VERSION: options.version })];
+    const selecting = [...env, ...variables({ BACKUP_SELECTOR: backupName, DESIRED_VERSION: options.images.version })];
     // The replay needs no login.
     const replay = {
         ...programContainer(options, "replay", "restore", selecting),

@@ -27,7 +27,7 @@ const REQUESTS = { cpu: "50m", memory: "128Mi" };
 const EXTRA_WORK_MIB = 256;
 
 /** A pod that restores a snapshot has the image and memory of a member. */
-export const RESTORING_KEYS = [...JOB_KEYS, "image", "resources", "quotaBackendBytes"] as const;
+export const RESTORING_KEYS = [...JOB_KEYS, "resources", "quotaBackendBytes"] as const;
 
 type WithBackup<Keys extends readonly OptionKey[]> = OptionsIn<Keys> & { backup: Backup };
 export type StoreOptions = WithBackup<typeof JOB_KEYS>;
@@ -80,7 +80,7 @@ export function storeContainer(options: StoreOptions, script: string, name: stri
     const { backup } = options;
     return scriptContainer(options, script, {
         name,
-        image: backup.image,
+        image: options.images.rclone,
         env: [...env, ...storeEnvironment(backup), ...volumeJobVariables(options)],
         resources: withDefaultResources({ requests: REQUESTS, limits: { memory: "1Gi" } }, options.helperResources),
         volumeMounts: [...scriptMounts, ...storeVolumes(backup).map(({ mount }) => mount)],
@@ -96,7 +96,7 @@ export function etcdImageContainer(options: RestoringOptions, script: string, na
     );
     return scriptContainer(options, script, {
         name,
-        image: options.image,
+        image: options.images.etcd,
         env: [...env, { name: "GOMEMLIMIT", value: goMemoryLimit(options) }],
         resources: withDefaultResources(defaults, { requests: options.helperResources?.requests }),
         volumeMounts: [...rootLoginMounts(options), WORK],

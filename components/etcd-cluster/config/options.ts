@@ -28,9 +28,13 @@ type Layouts = {
         : never;
 };
 
+/** The images that the pods run, and etcd's exact version. Their defaults come from the stack's state, so they are Outputs. */
+export type Images = Record<"version" | "etcd" | "kubectl" | "rclone" | "node", pulumi.Input<string>>;
+
 /** The options that cannot be Outputs, and those named in `K`, which have been resolved. */
 export type Options<K extends OptionKey = never> = { [P in KeysWith<{ plain: string }> | K]: Option<P> } & {
     layout: Layouts;
+    images: Images;
 };
 
 /** `Options` for a list of keys. */

@@ -19,10 +19,10 @@ const DEADLINE_SECONDS = 3 * 3600;
 
 export function defragmentationCronJob(options: Options, token: pulumi.Input<string>): k8s.batch.v1.CronJobArgs {
     const { defragmentation: name } = namesOf(options.name);
-    const template = resolved(options, [...JOB_KEYS, "image", "storageSize", "autoCompaction"], (plain) => {
+    const template = resolved(options, [...JOB_KEYS, "storageSize", "autoCompaction"], (plain) => {
         const container = scriptContainer(plain, "defrag/defragment.sh", {
             name: "defragment",
-            image: plain.image,
+            image: plain.images.etcd,
             env: [
                 ...scriptEnvironment(plain, token),
                 ...jobEnvironment(),

@@ -6,7 +6,7 @@ export interface ImageArgs {
      * etcd version: 3.5.33+, 3.6.14+ or 3.7.1+; with `allowVulnerableVersion` also 3.4.42+, 3.5.32+, 3.6.12+. Upgrade one minor
      * version at a time. A minor downgrade is refused unless it reverts an unfinished upgrade or `allowDowngrade` is set.
      * Changing it restarts one member at a time.
-     * @default the version in the tag of `image`, otherwise "3.6.16"
+     * @default the version in the tag of `image`, otherwise "3.6.18" in a new stack
      * @see https://etcd.io/docs/latest/upgrades/
      */
     version?: pulumi.Input<string>;
@@ -39,7 +39,7 @@ export interface ImageArgs {
     /**
      * Image with kubectl at /bin/kubectl, which the scripts use to call the API server.
      * Changing it restarts one member at a time.
-     * @default "registry.k8s.io/kubectl:v1.34.4"
+     * @default "registry.k8s.io/kubectl:v1.36.8" in a new stack
      */
     kubectlImage?: pulumi.Input<string>;
     /**
@@ -49,7 +49,7 @@ export interface ImageArgs {
      */
     imagePullPolicy?: pulumi.Input<string>;
     /**
-     * A mirror that holds the default images under their full names: `<imageRegistry>/gcr.io/etcd-development/etcd:v3.6.16`,
+     * A mirror that holds the default images under their full names: `<imageRegistry>/gcr.io/etcd-development/etcd:v3.6.18`,
      * `<imageRegistry>/docker.io/library/busybox:...`, `<imageRegistry>/registry.k8s.io/kubectl:...`, and with `backup`
      * `<imageRegistry>/docker.io/rclone/rclone:...`. It does not apply to images that you set.
      * Changing it restarts one member at a time.

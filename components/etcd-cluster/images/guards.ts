@@ -6,6 +6,7 @@
 import { format1DowngradeRefusal } from "../compat/format-1";
 import type { Guard } from "../config/guard";
 import { input, resolved } from "../config/options";
+import { DEFAULT_IMAGES } from "./defaults";
 
 /** Versions from the component's inputs and outputs. Older stacks did not record them. */
 export interface Versions {
@@ -70,8 +71,12 @@ function minorIndex(version: unknown): number | undefined {
 }
 
 export const VERSION_GUARD: Guard = {
-    record: (options) => ({
-        version: input(options, "version"),
+    record: (options, args) => ({
+        // The stack's default patch is known only once the component is registered.
+        version:
+            (args.version ?? args.image) === undefined
+                ? DEFAULT_IMAGES.version.replace(/\d+$/, "x")
+                : input(options, "version"),
         allowDowngrade: resolved(options, ["allowDowngrade"], ({ allowDowngrade }) => allowDowngrade || undefined),
     }),
     refusals: ({ before, after, outputs }) =>

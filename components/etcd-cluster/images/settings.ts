@@ -6,19 +6,11 @@ import { isImage, isOneOf, type Check } from "../config/checks";
 import { BOOLEAN, RESTARTS, type Settings } from "../config/setting";
 import { address, lowerCase } from "../config/spelling/scalars";
 import { derive } from "../util/unresolved";
-import {
-    isSupportedVersion,
-    SUPPORTED_VERSIONS,
-    SUPPORTED_VERSIONS_SHORT,
-    TESTED_VERSIONS,
-    versionOfImage,
-} from "./supported-versions";
+import { DEFAULT_IMAGES, ETCD_REPOSITORY } from "./defaults";
+import { isSupportedVersion, SUPPORTED_VERSIONS, SUPPORTED_VERSIONS_SHORT, versionOfImage } from "./supported-versions";
 
-/** The defaults are the versions that the tests use. */
-const VERSION = TESTED_VERSIONS["3.6"]!;
-const REPOSITORY = "gcr.io/etcd-development/etcd";
+const { version: VERSION, kubectl: KUBECTL } = DEFAULT_IMAGES;
 const TOOLBOX = "docker.io/library/busybox:1.37.0-musl";
-const KUBECTL = "registry.k8s.io/kubectl:v1.34.4";
 
 /** Prefixes a default image with `imageRegistry`. Not applied to images that the user sets. */
 export const mirrored = ({ imageRegistry }: EtcdClusterArgs, image: pulumi.Input<string>): pulumi.Input<string> =>
@@ -26,9 +18,12 @@ export const mirrored = ({ imageRegistry }: EtcdClusterArgs, image: pulumi.Input
         plain.imageRegistry === undefined ? plain.image : `${plain.imageRegistry}/${plain.image}`,
     );
 
-const versionOf = ({ version, image }: EtcdClusterArgs): pulumi.Input<string> =>
+export const selectVersion = (
+    { version, image }: EtcdClusterArgs,
+    fallback: pulumi.Input<string>,
+): pulumi.Input<string> =>
     version === undefined
-        ? derive(image, (given) => (given && versionOfImage(given)) ?? VERSION)
+        ? derive({ image, fallback }, (plain) => (plain.image && versionOfImage(plain.image)) ?? plain.fallback)
         : derive(version, (given) => given.replace(/^v/, ""));
 
 /** A registry host with an optional path and no tag. */
@@ -44,8 +39,9 @@ export const IMAGES = {
         check: (value) => typeof value === "string" && isSupportedVersion(value),
         spelling: lowerCase,
         allowed: SUPPORTED_VERSIONS,
-        defaultText: `the version in the tag of \`image\`, otherwise \`${VERSION}\``,
-        option: versionOf,
+        defaultText: `the version in the tag of \`image\`, otherwise \`${VERSION}\` in a new stack`,
+        // An older stack may run another patch; see `options.images.version`.
+        option: (args) => selectVersion(args, VERSION),
         description: `etcd version: ${SUPPORTED_VERSIONS_SHORT}`,
         change: `${RESTARTS}; skipping a minor version is refused, and so is a minor downgrade without \`allowDowngrade\``,
     },
@@ -66,14 +62,8 @@ export const IMAGES = {
     image: {
         kind: "text",
         check: isImage,
-        allowed: `an image reference such as ${REPOSITORY}:v${VERSION}`,
-        defaultText: `\`${REPOSITORY}:v<version>\``,
-        option: (args) =>
-            args.image ??
-            mirrored(
-                args,
-                derive(versionOf(args), (version) => `${REPOSITORY}:v${version}`),
-            ),
+        allowed: `an image reference such as ${ETCD_REPOSITORY}:v${VERSION}`,
+        defaultText: `\`${ETCD_REPOSITORY}:v<version>\``,
         description: "Image with `etcd` and `etcdctl` on its PATH. It needs no shell",
         change: RESTARTS,
     },
@@ -90,8 +80,7 @@ export const IMAGES = {
         kind: "text",
         check: isImage,
         allowed: `an image reference such as ${KUBECTL}`,
-        defaultText: `\`${KUBECTL}\``,
-        option: (args) => args.kubectlImage ?? mirrored(args, KUBECTL),
+        defaultText: `\`${KUBECTL}\` in a new stack`,
         description: "Image with `/bin/kubectl`",
         change: RESTARTS,
     },

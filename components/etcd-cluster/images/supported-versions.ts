@@ -14,7 +14,7 @@ const MIN_PATCH: Record<string, number> = { "3.4": 42, "3.5": 32, "3.6": 12, "3.
 const MIN_SAFE_PATCH: Record<string, number> = { "3.5": 33, "3.6": 14, "3.7": 1 };
 
 /** The newest patch of each minor version that the tests use. */
-export const TESTED_VERSIONS: Record<string, string> = { "3.5": "3.5.35", "3.6": "3.6.16", "3.7": "3.7.3" };
+export const TESTED_VERSIONS: Record<string, string> = { "3.5": "3.5.37", "3.6": "3.6.18", "3.7": "3.7.5" };
 
 /** The versions that `allowVulnerableVersion` adds. */
 const VULNERABLE = Object.entries(MIN_PATCH)

@@ -10,7 +10,7 @@ import { RESTRICTED, SCRIPT_KEYS, scriptCommand, scriptEnvironment } from "../po
 import { etcdMounts } from "../pods/volumes";
 import { SERVER_KEYS, serverVariables } from "../server/variables";
 
-export const CONTAINER_KEYS = [...SCRIPT_KEYS, ...SERVER_KEYS, "image", "imagePullPolicy"] as const;
+export const CONTAINER_KEYS = [...SCRIPT_KEYS, ...SERVER_KEYS, "imagePullPolicy"] as const;
 
 /**
  * A member is ready when the scripts have verified a login and etcd's /readyz passes. Liveness never needs a quorum,
@@ -24,7 +24,7 @@ export function etcdContainer(
 ): k8s.types.input.core.v1.Container {
     return {
         name: CONTAINER,
-        image: options.image,
+        image: options.images.etcd,
         imagePullPolicy: options.imagePullPolicy,
         command: scriptCommand("member/start.sh"),
         env: [

@@ -40,9 +40,7 @@ export const WITH_KUBECTL = { requests: { cpu: "100m", memory: "128Mi" }, limits
 export const scriptCommand = (script: string) => ["/toolbox/sh", `/scripts/${script}`];
 
 /** The official etcd images have no shell, so init containers copy a static busybox and kubectl into /toolbox. */
-export function initContainers(
-    options: Options<"imagePullPolicy" | "helperResources" | "toolboxImage" | "kubectlImage">,
-): Container[] {
+export function initContainers(options: Options<"imagePullPolicy" | "helperResources" | "toolboxImage">): Container[] {
     const shared = {
         imagePullPolicy: options.imagePullPolicy,
         securityContext: RESTRICTED,
@@ -59,7 +57,7 @@ export function initContainers(
         },
         {
             name: "kubectl",
-            image: options.kubectlImage,
+            image: options.images.kubectl,
             command: ["/toolbox/busybox", "cp", "/bin/kubectl", "/toolbox/kubectl"],
             ...shared,
         },

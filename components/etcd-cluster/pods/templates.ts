@@ -29,9 +29,9 @@ export interface BaseTemplate {
 type Named = { name: string };
 
 const POD_KEYS = [
-    ...(["version", "commonLabels", "podLabels", "podAnnotations", "pod"] as const),
+    ...(["commonLabels", "podLabels", "podAnnotations", "pod"] as const),
     ...(["imagePullSecrets", "tolerations", "nodeSelector", "priorityClassName"] as const),
-    ...(["imagePullPolicy", "toolboxImage", "kubectlImage", "helperResources"] as const),
+    ...(["imagePullPolicy", "toolboxImage", "helperResources"] as const),
 ];
 type PodOptions = OptionsIn<typeof POD_KEYS>;
 
@@ -88,7 +88,12 @@ function withPodSettings(
     const optOut = meshOptOut({ ...labels, ...annotations });
     return {
         metadata: {
-            labels: { "app.kubernetes.io/version": options.version, ...optOut.labels, ...labels, ...metadata.labels },
+            labels: {
+                "app.kubernetes.io/version": options.images.version,
+                ...optOut.labels,
+                ...labels,
+                ...metadata.labels,
+            },
             annotations: {
                 ...autoscalerAnnotations(spec),
                 ...optOut.annotations,

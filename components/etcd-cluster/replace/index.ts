@@ -32,10 +32,10 @@ export function registerReplacement(context: Context, token: pulumi.Output<strin
 function replacementCronJob(options: Options, token: pulumi.Input<string>): k8s.batch.v1.CronJobArgs {
     const { replacement: name } = namesOf(options.name);
     const seconds = Math.ceil(millisecondsIn(options.replaceLostMemberAfter) / 1000);
-    const template = resolved(options, [...JOB_KEYS, "image"], (plain) => {
+    const template = resolved(options, JOB_KEYS, (plain) => {
         const container = scriptContainer(plain, "replace/replace.sh", {
             name: "replace-member",
-            image: plain.image,
+            image: plain.images.etcd,
             env: [
                 ...scriptEnvironment(plain, token),
                 ...jobEnvironment(),

@@ -45,15 +45,7 @@ export interface Trigger {
     rotation?: pulumi.Output<string>;
 }
 
-const ROLLOUT_KEYS = [
-    ...JOB_KEYS,
-    ...TARGET_KEYS,
-    "image",
-    "clients",
-    "acceptVolumes",
-    "pvcLabels",
-    "pvcAnnotations",
-] as const;
+const ROLLOUT_KEYS = [...JOB_KEYS, ...TARGET_KEYS, "clients", "acceptVolumes", "pvcLabels", "pvcAnnotations"] as const;
 type RolloutOptions = OptionsIn<typeof ROLLOUT_KEYS>;
 
 export function rolloutJob(
@@ -105,7 +97,7 @@ function rolloutPod(
         containers: [
             scriptContainer(options, "rollout/rollout.sh", {
                 name: "rollout",
-                image: options.image,
+                image: options.images.etcd,
                 env: [...env, ...triggers],
                 resources: withDefaultResources(WITH_KUBECTL, options.helperResources),
                 volumeMounts: [...rootLoginMounts(options), ...userList.mounts],

@@ -5,26 +5,23 @@
 import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 
-import { input, resolved, type Options } from "../config/options";
+import { input, type Options } from "../config/options";
 import type { Context } from "../shared/context";
-import { isUnknownInUpdate } from "../util/unresolved";
+import { derive, isUnknownInUpdate } from "../util/unresolved";
 
 const TARGET = "etcd-cluster/made-for";
 
 /** Records on the Job which settings it rolls out. The guards compare the next change with them. */
-export const targetAnnotation = (options: Options): Record<typeof TARGET, pulumi.Input<string>> => ({
-    [TARGET]: resolved(
-        options,
-        ["version", "storageSize"],
-        ({ version, storageSize, tls, tlsCaGenerations, tlsMigration }) =>
-            [
-                version,
-                storageSize,
-                ...(tls === "generated" ? tlsCaGenerations : []),
-                ...(tlsMigration ? [tlsMigration.stage] : []),
-            ].join(" "),
-    ),
-});
+export function targetAnnotation(options: Options): Record<typeof TARGET, pulumi.Input<string>> {
+    const { images, tls, tlsCaGenerations, tlsMigration } = options;
+    const settings = [
+        images.version,
+        input(options, "storageSize"),
+        ...(tls === "generated" ? tlsCaGenerations : []),
+        ...(tlsMigration ? [tlsMigration.stage] : []),
+    ];
+    return { [TARGET]: derive(settings, (plain) => plain.join(" ")) };
+}
 
 /** Undefined if the last Job rolled out other settings or did not succeed. */
 export function runningVersion({ name, options, parent }: Context, job: k8s.batch.v1.Job): pulumi.Output<string> {
@@ -40,7 +37,7 @@ export function runningVersion({ name, options, parent }: Context, job: k8s.batc
         .output(isUnknownInUpdate(job.id))
         .apply((isGone) => (isGone ? (record.input as pulumi.Output<string | undefined>) : ofJob));
     const version = pulumi
-        .all([rolledOut, target, input(options, "version")])
+        .all([rolledOut, target, options.images.version])
         .apply(([actual, desired, running]) => (actual === desired ? running : undefined));
     // The version is always set after a successful `pulumi up`.
     return version as pulumi.Output<string>;

@@ -3,9 +3,15 @@ import type { EtcdClusterArgs } from "../args";
 import type { EtcdOptions, Options } from "../config/options";
 import type { PlainArgs } from "../config/setting";
 import { EACH_SETTING } from "../features";
+import type { DefaultImages } from "../images/defaults";
+import { selectImages } from "../images/select";
 
 /** `checked` has the same values as `args`, with Outputs that resolve only if all arguments are valid. */
-export function optionsFrom(args: EtcdClusterArgs, checked: EtcdClusterArgs = args): Options {
+export function optionsFrom(
+    args: EtcdClusterArgs,
+    checked: EtcdClusterArgs = args,
+    defaults?: Promise<DefaultImages>,
+): Options {
     const options = EACH_SETTING.filter(([, { secret }]) => !secret).map(([key, setting]) => [
         key,
         setting.default === undefined && setting.option
@@ -13,7 +19,11 @@ export function optionsFrom(args: EtcdClusterArgs, checked: EtcdClusterArgs = ar
             : (checked[key] ?? setting.default ?? setting.fallback),
     ]);
     const layouts = EACH_SETTING.flatMap(([key, { layout }]) => (layout ? [[key, layout.facts(args)]] : []));
-    return { ...Object.fromEntries(options), layout: Object.fromEntries(layouts) } as Options;
+    return {
+        ...Object.fromEntries(options),
+        layout: Object.fromEntries(layouts),
+        images: selectImages(checked, defaults),
+    } as Options;
 }
 
 export const resolve = (args: PlainArgs): EtcdOptions => optionsFrom(args) as EtcdOptions;

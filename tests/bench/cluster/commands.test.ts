@@ -104,7 +104,7 @@ describe("the everyday commands", () => {
         });
 
     const plain = () =>
-        EtcdStack.with({ image: resolve({}).image }, async (stack) => {
+        EtcdStack.with({ image: String(resolve({}).images.etcd) }, async (stack) => {
             stack.programIs(plainProject());
             await measure("plain", VARIANTS, stack, scalePlain);
             await kubectl("delete", "namespace", stack.namespace);

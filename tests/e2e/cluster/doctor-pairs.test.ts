@@ -74,7 +74,7 @@ describe("etcd-cluster doctor leads out of", function () {
         },
         "a hung disk": async () => ({ id: "disk-hung", cleanUp: await freeze(await volumeOf(stack, 2)) }),
         async "a failed rollout"() {
-            await stack.configure({ version: "3.6.16", image: "etcd.invalid/etcd:none", imagePullPolicy: "Never" });
+            await stack.configure({ version: "3.6.18", image: "etcd.invalid/etcd:none", imagePullPolicy: "Never" });
             const { text } = await stack.up();
             const errors = text.match(/^ +error: (?!update failed).*/gm) ?? [];
             assert.match(errors.at(-1) ?? "", /cannot be pulled.*pulumi up again/, text.slice(-6000));

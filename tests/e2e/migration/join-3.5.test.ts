@@ -18,7 +18,7 @@ describe("one member of etcd 3.5.21 without auth", function () {
 
     it("is joined by three members", async () => {
         pause = JSON.parse((await chart.run(`${chart.command} -o json`, PAUSED)).stdout);
-        assert.deepEqual(await states(), [...Array(3).fill("3.5.35 healthy"), "3.5.21 healthy"]);
+        assert.deepEqual(await states(), [...Array(3).fill("3.5.37 healthy"), "3.5.21 healthy"]);
     });
 
     it("is joined again after the chart's hook for helm upgrade has removed the new members", async () => {

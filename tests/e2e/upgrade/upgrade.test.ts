@@ -57,6 +57,8 @@ describe("an upgrade of the program", () => {
             stack.previews = true;
             try {
                 const hash = await hashOfData(view);
+                const images = () => stack.kubectl("get", "statefulset", stack.name, "-o", "jsonpath={..image}");
+                const before = await images();
                 stack.programIs(undefined);
                 await world.judged(`format-${format}`, false, async () => {
                     const { fewest, order } = await watched(world, () => stack.upped());
@@ -65,6 +67,7 @@ describe("an upgrade of the program", () => {
                     await world.kept();
                 });
                 assert.equal(await hashOfData(view), hash);
+                assert.equal(await images(), before, "the stack must keep its images");
                 const isJwt = (await login(view.endpoint, view.password)).startsWith("eyJ");
                 assert.equal(isJwt, Number(format) < 3, "the stack must keep its token type");
                 assert.deepEqual(changed(await stack.upped()), {});

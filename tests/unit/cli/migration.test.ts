@@ -101,7 +101,7 @@ describe("the plan of migrate from", () => {
 
     it("refuses all settings that endanger a join at once, and takes them for a copy", () => {
         const own = {
-            version: "3.7.3",
+            version: "3.7.5",
             authTokenType: "simple",
             quotaBackendBytes: "1 Gi",
             rootPassword: "new-secret",

@@ -53,7 +53,7 @@ describe("options", () => {
     });
 
     it("derive version and image from each other", () => {
-        assert.equal(resolve({ version: "v3.5.32" }).image, "gcr.io/etcd-development/etcd:v3.5.32");
+        assert.equal(resolve({ version: "v3.5.32" }).images.etcd, "gcr.io/etcd-development/etcd:v3.5.32");
         assert.equal(resolve({ image: "mirror/etcd:v3.5.40-arm64" }).version, "3.5.40");
         assert.equal(resolve({ image: "mirror/etcd:prod", version: "3.7.2" }).version, "3.7.2");
     });

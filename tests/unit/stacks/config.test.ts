@@ -102,18 +102,21 @@ describe("configuration", () => {
             tolerations: '[{"key":"dedicated","value":true}]',
             memberServices: '{"type":"LoadBalancer","annotations":{"example.org/internal":true}}',
         });
-        assert.deepEqual(args, {
-            resources: { requests: { cpu: "4" } },
-            storageSelector: { fast: "true", tier: "1" },
-            tolerations: [{ key: "dedicated", value: "true" }],
-            memberServices: { type: "LoadBalancer", annotations: { "example.org/internal": "true" } },
-        });
+        assert.deepEqual(
+            { ...args },
+            {
+                resources: { requests: { cpu: "4" } },
+                storageSelector: { fast: "true", tier: "1" },
+                tolerations: [{ key: "dedicated", value: "true" }],
+                memberServices: { type: "LoadBalancer", annotations: { "example.org/internal": "true" } },
+            },
+        );
         assert.deepEqual(problemsOf(args), []);
     });
 
     it("passes on a value that it cannot convert, so that validation reports it", () => {
         const args = configured({ replicas: "three", storageSelector: "{a", nodePort: "x" });
-        assert.deepEqual(args, { replicas: "three", storageSelector: "{a", nodePort: "x" });
+        assert.deepEqual({ ...args }, { replicas: "three", storageSelector: "{a", nodePort: "x" });
         assert.deepEqual(
             problemsOf(args).map(({ key }) => key),
             ["replicas", "storageSelector", "nodePort"],

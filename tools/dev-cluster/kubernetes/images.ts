@@ -10,14 +10,16 @@ import * as path from "path";
 
 import { pack, type Pack } from "tar-stream";
 
-import { NODE_IMAGE } from "../../../components/etcd-cluster/names";
-import { ADOPTED_ETCD, CHART_ETCDS, ETCD, KUBECTL, OTHER_ETCDS, RCLONE, VERSITYGW } from "../../toolchain/pins";
+import { DEFAULT_IMAGES, ETCD_REPOSITORY, FORMAT_5_IMAGES } from "../../../components/etcd-cluster/images/defaults";
+import { ADOPTED_ETCD, CHART_ETCDS, ETCD, OTHER_ETCDS, VERSITYGW } from "../../toolchain/pins";
 import { KUBECTL_NEEDS } from "../../toolchain/releases";
 import { must } from "../../support/run";
 import type { Context } from "./daemons";
 
 interface Image {
     name: string;
+    /** The name that stacks of earlier formats use. They get the same programs. */
+    alias?: string;
     /** The toolchain's programs, by their path in the image. */
     files: Record<string, string>;
     links?: Record<string, string>;
@@ -33,7 +35,7 @@ const BUSYBOX = "busybox";
 function etcd(tag: string, suffix: string): Image {
     const programs = ["etcd", "etcdctl", ...(tag === OLDEST ? [] : ["etcdutl"])];
     return {
-        name: `gcr.io/etcd-development/etcd:${tag}`,
+        name: `${ETCD_REPOSITORY}:${tag}`,
         files: Object.fromEntries(programs.map((program) => [`usr/local/bin/${program}`, program + suffix])),
     };
 }
@@ -60,14 +62,14 @@ export const IMAGES: Record<string, Image> = {
         files: { "bin/busybox": "busybox" },
         links: Object.fromEntries(["sh", "mkdir", "rm", "sleep", "cat"].map((applet) => [`bin/${applet}`, "busybox"])),
     },
-    etcd: etcd(`v${ETCD}`, ""),
+    etcd: { ...etcd(`v${ETCD}`, ""), alias: `${ETCD_REPOSITORY}:v${FORMAT_5_IMAGES.version}` },
     ...Object.fromEntries(
         Object.keys(OTHER_ETCDS).map((version) => [otherTag(version), etcd(otherTag(version), `-${version}`)]),
     ),
     ...Object.fromEntries(CHART_ETCDS.map((version) => [`chart-${version}`, chartImage(version)])),
     // The official images of etcd 3.3 had a shell.
     [ADOPTED_ETCD]: {
-        name: `gcr.io/etcd-development/etcd:v${ADOPTED_ETCD}`,
+        name: `${ETCD_REPOSITORY}:v${ADOPTED_ETCD}`,
         files: {
             "bin/busybox": "busybox",
             "usr/local/bin/etcd": `etcd-${ADOPTED_ETCD}`,
@@ -80,13 +82,18 @@ export const IMAGES: Record<string, Image> = {
             ]),
         ),
     },
-    rclone: { name: `docker.io/rclone/rclone:${RCLONE}`, files: { "usr/local/bin/rclone": "rclone" } },
+    rclone: { name: DEFAULT_IMAGES.rclone, alias: FORMAT_5_IMAGES.rclone, files: { "usr/local/bin/rclone": "rclone" } },
     // Always tagged as the program's default image, but it holds the Node.js that runs these tools.
-    node: { name: NODE_IMAGE, files: { "usr/local/bin/node": "node" }, isDynamic: true },
+    node: {
+        name: DEFAULT_IMAGES.node,
+        alias: FORMAT_5_IMAGES.node,
+        files: { "usr/local/bin/node": "node" },
+        isDynamic: true,
+    },
     // The backup store of the tutorial and the tests.
     versitygw: { name: `ghcr.io/versity/versitygw:v${VERSITYGW}`, files: { "usr/local/bin/versitygw": "versitygw" } },
     // Always tagged as the program's default image, even when another Kubernetes version is tested.
-    kubectl: { name: `registry.k8s.io/kubectl:v${KUBECTL}`, files: { "bin/kubectl": "kubectl" } },
+    kubectl: { name: DEFAULT_IMAGES.kubectl, alias: FORMAT_5_IMAGES.kubectl, files: { "bin/kubectl": "kubectl" } },
 };
 
 const ENVIRONMENT = ["PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"];
@@ -127,7 +134,9 @@ async function writeArchive(image: Image, tools: Record<string, string>, file: s
         rootfs: { type: "layers", diff_ids: [`sha256:${sha256(layer)}`] },
     });
     const name = `${sha256(config)}.json`;
-    const manifest = JSON.stringify([{ Config: name, RepoTags: [image.name], Layers: ["layer.tar"] }]);
+    const manifest = JSON.stringify([
+        { Config: name, RepoTags: [image.name, image.alias].filter(Boolean), Layers: ["layer.tar"] },
+    ]);
     const archive = await toBuffer((tar) => {
         tar.entry({ name: "layer.tar" }, layer);
         tar.entry({ name }, config);

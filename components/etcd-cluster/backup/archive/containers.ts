@@ -12,7 +12,7 @@ const PROGRAM_SCRIPT = "backup/archiver.sh";
 const CA_DIRECTORY = "/toolbox/certificates";
 
 /** An init container that copies from its image into the toolbox, so that the program can use that in the Node.js image. */
-const copying = (options: RestoringOptions, name: string, image: string, commands: string): Container => ({
+const copying = (options: RestoringOptions, name: string, image: Container["image"], commands: string): Container => ({
     ...initContainers(options)[0],
     name,
     image,
@@ -26,8 +26,8 @@ const copyTools = (tools: string): string =>
 const COPY_CAS = `mkdir -p ${CA_DIRECTORY}; cat /etc/ssl/certs/*.crt /etc/ssl/certs/*.pem /etc/pki/tls/certs/*.crt /etc/ssl/*.pem >${CA_DIRECTORY}/all.crt 2>/dev/null || true`;
 
 export const programTools = (options: RestoringOptions): Container[] => [
-    copying(options, "etcd-tools", options.image, copyTools("etcd etcdctl etcdutl")),
-    copying(options, "store-tools", options.backup.image, `${copyTools("rclone")}; ${COPY_CAS}`),
+    copying(options, "etcd-tools", options.images.etcd, copyTools("etcd etcdctl etcdutl")),
+    copying(options, "store-tools", options.images.rclone, `${copyTools("rclone")}; ${COPY_CAS}`),
 ];
 
 export const courier = (options: RestoringOptions, env: Variables): Container =>
@@ -47,7 +47,7 @@ export const programContainer = (options: RestoringOptions, name: string, comman
 function running(options: RestoringOptions, command: string, container: Container): Container {
     return {
         ...container,
-        image: options.backup.nodeImage,
+        image: options.images.node,
         command: [...scriptCommand(PROGRAM_SCRIPT), command],
         volumeMounts: [...(container.volumeMounts as k8s.types.input.core.v1.VolumeMount[]), PROGRAM_MOUNT],
     };

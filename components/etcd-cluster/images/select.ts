@@ -1,0 +1,29 @@
+/** Chooses each image: the user's, or else the stack's default. */
+import type * as pulumi from "@pulumi/pulumi";
+
+import type { EtcdClusterArgs } from "../args";
+import type { Images } from "../config/options";
+import type { Context } from "../shared/context";
+import { remember } from "../shared/remember";
+import { derive, known } from "../util/unresolved";
+import { DEFAULT_IMAGES, ETCD_REPOSITORY, FORMAT_5_IMAGES, type DefaultImages } from "./defaults";
+import { mirrored, selectVersion } from "./settings";
+
+export function selectImages(args: EtcdClusterArgs, defaults: pulumi.Input<DefaultImages> = DEFAULT_IMAGES): Images {
+    const byDefault = (key: keyof DefaultImages): pulumi.Input<string> => derive(defaults, (plain) => plain[key]);
+    const version = selectVersion(args, byDefault("version"));
+    const etcd = derive(version, (plain) => `${ETCD_REPOSITORY}:v${plain}`);
+    return {
+        version,
+        etcd: args.image ?? mirrored(args, etcd),
+        kubectl: args.kubectlImage ?? mirrored(args, byDefault("kubectl")),
+        rclone: args.backup?.image ?? mirrored(args, byDefault("rclone")),
+        node: args.backup?.nodeImage ?? mirrored(args, byDefault("node")),
+    };
+}
+
+/** The Stash's value is unknown only if this run does not create it. */
+export async function registerDefaultImages(context: Context): Promise<DefaultImages> {
+    const first = context.isFirst.then((isFirst) => (isFirst ? DEFAULT_IMAGES : FORMAT_5_IMAGES));
+    return (await known<DefaultImages>(remember(context, "default-images", first))) ?? first;
+}
