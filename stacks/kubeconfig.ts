@@ -30,6 +30,7 @@ interface Kubeconfig {
     "current-context"?: string;
     clusters?: { name: string; cluster: Cluster }[];
     contexts?: { name: string; context: { cluster?: string } }[];
+    users?: { name: string; user: object }[];
 }
 
 /** The CA of the cluster that a pod runs on. */
@@ -37,18 +38,34 @@ const IN_CLUSTER = "/var/run/secrets/kubernetes.io/serviceaccount/ca.crt";
 
 /** Undefined if the settings select no cluster. The provider then reports what is missing. */
 export function targetOf(settings: ProviderSettings, env: NodeJS.ProcessEnv = process.env): Target | undefined {
-    const configs = kubeconfigs(settings, env);
-    if (configs.length === 0) {
+    const config = readKubeconfig(settings, env);
+    if (!config) {
         return inCluster(env);
     }
-    const context = settings.context ?? firstOf(configs, (config) => config["current-context"] || undefined);
-    const named = firstOf(configs, ({ contexts }) => contexts?.find(({ name }) => name === context)?.context);
-    const name = settings.cluster ?? named?.cluster;
-    const cluster = firstOf(configs, ({ clusters }) => clusters?.find((each) => each.name === name)?.cluster);
+    const context = settings.context ?? (config["current-context"] || undefined);
+    const name = settings.cluster ?? config.contexts.find((each) => each.name === context)?.context.cluster;
+    const cluster = config.clusters.find((each) => each.name === name)?.cluster;
     return cluster?.server === undefined ? undefined : { context, ...identify(cluster.server, authorityOf(cluster)) };
 }
 
-/** The parsed kubeconfigs, with absolute CA paths. Unreadable files are skipped. */
+/** All files as one, in which the first entry of a name counts. Undefined if no file is readable. */
+export function readKubeconfig(
+    settings: ProviderSettings,
+    env: NodeJS.ProcessEnv = process.env,
+): Required<Kubeconfig> | undefined {
+    const configs = kubeconfigs(settings, env);
+    if (configs.length === 0) {
+        return undefined;
+    }
+    return {
+        "current-context": configs.map((config) => config["current-context"]).find(Boolean) ?? "",
+        clusters: configs.flatMap(({ clusters }) => clusters ?? []),
+        contexts: configs.flatMap(({ contexts }) => contexts ?? []),
+        users: configs.flatMap(({ users }) => users ?? []),
+    };
+}
+
+/** The parsed kubeconfigs, with absolute paths. Unreadable files are skipped. */
 function kubeconfigs({ kubeconfig }: ProviderSettings, env: NodeJS.ProcessEnv): Kubeconfig[] {
     const given = kubeconfig ?? env.KUBECONFIG;
     if (given && /[\n{]/.test(given)) {
@@ -72,17 +89,18 @@ function parsed(read: () => string, directory: string): Kubeconfig[] {
     } catch {
         return [];
     }
-    for (const { cluster } of config?.clusters ?? []) {
-        const file = cluster["certificate-authority"];
-        if (file) {
-            cluster["certificate-authority"] = path.resolve(directory, file);
-        }
-    }
+    config?.clusters?.forEach(({ cluster }) => resolvePaths(cluster, directory));
+    config?.users?.forEach(({ user }) => resolvePaths(user, directory));
     return config ? [config] : [];
 }
 
-const firstOf = <T>(configs: Kubeconfig[], find: (config: Kubeconfig) => T | undefined): T | undefined =>
-    configs.map(find).find((found) => found !== undefined);
+function resolvePaths(entry: object | null, directory: string): void {
+    for (const [field, value] of Object.entries(entry ?? {})) {
+        if (["certificate-authority", "client-certificate", "client-key"].includes(field) && value) {
+            Object.assign(entry!, { [field]: path.resolve(directory, String(value)) });
+        }
+    }
+}
 
 function authorityOf(cluster: Cluster): string | undefined {
     const { "certificate-authority-data": data, "certificate-authority": file } = cluster;

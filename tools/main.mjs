@@ -16,14 +16,6 @@ if (major < 20 || (major === 20 && minor < 19)) {
     process.exit(1);
 }
 
-// Fail before installing anything. Unless the user names a cluster, `up` creates the local one, which needs Linux and
-// root.
-const named = process.env.KUBECONFIG || process.argv.some((argument) => argument.startsWith("--context"));
-if (process.argv[2] === "up" && !named && (process.platform !== "linux" || process.getuid() !== 0)) {
-    console.error("The local cluster needs Linux and root. To use your own cluster: npm run up -- --context NAME");
-    process.exit(1);
-}
-
 installDependencies();
 const child = spawn(process.execPath, ["--import", "tsx", join(root, "tools/cli/main.ts"), ...process.argv.slice(2)], {
     cwd: root,

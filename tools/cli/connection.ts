@@ -5,7 +5,7 @@
 import * as fs from "fs";
 import * as path from "path";
 
-import { CONTEXT } from "../dev-cluster/kubernetes/pki";
+import { hasKindCluster } from "../dev-cluster/kind";
 import { say } from "../support/progress";
 import { withTemporaryDirectory } from "../support/temporary";
 import { find } from "../toolchain/packages";
@@ -15,7 +15,7 @@ import { openSession } from "./session";
 import { pulumiWithSettings } from "./settings-of-stack";
 import { STACK, stackExists } from "./stack";
 import { contextOf, kubeconfigFor } from "./stack-context";
-import { INSIDE, LOCAL, localTarget, namesOwnCluster, refuseInsideLocalShell, targetOf, type Choice } from "./target";
+import { INSIDE, LOCAL, namesOwnCluster, refuseInsideLocalShell, targetOf, type Choice } from "./target";
 
 export interface StackChoice extends Choice {
     stack?: string;
@@ -51,7 +51,10 @@ export async function withConnection<T>(choice: StackChoice, work: (connection: 
 function findManagedStack(choice: Choice): { exists: boolean; problem?: string } {
     if (!namesOwnCluster(choice)) {
         // A first `npm run up` that failed may have left a cluster without a stack, and the shell helps to debug that.
-        return { exists: fs.existsSync(LOCAL.home) || stackExists(localTarget().directory) };
+        const { directory, isKind } = targetOf(choice);
+        const hasCluster = isKind ? hasKindCluster(directory) : fs.existsSync(LOCAL.home);
+        // With --kind, the user's selected stack is certainly not meant.
+        return { exists: choice.kind || hasCluster || stackExists(directory) };
     }
     try {
         return { exists: stackExists(targetOf(choice).directory) };
@@ -73,9 +76,9 @@ function noStack(managedProblem: string | undefined, pulumiProblem: string): str
 }
 
 async function connectManaged(choice: Choice): Promise<Connection> {
-    const { stack, enter, target } = await openSession(choice);
+    const { stack, enter, target, context } = await openSession(choice);
     if (!target.own) {
-        say(`- using the local cluster: context ${CONTEXT}, stack ${STACK} of \`npm run up\``);
+        say(`- using the local cluster: context ${context}, stack ${STACK} of \`npm run up\``);
     }
     return {
         enter,

@@ -2,6 +2,7 @@
 import * as fs from "fs";
 import * as path from "path";
 
+import { deleteKindCluster, hasKindCluster } from "../dev-cluster/kind";
 import { localClusterStatus, stopLocalCluster } from "../dev-cluster/kubernetes";
 import { withLock } from "../support/lock";
 import { say } from "../support/progress";
@@ -12,6 +13,9 @@ import { confirmation, LOCAL, targetOf, type Choice, type Target } from "./targe
 
 export async function down(choice: Choice): Promise<number> {
     const target = targetOf(choice);
+    if (target.isKind) {
+        return downKind(target);
+    }
     return target.own ? withSession(choice, false, (session) => destroy(session, choice)) : downLocal(choice, target);
 }
 
@@ -40,6 +44,21 @@ async function downLocal(choice: Choice, target: Target): Promise<number> {
         fs.rmSync(target.directory, { recursive: true, force: true });
         say(
             "- removed the local cluster and the stack, so `pulumi stack rm` is not needed; the tools stay in the cache",
+        );
+        return 0;
+    });
+}
+
+/** The stack has nothing outside the cluster, so it needs no `pulumi destroy`. */
+function downKind({ directory }: Target): Promise<number> {
+    return withLock(path.join(directory, "lock"), "the stack", async () => {
+        const exists = hasKindCluster(directory);
+        await deleteKindCluster(directory);
+        fs.rmSync(directory, { recursive: true, force: true });
+        say(
+            exists
+                ? "- removed the kind cluster and the stack; the tools stay in the cache"
+                : "- nothing to remove: `npm run up` has created no kind cluster",
         );
         return 0;
     });

@@ -1,16 +1,20 @@
 /** Opens the stack that `npm run up` manages, together with its target and its Kubernetes cluster. */
 import * as path from "path";
 
+import { createKindCluster, openKindCluster } from "../dev-cluster/kind";
 import { localClusterStatus, startLocalCluster, type LocalCluster } from "../dev-cluster/kubernetes";
+import { CONTEXT } from "../dev-cluster/kubernetes/pki";
 import { withLock } from "../support/lock";
 import { say } from "../support/progress";
 import { resolveTools } from "../toolchain";
 import { clusterTools } from "../toolchain/cluster";
 import { openStack, STACK, type Stack } from "./stack";
-import { kubeconfigOf, LOCAL, targetOf, type Choice, type Target } from "./target";
+import { kubeconfigFor } from "./stack-context";
+import { LOCAL, targetOf, type Choice, type Target } from "./target";
 
 export interface Session {
     target: Target;
+    context: string;
     stack: Stack;
     /** The command prefix that runs a program where it can reach the cluster's addresses. */
     enter: string[];
@@ -38,14 +42,27 @@ async function open(target: Target, start: boolean): Promise<Session> {
     if (target.own) {
         const { context, server } = target.own;
         say(`- using your cluster: context ${context}, server ${server}, stack ${STACK} of \`npm run up\``);
-        const kubeconfig = kubeconfigOf(target.directory, target.own);
-        return { target, stack: await openStack(target.directory, kubeconfig, [], []), enter: [] };
+        const kubeconfig = kubeconfigFor(target.own, target.directory);
+        return { target, context, stack: await openStack(target.directory, kubeconfig, [], []), enter: [] };
+    }
+    if (target.isKind) {
+        if (start) {
+            await createKindCluster(target.directory, "To use your own cluster instead: npm run up -- --context NAME");
+        }
+        const { context, kubeconfig, kubectl } = await openKindCluster(target.directory);
+        const stack = await openStack(target.directory, kubeconfig, [], [path.dirname(kubectl)]);
+        return { target, context, stack, enter: [] };
     }
     const cluster = await localCluster(start);
     const tools = await resolveTools(CLIENTS);
     const directories = [...new Set(Object.values(tools).map((file) => path.dirname(file)))];
     const { kubeconfig, enter } = cluster;
-    return { target, stack: await openStack(target.directory, kubeconfig, enter, directories), enter };
+    return {
+        target,
+        context: CONTEXT,
+        stack: await openStack(target.directory, kubeconfig, enter, directories),
+        enter,
+    };
 }
 
 async function localCluster(start: boolean): Promise<LocalCluster> {

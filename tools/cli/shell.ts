@@ -11,6 +11,12 @@ import { find } from "../toolchain/packages";
 import { withConnection, type StackChoice } from "./connection";
 import { CLI_BIN } from "./etcd-cluster";
 
+/** The option that skips a shell's startup files. Those could point KUBECONFIG, PATH or an alias at another cluster. */
+const NO_STARTUP_FILES: Record<string, string> = { bash: "--norc", zsh: "--no-rcs", fish: "--no-config" };
+
+/** Without its startup files, bash would cut the user's history file to its default size. */
+const PLAIN_SHELL = { ENV: undefined, BASH_ENV: undefined, PROMPT_COMMAND: undefined, HISTFILE: "", PS1: "(etcd) $ " };
+
 export function shell(choice: StackChoice, command: string[]): Promise<number> {
     return withConnection(choice, async (connection) => {
         const { enter, env } = await connection.shell();
@@ -24,15 +30,16 @@ export function shell(choice: StackChoice, command: string[]): Promise<number> {
                 say(`- PULUMI_STACK is ${env.PULUMI_STACK} in this shell and overrides \`pulumi stack select\``);
             }
         }
-        return show([...enter, ...argvOf(command)], { cwd: CHECKOUT, env });
+        return show([...enter, ...argvOf(command)], { cwd: CHECKOUT, env: { ...env, ...PLAIN_SHELL } });
     });
 }
 
 /** Separate arguments are passed on unchanged. Joined into one command line, a shell would split them again. */
 function argvOf(command: string[]): string[] {
-    const program = process.env.SHELL || "/bin/sh";
+    const option = NO_STARTUP_FILES[path.basename(process.env.SHELL ?? "")];
+    const program = option ? [process.env.SHELL!, option] : ["/bin/sh"];
     if (command.length === 0) {
-        return [program];
+        return program;
     }
-    return command.length === 1 ? [program, "-c", ...command] : ["/bin/sh", "-c", 'exec "$@"', "sh", ...command];
+    return command.length === 1 ? [...program, "-c", ...command] : ["/bin/sh", "-c", 'exec "$@"', "sh", ...command];
 }

@@ -6,10 +6,8 @@ import * as fs from "fs";
 import * as os from "os";
 import * as path from "path";
 
-import { parse } from "yaml";
-
 import type { ProviderSettings } from "../../components/etcd-cluster/preflight/provider-settings";
-import { targetOf } from "../../stacks/kubeconfig";
+import { readKubeconfig, targetOf } from "../../stacks/kubeconfig";
 import { CHECKOUT } from "../support/paths";
 import type { SelectedStack } from "./selected-stack";
 import { defaultKubeconfig } from "./target";
@@ -69,21 +67,15 @@ function resolved(kubeconfig: string | undefined): string | undefined {
  * takes precedence: kubectl neither follows nor changes the current context of the user's own file.
  */
 export function kubeconfigFor({ context, kubeconfig, cluster }: ProviderSettings, directory: string): string {
+    fs.mkdirSync(directory, { recursive: true, mode: 0o700 });
     const write = (name: string, text: string) => {
         fs.writeFileSync(path.join(directory, name), text, { mode: 0o600 });
         return path.join(directory, name);
     };
     const given = kubeconfig ?? defaultKubeconfig();
     const files = isContent(given) ? [write("kubeconfig.yaml", given)] : given.split(path.delimiter);
-    const contexts = cluster ? [{ name: context, context: { ...findContext(files, context), cluster } }] : undefined;
+    const named = readKubeconfig({ kubeconfig: given })?.contexts.find(({ name }) => name === context);
+    const contexts = cluster ? [{ name: context, context: { ...named?.context, cluster } }] : undefined;
     const selection = { apiVersion: "v1", kind: "Config", "current-context": context, contexts };
     return [write("context.yaml", JSON.stringify(selection)), ...files].join(path.delimiter);
-}
-
-function findContext(files: string[], name: string | undefined): object | undefined {
-    type Kubeconfig = { contexts?: { name: string; context: object }[] } | null;
-    return files
-        .filter((file) => fs.existsSync(file))
-        .flatMap((file) => (parse(fs.readFileSync(file, "utf8")) as Kubeconfig)?.contexts ?? [])
-        .find((each) => each.name === name)?.context;
 }

@@ -8,21 +8,23 @@ import * as fs from "fs";
 import * as os from "os";
 import * as path from "path";
 
-import { KubeConfig } from "@kubernetes/client-node";
-
+import { readKubeconfig, targetOf as findCluster } from "../../stacks/kubeconfig";
+import { hasKindCluster } from "../dev-cluster/kind";
 import { localClusterUnavailable } from "../dev-cluster/kubernetes";
 import { cacheDirectory } from "../support/paths";
 
 export interface Choice {
     context?: string;
+    kind?: boolean;
     yes?: boolean;
 }
 
 export interface Target {
     /** Holds the state, the settings and the passphrase of this target's stack. */
     directory: string;
-    /** The user's cluster. Undefined for the local cluster. */
+    /** The user's cluster. Undefined for the built-in cluster and for kind. */
     own?: { context: string; server: string; kubeconfig: string };
+    isKind?: boolean;
 }
 
 /** The local cluster that `npm run up` creates. */
@@ -39,24 +41,24 @@ export function refuseInsideLocalShell(): void {
     }
 }
 
-export const namesOwnCluster = ({ context }: Choice) => context !== undefined || Boolean(process.env.KUBECONFIG);
+export const namesOwnCluster = ({ context, kind }: Choice): boolean =>
+    !kind && (context !== undefined || Boolean(process.env.KUBECONFIG));
 
-export const localTarget = (): Target => ({ directory: cacheDirectory("stacks", "local") });
+/** If only the kind cluster exists, no command needs `--kind` again. */
+function localTarget({ kind }: Choice): Target {
+    const directory = cacheDirectory("stacks", "kind");
+    const isKind = kind || (hasKindCluster(directory) && !fs.existsSync(LOCAL.home)) || localClusterUnavailable();
+    return isKind ? { directory, isKind: true } : { directory: cacheDirectory("stacks", "local") };
+}
 
 export const defaultKubeconfig = () => process.env.KUBECONFIG || path.join(os.homedir(), ".kube/config");
 
-export function targetOf({ context }: Choice): Target {
+export function targetOf(choice: Choice): Target {
     refuseInsideLocalShell();
-    if (!namesOwnCluster({ context })) {
-        const reason = localClusterUnavailable();
-        if (reason) {
-            throw new Error(
-                `the local cluster cannot run here: ${reason} To use your own cluster: npm run up -- --context NAME`,
-            );
-        }
-        return localTarget();
+    if (!namesOwnCluster(choice)) {
+        return localTarget(choice);
     }
-    const own = ownCluster(context);
+    const own = ownCluster(choice.context);
     const key = crypto.createHash("sha256").update(`${own.context}\n${own.server}`).digest("hex").slice(0, 12);
     return { directory: cacheDirectory("stacks", key), own };
 }
@@ -66,36 +68,21 @@ export function confirmation({ own }: Target, { yes }: Choice): string[] {
     return own && !yes && process.stdin.isTTY ? [] : ["--yes"];
 }
 
-/**
- * The KUBECONFIG for everything that runs against a user's cluster. The first file takes precedence, and it only
- * selects the chosen context. So kubectl in `npm run shell` uses that context too, and `kubectl config use-context`
- * there does not change the user's own file.
- */
-export function kubeconfigOf(directory: string, { context, kubeconfig }: NonNullable<Target["own"]>): string {
-    fs.mkdirSync(directory, { recursive: true, mode: 0o700 });
-    const file = path.join(directory, "context.yaml");
-    // JSON is valid YAML, and it quotes any name correctly.
-    fs.writeFileSync(file, JSON.stringify({ apiVersion: "v1", kind: "Config", "current-context": context }));
-    return [file, kubeconfig].join(path.delimiter);
-}
-
 /** Reads the chosen context and its server from the kubeconfig, as kubectl does. */
 function ownCluster(context: string | undefined): { context: string; server: string; kubeconfig: string } {
     const kubeconfig = defaultKubeconfig();
-    const missing = kubeconfig.split(path.delimiter).filter((file) => file && !fs.existsSync(file));
-    if (missing.length > 0) {
-        throw new Error(`there is no kubeconfig at ${missing.join(", ")}`);
+    const config = readKubeconfig({ kubeconfig });
+    if (!config) {
+        throw new Error(`there is no readable kubeconfig at ${kubeconfig}`);
     }
-    const config = new KubeConfig();
-    // As in kubectl, the first file that sets a current context wins.
-    config.loadFromDefault(undefined, true);
-    const name = context ?? config.getCurrentContext();
-    const cluster = config.getCluster(config.getContextObject(name)?.cluster ?? "");
+    const name = context ?? config["current-context"];
+    const cluster = findCluster({ kubeconfig, context: name });
     if (!cluster) {
-        const known = config.getContexts().map((each) => each.name);
+        const known = config.contexts.map((each) => each.name);
         throw new Error(
             `${kubeconfig} has no usable context "${name}". Its contexts are: ${known.join(", ") || "none"}`,
         );
     }
-    return { context: name, server: cluster.server, kubeconfig };
+    // The address is part of the name of the stack's directory, which has never included a final slash.
+    return { context: name, server: cluster.server.replace(/\/$/, ""), kubeconfig };
 }

@@ -1,6 +1,5 @@
 /** `npm run up`: starts the local cluster unless the user named one, runs `pulumi up`, and shows the member table. */
 import { NO_KUBECTL } from "../../cli/cluster/kubectl";
-import { CONTEXT } from "../dev-cluster/kubernetes/pki";
 import { duration, say } from "../support/progress";
 import { locationOf } from "./cluster-of-stack";
 import { runOn } from "./etcd-cluster";
@@ -11,9 +10,8 @@ import { confirmation, type Choice } from "./target";
 
 export async function up(choice: Choice): Promise<number> {
     const start = Number(process.env.COMMAND_STARTED ?? Date.now());
-    return withSession(choice, true, async ({ stack, target, enter }) => {
+    return withSession(choice, true, async ({ stack, target, context, enter }) => {
         await prepareStack(stack);
-        const context = target.own?.context ?? CONTEXT;
         await stack.read("config", "set", "kubernetes:context", context, "--stack", STACK);
         const options = ["--stack", STACK, "--suppress-permalink=true", ...confirmation(target, choice)];
         const status = await stack.pulumi("up", ...options);
@@ -25,7 +23,7 @@ export async function up(choice: Choice): Promise<number> {
         } else {
             say(`- the cluster is up; no member table, because ${NO_KUBECTL}`);
         }
-        const sameTarget = target.own ? ` -- --context ${context}` : "";
+        const sameTarget = target.own ? ` -- --context ${context}` : choice.kind ? " -- --kind" : "";
         const next = ["status", "shell", "down"].map((command) => `npm run ${command}${sameTarget}`);
         say(`- done in ${duration(Date.now() - start)}. Next: ${next.join(", ")}`);
         return 0;

@@ -6,7 +6,7 @@ import { CHECKOUT } from "../support/paths";
 import { say } from "../support/progress";
 import { collect } from "../support/run";
 import { resolveTools } from "../toolchain";
-import { find, systemTools } from "../toolchain/packages";
+import { find } from "../toolchain/packages";
 import { sourceFiles } from "./source-files";
 
 /** The shipped scripts source their libraries relative to this directory. */
@@ -21,7 +21,7 @@ function isShell(file: string): boolean {
 
 /** Returns the findings, or "" if there are none. */
 async function checkShell(files: string[]): Promise<string> {
-    const { shellcheck } = await systemTools(["shellcheck"]);
+    const { shellcheck } = await resolveTools(["shellcheck"]);
     const argv = [shellcheck!, `--source-path=${SHIPPED_SCRIPTS}`, ...files];
     const { status, stdout, stderr } = await collect(argv, { cwd: CHECKOUT });
     return status === 0 ? "" : `shellcheck failed:\n${stdout}${stderr}`;
@@ -33,7 +33,8 @@ async function checkGo(files: string[]): Promise<string> {
     // Some installations link only `go` into PATH.
     const gofmt = find("gofmt") ?? (go && find("gofmt", path.dirname(fs.realpathSync(go))));
     if (!gofmt) {
-        return "gofmt is not on PATH. Install Go (https://go.dev/dl/), which the test toolchain needs too.";
+        say("- the Go files were not checked: gofmt is not on PATH");
+        return process.env.CI === "true" ? "With CI=true, that is a failure. Install Go." : "";
     }
     const { status, stdout, stderr } = await collect([gofmt, "-l", ...files], { cwd: CHECKOUT });
     // gofmt exits with 0 even when it lists files.

@@ -1,9 +1,13 @@
 /** Which tiers `npm test` and `npm run test:all` run, and in which order. */
+import { check } from "./check-tier";
 import type { Plan } from "./tier";
 import * as tiers from "./tiers";
 
 /** The files of tests/scripts that `npm test` runs on every commit. `npm run test:all` runs the others. */
 const CORE_SCRIPTS: string[] = ["bootstrap", "loss", "backup-restore"];
+
+/** Where the journey cannot run, the check on kind takes its place. */
+const needsKind = tiers.journey.unavailable() !== undefined;
 
 export const PLAN: Plan = {
     gate: [
@@ -11,7 +15,11 @@ export const PLAN: Plan = {
         [tiers.typecheck, tiers.functions],
     ],
     // Nothing takes longer than the journey, so it does not wait for the unit tests.
-    rest: [[tiers.journey], [tiers.unit], [tiers.coreScripts(CORE_SCRIPTS), tiers.interruptions, tiers.explore]],
+    rest: [
+        [tiers.journey, ...(needsKind ? [check] : [])],
+        [tiers.unit],
+        [tiers.coreScripts(CORE_SCRIPTS), tiers.interruptions, tiers.explore],
+    ],
     extended: [
         tiers.scripts,
         tiers.archive,
@@ -26,5 +34,5 @@ export const PLAN: Plan = {
         tiers.availability,
         tiers.migration,
     ],
-    apart: [tiers.cancel, tiers.commands, tiers.performance],
+    apart: [tiers.cancel, tiers.commands, tiers.performance, ...(needsKind ? [] : [check])],
 };

@@ -2,6 +2,7 @@
 import * as fs from "fs";
 import * as path from "path";
 
+import { deleteKindCluster } from "../dev-cluster/kind";
 import { startLocalCluster, stopLocalCluster } from "../dev-cluster/kubernetes";
 import { withLock } from "../support/lock";
 import { cacheDirectory } from "../support/paths";
@@ -18,7 +19,9 @@ const workOf = (name: string): string => cacheDirectory(name);
 const NESTED_CLUSTERS = ["other-cluster", "cache/clusters/dev"];
 
 async function removeCluster(name: string): Promise<void> {
-    for (const home of [homeOf(name), ...NESTED_CLUSTERS.map((nested) => path.join(workOf(name), nested))]) {
+    await deleteKindCluster(workOf(name));
+    const homes = [homeOf(name), ...NESTED_CLUSTERS.map((nested) => path.join(workOf(name), nested))];
+    for (const home of homes.filter((each) => fs.existsSync(each))) {
         await stopLocalCluster({ home });
     }
     fs.rmSync(workOf(name), { recursive: true, force: true });

@@ -11,7 +11,7 @@ import { clientPrograms } from "../toolchain/client-programs";
 import { clusterTools } from "../toolchain/cluster";
 import { certManagerDefinitions, prometheusOperatorDefinitions } from "../toolchain/definitions";
 import { examplePrograms } from "../toolchain/example-programs";
-import { systemTools } from "../toolchain/packages";
+import { programsUnavailable, systemTools } from "../toolchain/packages";
 import { patroniEnvironment } from "../toolchain/patroni";
 import { ADOPTED_ETCD, CHART_ETCDS, OTHER_ETCDS } from "../toolchain/pins";
 import { chartEtcd, otherEtcd } from "../toolchain/recipes";
@@ -24,19 +24,16 @@ import type { Prepared, Request, Session, Tier } from "./tier";
 
 const testFile = (name: string): string => path.join(CHECKOUT, "tests", `${name}.test.ts`);
 
-/** An npm script that counts as one test. `programs`: what it needs from the system. */
-const command = (name: string, programs: string[] = []): Tier => ({
+/** An npm script that counts as one test. */
+const command = (name: string): Tier => ({
     name,
     unavailable: () => undefined,
     open: () => ({
-        prepare: async () => {
-            await installing(() => systemTools(programs));
-            return { argv: ["npm", "run", "--silent", name], env: process.env, isOneTest: true };
-        },
+        prepare: async () => ({ argv: ["npm", "run", "--silent", name], env: process.env, isOneTest: true }),
     }),
 });
 
-export const lint = command("lint", ["shellcheck"]);
+export const lint = command("lint");
 export const typecheck = command("typecheck");
 export const tarball = command("package");
 
@@ -59,16 +56,20 @@ function inSandbox(environment: () => Promise<NodeJS.ProcessEnv>, timeoutSeconds
 
 /** The environment of the function tests, which the mutation tests use too. */
 export async function functionsEnvironment(): Promise<NodeJS.ProcessEnv> {
-    return withTools(await systemTools(["busybox", "unshare", "shellcheck"]));
+    return withTools(await systemTools(["busybox", "unshare"]));
 }
 
 /** Single functions of the scripts, and static checks of their text. */
 export const functions: Tier = {
     name: "functions",
     files: () => testsOf("functions"),
-    unavailable: sandboxUnavailable,
+    unavailable: () => sandboxUnavailable() ?? programsUnavailable(["busybox"]),
     open: ({ grep }) => inSandbox(functionsEnvironment, 120, grep),
 };
+
+/** The checker is built with Go, and Kubernetes comes in archives. */
+const scriptsUnavailable = (): string | undefined =>
+    sandboxUnavailable() ?? programsUnavailable(["busybox", "go", "unzip", "zstd"]);
 
 const ETCD_AND_API = ["etcd", "etcdctl", "etcdutl", "kubernetes"];
 
@@ -90,7 +91,7 @@ export const scripts: Tier = {
     tools: SCRIPTS,
     files: () => testsOf("scripts"),
     processes: 2,
-    unavailable: sandboxUnavailable,
+    unavailable: scriptsUnavailable,
     open: ({ grep }) => inSandbox(scriptsEnvironment, 900, grep),
 };
 
@@ -101,7 +102,7 @@ export const archive: Tier = {
     name: "archive",
     tools: ARCHIVE,
     files: () => testsOf("archive"),
-    unavailable: sandboxUnavailable,
+    unavailable: scriptsUnavailable,
     open: ({ grep }) =>
         inSandbox(
             async () =>
@@ -147,7 +148,7 @@ export const interruptions: Tier = {
     name: "interruptions",
     tools: SANDBOXED,
     files: () => testsOf("chaos/interruptions"),
-    unavailable: sandboxUnavailable,
+    unavailable: scriptsUnavailable,
     open: ({ grep, byName }) => {
         // mocha's --grep cannot select these tests: they are known only after the scripts have run once without a kill.
         const settings = byName
@@ -167,7 +168,7 @@ export const explore: Tier = {
     name: "explore",
     tools: SANDBOXED,
     files: () => testsOf("chaos/explore"),
-    unavailable: sandboxUnavailable,
+    unavailable: scriptsUnavailable,
     open: () => inSandbox(() => leanEnvironment({}), 0),
 };
 

@@ -1,6 +1,6 @@
 /**
  * Downloads published binaries and checks their SHA-256. If the site is unreachable, the attempt fails within seconds and
- * is not repeated for some hours.
+ * is remembered for some hours.
  */
 import * as crypto from "crypto";
 import * as fs from "fs";
@@ -25,7 +25,7 @@ export function rememberUnreachable(site: string): void {
     fs.writeFileSync(cacheDirectory("unreachable", site), "");
 }
 
-/** A .tar.gz, .zip or .conda file, with its checksum or the URL of a file in the format of sha256sum. */
+/** A program or a .tar.gz, .zip or .conda file, with its checksum or the URL of a file in the format of sha256sum. */
 export type Archive = { url: string } & ({ sha256: string } | { checksums: string });
 
 /**
@@ -34,7 +34,7 @@ export type Archive = { url: string } & ({ sha256: string } | { checksums: strin
  */
 export async function download(archives: Archive[], programs: string[], directory: string): Promise<boolean> {
     const sites = archives.map(({ url }) => new URL(url).hostname);
-    if (archives.length === 0 || sites.some(isKnownUnreachable)) {
+    if (archives.length === 0) {
         return false;
     }
     const work = `${directory}.downloading`;
@@ -51,8 +51,12 @@ export async function download(archives: Archive[], programs: string[], director
                 return false;
             }
             verify(fetched.content, fetched.checksums, name);
-            fs.writeFileSync(path.join(work, name), fetched.content);
-            await unpack(path.join(work, name), path.join(work, "unpacked"));
+            if (path.extname(name) === "") {
+                fs.writeFileSync(path.join(work, "unpacked", programs[0]!), fetched.content, { mode: 0o755 });
+            } else {
+                fs.writeFileSync(path.join(work, name), fetched.content);
+                await unpack(path.join(work, name), path.join(work, "unpacked"));
+            }
         }
         gather(path.join(work, "unpacked"), programs, path.join(work, "bin"));
         fs.renameSync(path.join(work, "bin"), directory);
@@ -63,10 +67,7 @@ export async function download(archives: Archive[], programs: string[], director
 }
 
 async function fetchArchive(archive: Archive, report: Report): Promise<{ content: Buffer; checksums: string }> {
-    const checksums =
-        "sha256" in archive
-            ? `${archive.sha256}  ${path.posix.basename(archive.url)}`
-            : await (await request(archive.checksums)).text();
+    const checksums = "sha256" in archive ? archive.sha256 : await (await request(archive.checksums)).text();
     const response = await request(archive.url);
     const total = Number(response.headers.get("content-length"));
     const parts: Uint8Array[] = [];
@@ -96,7 +97,7 @@ async function request(url: string): Promise<Response> {
 
 function verify(archive: Buffer, checksums: string, name: string): void {
     const sum = crypto.createHash("sha256").update(archive).digest("hex");
-    if (!checksums.split("\n").some((line) => line.trim() === `${sum}  ${name}`)) {
+    if (!checksums.split("\n").some((line) => [sum, `${sum}  ${name}`].includes(line.trim()))) {
         throw new Error(`${name} does not match its published checksum. Nothing was installed.`);
     }
 }

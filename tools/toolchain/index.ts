@@ -11,8 +11,8 @@ import { withLock } from "../support/lock";
 import { cacheDirectory } from "../support/paths";
 import { say } from "../support/progress";
 import { build } from "./build";
-import { download } from "./download";
-import { find } from "./packages";
+import { download, isKnownUnreachable } from "./download";
+import { find, systemTools } from "./packages";
 import { versionArgsOf, RECIPES, type Recipe } from "./recipes";
 import { RELEASES } from "./releases";
 
@@ -72,7 +72,14 @@ async function hasAcceptedVersion(file: string, versionArgs: string[], recipe: R
 async function install(name: string): Promise<Record<string, string>> {
     const directory = directoryOf(name);
     fs.rmSync(directory, { recursive: true, force: true });
-    if (!(await download(RELEASES[name] ?? [], Object.keys(RECIPES[name]!.programs), directory))) {
+    const archives = RELEASES[name] ?? [];
+    // A site that was unreachable is skipped only if the program can be built instead.
+    const canBuild = !RECIPES[name]!.isPackaged && find("go") !== undefined;
+    const isSkipped = canBuild && archives.some(({ url }) => isKnownUnreachable(new URL(url).hostname));
+    if (isSkipped || !(await download(archives, Object.keys(RECIPES[name]!.programs), directory))) {
+        if (RECIPES[name]!.isPackaged) {
+            return systemTools([name]);
+        }
         await build(name, RECIPES[name]!, directory);
     }
     return inCache(name)!;

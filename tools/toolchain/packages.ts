@@ -63,10 +63,20 @@ export async function systemTools(programs: string[]): Promise<Record<string, st
     return Object.fromEntries(programs.map((program) => [program, find(program)!]));
 }
 
+const canInstall = (): boolean => find("apt-get") !== undefined && process.getuid?.() === 0;
+
+/** Names the programs that are missing and cannot be installed. Undefined if there are none. */
+export function programsUnavailable(programs: string[]): string | undefined {
+    const missing = programs.filter((program) => !find(program) && !(program in PACKAGES && canInstall()));
+    return missing.length > 0
+        ? `it needs ${missing.map((program) => PACKAGES[program] ?? program).join(", ")}.`
+        : undefined;
+}
+
 /** Installs Debian packages. If it cannot, it throws and names them. */
 export async function install(packages: string[]): Promise<void> {
     const names = packages.join(" ");
-    if (!find("apt-get") || process.getuid?.() !== 0) {
+    if (!canInstall()) {
         throw new Error(
             `required programs are missing. Install these packages (Debian names) with your package manager: ${names}`,
         );

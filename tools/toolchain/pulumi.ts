@@ -67,7 +67,7 @@ async function missing(pulumi: string, home: string, env: NodeJS.ProcessEnv): Pr
     const directories = (process.env.PATH ?? "").split(":").filter((directory) => !hasStandIns(directory));
     const onPath = (program: string) => find(program, directories.join(":"));
     const host = "pulumi-language-nodejs";
-    if (!fs.existsSync(path.join(path.dirname(pulumi), host)) && !onPath(host)) {
+    if (!fs.existsSync(path.join(path.dirname(fs.realpathSync(pulumi)), host)) && !onPath(host)) {
         programs.push(host);
     }
     for (const provider of PROVIDERS) {
@@ -94,7 +94,8 @@ async function install(pulumi: string, provider: string, version: string, env: N
     }
     const argv = [pulumi, "plugin", "install", "resource", provider, `v${version}`, "--non-interactive"];
     return withLock(cacheDirectory("pulumi-home.lock"), "the provider download", async () => {
-        const fetching = () => collect(argv, { env, timeout: 120_000 });
+        // No timeout: a slow download must not end with stand-ins on the user's cluster.
+        const fetching = () => collect(argv, { env });
         const { status, stderr } = await step(`fetching the official provider ${provider} ${version}`, fetching);
         if (status !== 0) {
             say(`- cannot fetch the official provider ${provider} ${version}: ${stderr.trim().split("\n").pop()}`);

@@ -13,13 +13,17 @@ import {
     BENCHMARK,
     COREDNS,
     ETCD,
+    KIND,
     KUBE_NETWORK_POLICIES,
+    KUBECTL,
     KUBERNETES,
     MIN_PULUMI,
     OTHER_ETCDS,
+    PROMTOOL,
     PULUMI,
     PULUMI_YAML,
     RCLONE,
+    SHELLCHECK,
     VERSITYGW,
 } from "./pins";
 
@@ -40,6 +44,8 @@ export interface Recipe {
     source?: string;
     /** Build from a copy of the module's source tree, with its local `replace` directives rewritten. */
     unpack?: boolean;
+    /** It is never built. Without a download, it comes from the system's packages. */
+    isPackaged?: boolean;
 }
 
 /** Whether version `a` is at least `b`, compared numerically. */
@@ -68,7 +74,32 @@ const RESIDENT_KUBECTL = path.join(CHECKOUT, "tests/support/kubectl");
 /** Generates the component's Go and Python SDKs. */
 const SDK = path.join(__dirname, "sdk");
 const COMPONENT = "k8s.io/component-base/version";
-const [KUBE_MAJOR, KUBE_MINOR] = KUBERNETES.split(".");
+
+function kubernetes(version: string, programs: string[]): Recipe {
+    const [major, minor] = version.split(".");
+    return {
+        version,
+        programs: Object.fromEntries(programs.map((name) => [name, `./cmd/${name}`])),
+        versionArgs: ["--version"],
+        accepts: mentions(version),
+        modules: [`k8s.io/kubernetes@v${version}`],
+        unpack: true,
+        values: {
+            [`${COMPONENT}.gitVersion`]: `v${version}`,
+            [`${COMPONENT}.gitMajor`]: major!,
+            [`${COMPONENT}.gitMinor`]: minor!,
+        },
+    };
+}
+
+const packaged = (program: string, version: string, accepted: RegExp): Recipe => ({
+    version,
+    programs: { [program]: program },
+    versionArgs: ["--version"],
+    accepts: (printed) => accepted.test(printed),
+    modules: [],
+    isPackaged: true,
+});
 
 /** The recipe for one program of the add-ons module. */
 function addon(version: string, program: string, main: string): Recipe {
@@ -126,23 +157,24 @@ export const RECIPES: Record<string, Recipe> = {
         accepts: mentions(ETCD),
         modules: [`go.etcd.io/etcd/etcdutl/v3@v${ETCD}`],
     },
-    kubernetes: {
-        version: KUBERNETES,
-        programs: Object.fromEntries(
-            ["kubectl", "kube-apiserver", "kube-controller-manager", "kube-scheduler", "kubelet", "kube-proxy"].map(
-                (name) => [name, `./cmd/${name}`],
-            ),
-        ),
-        versionArgs: ["--version"],
-        accepts: mentions(KUBERNETES),
-        modules: [`k8s.io/kubernetes@v${KUBERNETES}`],
-        unpack: true,
-        values: {
-            [`${COMPONENT}.gitVersion`]: `v${KUBERNETES}`,
-            [`${COMPONENT}.gitMajor`]: KUBE_MAJOR!,
-            [`${COMPONENT}.gitMinor`]: KUBE_MINOR!,
-        },
+    kubernetes: kubernetes(KUBERNETES, [
+        "kubectl",
+        "kube-apiserver",
+        "kube-controller-manager",
+        "kube-scheduler",
+        "kubelet",
+        "kube-proxy",
+    ]),
+    kubectl: kubernetes(KUBECTL, ["kubectl"]),
+    kind: {
+        version: KIND,
+        programs: { kind: "sigs.k8s.io/kind" },
+        versionArgs: ["version"],
+        accepts: mentions(KIND),
+        modules: [`sigs.k8s.io/kind@v${KIND}`],
     },
+    shellcheck: packaged("shellcheck", SHELLCHECK, /version: 0\.(9|10|11)\./),
+    promtool: packaged("promtool", PROMTOOL, /version 2\./),
     "resident-kubectl": {
         get version() {
             return hashOfSource(RESIDENT_KUBECTL);

@@ -2,10 +2,11 @@
 import * as fs from "fs";
 
 import type { Archive } from "./download";
-import { ACTIONLINT, COREDNS, ETCD, KUBERNETES, PULUMI, RCLONE } from "./pins";
+import { ACTIONLINT, COREDNS, ETCD, KIND, KUBECTL, KUBERNETES, PROMTOOL, PULUMI, RCLONE, SHELLCHECK } from "./pins";
 
 const GO_ARCH = process.arch === "x64" ? "amd64" : process.arch;
-const isLinux = process.platform === "linux";
+const OS = process.platform;
+const isLinux = OS === "linux";
 
 const onGitHub = (repository: string, version: string): string =>
     `https://github.com/${repository}/releases/download/v${version}`;
@@ -18,7 +19,6 @@ const CONDA: Record<string, string> = {
     "kubernetes-client-1.33.4-hc050d84_0": "70e226ee1a834aa3d9d7010cdeebc5f51f52b0c370fb34e62a8ff1c8b4af32a1",
     "kubernetes-node-1.33.4-hc050d84_0": "9b18045f00f969cfd1691a7744bdd536e531c80b01178b73fadfc3fc181cb8aa",
     "kubernetes-server-1.33.4-hc050d84_0": "a961963d4f91b4763933e3ca79fe67572a9a3a3826b1dfea4e159d0aca2f4cb9",
-    "actionlint-1.7.12-h8bc977c_0": "1fff5ee0d83045ef90104ca83f52b4c44feb4ab2036fc7903fe9733f50721209",
 };
 
 /** The files that every container needs. conda-forge's kubectl uses no library, but unlike the official one a loader. */
@@ -31,9 +31,28 @@ function fromConda(name: string, version: string): Archive[] {
 }
 
 /** `checksums` is a file in the same directory as the archive. */
-const forLinux = (directory: string, file: string, checksums: string): Archive[] =>
-    isLinux ? [{ url: `${directory}/${file}`, checksums: `${directory}/${checksums}` }] : [];
+const published = (directory: string, file: string, checksums: string): Archive[] => [
+    { url: `${directory}/${file}`, checksums: `${directory}/${checksums}` },
+];
 
+const forLinux: typeof published = (...place) => (isLinux ? published(...place) : []);
+
+/** ShellCheck publishes no checksum file either. */
+const SHELLCHECK_SHA256: Record<string, string> = {
+    "darwin.aarch64": "339b930feb1ea764467013cc1f72d09cd6b869ebf1013296ba9055ab2ffbd26f",
+    "darwin.x86_64": "c2c15e08df0e8fbc374c335b230a7ee958c313fa5714817a59aa59f1aa594f51",
+    "linux.aarch64": "68a8133197a50beb8803f8d42f9908d1af1c5540d4bb05fdfca8c1fa47decefc",
+    "linux.x86_64": "b7af85e41cc99489dcc21d66c6d5f3685138f06d34651e6d34b42ec6d54fe6f6",
+};
+
+function shellcheck(): Archive[] {
+    const machine = `${OS}.${process.arch.replace("x64", "x86_64").replace("arm64", "aarch64")}`;
+    const url = `${onGitHub("koalaman/shellcheck", SHELLCHECK)}/shellcheck-v${SHELLCHECK}.${machine}.tar.gz`;
+    const sha256 = SHELLCHECK_SHA256[machine];
+    return sha256 ? [{ url, sha256 }] : [];
+}
+
+const kind = `kind-${OS}-${GO_ARCH}`;
 const etcd = forLinux(onGitHub("etcd-io/etcd", ETCD), `etcd-v${ETCD}-linux-${GO_ARCH}.tar.gz`, "SHA256SUMS");
 const coredns = `coredns_${COREDNS}_linux_${GO_ARCH}.tgz`;
 
@@ -46,7 +65,19 @@ export const RELEASES: Record<string, Archive[]> = {
         },
     ],
     kubernetes: fromConda("kubernetes", KUBERNETES),
-    actionlint: fromConda("actionlint", ACTIONLINT),
+    kubectl: published(`https://dl.k8s.io/release/v${KUBECTL}/bin/${OS}/${GO_ARCH}`, "kubectl", "kubectl.sha256"),
+    kind: published(onGitHub("kubernetes-sigs/kind", KIND), kind, `${kind}.sha256sum`),
+    actionlint: published(
+        onGitHub("rhysd/actionlint", ACTIONLINT),
+        `actionlint_${ACTIONLINT}_${OS}_${GO_ARCH}.tar.gz`,
+        `actionlint_${ACTIONLINT}_checksums.txt`,
+    ),
+    promtool: published(
+        onGitHub("prometheus/prometheus", PROMTOOL),
+        `prometheus-${PROMTOOL}.${OS}-${GO_ARCH}.tar.gz`,
+        "sha256sums.txt",
+    ),
+    shellcheck: shellcheck(),
     etcd,
     etcdctl: etcd,
     etcdutl: etcd,

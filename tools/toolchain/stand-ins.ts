@@ -22,8 +22,8 @@ export const STAND_INS = [
 
 const SOURCES = path.join(CHECKOUT, "tools/dev-cluster/providers");
 
-/** A bundle's inputs besides its sources: the npm packages, including the bundler, and the bundler's options. */
-const OTHER_INPUTS = ["package-lock.json", "tsconfig.json", "tools/toolchain/stand-ins.ts"];
+/** A bundle's inputs besides its sources: the npm packages, the kubeconfig reader, and the bundler's options. */
+const OTHER_INPUTS = ["package-lock.json", "tsconfig.json", "stacks/kubeconfig.ts", "tools/toolchain/stand-ins.ts"];
 
 /**
  * Returns a directory for PATH with only these programs, so that it never hides an official one. Throws if bundling

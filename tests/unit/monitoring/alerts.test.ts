@@ -8,7 +8,7 @@ import * as path from "path";
 
 import type { EtcdClusterArgs } from "../../../components";
 import { prometheusRule } from "../../../components/etcd-cluster/monitoring/prometheus";
-import { systemTools } from "../../../tools/toolchain/packages";
+import { resolveTools } from "../../../tools/toolchain";
 import { optionsOf } from "../../support/unit/options";
 
 const ARGS: EtcdClusterArgs = {
@@ -487,7 +487,7 @@ describe("alerts", () => {
     before(async function () {
         // promtool may need to be installed first.
         this.timeout(600_000);
-        ({ promtool } = (await systemTools(["promtool"])) as { promtool: string });
+        ({ promtool } = (await resolveTools(["promtool"])) as { promtool: string });
     });
     beforeEach(() => (directory = fs.mkdtempSync(path.join(os.tmpdir(), "etcd-alerts-"))));
     afterEach(() => fs.rmSync(directory, { recursive: true, force: true }));

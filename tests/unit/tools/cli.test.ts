@@ -6,12 +6,13 @@ import * as fs from "fs";
 import * as os from "os";
 import * as path from "path";
 
-import { parseCommandLine } from "../../../tools/cli/arguments";
+import { createProgram } from "../../../tools/cli/program";
 import { pulumiWithSettings } from "../../../tools/cli/settings-of-stack";
 import { adoptPending } from "../../../tools/cli/prepare";
 import { NO_KUBECTL } from "../../../cli/cluster/kubectl";
 import type { Stack } from "../../../tools/cli/stack";
-import { confirmation, INSIDE, kubeconfigOf, targetOf } from "../../../tools/cli/target";
+import { kubeconfigFor } from "../../../tools/cli/stack-context";
+import { confirmation, INSIDE, targetOf } from "../../../tools/cli/target";
 import { loadKubeConfig, parseSettings } from "../../../tools/dev-cluster/providers/kubernetes/config";
 import { CHECKOUT } from "../../../tools/support/paths";
 import type { Outcome } from "../../../tools/support/run";
@@ -40,39 +41,30 @@ describe("a command's output", () => {
 });
 
 describe("the command line", () => {
+    /** Parses the line, and runs nothing. */
+    function typed(line: string) {
+        const program = createProgram();
+        program.commands.forEach((command) => command.action(() => {}));
+        [program, ...program.commands].forEach((command) =>
+            command.exitOverride().configureOutput({ writeErr: () => {} }),
+        );
+        program.parse(line.split(" "), { from: "user" });
+        return program.commands.find((command) => command.name() === program.args[0])!;
+    }
+
     it("passes everything after the program name in `shell` to that program", () => {
-        const typed = (line: string) => parseCommandLine(line.split(" "));
-        const events = typed("shell --context mine kubectl get events -A --context other");
-        assert.deepEqual({ ...events.values }, { context: "mine" });
-        assert.deepEqual(events.words, ["kubectl", "get", "events", "-A", "--context", "other"]);
-        assert.equal(typed("--context mine shell env").values.context, "mine");
-        assert.deepEqual(typed("shell").words, []);
-        assert.deepEqual({ ...typed("test cluster --grep scaling").values }, { grep: "scaling" });
-        assert.throws(() => typed("shell -A"), /Unknown option '-A'/);
-        assert.throws(() => typed("up now -A"), /Unknown option '-A'/);
+        const shell = typed("shell --context mine kubectl get events -A --context other");
+        assert.deepEqual(shell.opts(), { context: "mine" });
+        assert.deepEqual(shell.args, ["kubectl", "get", "events", "-A", "--context", "other"]);
     });
 
-    it("accepts --stack only for commands that can work on another stack", () => {
-        const typed = (line: string) => parseCommandLine(line.split(" "));
-        for (const line of ["status --stack prod", "backup -s prod", "shell --stack prod pulumi up --stack other"]) {
-            assert.equal(typed(line).values.stack, "prod", line);
-        }
-        assert.throws(() => typed("down --stack prod"), /nothing was done: .* pulumi destroy/);
-        assert.throws(() => typed("up --stack prod"), /nothing was done/);
+    it("refuses what it would have to ignore, such as the value of an option that npm has consumed", () => {
+        assert.throws(() => typed("down mine"), /too many arguments/);
+        assert.throws(() => typed("test:all 1/2"), /too many arguments/);
+        assert.throws(() => typed("down --stack prod"), /unknown option/);
+        assert.throws(() => typed("test --shard 1/2"), /unknown option/);
+        assert.throws(() => typed("down --kind --context mine"), /cannot be used with/);
         assert.throws(() => typed("backup --stack="), /--stack needs a name/);
-    });
-
-    it("refuses options of test:all that would be ignored", () => {
-        const typed = (line: string) => parseCommandLine(line.split(" "));
-        assert.equal(typed("test:all --shard 1/2").values.shard, "1/2");
-        assert.throws(() => typed("test:all 1/2"), /npm run test:all -- --shard 1\/2$/);
-        assert.throws(() => typed("test --shard 1/2"), /--shard is an option of npm run test:all/);
-    });
-
-    it("is refused when npm has consumed the --context option", () => {
-        const typed = (line: string) => parseCommandLine(line.split(" "));
-        assert.throws(() => typed("down mine"), /^Error: nothing was done: .* npm run down -- --context NAME$/);
-        assert.equal(typed("down --context mine").values.context, "mine");
     });
 });
 
@@ -89,9 +81,11 @@ describe("a user's own cluster", () => {
             users: [{ name: "u", user: {} }],
         });
         fs.writeFileSync(kubeconfig, text);
-        process.env.KUBECONFIG = kubeconfig;
+        // As in kubectl, a missing file is skipped, and the first file that defines a name wins.
+        fs.writeFileSync(`${kubeconfig}-2`, text.replaceAll(".example", ".invalid"));
+        process.env.KUBECONFIG = [`${kubeconfig}-missing`, kubeconfig, `${kubeconfig}-2`].join(path.delimiter);
         const target = targetOf({ context: own.context });
-        process.env.KUBECONFIG = kubeconfigOf(path.join(directory, "stack"), target.own!);
+        process.env.KUBECONFIG = kubeconfigFor(target.own!, path.join(directory, "stack"));
         assert.equal(loadKubeConfig(parseSettings({})).getCurrentCluster()?.server, own.server);
         assert.deepEqual(targetOf({}).own!.context, own.context);
         assert.equal(fs.readFileSync(kubeconfig, "utf8"), text);

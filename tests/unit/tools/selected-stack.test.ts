@@ -209,6 +209,12 @@ describe("a stack that pulumi up created", () => {
             assert.equal(fs.existsSync(path.dirname(selection!)), false);
         });
 
+        it("shell keeps its cluster, whatever the user's startup files export", async () => {
+            write(".bashrc", "export KUBECONFIG=elsewhere\n");
+            Object.assign(process.env, { SHELL: "/bin/bash", BASH_ENV: at(".bashrc") });
+            assert.match((await run("shell", 'echo "$KUBECONFIG"')).stdout, /context\.yaml:/);
+        });
+
         it("prefer a stack that npm run up created on the target, unless --stack is given", async () => {
             const { directory } = targetOf({ context: "prod" });
             write(path.relative(home, path.join(directory, "state/.pulumi/stacks/etcd/dev.json")), "{}");

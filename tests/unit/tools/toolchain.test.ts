@@ -75,6 +75,16 @@ describe("the download of a tool", () => {
         });
     }
 
+    it("installs a bare program under its plain name, with a checksum file that names no file", async () => {
+        const body = Buffer.from("#!/bin/sh\necho ran\n");
+        const server = http.createServer(({ url }, response) => response.end(url === "/sum" ? sha256(body) : body));
+        await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
+        const base = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+        const archives = [{ url: `${base}/kind-linux-amd64`, checksums: `${base}/sum` }];
+        await download(archives, ["kind"], path.join(directory, "bin")).finally(() => server.close());
+        assert.equal(execFileSync(path.join(directory, "bin/kind"), { encoding: "utf8" }), "ran\n");
+    });
+
     it("gives up when the site is unreachable, and remembers that", async () => {
         const server = http.createServer((request) => request.destroy()).unref();
         await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
@@ -83,7 +93,6 @@ describe("the download of a tool", () => {
         assert.equal(await download([{ url, checksums: url }], ["pulumi"], path.join(directory, "p")), false);
         server.close();
         assert.equal(isKnownUnreachable("127.0.0.1"), true);
-        assert.equal(await installed(sha256), false);
     });
 });
 

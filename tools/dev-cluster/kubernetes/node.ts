@@ -155,6 +155,7 @@ function kubeletConfig({ home }: Context, node: Node): object {
         cgroupRoot: nodeGroupOf(home, node.name),
         enforceNodeAllocatable: [],
         failSwapOn: false,
+        failCgroupV1: false,
         clusterDNS: [DNS_SERVICE],
         clusterDomain: CLUSTER_DOMAIN,
         containerRuntimeEndpoint: `unix://${socketOf(node)}`,

@@ -1,9 +1,7 @@
 // Provider settings, under the official provider's names. They come from the program, the stack configuration or the
 // environment, as strings (JSON for other types). Unsupported settings are rejected.
-import { existsSync } from "node:fs";
-import { homedir } from "node:os";
-import * as path from "node:path";
 import { KubeConfig } from "@kubernetes/client-node";
+import { readKubeconfig } from "../../../../stacks/kubeconfig";
 import type { Failure } from "../shared/provider";
 import { type Properties, reveal, Unknown } from "../shared/values";
 
@@ -68,13 +66,13 @@ export function parseSettings(config: Properties): Settings {
 export function loadKubeConfig(settings: Settings): KubeConfig {
     const config = new KubeConfig();
     const given = settings.kubeconfig ?? process.env["KUBECONFIG"];
-    const home = path.join(homedir(), ".kube", "config");
-    if (given && /[\n{]/.test(given)) {
-        config.loadFromString(given);
+    const merged = readKubeconfig(settings);
+    if (merged) {
+        config.loadFromString(JSON.stringify(merged));
     } else if (given) {
-        loadFiles(config, given);
-    } else if (existsSync(home)) {
-        config.loadFromFile(home);
+        throw new Error(
+            /[\n{]/.test(given) ? "the kubeconfig is not valid YAML" : `${given}: no such file, or not valid YAML`,
+        );
     } else if (process.env["KUBERNETES_SERVICE_HOST"]) {
         config.loadFromCluster();
     } else {
@@ -82,21 +80,6 @@ export function loadKubeConfig(settings: Settings): KubeConfig {
     }
     select(config, settings);
     return config;
-}
-
-function loadFiles(config: KubeConfig, list: string): void {
-    const files = list.split(path.delimiter).filter((file) => file && existsSync(file));
-    if (files.length === 0) {
-        throw new Error(`${list}: no such file`);
-    }
-    files.forEach((file, index) => {
-        if (index === 0) {
-            return config.loadFromFile(file);
-        }
-        const more = new KubeConfig();
-        more.loadFromFile(file);
-        config.mergeConfig(more, true);
-    });
 }
 
 function select(config: KubeConfig, settings: Settings): void {

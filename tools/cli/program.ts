@@ -1,0 +1,119 @@
+/** The command lines of `npm run …`. Each command takes only its own options, because an ignored one could hit the wrong cluster. */
+import { Command, Option } from "commander";
+
+import { runTests } from "../test-runner";
+import { runAllTests } from "../test-runner/all";
+import { testMutations } from "../test-runner/mutations";
+import { bench } from "./bench";
+import type { StackChoice } from "./connection";
+import { down } from "./down";
+import { etcdCluster } from "./etcd-cluster";
+import { explore } from "./explore";
+import { shell } from "./shell";
+import { up } from "./up";
+
+/** npm consumes an option that does not follow two dashes, and passes on only its value. */
+const HINT = "Nothing was done. Put options after two dashes: npm run down -- --context NAME. `-- --help` lists them.";
+
+export function createProgram(): Command {
+    const program = new Command("npm run").enablePositionalOptions().showHelpAfterError(HINT);
+    addClusterCommands(program);
+    addTestCommands(program);
+    return program;
+}
+
+async function finish(status: Promise<number>): Promise<void> {
+    process.exitCode = await status;
+}
+
+function addClusterCommands(program: Command): void {
+    const onCluster = (name: string, description: string): Command =>
+        program
+            .command(name)
+            .description(description)
+            .option("--context <name>", "use your own Kubernetes cluster; setting KUBECONFIG does so too")
+            .addOption(
+                new Option("--kind", "use kind even as root on Linux, or with KUBECONFIG set").conflicts([
+                    "context",
+                    "stack",
+                ]),
+            )
+            .option("-y, --yes", "do not ask for confirmation");
+    const onStack = (name: string, description: string): Command =>
+        onCluster(name, description).option(
+            "-s, --stack <name>",
+            "by default, the stack of npm run up, or else Pulumi's selected stack",
+            (stack) => stack || program.error("error: --stack needs a name"),
+        );
+
+    onCluster("up", "Creates an etcd cluster, on a local Kubernetes or on yours.").action((options) =>
+        finish(up(options)),
+    );
+    onCluster("down", "Destroys the stack of npm run up, and the local Kubernetes.").action((options) =>
+        finish(down(options)),
+    );
+    onStack("status", "Shows members, backups, certificates and the next scheduled Jobs.")
+        .option("--json", "print JSON")
+        .action((options: StackChoice & { json?: boolean }) =>
+            finish(etcdCluster(options, ["status", ...(options.json ? ["--output=json"] : [])])),
+        );
+    onStack("backup", "Takes a backup now.")
+        .option("--list", "list the backups instead")
+        .action((options: StackChoice & { list?: boolean }) =>
+            finish(etcdCluster(options, ["backup", options.list ? "list" : "now"])),
+        );
+    onStack("shell", "Opens a shell in which pulumi, kubectl and etcd-cluster work on the stack.")
+        .argument("[command...]", "run this instead")
+        .passThroughOptions()
+        .action((command, options) => finish(shell(options, command)));
+}
+
+function addTestCommands(program: Command): void {
+    const grep = new Option("-g, --grep <pattern>", "only the tests with a matching title");
+    const jobs = new Option("--jobs <n>", "how many run in parallel");
+    const fresh = new Option("--fresh", "ignore the results of earlier runs");
+    const list = new Option("--list", "print the selection without running it");
+    program
+        .command("test [tiers...]")
+        .description("Runs the core tests, or the named tiers of tests/README.md.")
+        .addOption(grep)
+        .option("--only <id>", "one case of the fault matrix")
+        .action((tiers, options) => finish(runTests(tiers, options.only ? ` ${options.only}: ` : options.grep)));
+    program
+        .command("test:all")
+        .description("Runs the other tests except the long suites, and resumes where the last run stopped.")
+        .option("--file <a,b>", "the files whose path contains one of these")
+        .option("--shard <i/n>", "one of n shards, counted from 1")
+        .addOption(grep)
+        .addOption(jobs)
+        .addOption(fresh)
+        .addOption(list)
+        .action((options) => finish(runAllTests(options)));
+    program
+        .command("explore")
+        .description("Runs random fault sequences against the scripts.")
+        .option("--seed <n>", "the first seed; by default, the seeds that have not passed yet")
+        .option("--count <n>", "how many sequences to run")
+        .option("--minutes <n>", "how long to run")
+        .option("--sequence <file>", "run these sequences instead of generated ones")
+        .option("--shrink <minutes>", "the time for shortening each failing sequence")
+        .option("--scripts <directory|commit>", "test other scripts than the shipped ones")
+        .option("--reverted <n|all>", "revert the fix of a known bug, which the checker must detect")
+        .addOption(jobs)
+        .action((options) => finish(explore(options)));
+    program
+        .command("mutations")
+        .description("Breaks each condition in the scripts, and expects a test to fail.")
+        .option("--file <a,b>", "only these scripts")
+        .option("--only <id>", "only the mutants whose ID starts with this")
+        .addOption(jobs)
+        .addOption(fresh)
+        .addOption(list)
+        .action((options) => finish(testMutations(options)));
+    program
+        .command("bench [name...]")
+        .description("Runs a benchmark.")
+        .option("--size <mb,mb>", "the database sizes")
+        .addOption(grep)
+        .action((names, options) => finish(bench(names, options)));
+}
