@@ -12,6 +12,7 @@ import {
     readProgress,
     record,
     refuseIfProgressed,
+    stackFlag,
     type Migration,
     type Progress,
 } from "../migration/progress";
@@ -70,11 +71,11 @@ async function begin(
     if (leftover) {
         throw new Refusal(
             `namespace ${cluster.namespace} has the ${leftover.kind} ${leftover.metadata?.name} of another cluster with this name.`,
-            `pulumi config set name ${cluster.name}-new`,
+            `pulumi config set name ${cluster.name}-new${stackFlag(options)}`,
         );
     }
     const source = await readSource(old);
-    const plan = planMigration(source, await readOwnSettings(stack), cluster.name);
+    const plan = planMigration(source, await readOwnSettings(stack), cluster.name, stackFlag(options));
     const { method, changes, copiesPassword, notCarriedOver } = plan;
     const progress: Progress = {
         subject: "from",

@@ -67,12 +67,16 @@ export function forget({ stack, progress }: Migration): Promise<void> {
     return stack.change([...keys, PROGRESS_KEY].map((key) => [key, undefined]));
 }
 
+/** Without it, a printed command would change the selected stack, which may be another one. */
+export const stackFlag = ({ stack }: Selection): string => (stack === undefined ? "" : ` --stack ${quoted(stack)}`);
+
 /** The stack may have no resources yet, so its config says where its cluster is. */
 export async function locate(
     stack: Stack,
     source: SourceName,
     selection: Selection,
 ): Promise<Omit<Migration, "progress">> {
+    const flag = stackFlag(selection);
     const config = await stack.config();
     const place = {
         context: config["kubernetes:context"],
@@ -82,7 +86,7 @@ export async function locate(
     if (place.context === undefined) {
         throw new Refusal(
             "the stack does not name its Kubernetes context.",
-            `pulumi config set kubernetes:context ${quoted(selection.context ?? "CONTEXT")}`,
+            `pulumi config set kubernetes:context ${quoted(selection.context ?? "CONTEXT")}${flag}`,
         );
     }
     for (const key of ["context", "namespace", "name"] as const) {
@@ -94,7 +98,6 @@ export async function locate(
     }
     const { kubeconfig } = selection;
     const cluster = await findCluster({ kubeconfig, ...place });
-    const flag = selection.stack === undefined ? "" : ` --stack ${quoted(selection.stack)}`;
     return {
         stack,
         cluster,

@@ -26,12 +26,15 @@ const COPY_BYTES_PER_MINUTE = 250e6;
 export const NO_HELM_UPGRADE =
     "Until the end, do not run helm upgrade, and suspend any controller that manages the release. The chart's hook removes members that it does not know.";
 
-export function planMigration(source: Source, chosen: OwnSettings, name?: string): MigrationPlan {
+export function planMigration(source: Source, chosen: OwnSettings, name?: string, stackFlag = ""): MigrationPlan {
     const reason = reasonToCopy(source);
     const method = reason ? "copy" : "join";
     const own: OwnSettings = { ...chosen, version: chosen.version ?? versionOfImage(chosen.image ?? "") };
     const derived = deriveSettings(source, method);
-    const problems = [...sourceProblems(source, method), ...settingProblems(source, method, { ...own, name }, derived)];
+    const problems = [
+        ...sourceProblems(source, method),
+        ...settingProblems(source, method, { ...own, name }, derived, stackFlag),
+    ];
     const { namespace, name: oldName } = source.statefulSet.metadata!;
     const place = `${namespace}/${oldName}`;
     if (problems.length > 0) {
@@ -93,13 +96,20 @@ function describeMethod({ dbSize }: Source, reasonForCopy?: string): string[] {
     ];
 }
 
-function settingProblems(source: Source, method: Method, own: OwnSettings, derived: Derived): string[] {
+function settingProblems(
+    source: Source,
+    method: Method,
+    own: OwnSettings,
+    derived: Derived,
+    stackFlag: string,
+): string[] {
     const minor = minorVersion(source.versions[0]!);
     const ownMinor = minorVersion(own.version ?? minor);
     const quota = parseQuantity(String(size(own.quotaBackendBytes ?? derived.quotaBackendBytes))) ?? Infinity;
     const differs = (key: string) =>
         own[key] !== undefined && choice([String(derived[key])])(own[key]) !== derived[key];
-    const remove = (key: string, why: string) => `${key} is ${own[key]}, but ${why}. Run: pulumi config rm ${key}`;
+    const remove = (key: string, why: string) =>
+        `${key} is ${own[key]}, but ${why}. Run: pulumi config rm ${key}${stackFlag}`;
     const versionKey = versionOfImage(own.image ?? "") ? "image" : "version";
     const forJoin = [
         ownMinor !== minor && remove(versionKey, `a join needs etcd ${minor}. You can upgrade afterwards`),
@@ -108,7 +118,7 @@ function settingProblems(source: Source, method: Method, own: OwnSettings, deriv
         differs("tls") && remove("tls", "a join needs it off. You can turn it on afterwards"),
         source.hasAuth &&
             (own.rootPassword ?? source.password) !== source.password &&
-            "rootPassword is not that of the chart. You can rotate it afterwards. Run: pulumi config rm rootPassword",
+            `rootPassword is not that of the chart. You can rotate it afterwards. Run: pulumi config rm rootPassword${stackFlag}`,
     ];
     const forCopy = [
         ownMinor < minor && remove(versionKey, `it cannot read the data of etcd ${minor}`),
@@ -120,7 +130,7 @@ function settingProblems(source: Source, method: Method, own: OwnSettings, deriv
             (key) => own[key] !== undefined && remove(key, "this command chooses the method"),
         ),
         own.name === source.statefulSet.metadata!.name &&
-            `name is ${own.name}, like the chart's StatefulSet. Run: pulumi config set name ${own.name}-new`,
+            `name is ${own.name}, like the chart's StatefulSet. Run: pulumi config set name ${own.name}-new${stackFlag}`,
         source.hasAuth &&
             !/^[ -~]{8,72}$/.test(own.rootPassword ?? source.password ?? "") &&
             own.rootPasswordSecret === undefined &&

@@ -212,3 +212,11 @@ describe("a cluster during a join", () => {
         assert.deepEqual(facts(false), ["unreachable", false, "old-member-down"]);
     });
 });
+
+describe("a refused setting", () => {
+    it("is removed from the migration's stack, not from the selected one", () =>
+        assert.throws(
+            () => planMigration(source({}), { tls: "generated" }, "db", " --stack new"),
+            /pulumi config rm tls --stack new/,
+        ));
+});
