@@ -10,7 +10,7 @@ import { record } from "./commands/record";
 import { restore } from "./commands/restore";
 import { END, EXIT_NOT_RESTORABLE } from "./protocol";
 import { NotRestorable } from "./replay/target";
-import { messageOf } from "./support";
+import { errorMessage } from "./support";
 
 const COMMANDS: Record<string, (...args: string[]) => Promise<void>> = {
     restore,
@@ -32,7 +32,7 @@ if (name === "record") {
     COMMANDS[name]!(...args)
         .then(() => process.stdout.write(`${END}\n`))
         .catch((error: unknown) => {
-            process.stderr.write(`error: ${messageOf(error)}\n`);
+            process.stderr.write(`error: ${errorMessage(error)}\n`);
             process.exitCode = error instanceof NotRestorable ? EXIT_NOT_RESTORABLE : 1;
         });
 }

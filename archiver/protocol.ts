@@ -61,7 +61,7 @@ export interface Difference {
 }
 
 /** The most that a write adds to the database file, which has pages of 4 KiB. `past` is the value that is written. */
-export function growthOf({ key, past = "" }: Difference): number {
+export function estimateGrowth({ key, past = "" }: Difference): number {
     const bytes = 64 + 0.75 * (key.length + past.length);
     return bytes < 512 ? 1.25 * bytes : bytes + Math.min(bytes, 4096);
 }

@@ -1,7 +1,10 @@
 /** The environment, the log and timers. scripts/backup/archiver.sh and the pod template set the variables. */
 import * as path from "path";
 
-export const [SECOND, MINUTE, HOUR, DAY] = [1000, 60_000, 3_600_000, 86_400_000];
+export const SECOND = 1000;
+export const MINUTE = 60_000;
+export const HOUR = 3_600_000;
+export const DAY = 86_400_000;
 
 export function variable(name: string): string {
     const value = process.env[name];
@@ -20,7 +23,7 @@ export function log(text: string): void {
     process.stderr.write(`${new Date().toISOString()} ${text}\n`);
 }
 
-export const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
+export const errorMessage = (error: unknown): string => (error instanceof Error ? error.message : String(error));
 
 /** A timer on the monotonic clock. It is due until it is first set. */
 export class Timer {
@@ -36,13 +39,13 @@ export class Timer {
 }
 
 /** The error of a recurring task. It is logged when it changes, and shown in the status until the task succeeds. */
-export class Trouble {
+export class LastError {
     text?: string;
 
     constructor(private readonly task: string) {}
 
     report(error: unknown): void {
-        const text = `cannot ${this.task}: ${messageOf(error)}`;
+        const text = `cannot ${this.task}: ${errorMessage(error)}`;
         if (text !== this.text) {
             log(text);
         }

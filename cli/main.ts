@@ -2,7 +2,7 @@
 import { CommanderError } from "commander";
 
 import { createProgram } from "./program";
-import { EXIT, exitCodeOf } from "./support/errors";
+import { EXIT, chooseExitCode } from "./support/errors";
 import { say } from "./support/output";
 
 process.stdout.on("error", ({ code, message }: NodeJS.ErrnoException) => {
@@ -22,5 +22,5 @@ program.parseAsync().catch((error: Error) => {
         return;
     }
     say(process.env.DEBUG ? (error.stack ?? String(error)) : `error: ${error.message}`);
-    process.exitCode = exitCodeOf(error, program.args[0]);
+    process.exitCode = chooseExitCode(error, program.args[0]);
 });

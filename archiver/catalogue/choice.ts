@@ -1,5 +1,5 @@
 /** Which backup a restore takes. For the restore Job, scripts/backup/lib/choice.sh has the same rules. */
-import { byAge, pointIn } from "./names";
+import { byAge, parsePointName } from "./names";
 
 export interface Candidate {
     /** The name of the StatefulSet. */
@@ -23,10 +23,10 @@ export function chooseBackup(all: Candidate[], wanted: string | number, cluster:
     const id = clusterId ?? (own.every((each) => each.clusterId === own[0]!.clusterId) ? own[0]?.clusterId : undefined);
     const matches = own
         .filter((each) => each.clusterId === id)
-        .map(({ name }) => ({ name, ...pointIn(name)! }))
+        .map(({ name }) => ({ name, ...parsePointName(name)! }))
         .filter(({ time }) => time <= wanted)
         .sort(byAge);
     const newest = matches.at(-1);
-    const isOutdone = matches.some(({ revision }) => revision > newest!.revision);
-    return newest ? { outcome: isOutdone ? "ambiguous" : "chosen", name: newest.name } : { outcome: "none" };
+    const isSuperseded = matches.some(({ revision }) => revision > newest!.revision);
+    return newest ? { outcome: isSuperseded ? "ambiguous" : "chosen", name: newest.name } : { outcome: "none" };
 }

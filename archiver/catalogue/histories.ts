@@ -14,12 +14,12 @@
 import { randomUUID } from "crypto";
 
 import {
-    backupsIn,
+    groupBackups,
     BASE_UID,
     byAge,
-    nameOf,
-    pointIn,
-    stampOf,
+    formatPointName,
+    parsePointName,
+    formatStamp,
     type Backup,
     type Moment,
     type StoredFile,
@@ -86,18 +86,24 @@ const CORRECTION = new RegExp(String.raw`/(\d{1,15})-(\d{1,15})\.clock${SUFFIX}`
 const ENCRYPTED = /\.([0-9a-f]{16})\.enc$/;
 
 /** The fingerprint of the key in the path of an encrypted file, or "". */
-export const keyOf = (path: string): string => ENCRYPTED.exec(path)?.[1] ?? "";
+export const encryptionKeyId = (path: string): string => ENCRYPTED.exec(path)?.[1] ?? "";
 export const withoutKey = (path: string): string => path.replace(ENCRYPTED, "");
 
-export const hourOf = (time: number): string => stampOf(time).slice(0, 11);
+export const hourStamp = (time: number): string => formatStamp(time).slice(0, 11);
 
 export function newHistory(clusterId: string, start: Moment, reason: Reason): History {
     const id = `${BASE_UID}${randomUUID().slice(BASE_UID.length)}`;
-    return { ...start, id, clusterId, reason, directory: `${clusterId}/archive/${nameOf(start, id)}.${reason}` };
+    return {
+        ...start,
+        id,
+        clusterId,
+        reason,
+        directory: `${clusterId}/archive/${formatPointName(start, id)}.${reason}`,
+    };
 }
 
 export const segmentPath = (history: History, { first, last, time, hash }: Omit<Segment, keyof StoredFile>): string =>
-    `${history.directory}/${hourOf(time)}/${first}-${last}-${time}-${hash}.gz`;
+    `${history.directory}/${hourStamp(time)}/${first}-${last}-${time}-${hash}.gz`;
 
 export const damagePath = ({ path }: Segment): string => path.replace(/\.gz[^/]*$/, ".damaged");
 
@@ -108,11 +114,11 @@ export const correctionPath = ({ directory }: History, { from, to }: ClockCorrec
     `${directory}/${from}-${to}.clock`;
 
 /** The histories that these files or directories belong to, oldest first. */
-export function historiesIn(files: StoredFile[]): Contents[] {
+export function groupHistories(files: StoredFile[]): Contents[] {
     const found = new Map<string, Contents>();
     for (const file of files) {
         const [directory, clusterId = "", name = "", reason] = HISTORY.exec(file.path) ?? [];
-        const start = pointIn(name);
+        const start = parsePointName(name);
         if (start) {
             const empty = {
                 clusterId,
@@ -128,8 +134,8 @@ export function historiesIn(files: StoredFile[]): Contents[] {
             addFile(found.get(start.id)!, file);
         }
     }
-    for (const backup of backupsIn(files)) {
-        const history = found.get(pointIn(backup.name)!.id);
+    for (const backup of groupBackups(files)) {
+        const history = found.get(parsePointName(backup.name)!.id);
         // The cluster may have been restored while the base was taken.
         if (history?.clusterId === backup.clusterId) {
             // A backup is named after its newest key, which is older than its revision if a deletion was compacted.
@@ -168,5 +174,5 @@ export const endOfRun = (segments: Segment[], revision: number): number =>
     segments.reduce((end, { first, last }) => (first <= end + 1 ? Math.max(end, last) : end), revision);
 
 /** The effort of replaying a segment, in small revisions. */
-export const workOf = ({ first, last, size }: Pick<Segment, "first" | "last" | "size">): number =>
+export const replayWork = ({ first, last, size }: Pick<Segment, "first" | "last" | "size">): number =>
     10 + last - first + size / 2048;

@@ -43,37 +43,39 @@ export const BASE_UID = "00000000";
 const NAME = /^(\d{8}T\d{6}Z)-(\d+)-([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})$/;
 const EXTENSION = /\.(json|db(\.gz)?(\.enc)?)$/;
 
-export const stampOf = (time: number): string => new Date(time).toISOString().replace(/[-:]|\.\d+/g, "");
+export const formatStamp = (time: number): string => new Date(time).toISOString().replace(/[-:]|\.\d+/g, "");
 
 /** A point of the continuous backups is named like a backup, so that a rollback is confirmed in the same way. */
-export const nameOf = ({ time, revision }: Moment, id: string): string => `${stampOf(time)}-${revision}-${id}`;
+export const formatPointName = ({ time, revision }: Moment, id: string): string =>
+    `${formatStamp(time)}-${revision}-${id}`;
 
 /** The parts of a name. `id` is the UID of the pod that took the backup, or the ID of a history. */
-export function pointIn(name: string): (Moment & { id: string }) | undefined {
+export function parsePointName(name: string): (Moment & { id: string }) | undefined {
     const [, stamp, revision, id] = NAME.exec(name) ?? [];
     const time = Date.parse(stamp?.replace(/^(....)(..)(..T..)(..)/, "$1-$2-$3:$4:") ?? "");
     return Number.isNaN(time) ? undefined : { time, revision: Number(revision), id: id! };
 }
 
 /** The backup's name, from that name or from the name of one of its files. */
-export function backupNameIn(text: string): string | undefined {
+export function parseBackupName(text: string): string | undefined {
     const name = text.replace(EXTENSION, "");
-    return pointIn(name) && name;
+    return parsePointName(name) && name;
 }
 
 export const byAge = (a: Moment, b: Moment): number => a.time - b.time || a.revision - b.revision;
 
 /** The backups that have both a snapshot and a manifest, oldest first. */
-export function backupsIn(files: StoredFile[]): Backup[] {
+export function groupBackups(files: StoredFile[]): Backup[] {
     const found = new Map<string, Backup>();
     for (const { path, size } of files) {
         const [, clusterId, file = ""] = /^([0-9a-f]+)\/([^/]+)$/.exec(path) ?? [];
-        const name = backupNameIn(file);
+        const name = parseBackupName(file);
         if (name !== undefined && name !== file) {
-            const { time, revision } = pointIn(name)!;
+            const { time, revision } = parsePointName(name)!;
             const backup = found.get(name) ?? { name, clusterId: clusterId!, time, revision, files: [], sizes: [] };
             const index = file.endsWith(".json") ? 0 : 1;
-            [backup.files[index], backup.sizes[index]] = [path, size];
+            backup.files[index] = path;
+            backup.sizes[index] = size;
             found.set(name, backup);
         }
     }
@@ -81,7 +83,7 @@ export function backupsIn(files: StoredFile[]): Backup[] {
 }
 
 /** Undefined unless the text is a JSON object. */
-export function manifestIn(text: string): Manifest | undefined {
+export function parseManifest(text: string): Manifest | undefined {
     try {
         const value: unknown = JSON.parse(text);
         return typeof value === "object" && value !== null && !Array.isArray(value) ? value : undefined;
@@ -91,4 +93,4 @@ export function manifestIn(text: string): Manifest | undefined {
 }
 
 /** Older backups are not compressed, and record only one size. */
-export const storedSizeOf = (manifest?: Manifest): number | undefined => manifest?.storedSize ?? manifest?.size;
+export const storedBytes = (manifest?: Manifest): number | undefined => manifest?.storedSize ?? manifest?.size;

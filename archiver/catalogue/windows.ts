@@ -9,7 +9,7 @@ export interface Window {
 }
 
 /** Oldest first. */
-export function windowsOf(history: Contents): Window[] {
+export function findWindows(history: Contents): Window[] {
     const { bases, segments, current } = history;
     const windows: Window[] = [];
     for (const { revision, time } of bases) {

@@ -2,14 +2,14 @@
 import { endOfRun, type Contents, type Segment } from "../catalogue/histories";
 import type { Moment } from "../catalogue/names";
 import { HOURS_AT_ONCE } from "../contents/archive";
-import { isBefore, listIn, listOverview } from "../contents/listing";
+import { isBefore, listDirectories, listOverview } from "../contents/listing";
 import { readRevisions, type Revision } from "../contents/segments";
 import { usable } from "../contents/usable";
 import { withMember } from "../etcd/members";
-import { eventIn } from "../etcd/messages";
+import { decodeEvent } from "../etcd/messages";
 import type { KeyChange } from "../protocol";
 import { Watch } from "../record/watch";
-import { log, messageOf, SECOND, Timer } from "../support";
+import { log, errorMessage, SECOND, Timer } from "../support";
 import { emit } from "./queries";
 
 /** A longer watch would slow the member. */
@@ -29,7 +29,7 @@ export async function printHistory(encodedKey: string, clusterId: string, since:
         }
         // Decoding every event would take several times as long.
         const candidates = events.filter((event) => time >= Number(since) && event.includes(key));
-        for (const { isDelete, kv } of candidates.map(eventIn).filter((event) => event.kv.key.equals(key))) {
+        for (const { isDelete, kv } of candidates.map(decodeEvent).filter((event) => event.kv.key.equals(key))) {
             const value = isDelete ? undefined : kv.value.toString("base64");
             await emit({ revision, time, value, lease: kv.lease === "0" ? undefined : kv.lease } satisfies KeyChange);
         }
@@ -41,7 +41,7 @@ export async function printHistory(encodedKey: string, clusterId: string, since:
     }
     await (end !== undefined &&
         readMembers(clusterId, end, use).catch((error: unknown) =>
-            log(`warning: changes after revision ${end} are not listed: ${messageOf(error)}`),
+            log(`warning: changes after revision ${end} are not listed: ${errorMessage(error)}`),
         ));
 }
 
@@ -59,7 +59,7 @@ async function* segmentsSince(history: Contents, since: number): AsyncGenerator<
     const earlier = history.hours.filter((hour) => isBefore(hour, since)).length;
     const reported = new Set<string>();
     for (const hours = history.hours.slice(Math.max(0, earlier - 1)); hours.length > 0;) {
-        const [listed] = await usable([await listIn(history, hours.splice(0, HOURS_AT_ONCE))]);
+        const [listed] = await usable([await listDirectories(history, hours.splice(0, HOURS_AT_ONCE))]);
         for (const flaw of listed!.flaws.filter((each) => !reported.has(each))) {
             reported.add(flaw);
             log(`warning: in the store, ${flaw}`);

@@ -6,9 +6,9 @@ import { listAround } from "../contents/archive";
 import type { Connection } from "../etcd/connection";
 import { withMember } from "../etcd/members";
 import { NUL, type KeyValue } from "../etcd/messages";
-import { growthOf, USABLE_QUOTA, type Applied, type Difference } from "../protocol";
+import { estimateGrowth, USABLE_QUOTA, type Applied, type Difference } from "../protocol";
 import { withPastKeys, type PastKey } from "../replay/past-keys";
-import { resolve, targetOf } from "../replay/target";
+import { resolve, parseTarget } from "../replay/target";
 import { log, MINUTE } from "../support";
 import { emit } from "./queries";
 
@@ -21,7 +21,7 @@ const IMPOSSIBLE_REVISION = "-1";
 
 /** Prints each key that differs. */
 export async function compare(pointName: string, encodedPrefix: string): Promise<void> {
-    const point = await resolve(await listAround(targetOf(pointName), 1), pointName, "none");
+    const point = await resolve(await listAround(parseTarget(pointName), 1), pointName, "none");
     const prefix = Buffer.from(encodedPrefix, "base64");
     await withPastKeys(point, prefix, log, (past) =>
         withMember((live) => printDifferences(past, keysBelow(live, prefix))),
@@ -30,9 +30,12 @@ export async function compare(pointName: string, encodedPrefix: string): Promise
 
 async function printDifferences(old: Iterator<PastKey>, current: AsyncIterator<KeyValue>): Promise<void> {
     const next = async <T>(keys: Iterator<T> | AsyncIterator<T>) => (await keys.next()).value as T | undefined;
-    for (let [a, b] = [await next(old), await next(current)]; a || b;) {
+    let a = await next(old);
+    let b = await next(current);
+    while (a || b) {
         const order = !a ? 1 : !b ? -1 : a.key.compare(b.key);
-        const [then, now] = [order <= 0 ? a : undefined, order >= 0 ? b : undefined];
+        const then = order <= 0 ? a : undefined;
+        const now = order >= 0 ? b : undefined;
         if (!then || !now || !then.value.equals(now.value)) {
             await emit({
                 key: (then ?? now)!.key.toString("base64"),
@@ -42,13 +45,19 @@ async function printDifferences(old: Iterator<PastKey>, current: AsyncIterator<K
                 hasLease: [then, now].some((kv) => kv !== undefined && kv.lease !== "0") || undefined,
             } satisfies Difference);
         }
-        [a, b] = [then ? await next(old) : a, now ? await next(current) : b];
+        a = then ? await next(old) : a;
+        b = now ? await next(current) : b;
     }
 }
 
 /** Reads all pages at one revision. The page size follows the size of the values. */
 async function* keysBelow(etcd: Connection, prefix: Buffer): AsyncGenerator<KeyValue> {
-    const request = { key: prefix, rangeEnd: endOf(prefix), limit: 8, revision: (await etcd.position()).revision };
+    const request = {
+        key: prefix,
+        rangeEnd: prefixRangeEnd(prefix),
+        limit: 8,
+        revision: (await etcd.position()).revision,
+    };
     for (;;) {
         const { kvs, more } = await etcd.call("KV/Range", request, MINUTE);
         yield* kvs;
@@ -61,7 +70,7 @@ async function* keysBelow(etcd: Connection, prefix: Buffer): AsyncGenerator<KeyV
     }
 }
 
-function endOf(prefix: Buffer): Buffer {
+function prefixRangeEnd(prefix: Buffer): Buffer {
     const end = Buffer.from(prefix.toString("latin1").replace(/\xff*$/, ""), "latin1");
     return end.length === 0 ? NUL : end.fill(end.at(-1)! + 1, end.length - 1);
 }
@@ -74,13 +83,15 @@ export function apply(clusterId: string, quota = "Infinity"): Promise<void> {
         }
         const reserve = spaceGuard(etcd, USABLE_QUOTA * Number(quota));
         const flush = async (batch: Difference[]) => emit(await reserve(batch).then(() => write(etcd, batch)));
-        let [batch, bytes] = [[] as Difference[], 0];
+        let batch: Difference[] = [];
+        let bytes = 0;
         for await (const line of createInterface({ input: process.stdin })) {
             const difference = JSON.parse(line) as Difference;
             const size = 4 * difference.key.length + (difference.past?.length ?? 0) + (difference.current?.length ?? 0);
             if (batch.length >= BATCH.keys || (batch.length > 0 && bytes + size > BATCH.bytes)) {
                 await flush(batch);
-                [batch, bytes] = [[], 0];
+                batch = [];
+                bytes = 0;
             }
             batch.push(difference);
             bytes += size;
@@ -94,7 +105,7 @@ function spaceGuard(etcd: Connection, limit: number): (batch: Difference[]) => P
     const size = async () => Number((await etcd.call("Maintenance/Status")).dbSize);
     let uncounted = 0;
     return async (batch) => {
-        const growth = batch.reduce((sum, difference) => sum + growthOf(difference), 0);
+        const growth = batch.reduce((sum, difference) => sum + estimateGrowth(difference), 0);
         if ((await size()) + uncounted + growth > limit) {
             // The size includes a write only after etcd's next commit.
             uncounted = await sleep(500, 0);

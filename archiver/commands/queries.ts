@@ -2,13 +2,13 @@
 import { once } from "events";
 
 import { REASONS, type Contents } from "../catalogue/histories";
-import { nameOf, type Moment } from "../catalogue/names";
-import { windowsOf } from "../catalogue/windows";
+import { formatPointName, type Moment } from "../catalogue/names";
+import { findWindows } from "../catalogue/windows";
 import { listAround, listOutline } from "../contents/archive";
 import type { ArchiveStatus, ListedPoint, ListedWindow } from "../protocol";
 import { loginsLackedBy } from "../replay/logins";
-import { basesOf } from "../replay/point";
-import { resolve, targetOf, warningFor } from "../replay/target";
+import { candidateBases } from "../replay/point";
+import { resolve, parseTarget, warningFor } from "../replay/target";
 import { MINUTE, statusPort } from "../support";
 
 export async function emit(value: object): Promise<void> {
@@ -29,8 +29,8 @@ async function withStatus<T extends { histories: Contents[] }>(list: () => Promi
 
 export async function printWindows(): Promise<void> {
     const { histories } = await withStatus(async () => ({ histories: await listOutline() }));
-    for (const { history, from, to } of histories.flatMap(windowsOf)) {
-        const listed = (moment: Moment): ListedPoint => ({ ...moment, name: nameOf(moment, history.id) });
+    for (const { history, from, to } of histories.flatMap(findWindows)) {
+        const listed = (moment: Moment): ListedPoint => ({ ...moment, name: formatPointName(moment, history.id) });
         const { clusterId, reason } = history;
         await emit({ clusterId, from: listed(from), to: listed(to), reason: REASONS[reason] } satisfies ListedWindow);
     }
@@ -39,8 +39,8 @@ export async function printWindows(): Promise<void> {
 /** A negative `selector` counts milliseconds back from now, on the clock that gave the revisions their times. */
 export async function printPoint(selector: string, clusterId: string): Promise<void> {
     const absolute = selector.startsWith("-") ? new Date(Date.now() + Number(selector)).toISOString() : selector;
-    const point = await resolve(await withStatus(() => listAround(targetOf(absolute))), absolute, clusterId);
+    const point = await resolve(await withStatus(() => listAround(parseTarget(absolute))), absolute, clusterId);
     const { name, revision, time } = point;
-    const warnings = [warningFor(point) ?? [], await loginsLackedBy(basesOf(point)[0]!, point)].flat();
+    const warnings = [warningFor(point) ?? [], await loginsLackedBy(candidateBases(point)[0]!, point)].flat();
     await emit({ name, revision, time, warning: warnings.join(". ") || undefined } satisfies ListedPoint);
 }

@@ -10,14 +10,14 @@ import { BrokenSegment, Damage } from "../contents/segments";
 import type { ArchiveStatus } from "../protocol";
 import { Audit, Lost } from "../record/audit";
 import { Bases } from "../record/bases";
-import { metricsOf } from "../record/metrics";
+import { formatMetrics } from "../record/metrics";
 import { Recorder } from "../record/recorder";
 import { applyRetention } from "../record/retention";
 import { Verifier, WrongLease } from "../record/verifier";
 import type { Writer } from "../record/writer";
 import { LeaseExpired } from "../replay/replayer";
 import { call } from "../store/client";
-import { HOUR, log, MINUTE, SECOND, statusPort, Timer, Trouble, variable, workPath } from "../support";
+import { HOUR, log, MINUTE, SECOND, statusPort, Timer, LastError, variable, workPath } from "../support";
 
 /** A new pod replaces the old one only once it has caught up, and its store has a base. */
 const READY_LAG_SECONDS = 30;
@@ -30,7 +30,8 @@ export function record(): void {
     fs.mkdirSync(workPath("archiver"), { recursive: true });
     const startedAt = Date.now();
     const verifySeconds = Number(variable("VERIFY_SECONDS"));
-    const [recorder, bases] = [new Recorder(), new Bases()];
+    const recorder = new Recorder();
+    const bases = new Bases();
     const { backlog, outbox } = recorder;
     recorder.start();
     const window = Number(variable("WINDOW_SECONDS")) * SECOND;
@@ -38,14 +39,14 @@ export function record(): void {
     const verifier = new Verifier((segment) => audit.noteSize(segment));
     const verify = verification(recorder, bases, verifier, audit);
     const mayDelete = variable("RETENTION") === "job";
-    const hasBase = (writer: Writer) => bases.isOf(writer);
-    const canUpload = () => outbox.trouble.text === undefined;
+    const hasBase = (writer: Writer) => bases.belongsTo(writer);
+    const canUpload = () => outbox.lastError.text === undefined;
     const isProtecting = (writer: Writer) => hasBase(writer) && canUpload();
     const isSettled = (writer: Writer) => isProtecting(writer) && !outbox.hasPostponed && backlog.holes.length === 0;
     const troubles = [
-        recorder.trouble,
-        outbox.trouble,
-        recorder.loginsTrouble,
+        recorder.lastError,
+        outbox.lastError,
+        recorder.lastLoginsError,
         repeat(recorder, "take a base", SECOND, canUpload, async (writer) => {
             await bases.takeIfNeeded(writer, verifier.rate);
             const { skippedSince: since, writer: current } = recorder;
@@ -117,13 +118,13 @@ function repeat(
     interval: number,
     isPossible: (writer: Writer) => boolean,
     task: (writer: Writer) => Promise<void>,
-): Trouble {
-    const trouble = new Trouble(name);
+): LastError {
+    const lastError = new LastError(name);
     const timer = new Timer();
     void (async () => {
         for (let failures = 0, previous: Writer | undefined; ; await sleep(200)) {
             const { writer } = recorder;
-            const isBlocked = Boolean(recorder.trouble.text);
+            const isBlocked = Boolean(recorder.lastError.text);
             if (!writer || isBlocked || !isPossible(writer) || (!timer.isDue && writer === previous)) {
                 continue;
             }
@@ -131,15 +132,15 @@ function repeat(
             timer.set(interval);
             try {
                 await task(writer);
-                trouble.clear();
+                lastError.clear();
                 failures = 0;
             } catch (error) {
-                trouble.report(error);
+                lastError.report(error);
                 timer.set(Math.min(10 * SECOND * 2 ** failures++, 10 * MINUTE));
             }
         }
     })();
-    return trouble;
+    return lastError;
 }
 
 /** A history is given up only after a second round has failed too, so that a race with a compaction causes no gap. */
@@ -154,7 +155,8 @@ function verification(
     return async (writer) => {
         try {
             await verifier.verify(writer, await audit.checkNewest(writer));
-            [suspect, failures] = [undefined, 0];
+            suspect = undefined;
+            failures = 0;
             log(`verified revision ${verifier.verified!.revision}`);
         } catch (error) {
             if (error instanceof Lost) {
@@ -185,6 +187,6 @@ function serve(status: () => ArchiveStatus): void {
         const current = status();
         const isReady = current.hasBase && current.lagSeconds < READY_LAG_SECONDS;
         response.writeHead(url === "/ready" && !isReady ? 503 : 200, { "content-type": "text/plain; version=0.0.4" });
-        response.end(url === "/metrics" ? metricsOf(current) : JSON.stringify(current));
+        response.end(url === "/metrics" ? formatMetrics(current) : JSON.stringify(current));
     }).listen(statusPort());
 }

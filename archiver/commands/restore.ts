@@ -9,9 +9,9 @@ import { setTimeout as sleep } from "timers/promises";
 import { listAround, type Archive } from "../contents/archive";
 import { exitWithRestore, fact, recordFact } from "../facts";
 import { withPoint, type Rebuilt } from "../replay/point";
-import { resolve, targetOf, warningFor, type Point } from "../replay/target";
+import { resolve, parseTarget, warningFor, type Point } from "../replay/target";
 import { call } from "../store/client";
-import { log, messageOf, MINUTE, variable, workPath } from "../support";
+import { log, errorMessage, MINUTE, variable, workPath } from "../support";
 
 export async function restore(): Promise<void> {
     try {
@@ -33,7 +33,7 @@ export async function restore(): Promise<void> {
         recordFact("downloaded", "yes");
         recordFact("fetched", "yes");
     } catch (error) {
-        recordFact("failed", `archive: ${messageOf(error)}`);
+        recordFact("failed", `archive: ${errorMessage(error)}`);
         throw error;
     }
 }
@@ -42,12 +42,13 @@ const describe = ({ name, revision, time }: Point): string =>
     `archive:${name}, revision ${revision} at ${new Date(time).toISOString().replace(".000Z", "Z")}`;
 
 async function confirmedPoint(): Promise<[Archive, Point]> {
-    const [clusterId, confirmation] = [fact("life"), fact("confirmation")];
+    const clusterId = fact("life");
+    const confirmation = fact("confirmation");
     const [confirmed, confirmedCluster] = confirmation.split("@");
     const asked = fact("selector") || variable("BACKUP_SELECTOR");
     // The latest write has moved on since the user confirmed it.
     const selector = asked === "latest" && confirmedCluster === clusterId ? confirmed! : asked;
-    const archive = await listAround(targetOf(selector), 1);
+    const archive = await listAround(parseTarget(selector), 1);
     const point = await resolve(archive, selector, clusterId);
     const expected = `${point.name}@${clusterId}`;
     if (confirmation !== "" && confirmation !== expected) {

@@ -1,10 +1,10 @@
 /** Reads as much of the archive as a question needs. */
-import { hourOf, type Contents } from "../catalogue/histories";
+import { hourStamp, type Contents } from "../catalogue/histories";
 import type { Backup, Moment } from "../catalogue/names";
-import { windowsOf } from "../catalogue/windows";
+import { findWindows } from "../catalogue/windows";
 import { DAY, log } from "../support";
-import { isBefore, listIn, listOverview, LOGINS, SKEW } from "./listing";
-import { notedRuns, runsOf } from "./outline";
+import { isBefore, listDirectories, listOverview, LOGINS, SKEW } from "./listing";
+import { notedRuns, mergeRuns } from "./outline";
 import { usable, usableAmong } from "./usable";
 
 /** How many hours one listing covers. It bounds the memory. */
@@ -33,7 +33,7 @@ export async function listAround(target: Target, spares = 0): Promise<Archive> {
     const flaws: string[] = [];
     for (const history of await usableAmong(all, ({ bases }) => basesAround(bases, target, spares))) {
         const hours = hoursFor(history, target);
-        const [listed] = await usable([await listIn(history, hours ? [...hours, LOGINS] : [])]);
+        const [listed] = await usable([await listDirectories(history, hours ? [...hours, LOGINS] : [])]);
         const { segments, logins, listedUpTo } = listed!;
         histories.push({ ...history, segments, logins, listedUpTo });
         flaws.push(...history.flaws, ...listed!.flaws);
@@ -57,7 +57,7 @@ function hoursFor({ bases, hours }: Contents, { field, value }: Target): string[
     const until = field === "time" ? value : (bases.find(({ revision }) => revision >= value)?.time ?? Infinity);
     const later = hours.filter((hour) => !isBefore(hour, bases[0]!.time));
     // The first write after the target may be in a much later hour.
-    const upTo = later.filter((hour) => until === Infinity || hour <= hourOf(until + SKEW));
+    const upTo = later.filter((hour) => until === Infinity || hour <= hourStamp(until + SKEW));
     return later.slice(0, upTo.length + 1);
 }
 
@@ -71,13 +71,13 @@ export async function listOutline(maxAge = DAY): Promise<Contents[]> {
             if (unknown.length > HOURS_AT_ONCE) {
                 log(`listing ${unknown.length} more hours of history ${history.id}`);
             }
-            runs.push(...runsOf((await listIn(history, unknown.splice(0, HOURS_AT_ONCE))).segments));
+            runs.push(...mergeRuns((await listDirectories(history, unknown.splice(0, HOURS_AT_ONCE))).segments));
         }
         const [readable] = await usable([{ ...history, bases: [], segments: runs.sort((a, b) => a.first - b.first) }]);
         outlines.push({ ...history, segments: readable!.segments });
     }
     return usableAmong(outlines, (history) => {
-        const ends = new Set(windowsOf(history).flatMap(({ from, to }) => [from.time, to.time]));
+        const ends = new Set(findWindows(history).flatMap(({ from, to }) => [from.time, to.time]));
         return history.bases.filter(({ time }) => ends.has(time));
     });
 }

@@ -1,8 +1,8 @@
 /** Lists parts of the archive. A month may hold 520,000 segments, so nothing lists all of them at once. */
 import * as path from "path";
 
-import { historiesIn, hourOf, type Contents, type History } from "../catalogue/histories";
-import { backupsIn, type Backup } from "../catalogue/names";
+import { groupHistories, hourStamp, type Contents, type History } from "../catalogue/histories";
+import { groupBackups, type Backup } from "../catalogue/names";
 import { list } from "../store/client";
 import { MINUTE } from "../support";
 import { noteHour } from "./outline";
@@ -13,34 +13,37 @@ export const LOGINS = "logins";
 
 /** The histories of a cluster with their bases, but without their files. */
 export async function listHistories(clusterId: string): Promise<Contents[]> {
-    return historiesIn(await list({ directory: clusterId, depth: 2 }));
+    return groupHistories(await list({ directory: clusterId, depth: 2 }));
 }
 
 /** The same with their hours, for one cluster ID or for all, and every backup. */
 export async function listOverview(clusterId = ""): Promise<{ histories: Contents[]; backups: Backup[] }> {
     const files = await list({ directory: clusterId, depth: clusterId ? 3 : 4 });
-    return { histories: historiesIn(files), backups: backupsIn(files) };
+    return { histories: groupHistories(files), backups: groupBackups(files) };
 }
 
 /** The directories of a history's hours, oldest first. */
 export const listHours = async ({ directory }: History): Promise<string[]> =>
-    historiesIn(await list({ directory }))[0]?.hours ?? [];
+    groupHistories(await list({ directory }))[0]?.hours ?? [];
 
 /** Whether all segments in an hour's directory ended before `time`. */
-export const isBefore = (hour: string, time: number): boolean => hour < hourOf(time - SKEW);
+export const isBefore = (hour: string, time: number): boolean => hour < hourStamp(time - SKEW);
 
 /** The history with its logins, its segments from `since` on, and at least its last segment. */
 export async function listSince(history: History, since: number): Promise<Contents> {
     const hours = await listHours(history);
-    return listIn(history, [...hours.filter((hour) => hour === hours.at(-1) || !isBefore(hour, since)), LOGINS]);
+    return listDirectories(history, [
+        ...hours.filter((hour) => hour === hours.at(-1) || !isBefore(hour, since)),
+        LOGINS,
+    ]);
 }
 
 /** The history with the files in these of its directories, and without bases. */
-export async function listIn(history: History, names: string[]): Promise<Contents> {
+export async function listDirectories(history: History, names: string[]): Promise<Contents> {
     const { directory } = history;
     const listing = names.length > 1 ? { directory, only: names } : { directory: path.join(directory, ...names) };
     const files = names.length > 0 ? await list(listing) : [];
-    const listed = historiesIn([{ path: `${directory}/`, size: 0 }, ...files])[0]!;
+    const listed = groupHistories([{ path: `${directory}/`, size: 0 }, ...files])[0]!;
     names.filter((name) => name !== LOGINS && isBefore(name, Date.now())).forEach((hour) => noteHour(listed, hour));
     return listed;
 }

@@ -5,7 +5,7 @@
 import * as fs from "fs";
 import * as path from "path";
 
-import { keyOf, type Contents, type History, type Segment } from "../catalogue/histories";
+import { encryptionKeyId, type Contents, type History, type Segment } from "../catalogue/histories";
 import { DAY, workPath } from "../support";
 
 interface Note {
@@ -14,13 +14,13 @@ interface Note {
     runs: Segment[];
 }
 
-const fileOf = (hourDirectory: string): string => workPath("hours", hourDirectory.replaceAll("/", " "));
+const outlinePath = (hourDirectory: string): string => workPath("hours", hourDirectory.replaceAll("/", " "));
 
-export function runsOf(segments: Segment[]): Segment[] {
+export function mergeRuns(segments: Segment[]): Segment[] {
     const runs: Segment[] = [];
     for (const segment of segments) {
         const run = runs.at(-1);
-        if (!run || segment.first > run.last + 1 || keyOf(segment.path) !== keyOf(run.path)) {
+        if (!run || segment.first > run.last + 1 || encryptionKeyId(segment.path) !== encryptionKeyId(run.path)) {
             runs.push(segment);
         } else if (segment.last > run.last) {
             runs.splice(-1, 1, { ...segment, first: run.first });
@@ -31,10 +31,10 @@ export function runsOf(segments: Segment[]): Segment[] {
 
 export function noteHour({ directory, segments }: Contents, hour: string): void {
     const own = `${directory}/${hour}`;
-    const note: Note = { time: Date.now(), runs: runsOf(segments.filter((each) => each.path.startsWith(own))) };
+    const note: Note = { time: Date.now(), runs: mergeRuns(segments.filter((each) => each.path.startsWith(own))) };
     try {
         fs.mkdirSync(workPath("hours"), { recursive: true });
-        fs.writeFileSync(fileOf(own), JSON.stringify(note));
+        fs.writeFileSync(outlinePath(own), JSON.stringify(note));
     } catch {
         // On a full disk, the hour is listed again.
     }
@@ -43,7 +43,7 @@ export function noteHour({ directory, segments }: Contents, hour: string): void 
 /** Undefined if the hour was not listed within `maxAge`. */
 export function notedRuns({ directory }: History, hour: string, maxAge: number): Segment[] | undefined {
     try {
-        const { time, runs } = JSON.parse(fs.readFileSync(fileOf(`${directory}/${hour}`), "utf8")) as Note;
+        const { time, runs } = JSON.parse(fs.readFileSync(outlinePath(`${directory}/${hour}`), "utf8")) as Note;
         return Math.abs(Date.now() - time) < maxAge ? runs : undefined;
     } catch {
         // There is none, or another process is writing it.
@@ -52,12 +52,12 @@ export function notedRuns({ directory }: History, hour: string, maxAge: number):
 }
 
 /** Call this after an upload. */
-export const forgetHourOf = (file: string): void => fs.rmSync(fileOf(path.dirname(file)), { force: true });
+export const forgetHour = (file: string): void => fs.rmSync(outlinePath(path.dirname(file)), { force: true });
 
 export function deleteOldNotes(): void {
     for (const name of fs.existsSync(workPath("hours")) ? fs.readdirSync(workPath("hours")) : []) {
-        if (Date.now() - fs.statSync(fileOf(name)).mtimeMs > DAY) {
-            fs.rmSync(fileOf(name));
+        if (Date.now() - fs.statSync(outlinePath(name)).mtimeMs > DAY) {
+            fs.rmSync(outlinePath(name));
         }
     }
 }

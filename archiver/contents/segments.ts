@@ -55,9 +55,9 @@ const BATCH = { bytes: 8 << 20, files: 500 };
 export const sha256 = (bytes: Buffer): string => createHash("sha256").update(bytes).digest("hex");
 
 /** It was written at this time or later. */
-export const earliestOf = ({ notBefore, time }: Revision): number => notBefore || time;
+export const earliestTime = ({ notBefore, time }: Revision): number => notBefore || time;
 
-export const digestOf = ({ events }: Revision): string => sha256(Buffer.concat(events));
+export const hashEvents = ({ events }: Revision): string => sha256(Buffer.concat(events));
 
 export const pack = (content: Content): Promise<Buffer> => promisify(zlib.gzip)(encode(FORMAT, content), { level: 1 });
 
@@ -96,7 +96,8 @@ export async function readRevisions(
     }
     const overlapping = new Map<number, string>();
     const skipped: BrokenSegment[] = [];
-    let [position, index] = [from, 0];
+    let position = from;
+    let index = 0;
     for await (const [segment, bytes] of downloaded(segments)) {
         const nextFirst = segments[++index]?.first ?? Infinity;
         let content: Content;
@@ -114,11 +115,11 @@ export async function readRevisions(
             if (each.revision > position) {
                 await use(each, leases);
                 position = each.revision;
-            } else if (overlapping.get(each.revision) !== digestOf(each)) {
+            } else if (overlapping.get(each.revision) !== hashEvents(each)) {
                 throw new Damage(`segment ${segment.path} overlaps another that differs at revision ${each.revision}`);
             }
             if (each.revision >= nextFirst) {
-                overlapping.set(each.revision, digestOf(each));
+                overlapping.set(each.revision, hashEvents(each));
             } else {
                 overlapping.delete(each.revision);
             }
@@ -141,7 +142,7 @@ export async function readFirstIntact(history: History, [segment, ...others]: Se
 
 /** Downloads the next batch while this one is used. */
 async function* downloaded(segments: Segment[]): AsyncGenerator<[Segment, Buffer]> {
-    const batches = batchesOf(segments);
+    const batches = splitIntoBatches(segments);
     let next = download(batches[0] ?? []);
     for (const [index, batch] of batches.entries()) {
         const contents = await next;
@@ -154,7 +155,7 @@ async function* downloaded(segments: Segment[]): AsyncGenerator<[Segment, Buffer
     }
 }
 
-function batchesOf(segments: Segment[]): Segment[][] {
+function splitIntoBatches(segments: Segment[]): Segment[][] {
     const batches: Segment[][] = [];
     let bytes = Infinity;
     for (const segment of segments) {

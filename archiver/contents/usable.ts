@@ -1,6 +1,6 @@
 /** A listed file may still be useless: its key may be gone, or it may not have the size that was uploaded. */
-import { keyOf, type Contents } from "../catalogue/histories";
-import { manifestIn, storedSizeOf, type Backup, type Manifest } from "../catalogue/names";
+import { encryptionKeyId, type Contents } from "../catalogue/histories";
+import { parseManifest, storedBytes, type Backup, type Manifest } from "../catalogue/names";
 import { call, download } from "../store/client";
 
 export interface Usable extends Contents {
@@ -10,12 +10,12 @@ export interface Usable extends Contents {
 
 /** By name and size. A manifest is never rewritten. */
 const manifests = new Map<string, Manifest>();
-const idOf = ({ name, sizes }: Backup): string => `${name} ${sizes[0]!}`;
+const backupIdentity = ({ name, sizes }: Backup): string => `${name} ${sizes[0]!}`;
 
 /** The histories without the bases and segments that a restore could not read. */
 export async function usable(histories: Contents[]): Promise<Usable[]> {
     const keys = ["", ...(await call("keys", undefined))];
-    await readManifests(histories.flatMap(({ bases }) => bases).filter((base) => !manifests.has(idOf(base))));
+    await readManifests(histories.flatMap(({ bases }) => bases).filter((base) => !manifests.has(backupIdentity(base))));
     return histories.map((history) => {
         const flaws = new Set<string>();
         const passes = (flaw?: string) => {
@@ -24,14 +24,14 @@ export async function usable(histories: Contents[]): Promise<Usable[]> {
             }
             return flaw === undefined;
         };
-        const lackOf = (key: string) => (keys.includes(key) ? undefined : missingKey(key));
+        const checkKey = (key: string) => (keys.includes(key) ? undefined : missingKey(key));
         const bases = history.bases.flatMap((base) => {
-            const manifest = manifests.get(idOf(base));
+            const manifest = manifests.get(backupIdentity(base));
             const { revision = 0, keyFingerprint = "" } = manifest ?? {};
-            const isUsable = passes(damageOf(base, manifest) ?? lackOf(keyFingerprint));
+            const isUsable = passes(findDamage(base, manifest) ?? checkKey(keyFingerprint));
             return isUsable ? [{ ...base, revision: Math.max(base.revision, revision) }] : [];
         });
-        const segments = history.segments.filter((segment) => passes(lackOf(keyOf(segment.path))));
+        const segments = history.segments.filter((segment) => passes(checkKey(encryptionKeyId(segment.path))));
         return { ...history, bases, segments, flaws: [...flaws] };
     });
 }
@@ -40,9 +40,9 @@ export async function usable(histories: Contents[]): Promise<Usable[]> {
 export async function usableAmong(histories: Contents[], choose: (history: Contents) => Backup[]): Promise<Usable[]> {
     const chosen = histories.map((history) => ({ ...history, bases: choose(history) }));
     const results = await usable(chosen);
-    const revisionsOf = ({ bases }: Contents) => bases.map(({ revision }) => revision).join();
+    const baseRevisions = ({ bases }: Contents) => bases.map(({ revision }) => revision).join();
     for (const [index, result] of results.entries()) {
-        if (revisionsOf(result) !== revisionsOf(chosen[index]!)) {
+        if (baseRevisions(result) !== baseRevisions(chosen[index]!)) {
             const [whole] = await usable([histories[index]!]);
             results[index] = { ...whole!, bases: choose(whole!) };
         }
@@ -53,8 +53,8 @@ export async function usableAmong(histories: Contents[], choose: (history: Conte
 const missingKey = (fingerprint: string): string =>
     `files are encrypted with the key of fingerprint ${fingerprint}, which the Secret of backup.encryptionKeySecret lacks. Add that key to it under any name`;
 
-function damageOf({ name, sizes }: Backup, manifest?: Manifest): string | undefined {
-    const uploaded = storedSizeOf(manifest);
+function findDamage({ name, sizes }: Backup, manifest?: Manifest): string | undefined {
+    const uploaded = storedBytes(manifest);
     if (uploaded === undefined) {
         return `the manifest of base ${name} is damaged, or in a cold storage class`;
     }
@@ -64,9 +64,9 @@ function damageOf({ name, sizes }: Backup, manifest?: Manifest): string | undefi
 async function readManifests(bases: Backup[]): Promise<void> {
     const contents = await download(bases.map(({ files }) => ({ path: files[0]! })));
     for (const [index, base] of bases.entries()) {
-        const manifest = manifestIn(contents[index]?.toString() ?? "");
+        const manifest = parseManifest(contents[index]?.toString() ?? "");
         if (manifest) {
-            manifests.set(idOf(base), manifest);
+            manifests.set(backupIdentity(base), manifest);
         }
     }
 }

@@ -6,7 +6,7 @@ import { once } from "events";
 import * as http2 from "http2";
 
 import { SECOND } from "../support";
-import { decode, encode, NUL, typeOf, type Method, type Responses } from "./messages";
+import { decode, encode, NUL, messageType, type Method, type Responses } from "./messages";
 
 const CONNECT_TIMEOUT = 2 * SECOND;
 const CALL_TIMEOUT = 10 * SECOND;
@@ -96,7 +96,7 @@ export class Connection {
         // The iterator reports it.
         stream.on("error", () => {});
         return {
-            send: (request) => void stream.write(frameOf(method, request)),
+            send: (request) => void stream.write(encodeFrame(method, request)),
             end: () => void stream.end(),
             abort: (error) => void stream.destroy(error),
             async *[Symbol.asyncIterator]() {
@@ -126,7 +126,7 @@ export class Connection {
                     reject(reader.failure);
                 }
             });
-            stream.end(frameOf(method, request));
+            stream.end(encodeFrame(method, request));
         });
     }
 
@@ -142,8 +142,8 @@ export class Connection {
     }
 }
 
-function frameOf(method: Method, request: object): Buffer {
-    const message = encode(typeOf(method, "Request"), request);
+function encodeFrame(method: Method, request: object): Buffer {
+    const message = encode(messageType(method, "Request"), request);
     const prefix = Buffer.alloc(PREFIX_BYTES);
     prefix.writeUInt32BE(message.length, 1);
     return Buffer.concat([prefix, message]);
@@ -184,10 +184,11 @@ class Reader<M extends Method> {
             if (rest.length < this.needed) {
                 break;
             }
-            messages.push(decode(typeOf(this.method, "Response"), rest.subarray(PREFIX_BYTES, this.needed)));
+            messages.push(decode(messageType(this.method, "Response"), rest.subarray(PREFIX_BYTES, this.needed)));
             rest = rest.subarray(this.needed);
         }
-        [this.chunks, this.length] = [[rest], rest.length];
+        this.chunks = [rest];
+        this.length = rest.length;
         return messages;
     }
 }

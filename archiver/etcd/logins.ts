@@ -12,11 +12,11 @@ export interface Logins {
     notBefore?: number;
 }
 
-export const authRevisionOf = async (etcd: Connection): Promise<number> =>
+export const fetchAuthRevision = async (etcd: Connection): Promise<number> =>
     Number((await etcd.call("Auth/AuthStatus")).authRevision);
 
 export async function readLogins(etcd: Connection): Promise<Logins> {
-    const authRevision = await authRevisionOf(etcd);
+    const authRevision = await fetchAuthRevision(etcd);
     const entries: Record<string, string> = {};
     for (const name of (await etcd.call("Auth/UserList")).names) {
         entries[`user ${name}`] = JSON.stringify((await etcd.call("Auth/UserGet", { name })).roles);
@@ -34,7 +34,8 @@ export function loginChanges(old: Logins, current: Logins): string[] {
         return ["unknown ones, because a file with the users and roles cannot be read"];
     }
     const changes = Object.keys({ ...old.entries, ...current.entries }).flatMap((name) => {
-        const [before, after] = [old.entries![name], current.entries![name]];
+        const before = old.entries![name];
+        const after = current.entries![name];
         const change = before === undefined ? "added" : after === undefined ? "deleted" : "changed";
         return before === after ? [] : [`${name} was ${change}`];
     });

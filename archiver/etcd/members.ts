@@ -1,7 +1,7 @@
 /** Connects to the live members as root. The password and certificates are read each time, because they are rotated in place. */
 import * as fs from "fs";
 
-import { messageOf, variable } from "../support";
+import { errorMessage, variable } from "../support";
 import { Connection } from "./connection";
 
 function connectTo(url: string): Promise<Connection> {
@@ -34,7 +34,7 @@ export async function connect(): Promise<Connection> {
             return connection;
         } catch (error) {
             connection?.close();
-            failure = /ENOTFOUND/.test(messageOf(error)) ? failure : `${url}: ${messageOf(error)}`;
+            failure = /ENOTFOUND/.test(errorMessage(error)) ? failure : `${url}: ${errorMessage(error)}`;
         }
     }
     throw new Error(`no member serves: ${failure}`);

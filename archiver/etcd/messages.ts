@@ -115,21 +115,23 @@ export const encode = (type: Type, value: object): Buffer => type.encode(type.fr
 export const decode = <T>(type: Type, bytes: Buffer): T =>
     type.toObject(type.decode(bytes), { longs: String, defaults: true }) as T;
 
-export const typeOf = (method: Method, direction: "Request" | "Response"): Type =>
+export const messageType = (method: Method, direction: "Request" | "Response"): Type =>
     (root.get(`${method.split("/")[1]!}${direction}`) ?? root.get("Empty")) as Type;
 
-const [EVENT, STORED_PUT] = [root.lookupType("Event"), root.lookupType("StoredPut")];
-export const eventIn = (bytes: Buffer): Event => decode<Event>(EVENT, bytes);
+const EVENT = root.lookupType("Event");
+const STORED_PUT = root.lookupType("StoredPut");
+export const decodeEvent = (bytes: Buffer): Event => decode<Event>(EVENT, bytes);
 
 /** The event for a key and value as a snapshot stores them. There, a deletion lacks its revision. */
 export function storedEvent(kv: Buffer, deletedAt?: number): Buffer {
     const put = encode(STORED_PUT, { kv });
     return deletedAt === undefined
         ? put
-        : encode(EVENT, { isDelete: true, kv: { key: eventIn(put).kv.key, modRevision: deletedAt } });
+        : encode(EVENT, { isDelete: true, kv: { key: decodeEvent(put).kv.key, modRevision: deletedAt } });
 }
 
-export const leaseIn = (bytes: Buffer): { id: string; ttl: string } => decode(root.lookupType("StoredLease"), bytes);
+export const decodeLease = (bytes: Buffer): { id: string; ttl: string } =>
+    decode(root.lookupType("StoredLease"), bytes);
 
 /** As a key it is the first one, and as the end of a range it is unbounded. */
 export const NUL = Buffer.from([0]);

@@ -4,7 +4,7 @@
  */
 import * as fs from "fs";
 
-import { leaseIn, storedEvent } from "./messages";
+import { decodeLease, storedEvent } from "./messages";
 
 const MAGIC = 0xed0cdaed;
 const FORMAT = 2;
@@ -45,12 +45,12 @@ export class SnapshotFile {
     /** Only later revisions are whole. */
     get compactRevision(): number {
         const entry = [...this.bucket("meta")].find(([key]) => key.toString() === "scheduledCompactRev");
-        return entry ? revisionOf(entry[1]) : 0;
+        return entry ? decodeRevision(entry[1]) : 0;
     }
 
     /** The granted TTL of each lease. */
     get leases(): Map<string, number> {
-        const all = Array.from(this.bucket("lease"), ([, value]) => leaseIn(value));
+        const all = Array.from(this.bucket("lease"), ([, value]) => decodeLease(value));
         return new Map(all.map(({ id, ttl }) => [id, Number(ttl)]));
     }
 
@@ -58,7 +58,7 @@ export class SnapshotFile {
     *changes(first: number, last: number, part?: Buffer): Generator<Change> {
         let change: Change | undefined;
         for (const [key, value] of this.bucket("key")) {
-            const revision = revisionOf(key);
+            const revision = decodeRevision(key);
             if (revision > last) {
                 break;
             } else if (revision >= first && (!part || value.includes(part))) {
@@ -107,4 +107,4 @@ export class SnapshotFile {
     }
 }
 
-const revisionOf = (key: Buffer): number => Number(key.readBigInt64BE(0));
+const decodeRevision = (key: Buffer): number => Number(key.readBigInt64BE(0));

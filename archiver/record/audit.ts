@@ -2,9 +2,9 @@
  * Checks that the store still has what the archiver put there, by listings alone. A lifecycle rule or a person may have deleted
  * files, or a key. A listing that fails throws an ordinary error, so it never counts as a loss.
  */
-import { damagePath, endOfRun, hourOf, type Contents, type History, type Segment } from "../catalogue/histories";
+import { damagePath, endOfRun, hourStamp, type Contents, type History, type Segment } from "../catalogue/histories";
 import { byAge, type Backup } from "../catalogue/names";
-import { isBefore, listHistories, listHours, listIn, listSince } from "../contents/listing";
+import { isBefore, listHistories, listHours, listDirectories, listSince } from "../contents/listing";
 import { usable, type Usable } from "../contents/usable";
 import { DAY, HOUR, log, MINUTE } from "../support";
 import type { Outbox } from "./outbox";
@@ -41,7 +41,7 @@ interface Hour {
 }
 
 /** The newest base and the segments from there on. Throws a Lost unless they reach the last uploaded revision. */
-export async function newestOf(writer: Writer, check = (history: Usable) => history): Promise<Usable> {
+export async function fetchNewest(writer: Writer, check = (history: Usable) => history): Promise<Usable> {
     const { history, stored } = writer;
     const base = (await listHistories(history.clusterId)).find(({ id }) => id === history.id)?.bases.at(-1);
     const [listed] = await usable([
@@ -77,9 +77,10 @@ export class Audit {
 
     /** Returns the newest base, or throws a Lost. */
     async checkNewest(writer: Writer): Promise<Backup> {
-        const [known, hadLogins] = [this.newest, this.outbox.isEmpty && writer.logins !== undefined];
+        const known = this.newest;
+        const hadLogins = this.outbox.isEmpty && writer.logins !== undefined;
         try {
-            const { bases } = await newestOf(writer, (history) => {
+            const { bases } = await fetchNewest(writer, (history) => {
                 // Without any file, a history has no directory. The recorder uploads this one again.
                 writer.logins = hadLogins && history.logins.length === 0 ? undefined : writer.logins;
                 return this.withoutResized(history);
@@ -110,12 +111,12 @@ export class Audit {
     /** Checks the next hours of the window, newest first. Returns the holes that it has not returned before. */
     async checkOlder({ clusterId }: History): Promise<Missing[]> {
         if (this.remaining.length === 0) {
-            this.remaining = await this.hoursOf(await this.checkBases(clusterId));
+            this.remaining = await this.listHours(await this.checkBases(clusterId));
             this.perRound = Math.ceil((this.remaining.length * this.interval) / PASS);
         }
         const found: Missing[] = [];
         for (const hour of this.remaining.slice(-this.perRound)) {
-            found.push(...(await missingIn(hour, Date.now() - this.window)));
+            found.push(...(await findMissing(hour, Date.now() - this.window)));
         }
         this.remaining.splice(-this.perRound);
         return found.filter(({ history, last }) => this.isNews(`${history.id} ${last}`));
@@ -144,7 +145,7 @@ export class Audit {
         const left = histories.flatMap(({ bases }) => bases);
         // Retention thins older bases to one for each hour.
         const isLeft = ({ name, time }: Backup) =>
-            left.some((base) => base.name === name || (time < soon - DAY && hourOf(base.time) === hourOf(time)));
+            left.some((base) => base.name === name || (time < soon - DAY && hourStamp(base.time) === hourStamp(time)));
         const known = this.bases.filter((history) => history.clusterId === clusterId);
         for (const { id, bases } of needed(known.map((history) => withNews(history, histories)))) {
             for (const { name } of bases.filter((base) => !isLeft(base))) {
@@ -157,7 +158,7 @@ export class Audit {
         return needed(histories);
     }
 
-    private async hoursOf(histories: Contents[]): Promise<Hour[]> {
+    private async listHours(histories: Contents[]): Promise<Hour[]> {
         const all: Hour[] = [];
         for (const history of histories.filter(({ bases }) => bases.length > 0)) {
             const start = history.bases[0]!;
@@ -177,9 +178,9 @@ function withNews(known: Contents, current: Contents[]): Contents {
 }
 
 /** The holes that end in this hour, and within the window. */
-async function missingIn({ history, start, previous, hour }: Hour, since: number): Promise<Missing[]> {
-    const earlier = previous === undefined ? [] : (await listIn(history, [previous])).segments;
-    const listed = await listIn(history, [hour]);
+async function findMissing({ history, start, previous, hour }: Hour, since: number): Promise<Missing[]> {
+    const earlier = previous === undefined ? [] : (await listDirectories(history, [previous])).segments;
+    const listed = await listDirectories(history, [hour]);
     const readable = new Set((await usable([listed]))[0]!.segments);
     let before = earlier.sort((a, b) => a.last - b.last).at(-1);
     let end = Math.max(start.revision, before?.last ?? 0);

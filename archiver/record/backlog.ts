@@ -6,7 +6,7 @@ import type { History } from "../catalogue/histories";
 import type { Backup } from "../catalogue/names";
 import { withBase } from "../contents/base";
 import { listHistories } from "../contents/listing";
-import { earliestOf, unpack } from "../contents/segments";
+import { earliestTime, unpack } from "../contents/segments";
 import { usable } from "../contents/usable";
 import { SnapshotFile } from "../etcd/snapshot-file";
 import { read } from "../store/client";
@@ -48,7 +48,7 @@ export class Backlog {
         const previous = await (before && read(before).then((bytes) => unpack(history, before, bytes)))?.catch(
             () => {},
         );
-        const notBefore = previous ? earliestOf(previous.revisions.at(-1)!) : history.time;
+        const notBefore = previous ? earliestTime(previous.revisions.at(-1)!) : history.time;
         this.holes.push({ history, first, last, notBefore, time: after.time });
     }
 

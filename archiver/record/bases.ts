@@ -1,10 +1,10 @@
 /** Takes a base when a history needs one. It runs the four steps of a backup in this pod, so the archiver creates no Job. */
-import { workOf, type History } from "../catalogue/histories";
+import { replayWork, type History } from "../catalogue/histories";
 import { listHistories } from "../contents/listing";
 import { call } from "../store/client";
 import { inDirectory, runStep } from "../store/scripts";
 import { DAY, log, MINUTE, SECOND, Timer } from "../support";
-import { Lost, newestOf } from "./audit";
+import { Lost, fetchNewest } from "./audit";
 import type { Writer } from "./writer";
 
 /** Half of the five minutes that a replay may take. The rest covers the writes during the next base, and a slower node. */
@@ -23,7 +23,7 @@ export class Bases {
     /** Under overload, the recorder skips again and again. The members must not send one snapshot after the other. */
     private readonly skipLimit = new Timer();
 
-    isOf(writer: Writer): boolean {
+    belongsTo(writer: Writer): boolean {
         return this.writer === writer && this.newest !== undefined && this.demand === undefined;
     }
 
@@ -44,9 +44,11 @@ export class Bases {
         const reason = this.reasonFor(writer, rate);
         if (reason !== undefined) {
             log(`taking a base, because ${reason}`);
-            const [began, { demand }] = [{ time: Date.now(), work: writer.work }, this];
+            const began = { time: Date.now(), work: writer.work };
+            const { demand } = this;
             await takeBase(writer.history, `archive: ${reason}`);
-            [this.newest, this.demand] = [began, this.demand === demand ? undefined : this.demand];
+            this.newest = began;
+            this.demand = this.demand === demand ? undefined : this.demand;
             this.loginsLimit.set(reason === LOGINS_CHANGED ? MINUTE : 0);
             this.skipLimit.set(this.hasSkipped ? MINUTE : 0);
             this.hasSkipped = false;
@@ -77,10 +79,13 @@ const LOGINS_CHANGED = "users or roles changed";
 async function findNewest(writer: Writer): Promise<Bases["newest"]> {
     try {
         const { work } = writer;
-        const { bases, segments } = await newestOf(writer);
+        const { bases, segments } = await fetchNewest(writer);
         const later = segments.filter(({ last }) => last > bases[0]!.revision);
         // A base's name has no fraction of a second.
-        return { time: bases[0]!.time + SECOND, work: later.reduce((rest, segment) => rest - workOf(segment), work) };
+        return {
+            time: bases[0]!.time + SECOND,
+            work: later.reduce((rest, segment) => rest - replayWork(segment), work),
+        };
     } catch (error) {
         if (error instanceof Lost) {
             return undefined;

@@ -2,7 +2,7 @@
 import type { ArchiveStatus } from "../protocol";
 import { SECOND, variable } from "../support";
 
-export function metricsOf({
+export function formatMetrics({
     lagSeconds,
     revision,
     hasBase,

@@ -2,9 +2,9 @@
 import * as fs from "fs";
 import { setTimeout as sleep } from "timers/promises";
 
-import { forgetHourOf } from "../contents/outline";
+import { forgetHour } from "../contents/outline";
 import { upload } from "../store/client";
-import { MINUTE, SECOND, Trouble, workPath } from "../support";
+import { MINUTE, SECOND, LastError, workPath } from "../support";
 
 /** Beyond this, the revisions wait in etcd until it compacts them. The pod requests the space. */
 const MAX_BYTES = Number(process.env.OUTBOX_BYTES ?? 1 << 30);
@@ -25,7 +25,7 @@ interface Item {
 let count = 0;
 
 export class Outbox {
-    readonly trouble = new Trouble("upload");
+    readonly lastError = new LastError("upload");
     private items: Item[] = [];
     /** These wait until `items` is empty. */
     private readonly postponed: Item[] = [];
@@ -89,14 +89,14 @@ export class Outbox {
                 const began = performance.now();
                 await upload(item.file, item.target, { patience: this.patience, isRetry: item.isRetry });
                 this.patience = Math.max(MIN_PATIENCE, Math.round(2 * (performance.now() - began)));
-                forgetHourOf(item.target);
-                this.trouble.clear();
+                forgetHour(item.target);
+                this.lastError.clear();
                 const queue = this.items[0] === item ? this.items : this.postponed;
                 queue.splice(queue.indexOf(item), 1);
                 item.onStored?.();
                 fs.rmSync(item.file);
             } catch (error) {
-                this.trouble.report(error);
+                this.lastError.report(error);
                 this.patience = Math.min(MINUTE, 2 * this.patience);
                 await sleep(item.isRetry ? 3 * SECOND : 0);
                 item.isRetry = true;

@@ -4,13 +4,13 @@ import { setTimeout as sleep } from "timers/promises";
 import { loginsPath, newHistory, REASONS, type Reason } from "../catalogue/histories";
 import type { Moment } from "../catalogue/names";
 import { listHistories, listSince } from "../contents/listing";
-import { earliestOf, TOLERANCE, UNANSWERED, unpack, type Revision } from "../contents/segments";
+import { earliestTime, TOLERANCE, UNANSWERED, unpack, type Revision } from "../contents/segments";
 import type { Connection } from "../etcd/connection";
-import { authRevisionOf, LOGINS_INTERVAL, readLogins } from "../etcd/logins";
+import { fetchAuthRevision, LOGINS_INTERVAL, readLogins } from "../etcd/logins";
 import { connect } from "../etcd/members";
-import { eventIn } from "../etcd/messages";
+import { decodeEvent } from "../etcd/messages";
 import { read } from "../store/client";
-import { log, messageOf, SECOND, Timer, Trouble } from "../support";
+import { log, errorMessage, SECOND, Timer, LastError } from "../support";
 import { Backlog } from "./backlog";
 import { Clock } from "./clock";
 import { Outbox } from "./outbox";
@@ -22,8 +22,8 @@ const LOOKUP_PATIENCE = 10 * SECOND;
 export class Recorder {
     readonly outbox = new Outbox();
     readonly backlog = new Backlog();
-    readonly trouble = new Trouble("watch etcd");
-    readonly loginsTrouble = new Trouble("read the users and roles");
+    readonly lastError = new LastError("watch etcd");
+    readonly lastLoginsError = new LastError("read the users and roles");
     writer?: Writer;
     /** After revisions were skipped, only a later base protects the writes from this time on. */
     skippedSince?: number;
@@ -75,7 +75,7 @@ export class Recorder {
                 etcd = await connect();
                 await this.record(etcd);
             } catch (error) {
-                this.trouble.report(error);
+                this.lastError.report(error);
                 await sleep(etcd ? 0 : SECOND);
             }
             etcd?.close();
@@ -96,13 +96,13 @@ export class Recorder {
             onCurrent: (time) => {
                 this.currentAt = Math.max(this.clock.inPast(this.currentAt), time);
                 isCatchingUp = false;
-                this.trouble.clear();
+                this.lastError.clear();
             },
             maxBacklog: () => writer.maxBacklog,
         });
         try {
             for await (const { revision, events } of watch.changes(atConnect - writer.last.revision)) {
-                this.trouble.clear();
+                this.lastError.clear();
                 const time = this.clock.now();
                 const since = this.clock.inPast(this.currentAt);
                 const each = {
@@ -147,7 +147,8 @@ export class Recorder {
         const { clusterId } = await etcd.position();
         if (this.writer?.history.clusterId !== clusterId) {
             await this.writer?.seal();
-            [this.gap, this.mustSkip] = [undefined, false];
+            this.gap = undefined;
+            this.mustSkip = false;
             this.writer = await this.resume(clusterId);
         }
         // Read after the store, to which a second archiver may be adding.
@@ -176,14 +177,17 @@ export class Recorder {
         if (reason) {
             log(`history ${history.id} begins at revision ${start.revision}: ${REASONS[reason]}`);
         } else {
-            const [first, last] = [previous!.last.revision + 1, start.revision];
+            const first = previous!.last.revision + 1;
+            const last = start.revision;
             log(`skipping to revision ${last}, to spare the members. The next base has the revisions from ${first} on`);
             this.backlog.holes.push(
                 ...(first <= last ? [{ history, first, last, notBefore: this.currentAt, time: start.time }] : []),
             );
             writer.logins = previous!.logins;
         }
-        [this.gap, this.mustSkip, this.currentAt] = [undefined, false, Date.now()];
+        this.gap = undefined;
+        this.mustSkip = false;
+        this.currentAt = Date.now();
         return writer;
     }
 
@@ -204,34 +208,36 @@ export class Recorder {
             writer.last = segment ? unpack(history, segment, await read(segment)).revisions.at(-1)! : writer.last;
         } catch (error) {
             // Its key may be gone. The verification then decides whether the history needs a base or has ended.
-            log(`cannot read the last segment: ${messageOf(error)}`);
+            log(`cannot read the last segment: ${errorMessage(error)}`);
         }
         writer.logins = logins.at(-1);
         this.clock.now(writer.last.time);
-        this.currentAt = earliestOf(writer.last);
+        this.currentAt = earliestTime(writer.last);
         this.loginsSeenAt = Math.max(this.currentAt, logins.at(-1)?.time ?? 0);
         log(`continuing history ${history.id} after revision ${writer.last.revision}`);
         return writer;
     }
 
     private async followLogins(): Promise<never> {
-        for (; ; await sleep(this.writer?.logins || this.loginsTrouble.text ? LOGINS_INTERVAL : 200)) {
-            const [{ etcd, writer }, asked] = [this, Date.now()];
+        for (; ; await sleep(this.writer?.logins || this.lastLoginsError.text ? LOGINS_INTERVAL : 200)) {
+            const { etcd, writer } = this;
+            const asked = Date.now();
             try {
                 // Until the watch is current, the history may turn out to have ended.
                 if (etcd && writer && asked - this.currentAt < TOLERANCE) {
-                    if ((await authRevisionOf(etcd)) !== writer.logins?.authRevision) {
+                    if ((await fetchAuthRevision(etcd)) !== writer.logins?.authRevision) {
                         const logins = { ...(await readLogins(etcd)), notBefore: this.loginsSeenAt };
-                        const [time, { authRevision }] = [Date.now(), logins];
+                        const time = Date.now();
+                        const { authRevision } = logins;
                         const content = Buffer.from(JSON.stringify(logins));
                         this.outbox.add(loginsPath(writer.history, time, authRevision), content, time);
                         writer.logins = { time, authRevision };
                     }
                     this.loginsSeenAt = asked;
                 }
-                this.loginsTrouble.clear();
+                this.lastLoginsError.clear();
             } catch (error) {
-                this.loginsTrouble.report(error);
+                this.lastLoginsError.report(error);
             }
         }
     }
@@ -242,7 +248,7 @@ async function breakAfter({ revision, events }: Revision, etcd: Connection): Pro
     if (await etcd.hasCompacted(revision)) {
         return "compacted";
     }
-    for (const { isDelete, kv } of events.slice(-1).map(eventIn)) {
+    for (const { isDelete, kv } of events.slice(-1).map(decodeEvent)) {
         const [found] = (await etcd.call("KV/Range", { key: kv.key, revision })).kvs;
         if (isDelete ? found !== undefined : found?.modRevision !== kv.modRevision || !found.value.equals(kv.value)) {
             return "diverged";

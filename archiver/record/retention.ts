@@ -3,7 +3,7 @@ import { join } from "path";
 
 import { endOfRun, type Contents, type History } from "../catalogue/histories";
 import type { Backup } from "../catalogue/names";
-import { isBefore, listHistories, listHours, listIn, LOGINS } from "../contents/listing";
+import { isBefore, listHistories, listHours, listDirectories, LOGINS } from "../contents/listing";
 import { usable, type Usable } from "../contents/usable";
 import { list, remove } from "../store/client";
 import { DAY, HOUR, log, SECOND } from "../support";
@@ -12,7 +12,7 @@ import { DAY, HOUR, log, SECOND } from "../support";
 async function isNeeded(base: Backup, previous: Backup, history: History, hours: string[]): Promise<boolean> {
     // The segment with the base's last revision may end in a later hour.
     const near = hours.filter((hour) => !isBefore(hour, previous.time)).slice(0, 3);
-    const [{ segments, logins }] = (await usable([await listIn(history, [...near, LOGINS])])) as [Usable];
+    const [{ segments, logins }] = (await usable([await listDirectories(history, [...near, LOGINS])])) as [Usable];
     return (
         logins.some(({ time }) => previous.time < time && time <= base.time + SECOND) ||
         endOfRun(segments, previous.revision) < base.revision
@@ -25,10 +25,12 @@ async function isNeeded(base: Backup, previous: Backup, history: History, hours:
  */
 export function basesToKeep(bases: Backup[], now: number, window: number): Backup[] {
     const lastBefore = (time: number) => bases.filter((base) => base.time <= time).length - 1;
-    const [first, ofLastDay] = [Math.max(0, lastBefore(now - window)), lastBefore(now - DAY)];
-    const hourOf = (index: number) => Math.floor(bases[index]!.time / HOUR);
+    const first = Math.max(0, lastBefore(now - window));
+    const ofLastDay = lastBefore(now - DAY);
+    const baseHour = (index: number) => Math.floor(bases[index]!.time / HOUR);
     return bases.filter(
-        (_, index) => index === first || (index > first && (index >= ofLastDay || hourOf(index) !== hourOf(index - 1))),
+        (_, index) =>
+            index === first || (index > first && (index >= ofLastDay || baseHour(index) !== baseHour(index - 1))),
     );
 }
 

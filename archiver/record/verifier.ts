@@ -1,7 +1,7 @@
 /** Replays what is in the store onto the previous result, and compares that copy with the members. */
 import * as fs from "fs";
 
-import { workOf, type History, type Segment } from "../catalogue/histories";
+import { replayWork, type History, type Segment } from "../catalogue/histories";
 import type { Backup, Moment } from "../catalogue/names";
 import { listSince } from "../contents/listing";
 import { Damage } from "../contents/segments";
@@ -33,7 +33,8 @@ export class Verifier {
     constructor(private readonly onRead: (segment: Segment) => void) {}
 
     discardCopy(): void {
-        [this.copy, this.verified] = [undefined, undefined];
+        this.copy = undefined;
+        this.verified = undefined;
         fs.rmSync(this.directory, { recursive: true, force: true });
     }
 
@@ -73,11 +74,12 @@ export class Verifier {
             throw damage;
         }
         segments.forEach(this.onRead);
-        const work = segments.reduce((sum, segment) => sum + workOf(segment), 0);
+        const work = segments.reduce((sum, segment) => sum + replayWork(segment), 0);
         if (work >= MEASURED_WORK) {
             this.rate = Math.min(10_000, Math.max(500, (work * SECOND) / (performance.now() - began)));
         }
-        [copy.revision, copy.time] = [to, segments.at(-1)?.time ?? copy.time];
+        copy.revision = to;
+        copy.time = segments.at(-1)?.time ?? copy.time;
     }
 }
 

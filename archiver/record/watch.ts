@@ -5,9 +5,9 @@
  * split many small events, a minute for a deletion of 100,000 keys. So a watch that has caught up asks for none.
  */
 import { TooLarge, type Connection } from "../etcd/connection";
-import { eventIn, NUL } from "../etcd/messages";
+import { decodeEvent, NUL } from "../etcd/messages";
 import type { Change } from "../etcd/snapshot-file";
-import { messageOf, MINUTE, SECOND, Timer } from "../support";
+import { errorMessage, MINUTE, SECOND, Timer } from "../support";
 
 const MAX_UNFRAGMENTED = { revisions: 16, bytes: 32 << 20 };
 /** A quiet watch, a dead one and one on a lagging member look alike, so the quorum is asked for its revision. */
@@ -40,11 +40,13 @@ export class Watch {
     ) {}
 
     async *changes(behind: number): AsyncGenerator<Change> {
-        for (let [start, fragment] = [this.last, behind > MAX_UNFRAGMENTED.revisions]; ; fragment = !fragment) {
+        let start = this.last;
+        for (let fragment = behind > MAX_UNFRAGMENTED.revisions; ; fragment = !fragment) {
             try {
                 for await (const change of this.stream(start, fragment)) {
                     yield change;
-                    [this.last, start] = [change.revision, change.revision + 1];
+                    this.last = change.revision;
+                    start = change.revision + 1;
                 }
             } catch (error) {
                 if (!(error instanceof TooLarge)) {
@@ -69,7 +71,7 @@ export class Watch {
                     throw compactRevision === "0" ? new Error(cancelReason) : new Compacted();
                 }
                 for (const event of events) {
-                    const revision = Number(eventIn(event).kv.modRevision);
+                    const revision = Number(decodeEvent(event).kv.modRevision);
                     if (pending && pending.revision !== revision) {
                         yield pending;
                         pending = undefined;
@@ -108,11 +110,12 @@ export class Watch {
 
     /** A member answers only once it has all that the quorum has, so one that lags fails this. */
     private async probe(): Promise<void> {
-        const [time, late] = [Date.now(), new Timer()];
+        const time = Date.now();
+        const late = new Timer();
         late.set(PATIENCE.slow);
         const position = await this.etcd.position(PROBE.timeout).catch((error: unknown) => {
             // A running watch outlasts the minute in which a rotated password has not reached this pod.
-            if (!/authentication failed/.test(messageOf(error))) {
+            if (!/authentication failed/.test(errorMessage(error))) {
                 throw error;
             }
         });

@@ -1,9 +1,9 @@
 /** Collects the revisions of one history into segments. */
 import { setTimeout as sleep } from "timers/promises";
 
-import { segmentPath, workOf, type History } from "../catalogue/histories";
-import { digestOf, earliestOf, pack, sha256, UNANSWERED, type Revision } from "../contents/segments";
-import { eventIn } from "../etcd/messages";
+import { segmentPath, replayWork, type History } from "../catalogue/histories";
+import { hashEvents, earliestTime, pack, sha256, UNANSWERED, type Revision } from "../contents/segments";
+import { decodeEvent } from "../etcd/messages";
 import { SECOND, Timer } from "../support";
 import type { Outbox } from "./outbox";
 
@@ -50,22 +50,22 @@ export class Writer {
 
     /** When the oldest change was made that is not in the outbox yet. */
     get since(): number | undefined {
-        return this.sealingSince[0] ?? (this.revisions[0] && earliestOf(this.revisions[0]));
+        return this.sealingSince[0] ?? (this.revisions[0] && earliestTime(this.revisions[0]));
     }
 
     /** How many revisions like the recent ones a member can send at once without slowing its clients. */
     get maxBacklog(): number {
-        const weight = this.weight || sizeOf(this.last);
+        const weight = this.weight || revisionBytes(this.last);
         return Math.max(BACKLOG.onePass, Math.min(BACKLOG.revisions, BACKLOG.bytes / weight));
     }
 
     /** Whether the members' revision of the same number differs from the one that was archived last. */
     contradicts(revision: Revision): boolean {
-        return this.last.events.length > 0 && digestOf(revision) !== digestOf(this.last);
+        return this.last.events.length > 0 && hashEvents(revision) !== hashEvents(this.last);
     }
 
     async add(revision: Revision, fetchTtl: LookUp): Promise<void> {
-        const ids = new Set([...this.unanswered, ...revision.events.map((event) => eventIn(event).kv.lease)]);
+        const ids = new Set([...this.unanswered, ...revision.events.map((event) => decodeEvent(event).kv.lease)]);
         ids.delete("0");
         // A segment may be sealed during the lookups, and the TTLs belong into the same one as the revision.
         for (const [id, ttl] of await this.startLookups(ids, fetchTtl)) {
@@ -74,8 +74,8 @@ export class Writer {
             }
             this.leases.set(id, ttl);
         }
-        this.bytes += sizeOf(revision);
-        this.weight += (sizeOf(revision) - this.weight) / 100;
+        this.bytes += revisionBytes(revision);
+        this.weight += (revisionBytes(revision) - this.weight) / 100;
         if (this.revisions.push(revision) === 1) {
             this.interval.set(SEGMENT_INTERVAL);
         }
@@ -97,8 +97,10 @@ export class Writer {
         if (revisions.length > 0) {
             this.reused.forEach((fetchTtl, id) => leases.set(id, latestTtl(leases.get(id)!, fetchTtl(id))));
             this.reused.clear();
-            [this.revisions, this.leases, this.bytes] = [[], new Map<string, Promise<number>>(), 0];
-            this.sealingSince.push(earliestOf(revisions[0]!));
+            this.revisions = [];
+            this.leases = new Map<string, Promise<number>>();
+            this.bytes = 0;
+            this.sealingSince.push(earliestTime(revisions[0]!));
             this.sealing = this.sealing.then(() => this.write(revisions, leases));
         }
         return this.sealing;
@@ -113,7 +115,7 @@ export class Writer {
         const content = await pack({ history: this.history.id, revisions, leases });
         const { revision: last, time } = revisions.at(-1)!;
         const segment = { first: revisions[0]!.revision, last, time, hash: sha256(content) };
-        this.work += workOf({ ...segment, size: content.length });
+        this.work += replayWork({ ...segment, size: content.length });
         this.outbox.add(
             segmentPath(this.history, segment),
             content,
@@ -137,7 +139,8 @@ export class Writer {
     }
 }
 
-const sizeOf = ({ events }: Revision): number => events.reduce((sum, event) => sum + event.length + EVENT_OVERHEAD, 0);
+const revisionBytes = ({ events }: Revision): number =>
+    events.reduce((sum, event) => sum + event.length + EVENT_OVERHEAD, 0);
 
 /** A segment has one TTL for each ID. If the members have just gone, their last writes must not wait for the second answer. */
 async function latestTtl(first: Promise<number>, second: Promise<number>): Promise<number> {

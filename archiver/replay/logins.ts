@@ -7,7 +7,7 @@ import { SECOND } from "../support";
 import type { Point } from "./target";
 
 /** The files only word a warning, so losing one or its key must not stop a restore. */
-const contentOf = (file: LoginsFile): Promise<Logins> =>
+const downloadLogins = (file: LoginsFile): Promise<Logins> =>
     read(file)
         .then((bytes) => JSON.parse(bytes.toString()) as Logins)
         .catch(() => ({ authRevision: file.authRevision, notBefore: 0 }));
@@ -16,7 +16,7 @@ const contentOf = (file: LoginsFile): Promise<Logins> =>
 export async function loginsLackedBy(base: Backup, point: Point): Promise<string[]> {
     // A base's name has no fraction of a second.
     const file = point.history.logins.filter(({ time }) => time <= base.time + SECOND).at(-1);
-    return file ? missingLogins(await contentOf(file), point) : [];
+    return file ? missingLogins(await downloadLogins(file), point) : [];
 }
 
 /** As sentences. */
@@ -24,9 +24,9 @@ export async function missingLogins(restored: Logins, { history, time }: Point):
     const newer = history.logins.filter(({ authRevision }) => authRevision > restored.authRevision);
     // The archiver polls, and a point's name has no fraction of a second.
     const file = newer.filter((each) => each.time <= time + LOGINS_INTERVAL + SECOND).at(-1);
-    const known = file ? await contentOf(file) : restored;
+    const known = file ? await downloadLogins(file) : restored;
     const next = newer.find((each) => each.time > time + LOGINS_INTERVAL + SECOND);
-    const unseen = next && (await contentOf(next));
+    const unseen = next && (await downloadLogins(next));
     const changes = loginChanges(restored, known);
     return [
         ...(file ? [`Users and roles are those of the base, which lacks these changes: ${changes.join(", ")}`] : []),

@@ -6,7 +6,7 @@ import * as fs from "fs";
 
 import { withBase } from "../contents/base";
 import { readRevisions } from "../contents/segments";
-import { eventIn, type KeyValue } from "../etcd/messages";
+import { decodeEvent, type KeyValue } from "../etcd/messages";
 import { SnapshotFile } from "../etcd/snapshot-file";
 import { inDirectory } from "../store/scripts";
 import { fromFirstBase, reporting, type Progress } from "./point";
@@ -68,7 +68,7 @@ export class Keys {
 
     apply(events: Buffer[]): void {
         // Decoding every event would take several times as long.
-        for (const { isDelete, kv } of events.filter((event) => event.includes(this.prefix)).map(eventIn)) {
+        for (const { isDelete, kv } of events.filter((event) => event.includes(this.prefix)).map(decodeEvent)) {
             if (kv.key.subarray(0, this.prefix.length).equals(this.prefix)) {
                 const key = kv.key.toString("latin1");
                 this.live -= this.entries.get(key)?.length ?? 0;
@@ -100,7 +100,9 @@ export class Keys {
     private compact(): void {
         const old = this.descriptor;
         fs.rmSync(this.file);
-        [this.descriptor, this.end, this.live] = [fs.openSync(this.file, "w+"), 0, 0];
+        this.descriptor = fs.openSync(this.file, "w+");
+        this.end = 0;
+        this.live = 0;
         this.entries.forEach((entry) => (entry.at = this.append(valueAt(old, entry))));
         fs.closeSync(old);
     }

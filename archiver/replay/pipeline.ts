@@ -5,11 +5,18 @@
 import * as net from "net";
 
 import type { Connection } from "../etcd/connection";
-import { decode, encode, typeOf, type Method, type Responses } from "../etcd/messages";
-import { messageOf, MINUTE } from "../support";
+import { decode, encode, messageType, type Method, type Responses } from "../etcd/messages";
+import { errorMessage, MINUTE } from "../support";
 
-const [DATA, HEADERS, RESET, SETTINGS, PING, WINDOW_UPDATE] = [0, 1, 3, 4, 6, 8];
-const [END_STREAM, ACK, END_HEADERS] = [1, 1, 4];
+const DATA = 0;
+const HEADERS = 1;
+const RESET = 3;
+const SETTINGS = 4;
+const PING = 6;
+const WINDOW_UPDATE = 8;
+const END_STREAM = 1;
+const ACK = 1;
+const END_HEADERS = 4;
 const FRAME_HEADER = 9;
 /** gRPC's flag for compression, and the message's length. */
 const PREFIX = 5;
@@ -59,7 +66,7 @@ export class Pipeline {
         const responses: (Responses[M] | undefined)[] = [];
         const callNext = () =>
             this.etcd.call(method, requests[responses.length], MINUTE).catch((error: unknown) => {
-                if (!harmless?.test(messageOf(error))) {
+                if (!harmless?.test(errorMessage(error))) {
                     throw error;
                 }
                 return undefined;
@@ -68,7 +75,7 @@ export class Pipeline {
             const next = requests.slice(responses.length, responses.length + IN_FLIGHT);
             const sent = await this.send(
                 method,
-                next.map((request) => encode(typeOf(method, "Request"), request)),
+                next.map((request) => encode(messageType(method, "Request"), request)),
             );
             for (const response of sent.length > 0 ? sent : [undefined]) {
                 responses.push(response ?? (await callNext()));
@@ -87,20 +94,24 @@ export class Pipeline {
                 break;
             }
             const stream = this.nextStream;
-            [this.nextStream, this.window] = [stream + 2, this.window - PREFIX - request.length];
+            this.nextStream = stream + 2;
+            this.window = this.window - PREFIX - request.length;
             frames.push(...frame(HEADERS, END_HEADERS, stream, headers));
             frames.push(...frame(DATA, END_STREAM, stream, Buffer.of(0), uint32(request.length), request));
             responses.push(new Promise((resolve) => this.waiting.set(stream, { chunks: [], resolve })));
         }
         this.socket.write(Buffer.concat(frames));
-        const type = typeOf(method, "Response");
+        const type = messageType(method, "Response");
         return (await Promise.all(responses)).map((bytes) => bytes && decode<Responses[M]>(type, bytes));
     }
 
     private receive(chunk: Buffer): void {
-        let [rest, received] = [Buffer.concat([this.unread, chunk]), 0];
+        let rest = Buffer.concat([this.unread, chunk]);
+        let received = 0;
         while (rest.length >= FRAME_HEADER && rest.length >= FRAME_HEADER + rest.readUIntBE(0, 3)) {
-            const [type, flags, stream] = [rest[3]!, rest[4]!, rest.readUInt32BE(5)];
+            const type = rest[3]!;
+            const flags = rest[4]!;
+            const stream = rest.readUInt32BE(5);
             const payload = rest.subarray(FRAME_HEADER, FRAME_HEADER + rest.readUIntBE(0, 3));
             rest = rest.subarray(FRAME_HEADER + payload.length);
             const call = this.waiting.get(stream);
@@ -145,7 +156,8 @@ function frame(type: number, flags: number, stream: number, ...payload: Buffer[]
         0,
         3,
     );
-    [header[3], header[4]] = [type, flags];
+    header[3] = type;
+    header[4] = flags;
     header.writeUInt32BE(stream, 5);
     return [header, ...payload];
 }

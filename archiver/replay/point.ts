@@ -1,10 +1,10 @@
 /** Rebuilds the data of a point in a temporary etcd. */
 import type { Backup } from "../catalogue/names";
-import { windowsOf } from "../catalogue/windows";
+import { findWindows } from "../catalogue/windows";
 import type { Connection } from "../etcd/connection";
 import { readLogins } from "../etcd/logins";
 import { inDirectory } from "../store/scripts";
-import { messageOf, SECOND, Timer } from "../support";
+import { errorMessage, SECOND, Timer } from "../support";
 import { missingLogins } from "./logins";
 import { LeaseExpired, Replayer } from "./replayer";
 import { PATIENT_TTL, restoreBase, withScratch, type Mode } from "./scratch";
@@ -20,8 +20,8 @@ export interface Rebuilt {
 }
 
 /** The bases to try, best first. A later base of the same revision would have later users and roles. */
-export function basesOf({ history, revision, time }: Point): Backup[] {
-    const { from } = windowsOf(history).find(({ to }) => revision <= to.revision)!;
+export function candidateBases({ history, revision, time }: Point): Backup[] {
+    const { from } = findWindows(history).find(({ to }) => revision <= to.revision)!;
     const older = history.bases.filter((base) => from.revision <= base.revision && base.revision <= revision);
     const inTime = older.filter((base) => base.time <= time);
     return inTime.length > 0 ? inTime.slice(-2).reverse() : older.slice(0, 1);
@@ -33,7 +33,7 @@ export async function fromFirstBase<T>(
     progress: Progress,
     load: (base: Backup) => Promise<T>,
 ): Promise<{ start: number; loaded: T }> {
-    for (const bases = basesOf(point); ;) {
+    for (const bases = candidateBases(point); ;) {
         const base = bases.shift()!;
         progress(`downloading base ${base.name}`);
         try {
@@ -42,7 +42,7 @@ export async function fromFirstBase<T>(
             if (bases.length === 0) {
                 throw error;
             }
-            progress(`trying an older base: ${messageOf(error)}`);
+            progress(`trying an older base: ${errorMessage(error)}`);
         }
     }
 }

@@ -4,8 +4,8 @@ import { setTimeout as sleep } from "timers/promises";
 import type { History, Segment } from "../catalogue/histories";
 import { BrokenSegment, Damage, readFirstIntact, readRevisions, UNANSWERED } from "../contents/segments";
 import type { Connection } from "../etcd/connection";
-import { eventIn } from "../etcd/messages";
-import { messageOf, MINUTE, SECOND, Timer } from "../support";
+import { decodeEvent } from "../etcd/messages";
+import { errorMessage, MINUTE, SECOND, Timer } from "../support";
 import type { Leases } from "./leases";
 import { Pipeline } from "./pipeline";
 import { Wave, type Step } from "./transactions";
@@ -61,17 +61,19 @@ export class Replayer {
         onProgress?: (revision: number) => void,
     ): Promise<BrokenSegment[]> {
         const pipeline = new Pipeline(this.etcd);
-        let [wave, applying] = [new Wave(), Promise.resolve()];
+        let wave = new Wave();
+        let applying = Promise.resolve();
         const flush = async () => {
             await applying;
             onProgress?.(this.revision);
-            [wave, applying] = [new Wave(), this.applyAll(wave.steps, pipeline)];
+            applying = this.applyAll(wave.steps, pipeline);
+            wave = new Wave();
             // The next flush reports it.
             applying.catch(() => {});
         };
         try {
             const skipped = await readRevisions(history, segments, { from: this.revision, to }, async (each, ttls) => {
-                const events = each.events.map(eventIn);
+                const events = each.events.map(decodeEvent);
                 for (const { lease } of events.map(({ kv }) => kv).filter(({ lease }) => ttls[lease] === UNANSWERED)) {
                     ttls[lease] = await this.laterTtl(
                         lease,
@@ -95,7 +97,7 @@ export class Replayer {
     async compact(revision: number): Promise<void> {
         if (revision > 0) {
             await this.etcd.call("KV/Compact", { revision, physical: true }, TIMEOUT).catch((error: unknown) => {
-                if (!/has been compacted/.test(messageOf(error))) {
+                if (!/has been compacted/.test(errorMessage(error))) {
                     throw error;
                 }
             });
@@ -162,9 +164,9 @@ export class Replayer {
             // Only an expiry can undo the previous step.
             this.advance(succeeded ? Number(header.revision) : Infinity);
         } catch (error) {
-            await (/request timed out/.test(messageOf(error)) && this.findPosition([step]));
+            await (/request timed out/.test(errorMessage(error)) && this.findPosition([step]));
             if (this.revision < step.revision) {
-                throw /lease not found/.test(messageOf(error)) ? new LeaseExpired() : error;
+                throw /lease not found/.test(errorMessage(error)) ? new LeaseExpired() : error;
             }
         }
     }

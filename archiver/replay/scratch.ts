@@ -11,9 +11,9 @@ import { promisify } from "util";
 import type { Backup } from "../catalogue/names";
 import { withBase } from "../contents/base";
 import { Connection } from "../etcd/connection";
-import { authRevisionOf } from "../etcd/logins";
+import { fetchAuthRevision } from "../etcd/logins";
 import { SnapshotFile } from "../etcd/snapshot-file";
-import { messageOf, MINUTE, Timer } from "../support";
+import { errorMessage, MINUTE, Timer } from "../support";
 import { Leases } from "./leases";
 import { renewAllLeases } from "./renewal";
 
@@ -41,7 +41,7 @@ export const restoreBase = (base: Backup, target: string): Promise<Leases> =>
             `--initial-advertise-peer-urls=${PEER}`,
         ];
         await promisify(execFile)("etcdutl", ["snapshot", "restore", file, ...flags]).catch((error: unknown) => {
-            throw new Error(`cannot restore base ${base.name}: ${messageOf(error).trim().split("\n").at(-1)!}`);
+            throw new Error(`cannot restore base ${base.name}: ${errorMessage(error).trim().split("\n").at(-1)!}`);
         });
         const snapshot = new SnapshotFile(file);
         try {
@@ -131,7 +131,7 @@ async function connectWhenReady(child: ChildProcess, url: string, key: string, d
 /** Reads need a token of exactly the current auth revision. This request accepts one from the future. */
 async function authRevisionAt(url: string, key: string): Promise<number> {
     const etcd = await Connection.open(url, () => Promise.resolve(rootToken(key, 1e15)));
-    return authRevisionOf(etcd).finally(() => etcd.close());
+    return fetchAuthRevision(etcd).finally(() => etcd.close());
 }
 
 /** With its own signing key, the replay needs no password. */

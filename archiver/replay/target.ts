@@ -1,10 +1,10 @@
 /** Resolves what a user asks for to one revision of one history, or refuses with the nearest points that can be restored. */
 import type { Contents } from "../catalogue/histories";
-import { nameOf, pointIn, type Moment } from "../catalogue/names";
-import { windowsOf, type Window } from "../catalogue/windows";
+import { formatPointName, parsePointName, type Moment } from "../catalogue/names";
+import { findWindows, type Window } from "../catalogue/windows";
 import type { Archive, Target } from "../contents/archive";
 import { readFirstIntact, TOLERANCE } from "../contents/segments";
-import { messageOf } from "../support";
+import { errorMessage } from "../support";
 
 export interface Point extends Moment {
     history: Contents;
@@ -15,8 +15,8 @@ export interface Point extends Moment {
 export class NotRestorable extends Error {}
 
 /** `selector` is `latest`, a revision, a time in RFC 3339 format, or the name of a point. */
-export function targetOf(selector: string): Target {
-    const revision = /^\d+$/.test(selector) ? Number(selector) : pointIn(selector)?.revision;
+export function parseTarget(selector: string): Target {
+    const revision = /^\d+$/.test(selector) ? Number(selector) : parsePointName(selector)?.revision;
     return revision === undefined
         ? { field: "time", value: selector === "latest" ? Infinity : Date.parse(selector) }
         : { field: "revision", value: revision };
@@ -26,7 +26,7 @@ const pointAt = (history: Contents, { revision, time }: Moment): Point => ({
     history,
     revision,
     time,
-    name: nameOf({ revision, time }, history.id),
+    name: formatPointName({ revision, time }, history.id),
 });
 
 const offer = (points: Point[]): string =>
@@ -38,15 +38,15 @@ const offer = (points: Point[]): string =>
 export const resolve = (archive: Archive, selector: string, clusterId: string): Promise<Point> =>
     find(archive, selector, clusterId).catch((error: unknown) => {
         const flaws = error instanceof NotRestorable ? (archive.flaws ?? []).slice(0, 3) : [];
-        throw flaws.length > 0 ? new NotRestorable(`${messageOf(error)}. In the store, ${flaws.join("; ")}`) : error;
+        throw flaws.length > 0 ? new NotRestorable(`${errorMessage(error)}. In the store, ${flaws.join("; ")}`) : error;
     });
 
 async function find(archive: Archive, selector: string, clusterId: string): Promise<Point> {
-    const all = archive.histories.flatMap(windowsOf);
+    const all = archive.histories.flatMap(findWindows);
     if (all.length === 0) {
         throw new NotRestorable("the store has no continuous backup of this cluster. Use backup:latest instead");
     }
-    const named = pointIn(selector);
+    const named = parsePointName(selector);
     if (named) {
         const own = all.filter(({ history }) => history.id === named.id);
         const window = own.find((each) => contains(each, "revision", named.revision));
@@ -62,14 +62,14 @@ async function find(archive: Archive, selector: string, clusterId: string): Prom
     const own = all.filter(({ history }) => history.clusterId === id);
     if (selector === "latest") {
         return own.length > 0
-            ? latestOf(archive, own)
+            ? findLatestPoint(archive, own)
             : ambiguous(
                   selector,
                   id,
-                  ids.map((each) => endOf(all, each)),
+                  ids.map((each) => findHistoryEnd(all, each)),
               );
     }
-    const { field, value } = targetOf(selector);
+    const { field, value } = parseTarget(selector);
     const locate = (window: Window) => (field === "time" ? atTime(window, value) : atRevision(window, value));
     const matching = all.filter((window) => contains(window, field, value));
     const ownMatching = matching.filter((window) => own.includes(window));
@@ -105,7 +105,8 @@ function ambiguous(selector: string, ownId: string | undefined, points: Point[])
 function outside(selector: string, windows: Window[], field: keyof Moment, value: number): NotRestorable {
     const ends = windows.flatMap(({ history, from, to }) => [pointAt(history, from), pointAt(history, to)]);
     ends.sort((a, b) => a[field] - b[field]);
-    const [before, after] = [ends.filter((end) => end[field] <= value).at(-1), ends.find((end) => end[field] > value)];
+    const before = ends.filter((end) => end[field] <= value).at(-1);
+    const after = ends.find((end) => end[field] > value);
     const cause = !before
         ? "it is before the oldest base"
         : !after
@@ -116,15 +117,15 @@ function outside(selector: string, windows: Window[], field: keyof Moment, value
     );
 }
 
-function endOf(windows: Window[], clusterId: string): Point {
+function findHistoryEnd(windows: Window[], clusterId: string): Point {
     const own = windows.filter(({ history }) => history.clusterId === clusterId);
     const { history, to } = own.sort((a, b) => a.to.time - b.to.time).at(-1)!;
     return pointAt(history, to);
 }
 
 /** Refuses if the store shows that there were later writes. */
-function latestOf({ histories, backups }: Archive, own: Window[]): Point {
-    const end = endOf(own, own[0]!.history.clusterId);
+function findLatestPoint({ histories, backups }: Archive, own: Window[]): Point {
+    const end = findHistoryEnd(own, own[0]!.history.clusterId);
     const { clusterId } = end.history;
     const isLater = (time: number, revision: number) => time > end.time + TOLERANCE && revision !== end.revision;
     const backup = backups.filter((each) => each.clusterId === clusterId && each.revision > end.revision).at(-1);

@@ -1,11 +1,11 @@
 /** Turns revisions into transactions that can be in flight together. */
-import { encode, NUL, typeOf, type Event } from "../etcd/messages";
+import { encode, NUL, messageType, type Event } from "../etcd/messages";
 import { MAX_REQUEST_BYTES } from "./pipeline";
 
 /** etcd sends a pipeline's requests to Raft in nearly their order, so about one in a hundred must be sent again. */
 const MAX_WAVE = 256;
 const MOD_REVISION = 2;
-const REQUEST = typeOf("KV/Txn", "Request");
+const REQUEST = messageType("KV/Txn", "Request");
 
 export interface Step {
     revision: number;
@@ -35,7 +35,7 @@ export class Wave {
 
     add(revision: number, events: Event[], ttls: Step["ttls"], bytes: number): void {
         const guard = this.steps.at(-1)?.proof;
-        const request = { compare: guard ? [guard] : [], success: operationsOf(events) };
+        const request = { compare: guard ? [guard] : [], success: toOperations(events) };
         events.forEach(({ isDelete, kv }) => isDelete || this.putKeys.add(kv.key.toString("latin1")));
         const { isDelete, kv } = events.at(-1)!;
         // A key that was put in this wave may have been absent before, too.
@@ -51,24 +51,24 @@ export class Wave {
 
 const isSmall = (bytes: number): boolean => bytes <= MAX_REQUEST_BYTES;
 
-const operationOf = ({ isDelete, kv: { key, value, lease } }: Event): object =>
+const toOperation = ({ isDelete, kv: { key, value, lease } }: Event): object =>
     isDelete ? { remove: { key } } : { put: { key, value, lease } };
 
 /**
  * etcd refuses a transaction that changes a key twice, but overlooks two cases, which a client can therefore have used: a put before
  * a delete in separate nested transactions, and a put after a delete from some key to the end.
  */
-function operationsOf(events: Event[]): object[] {
+function toOperations(events: Event[]): object[] {
     const keys = events.map(({ kv }) => kv.key.toString("latin1"));
     if (new Set(keys).size === keys.length) {
-        return events.map(operationOf);
+        return events.map(toOperation);
     }
     const putAt = new Map(events.flatMap(({ isDelete }, index) => (isDelete ? [] : [[keys[index]!, index] as const])));
     return events.map((event, index) => {
         // The deletes of the later keys then find nothing, and add no event.
         const isPutAgain = event.isDelete && (putAt.get(keys[index]!) ?? -1) > index;
         return {
-            txn: { success: [isPutAgain ? { remove: { key: event.kv.key, rangeEnd: NUL } } : operationOf(event)] },
+            txn: { success: [isPutAgain ? { remove: { key: event.kv.key, rangeEnd: NUL } } : toOperation(event)] },
         };
     });
 }

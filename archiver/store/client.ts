@@ -7,7 +7,7 @@ import { setTimeout as sleep } from "timers/promises";
 import type { StoredFile } from "../catalogue/names";
 import { HOUR, MINUTE, Timer } from "../support";
 import type { Listing, OPERATIONS, Upload } from "./operations";
-import { itemsIn, messagesOn, send, socketPath, StoreError } from "./wire";
+import { receiveItems, receiveMessages, send, socketPath, StoreError } from "./wire";
 
 type Name = keyof typeof OPERATIONS;
 type ResultOf<N extends Name> = ReturnType<(typeof OPERATIONS)[N]> extends AsyncIterable<infer T> ? T : never;
@@ -35,7 +35,7 @@ export async function* stream<N extends Name>(
         socket.destroy();
     });
     try {
-        yield* itemsIn<ResultOf<N>>(messagesOn(socket));
+        yield* receiveItems<ResultOf<N>>(receiveMessages(socket));
     } catch (error) {
         throw inputError ?? error;
     } finally {

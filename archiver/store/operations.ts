@@ -6,10 +6,10 @@ import { createHash } from "crypto";
 import * as fs from "fs";
 import * as path from "path";
 
-import { keyOf, withoutKey } from "../catalogue/histories";
+import { encryptionKeyId, withoutKey } from "../catalogue/histories";
 import type { StoredFile } from "../catalogue/names";
 import { MINUTE, variable, workPath } from "../support";
-import { rclone, remoteOf, type Context, type LogEntry } from "./rclone";
+import { rclone, remoteName, type Context, type LogEntry } from "./rclone";
 import { runStep } from "./scripts";
 import { StoreError } from "./wire";
 
@@ -23,7 +23,7 @@ export interface Listing {
 
 async function* list({ directory, depth = 1, only }: Listing, context: Context): AsyncGenerator<StoredFile[]> {
     const scope = only ? ["--max-depth=2", "--files-only", "--include-from=-"] : [`--max-depth=${depth}`];
-    const args = ["lsf", "--format=sp", "--recursive", ...scope, remoteOf(directory)];
+    const args = ["lsf", "--format=sp", "--recursive", ...scope, remoteName(directory)];
     const input = only?.map((name) => `/${name}/*`);
     try {
         for await (const lines of rclone(context, "list", args, { input })) {
@@ -36,7 +36,7 @@ async function* list({ directory, depth = 1, only }: Listing, context: Context):
         }
         if (!(await hasRealDirectories(context))) {
             const cause = "the store answers 404. Check the bucket's name and the endpoint";
-            throw new StoreError("store", `cannot list files in ${remoteOf("")}: ${cause}`);
+            throw new StoreError("store", `cannot list files in ${remoteName("")}: ${cause}`);
         }
     }
 }
@@ -67,7 +67,7 @@ export interface Upload {
 async function put({ target, patience = MINUTE, isRetry = false }: Upload, context: Context): Promise<void> {
     const name = path.basename(target);
     const files = path.join(context.directory, "files");
-    const remote = remoteOf(path.dirname(target));
+    const remote = remoteName(path.dirname(target));
     // From a file, rclone sends the checksum that a bucket with Object Lock requires.
     fs.mkdirSync(files);
     await fs.promises.writeFile(path.join(files, name), context.input);
@@ -101,11 +101,11 @@ const isUnreadable = ({ msg, object = "" }: LogEntry): boolean =>
 /** Yields the decrypted content of each file in order. It is empty if the file is unreadable, and undefined if it does not exist. */
 async function* get({ paths }: { paths: string[] }, context: Context): AsyncGenerator<Buffer | undefined> {
     const files = path.join(context.directory, "files");
-    const remote = remoteOf("", ...paths);
+    const remote = remoteName("", ...paths);
     const unreadable = new Set<string | undefined>();
     const onLog = (entry: LogEntry) => void (isUnreadable(entry) && unreadable.add(entry.object));
-    for (const key of new Set(paths.map(keyOf))) {
-        const wanted = paths.filter((file) => keyOf(file) === key).map(withoutKey);
+    for (const key of new Set(paths.map(encryptionKeyId))) {
+        const wanted = paths.filter((file) => encryptionKeyId(file) === key).map(withoutKey);
         const sealed = key ? { key, remote } : undefined;
         const options = ["--no-traverse", "--transfers=8", "--buffer-size=0", "--files-from-raw=-"];
         const args = ["copy", ...options, key ? "sealed:" : remote, files];
@@ -125,7 +125,7 @@ async function* get({ paths }: { paths: string[] }, context: Context): AsyncGene
 }
 
 async function remove({ paths }: { paths: string[] }, context: Context): Promise<void> {
-    const args = ["delete", "--no-traverse", "--files-from-raw=-", remoteOf("", ...paths)];
+    const args = ["delete", "--no-traverse", "--files-from-raw=-", remoteName("", ...paths)];
     await finished(rclone(context, "delete", args, { input: paths, timeout: 20 * MINUTE }));
 }
 

@@ -3,7 +3,7 @@ import { once } from "events";
 import { createInterface } from "readline";
 
 import { MINUTE, SECOND, variable } from "../support";
-import { failureIn, startScript } from "./scripts";
+import { readFailure, startScript } from "./scripts";
 import { StoreError } from "./wire";
 
 /** rclone's exit code if a directory does not exist. */
@@ -35,7 +35,7 @@ interface Options {
 }
 
 /** rclone's name for a directory. Throws if it, or one of the other paths, leads out of the cluster's directory. */
-export function remoteOf(directory: string, ...others: string[]): string {
+export function remoteName(directory: string, ...others: string[]): string {
     const outside = [directory, ...others].find((each) => /(^|\/)\.\.(\/|$)|[\r\n]/.test(each));
     if (outside !== undefined) {
         throw new StoreError("refused", `${outside} is outside this cluster's directory`);
@@ -73,7 +73,7 @@ export async function* rclone(
     if (status !== 0) {
         const reason = child.killed ? `rclone timed out after ${timeout / SECOND} s` : shorten(lastError);
         const code = child.killed ? "timeout" : status === NOT_FOUND ? "missing" : "store";
-        throw failureIn(directory) ?? new StoreError(code, `cannot ${verb} files in ${remoteOf("")}: ${reason}`);
+        throw readFailure(directory) ?? new StoreError(code, `cannot ${verb} files in ${remoteName("")}: ${reason}`);
     }
 }
 

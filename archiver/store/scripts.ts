@@ -36,7 +36,7 @@ export function startScript(
 }
 
 /** What step_fail has recorded in this directory. */
-export function failureIn(directory: string): StoreError | undefined {
+export function readFailure(directory: string): StoreError | undefined {
     const text = fs.existsSync(`${directory}/error`) ? fs.readFileSync(`${directory}/error`, "utf8") : "";
     const [, cause, message] = /^([a-z-]+): (.*)/.exec(text) ?? [];
     return message === undefined ? undefined : new StoreError(cause!, message);
@@ -58,6 +58,6 @@ export async function runStep(step: string, directory: string, env: NodeJS.Proce
     }
     if (status !== 0) {
         const crash = `step ${step} ended with ${signal ?? `status ${status!}`}: ${log.replace(/\s+/g, " ").trim()}`;
-        throw failureIn(directory) ?? new StoreError("internal", crash);
+        throw readFailure(directory) ?? new StoreError("internal", crash);
     }
 }

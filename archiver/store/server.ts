@@ -2,10 +2,10 @@
 import * as fs from "fs";
 import * as net from "net";
 
-import { messageOf, workPath } from "../support";
+import { errorMessage, workPath } from "../support";
 import { OPERATIONS } from "./operations";
 import type { Context } from "./rclone";
-import { itemsIn, messagesOn, send, socketPath, StoreError, type Message } from "./wire";
+import { receiveItems, receiveMessages, send, socketPath, StoreError, type Message } from "./wire";
 
 type Operation = (request: unknown, context: Context) => AsyncIterable<unknown> | Promise<void>;
 
@@ -17,13 +17,15 @@ export function serveStore(): net.Server {
 }
 
 async function serve(socket: net.Socket): Promise<void> {
-    const [messages, gone] = [messagesOn(socket), new AbortController()];
+    const messages = receiveMessages(socket);
+    const gone = new AbortController();
     socket.once("close", () => gone.abort());
-    let [directory, last]: [string?, Message?] = [];
+    let directory: string | undefined;
+    let last: Message | undefined;
     try {
         const { operation, request } = (await messages.next()).value as Message & { kind: "request" };
         directory = fs.mkdtempSync(workPath("courier", "request-"));
-        const context = { directory, input: itemsIn<Buffer>(messages), signal: gone.signal };
+        const context = { directory, input: receiveItems<Buffer>(messages), signal: gone.signal };
         const results = (OPERATIONS[operation as keyof typeof OPERATIONS] as Operation)(request, context);
         for await (const item of results instanceof Promise ? await results.then(() => []) : results) {
             await send(socket, { kind: "item", item });
@@ -32,7 +34,7 @@ async function serve(socket: net.Socket): Promise<void> {
         last = {
             kind: "error",
             code: error instanceof StoreError ? error.code : "internal",
-            message: messageOf(error),
+            message: errorMessage(error),
         };
     }
     await send(socket, last ?? { kind: "end" }).catch(() => {});

@@ -27,30 +27,36 @@ const LENGTH_BYTES = 4;
 
 /** Resolves once the socket has taken the message, so a slow reader slows the writer. */
 export function send(socket: Socket, message: Message): Promise<void> {
-    const [length, bytes] = [Buffer.alloc(LENGTH_BYTES), v8.serialize(message)];
+    const length = Buffer.alloc(LENGTH_BYTES);
+    const bytes = v8.serialize(message);
     length.writeUInt32BE(bytes.length);
     return new Promise((resolve, reject) =>
         socket.write(Buffer.concat([length, bytes]), (error) => (error ? reject(error) : resolve())),
     );
 }
 
-export async function* messagesOn(socket: Socket): AsyncGenerator<Message> {
-    let [chunks, length, needed] = [[] as Buffer[], 0, LENGTH_BYTES];
+export async function* receiveMessages(socket: Socket): AsyncGenerator<Message> {
+    let chunks: Buffer[] = [];
+    let length = 0;
+    let needed = LENGTH_BYTES;
     for await (const chunk of socket as AsyncIterable<Buffer>) {
         chunks.push(chunk);
         for (length += chunk.length; length >= needed;) {
             const bytes = chunks.length === 1 ? chunks[0]! : Buffer.concat(chunks);
-            [chunks, needed] = [[bytes], LENGTH_BYTES + bytes.readUInt32BE()];
+            chunks = [bytes];
+            needed = LENGTH_BYTES + bytes.readUInt32BE();
             if (length >= needed) {
                 yield v8.deserialize(bytes.subarray(LENGTH_BYTES, needed)) as Message;
-                [chunks, length, needed] = [[bytes.subarray(needed)], length - needed, LENGTH_BYTES];
+                chunks = [bytes.subarray(needed)];
+                length = length - needed;
+                needed = LENGTH_BYTES;
             }
         }
     }
 }
 
 /** Throws unless the other side has said that they are complete. The socket stays open. */
-export async function* itemsIn<T>(messages: AsyncIterator<Message>): AsyncGenerator<T> {
+export async function* receiveItems<T>(messages: AsyncIterator<Message>): AsyncGenerator<T> {
     for (;;) {
         const message = (await messages.next().catch(() => undefined))?.value as Message | undefined;
         if (message?.kind === "item") {

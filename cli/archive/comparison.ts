@@ -16,7 +16,7 @@ export const saveDifferences = (differences: AsyncIterable<Difference>, file: st
         fs.createWriteStream(file, { mode: 0o600, flush: true }),
     );
 
-export async function* differencesIn(
+export async function* readDifferences(
     file: string,
     isWanted: (difference: Difference) => boolean = () => true,
 ): AsyncGenerator<Difference> {
@@ -26,11 +26,11 @@ export async function* differencesIn(
 }
 
 /** What undoes the writes of an earlier run below `prefix`. Each applies only to a key that still has the value that was written. */
-export async function* reverseOf(file: string, prefix: string): AsyncGenerator<Difference> {
+export async function* readUndoFile(file: string, prefix: string): AsyncGenerator<Difference> {
     const start = Buffer.from(prefix);
     const wasWritten = ({ key, hasLease }: Difference) =>
         !hasLease && Buffer.from(key, "base64").subarray(0, start.length).equals(start);
-    for await (const { key, past, current } of differencesIn(file, wasWritten)) {
+    for await (const { key, past, current } of readDifferences(file, wasWritten)) {
         yield { key, past: current, current: past };
     }
 }

@@ -9,22 +9,22 @@ import { millisecondsIn } from "../../components/etcd-cluster/config/spelling/du
 import { ARCHIVER_CONTAINER } from "../../components/etcd-cluster/names";
 import { pointSelector } from "../../components/etcd-cluster/recovery/points";
 import { endingWithInput } from "../cluster/cluster";
-import { errorIn, statusOf } from "../cluster/kubectl";
-import { objectOf, type View } from "../cluster/view";
+import { extractError, waitForExit } from "../cluster/kubectl";
+import { findObject, type View } from "../cluster/view";
 import { Refusal, UsageError } from "../support/errors";
 import { printable, say } from "../support/output";
 
 export type Objects = Pick<View, "cluster" | "objects">;
 
 export const isContinuous = (view: Objects): boolean =>
-    objectOf(view, "Job", view.cluster.names.replayTemplate) !== undefined;
+    findObject(view, "Job", view.cluster.names.replayTemplate) !== undefined;
 
 /** The newest pod in which the archiver runs. An older one may be Ready, but have another store than a restore would read. */
-export function archiverOf({ objects }: Objects): string | undefined {
-    const containerOf = ({ status }: V1Pod) =>
+export function findArchiver({ objects }: Objects): string | undefined {
+    const archiverContainer = ({ status }: V1Pod) =>
         status?.containerStatuses?.find(({ name }) => name === ARCHIVER_CONTAINER);
     const running = (objects as V1Pod[]).filter(
-        (pod) => pod.kind === "Pod" && containerOf(pod)?.state?.running && !pod.metadata?.deletionTimestamp,
+        (pod) => pod.kind === "Pod" && archiverContainer(pod)?.state?.running && !pod.metadata?.deletionTimestamp,
     );
     running.sort(
         (a, b) => +new Date(b.metadata?.creationTimestamp ?? 0) - +new Date(a.metadata?.creationTimestamp ?? 0),
@@ -45,14 +45,14 @@ export async function* query<T>(view: Objects, args: string[], input?: Readable)
             "continuous backups are not enabled. See docs/continuous-backups.md, 'Enable continuous backups'.",
         );
     }
-    const pod = archiverOf(view);
+    const pod = findArchiver(view);
     if (!pod) {
         throw new Error(`the archiver is not running. Next: ${cluster.command("doctor")}`);
     }
     const script = ["/scripts/backup/archiver.sh", ...args];
     const command = ["/toolbox/sh", ...(input ? script : endingWithInput(script))];
     const child = cluster.kubectl.start(inArchiver(pod, command, ["--stdin"]), "pipe");
-    const status = statusOf(child);
+    const status = waitForExit(child);
     // The exit status reports why kubectl did not read its input.
     input?.pipe(child.stdin!.on("error", () => {}));
     let failure = "";
@@ -68,7 +68,7 @@ export async function* query<T>(view: Objects, args: string[], input?: Readable)
     }
     const code = await status;
     if (code !== 0 || !isComplete) {
-        const message = printable(errorIn(failure)) || "the connection to the archiver ended early";
+        const message = printable(extractError(failure)) || "the connection to the archiver ended early";
         throw code === EXIT_NOT_RESTORABLE ? new Refusal(`${message}.`) : new Error(message);
     }
 }
@@ -83,7 +83,7 @@ export async function all<T>(results: AsyncIterable<T>): Promise<T[]> {
 
 export const listWindows = (view: Objects): Promise<ListedWindow[]> => all(query<ListedWindow>(view, ["windows"]));
 
-export const clusterIdOf = ({ state }: View): string =>
+export const recordedClusterId = ({ state }: View): string =>
     /^[0-9a-f]+$/.test(state?.formed ?? "") ? state!.formed! : "none";
 
 /** `10m`, `-10m`, `10 minutes ago` or `an hour ago`, in the form that the archiver resolves on its own clock. */
@@ -101,7 +101,7 @@ export async function resolvePoint(view: View, target: string): Promise<ListedPo
             `${text} is neither latest, nor a revision, nor a time with its zone such as 2026-11-27T03:00:00Z, nor a duration such as 10m, nor the name of a point. For the possible ones, run: ${view.cluster.command("backup list")}`,
         );
     }
-    return (await all(query<ListedPoint>(view, ["resolve", selector, clusterIdOf(view)])))[0]!;
+    return (await all(query<ListedPoint>(view, ["resolve", selector, recordedClusterId(view)])))[0]!;
 }
 
 export const describePoint = ({ revision, time, warning }: ListedPoint): string =>

@@ -1,11 +1,11 @@
 /** The state of the continuous backups, for `status`, `doctor` and `backup list`. */
 import type { ArchiveStatus, ListedWindow } from "../../archiver/protocol";
 import { METRICS_PORT } from "../../components/etcd-cluster/names";
-import { errorIn } from "../cluster/kubectl";
+import { extractError } from "../cluster/kubectl";
 import type { View } from "../cluster/view";
 import type { Finding } from "../doctor/finding";
-import { ageOf, printable, table } from "../support/output";
-import { archiverOf, inArchiver, isContinuous } from "./pod";
+import { formatAge, printable, table } from "../support/output";
+import { findArchiver, inArchiver, isContinuous } from "./pod";
 
 /** The thresholds of the alerts EtcdArchiveBehind and EtcdArchiveUnverified. */
 const MAX_LAG_SECONDS = 60;
@@ -16,7 +16,7 @@ export type ArchiveState = ArchiveStatus | { silence: string };
 
 /** Undefined without continuous backups. */
 export async function readArchive(view: View): Promise<ArchiveState | undefined> {
-    const pod = archiverOf(view);
+    const pod = findArchiver(view);
     if (!pod) {
         return isContinuous(view) ? { silence: "the archiver is not running" } : undefined;
     }
@@ -25,7 +25,9 @@ export async function readArchive(view: View): Promise<ArchiveState | undefined>
     try {
         return JSON.parse(status === 0 ? stdout : "") as ArchiveStatus;
     } catch {
-        return { silence: `the archiver does not answer: ${printable(errorIn(stderr)) || "its reply was cut short"}` };
+        return {
+            silence: `the archiver does not answer: ${printable(extractError(stderr)) || "its reply was cut short"}`,
+        };
     }
 }
 
@@ -34,10 +36,10 @@ export function describeArchive(archive: ArchiveState, now = Date.now()): string
         return `continuous backup: ${archive.silence}`;
     }
     const { lagSeconds, hasBase, verified, backlog, gap, problems } = archive;
-    const ago = (time: number) => `${ageOf((now - time) / 1000)} ago`;
+    const ago = (time: number) => `${formatAge((now - time) / 1000)} ago`;
     const unverified = hasBase ? "not verified yet" : "waiting for a base";
     return [
-        `continuous backup: ${ageOf(lagSeconds)} behind, ${verified ? `revision ${verified.revision} verified ${ago(verified.time)}` : unverified}`,
+        `continuous backup: ${formatAge(lagSeconds)} behind, ${verified ? `revision ${verified.revision} verified ${ago(verified.time)}` : unverified}`,
         ...(backlog ? [`  ${backlog} earlier revisions are still to be filled in`] : []),
         ...(gap ? [`  last gap ${ago(gap.time)}: ${gap.reason}`] : []),
         ...problems.map((problem) => `  ${printable(problem)}`),
@@ -72,7 +74,7 @@ export function archiveFinding({ cluster, archive }: View, now: Date): Finding |
         ...shared,
     };
     if (lagSeconds > MAX_LAG_SECONDS) {
-        return { id: "archive-behind", problem: `The archive is ${ageOf(lagSeconds)} behind${cause}.`, ...repair };
+        return { id: "archive-behind", problem: `The archive is ${formatAge(lagSeconds)} behind${cause}.`, ...repair };
     }
     if (!hasBase && problems.length > 0) {
         return { id: "archive-unverified", problem: `The newest writes cannot be restored${cause}.`, ...repair };
@@ -82,7 +84,7 @@ export function archiveFinding({ cluster, archive }: View, now: Date): Finding |
     return age > FIRST_VERIFICATION_SECONDS + (passedAt === undefined ? 0 : 2 * verifySeconds)
         ? {
               id: "archive-unverified",
-              problem: `The archive has not been verified for ${ageOf(age)}${cause}.`,
+              problem: `The archive has not been verified for ${formatAge(age)}${cause}.`,
               ...repair,
           }
         : undefined;

@@ -8,9 +8,9 @@ import type { V1Job, V1Pod, V1PodTemplate } from "@kubernetes/client-node";
 
 import type { Cluster } from "../cluster/cluster";
 import { succeeding, type Outcome } from "../cluster/kubectl";
-import { failureOf, pollJob } from "../cluster/pods";
-import { ageOf, say, sayOnce } from "../support/output";
-import { podOf } from "./template";
+import { findPodFailure, pollJob } from "../cluster/pods";
+import { formatAge, say, sayOnce } from "../support/output";
+import { copyPodTemplate } from "./template";
 
 type Kubectl = (...args: string[]) => Promise<Outcome>;
 
@@ -33,7 +33,7 @@ export async function readListing(cluster: Cluster, bases: "all" | "newest" = "a
     const interrupt = () => interrupted.abort();
     SIGNALS.forEach((signal) => process.on(signal, interrupt));
     try {
-        const input = JSON.stringify(jobOf(name, template, limits));
+        const input = JSON.stringify(buildListingJob(name, template, limits));
         await succeeding(cluster.kubectl.run(["create", "--filename", "-"], { input }), `create Job ${name}`);
         say(`- Job ${name} is reading the store`);
         const pod = await waitForPod(cluster, name, limits, interrupted.signal);
@@ -53,7 +53,7 @@ async function readTemplate(kubectl: Kubectl, name: string): Promise<V1PodTempla
     const job = await succeeding(read("job"), `read Job ${name}`);
     if (job.trim() !== "") {
         const found = JSON.parse(job) as V1Job;
-        return { metadata: found.metadata, template: podOf(found) };
+        return { metadata: found.metadata, template: copyPodTemplate(found) };
     }
     const { stdout: template } = await read("podtemplate");
     if (template.trim() === "") {
@@ -65,7 +65,7 @@ async function readTemplate(kubectl: Kubectl, name: string): Promise<V1PodTempla
 }
 
 /** The deadline and the TTL remove the Job if this process is killed. */
-function jobOf(name: string, { metadata, template }: V1PodTemplate, limits: Limits): V1Job {
+function buildListingJob(name: string, { metadata, template }: V1PodTemplate, limits: Limits): V1Job {
     const activeDeadlineSeconds = Math.ceil(limits.finish / 1000) + 60;
     return {
         apiVersion: "batch/v1",
@@ -91,12 +91,12 @@ async function waitForPod(cluster: Cluster, job: string, limits: Limits, interru
             return pod!.metadata!.name!;
         }
         if (phase === "Failed") {
-            throw new Error(`cannot list the backups: ${failureOf(pod!) ?? "the pod failed without a message"}`);
+            throw new Error(`cannot list the backups: ${findPodFailure(pod!) ?? "the pod failed without a message"}`);
         }
         const [goal, limit] = phase === "Running" ? ["finish", limits.finish] : ["start", limits.start];
         if (performance.now() - began >= limit) {
             throw new Error(
-                `the pod of Job ${job} did not ${goal} within ${ageOf(limit / 1000)}${obstacle ? `: ${obstacle}` : ""}`,
+                `the pod of Job ${job} did not ${goal} within ${formatAge(limit / 1000)}${obstacle ? `: ${obstacle}` : ""}`,
             );
         }
         if (obstacle) {

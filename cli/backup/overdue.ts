@@ -2,11 +2,11 @@
 import type { CoreV1Event, V1CronJob, V1Job, V1Pod } from "@kubernetes/client-node";
 
 import { nextRunOf } from "../../components/etcd-cluster/config/cron";
-import { containersOf } from "../cluster/pods";
-import { endOf, objectOf, type View } from "../cluster/view";
+import { containerStatuses } from "../cluster/pods";
+import { jobEndCondition, findObject, type View } from "../cluster/view";
 import type { Finding } from "../doctor/finding";
-import { ageOf, printable } from "../support/output";
-import { failureOf } from "./results";
+import { formatAge, printable } from "../support/output";
+import { lastBackupFailure } from "./results";
 
 /** How long a run may take to start, and to finish. */
 const START_MS = 300_000;
@@ -15,27 +15,27 @@ const FINISH_MS = 3_600_000;
 const SKEW_MS = 30_000;
 
 export function overdueFinding(view: View, warnings: CoreV1Event[], now: Date): Finding | undefined {
-    const cronJob = objectOf(view, "CronJob", view.cluster.names.backup);
-    const results = objectOf(view, "ConfigMap", view.cluster.names.backup)?.data ?? {};
+    const cronJob = findObject(view, "CronJob", view.cluster.names.backup);
+    const results = findObject(view, "ConfigMap", view.cluster.names.backup)?.data ?? {};
     const { schedule = "", timeZone = "Etc/UTC", suspend = false } = cronJob?.spec ?? {};
     const taken = 1000 * Number(results["proven-time"] ?? 0);
     const since = new Date((taken || +new Date(cronJob?.metadata?.creationTimestamp ?? now)) + SKEW_MS);
     const due = nextRunOf(schedule, timeZone, since, since);
-    const failure = failureOf(results);
+    const failure = lastBackupFailure(results);
     if (!cronJob || !due || +now < +due + (suspend ? 0 : START_MS)) {
         return undefined;
     }
     const runs = runsSince(view, since);
-    const unfinished = runs.find((job) => !endOf(job));
+    const unfinished = runs.find((job) => !jobEndCondition(job));
     // A run that is being made up is no excuse if an earlier one has ended without a backup.
     if (!suspend && failure === undefined && unfinished && unfinished === runs[0] && isOnTime(view, unfinished, now)) {
         return undefined;
     }
-    const age = taken ? `the newest verified one is ${ageOf((+now - taken) / 1000)} old` : "there is none";
+    const age = taken ? `the newest verified one is ${formatAge((+now - taken) / 1000)} old` : "there is none";
     const { cause, ...repair } = explain(view, cronJob, unfinished, failure, warnings);
     return {
         id: "backup-overdue",
-        problem: `Backups are overdue: ${age}, and one was due ${ageOf((+now - +due) / 1000)} ago. ${cause}.`,
+        problem: `Backups are overdue: ${age}, and one was due ${formatAge((+now - +due) / 1000)} ago. ${cause}.`,
         data: "The data is safe, but the newest backup is older than planned.",
         manual: "docs/backups.md, 'When a backup fails'",
         ...repair,
@@ -58,7 +58,7 @@ function isOnTime({ objects }: View, job: V1Job, now: Date): boolean {
         (pod) =>
             pod.kind === "Pod" &&
             pod.metadata?.labels?.["job-name"] === job.metadata?.name &&
-            containersOf(pod).some(({ state }) => state?.running),
+            containerStatuses(pod).some(({ state }) => state?.running),
     );
     return +now - createdAt(job) < (isRunning ? FINISH_MS : START_MS);
 }

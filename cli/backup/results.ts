@@ -1,4 +1,4 @@
-import { ageOf, printable, sizeOf } from "../support/output";
+import { formatAge, printable, formatSize } from "../support/output";
 
 /** The results that backup pods record in a ConfigMap: see components/etcd-cluster/scripts/backup/lib/results.sh. */
 export type Results = Record<string, string>;
@@ -8,10 +8,12 @@ export function describeResults(results: Results | undefined, now = Date.now()):
     if (!results) {
         return "backups: not enabled. See docs/backups.md, 'Enable backups'.";
     }
-    const ago = (seconds: string) => `${ageOf(now / 1000 - Number(seconds))} ago`;
-    const [verified, failed] = [results.proven, failureOf(results)];
-    const [verifiedTime = "0", failedTime = "0"] = [results["proven-time"], results["failed-time"]];
-    const size = sizeOf(Number(results["proven-size"]));
+    const ago = (seconds: string) => `${formatAge(now / 1000 - Number(seconds))} ago`;
+    const verified = results.proven;
+    const failed = lastBackupFailure(results);
+    const verifiedTime = results["proven-time"] ?? "0";
+    const failedTime = results["failed-time"] ?? "0";
+    const size = formatSize(Number(results["proven-size"]));
     return [
         verified
             ? `newest verified backup: ${verified}, revision ${results["proven-revision"]}, ${size}, taken and last seen in the store ${ago(verifiedTime)}`
@@ -25,7 +27,7 @@ export const NOT_SCHEDULED =
     "not scheduled: the CronJob is created only after the rollout and the check of the store have succeeded. Run pulumi up to see why";
 
 /** The last failure, unless a backup has been verified since. */
-export const failureOf = (results: Results): string | undefined =>
+export const lastBackupFailure = (results: Results): string | undefined =>
     results.failed && Number(results["failed-time"]) > Number(results["proven-time"] ?? 0)
         ? printable(results.failed)
         : undefined;

@@ -4,9 +4,9 @@ import { setTimeout as sleep } from "timers/promises";
 import type { V1ContainerStatus, V1Job, V1Pod } from "@kubernetes/client-node";
 
 import type { Cluster } from "../cluster/cluster";
-import { containersOf, pollJob } from "../cluster/pods";
-import { endOf } from "../cluster/view";
-import { ageOf, say, sayOnce } from "../support/output";
+import { containerStatuses, pollJob } from "../cluster/pods";
+import { jobEndCondition } from "../cluster/view";
+import { formatAge, say, sayOnce } from "../support/output";
 import { NOT_SCHEDULED } from "./results";
 
 /** Descriptions of the steps. Containers that only copy tools are reported only if they fail. */
@@ -50,8 +50,8 @@ async function follow(cluster: Cluster, name: string): Promise<string | undefine
             return `Job ${name} was deleted before it finished`;
         }
         const { pods = [], obstacle } = await pollJob(cluster, name);
-        [...progressOf(pods), ...(obstacle ? [`waiting: ${obstacle}`] : [])].forEach(report);
-        const end = endOf(job);
+        [...describeBackupProgress(pods), ...(obstacle ? [`waiting: ${obstacle}`] : [])].forEach(report);
+        const end = jobEndCondition(job);
         if (end) {
             return end.type === "Complete" ? undefined : (end.message ?? "the Job failed");
         }
@@ -60,14 +60,14 @@ async function follow(cluster: Cluster, name: string): Promise<string | undefine
 }
 
 /** One line per event, for pods in the order of their creation. A line never changes once it has appeared. */
-export const progressOf = (pods: V1Pod[]): string[] =>
+export const describeBackupProgress = (pods: V1Pod[]): string[] =>
     pods.flatMap((pod, index) =>
-        containersOf(pod)
-            .flatMap(linesOf)
+        containerStatuses(pod)
+            .flatMap(describeContainer)
             .map((line) => (index === 0 ? line : `attempt ${index + 1}: ${line}`)),
     );
 
-function linesOf({ name, state }: V1ContainerStatus): string[] {
+function describeContainer({ name, state }: V1ContainerStatus): string[] {
     const { running, terminated } = state ?? {};
     const step = STEPS[name];
     const started = step && (running || terminated) ? [`${name}: ${step}`] : [];
@@ -75,7 +75,7 @@ function linesOf({ name, state }: V1ContainerStatus): string[] {
         return started;
     }
     const { exitCode, startedAt, finishedAt, message = "" } = terminated;
-    const took = ageOf((+new Date(finishedAt!) - +new Date(startedAt!)) / 1000);
+    const took = formatAge((+new Date(finishedAt!) - +new Date(startedAt!)) / 1000);
     const output = message.trim();
     if (exitCode !== 0) {
         return [...started, `${name} FAILED after ${took}: ${output || `exit code ${exitCode}`}`];

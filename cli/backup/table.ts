@@ -3,8 +3,8 @@
  * reaches the terminal unchecked.
  */
 import type { Candidate } from "../../archiver/catalogue/choice";
-import { byAge, manifestIn, pointIn, stampOf, type Manifest } from "../../archiver/catalogue/names";
-import { sizeOf, table } from "../support/output";
+import { byAge, parseManifest, parsePointName, formatStamp, type Manifest } from "../../archiver/catalogue/names";
+import { formatSize, table } from "../support/output";
 
 /** "backup CLUSTER/CLUSTER-ID/NAME MANIFEST" */
 const LINE = /^backup ([^ /]+)\/([0-9a-f]+)\/([^ ]+)(?: (.*))?$/s;
@@ -20,17 +20,17 @@ export interface ListedBackup extends Candidate {
 }
 
 /** The backups in the pod's log, oldest first. */
-export function backupsIn(log: string): ListedBackup[] {
+export function parseBackups(log: string): ListedBackup[] {
     const found = log.split("\n").flatMap((line) => {
         const [, cluster = "", clusterId = "", name = "", json = ""] = LINE.exec(line) ?? [];
-        const point = pointIn(name);
+        const point = parsePointName(name);
         return point ? [{ cluster, clusterId, name, time: point.time, revision: point.revision, json }] : [];
     });
     return found.sort(byAge).map(({ time, revision, json, ...path }) => ({
         ...path,
-        time: stampOf(time),
+        time: formatStamp(time),
         revision: String(revision),
-        manifest: manifestIn(json),
+        manifest: parseManifest(json),
     }));
 }
 
@@ -43,24 +43,24 @@ function word(value: unknown): string {
     return text.length > MAX_CELL_LENGTH ? `${text.slice(0, MAX_CELL_LENGTH)}...` : text;
 }
 
-function originOf({ cluster, clusterId, manifest = {} }: ListedBackup): string {
+function describeOrigin({ cluster, clusterId, manifest = {} }: ListedBackup): string {
     const { namespace, stack, keyFingerprint: key } = manifest;
     const origin = `Cluster ${word(cluster)}, ID ${word(clusterId)}, namespace ${word(namespace)}, stack ${word(stack)}`;
     return `${origin}${key ? `, key ${word(key)}` : ""}:\n`;
 }
 
-const rowOf = ({ name, manifest: { size, etcdVersion } = {} }: ListedBackup): string[] => [
-    new Date(pointIn(name)!.time).toISOString().replace(".000", ""),
-    Number.isSafeInteger(size) && size! >= 0 ? sizeOf(size!) : UNKNOWN,
+const backupRow = ({ name, manifest: { size, etcdVersion } = {} }: ListedBackup): string[] => [
+    new Date(parsePointName(name)!.time).toISOString().replace(".000", ""),
+    Number.isSafeInteger(size) && size! >= 0 ? formatSize(size!) : UNKNOWN,
     word(etcdVersion),
     `backup:${name}`,
 ];
 
 /** One table for each origin. The newest backup is in the last one. */
 export function backupTable(backups: ListedBackup[]): string {
-    const origins = [...new Set(backups.map(originOf).reverse())].reverse();
-    const rowsOf = (origin: string) => backups.filter((backup) => originOf(backup) === origin).map(rowOf);
+    const origins = [...new Set(backups.map(describeOrigin).reverse())].reverse();
+    const originRows = (origin: string) => backups.filter((backup) => describeOrigin(backup) === origin).map(backupRow);
     return origins
-        .map((origin) => origin + table([["TIME", "DB-SIZE", "ETCD", "SOURCE"], ...rowsOf(origin)]))
+        .map((origin) => origin + table([["TIME", "DB-SIZE", "ETCD", "SOURCE"], ...originRows(origin)]))
         .join("\n");
 }

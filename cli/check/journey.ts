@@ -78,10 +78,10 @@ export class Journey {
     }
 
     private async restartAll(): Promise<void> {
-        const uidOf = ({ pod }: Member) => pod?.metadata?.uid;
-        const before = (await readView(this.cluster)).members.map(uidOf);
+        const podUid = ({ pod }: Member) => pod?.metadata?.uid;
+        const before = (await readView(this.cluster)).members.map(podUid);
         const { members } = await this.change({ restartTrigger: "check" });
-        const kept = members.find((member) => before.includes(uidOf(member)));
+        const kept = members.find((member) => before.includes(podUid(member)));
         if (kept) {
             throw new Error(`pulumi up succeeded, but ${kept.name} was not restarted`);
         }

@@ -2,7 +2,7 @@
 import type { V1PersistentVolume } from "@kubernetes/client-node";
 
 import type { Cluster } from "../cluster/cluster";
-import { errorIn } from "../cluster/kubectl";
+import { extractError } from "../cluster/kubectl";
 import { Refusal } from "../support/errors";
 import { say } from "../support/output";
 
@@ -13,7 +13,7 @@ export async function versionOfKubernetes({ kubectl }: Cluster): Promise<string>
     const { status, stdout, stderr } = await kubectl.run(["get", "--raw", "/version"]);
     if (status !== 0) {
         throw new Error(
-            `cannot reach Kubernetes: ${errorIn(stderr)}\nCheck your login, and the context's name with: kubectl config get-contexts`,
+            `cannot reach Kubernetes: ${extractError(stderr)}\nCheck your login, and the context's name with: kubectl config get-contexts`,
         );
     }
     return (JSON.parse(stdout) as { gitVersion: string }).gitVersion;

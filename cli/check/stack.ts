@@ -71,7 +71,7 @@ export class ThrowawayStack {
             this.signal.throwIfAborted();
             await this.stack[command](options).catch((error: Error) => {
                 throw new Error(
-                    errors.size > 0 ? [...errors].join("\n") : `pulumi ${command} failed: ${lastErrorOf(error)}`,
+                    errors.size > 0 ? [...errors].join("\n") : `pulumi ${command} failed: ${extractPulumiError(error)}`,
                 );
             });
         }
@@ -85,6 +85,6 @@ export class ThrowawayStack {
 }
 
 /** The Automation API's message repeats the command and its whole output. */
-const lastErrorOf = ({ message }: Error): string => /^error: (.*)/m.exec(message)?.[1] ?? message;
+const extractPulumiError = ({ message }: Error): string => /^error: (.*)/m.exec(message)?.[1] ?? message;
 
 const NO_PULUMI = "pulumi is not on PATH; install it (https://www.pulumi.com/docs/install/)";

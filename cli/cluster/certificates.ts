@@ -1,7 +1,7 @@
 /** Which certificate expires first. The pods report what they have mounted, and the program publishes what it has issued. */
 import { CURRENT_CA, EXPIRIES, INHERITED_LIFETIME, PREVIOUS_CA } from "../../components/etcd-cluster/names";
 import { printable } from "../support/output";
-import { objectOf, type View } from "./view";
+import { findObject, type View } from "./view";
 
 export interface Expiry {
     /** Such as "the CA". */
@@ -10,7 +10,7 @@ export interface Expiry {
 }
 
 const publishedBy = (view: View): Record<string, string> =>
-    objectOf(view, "ConfigMap", view.cluster.names.certificates)?.data ?? {};
+    findObject(view, "ConfigMap", view.cluster.names.certificates)?.data ?? {};
 
 function issued(view: View): Expiry[] {
     try {
@@ -39,7 +39,7 @@ export const allExpiries = (view: View, now: Date): Expiry[] =>
         ({ certificate, ends }) => certificate !== PREVIOUS_CA || ends > now,
     );
 
-export const firstExpiryOf = (view: View, now: Date): Expiry | undefined => allExpiries(view, now)[0];
+export const findFirstExpiry = (view: View, now: Date): Expiry | undefined => allExpiries(view, now)[0];
 
 /** The threshold of the alert EtcdCertificateEnds. */
 const WARNING_MS = 30 * 86_400_000;

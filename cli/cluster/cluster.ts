@@ -40,7 +40,7 @@ export class Cluster {
 
     /** The options that select the same cluster. */
     get flags(): string[] {
-        return flagsOf(this.selection);
+        return selectionFlags(this.selection);
     }
 
     /** A command line for the user, which selects the same cluster. */
@@ -50,7 +50,7 @@ export class Cluster {
     }
 
     kubectlCommand(words: string): string {
-        const flags = flagsOf({ ...this.selection, namespace: this.namespace, name: undefined });
+        const flags = selectionFlags({ ...this.selection, namespace: this.namespace, name: undefined });
         return ["kubectl", ...flags.map(quoted), words].join(" ");
     }
 
@@ -121,7 +121,7 @@ export function execArguments(pod: string, args: string[], flags: string[] = [])
     return ["exec", ...flags, pod, `--container=${CONTAINER}`, "--", "/toolbox/sh", ...args];
 }
 
-export function flagsOf({ kubeconfig, context, namespace, name }: Selection): string[] {
+export function selectionFlags({ kubeconfig, context, namespace, name }: Selection): string[] {
     const flags = Object.entries({ "--kubeconfig": kubeconfig, "--context": context, "-n": namespace, "--name": name });
     return flags.flatMap(([flag, value]) => (value === undefined ? [] : [flag, value]));
 }

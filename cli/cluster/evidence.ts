@@ -2,7 +2,7 @@
  * What a view proves. A member that cannot be asked may be serving, so no function here answers "is it down?" with a boolean:
  * a caller gives one result for each of the three states.
  */
-import { containerOf, type Member, type View } from "./view";
+import { etcdContainerStatus, type Member, type View } from "./view";
 
 export type Cases<T> = Record<"serving" | "down" | "unknown", T>;
 
@@ -10,7 +10,7 @@ export type Cases<T> = Record<"serving" | "down" | "unknown", T>;
 export function byState<T>(member: Member, { serving, down, unknown }: Cases<T>): T {
     const { report, isReady } = member;
     if (!report) {
-        return isReady || containerOf(member)?.state?.running ? unknown : down;
+        return isReady || etcdContainerStatus(member)?.state?.running ? unknown : down;
     }
     return report.hasQuorum ? serving : isReady && report.metrics?.hasLeader !== false ? unknown : down;
 }
@@ -65,6 +65,6 @@ export function quorumSurvivesForNow(view: View, member: Member): boolean {
 /** The sentence for a cluster whose state is unknown. */
 export function cannotSee({ members }: Pick<View, "members">): string {
     const unseen = members.filter(isUnseen);
-    const why = unseen.find(({ silence }) => silence)?.silence ?? "their checks timed out";
+    const why = unseen.find(({ execError }) => execError)?.execError ?? "their checks timed out";
     return `Cannot see the members ${unseen.map(({ name }) => name).join(", ")}. Their pods are Ready, so they are probably serving, but they do not answer: ${why}.`;
 }

@@ -6,7 +6,7 @@ import { setTimeout as sleep } from "timers/promises";
 import { CLIENT_PORT } from "../../components/etcd-cluster/names";
 import { say } from "../support/output";
 import type { Cluster } from "./cluster";
-import { statusOf } from "./kubectl";
+import { waitForExit } from "./kubectl";
 
 export class Forward {
     private readonly stopping = new AbortController();
@@ -33,7 +33,7 @@ export class Forward {
             });
             const ended = () =>
                 listening ? this.reconnect(listening) : reject(new Error("kubectl could not forward the port"));
-            statusOf(kubectl).then(ended, reject);
+            waitForExit(kubectl).then(ended, reject);
         });
     }
 

@@ -6,7 +6,7 @@ export async function withHashes(view: View): Promise<View> {
     if (!hasAlarm(view, "CORRUPT")) {
         return view;
     }
-    const hashOf = (name: string) =>
+    const fetchHash = (name: string) =>
         view.cluster.etcdctl(name, ["endpoint", "hashkv", "--command-timeout=2m"], { seconds: 150 }).then(
             // The first field is the endpoint.
             (text) => text.slice(text.indexOf(",")),
@@ -14,7 +14,7 @@ export async function withHashes(view: View): Promise<View> {
         );
     const members = view.members.map(async (each) => ({
         ...each,
-        hash: each.report?.hasQuorum ? await hashOf(each.name) : undefined,
+        hash: each.report?.hasQuorum ? await fetchHash(each.name) : undefined,
     }));
     return { ...view, members: await Promise.all(members) };
 }

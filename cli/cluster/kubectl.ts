@@ -42,14 +42,14 @@ export async function collect(child: ChildProcess, { input, seconds = 60, signal
     };
     const timer = setTimeout(stop, seconds * 1000);
     signal?.addEventListener("abort", stop);
-    const status = await statusOf(child).finally(() => clearTimeout(timer));
+    const status = await waitForExit(child).finally(() => clearTimeout(timer));
     return { ...outcome, status };
 }
 
 const notInstalled = (program: string): string => (program === "kubectl" ? NO_KUBECTL : `${program} is not on PATH`);
 
 /** Waits for the exit status. */
-export function statusOf(child: ChildProcess): Promise<number> {
+export function waitForExit(child: ChildProcess): Promise<number> {
     return new Promise((resolve, reject) => {
         child.once("close", (status) => resolve(status ?? 1));
         child.once("error", (error: NodeJS.ErrnoException) =>
@@ -63,7 +63,7 @@ export async function succeeding(call: Promise<Outcome>, action: string): Promis
     const { status, stdout, stderr } = await call;
     if (status !== 0) {
         const advice = NO_ACCESS.test(stderr) ? `\n${CHECK_ACCESS}` : "";
-        throw new Error(`cannot ${action}: ${errorIn(stderr)}${advice}`);
+        throw new Error(`cannot ${action}: ${extractError(stderr)}${advice}`);
     }
     return stdout;
 }
@@ -74,7 +74,7 @@ const CHECK_ACCESS =
     "kubectl has no access to Kubernetes, so etcd's state is unknown. Check --kubeconfig, --context and your login with: kubectl get pods";
 
 /** Leaves out the JSON log of etcdctl, the log of kubectl, kubectl's line about the exit status, and the script in the URL of an exec. */
-export const errorIn = (stderr: string): string =>
+export const extractError = (stderr: string): string =>
     stderr
         .replace(/^(\{|E\d{4} |command terminated with exit code).*\n?/gm, "")
         .replace(/\?command=[^\s"]*/g, "")

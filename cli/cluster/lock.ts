@@ -21,7 +21,7 @@ import { awaitView } from "./wait";
 const EXPIRY_MS = 60_000;
 const RENEWAL_MS = 10_000;
 
-const holderOf = (value = ""): string | undefined => /^\S+ (.+)/.exec(value)?.[1];
+const parseHolder = (value = ""): string | undefined => /^\S+ (.+)/.exec(value)?.[1];
 
 /** The disruption, or why it must wait. */
 export type Decision<T> = (() => Promise<T>) | string;
@@ -44,7 +44,7 @@ export async function disrupt<T>(
         }
         const value = view.state.lock;
         seen = seen.value === value ? seen : { value, since: performance.now() };
-        const holder = performance.now() - seen.since < EXPIRY_MS ? holderOf(value) : undefined;
+        const holder = performance.now() - seen.since < EXPIRY_MS ? parseHolder(value) : undefined;
         const decision = holder ? `${printable(holder)} holds the lock` : await decide(view);
         if (typeof decision === "string") {
             report(`waiting: ${decision}`);
@@ -53,7 +53,7 @@ export async function disrupt<T>(
         act = decision;
         return write(cluster, (current) => current === value, own);
     });
-    const isOwn = (current?: string) => holderOf(current) === own;
+    const isOwn = (current?: string) => parseHolder(current) === own;
     let renewal: Promise<unknown> = Promise.resolve();
     const timer = setInterval(
         () => (renewal = renewal.then(() => write(cluster, isOwn, own)).catch(() => {})),

@@ -1,6 +1,6 @@
 /** etcd's member list and alarms. Reading them needs a quorum and the root password, so a member's pod does it. */
 import { ETCDCTL, type Cluster } from "./cluster";
-import { errorIn } from "./kubectl";
+import { extractError } from "./kubectl";
 
 export interface ListedMember {
     id: string;
@@ -28,7 +28,7 @@ export const isRollbackAlarm = ({ memberId }: Pick<Alarm, "memberId">): boolean 
 export async function readMembership(cluster: Cluster, pod: string): Promise<Membership | string> {
     const script = `sh ${ETCDCTL} member list && sh ${ETCDCTL} alarm list`;
     const { status, stdout, stderr } = await cluster.shell(pod, script, [], { seconds: 30 });
-    return status === 0 ? parseMembership(stdout) : `${pod}: ${errorIn(stderr)}`;
+    return status === 0 ? parseMembership(stdout) : `${pod}: ${extractError(stderr)}`;
 }
 
 export function parseMembership(text: string): Membership {

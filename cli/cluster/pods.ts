@@ -4,7 +4,7 @@ import type { CoreV1Event, V1ContainerStatus, V1Pod } from "@kubernetes/client-n
 import { printable } from "../support/output";
 import type { Cluster } from "./cluster";
 
-export const containersOf = ({ status }: V1Pod): V1ContainerStatus[] => [
+export const containerStatuses = ({ status }: V1Pod): V1ContainerStatus[] => [
     ...(status?.initContainerStatuses ?? []),
     ...(status?.containerStatuses ?? []),
 ];
@@ -17,15 +17,15 @@ const describe = (cause?: { reason?: string; message?: string }): string | undef
     cause && printable(`${cause.reason}: ${cause.message}`);
 
 /** Why the pod does not start. A container that only waits for an earlier one has no message. */
-export const obstacleOf = (pod: V1Pod): string | undefined =>
+export const findObstacle = (pod: V1Pod): string | undefined =>
     describe(
-        containersOf(pod).find(({ state }) => state?.waiting?.message)?.state?.waiting ??
+        containerStatuses(pod).find(({ state }) => state?.waiting?.message)?.state?.waiting ??
             pod.status?.conditions?.find(({ type, message }) => type === "PodScheduled" && message),
     );
 
 /** The pod's own message if it was evicted, or else that of a failed container, by preference the one named `reporter`. */
-export function failureOf(pod: V1Pod, reporter?: string): string | undefined {
-    const all = containersOf(pod).filter(({ state }) => state?.terminated?.exitCode);
+export function findPodFailure(pod: V1Pod, reporter?: string): string | undefined {
+    const all = containerStatuses(pod).filter(({ state }) => state?.terminated?.exitCode);
     const failed = all.find(({ name }) => name === reporter) ?? all[0];
     const { message, reason, exitCode } = failed?.state?.terminated ?? {};
     const exit = failed && `container ${failed.name} exited with code ${exitCode} (${reason})`;
@@ -55,10 +55,10 @@ export async function pollJob(cluster: Cluster, job: string): Promise<JobPods> {
     }
     pods.sort((a, b) => +new Date(a.metadata?.creationTimestamp ?? 0) - +new Date(b.metadata?.creationTimestamp ?? 0));
     const pod = pods.at(-1);
-    if (pod && (pod.status?.phase !== "Pending" || containersOf(pod).some(({ state }) => state?.running))) {
-        return { pods, obstacle: obstacleOf(pod) };
+    if (pod && (pod.status?.phase !== "Pending" || containerStatuses(pod).some(({ state }) => state?.running))) {
+        return { pods, obstacle: findObstacle(pod) };
     }
     const selector = `--field-selector=involvedObject.name=${pod?.metadata?.name ?? job},type=Warning`;
     const warnings = () => cluster.list<CoreV1Event>("events", selector).catch(() => []);
-    return { pods, obstacle: (pod && obstacleOf(pod)) ?? describe(oldestFirst(await warnings()).at(-1)) };
+    return { pods, obstacle: (pod && findObstacle(pod)) ?? describe(oldestFirst(await warnings()).at(-1)) };
 }

@@ -1,7 +1,7 @@
 /** What the CronJob for lost members has recorded in the cluster state; see scripts/replace/replace.sh. */
-import { ageOf, printable } from "../support/output";
+import { formatAge, printable } from "../support/output";
 import { isHealthy, isLeaving } from "./evidence";
-import { objectOf, type View } from "./view";
+import { findObject, type View } from "./view";
 
 export interface Replacement {
     state: "waiting" | "blocked" | "begun" | "done";
@@ -12,15 +12,15 @@ export interface Replacement {
 }
 
 /** What it is doing now, or else what it did last. Without the CronJob, its records are stale. */
-export function replacementOf(view: View, now = Date.now()): Replacement | undefined {
+export function findReplacement(view: View, now = Date.now()): Replacement | undefined {
     const { name, names } = view.cluster;
-    const { replacement = "", replaced = "" } = (objectOf(view, "CronJob", names.replacement) && view.state) ?? {};
+    const { replacement = "", replaced = "" } = (findObject(view, "CronJob", names.replacement) && view.state) ?? {};
     const [state, ordinal, ...words] = printable(replacement || replaced).split(" ");
     const member = `${name}-${ordinal}`;
-    const ago = ageOf(now / 1000 - Number(words[1]));
+    const ago = formatAge(now / 1000 - Number(words[1]));
     switch (state) {
         case "waiting": {
-            const left = ageOf(Math.max(0, Number(words[2]) - Number(words[1])));
+            const left = formatAge(Math.max(0, Number(words[2]) - Number(words[1])));
             return { state, member, text: `${member} has lost its node, and gets a new volume in about ${left}` };
         }
         case "blocked":

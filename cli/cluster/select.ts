@@ -4,8 +4,8 @@ import type { V1ConfigMap } from "@kubernetes/client-node";
 import { namesOf } from "../../components/etcd-cluster/names";
 import { Stack } from "../procedures/stack";
 import { NoCluster, UsageError } from "../support/errors";
-import { Cluster, flagsOf, type Connection, type Selection } from "./cluster";
-import { kubectlWith, statusOf, succeeding, type Kubectl } from "./kubectl";
+import { Cluster, selectionFlags, type Connection, type Selection } from "./cluster";
+import { kubectlWith, waitForExit, succeeding, type Kubectl } from "./kubectl";
 
 export async function selectCluster(selection: Selection, canLoseData: boolean): Promise<Cluster> {
     return selection.stack === undefined
@@ -44,11 +44,11 @@ interface Kubeconfig {
 }
 
 /** A credential plugin may print a login code and wait. So it first runs once on the terminal, without a time limit. */
-async function connectionOf(kubectl: Kubectl): Promise<Connection & { namespace?: string }> {
+async function readConnection(kubectl: Kubectl): Promise<Connection & { namespace?: string }> {
     const { status, stdout } = await kubectl.run(["config", "view", "--minify", "--output=json"]);
     const { contexts, clusters, users } = (status === 0 ? JSON.parse(stdout) : {}) as Kubeconfig;
     if (users?.[0]?.user.exec) {
-        await statusOf(
+        await waitForExit(
             kubectl.start(
                 ["get", "--raw", "/version"],
                 [process.stdin.isTTY ? "inherit" : "ignore", "ignore", "inherit"],
@@ -65,9 +65,9 @@ export async function findCluster(
     { canLoseData = false, connect = kubectlWith } = {},
 ): Promise<Cluster> {
     const { kubeconfig, namespace, name } = selection;
-    const connection = await connectionOf(connect(flagsOf({ kubeconfig, context: selection.context })));
+    const connection = await readConnection(connect(selectionFlags({ kubeconfig, context: selection.context })));
     const context = selection.context ?? connection.context;
-    const inNamespace = (chosen?: string) => connect(flagsOf({ kubeconfig, context, namespace: chosen }));
+    const inNamespace = (chosen?: string) => connect(selectionFlags({ kubeconfig, context, namespace: chosen }));
     const clusterAt = (place: { name: string; namespace: string }, printed = selection) =>
         new Cluster(place.name, place.namespace, inNamespace(place.namespace), printed, { ...connection, context });
     if (name !== undefined && namespace !== undefined) {
@@ -75,7 +75,7 @@ export async function findCluster(
     }
     // The cluster-state ConfigMap outlives the StatefulSet in a storage migration.
     const list = ["get", "statefulsets,configmaps", "--selector=app=etcd,k8s-app", `--output=jsonpath=${LOCATIONS}`];
-    const named = (text: string) => clustersIn(text).filter((each) => name === undefined || each.name === name);
+    const named = (text: string) => parseClusters(text).filter((each) => name === undefined || each.name === name);
     const here = await inNamespace(namespace).run(list);
     if (namespace === undefined && /\(Forbidden\)/.test(here.stderr)) {
         throw new UsageError(
@@ -109,7 +109,7 @@ export async function findCluster(
 
 const LOCATIONS = '{range .items[*]}{.metadata.namespace} {.metadata.labels.k8s-app} {.metadata.name}{"\\n"}{end}';
 
-function clustersIn(text: string): { namespace: string; name: string }[] {
+function parseClusters(text: string): { namespace: string; name: string }[] {
     const places = text.split("\n").flatMap((line) => {
         const [namespace, name = "", object] = line.split(" ");
         return object === name || object === namesOf(name).clusterState ? [`${namespace} ${name}`] : [];

@@ -2,15 +2,15 @@
 import type { V1Job, V1PodSpec } from "@kubernetes/client-node";
 
 import { defragmentationLabelsOf, SCRIPTS_VERSION } from "../../components/etcd-cluster/names";
-import { endOf, objectOf, type View } from "./view";
+import { jobEndCondition, findObject, type View } from "./view";
 
 const READS_COMMAND_REQUESTS = 4;
 const TAKES_THE_LOCK = 5;
 const EXPIRES_REQUESTS = 5;
 const KEEPS_VOLUMES = 6;
 
-function versionOf(view: View, pod?: V1PodSpec): number {
-    const scripts = objectOf(
+function scriptsVersion(view: View, pod?: V1PodSpec): number {
+    const scripts = findObject(
         view,
         "ConfigMap",
         pod?.volumes?.find(({ name }) => name === "scripts")?.configMap?.name ?? "",
@@ -22,7 +22,7 @@ function versionOf(view: View, pod?: V1PodSpec): number {
 
 function oldestMember(view: View): number {
     const pods = [view.statefulSet?.spec?.template.spec, ...view.members.flatMap(({ pod }) => pod?.spec ?? [])];
-    return Math.min(...pods.map((pod) => versionOf(view, pod)));
+    return Math.min(...pods.map((pod) => scriptsVersion(view, pod)));
 }
 
 /** Whether every pod reads this command's recovery request. One that does not could not veto it. */
@@ -31,22 +31,23 @@ export const takesRequests = (view: View): boolean => oldestMember(view) >= READ
 export const expiresRequests = (view: View): boolean => oldestMember(view) >= EXPIRES_REQUESTS;
 
 export const keepsVolumes = (view: View): boolean =>
-    versionOf(view, view.statefulSet?.spec?.template.spec) >= KEEPS_VOLUMES;
+    scriptsVersion(view, view.statefulSet?.spec?.template.spec) >= KEEPS_VOLUMES;
 
 /** Whether the archiver in this pod can undo `restore --prefix`. An older one would take every key for changed. */
 export const undoesPrefixes = (view: View, pod: string): boolean => {
-    const { containers = [] } = objectOf(view, "Pod", pod)?.spec ?? {};
+    const { containers = [] } = findObject(view, "Pod", pod)?.spec ?? {};
     // Only version 0.2.0 has this script. The ConfigMap cannot tell, because Pulumi deletes it while an old pod still runs.
     return !containers.some(({ command }) => command?.includes("/scripts/backup/courier.sh"));
 };
 
 /** The name of a running rollout or defragmentation that disrupts members without the lock. */
-export function unlockedJobOf(view: View): string | undefined {
+export function findUnlockedJob(view: View): string | undefined {
     const { name, names } = view.cluster;
     const disrupts = ({ kind, metadata }: V1Job) =>
         kind === "Job" &&
         (metadata?.name === names.rollout || metadata?.labels?.app === defragmentationLabelsOf(name).app);
     return (view.objects as V1Job[]).find(
-        (job) => disrupts(job) && !endOf(job) && versionOf(view, job.spec?.template.spec) < TAKES_THE_LOCK,
+        (job) =>
+            disrupts(job) && !jobEndCondition(job) && scriptsVersion(view, job.spec?.template.spec) < TAKES_THE_LOCK,
     )?.metadata?.name;
 }

@@ -6,10 +6,10 @@ import type { ArchiveState } from "../archive/state";
 import { NoCluster, UsageError } from "../support/errors";
 import { printable } from "../support/output";
 import type { Cluster } from "./cluster";
-import { errorIn } from "./kubectl";
+import { extractError } from "./kubectl";
 import { readMembership, type Membership } from "./membership";
 import { askOldMembers, type OldMember } from "./old-members";
-import { isReady, obstacleOf } from "./pods";
+import { isReady, findObstacle } from "./pods";
 import { parseReport, REPORT_SCRIPT, type PodReport } from "./pod-report";
 import { isFence, parseReason, type Code, type Reason } from "./reason";
 
@@ -21,7 +21,7 @@ export interface Member {
     isReady: boolean;
     report?: PodReport;
     /** Why a running container gave no report. */
-    silence?: string;
+    execError?: string;
     /** Its pod could not look at its volume, so it counts as one that does not answer. */
     hasHungDisk?: boolean;
     /** The hash of its data; see hashes.ts. */
@@ -61,7 +61,7 @@ const KINDS = "configmaps,statefulsets,pods,persistentvolumeclaims,jobs,cronjobs
 const REPORT_SECONDS = 20;
 const HURRIED_MS = 1500;
 
-export function objectOf<K extends keyof Kinds>(
+export function findObject<K extends keyof Kinds>(
     { objects }: Pick<View, "objects">,
     kind: K,
     name: string,
@@ -75,11 +75,11 @@ export async function readView(cluster: Cluster, hurried = false): Promise<View>
     if (objects.length === 0) {
         throw new NoCluster(`namespace ${cluster.namespace} has no etcd cluster named ${cluster.name}`);
     }
-    const statefulSet = objectOf({ objects }, "StatefulSet", cluster.name);
+    const statefulSet = findObject({ objects }, "StatefulSet", cluster.name);
     const members = ordinalsOf()
-        .map((ordinal) => memberOf(cluster, objects, ordinal))
+        .map((ordinal) => buildMember(cluster, objects, ordinal))
         .filter(({ ordinal, pod }) => pod || ordinal < (statefulSet?.spec?.replicas ?? 0));
-    const state = objectOf({ objects }, "ConfigMap", cluster.names.clusterState);
+    const state = findObject({ objects }, "ConfigMap", cluster.names.clusterState);
     const answer = await askMembers(cluster, members, hurried);
     const membership = typeof answer === "string" ? { problem: answer } : { membership: answer };
     const view: View = { cluster, objects, statefulSet, state: state && (state.data ?? {}), members, ...membership };
@@ -97,10 +97,10 @@ export function joinedUrls({ statefulSet, members }: View): string[] {
     return variables?.find(({ name }) => name === "JOIN_EXISTING")?.value?.split(" ") ?? [];
 }
 
-function memberOf(cluster: Cluster, objects: k8s.KubernetesObject[], ordinal: number): Member {
+function buildMember(cluster: Cluster, objects: k8s.KubernetesObject[], ordinal: number): Member {
     const name = `${cluster.name}-${ordinal}`;
-    const pod = objectOf({ objects }, "Pod", name);
-    const claim = objectOf({ objects }, "PersistentVolumeClaim", `${PVC_TEMPLATE}-${name}`);
+    const pod = findObject({ objects }, "Pod", name);
+    const claim = findObject({ objects }, "PersistentVolumeClaim", `${PVC_TEMPLATE}-${name}`);
     return { ordinal, name, pod, claim, isReady: pod !== undefined && isReady(pod) };
 }
 
@@ -114,13 +114,13 @@ async function askMembers(cluster: Cluster, members: Member[], hurried: boolean)
         const options = { seconds: REPORT_SECONDS, signal: stragglers.signal };
         const { status, stdout, stderr } = await cluster.shell(member.name, REPORT_SCRIPT, [], options);
         if (status !== 0) {
-            member.silence = printable(errorIn(stderr));
+            member.execError = printable(extractError(stderr));
             return;
         }
         const report = parseReport(stdout);
         const { code, text } = parseReason(report.status);
         if (code === "unready-disk") {
-            member.silence = text;
+            member.execError = text;
             member.hasHungDisk = true;
             return;
         }
@@ -132,20 +132,20 @@ async function askMembers(cluster: Cluster, members: Member[], hurried: boolean)
             timer ??= setTimeout(() => stragglers.abort(), Math.max(HURRIED_MS, 2 * (performance.now() - began)));
         }
     };
-    await Promise.all(members.filter((member) => containerOf(member)?.state?.running).map(ask));
+    await Promise.all(members.filter((member) => etcdContainerStatus(member)?.state?.running).map(ask));
     clearTimeout(timer);
-    const forbidden = members.find(({ silence }) => /forbidden/i.test(silence ?? ""));
+    const forbidden = members.find(({ execError }) => /forbidden/i.test(execError ?? ""));
     if (forbidden) {
-        throw new Error(`this command needs the permission pods/exec: ${forbidden.silence}`);
+        throw new Error(`this command needs the permission pods/exec: ${forbidden.execError}`);
     }
     return membership ?? "no member confirms a quorum";
 }
 
-export const containerOf = ({ pod }: Member): k8s.V1ContainerStatus | undefined =>
+export const etcdContainerStatus = ({ pod }: Member): k8s.V1ContainerStatus | undefined =>
     pod?.status?.containerStatuses?.find(({ name }) => name === CONTAINER);
 
 /** A variable of the members' etcd container, as the StatefulSet has it. */
-export function variableOf({ statefulSet }: View, name: string): string | undefined {
+export function memberVariable({ statefulSet }: View, name: string): string | undefined {
     const etcd = statefulSet?.spec?.template.spec?.containers.find((each) => each.name === CONTAINER);
     return etcd?.env?.find((each) => each.name === name)?.value;
 }
@@ -156,10 +156,10 @@ export function clusterTime({ members }: View): number | undefined {
     return times.length === 0 ? undefined : Math.max(...times);
 }
 
-export const quotaOf = (view: View): number | undefined =>
-    Number(variableOf(view, "ETCD_QUOTA_BACKEND_BYTES")) || undefined;
+export const quotaBytes = (view: View): number | undefined =>
+    Number(memberVariable(view, "ETCD_QUOTA_BACKEND_BYTES")) || undefined;
 
-export const replicasOf = ({ statefulSet }: View): number => statefulSet?.spec?.replicas ?? 0;
+export const desiredReplicas = ({ statefulSet }: View): number => statefulSet?.spec?.replicas ?? 0;
 
 export const isFenced = ({ report }: Member): boolean => isFence(parseReason(report?.status ?? ""));
 
@@ -204,8 +204,8 @@ function reportedReason({ status, wasUp, hasQuorum, metrics }: PodReport, isPodR
 }
 
 /** Why the member is not healthy, as its pod or Kubernetes reports it. */
-export function reasonOf(member: Member): Reason {
-    const { pod, report, silence } = member;
+export function memberReason(member: Member): Reason {
+    const { pod, report, execError } = member;
     if (!pod) {
         return { code: "other", text: "the pod does not exist" };
     }
@@ -213,12 +213,12 @@ export function reasonOf(member: Member): Reason {
         return reportedReason(report, member.isReady);
     }
     if (member.hasHungDisk) {
-        return { code: "unready-disk", text: silence! };
+        return { code: "unready-disk", text: execError! };
     }
-    if (silence !== undefined) {
-        return { code: "silent", text: `the pod on node ${pod.spec?.nodeName} does not answer: ${silence}` };
+    if (execError !== undefined) {
+        return { code: "silent", text: `the pod on node ${pod.spec?.nodeName} does not answer: ${execError}` };
     }
-    const obstacle = obstacleOf(pod);
+    const obstacle = findObstacle(pod);
     if (obstacle) {
         return { code: OBSTACLES[obstacle.split(":")[0]!] ?? "other", text: obstacle };
     }
@@ -228,13 +228,13 @@ export function reasonOf(member: Member): Reason {
 }
 
 /** The condition with which a Job has ended, if it has. */
-export const endOf = (job?: k8s.V1Job): k8s.V1JobCondition | undefined =>
+export const jobEndCondition = (job?: k8s.V1Job): k8s.V1JobCondition | undefined =>
     job?.status?.conditions?.find(
         ({ type, status }) => status === "True" && (type === "Complete" || type === "Failed"),
     );
 
-export function rolloutOf(view: View): "running" | "failed" | undefined {
-    const job = objectOf(view, "Job", view.cluster.names.rollout);
-    const end = endOf(job)?.type;
+export function rolloutState(view: View): "running" | "failed" | undefined {
+    const job = findObject(view, "Job", view.cluster.names.rollout);
+    const end = jobEndCondition(job)?.type;
     return job && !end ? "running" : end === "Failed" ? "failed" : undefined;
 }

@@ -5,7 +5,7 @@ import { sayOnce } from "../support/output";
 import type { Cluster } from "./cluster";
 import { byState, isHealthy } from "./evidence";
 import type { Code } from "./reason";
-import { readView, reasonOf, type Member, type View } from "./view";
+import { readView, memberReason, type Member, type View } from "./view";
 
 const POLL_MS = 2000;
 /** A member may have to receive a database of many gigabytes. */
@@ -28,7 +28,7 @@ export async function awaitView(
         }
         for (const member of view?.members.filter((each) => !isHealthy(each)) ?? []) {
             // The advice after the first sentence is for a reader who is not already waiting.
-            const { code, text } = reasonOf(member);
+            const { code, text } = memberReason(member);
             const reason = code === "silent" ? "the pod does not answer" : text.split(". ")[0]!;
             report(`${member.name}: ${IN_PASSING.includes(code) ? "waiting for an earlier step" : reason}`);
         }

@@ -1,9 +1,9 @@
 /** `backup now` and `backup list`. */
-import { archiverOf, isContinuous, listWindows, type Objects } from "../archive/pod";
+import { findArchiver, isContinuous, listWindows, type Objects } from "../archive/pod";
 import { windowTable } from "../archive/state";
 import { readListing } from "../backup/listing";
 import { runBackup } from "../backup/run";
-import { backupsIn, backupTable } from "../backup/table";
+import { parseBackups, backupTable } from "../backup/table";
 import type { Cluster } from "../cluster/cluster";
 import { EXIT } from "../support/errors";
 import { print, say, type OutputOptions } from "../support/output";
@@ -30,9 +30,9 @@ export async function listBackups(cluster: Cluster, options: OutputOptions & { w
         return EXIT.ok;
     }
     // The archiver answers while the listing's Job starts. Its failure is reported after the backups.
-    const windows = options.output !== "json" && archiverOf(view) ? listWindows(view) : undefined;
+    const windows = options.output !== "json" && findArchiver(view) ? listWindows(view) : undefined;
     windows?.catch(() => {});
-    const backups = backupsIn(await readListing(cluster, options.output === "json" ? "all" : "newest"));
+    const backups = parseBackups(await readListing(cluster, options.output === "json" ? "all" : "newest"));
     if (backups.length > 0 || options.output === "json") {
         print(options, backups, backupTable(backups));
     }

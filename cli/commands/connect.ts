@@ -6,8 +6,8 @@ import * as path from "path";
 
 import type { Cluster } from "../cluster/cluster";
 import { Forward } from "../cluster/forward";
-import { statusOf, succeeding } from "../cluster/kubectl";
-import { readView, variableOf } from "../cluster/view";
+import { waitForExit, succeeding } from "../cluster/kubectl";
+import { readView, memberVariable } from "../cluster/view";
 import { EXIT } from "../support/errors";
 import { print, quoted, say, type OutputOptions } from "../support/output";
 import { bestMember } from "./etcdctl";
@@ -27,7 +27,7 @@ export async function connect(
     const { name } = bestMember(view);
     const login = await succeeding(cluster.shell(name, READ_LOGIN), `read the login in ${name}`);
     const [scheme, password, ...ca] = login.split("\n");
-    if (variableOf(view, "ETCD_CLIENT_CERT_AUTH") === "true") {
+    if (memberVariable(view, "ETCD_CLIENT_CERT_AUTH") === "true") {
         say("This cluster requires a client certificate: set ETCDCTL_CERT and ETCDCTL_KEY too.");
     }
     const directory = fs.mkdtempSync(path.join(os.tmpdir(), "etcd-cluster-"));
@@ -46,7 +46,7 @@ export async function connect(
         };
         if (program.length > 0) {
             client = spawn(program[0]!, program.slice(1), { stdio: "inherit", env: { ...process.env, ...variables } });
-            return await statusOf(client);
+            return await waitForExit(client);
         }
         // In a file, the password stays out of the terminal and of CI logs.
         const file = path.join(directory, "env");

@@ -2,7 +2,7 @@
 import { describeArchive, readArchive } from "../archive/state";
 import type { Cluster } from "../cluster/cluster";
 import { withHashes } from "../cluster/hashes";
-import { replacementOf } from "../cluster/replacement";
+import { findReplacement } from "../cluster/replacement";
 import { readView } from "../cluster/view";
 import { openItems } from "../doctor/checklist";
 import { advise } from "../doctor/accepted";
@@ -16,7 +16,7 @@ export async function doctor(cluster: Cluster, options: OutputOptions): Promise<
     const [view, warnings] = await Promise.all([readView(cluster), readWarnings(cluster)]);
     const archive = await readArchive(view);
     const findings = advise({ ...(await withHashes(view)), archive }, warnings);
-    const replacement = replacementOf(view);
+    const replacement = findReplacement(view);
     const automatic = replacement ? [`Automatic replacement: ${replacement.text}.`] : [];
     if (findings.length > 0) {
         print(

@@ -1,6 +1,6 @@
 /** `etcdctl -- ARGS`: runs etcdctl as root in a member's pod. */
 import { endingWithInput, ETCDCTL, execArguments, type Cluster } from "../cluster/cluster";
-import { statusOf } from "../cluster/kubectl";
+import { waitForExit } from "../cluster/kubectl";
 import { memberAt, readView, type Member, type View } from "../cluster/view";
 
 export async function etcdctl(cluster: Cluster, options: { member?: number }, args: string[]): Promise<number> {
@@ -14,7 +14,7 @@ export async function etcdctl(cluster: Cluster, options: { member?: number }, ar
     const [command, input] = readsInput(args)
         ? [script, "inherit" as const]
         : [endingWithInput(script), "pipe" as const];
-    return statusOf(cluster.kubectl.start(execArguments(name, command, flags), [input, "inherit", "inherit"]));
+    return waitForExit(cluster.kubectl.start(execArguments(name, command, flags), [input, "inherit", "inherit"]));
 }
 
 /** The options of put, and the global ones, that take no value. */

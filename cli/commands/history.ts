@@ -1,6 +1,6 @@
 /** `history`: a key's changes, from the continuous backups. */
 import type { KeyChange } from "../../archiver/protocol";
-import { all, clusterIdOf, query } from "../archive/pod";
+import { all, recordedClusterId, query } from "../archive/pod";
 import { base64, shown } from "../archive/text";
 import type { Cluster } from "../cluster/cluster";
 import { readView } from "../cluster/view";
@@ -15,7 +15,7 @@ export async function history(
 ): Promise<number> {
     const view = await readView(cluster);
     const since = options.since === undefined ? 0 : Date.now() - options.since;
-    const id = options.clusterId ?? clusterIdOf(view);
+    const id = options.clusterId ?? recordedClusterId(view);
     const changes = await all(query<KeyChange>(view, ["history", base64(key), id, String(since)]));
     const rows = changes.map(({ time, revision, value, lease }) => [
         new Date(time).toISOString(),

@@ -7,7 +7,7 @@ import { hasAlarm, memberAt, readView, type View } from "../cluster/view";
 import { awaitSuccessor, deleteVolume } from "../cluster/wait";
 import { carryOut, refuseIfChanged, type Result, type SafetyOptions } from "../plans/plan";
 import { planReplacement } from "../plans/repairs";
-import { isCompleted, requestOf, withdraw } from "../recovery/request";
+import { isCompleted, findRequest, withdraw } from "../recovery/request";
 import { EXIT } from "../support/errors";
 import { say } from "../support/output";
 
@@ -39,7 +39,7 @@ async function awaitReplacement(before: View, ordinal: number): Promise<Result> 
     }
     const after = await awaitSuccessor(cluster, member);
     // A recovery keeps its request until the last member is back.
-    const request = requestOf(after);
+    const request = findRequest(after);
     if (request && isCompleted(after, request) && after.members.every(isHealthy)) {
         await withdraw(after, request);
     }

@@ -3,8 +3,8 @@ import { type Cluster, type Selection } from "../cluster/cluster";
 import { clusterOfStack, selectCluster } from "../cluster/select";
 import { readView } from "../cluster/view";
 import { appliedSettings } from "../procedures/applied";
-import { ownSecretOf, rotateOwnSecret } from "../procedures/own-secret";
-import { changesOf, type Procedure } from "../procedures/procedure";
+import { findOwnSecret, rotateOwnSecret } from "../procedures/own-secret";
+import { diffSettings, type Procedure } from "../procedures/procedure";
 import { runProcedure } from "../procedures/run";
 import { hasStack, Stack } from "../procedures/stack";
 import type { SafetyOptions } from "../plans/plan";
@@ -20,7 +20,7 @@ export async function perform(procedure: Procedure, options: ProcedureOptions): 
     const cluster = stack ? await clusterOfStack(stack, options) : await selectCluster(options, !options.print);
     if (procedure.subject === "root-password") {
         const view = await readView(cluster);
-        const secret = ownSecretOf(view);
+        const secret = findOwnSecret(view);
         if (secret !== undefined) {
             return rotateOwnSecret(view, secret, { ...options, dryRun: options.dryRun ?? options.print });
         }
@@ -38,7 +38,7 @@ async function printStep(cluster: Cluster, procedure: Procedure, options: Proced
         return EXIT.ok;
     }
     const { first, effect, isLast = false } = step;
-    const changes = changesOf(settings, step.settings);
+    const changes = diffSettings(settings, step.settings);
     const secrets = procedure.describeSecrets?.(step.settings, cluster) ?? [];
     const edits = changes.map(([path, value]) =>
         value === undefined ? `remove ${path}` : `${path}: ${JSON.stringify(value)}`,

@@ -3,12 +3,12 @@ import type { Cluster } from "../cluster/cluster";
 import { recordLiveBytes } from "../cluster/live-size";
 import { disrupt } from "../cluster/lock";
 import { RESERVE_BYTES } from "../cluster/pod-report";
-import { hasAlarm, memberNamed, quotaOf, readView, type View } from "../cluster/view";
+import { hasAlarm, memberNamed, quotaBytes, readView, type View } from "../cluster/view";
 import { tooManyKeys } from "../doctor/database";
 import { carryOut, refuseIfChanged, type Plan, type Result, type SafetyOptions } from "../plans/plan";
 import { FULL, planReclaim, servingMembers } from "../plans/reclaim";
 import { afterFirstChange, EXIT, Refusal } from "../support/errors";
-import { say, sizeOf } from "../support/output";
+import { say, formatSize } from "../support/output";
 
 const SLOW = ["--command-timeout=10m"];
 const LIMIT = { seconds: 660 };
@@ -68,8 +68,8 @@ async function defragmentation(view: View, name: string): Promise<() => Promise<
 async function disarm(view: View): Promise<Result> {
     const members = servingMembers(view);
     const size = Math.max(...members.map(({ report }) => report!.metrics!.dbSize));
-    const quota = quotaOf(view) ?? Infinity;
-    const summary = `the largest database has ${sizeOf(size)}, and the quota is ${sizeOf(quota)}`;
+    const quota = quotaBytes(view) ?? Infinity;
+    const summary = `the largest database has ${formatSize(size)}, and the quota is ${formatSize(quota)}`;
     const value = { dbBytes: size, quota, isFull: size > FULL * quota };
     if (!value.isFull && hasAlarm(view, "NOSPACE")) {
         await view.cluster.etcdctl(members[0]!.name, ["alarm", "disarm"]);

@@ -1,7 +1,7 @@
 /** `recover`: restarts the cluster from one surviving member, after a quorum is lost for good. */
 import type { Cluster } from "../cluster/cluster";
 import { disrupt } from "../cluster/lock";
-import { readView, reasonOf, type Member } from "../cluster/view";
+import { readView, memberReason, type Member } from "../cluster/view";
 import { carryOut, refuseIfChanged } from "../plans/plan";
 import { planRecovery, RECOVER, resumable, type RecoveryOptions } from "../plans/recoveries";
 import { follow, resume } from "../recovery/follow";
@@ -15,7 +15,7 @@ export async function recover(cluster: Cluster, options: RecoveryOptions): Promi
         return resume(view, earlier, options);
     }
     const plan = planRecovery(view, options);
-    say(table([["NAME", "RAFT-INDEX", "REVISION", "STATE"], ...view.members.map(rowOf)]));
+    say(table([["NAME", "RAFT-INDEX", "REVISION", "STATE"], ...view.members.map(memberRow)]));
     return carryOut(cluster, options, plan, async () => {
         const request = { request: `${plan.target.ordinal} ${newNonce()}`, purpose: RECOVER };
         await disrupt(cluster, RECOVER, (current) => {
@@ -27,8 +27,8 @@ export async function recover(cluster: Cluster, options: RecoveryOptions): Promi
     });
 }
 
-function rowOf(member: Member): string[] {
+function memberRow(member: Member): string[] {
     const { name, report } = member;
-    const state = report && !report.hasData ? "empty volume" : reasonOf(member).text.split(/[.;] /)[0]!;
+    const state = report && !report.hasData ? "empty volume" : memberReason(member).text.split(/[.;] /)[0]!;
     return [name, String(report?.metrics?.raftIndex ?? "-"), String(report?.metrics?.revision ?? "-"), state];
 }

@@ -13,7 +13,7 @@ import { advise } from "../doctor/accepted";
 import { readWarnings } from "../doctor/diagnose";
 import { EXIT } from "../support/errors";
 import { print, type OutputOptions } from "../support/output";
-import { statusOf } from "./status";
+import { buildStatus } from "./status";
 
 const LOG_LINES = 2000;
 
@@ -26,12 +26,12 @@ export async function report(
     const pods = view.objects.filter(({ kind }) => kind === "Pod") as V1Pod[];
     const content = {
         created: new Date(),
-        status: attempt(() => statusOf(view)),
+        status: attempt(() => buildStatus(view)),
         findings: attempt(() => advise(view, warnings)),
         clusterState: view.state,
-        objects: view.objects.map(summaryOf),
-        warnings: warnings.map(warningOf),
-        logs: Object.fromEntries(await Promise.all(pods.map((pod) => logOf(cluster, pod)))),
+        objects: view.objects.map(summarizeObject),
+        warnings: warnings.map(summarizeWarning),
+        logs: Object.fromEntries(await Promise.all(pods.map((pod) => fetchLog(cluster, pod)))),
     };
     fs.writeFileSync(
         file,
@@ -59,7 +59,7 @@ function attempt<T>(part: () => T): T | { error: string } {
 export const withoutCrashDetails = (text: string): string =>
     text.replace(/(CRASHED: [^(]*)\((?!exit \d+\))[^]*/, "$1(details omitted)");
 
-function summaryOf(object: KubernetesObject): object {
+function summarizeObject(object: KubernetesObject): object {
     const { kind, metadata, spec, status } = object as V1Pod;
     const containers = spec?.containers?.map(({ name, image, resources, env }) => {
         const flags = name === CONTAINER ? env?.filter((each) => /^ETCD_/.test(each.name) && each.value) : undefined;
@@ -69,7 +69,13 @@ function summaryOf(object: KubernetesObject): object {
     return { kind, name, creationTimestamp, deletionTimestamp, node: spec?.nodeName, containers, status };
 }
 
-const warningOf = ({ involvedObject: { kind, name }, reason, message, count, lastTimestamp }: CoreV1Event): object => ({
+const summarizeWarning = ({
+    involvedObject: { kind, name },
+    reason,
+    message,
+    count,
+    lastTimestamp,
+}: CoreV1Event): object => ({
     object: `${kind}/${name}`,
     reason,
     message,
@@ -77,7 +83,7 @@ const warningOf = ({ involvedObject: { kind, name }, reason, message, count, las
     lastTimestamp,
 });
 
-async function logOf(cluster: Cluster, { metadata }: V1Pod): Promise<[string, string[]]> {
+async function fetchLog(cluster: Cluster, { metadata }: V1Pod): Promise<[string, string[]]> {
     const args = ["logs", metadata!.name!, "--all-containers", "--ignore-errors", `--tail=${LOG_LINES}`];
     return [metadata!.name!, safeLines((await cluster.kubectl.run(args, { seconds: 20 })).stdout, metadata!.name!)];
 }

@@ -24,7 +24,7 @@ export async function restart(cluster: Cluster, options: SafetyOptions, ordinal?
     });
 }
 
-/** Returns once the confirmed pod is being stopped or gone, whoever has caused that. */
+/** Returns once the confirmed pod is being stopped or gone, even if another process has deleted it. */
 async function stop(cluster: Cluster, plan: Plan, step: Step, needsAll: boolean): Promise<void> {
     const report = sayOnce();
     const decide = (view: View) => {

@@ -7,17 +7,17 @@ import { createHash } from "crypto";
 import * as fs from "fs";
 import { Readable } from "stream";
 
-import { growthOf, USABLE_QUOTA, type Applied, type Difference } from "../../archiver/protocol";
-import { differencesIn, reverseOf, saveDifferences } from "../archive/comparison";
-import { archiverOf, clusterIdOf, describePoint, query, resolvePoint } from "../archive/pod";
+import { estimateGrowth, USABLE_QUOTA, type Applied, type Difference } from "../../archiver/protocol";
+import { readDifferences, readUndoFile, saveDifferences } from "../archive/comparison";
+import { findArchiver, recordedClusterId, describePoint, query, resolvePoint } from "../archive/pod";
 import { base64, shown } from "../archive/text";
 import type { Cluster } from "../cluster/cluster";
 import { byQuorum, cannotSee } from "../cluster/evidence";
 import { undoesPrefixes } from "../cluster/versions";
-import { quotaOf, readView, type View } from "../cluster/view";
+import { quotaBytes, readView, type View } from "../cluster/view";
 import { carryOut, type SafetyOptions } from "../plans/plan";
 import { EXIT, Refusal } from "../support/errors";
-import { print, quoted, say, sizeOf } from "../support/output";
+import { print, quoted, say, formatSize } from "../support/output";
 
 const SHOWN_KEYS = 20;
 const ACTIONS = ["add", "change", "delete", "skip"] as const;
@@ -38,7 +38,7 @@ export async function restorePrefix(
     }
     refuseUnsupportedUndo(view, target);
     const id = createHash("sha256")
-        .update(JSON.stringify([clusterIdOf(view), prefix, target]))
+        .update(JSON.stringify([recordedClusterId(view), prefix, target]))
         .digest("hex");
     const unfinished = `${cluster.name}-unfinished-${id.slice(0, 8)}.jsonl`;
     const resumes = fs.existsSync(unfinished);
@@ -50,7 +50,7 @@ export async function restorePrefix(
                   heading: `This continues the interrupted restore in ${file}. To compare again instead, move that file away.`,
               }
             : await saveComparison(view, target, prefix, file);
-        const { plan, growth } = await planIn(file);
+        const { plan, growth } = await readPlan(file);
         const total = plan.add.length + plan.change.length + plan.delete.length;
         const lines = [heading, ...describe(plan)];
         const unwritten = { ...plan, written: 0, conflicts: [] };
@@ -70,7 +70,7 @@ export async function restorePrefix(
             const saved = `${cluster.name}-replaced-${new Date().toISOString().replace(/[-:.]/g, "")}.jsonl`;
             const untouched = new Set(conflicts);
             await saveDifferences(
-                differencesIn(unfinished, ({ key, hasLease }) => !hasLease && !untouched.has(key)),
+                readDifferences(unfinished, ({ key, hasLease }) => !hasLease && !untouched.has(key)),
                 saved,
             );
             fs.rmSync(unfinished);
@@ -82,7 +82,7 @@ export async function restorePrefix(
             const code = conflicts.length > 0 ? EXIT.unhealthy : EXIT.ok;
             return { value: { ...plan, written, conflicts, saved }, text: text.join("\n"), code };
         };
-        const steps = [{ action: "restore" as const, source, clusterId: clusterIdOf(view) }];
+        const steps = [{ action: "restore" as const, source, clusterId: recordedClusterId(view) }];
         return await carryOut(
             cluster,
             options,
@@ -96,7 +96,7 @@ export async function restorePrefix(
 }
 
 export function refuseUnsupportedUndo(view: View, target: string): void {
-    if (!target.startsWith("archive:") && !undoesPrefixes(view, archiverOf(view) ?? "")) {
+    if (!target.startsWith("archive:") && !undoesPrefixes(view, findArchiver(view) ?? "")) {
         throw new Refusal(
             "the archiver is too old to undo a restore from its file. Upgrade the Pulumi program to the version of this command, or use --to with a time just before that restore.",
         );
@@ -110,7 +110,7 @@ async function saveComparison(
     file: string,
 ): Promise<Record<"source" | "heading", string>> {
     if (!target.startsWith("archive:")) {
-        await saveDifferences(reverseOf(target, prefix), file);
+        await saveDifferences(readUndoFile(target, prefix), file);
         return {
             source: target,
             heading: `This undoes the restore in ${target}, for the keys that start with ${prefix}:`,
@@ -124,13 +124,13 @@ async function saveComparison(
     };
 }
 
-async function planIn(file: string): Promise<{ plan: Changes; growth: number }> {
+async function readPlan(file: string): Promise<{ plan: Changes; growth: number }> {
     const plan: Changes = { add: [], change: [], delete: [], skip: [] };
     let growth = 0;
-    for await (const difference of differencesIn(file)) {
+    for await (const difference of readDifferences(file)) {
         const { key, past, current, hasLease } = difference;
         plan[hasLease ? "skip" : current === undefined ? "add" : past === undefined ? "delete" : "change"].push(key);
-        growth += hasLease ? 0 : growthOf(difference);
+        growth += hasLease ? 0 : estimateGrowth(difference);
     }
     return { plan, growth };
 }
@@ -138,10 +138,10 @@ async function planIn(file: string): Promise<{ plan: Changes; growth: number }> 
 /** Free pages do not count as space, because a large value may fit into none of them. */
 export function refuseIfTooLarge(view: View, growth: number): void {
     const size = Math.max(...view.members.map(({ report }) => report?.metrics?.dbSize ?? 0));
-    const quota = quotaOf(view) ?? Infinity;
+    const quota = quotaBytes(view) ?? Infinity;
     if (size + growth > USABLE_QUOTA * quota) {
         throw new Refusal(
-            `the keys need up to ${sizeOf(growth)}, and the database has ${sizeOf(size)} of its quota of ${sizeOf(quota)}. A full database would stop every writer. Free space with ${view.cluster.command("reclaim")}, raise quotaBackendBytes, or choose a longer prefix.`,
+            `the keys need up to ${formatSize(growth)}, and the database has ${formatSize(size)} of its quota of ${formatSize(quota)}. A full database would stop every writer. Free space with ${view.cluster.command("reclaim")}, raise quotaBackendBytes, or choose a longer prefix.`,
         );
     }
 }
@@ -159,7 +159,7 @@ const describe = (plan: Changes): string[] =>
 
 async function write(view: View, file: string, total: number): Promise<Applied> {
     async function* requests(): AsyncGenerator<string> {
-        for await (const difference of differencesIn(file, ({ hasLease }) => !hasLease)) {
+        for await (const difference of readDifferences(file, ({ hasLease }) => !hasLease)) {
             const current = difference.modRevision === undefined ? difference.current : undefined;
             yield `${JSON.stringify({ ...difference, current })}\n`;
         }
@@ -169,7 +169,7 @@ async function write(view: View, file: string, total: number): Promise<Applied> 
     try {
         for await (const { written, conflicts } of query<Applied>(
             view,
-            ["apply", clusterIdOf(view), String(quotaOf(view) ?? Infinity)],
+            ["apply", recordedClusterId(view), String(quotaBytes(view) ?? Infinity)],
             Readable.from(requests()),
         )) {
             result.written += written;

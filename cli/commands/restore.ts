@@ -2,10 +2,10 @@
 import * as fs from "fs";
 
 import { chooseBackup } from "../../archiver/catalogue/choice";
-import { backupNameIn } from "../../archiver/catalogue/names";
-import { clusterIdOf, describePoint, resolvePoint } from "../archive/pod";
+import { parseBackupName } from "../../archiver/catalogue/names";
+import { recordedClusterId, describePoint, resolvePoint } from "../archive/pod";
 import { readListing } from "../backup/listing";
-import { backupsIn, type ListedBackup } from "../backup/table";
+import { parseBackups, type ListedBackup } from "../backup/table";
 import type { Cluster } from "../cluster/cluster";
 import { disrupt } from "../cluster/lock";
 import { memberAt, readView, type View } from "../cluster/view";
@@ -63,7 +63,7 @@ async function lookUp(view: View, source: string): Promise<Source> {
         const point = await resolvePoint(view, source);
         return { name: point.name, text: describePoint(point), isFile: false };
     }
-    const backups = backupsIn(await readListing(view.cluster));
+    const backups = parseBackups(await readListing(view.cluster));
     const name = choose(view, backups, source.slice(FROM_BACKUP.length));
     const size = backups.find((backup) => backup.name === name)?.manifest?.size;
     return { name, text: `the backup ${name}`, isFile: false, size: Number.isSafeInteger(size) ? size : undefined };
@@ -96,7 +96,8 @@ async function restoreAll(cluster: Cluster, options: RecoveryOptions, given: str
     const { ordinal, report } = plan.target;
     const planFor = (current: View) => planRestore(current, source, { ...options, member: ordinal });
     return carryOut(cluster, options, plan, async () => {
-        let [target, remaining] = [plan.target, plan];
+        let target = plan.target;
+        let remaining = plan;
         if (!report) {
             await disrupt(cluster, "restore", (current) => {
                 refuseIfChanged(plan, planFor(current));
@@ -137,8 +138,9 @@ async function restoreAll(cluster: Cluster, options: RecoveryOptions, given: str
 export function choose(view: View, all: ListedBackup[], selector: string): string {
     const list = `Choose one by name: ${view.cluster.command("backup list")}`;
     const isTime = /^\d{4}-\d\d-\d\dT\d\d:\d\d(:\d\d(\.\d+)?)?(Z|[+-]\d\d:\d\d)$/.test(selector);
-    const wanted = backupNameIn(selector) ?? (selector === "latest" ? Infinity : isTime ? Date.parse(selector) : NaN);
-    const id = clusterIdOf(view);
+    const wanted =
+        parseBackupName(selector) ?? (selector === "latest" ? Infinity : isTime ? Date.parse(selector) : NaN);
+    const id = recordedClusterId(view);
     const choice = chooseBackup(all, wanted, view.cluster.name, id === "none" ? undefined : id);
     if (choice.outcome === "chosen") {
         return choice.name;

@@ -4,12 +4,12 @@ import * as fs from "fs";
 import * as path from "path";
 
 import { ETCDCTL, execArguments, type Cluster } from "../cluster/cluster";
-import { errorIn, statusOf, succeeding } from "../cluster/kubectl";
+import { extractError, waitForExit, succeeding } from "../cluster/kubectl";
 import { DATA_ROOT, RESERVE_BYTES } from "../cluster/pod-report";
 import { parseReason } from "../cluster/reason";
 import { memberAt, readView, type Member, type View } from "../cluster/view";
 import { EXIT, Refusal, UsageError } from "../support/errors";
-import { print, say, sizeOf, type OutputOptions } from "../support/output";
+import { print, say, formatSize, type OutputOptions } from "../support/output";
 
 type Options = OutputOptions & { member?: number };
 
@@ -33,7 +33,7 @@ rm -f ${UPLOADED}.part; echo 'the copy has another SHA-256; run the command agai
 
 export async function saveSnapshot(cluster: Cluster, options: Options, file: string): Promise<number> {
     const view = await readView(cluster);
-    const { name, report } = options.member === undefined ? sourceOf(view) : memberAt(view, options.member);
+    const { name, report } = options.member === undefined ? chooseSnapshotSource(view) : memberAt(view, options.member);
     const isCopy = parseReason(report?.status ?? "").code === "held-other-namespace";
     if (!report || !(report.hasQuorum || isCopy)) {
         throw new Refusal(`a snapshot needs a member with a quorum. Next: ${cluster.command("doctor")}`);
@@ -49,18 +49,18 @@ export async function saveSnapshot(cluster: Cluster, options: Options, file: str
         say(
             isCopy
                 ? `- copying the database of ${name}. It lacks the writes that are only in its WAL`
-                : `- saving ${sizeOf(report.metrics!.dbSize)} from ${name}`,
+                : `- saving ${formatSize(report.metrics!.dbSize)} from ${name}`,
         );
         await transfer(
             cluster,
             execArguments(name, ["-c", isCopy ? COPY : SAVE]),
             ["ignore", descriptor],
-            () => `${sizeOf(fs.fstatSync(descriptor).size)} received`,
+            () => `${formatSize(fs.fstatSync(descriptor).size)} received`,
         );
         fs.fsyncSync(descriptor);
         const saved = await checkSnapshot(part);
         fs.renameSync(part, file);
-        print(options, { file, ...saved }, `saved ${file}: ${sizeOf(saved.size)}, SHA-256 ${saved.sha256}`);
+        print(options, { file, ...saved }, `saved ${file}: ${formatSize(saved.size)}, SHA-256 ${saved.sha256}`);
         return EXIT.ok;
     } finally {
         fs.closeSync(descriptor);
@@ -69,7 +69,7 @@ export async function saveSnapshot(cluster: Cluster, options: Options, file: str
 }
 
 /** A follower, to spare the leader. */
-function sourceOf({ members }: View): Pick<Member, "name" | "report"> {
+function chooseSnapshotSource({ members }: View): Pick<Member, "name" | "report"> {
     const serving = members.filter(({ report }) => report?.hasQuorum);
     return serving.find(({ report }) => report?.metrics?.role === "follower") ?? serving[0] ?? { name: "" };
 }
@@ -104,7 +104,7 @@ export async function upload(
             `the volume of ${name} is too small for this file. See docs/disaster-recovery.md, 'The backup does not fit'.`,
         );
     }
-    say(`- uploading ${sizeOf(size)} to ${name}`);
+    say(`- uploading ${formatSize(size)} to ${name}`);
     const descriptor = fs.openSync(file, "r");
     await transfer(
         cluster,
@@ -125,8 +125,8 @@ async function transfer(
     let stderr = "";
     child.stderr!.on("data", (data: Buffer) => (stderr += data));
     const timer = setInterval(() => say(`  ${progress()}`), PROGRESS_MS);
-    if ((await statusOf(child).finally(() => clearInterval(timer))) !== 0) {
-        throw new Error(`the transfer failed: ${errorIn(stderr)}`);
+    if ((await waitForExit(child).finally(() => clearInterval(timer))) !== 0) {
+        throw new Error(`the transfer failed: ${extractError(stderr)}`);
     }
 }
 

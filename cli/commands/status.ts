@@ -7,26 +7,26 @@ import { nextRunOf } from "../../components/etcd-cluster/config/cron";
 import { describeArchive, readArchive, type ArchiveState } from "../archive/state";
 import { overdueFinding } from "../backup/overdue";
 import { describeResults, NOT_SCHEDULED, type Results } from "../backup/results";
-import { firstExpiryOf } from "../cluster/certificates";
+import { findFirstExpiry } from "../cluster/certificates";
 import type { Cluster } from "../cluster/cluster";
 import { byQuorum, cannotSee, isHealthy } from "../cluster/evidence";
 import { isRollbackAlarm } from "../cluster/membership";
 import type { Metrics } from "../cluster/pod-report";
-import { replacementOf, type Replacement } from "../cluster/replacement";
+import { findReplacement, type Replacement } from "../cluster/replacement";
 import {
     hasAlarm,
-    objectOf,
-    quotaOf,
+    findObject,
+    quotaBytes,
     readView,
-    reasonOf,
-    replicasOf,
-    rolloutOf,
+    memberReason,
+    desiredReplicas,
+    rolloutState,
     type Member,
     type View,
 } from "../cluster/view";
-import { describeRequest, pendingRequestOf } from "../recovery/request";
+import { describeRequest, findPendingRequest } from "../recovery/request";
 import { EXIT } from "../support/errors";
-import { ageOf, print, printable, sizeOf, table, type OutputOptions } from "../support/output";
+import { formatAge, print, printable, formatSize, table, type OutputOptions } from "../support/output";
 
 /** The JSON output, so the field names are public. */
 export interface Status {
@@ -96,40 +96,40 @@ export async function status(cluster: Cluster, options: OutputOptions & { watch?
 
 async function readStatus(cluster: Cluster): Promise<Status> {
     const view = await readView(cluster, true);
-    return statusOf({ ...view, archive: await readArchive(view) });
+    return buildStatus({ ...view, archive: await readArchive(view) });
 }
 
-export function statusOf(view: View, now = new Date()): Status {
+export function buildStatus(view: View, now = new Date()): Status {
     const { names } = view.cluster;
     const { replicas = 0, updatedReplicas = 0 } = view.statefulSet?.status ?? {};
-    const results = objectOf(view, "ConfigMap", names.backup);
+    const results = findObject(view, "ConfigMap", names.backup);
     const ready = view.members.filter(({ isReady }) => isReady).length;
-    const request = pendingRequestOf(view);
-    const expiry = firstExpiryOf(view, now);
+    const request = findPendingRequest(view);
+    const expiry = findFirstExpiry(view, now);
     const problem = view.problem && `no member could show the member table: ${view.problem}`;
     return {
-        members: rowsOf(view),
+        members: memberRows(view),
         quorum: byQuorum(view, { serving: "serving", down: "down", unknown: "unknown" } as const),
-        alarms: alarmsOf(view, now),
+        alarms: describeAlarms(view, now),
         request: request && describeRequest(request),
         problem: byQuorum(view, { serving: problem, down: problem, unknown: cannotSee(view) }),
-        pods: { wanted: replicasOf(view), ready, outdated: replicas - updatedReplicas },
-        rollout: rolloutOf(view),
-        quota: quotaOf(view),
+        pods: { wanted: desiredReplicas(view), ready, outdated: replicas - updatedReplicas },
+        rollout: rolloutState(view),
+        quota: quotaBytes(view),
         certificate: expiry?.certificate,
         certificateEnds: expiry?.ends,
-        replacement: replacementOf(view, +now),
+        replacement: findReplacement(view, +now),
         backups: results && (results.data ?? {}),
         archive: view.archive,
-        nextBackup: nextRun(objectOf(view, "CronJob", names.backup), now),
-        backupsSuspended: objectOf(view, "CronJob", names.backup)?.spec?.suspend ? true : undefined,
+        nextBackup: nextRun(findObject(view, "CronJob", names.backup), now),
+        backupsSuspended: findObject(view, "CronJob", names.backup)?.spec?.suspend ? true : undefined,
         backupsOverdue: overdueFinding(view, [], now)?.problem,
-        nextDefragmentation: nextRun(objectOf(view, "CronJob", names.defragmentation), now),
+        nextDefragmentation: nextRun(findObject(view, "CronJob", names.defragmentation), now),
     };
 }
 
 /** One row for each pod, and for each listed member that has none. */
-function rowsOf({ members, membership, oldMembers = [] }: View): Row[] {
+function memberRows({ members, membership, oldMembers = [] }: View): Row[] {
     const newest = Math.max(
         ...[...members.map(({ report }) => report), ...oldMembers].map((each) => each?.metrics?.raftIndex ?? 0),
     );
@@ -138,12 +138,12 @@ function rowsOf({ members, membership, oldMembers = [] }: View): Row[] {
         const alarm = membership?.alarms.find(({ memberId }) => memberId === id)?.type;
         const serves = hasQuorum && !membership?.alarms.some(({ type }) => type === "CORRUPT");
         const health = alarm ?? (role === "learner" ? role : serves ? "healthy" : "unhealthy");
-        const figures = { dbSize: sizeOf(dbSize), dbBytes: dbSize, raftIndex, lag: newest - raftIndex };
+        const figures = { dbSize: formatSize(dbSize), dbBytes: dbSize, raftIndex, lag: newest - raftIndex };
         return { name, id, role, version, ...figures, health };
     };
-    const rowOf = (member: Member): Row => {
+    const memberRow = (member: Member): Row => {
         const { name, report } = member;
-        const reason = isHealthy(member) ? undefined : reasonOf(member).text;
+        const reason = isHealthy(member) ? undefined : memberReason(member).text;
         if (!report?.metrics) {
             return {
                 name,
@@ -156,7 +156,7 @@ function rowsOf({ members, membership, oldMembers = [] }: View): Row[] {
         return { ...measuredRow(name, report.metrics, report.hasQuorum), reason };
     };
     const rows = [
-        ...members.map(rowOf),
+        ...members.map(memberRow),
         ...oldMembers.flatMap(({ name, metrics, hasQuorum }) =>
             metrics ? [measuredRow(printable(name), metrics, hasQuorum)] : [],
         ),
@@ -165,9 +165,9 @@ function rowsOf({ members, membership, oldMembers = [] }: View): Row[] {
     return [...rows, ...others.map(({ id, name }) => ({ name: printable(name) || "(not started)", id, ...unknown }))];
 }
 
-function alarmsOf(view: View, now: Date): string[] {
+function describeAlarms(view: View, now: Date): string[] {
     const full = view.membership?.alarms.filter(({ type }) => type === "NOSPACE") ?? [];
-    const expiry = firstExpiryOf(view, now);
+    const expiry = findFirstExpiry(view, now);
     return [
         full.some(isRollbackAlarm) && "alarm NOSPACE: a rollback has stopped client writes.",
         !full.every(isRollbackAlarm) && "alarm NOSPACE: a database is full, and all members refuse writes.",
@@ -185,7 +185,8 @@ function nextRun(job: V1CronJob | undefined, now: Date): Date | undefined {
 export function describe(status: Status, cluster: Cluster, now = Date.now()): string {
     const { members, alarms, problem, pods, rollout, quota, certificateEnds: expiry, backups } = status;
     const { archive, nextBackup, nextDefragmentation } = status;
-    const until = (date: Date) => `in ${ageOf((date.getTime() - now) / 1000)} (${date.toISOString().slice(0, 16)}Z)`;
+    const until = (date: Date) =>
+        `in ${formatAge((date.getTime() - now) / 1000)} (${date.toISOString().slice(0, 16)}Z)`;
     const cells = members.map(({ name, id, role, version, dbSize, dbBytes, raftIndex, lag, health }) => {
         const used = dbBytes !== undefined && quota ? `${Math.round((100 * dbBytes) / quota)}%` : "-";
         return [name, id, role, version, dbSize, used, String(raftIndex ?? "-"), String(lag ?? "-"), health];
@@ -194,7 +195,7 @@ export function describe(status: Status, cluster: Cluster, now = Date.now()): st
     const reasons = [...new Set(members.flatMap(({ reason }) => reason ?? []))].map(
         (reason) => `${namesWith(reason).join(", ")}: ${reason}`,
     );
-    const trouble = [
+    const problemLines = [
         ...alarms,
         ...(status.request ? [`pending: ${status.request}`] : []),
         ...(problem ? [problem] : []),
@@ -204,7 +205,7 @@ export function describe(status: Status, cluster: Cluster, now = Date.now()): st
     const unscheduled = status.backupsSuspended ? "none, because the CronJob is suspended" : NOT_SCHEDULED;
     const lines = [
         table([["NAME", "ID", "ROLE", "VERSION", "DB-SIZE", "QUOTA", "RAFT-INDEX", "LAG", "HEALTH"], ...cells]),
-        trouble.length > 0 && `${trouble.join("\n")}\nNext: ${cluster.command("doctor")}\n`,
+        problemLines.length > 0 && `${problemLines.join("\n")}\nNext: ${cluster.command("doctor")}\n`,
         `pods: ${pods.ready} of ${pods.wanted} Ready${pods.outdated > 0 ? `, ${pods.outdated} on an older revision` : ""}`,
         rollout && `rollout: ${rollout}; see ${cluster.kubectlCommand(`logs job/${cluster.names.rollout} -c rollout`)}`,
         quota && `database quota: ${(quota / 1e6).toFixed(0)} MB`,
@@ -219,7 +220,9 @@ export function describe(status: Status, cluster: Cluster, now = Date.now()): st
     return lines.filter(Boolean).join("\n");
 }
 
-const [RED, GREEN, YELLOW] = [31, 32, 33];
+const RED = 31;
+const GREEN = 32;
+const YELLOW = 33;
 
 /** Colours the last word of each row by its meaning. */
 export function coloured(text: string): string {

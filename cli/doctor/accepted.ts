@@ -5,11 +5,11 @@ import type { View } from "../cluster/view";
 import { planReclaim } from "../plans/reclaim";
 import { planRecovery, planRestore, RECOVER, resumable } from "../plans/recoveries";
 import { planReplacement, planRestart } from "../plans/repairs";
-import { pendingRequestOf, requestOf } from "../recovery/request";
+import { findPendingRequest, findRequest } from "../recovery/request";
 import { Refusal } from "../support/errors";
 import { faults, risks } from "./diagnose";
 import type { Finding } from "./finding";
-import { commandOf } from "./unfinished";
+import { resumingCommand } from "./unfinished";
 
 export function advise(view: View, warnings: CoreV1Event[], now = new Date()): Finding[] {
     const ask = refusals(view);
@@ -68,11 +68,11 @@ function planners(view: View): Map<string, () => unknown> {
         add(`member replace ${ordinal}`, () => planReplacement(view, ordinal));
         add(`recover --member ${ordinal}`, recover(ordinal));
     }
-    const request = requestOf(view);
-    if (request && pendingRequestOf(view)) {
-        all.delete(commandOf(view, request));
+    const request = findRequest(view);
+    if (request && findPendingRequest(view)) {
+        all.delete(resumingCommand(view, request));
     } else if (request?.backup) {
-        all.set(commandOf(view, request), restore(false));
+        all.set(resumingCommand(view, request), restore(false));
     }
     return all;
 }

@@ -2,7 +2,7 @@
 import { PVC_TEMPLATE } from "../../components/etcd-cluster/names";
 import { quorumSurvives, quorumSurvivesForNow } from "../cluster/evidence";
 import type { Code } from "../cluster/reason";
-import { objectOf, replicasOf, type Member, type View } from "../cluster/view";
+import { findObject, desiredReplicas, type Member, type View } from "../cluster/view";
 import { wasNeverReady } from "./deadlines";
 import { SAFE, UNCHANGED, type Advice } from "./finding";
 import { keptPassword, otherCluster } from "./kept-volumes";
@@ -87,8 +87,8 @@ function bootstrapWaiting(found: Case): Advice {
     const { view } = found;
     const stale = Object.entries(view.state ?? {}).filter(([key, report]) => {
         const ordinal = Number(/^member-(\d)$/.exec(key)?.[1]);
-        const claim = objectOf(view, "PersistentVolumeClaim", `${PVC_TEMPLATE}-${view.cluster.name}-${ordinal}`);
-        return ordinal >= replicasOf(view) && /^(data|foreign) /.test(report) && !claim;
+        const claim = findObject(view, "PersistentVolumeClaim", `${PVC_TEMPLATE}-${view.cluster.name}-${ordinal}`);
+        return ordinal >= desiredReplicas(view) && /^(data|foreign) /.test(report) && !claim;
     });
     const manual = "docs/troubleshooting.md, 'Bootstrap is waiting'";
     return stale.length === 0

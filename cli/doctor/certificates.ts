@@ -2,7 +2,7 @@
 import { PREVIOUS_CA } from "../../components/etcd-cluster/names";
 import { allExpiries, mountedExpiries, needsRenewal, type Expiry } from "../cluster/certificates";
 import type { View } from "../cluster/view";
-import { ageOf } from "../support/output";
+import { formatAge } from "../support/output";
 import { SAFE, type Finding } from "./finding";
 
 const RENEW = "This command renews a generated certificate; renew any other at its source.";
@@ -27,7 +27,7 @@ function describe({ certificate, ends }: Expiry, now: Date): Finding {
     const seconds = (+ends - +now) / 1000;
     return {
         id: seconds > 0 ? "certificate-expires" : "certificate-expired",
-        problem: `T${certificate.slice(1)} ${seconds > 0 ? `expires in ${ageOf(seconds)}` : "has expired, so new connections fail"}.`,
+        problem: `T${certificate.slice(1)} ${seconds > 0 ? `expires in ${formatAge(seconds)}` : "has expired, so new connections fail"}.`,
         data: SAFE,
         ...(certificate === PREVIOUS_CA
             ? { advice: "Give every client that has its own copy the current one.", next: "pulumi stack output caCert" }

@@ -4,7 +4,7 @@ import type { V1NetworkPolicy } from "@kubernetes/client-node";
 import { CLIENT_PORT } from "../../components/etcd-cluster/names";
 import { isContinuous } from "../archive/pod";
 import { inheritsLifetime } from "../cluster/certificates";
-import { objectOf, replicasOf, variableOf, type View } from "../cluster/view";
+import { findObject, desiredReplicas, memberVariable, type View } from "../cluster/view";
 import { suggestImages } from "./images";
 
 /** The open items, as sentences. */
@@ -21,21 +21,21 @@ export async function openItems(view: View): Promise<string[]> {
     const pod = statefulSet?.spec?.template.spec;
     const images = [...(pod?.initContainers ?? []), ...(pod?.containers ?? [])].map(({ image = "" }) => image);
     const jobPods = [names.restoreTemplate, names.replayTemplate].map(
-        (name) => objectOf(view, "Job", name)?.spec?.template.spec,
+        (name) => findObject(view, "Job", name)?.spec?.template.spec,
     );
-    const results = objectOf(view, "ConfigMap", names.backup);
-    const dashboard = objectOf(view, "ConfigMap", names.dashboard);
+    const results = findObject(view, "ConfigMap", names.backup);
+    const dashboard = findObject(view, "ConfigMap", names.dashboard);
     const items = [
-        ![3, 5].includes(replicasOf(view)) && `Run three or five members; there are ${replicasOf(view)}.`,
+        ![3, 5].includes(desiredReplicas(view)) && `Run three or five members; there are ${desiredReplicas(view)}.`,
         nodes.size < members.length && "Run the members on separate nodes: set affinity to hard.",
-        !variableOf(view, "TLS_DIR") && "Turn on TLS.",
+        !memberVariable(view, "TLS_DIR") && "Turn on TLS.",
         inheritsLifetime(view) && "Make the certificates last three years after each pulumi up: set tlsLifetime to 4y.",
-        variableOf(view, "AUTH") === "off" && "Turn on auth.",
+        memberVariable(view, "AUTH") === "off" && "Turn on auth.",
         !results && "Schedule backups: set backup.",
         results && !results.data?.proven && `Take a first backup: ${cluster.command("backup now")}`,
         results && !isContinuous(view) && "Back up every write: set backup.recoveryWindow.",
         !dashboard && "Enable alerts: set monitoring.",
-        !objectOf(view, "CronJob", names.defragmentation) && "Schedule defragmentation: set defragmentation.",
+        !findObject(view, "CronJob", names.defragmentation) && "Schedule defragmentation: set defragmentation.",
         !state?.logins && "Give each application its own user: set clients.",
         isOpen && "Restrict the client port: set clientNamespaces.",
         images.some((image) => !image.includes("@sha256:")) && "Pin the images to digests.",

@@ -4,12 +4,12 @@ import { wrongMembers } from "../cluster/hashes";
 import { liveBytes } from "../cluster/live-size";
 import { isRollbackAlarm } from "../cluster/membership";
 import { RESERVE_BYTES } from "../cluster/pod-report";
-import { hasAlarm, quotaOf, type View } from "../cluster/view";
+import { hasAlarm, quotaBytes, type View } from "../cluster/view";
 import { FULL, servingMembers } from "../plans/reclaim";
-import { requestOf } from "../recovery/request";
+import { findRequest } from "../recovery/request";
 import { compareHashes } from "./advice";
 import { SAFE, type Advice, type Found } from "./finding";
-import { commandOf } from "./unfinished";
+import { resumingCommand } from "./unfinished";
 
 /** The threshold of the alert EtcdQuotaLow. */
 const QUOTA_LOW = 0.75;
@@ -28,10 +28,10 @@ export function alarms(view: View): Found[] {
             id: "rollback",
             problem: "A rollback has stopped client writes.",
             data: SAFE,
-            ...(requestOf(view)?.backup
+            ...(findRequest(view)?.backup
                 ? {
                       advice: "This follows the rollback to its end.",
-                      next: commandOf(view, requestOf(view)!),
+                      next: resumingCommand(view, findRequest(view)!),
                   }
                 : {
                       advice: "If no pulumi up is running, this finishes the rollback. To abandon it, unset confirmRollback, recoverSnapshot and recoverFrom first.",
@@ -71,7 +71,7 @@ function corruption(view: View): Advice {
 
 export function quotaLow(view: View): Found {
     const used =
-        Math.max(...view.members.map(({ report }) => report?.metrics?.dbSize ?? 0)) / (quotaOf(view) ?? Infinity);
+        Math.max(...view.members.map(({ report }) => report?.metrics?.dbSize ?? 0)) / (quotaBytes(view) ?? Infinity);
     return (
         used >= QUOTA_LOW &&
         !hasAlarm(view, "NOSPACE") && {
@@ -85,7 +85,7 @@ export function quotaLow(view: View): Found {
 /** `reclaim` frees only history and unused pages. */
 function shrinkBelow(view: View, share: number): Advice {
     const live = liveBytes(view);
-    if (live >= share * (quotaOf(view) ?? Infinity)) {
+    if (live >= share * (quotaBytes(view) ?? Infinity)) {
         return tooManyKeys(view);
     }
     if (live > 0 && servingMembers(view).some(({ report }) => report!.freeBytes < live + RESERVE_BYTES)) {

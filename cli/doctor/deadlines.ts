@@ -2,7 +2,7 @@
 import type { CoreV1Event } from "@kubernetes/client-node";
 
 import type { Code } from "../cluster/reason";
-import { containerOf, endOf, objectOf, quotaOf, type Member, type View } from "../cluster/view";
+import { etcdContainerStatus, jobEndCondition, findObject, quotaBytes, type Member, type View } from "../cluster/view";
 
 /** The states that may end by themselves. */
 const USUAL_SECONDS: Partial<Record<Code, number>> = {
@@ -60,19 +60,19 @@ export function overdueSeconds(view: View, member: Member, code: Code, now: Date
         return undefined;
     }
     // A member that has been down for long may have made progress just now.
-    const started = code === "crash-unknown" ? undefined : containerOf(member)?.state?.running?.startedAt;
+    const started = code === "crash-unknown" ? undefined : etcdContainerStatus(member)?.state?.running?.startedAt;
     const unchanged = isRecovery || code === "starting" ? member.report?.statusSeconds : undefined;
     const seconds = Math.min(
         (+now - Math.max(downSince(member), +new Date(started ?? 0))) / 1000,
         unchanged ?? Infinity,
     );
     const sizes = view.members.map(({ report }) => report?.metrics?.dbSize ?? 0);
-    const bytes = (!isRecovery && Math.max(...sizes)) || (quotaOf(view) ?? 0);
+    const bytes = (!isRecovery && Math.max(...sizes)) || (quotaBytes(view) ?? 0);
     const usual = (USUAL_SECONDS[code] ?? Infinity) + (member.report ? bytes / BYTES_PER_SECOND : 0);
     return seconds > usual ? seconds : undefined;
 }
 
 function isRunning(view: View, name: string): boolean {
-    const job = objectOf(view, "Job", name);
-    return job !== undefined && !job.spec?.suspend && !endOf(job);
+    const job = findObject(view, "Job", name);
+    return job !== undefined && !job.spec?.suspend && !jobEndCondition(job);
 }

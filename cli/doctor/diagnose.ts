@@ -3,11 +3,11 @@ import type { CoreV1Event, V1Pod } from "@kubernetes/client-node";
 
 import { archiveFinding } from "../archive/state";
 import { overdueFinding } from "../backup/overdue";
-import { failureOf, NOT_SCHEDULED } from "../backup/results";
+import { lastBackupFailure, NOT_SCHEDULED } from "../backup/results";
 import type { Cluster } from "../cluster/cluster";
 import { byQuorum, isHealthy, isUnseen } from "../cluster/evidence";
-import { failureOf as failureOfPod, oldestFirst } from "../cluster/pods";
-import { hasAlarm, objectOf, replicasOf, rolloutOf, type View } from "../cluster/view";
+import { findPodFailure, oldestFirst } from "../cluster/pods";
+import { hasAlarm, findObject, desiredReplicas, rolloutState, type View } from "../cluster/view";
 import { printable } from "../support/output";
 import { wrongPassword } from "./advice";
 import { dueCertificate, expiredElsewhere, expiredOnMembers } from "./certificates";
@@ -55,7 +55,7 @@ export function faults(view: View, warnings: CoreV1Event[], now: Date): Finding[
         ...causes.filter(({ id }) => id !== "bootstrap-waiting"),
         ...causes.filter(({ id }) => id === "bootstrap-waiting"),
         byQuorum(view, { serving: undefined, down: pending(view), unknown: pending(view) }),
-        byQuorum(view, { serving: false, down: replicasOf(view) > 0, unknown: false }) &&
+        byQuorum(view, { serving: false, down: desiredReplicas(view) > 0, unknown: false }) &&
             withOldVoters(view, explainQuorum(view)),
         ...members.map(({ finding, outranksQuorum }) => !outranksQuorum && finding),
         byQuorum(view, { serving: unseen(view), down: undefined, unknown: undefined }),
@@ -138,7 +138,7 @@ function staleLogins(view: View): Found {
     return (
         Boolean(logins) &&
         recovered !== applied &&
-        rolloutOf(view) !== "running" && {
+        rolloutState(view) !== "running" && {
             id: "logins-outdated",
             problem:
                 "The applications' users are those of the recovered data, so removed logins may work and newer ones may not.",
@@ -152,9 +152,9 @@ function staleLogins(view: View): Found {
 function jobs(view: View, warnings: CoreV1Event[]): Found[] {
     const { cluster } = view;
     const { names } = cluster;
-    const results = objectOf(view, "ConfigMap", names.backup);
-    const backupFailure = results?.data && failureOf(results.data);
-    const defragmented = new Date(objectOf(view, "CronJob", names.defragmentation)?.status?.lastSuccessfulTime ?? 0);
+    const results = findObject(view, "ConfigMap", names.backup);
+    const backupFailure = results?.data && lastBackupFailure(results.data);
+    const defragmented = new Date(findObject(view, "CronJob", names.defragmentation)?.status?.lastSuccessfulTime ?? 0);
     const defragmentation = warnings
         .filter(
             ({ reason, lastTimestamp }) =>
@@ -162,7 +162,7 @@ function jobs(view: View, warnings: CoreV1Event[]): Found[] {
         )
         .at(-1);
     return [
-        rolloutOf(view) === "failed" && {
+        rolloutState(view) === "failed" && {
             id: "rollout-failed",
             problem: `The last rollout failed: ${lastWords(view, names.rollout)}`,
             data: SAFE,
@@ -179,8 +179,8 @@ function jobs(view: View, warnings: CoreV1Event[]): Found[] {
             manual: "docs/backups.md, 'When a backup fails'",
         },
         results &&
-            !objectOf(view, "CronJob", names.backup) &&
-            rolloutOf(view) !== "running" && {
+            !findObject(view, "CronJob", names.backup) &&
+            rolloutState(view) !== "running" && {
                 id: "backup-not-scheduled",
                 problem: `Backups are ${NOT_SCHEDULED}.`,
                 data: "The data is safe, but no backups are taken.",
@@ -202,5 +202,5 @@ function lastWords({ objects }: View, job: string): string {
     const pods = objects.filter(
         ({ kind, metadata }) => kind === "Pod" && metadata?.labels?.["job-name"] === job,
     ) as V1Pod[];
-    return printable(pods.map((pod) => failureOfPod(pod, "rollout")).find(Boolean) ?? "its pod left no message");
+    return printable(pods.map((pod) => findPodFailure(pod, "rollout")).find(Boolean) ?? "its pod left no message");
 }

@@ -5,12 +5,12 @@ import { ordinalsOf, PVC_TEMPLATE, selectorOf } from "../../components/etcd-clus
 import { deletionArguments, keepCommand } from "../../components/etcd-cluster/recovery/kept-volumes";
 import { quorumSurvives } from "../cluster/evidence";
 import { keepsVolumes } from "../cluster/versions";
-import { objectOf, type Member, type View } from "../cluster/view";
+import { findObject, type Member, type View } from "../cluster/view";
 import { UNCHANGED, type Advice } from "./finding";
 
 const allPvcs = (view: View): V1PersistentVolumeClaim[] =>
     ordinalsOf().flatMap(
-        (ordinal) => objectOf(view, "PersistentVolumeClaim", `${PVC_TEMPLATE}-${view.cluster.name}-${ordinal}`) ?? [],
+        (ordinal) => findObject(view, "PersistentVolumeClaim", `${PVC_TEMPLATE}-${view.cluster.name}-${ordinal}`) ?? [],
     );
 
 /** For a member that refuses its volume. */

@@ -3,8 +3,8 @@ import type { CoreV1Event } from "@kubernetes/client-node";
 
 import { byQuorum } from "../cluster/evidence";
 import { parseReason, type Reason } from "../cluster/reason";
-import { containerOf, reasonOf, type Member, type View } from "../cluster/view";
-import { ageOf, printable } from "../support/output";
+import { etcdContainerStatus, memberReason, type Member, type View } from "../cluster/view";
+import { formatAge, printable } from "../support/output";
 import { CAUSES, LESSER, whenOverdue } from "./advice";
 import { currentWarnings, downSince, overdueSeconds, predatesFault } from "./deadlines";
 import type { Finding } from "./finding";
@@ -17,7 +17,7 @@ export function explainMember(
     now: Date,
 ): { finding: Finding; outranksQuorum: boolean } {
     const own = currentWarnings(member, warnings);
-    const { code, text, fields = {} } = volumeFault(member, own, now) ?? causeOf(view, member, warnings);
+    const { code, text, fields = {} } = volumeFault(member, own, now) ?? findCause(view, member, warnings);
     const isQuorumDown = byQuorum(view, { serving: false, down: true, unknown: false });
     const waitsForOthers = isQuorumDown && (code === "unready-no-leader" || code === "wait-quorum");
     const overdue = waitsForOthers ? undefined : overdueSeconds(view, member, code, now);
@@ -55,7 +55,7 @@ function describeDelay(seconds: number, newest?: CoreV1Event): string {
     const cause = newest
         ? `The newest warning is ${quote(newest)}`
         : "No warning explains it, so the cause is unknown.";
-    return `This has lasted for ${ageOf(seconds)}, which is longer than usual. ${cause}`;
+    return `This has lasted for ${formatAge(seconds)}, which is longer than usual. ${cause}`;
 }
 
 /** Kubernetes takes a volume away from a dead node only after six minutes. */
@@ -63,7 +63,7 @@ const MOUNT_SECONDS: Record<string, number> = { FailedMount: 90, FailedAttachVol
 
 /** Only events show a volume that does not mount, and a hung disk once its container no longer answers. */
 function volumeFault(member: Member, warnings: CoreV1Event[], now: Date): Reason | undefined {
-    const { code } = reasonOf(member);
+    const { code } = memberReason(member);
     if (member.report) {
         return undefined;
     }
@@ -85,12 +85,12 @@ function volumeFault(member: Member, warnings: CoreV1Event[], now: Date): Reason
         ({ type, status }) => type === "PodReadyToStartContainers" && status === "True",
     );
     return code === "starting" && failure && !isMounted
-        ? { code: "unmountable", text: `its volume has not mounted for ${ageOf(seconds)}. ${quote(failure)}` }
+        ? { code: "unmountable", text: `its volume has not mounted for ${formatAge(seconds)}. ${quote(failure)}` }
         : undefined;
 }
 
 /** Adds what only Kubernetes knows: why a pod was not created, and how a container ended that is not running. */
-function causeOf({ cluster }: View, member: Member, warnings: CoreV1Event[]): Reason {
+function findCause({ cluster }: View, member: Member, warnings: CoreV1Event[]): Reason {
     const refusal = warnings
         .filter(
             ({ involvedObject, reason, message }) =>
@@ -100,13 +100,13 @@ function causeOf({ cluster }: View, member: Member, warnings: CoreV1Event[]): Re
     if (!member.pod && refusal) {
         return { code: "pod-refused", text: printable(`FailedCreate: ${refusal.message}`) };
     }
-    const container = containerOf(member);
+    const container = etcdContainerStatus(member);
     const ended = member.report?.metrics
         ? undefined
         : (container?.state?.terminated ?? container?.lastState?.terminated);
-    const current = reasonOf(member);
+    const current = memberReason(member);
     const knowsCause = member.report && (member.report.wasUp || /^(wait|held|refused|crash)-/.test(current.code));
-    if (member.silence !== undefined || knowsCause || predatesFault(member, ended?.finishedAt)) {
+    if (member.execError !== undefined || knowsCause || predatesFault(member, ended?.finishedAt)) {
         return current;
     }
     const lastWords = parseReason(ended?.message ?? "");

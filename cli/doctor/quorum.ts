@@ -1,13 +1,13 @@
 /** Explains a cluster without a quorum. */
-import { archiverOf } from "../archive/pod";
+import { findArchiver } from "../archive/pod";
 import { describeResults } from "../backup/results";
 import { parseReason } from "../cluster/reason";
 import { takesRequests } from "../cluster/versions";
-import { isFenced, objectOf, type Member, type View } from "../cluster/view";
+import { isFenced, findObject, type Member, type View } from "../cluster/view";
 import type { Finding } from "./finding";
 
 /** The voters with data that are not fenced, newest first. */
-export function survivorsOf({ members }: View): Member[] {
+export function findSurvivors({ members }: View): Member[] {
     const isSurvivor = (member: Member) => {
         const { hasData, isJoining, metrics } = member.report ?? {};
         return hasData && !isJoining && metrics && metrics.role !== "learner" && !isFenced(member);
@@ -27,7 +27,7 @@ export function explainQuorum(view: View): Finding {
     if (lost.length === members.length) {
         return allVolumesLost(view);
     }
-    const survivors = survivorsOf(view);
+    const survivors = findSurvivors(view);
     const indexes = survivors.map(({ name, report }) => `${name} is at raft index ${report!.metrics!.raftIndex}`);
     // A pod that does not answer may return with the newest writes.
     const isPermanent = members.length - lost.length <= members.length / 2;
@@ -56,9 +56,9 @@ export function explainQuorum(view: View): Finding {
 }
 
 function allVolumesLost(view: View): Finding {
-    const results = objectOf(view, "ConfigMap", view.cluster.names.backup);
+    const results = findObject(view, "ConfigMap", view.cluster.names.backup);
     const found = { id: "all-volumes-lost", problem: "No member has usable data." };
-    if (archiverOf(view)) {
+    if (findArchiver(view)) {
         return {
             ...found,
             data: "Only the writes that were not archived yet are lost.",

@@ -6,8 +6,8 @@ import {
     describeRequest,
     isCompleted,
     isRefused,
-    pendingRequestOf,
-    requestOf,
+    findPendingRequest,
+    findRequest,
     type Request,
 } from "../recovery/request";
 import { quoted } from "../support/output";
@@ -24,7 +24,7 @@ export const unseen = (view: View): Found =>
     };
 
 /** The command that made the request, which continues it. The name of a file is not recorded. */
-export function commandOf({ cluster }: View, { purpose, backup, replays }: Request): string {
+export function resumingCommand({ cluster }: View, { purpose, backup, replays }: Request): string {
     if (backup === undefined) {
         return cluster.command(purpose.startsWith("restore") ? "restore FILE" : "recover");
     }
@@ -32,14 +32,14 @@ export function commandOf({ cluster }: View, { purpose, backup, replays }: Reque
 }
 
 export function pending(view: View): Found {
-    const request = pendingRequestOf(view);
+    const request = findPendingRequest(view);
     return (
         request && {
             id: "request-pending",
             problem: `A request is pending: ${describeRequest(request)}.`,
             data: "It replaces all data, and later writes are lost.",
             advice: "This follows it to its end.",
-            next: commandOf(view, request),
+            next: resumingCommand(view, request),
             manual: "docs/commands.md, 'Safety'",
         }
     );
@@ -47,16 +47,16 @@ export function pending(view: View): Found {
 
 /** The members wait for it, but nothing will carry it out. */
 export function abandoned(view: View): Found {
-    const request = requestOf(view);
+    const request = findRequest(view);
     return (
         request?.backup !== undefined &&
         !isCompleted(view, request) &&
         !isRefused(view, request) &&
-        !pendingRequestOf(view) && {
+        !findPendingRequest(view) && {
             id: "request-abandoned",
             problem: `A request was interrupted before it began: ${describeRequest(request)}.`,
             data: "It has changed nothing, and does not continue by itself.",
-            next: commandOf(view, request),
+            next: resumingCommand(view, request),
             manual: "docs/commands.md, 'Safety'",
         }
     );

@@ -2,7 +2,7 @@
 import type { V1StatefulSet } from "@kubernetes/client-node";
 
 import { isHealthy } from "../cluster/evidence";
-import { readView, replicasOf, variableOf, type View } from "../cluster/view";
+import { readView, desiredReplicas, memberVariable, type View } from "../cluster/view";
 import { carryOut, type Plan, type Result, type SafetyOptions } from "../plans/plan";
 import { PROGRESS_KEY } from "../procedures/run";
 import { afterFirstChange, Refusal } from "../support/errors";
@@ -55,7 +55,7 @@ export async function finish(migration: Migration, options: SafetyOptions): Prom
         ],
         steps: [...pods.map((member) => ({ action: "remove-member" as const, member })), { action: "update" }],
         risks: [
-            ...(mayHaveClients || (progress.method === "join" && replicasOf(view) < 3) ? ["outage" as const] : []),
+            ...(mayHaveClients || (progress.method === "join" && desiredReplicas(view) < 3) ? ["outage" as const] : []),
             ...(late?.losesWrites ? ["data-loss" as const] : []),
         ],
     };
@@ -71,7 +71,7 @@ function describeLastUpdate({ progress }: Migration, view: View): string {
     if (progress.method === "copy") {
         return "Then pulumi up removes the migration's settings. No member restarts.";
     }
-    return replicasOf(view) < 3
+    return desiredReplicas(view) < 3
         ? "Then pulumi up restarts the new members, which is a short outage. To avoid that, first set replicas to 3, and run pulumi up."
         : "Then pulumi up restarts the new members, one at a time.";
 }
@@ -109,7 +109,7 @@ async function complete(migration: Migration, view: View): Promise<Result> {
     await stack.change([[PROGRESS_KEY, undefined]]);
     const steps = [
         `Remove the chart from your deployment, so that nothing starts ${old.name} again. Delete its PVCs once you no longer need them.`,
-        ...(variableOf(view, "TLS_DIR") ? [] : [`Turn on TLS: ${cluster.command("migrate tls generated")}`]),
+        ...(memberVariable(view, "TLS_DIR") ? [] : [`Turn on TLS: ${cluster.command("migrate tls generated")}`]),
         "Enable backups: see docs/backups.md, 'Enable backups'.",
     ];
     const text = [

@@ -1,10 +1,10 @@
 /** Takes the new members out of a cluster that they have joined. It works through their pods, so the old cluster may be of any kind. */
 import { ETCDCTL, type Cluster } from "../cluster/cluster";
-import { errorIn, succeeding } from "../cluster/kubectl";
+import { extractError, succeeding } from "../cluster/kubectl";
 import { disrupt } from "../cluster/lock";
 import { parseMembership, type ListedMember } from "../cluster/membership";
 import { askOldMembers, isOwnMember, type OldMember } from "../cluster/old-members";
-import { containerOf, joinedUrls, readView, type Member, type View } from "../cluster/view";
+import { etcdContainerStatus, joinedUrls, readView, type Member, type View } from "../cluster/view";
 import { afterFirstChange, Refusal } from "../support/errors";
 import { printable, say } from "../support/output";
 import { removeMember } from "./removal";
@@ -21,7 +21,7 @@ const LIST = `sh ${ETCDCTL} --endpoints="$1" get --keys-only -w fields / && sh $
 
 /** A pod that has never started etcd cannot have a vote. */
 function hasNeverJoined(member: Member): boolean {
-    const { state, restartCount = 0 } = containerOf(member) ?? {};
+    const { state, restartCount = 0 } = etcdContainerStatus(member) ?? {};
     return member.report ? !member.report.hasData : restartCount === 0 && !state?.running && !state?.terminated;
 }
 
@@ -34,7 +34,7 @@ export async function readJoined(view: View): Promise<Joined | undefined> {
         const { status, stdout, stderr } = await cluster.shell(pod!, LIST, [url]);
         const clusterId = BigInt(/"ClusterID" : (\d+)/.exec(stdout)?.[1] ?? 0).toString(16);
         if (status !== 0 || (state?.formed ?? clusterId) !== clusterId) {
-            cause = printable(`${url}: ${status === 0 ? "it is another cluster" : errorIn(stderr)}`);
+            cause = printable(`${url}: ${status === 0 ? "it is another cluster" : extractError(stderr)}`);
             continue;
         }
         const listed = parseMembership(stdout).members;

@@ -8,7 +8,7 @@ import { deriveFlags, deriveSettings, leftBehind, TEMPORARY_KEYS, type Derived }
 import type { Source } from "../migration/source";
 import type { Change } from "../procedures/procedure";
 import { Refusal } from "../support/errors";
-import { printable, sizeOf } from "../support/output";
+import { printable, formatSize } from "../support/output";
 import type { Plan } from "./plan";
 
 export interface MigrationPlan extends Plan {
@@ -57,7 +57,7 @@ export function planMigration(source: Source, chosen: OwnSettings, name?: string
     const notCarriedOver = [...leftBehind(source, method), ...dropped.map((variable) => `the variable ${variable}`)];
     const isFragile = method === "join" && Number(own.replicas) < 3;
     const text = [
-        `${place} has etcd ${source.versions[0]} and ${sizeOf(source.dbSize)} of data.`,
+        `${place} has etcd ${source.versions[0]} and ${formatSize(source.dbSize)} of data.`,
         ...describeMethod(source, reason),
         ...(isFragile
             ? ["With fewer than three replicas, the restart of one pod can stop the cluster, and the last step does."]

@@ -1,7 +1,7 @@
 /** The plan of `reclaim`. */
 import { cannotSee, isLeaving, isServingQuorum, isUnseen, quorumSurvives } from "../cluster/evidence";
 import { isRollbackAlarm } from "../cluster/membership";
-import { hasAlarm, reasonOf, type Member, type View } from "../cluster/view";
+import { hasAlarm, memberReason, type Member, type View } from "../cluster/view";
 import type { Plan } from "./plan";
 import { leaderLast, refusal, refuseIfBusy } from "./repairs";
 
@@ -49,7 +49,7 @@ function refuseReclaim(view: View): void {
     const serving = servingMembers(view);
     const other = view.members.find((member) => !serving.includes(member) || isLeaving(member));
     if (other && !hasAlarm(view, "NOSPACE")) {
-        const why = isLeaving(other) ? "it is being deleted" : reasonOf(other).text;
+        const why = isLeaving(other) ? "it is being deleted" : memberReason(other).text;
         throw refusal(view, `every member must serve, but ${other.name} does not (${why}).`);
     }
     if (!isServingQuorum(view, serving)) {

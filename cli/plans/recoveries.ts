@@ -1,19 +1,19 @@
 /** The plans that replace the cluster's data: `recover` and `restore`. */
 import { byQuorum, byState, cannotSee } from "../cluster/evidence";
 import { takesRequests } from "../cluster/versions";
-import { endOf, hasAlarm, memberAt, objectOf, reasonOf, type Member, type View } from "../cluster/view";
+import { jobEndCondition, hasAlarm, memberAt, findObject, memberReason, type Member, type View } from "../cluster/view";
 import { expiredOnMembers } from "../doctor/certificates";
 import { diagnose } from "../doctor/diagnose";
 import { otherCluster } from "../doctor/kept-volumes";
-import { isLost, survivorsOf } from "../doctor/quorum";
+import { isLost, findSurvivors } from "../doctor/quorum";
 import {
     describeRequest,
     exactPurpose,
     hasExpired,
     isCompleted,
-    ordinalOf,
-    pendingRequestOf,
-    requestOf,
+    requestedOrdinal,
+    findPendingRequest,
+    findRequest,
     type Request,
 } from "../recovery/request";
 import { Refusal, UsageError } from "../support/errors";
@@ -33,11 +33,11 @@ const HARMLESS = ["certificate-refused", "scaled-down-too-far", "scaled-to-zero"
 /** The data of such a member is intact, but its etcd cannot report how new it is. */
 const REPAIRABLE = ["out-of-memory", "volume-full", "bad-flag", "wrong-version"];
 
-const namesOf = (members: Member[]): string => members.map(({ name }) => name).join(" and ");
+const joinNames = (members: Member[]): string => members.map(({ name }) => name).join(" and ");
 
 const newerWritesOn = (members: Member[]): string[] =>
     members.length > 0
-        ? [`Newer writes may be on ${namesOf(members)}, so make sure that they are gone for good, and stopped.`]
+        ? [`Newer writes may be on ${joinNames(members)}, so make sure that they are gone for good, and stopped.`]
         : [];
 
 function hasQuorum(view: View): boolean {
@@ -49,7 +49,7 @@ function hasQuorum(view: View): boolean {
 }
 
 function refuseUnlessSupported(view: View, manual: string): void {
-    if (!view.statefulSet || !view.state || !objectOf(view, "ConfigMap", view.cluster.names.recoveryRequest)) {
+    if (!view.statefulSet || !view.state || !findObject(view, "ConfigMap", view.cluster.names.recoveryRequest)) {
         throw new Refusal("the StatefulSet or one of its ConfigMaps does not exist.", "pulumi up --refresh");
     }
     if (!takesRequests(view)) {
@@ -61,7 +61,7 @@ function refuseUnlessSupported(view: View, manual: string): void {
 
 /** A pod that refuses its volume carries out no request. */
 function refuseForeignVolumes(view: View, members: Member[]): void {
-    const member = members.find((each) => reasonOf(each).code === "refused-other-cluster");
+    const member = members.find((each) => memberReason(each).code === "refused-other-cluster");
     if (member) {
         const { advice, next } = otherCluster(view, member);
         throw new Refusal(`the volume of ${member.name} holds data of another cluster. ${advice}`, next);
@@ -73,16 +73,18 @@ function completed(view: View, { replace = [] }: RecoveryOptions, text: string[]
     const named = replace.map((ordinal) => memberAt(view, ordinal));
     const ready = named.filter((member) => byState(member, { serving: false, down: false, unknown: member.isReady }));
     if (ready.length > 0) {
-        throw new Refusal(`--replace names ${namesOf(ready)}, whose pod is Ready and may be serving.`);
+        throw new Refusal(`--replace names ${joinNames(ready)}, whose pod is Ready and may be serving.`);
     }
-    const pending = pendingRequestOf(view);
+    const pending = findPendingRequest(view);
     const other = steps[0]?.action === "continue" ? undefined : pending;
     return {
         text: [
             ...text,
             ...(other ? [`It cancels this request: ${describeRequest(other)}.`] : []),
             ...(named.length > 0
-                ? [`Once the cluster serves, the PVCs of ${namesOf(named)} are deleted, with any newer writes on them.`]
+                ? [
+                      `Once the cluster serves, the PVCs of ${joinNames(named)} are deleted, with any newer writes on them.`,
+                  ]
                 : []),
         ],
         steps: [
@@ -96,13 +98,15 @@ function completed(view: View, { replace = [] }: RecoveryOptions, text: string[]
 
 /** The earlier request of the same command. A finished restore is never one, because the user may want to restore again. */
 export function resumable(view: View, purpose: string, { member }: RecoveryOptions): Request | undefined {
-    const last = requestOf(view);
+    const last = findRequest(view);
     const isRejoining =
         last?.purpose === RECOVER &&
         isCompleted(view, last) &&
         byQuorum(view, { serving: true, down: false, unknown: false });
-    const request = isRejoining ? last : pendingRequestOf(view);
-    return request && isSameCommand(request, purpose) && (member ?? ordinalOf(request)) === ordinalOf(request)
+    const request = isRejoining ? last : findPendingRequest(view);
+    return request &&
+        isSameCommand(request, purpose) &&
+        (member ?? requestedOrdinal(request)) === requestedOrdinal(request)
         ? request
         : undefined;
 }
@@ -115,7 +119,7 @@ const CLEANUP_SECONDS = 7200;
 
 /** The same restore, if it has replaced the data a short while ago, and its command did not get to clean up. */
 export function awaitsCleanup(view: View, purpose: string): Request | undefined {
-    const request = requestOf(view);
+    const request = findRequest(view);
     const isRecent = request && isCompleted(view, request) && !hasExpired(view, request, CLEANUP_SECONDS);
     return isRecent && isSameCommand(request, purpose) && hasQuorum(view) ? request : undefined;
 }
@@ -150,11 +154,12 @@ export function planRecovery(view: View, options: RecoveryOptions): Plan & { tar
         );
     }
     refuseUnlessSupported(view, "docs/config-procedures.md, 'Recover from one member'");
-    const target = sourceOf(view, options);
+    const target = chooseRecoverySource(view, options);
     refuseForeignVolumes(view, [target]);
-    const indexOf = ({ report }: Member) => report?.metrics?.raftIndex;
+    const memberRaftIndex = ({ report }: Member) => report?.metrics?.raftIndex;
     const newer = view.members.filter(
-        (each) => each !== target && !isLost(each) && (indexOf(each) ?? Infinity) > (indexOf(target) ?? 0),
+        (each) =>
+            each !== target && !isLost(each) && (memberRaftIndex(each) ?? Infinity) > (memberRaftIndex(target) ?? 0),
     );
     const text = [
         `This restarts the cluster from ${target.name}. Every write that it had not received is lost.`,
@@ -168,8 +173,8 @@ export function planRecovery(view: View, options: RecoveryOptions): Plan & { tar
     };
 }
 
-function sourceOf(view: View, { member, replace }: RecoveryOptions): Member {
-    const source = member === undefined ? survivorsOf(view)[0] : memberAt(view, member);
+function chooseRecoverySource(view: View, { member, replace }: RecoveryOptions): Member {
+    const source = member === undefined ? findSurvivors(view)[0] : memberAt(view, member);
     if (!source) {
         const silent = view.members.filter(({ report }) => !report);
         const choice = view.members.some(({ report }) => report?.hasData)
@@ -178,7 +183,7 @@ function sourceOf(view: View, { member, replace }: RecoveryOptions): Member {
         const remedy = `${choice}restore a backup: ${view.cluster.command("restore backup:latest")}`;
         throw new Refusal(
             silent.length > 0
-                ? `no voter with data answers, but there may still be data on ${namesOf(silent)}. Next: ${view.cluster.command("doctor")}\nOnly if that data is gone for good, ${remedy}`
+                ? `no voter with data answers, but there may still be data on ${joinNames(silent)}. Next: ${view.cluster.command("doctor")}\nOnly if that data is gone for good, ${remedy}`
                 : `no running voter has data. To go on, ${remedy}`,
         );
     }
@@ -207,8 +212,8 @@ export function checkRestore(view: View, isFile: boolean): boolean {
     const { names } = view.cluster;
     const isRollback = hasQuorum(view);
     refuseUnlessSupported(view, "docs/config-procedures.md, 'Restore a backup'");
-    const pulumis = objectOf(view, "Job", names.restore);
-    if (pulumis && !endOf(pulumis)) {
+    const pulumis = findObject(view, "Job", names.restore);
+    if (pulumis && !jobEndCondition(pulumis)) {
         throw new Refusal(`pulumi up has started a restore, in Job ${names.restore}. Wait for it, or delete that Job.`);
     }
     if (isFile && isRollback) {
@@ -216,7 +221,7 @@ export function checkRestore(view: View, isFile: boolean): boolean {
             "the cluster has a quorum, and only a backup can replace a serving cluster's data. Restore the file into a new stack.",
         );
     }
-    if (!isFile && !objectOf(view, "Job", names.restoreTemplate)) {
+    if (!isFile && !findObject(view, "Job", names.restoreTemplate)) {
         throw new Refusal("backups are not enabled for this cluster. See docs/backups.md, 'Enable backups'.");
     }
     if (hasAlarm(view, "CORRUPT")) {
@@ -233,7 +238,7 @@ export function planRestore(
     options: RecoveryOptions,
 ): Plan & { target: Member; isRollback: boolean } {
     const isRollback = checkRestore(view, source.isFile);
-    const target = targetOf(view, options);
+    const target = chooseRestoreTarget(view, options);
     refuseForeignVolumes(view, view.state?.formed ? [target] : view.members);
     if (source.size !== undefined) {
         refuseUnlessFitting(view, target, source.size, source.isFile);
@@ -265,7 +270,7 @@ export function planRestore(
 }
 
 /** A running member, by preference one with an empty volume. A pod that cannot run must get a new volume first. */
-function targetOf(view: View, { member, replace = [] }: RecoveryOptions): Member {
+function chooseRestoreTarget(view: View, { member, replace = [] }: RecoveryOptions): Member {
     const running = view.members.filter(({ report }) => report);
     const chosen =
         member === undefined ? (running.find(({ report }) => !report!.hasData) ?? running[0]) : memberAt(view, member);

@@ -10,9 +10,9 @@ import {
     quorumSurvivesForNow,
 } from "../cluster/evidence";
 import { wrongMembers } from "../cluster/hashes";
-import { unlockedJobOf } from "../cluster/versions";
-import { hasAlarm, memberAt, reasonOf, rolloutOf, type Member, type View } from "../cluster/view";
-import { pendingRequestOf } from "../recovery/request";
+import { findUnlockedJob } from "../cluster/versions";
+import { hasAlarm, memberAt, memberReason, rolloutState, type Member, type View } from "../cluster/view";
+import { findPendingRequest } from "../recovery/request";
 import { Refusal } from "../support/errors";
 import { volumeDeletion, type Plan } from "./plan";
 
@@ -28,8 +28,8 @@ export function leaderLast({ members }: Pick<View, "members">): Member[] {
 
 /** A member that is down may always be repaired: whatever else is under way is probably waiting for it. */
 export function refuseIfBusy(view: View, member: Member): void {
-    const job = unlockedJobOf(view);
-    const activity = job ? `Job ${job}` : pendingRequestOf(view) && "a recovery or restore";
+    const job = findUnlockedJob(view);
+    const activity = job ? `Job ${job}` : findPendingRequest(view) && "a recovery or restore";
     if (activity && !isLeaving(member) && byState(member, { serving: true, unknown: member.isReady, down: false })) {
         throw refusal(view, `${activity} is under way, and may stop a member at any moment. Wait until it has ended.`);
     }
@@ -53,14 +53,14 @@ export function planRestart(view: View, ordinal?: number): Plan {
 }
 
 function everyMember(view: View): Member[] {
-    if (rolloutOf(view) === "running") {
+    if (rolloutState(view) === "running") {
         throw new Refusal("a rollout is running. Wait until it has finished, or restart one member by its ordinal.");
     }
     const unhealthy = view.members.find((member) => !isHealthy(member));
     if (unhealthy || view.members.length === 0) {
         throw refusal(
             view,
-            unhealthy ? `${unhealthy.name} is not healthy (${reasonOf(unhealthy).text}).` : "there are no pods.",
+            unhealthy ? `${unhealthy.name} is not healthy (${memberReason(unhealthy).text}).` : "there are no pods.",
         );
     }
     return leaderLast(view);
@@ -68,7 +68,7 @@ function everyMember(view: View): Member[] {
 
 /** Whether a restart of this member may interrupt service. Throws if it is not even worth a question. */
 function restartInterrupts(view: View, member: Member): boolean {
-    const imageOf = (spec?: { containers: { name: string; image?: string }[] }) =>
+    const etcdImage = (spec?: { containers: { name: string; image?: string }[] }) =>
         spec?.containers.find(({ name }) => name === CONTAINER)?.image;
     const { name, ordinal, pod, claim, isReady } = member;
     if (!pod || !view.statefulSet) {
@@ -81,7 +81,7 @@ function restartInterrupts(view: View, member: Member): boolean {
         );
     }
     const isOutdated = pod.metadata?.labels?.["controller-revision-hash"] !== view.statefulSet.status?.updateRevision;
-    if (isOutdated && imageOf(pod.spec) !== imageOf(view.statefulSet.spec?.template.spec)) {
+    if (isOutdated && etcdImage(pod.spec) !== etcdImage(view.statefulSet.spec?.template.spec)) {
         throw new Refusal(
             `${name} would return with another etcd image, without the rollout's checks. Finish or revert that change.`,
             "pulumi up",

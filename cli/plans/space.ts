@@ -4,7 +4,7 @@ import { STORAGE_SIZE } from "../../components/etcd-cluster/names";
 import { DATA_ROOT, RESERVE_BYTES } from "../cluster/pod-report";
 import type { Member, View } from "../cluster/view";
 import { Refusal } from "../support/errors";
-import { sizeOf } from "../support/output";
+import { formatSize } from "../support/output";
 
 /** Beside old data, whose WAL files later make space for the new ones. */
 const MARGIN_BYTES = 16 * 2 ** 20;
@@ -27,7 +27,7 @@ export function refuseUnlessFitting(view: View, { name, report, claim }: Member,
     }
     if (missing > 0) {
         throw new Refusal(
-            `the volume of ${name} lacks ${sizeOf(missing)} for this restore. Raise storageSize, or choose a member with more space by --member. See docs/disaster-recovery.md, 'The backup does not fit'.`,
+            `the volume of ${name} lacks ${formatSize(missing)} for this restore. Raise storageSize, or choose a member with more space by --member. See docs/disaster-recovery.md, 'The backup does not fit'.`,
         );
     }
 }

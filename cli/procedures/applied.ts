@@ -3,7 +3,7 @@ import type { V1Job, V1Secret } from "@kubernetes/client-node";
 
 import { PUBLISHED_SETTINGS } from "../../components/etcd-cluster/names";
 import type { Cluster } from "../cluster/cluster";
-import { endOf } from "../cluster/view";
+import { jobEndCondition } from "../cluster/view";
 import { Refusal } from "../support/errors";
 import type { Settings } from "./procedure";
 
@@ -19,10 +19,10 @@ export async function appliedSettings(cluster: Cluster): Promise<Settings> {
             "this command needs an upgrade of the cluster's Pulumi program. Run pulumi up with this version.",
         );
     }
-    if (endOf(job)?.type !== "Complete") {
+    if (jobEndCondition(job)?.type !== "Complete") {
         throw new Refusal("the last pulumi up is still running, or has failed. Finish or revert it first.");
     }
-    const { previous } = await passwordsIn(cluster, rootPasswordSecret);
+    const { previous } = await readPasswords(cluster, rootPasswordSecret);
     return { ...(JSON.parse(text) as Settings), isRotating: previous !== undefined };
 }
 
@@ -41,7 +41,7 @@ export async function resumedSettings(cluster: Cluster, recorded: Settings): Pro
 }
 
 /** The decoded keys of a Secret. Empty if it does not exist. */
-export async function passwordsIn(cluster: Cluster, secret: string): Promise<Record<string, string | undefined>> {
+export async function readPasswords(cluster: Cluster, secret: string): Promise<Record<string, string | undefined>> {
     const { data = {} } = (await cluster.get<V1Secret>("secret", secret)) ?? {};
     return Object.fromEntries(
         Object.entries(data).map(([key, value]) => [key, Buffer.from(value, "base64").toString()]),

@@ -4,7 +4,7 @@ import type { V1Secret } from "@kubernetes/client-node";
 import { PASSWORD_KEY } from "../../components/etcd-cluster/names";
 import { ETCDCTL } from "../cluster/cluster";
 import { isHealthy } from "../cluster/evidence";
-import { readView, variableOf, type View } from "../cluster/view";
+import { readView, memberVariable, type View } from "../cluster/view";
 import { awaitView } from "../cluster/wait";
 import { carryOut, type SafetyOptions } from "../plans/plan";
 import { Refusal } from "../support/errors";
@@ -18,14 +18,14 @@ export ETCDCTL_PASSWORD ETCDCTL_USER=root
 sh ${ETCDCTL} user get root`;
 
 /** The name of the Secret that `rootPasswordSecret` names, if it is set. */
-export function ownSecretOf({ cluster, statefulSet }: View): string | undefined {
+export function findOwnSecret({ cluster, statefulSet }: View): string | undefined {
     const volume = statefulSet?.spec?.template.spec?.volumes?.find(({ name }) => name === "root-password");
     return volume?.secret?.secretName === cluster.names.rootPasswordSecret ? undefined : volume?.secret?.secretName;
 }
 
 export async function rotateOwnSecret(view: View, name: string, options: SafetyOptions): Promise<number> {
     const { cluster } = view;
-    const key = variableOf(view, "PASSWORD_KEY") ?? PASSWORD_KEY;
+    const key = memberVariable(view, "PASSWORD_KEY") ?? PASSWORD_KEY;
     const text = (await rotatable(view, name, key)).data!.previous
         ? `This finishes the rotation in the Secret ${name}, and removes the old password from it.`
         : `This puts a new, random root password into the Secret ${name}. No member restarts.`;
@@ -61,7 +61,7 @@ const MANAGERS: Record<string, RegExp> = {
 };
 
 /** The controller or tool that would revert a change to the Secret. */
-export function managerOf({ metadata = {} }: V1Secret): string | undefined {
+export function findSecretManager({ metadata = {} }: V1Secret): string | undefined {
     const { ownerReferences: [owner] = [], labels, annotations, managedFields = [] } = metadata;
     const marks = [
         ...Object.entries({ ...labels, ...annotations }).map((pair) => pair.join("=")),
@@ -75,7 +75,7 @@ export function managerOf({ metadata = {} }: V1Secret): string | undefined {
 async function rotatable(view: View, name: string, key: string): Promise<V1Secret> {
     const { cluster } = view;
     const secret = await cluster.get<V1Secret>("secret", name, "--show-managed-fields");
-    const owner = secret && managerOf(secret);
+    const owner = secret && findSecretManager(secret);
     if (owner) {
         throw new Refusal(
             `${owner} manages the Secret ${name}, and would revert it. Rotate it there: see docs/tls-and-secrets.md, 'Supply your own root password Secret'.`,

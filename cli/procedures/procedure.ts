@@ -37,13 +37,14 @@ export interface Procedure {
     describeSecrets?(settings: Settings, cluster: Cluster): string[];
 }
 
-export function stepsOf(procedure: Procedure, settings: Settings, cluster: Cluster): Step[] {
+export function planSteps(procedure: Procedure, settings: Settings, cluster: Cluster): Step[] {
     const step = procedure.next(settings, cluster);
-    return step ? [step, ...(step.isLast ? [] : stepsOf(procedure, step.settings, cluster))] : [];
+    return step ? [step, ...(step.isLast ? [] : planSteps(procedure, step.settings, cluster))] : [];
 }
 
-export function changesOf(from: Settings, to: Settings): Change[] {
-    const [before, after] = [flattened(from), flattened(to)];
+export function diffSettings(from: Settings, to: Settings): Change[] {
+    const before = flattened(from);
+    const after = flattened(to);
     return Object.keys({ ...before, ...after })
         .filter((path) => !isDeepStrictEqual(before[path], after[path]))
         .map((path) => [path, after[path]]);

@@ -2,7 +2,7 @@
 import { randomBytes } from "crypto";
 
 import { PASSWORD_KEY } from "../../components/etcd-cluster/names";
-import { passwordsIn } from "./applied";
+import { readPasswords } from "./applied";
 import type { Procedure } from "./procedure";
 
 export const newPassword = (): string => randomBytes(24).toString("hex");
@@ -24,7 +24,7 @@ export const PASSWORD_ROTATION: Procedure = {
 
     async writeSecrets(stack, { isRotating }, cluster) {
         const { rootPassword, previousRootPassword } = await stack.config("--show-secrets");
-        const inSecret = (await passwordsIn(cluster, cluster.names.rootPasswordSecret))[PASSWORD_KEY];
+        const inSecret = (await readPasswords(cluster, cluster.names.rootPasswordSecret))[PASSWORD_KEY];
         // The Secret is missing only while an update replaces it, and by then the config has the previous password.
         const previous = previousRootPassword ?? inSecret!;
         // Once the Secret has a new password, etcd may have it too, so there must never be another.

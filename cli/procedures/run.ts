@@ -6,7 +6,7 @@ import { carryOut, type Plan, type Result, type SafetyOptions } from "../plans/p
 import { EXIT, Refusal } from "../support/errors";
 import { print, say } from "../support/output";
 import { appliedSettings, resumedSettings } from "./applied";
-import { changesOf, stepsOf, type Procedure, type Settings, type Step } from "./procedure";
+import { diffSettings, planSteps, type Procedure, type Settings, type Step } from "./procedure";
 import type { Stack } from "./stack";
 
 export const PROGRESS_KEY = "stack:procedure";
@@ -32,7 +32,7 @@ interface Run {
 
 export async function runProcedure(run: Run, options: SafetyOptions): Promise<number> {
     const { cluster, stack, procedure } = run;
-    const progress = await progressOf(stack);
+    const progress = await readProgress(stack);
     if (progress && progress.subject !== procedure.subject) {
         throw new Refusal(
             `another procedure is unfinished. Finish it first: ${cluster.command(progress.command)}\nIf you have finished it with config keys, run: pulumi config rm ${PROGRESS_KEY}`,
@@ -46,7 +46,7 @@ export async function runProcedure(run: Run, options: SafetyOptions): Promise<nu
         print(options, { finished: true }, "The cluster has these settings already.");
         return EXIT.ok;
     }
-    return carryOut(cluster, options, planOf(procedure, steps), () => takeAll(run, start, steps, progress));
+    return carryOut(cluster, options, buildPlan(procedure, steps), () => takeAll(run, start, steps, progress));
 }
 
 async function takeAll(run: Run, start: Settings, steps: Step[], progress?: Progress): Promise<Result> {
@@ -68,14 +68,14 @@ async function takeAll(run: Run, start: Settings, steps: Step[], progress?: Prog
 
 function remainingSteps({ cluster, procedure }: Run, start: Settings, progress?: Progress): Step[] {
     if (!progress || progress.goal !== procedure.goal?.(start)) {
-        const steps = stepsOf(procedure, start, cluster);
+        const steps = planSteps(procedure, start, cluster);
         return steps.length === 0 && progress ? [progress.step] : steps;
     }
     const { step, isApplied } = progress;
-    return [...(isApplied ? [] : [step]), ...(step.isLast ? [] : stepsOf(procedure, start, cluster))];
+    return [...(isApplied ? [] : [step]), ...(step.isLast ? [] : planSteps(procedure, start, cluster))];
 }
 
-function planOf({ warning }: Procedure, steps: Step[]): Plan {
+function buildPlan({ warning }: Procedure, steps: Step[]): Plan {
     const lines = steps.flatMap(({ effect, first }, index) => [
         ...(first ? [`     ${index === 0 ? "Continue only if you have done this" : "Pause"}: ${first}`] : []),
         `  ${index + 1}. ${effect}`,
@@ -93,7 +93,7 @@ function planOf({ warning }: Procedure, steps: Step[]): Plan {
 
 /** Makes sure that an update applies only this procedure's change, and that an interrupted one has left nothing in the way. */
 async function prepare({ stack }: Run, progress?: Progress): Promise<void> {
-    if (JSON.stringify(await progressOf(stack)) !== JSON.stringify(progress)) {
+    if (JSON.stringify(await readProgress(stack)) !== JSON.stringify(progress)) {
         throw new Refusal("another command has just changed the stack's config. Run this one again.");
     }
     if (progress && !progress.isApplied) {
@@ -101,7 +101,7 @@ async function prepare({ stack }: Run, progress?: Progress): Promise<void> {
         await stack.refresh();
     }
     // An unfinished step is a change itself, so a preview alone cannot show whether there are others.
-    if (!progress || progress.isApplied || (progress.config && progress.config !== (await digestOf(stack)))) {
+    if (!progress || progress.isApplied || (progress.config && progress.config !== (await readConfigDigest(stack)))) {
         const { status, stdout, stderr } = await stack.preview(["--expect-no-changes"]);
         if (status !== 0) {
             throw new Refusal(
@@ -121,7 +121,7 @@ async function take(run: Run, from: Settings, step: Step, before?: Progress): Pr
     const progress: Progress = { subject, command, goal: procedure.goal?.(from), from, step, isApplied: false };
     await record(stack, progress);
     const flags = await write(run, from, step.settings);
-    progress.config = await digestOf(stack);
+    progress.config = await readConfigDigest(stack);
     await record(stack, progress);
     const { status, stdout, stderr } = await stack.preview(flags);
     if (status !== 0) {
@@ -147,17 +147,17 @@ async function apply({ cluster, stack }: Run, progress: Progress, flags: string[
 }
 
 async function write({ cluster, stack, procedure }: Run, from: Settings, to: Settings): Promise<string[]> {
-    await stack.change(changesOf(from, to));
+    await stack.change(diffSettings(from, to));
     return (await procedure.writeSecrets?.(stack, to, cluster)) ?? [];
 }
 
 /** Without the values of secrets, because it is stored as plain text. */
-async function digestOf(stack: Stack): Promise<string> {
+async function readConfigDigest(stack: Stack): Promise<string> {
     const entries = Object.entries(await stack.config()).filter(([key, value]) => key !== PROGRESS_KEY && value);
     return createHash("sha256").update(JSON.stringify(entries.sort())).digest("hex").slice(0, 16);
 }
 
-async function progressOf(stack: Stack): Promise<Progress | undefined> {
+async function readProgress(stack: Stack): Promise<Progress | undefined> {
     const text = (await stack.config())[PROGRESS_KEY];
     return text === undefined ? undefined : (JSON.parse(text) as Progress);
 }

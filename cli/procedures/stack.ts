@@ -5,7 +5,7 @@ import * as os from "os";
 import * as path from "path";
 
 import { namesOf } from "../../components/etcd-cluster/names";
-import { collect, statusOf, succeeding, type Outcome } from "../cluster/kubectl";
+import { collect, waitForExit, succeeding, type Outcome } from "../cluster/kubectl";
 import type { Change } from "./procedure";
 
 /** Where the stack's etcd cluster is. */
@@ -65,8 +65,10 @@ export class Stack {
     /** The values that are set. The project's own keys have no prefix. */
     async config(...flags: string[]): Promise<Record<string, string | undefined>> {
         const all = JSON.parse(await this.read(["config", "--json", ...flags])) as Record<string, { value?: string }>;
-        const keyOf = (key: string) => (/^(kubernetes|stack):/.test(key) ? key : key.replace(/^[^:]*:/, ""));
-        return Object.fromEntries(Object.entries(all).map(([key, { value }]) => [keyOf(key), value || undefined]));
+        const withoutProject = (key: string) => (/^(kubernetes|stack):/.test(key) ? key : key.replace(/^[^:]*:/, ""));
+        return Object.fromEntries(
+            Object.entries(all).map(([key, { value }]) => [withoutProject(key), value || undefined]),
+        );
     }
 
     /** Removes each path first, so that no old item of a list or map remains. */
@@ -91,8 +93,8 @@ export class Stack {
 
     /** Shows Pulumi's output as progress. Returns whether the update succeeded. */
     async up(flags: string[]): Promise<boolean> {
-        const args = this.argumentsOf(["up", "--yes", "--skip-preview", "--suppress-outputs", ...flags]);
-        return (await statusOf(spawn("pulumi", args, { stdio: ["ignore", process.stderr, process.stderr] }))) === 0;
+        const args = this.withStackFlags(["up", "--yes", "--skip-preview", "--suppress-outputs", ...flags]);
+        return (await waitForExit(spawn("pulumi", args, { stdio: ["ignore", process.stderr, process.stderr] }))) === 0;
     }
 
     /** Without the values of secrets. */
@@ -128,10 +130,10 @@ export class Stack {
     }
 
     private run(args: string[], input?: string): Promise<Outcome> {
-        return collect(spawn("pulumi", this.argumentsOf(args)), { input, seconds: 1800 });
+        return collect(spawn("pulumi", this.withStackFlags(args)), { input, seconds: 1800 });
     }
 
-    private argumentsOf(args: string[]): string[] {
+    private withStackFlags(args: string[]): string[] {
         return [...args, "--non-interactive", ...(this.name === undefined ? [] : ["--stack", this.name])];
     }
 }

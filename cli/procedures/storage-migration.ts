@@ -21,7 +21,7 @@ export function storageMigration({ class: storageClass, size, selector }: Storag
     const changes: Partial<StorageTarget> = {
         ...(storageClass !== undefined && { storageClass: storageClass.trim() || undefined }),
         ...(size && { storageSize: size }),
-        ...(selector !== undefined && { storageSelector: labelsIn(selector) }),
+        ...(selector !== undefined && { storageSelector: parseLabels(selector) }),
     };
     const goal = (settings: Settings) => confirmationOf({ ...settings, ...changes });
     return {
@@ -49,7 +49,7 @@ export function storageMigration({ class: storageClass, size, selector }: Storag
     };
 }
 
-function labelsIn(selector: string): Record<string, string> | undefined {
+function parseLabels(selector: string): Record<string, string> | undefined {
     const pairs = selector.split(",").filter((pair) => pair.trim() !== "");
     const labels = pairs.map((pair) => pair.split("=").map((part) => part.trim()));
     if (labels.some((label) => label.length !== 2)) {

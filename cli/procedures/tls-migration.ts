@@ -12,7 +12,7 @@ type Source = Pick<Settings, "tls" | "tlsSecret" | "tlsIssuer" | "tlsCaGeneratio
 
 const OFF: Source = { tls: "off" };
 
-const idOf = ({ tls, tlsSecret, tlsIssuer }: Source): string =>
+const sourceId = ({ tls, tlsSecret, tlsIssuer }: Source): string =>
     JSON.stringify([
         tls,
         tlsSecret,
@@ -35,7 +35,7 @@ export function tlsMigration(tls: EtcdTls, { secret, issuer }: { secret?: string
     return {
         subject: "tls",
         command: ["migrate tls", tls, ...flags.map(quoted)].join(" "),
-        goal: () => idOf(target),
+        goal: () => sourceId(target),
         next(settings, cluster) {
             if (tls === "off") {
                 refuseCertificateLogins(settings);
@@ -49,7 +49,7 @@ export function tlsMigration(tls: EtcdTls, { secret, issuer }: { secret?: string
 function nextStep(settings: Settings, target: Source, cluster: Cluster): Step | undefined {
     const { tlsMigration: migration } = settings;
     if (!migration) {
-        if (idOf(settings) === idOf(target)) {
+        if (sourceId(settings) === sourceId(target)) {
             return undefined;
         }
         if ((settings.tlsCaGenerations?.length ?? 1) > 1) {
@@ -61,8 +61,8 @@ function nextStep(settings: Settings, target: Source, cluster: Cluster): Step | 
     }
     const { stage, from: tls, secret: tlsSecret, issuer: tlsIssuer, generation } = migration;
     const old = { tls, tlsSecret, tlsIssuer, tlsCaGenerations: generation ? [generation] : undefined };
-    const isForward = idOf(target) === idOf(settings);
-    if (!isForward && idOf(target) !== idOf(old)) {
+    const isForward = sourceId(target) === sourceId(settings);
+    if (!isForward && sourceId(target) !== sourceId(old)) {
         if (stage === "switch" || target.tls === "off") {
             throw new Refusal(
                 `the migration from ${tls} to ${settings.tls} is unfinished. Migrate to one of the two first.`,

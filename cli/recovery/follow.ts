@@ -2,8 +2,8 @@
 import type { Cluster } from "../cluster/cluster";
 import { isHealthy, quorumSurvives } from "../cluster/evidence";
 import { disrupt } from "../cluster/lock";
-import { failureOf, pollJob } from "../cluster/pods";
-import { endOf, memberAt, memberNamed, readView, type Member, type View } from "../cluster/view";
+import { findPodFailure, pollJob } from "../cluster/pods";
+import { jobEndCondition, memberAt, memberNamed, readView, type Member, type View } from "../cluster/view";
 import { awaitView, deleteVolume } from "../cluster/wait";
 import { carryOut, type Plan, type Result, type Step } from "../plans/plan";
 import { planContinuation, type RecoveryOptions } from "../plans/recoveries";
@@ -14,13 +14,13 @@ import {
     hasExpired,
     isCompleted,
     isRefused,
-    ordinalOf,
-    requestOf,
-    restoreJobOf,
+    requestedOrdinal,
+    findRequest,
+    findRestoreJob,
     withdraw,
     type Request,
 } from "./request";
-import { deleteRestoreJob, progressOf, startRestoreJob } from "./restore-job";
+import { deleteRestoreJob, fetchRestoreProgress, startRestoreJob } from "./restore-job";
 
 /** A pod reports an obstacle that may be seconds old, and a new pod needs a moment to be scheduled. */
 const GRACE_MS = 45_000;
@@ -34,12 +34,12 @@ export function resume(view: View, request: Request, options: RecoveryOptions): 
     return carryOut(view.cluster, options, plan, async () => {
         // A restore that has begun cannot be given up, so it gets a new Job if it has lost its own.
         const current = await readView(view.cluster);
-        const job = restoreJobOf(current, request);
+        const job = findRestoreJob(current, request);
         if (
             request.backup &&
             hasBegun(current, request) &&
             !isCompleted(current, request) &&
-            (!job || endOf(job)?.type === "Failed")
+            (!job || jobEndCondition(job)?.type === "Failed")
         ) {
             await startRestoreJob(current, request);
         }
@@ -49,7 +49,7 @@ export function resume(view: View, request: Request, options: RecoveryOptions): 
 
 export async function follow(cluster: Cluster, request: Request, plan: Plan, alreadyDone = false): Promise<Result> {
     const serving = await awaitRecovery(cluster, request);
-    say(`- ${memberAt(serving, ordinalOf(request)).name} serves, and the others may join`);
+    say(`- ${memberAt(serving, requestedOrdinal(request)).name} serves, and the others may join`);
     for (const step of plan.steps.filter(({ action }) => action === "delete-volume")) {
         await replaceLostVolume(cluster, step).catch(afterFirstChange());
     }
@@ -61,7 +61,7 @@ export async function follow(cluster: Cluster, request: Request, plan: Plan, alr
     );
     const lost = view.members.find((member) => !isHealthy(member));
     if (request.backup) {
-        await (restoreJobOf(view, request) && deleteRestoreJob(cluster));
+        await (findRestoreJob(view, request) && deleteRestoreJob(cluster));
         say("Restart the applications that log in with a password. See docs/disaster-recovery.md, 'After a restore'.");
     }
     const value = { recovered: true, alreadyDone };
@@ -94,37 +94,37 @@ const replaceLostVolume = (cluster: Cluster, { member: name, claim }: Step): Pro
         };
     });
 
-const isLost = ({ pod, silence, isReady }: Member): boolean =>
-    (silence !== undefined && !isReady) ||
+const isLost = ({ pod, execError, isReady }: Member): boolean =>
+    (execError !== undefined && !isReady) ||
     (pod?.status?.conditions?.some(({ reason }) => reason === "Unschedulable") ?? false);
 
 async function awaitRecovery(cluster: Cluster, request: Request): Promise<View> {
     const report = sayOnce();
     let blockedSince = Infinity;
     return awaitView(cluster, "the recovery", async (view) => {
-        const job = restoreJobOf(view, request);
+        const job = findRestoreJob(view, request);
         const { pods = [], obstacle: stuck } = job ? await pollJob(cluster, cluster.names.restoreNow) : {};
-        [...(stuck ? [`waiting: ${stuck}`] : []), ...(job ? await progressOf(cluster) : [])].forEach(report);
+        [...(stuck ? [`waiting: ${stuck}`] : []), ...(job ? await fetchRestoreProgress(cluster) : [])].forEach(report);
         if (isCompleted(view, request)) {
-            return memberAt(view, ordinalOf(request)).report?.hasQuorum === true;
+            return memberAt(view, requestedOrdinal(request)).report?.hasQuorum === true;
         }
         if (hasBegun(view, request)) {
             return false;
         }
-        if (requestOf(view)?.request !== request.request) {
+        if (findRequest(view)?.request !== request.request) {
             throw new Error(
                 `another command or pulumi up has superseded this request. Next: ${cluster.command("doctor")}`,
             );
         }
         // The Job reports obstacles itself, and overrides the veto in a confirmed rollback.
-        const decides = !request.backup || endOf(job)?.type === "Complete";
+        const decides = !request.backup || jobEndCondition(job)?.type === "Complete";
         const hold = view.state?.["recovery-hold"] ?? "";
         blockedSince = hold.startsWith(`${request.request}: `) ? Math.min(blockedSince, performance.now()) : Infinity;
-        const end = endOf(job);
+        const end = jobEndCondition(job);
         const failure =
             end?.type === "Failed" &&
-            ((pods.at(-1) && failureOf(pods.at(-1)!, "place")) ?? printable(end.message ?? "the Job failed"));
-        const refusal = hasExpired(view, requestOf(view)!)
+            ((pods.at(-1) && findPodFailure(pods.at(-1)!, "place")) ?? printable(end.message ?? "the Job failed"));
+        const refusal = hasExpired(view, findRequest(view)!)
             ? "the request has expired"
             : "a quorum exists, and has vetoed the request";
         const obstacle =

@@ -10,7 +10,7 @@ import type { V1ConfigMap, V1Job, V1OwnerReference, KubernetesObject } from "@ku
 
 import { labelsOf, RECOVER_FROM } from "../../components/etcd-cluster/names";
 import { expiresRequests } from "../cluster/versions";
-import { clusterTime, endOf, objectOf, type View } from "../cluster/view";
+import { clusterTime, jobEndCondition, findObject, type View } from "../cluster/view";
 import { printable } from "../support/output";
 
 export interface Request {
@@ -33,19 +33,19 @@ const EXPIRY_SECONDS = 600;
 /** The restore Job's annotation with its request. */
 export const REQUEST = "etcd-cluster/request";
 
-const ownOf = (view: View) => objectOf(view, "ConfigMap", view.cluster.names.commandRequest);
-const pulumisOf = (view: View) => objectOf(view, "ConfigMap", view.cluster.names.recoveryRequest);
+const commandRequestMap = (view: View) => findObject(view, "ConfigMap", view.cluster.names.commandRequest);
+const pulumiRequestMap = (view: View) => findObject(view, "ConfigMap", view.cluster.names.recoveryRequest);
 
 export const newNonce = (): string => randomBytes(4).toString("hex");
 
-export const ordinalOf = ({ request }: Request): number => Number(request.split(" ")[0]);
+export const requestedOrdinal = ({ request }: Request): number => Number(request.split(" ")[0]);
 
 export const isCompleted = ({ state }: View, { request }: Request): boolean => state?.recovered === request;
 
 /** This command's request, if the members see it. */
-export function requestOf(view: View): Request | undefined {
-    const data = ownOf(view)?.data;
-    return data && data["valid-for"] === pulumisOf(view)?.metadata?.resourceVersion
+export function findRequest(view: View): Request | undefined {
+    const data = commandRequestMap(view)?.data;
+    return data && data["valid-for"] === pulumiRequestMap(view)?.metadata?.resourceVersion
         ? (data as unknown as Request)
         : undefined;
 }
@@ -57,21 +57,21 @@ export const isRefused = ({ state }: View, { request }: Request): boolean => sta
 export const hasExpired = (view: View, { expires }: Request, graceSeconds = 0): boolean =>
     (clusterTime(view) ?? 0) > Number(expires ?? Infinity) + graceSeconds;
 
-export function restoreJobOf(view: View, { request }: Request): V1Job | undefined {
-    const job = objectOf(view, "Job", view.cluster.names.restoreNow);
+export function findRestoreJob(view: View, { request }: Request): V1Job | undefined {
+    const job = findObject(view, "Job", view.cluster.names.restoreNow);
     return job?.metadata?.annotations?.[REQUEST] === request ? job : undefined;
 }
 
 /** This command's request, if it may still replace the data. One for a backup does nothing without its Job. */
-export function pendingRequestOf(view: View): Request | undefined {
-    const request = requestOf(view);
+export function findPendingRequest(view: View): Request | undefined {
+    const request = findRequest(view);
     if (!request || isCompleted(view, request)) {
         return undefined;
     }
-    const job = restoreJobOf(view, request);
-    const hasRunningJob = job?.spec?.suspend === false && !endOf(job);
+    const job = findRestoreJob(view, request);
+    const hasRunningJob = job?.spec?.suspend === false && !jobEndCondition(job);
     // The members veto a rollback, and its Job overrides them. A complete Job has left the backup on the member's volume.
-    const hasSource = request.backup ? endOf(job)?.type === "Complete" : !hasExpired(view, request);
+    const hasSource = request.backup ? jobEndCondition(job)?.type === "Complete" : !hasExpired(view, request);
     return hasBegun(view, request) || hasRunningJob || (hasSource && !isRefused(view, request)) ? request : undefined;
 }
 
@@ -83,12 +83,12 @@ export const describeRequest = (request: Request): string =>
     printable(
         request.purpose.startsWith("restore")
             ? `a restore of ${request.backup ?? "a snapshot file"}`
-            : `a recovery from the data of member ${ordinalOf(request)}`,
+            : `a recovery from the data of member ${requestedOrdinal(request)}`,
     );
 
 /** Fails if someone else has made a request since the view was read. The view must have the report of a pod. */
 export async function makeRequest(view: View, request: Request): Promise<void> {
-    const pulumis = pulumisOf(view)!;
+    const pulumis = pulumiRequestMap(view)!;
     const supersedes = pulumis.metadata?.annotations?.[RECOVER_FROM] ?? "";
     // Earlier pods would carry it out at any time, so it must stay visible as pending.
     const expiry = expiresRequests(view) && { expires: String(clusterTime(view)! + EXPIRY_SECONDS) };
@@ -96,7 +96,7 @@ export async function makeRequest(view: View, request: Request): Promise<void> {
 }
 
 export async function withdraw(view: View, { request }: Request): Promise<void> {
-    const data = ownOf(view)?.data;
+    const data = commandRequestMap(view)?.data;
     if (data?.request === request) {
         // After a conflict, another command has withdrawn or replaced it.
         await write(view, { ...data, "valid-for": WITHDRAWN }).catch((error: Error) => {
@@ -112,12 +112,12 @@ async function write(view: View, data: Record<string, string>): Promise<void> {
     const metadata = {
         name: cluster.names.commandRequest,
         labels: {
-            ...pulumisOf(view)?.metadata?.labels,
+            ...pulumiRequestMap(view)?.metadata?.labels,
             ...labelsOf(cluster.name),
             "app.kubernetes.io/managed-by": "etcd-cluster",
         },
-        resourceVersion: ownOf(view)?.metadata?.resourceVersion,
-        ownerReferences: ownedBy(pulumisOf(view)!),
+        resourceVersion: commandRequestMap(view)?.metadata?.resourceVersion,
+        ownerReferences: ownedBy(pulumiRequestMap(view)!),
     };
     await cluster.write<V1ConfigMap>({ apiVersion: "v1", kind: "ConfigMap", metadata, data });
 }

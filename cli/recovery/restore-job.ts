@@ -1,10 +1,10 @@
 /** Creates the restore Job from the templates that the program publishes. The Job owns its permissions, so they end with it. */
 import type { KubernetesObject, V1Job } from "@kubernetes/client-node";
 
-import { podOf } from "../backup/template";
+import { copyPodTemplate } from "../backup/template";
 import type { Cluster } from "../cluster/cluster";
 import { succeeding } from "../cluster/kubectl";
-import { objectOf, type View } from "../cluster/view";
+import { findObject, type View } from "../cluster/view";
 import { printable } from "../support/output";
 import { ownedBy, REQUEST, type Request } from "./request";
 
@@ -17,7 +17,7 @@ export async function startRestoreJob(view: View, request: Request): Promise<voi
     const { restoreNow: name, restoreTemplate, replayTemplate, safetyNow, safetyTemplate } = cluster.names;
     const { backup, confirmation = "" } = request;
     await deleteRestoreJob(cluster);
-    const copy = copyOf(view, request.replays ? replayTemplate : restoreTemplate, name, {
+    const copy = copyJobTemplate(view, request.replays ? replayTemplate : restoreTemplate, name, {
         RECOVERY: request.request,
         BACKUP_SELECTOR: backup!,
         CONFIRMATION: confirmation,
@@ -38,7 +38,7 @@ export async function startRestoreJob(view: View, request: Request): Promise<voi
             subjects: [{ kind: "ServiceAccount", name: account, namespace: cluster.namespace }],
         },
         ...(confirmation
-            ? [copyOf(view, safetyTemplate, safetyNow, { REASON: `before a rollback to ${confirmation}` })]
+            ? [copyJobTemplate(view, safetyTemplate, safetyNow, { REASON: `before a rollback to ${confirmation}` })]
             : []),
     ] as KubernetesObject[];
     for (const object of owned) {
@@ -52,9 +52,9 @@ export async function startRestoreJob(view: View, request: Request): Promise<voi
 }
 
 /** A suspended copy of a template, with these values for the variables that it has. */
-function copyOf(view: View, template: string, name: string, values: Record<string, string>): V1Job {
-    const job = objectOf(view, "Job", template)!;
-    const pod = podOf(job);
+function copyJobTemplate(view: View, template: string, name: string, values: Record<string, string>): V1Job {
+    const job = findObject(view, "Job", template)!;
+    const pod = copyPodTemplate(job);
     for (const variable of [...(pod.spec!.initContainers ?? []), ...pod.spec!.containers].flatMap(
         ({ env }) => env ?? [],
     )) {
@@ -76,7 +76,7 @@ export async function deleteRestoreJob({ kubectl, names }: Cluster): Promise<voi
 }
 
 /** What the Job has logged so far, without timestamps and without its guess at the outcome. */
-export async function progressOf({ kubectl, names }: Cluster): Promise<string[]> {
+export async function fetchRestoreProgress({ kubectl, names }: Cluster): Promise<string[]> {
     const { stdout } = await kubectl.run([
         "logs",
         `job/${names.restoreNow}`,

@@ -36,7 +36,7 @@ export const afterFirstChange =
         throw hasChanged && error instanceof Refusal ? new Error(error.reason) : error;
     };
 
-export function exitCodeOf(error: unknown, command?: string): number {
+export function chooseExitCode(error: unknown, command?: string): number {
     const isUsage = error instanceof UsageError && !(error instanceof NoCluster && command === "status");
     return error instanceof Refusal ? EXIT.refused : isUsage ? EXIT.usage : EXIT.failed;
 }

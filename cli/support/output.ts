@@ -35,11 +35,11 @@ export function table(rows: string[][]): string {
 }
 
 /** Kilobytes are rounded up, so that a small file does not look empty. */
-export const sizeOf = (bytes: number): string =>
+export const formatSize = (bytes: number): string =>
     bytes < 1e6 ? `${Math.ceil(bytes / 1e3)}kB` : `${(bytes / 1e6).toFixed(1)}MB`;
 
 /** Formats a duration in the largest unit that fits at least twice. */
-export function ageOf(seconds: number): string {
+export function formatAge(seconds: number): string {
     const units: [string, number][] = [
         ["days", 86_400],
         ["h", 3600],

@@ -51,7 +51,7 @@ export const namesOf = (name: string) => ({
     clusterState: `${name}-formation`,
     /** The request ConfigMap, through which Pulumi requests a recovery. */
     recoveryRequest: `${name}-recovery`,
-    /** The ConfigMap through which `etcd-cluster` does so. Must match COMMAND_NAME in scripts/lib/env.sh. */
+    /** The ConfigMap through which `etcd-cluster` requests a recovery. Must match COMMAND_NAME in scripts/lib/env.sh. */
     commandRequest: `${name}-recovery-command`,
     serviceAccount: name,
     role: name,

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import * as fs from "fs";
 
-import { reverseOf } from "../../cli/archive/comparison";
+import { readUndoFile } from "../../cli/archive/comparison";
 import { all } from "../../cli/archive/pod";
 import { Site } from "../support/archive/archiver";
 import { sleep } from "../support/shell/wait";
@@ -63,7 +63,7 @@ describe("the archiver's program", () => {
 
             await members.put("/a/many/2", "later");
             fs.writeFileSync(`${members.directory}/saved`, lines.join(""));
-            const reverse = await all(reverseOf(`${members.directory}/saved`, "/a/"));
+            const reverse = await all(readUndoFile(`${members.directory}/saved`, "/a/"));
             await archiver.query(["apply", clusterId], reverse.map((each) => `${JSON.stringify(each)}\n`).join(""));
             const undone = { "/a/same": "old", "/a/changed": "new", "/a/added": "new", "/a/many/2": "later" };
             assert.deepEqual(await members.values(), { ...undone, ...untouched });

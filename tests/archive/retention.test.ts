@@ -4,7 +4,7 @@ import * as fs from "fs";
 import * as path from "path";
 
 import { loginsPath, newHistory, segmentPath } from "../../archiver/catalogue/histories";
-import { backupsIn, nameOf, pointIn } from "../../archiver/catalogue/names";
+import { groupBackups, formatPointName, parsePointName } from "../../archiver/catalogue/names";
 import { Audit } from "../../archiver/record/audit";
 import { Outbox } from "../../archiver/record/outbox";
 import { applyRetention } from "../../archiver/record/retention";
@@ -26,12 +26,15 @@ describe("the archiver's retention", () => {
             };
             /** The backup steps name a base by the real clock. */
             const renameNewestBase = async (hours: number) => {
-                const { name, files, ...moment } = backupsIn(
+                const { name, files, ...moment } = groupBackups(
                     site.files(/-00000000-/).map((path) => ({ path, size: 0 })),
                 )
                     .sort((a, b) => a.revision - b.revision)
                     .at(-1)!;
-                const later = nameOf({ ...moment, time: moment.time + hours * HOUR }, pointIn(name)!.id);
+                const later = formatPointName(
+                    { ...moment, time: moment.time + hours * HOUR },
+                    parsePointName(name)!.id,
+                );
                 for (const file of files) {
                     await site.store.put(
                         path.join(members.name, file.replace(name, later)),
@@ -81,7 +84,7 @@ describe("the archiver's retention", () => {
             // A base each minute. Users change before the fourth, and the segment before the sixth is missing.
             for (const revision of [1, 2, 3, 4, 5, 6, 7, 8]) {
                 const time = start + (revision - 1) * 60_000;
-                const stem = `${history.clusterId}/${nameOf({ revision, time }, history.id)}`;
+                const stem = `${history.clusterId}/${formatPointName({ revision, time }, history.id)}`;
                 Object.assign(files, { [`${stem}.json`]: '{"storedSize":1}', [`${stem}.db`]: "x" });
                 if (revision !== 6) {
                     files[segmentPath(history, { first: revision, last: revision, time, hash: "f".repeat(64) })] = "x";

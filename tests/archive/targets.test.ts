@@ -4,8 +4,8 @@ import * as fs from "fs";
 import * as path from "path";
 
 import { pack, sha256, unpack } from "../../archiver/contents/segments";
-import { historiesIn } from "../../archiver/catalogue/histories";
-import { stampOf } from "../../archiver/catalogue/names";
+import { groupHistories } from "../../archiver/catalogue/histories";
+import { formatStamp } from "../../archiver/catalogue/names";
 import { Site, type Pod } from "../support/archive/archiver";
 import { sleep, waitFor } from "../support/shell/wait";
 
@@ -178,7 +178,7 @@ describe("a restore from the archive", () => {
                 await archiver.caughtUp();
             }
             archiver.kill();
-            const [history] = historiesIn(site.files(/./).map((path) => ({ path, size: 0 })));
+            const [history] = groupHistories(site.files(/./).map((path) => ({ path, size: 0 })));
             const [first, second] = history!.segments;
             const file = site.fileOf(second!.path);
             const bytes = fs.readFileSync(file);
@@ -267,7 +267,7 @@ describe("a restore from the archive", () => {
             await ahead.caughtUp();
             await ahead.terminate();
             // The backup steps name a base by the real clock.
-            const stamp = stampOf(Date.now() + 8 * 3_600_000);
+            const stamp = formatStamp(Date.now() + 8 * 3_600_000);
             for (const name of site.files(/^[^/]+\/[^/]+$/)) {
                 const later = path.join(members.name, name.replace(/\d{8}T\d{6}Z/, stamp));
                 await site.store.put(later, fs.readFileSync(site.fileOf(name)));

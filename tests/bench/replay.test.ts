@@ -5,7 +5,7 @@ import * as fs from "fs";
 import * as path from "path";
 
 import { Connection } from "../../archiver/etcd/connection";
-import { encode, typeOf } from "../../archiver/etcd/messages";
+import { encode, messageType } from "../../archiver/etcd/messages";
 import { Pipeline } from "../../archiver/replay/pipeline";
 import { must } from "../../tools/support/run";
 import { Site, type Pod } from "../support/archive/archiver";
@@ -30,7 +30,7 @@ async function secondsFor(work: () => Promise<unknown>): Promise<number> {
 /** Writes with 256 requests in flight to each member, from a client that leaves them nearly all of the CPU. */
 async function burst({ members }: Site, count: number): Promise<void> {
     const put = (index: number) => ({ success: [{ put: { key: Buffer.from(`flood/${index}`), value: value() } }] });
-    const requests = [...Array(1024).keys()].map((index) => encode(typeOf("KV/Txn", "Request"), put(index)));
+    const requests = [...Array(1024).keys()].map((index) => encode(messageType("KV/Txn", "Request"), put(index)));
     const writing = members.ordinals.map(async (ordinal) => {
         const url = members.url(ordinal);
         const etcd = await Connection.open(url, () => login(url, members.password));

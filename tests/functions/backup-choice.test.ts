@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import * as path from "path";
 
 import { chooseBackup } from "../../archiver/catalogue/choice";
-import { backupsIn, stampOf } from "../../archiver/catalogue/names";
+import { groupBackups, formatStamp } from "../../archiver/catalogue/names";
 import { Shell } from "../support/shell/functions";
 
 const UID = "0b2c0000-0000-4000-8000-000000000000";
@@ -86,7 +86,7 @@ const EXAMPLES: [string, string | number, string | undefined, string[], string |
 describe("a restore chooses", () => {
     for (const [situation, wanted, clusterId, files, expected] of EXAMPLES) {
         it(situation, () => {
-            const selector = typeof wanted === "string" ? wanted : wanted === LATEST ? "latest" : stampOf(wanted);
+            const selector = typeof wanted === "string" ? wanted : wanted === LATEST ? "latest" : formatStamp(wanted);
             const shell = new Shell(["backup/lib/names", "backup/lib/choice"]).has("state/names", files.join("\n"));
             const [answer] = shell.run(`
                 choice_verified_backups <"$STATE_DIR/names" >"$STATE_DIR/verified"
@@ -94,7 +94,7 @@ describe("a restore chooses", () => {
             const candidates = ["set", "other"].flatMap((cluster) => {
                 const own = files.filter((file) => file.startsWith(`${cluster}/`));
                 const below = own.map((file) => ({ path: file.slice(cluster.length + 1), size: 1 }));
-                return backupsIn(below).map((each) => ({ ...each, cluster }));
+                return groupBackups(below).map((each) => ({ ...each, cluster }));
             });
             const choice = chooseBackup(candidates, wanted, "set", clusterId);
             if (typeof expected === "string") {

@@ -6,7 +6,7 @@ import * as fs from "fs";
 import * as path from "path";
 import { gunzipSync } from "zlib";
 
-import { backupsIn } from "../../cli/backup/table";
+import { parseBackups } from "../../cli/backup/table";
 import { Backup, Store, type Fetched } from "../support/shell/backup";
 import { Cluster, type ClusterOptions } from "../support/shell/cluster";
 import { environment, imageOf } from "../support/shell/environment";
@@ -233,7 +233,7 @@ describe("restoring from a bucket that two clusters of one name share", () => {
             const list = await Backup.make(cluster, store);
             assert.equal(await list.run("list").finally(() => (store.intercept = () => {})), 0, list.verdict);
             assert.deepEqual(
-                backupsIn(list.pod.log).map(({ manifest }) => manifest?.stack),
+                parseBackups(list.pod.log).map(({ manifest }) => manifest?.stack),
                 [undefined, "staging"],
             );
         });

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import type { V1Pod } from "@kubernetes/client-node";
 
 import { describeResults } from "../../cli/backup/results";
-import { progressOf, runBackup } from "../../cli/backup/run";
+import { describeBackupProgress, runBackup } from "../../cli/backup/run";
 import { Cluster } from "../../cli/cluster/cluster";
 import type { Kubectl } from "../../cli/cluster/kubectl";
 import { describe as describeStatus } from "../../cli/commands/status";
@@ -22,7 +22,7 @@ const pod = (...all: object[]) =>
 
 describe("etcd-cluster backup now", () => {
     it("reports when each step starts and ends, except those that install tools", () => {
-        const lines = progressOf([
+        const lines = describeBackupProgress([
             pod(
                 ended("toolbox", 1),
                 ended("save", 2),
@@ -41,13 +41,13 @@ describe("etcd-cluster backup now", () => {
     it("reports the verified backup, and why a step fails in each attempt", () => {
         const second = pod(running("save"), waiting("publish", "PodInitializing"));
         const first = pod(ended("save", 3, 1, "login: wrong password"), waiting("publish", "PodInitializing"));
-        assert.deepEqual(progressOf([first, second]), [
+        assert.deepEqual(describeBackupProgress([first, second]), [
             "save: takes a snapshot from a follower",
             "save FAILED after 3 s: login: wrong password",
             "attempt 2: save: takes a snapshot from a follower",
         ]);
         const done = pod(ended("publish", 1, 0, "proven: store:a/b.db.gz.enc\n"));
-        assert.equal(progressOf([done]).at(-1), "publish: 1 s; proven: store:a/b.db.gz.enc");
+        assert.equal(describeBackupProgress([done]).at(-1), "publish: 1 s; proven: store:a/b.db.gz.enc");
     });
 
     it("tells a CronJob that does not exist yet from backups that are not enabled", async () => {

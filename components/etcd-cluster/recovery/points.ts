@@ -1,5 +1,5 @@
 /** What `recoverSnapshot` selects in the store. */
-import { backupNameIn, pointIn } from "../../../archiver/catalogue/names";
+import { parseBackupName, parsePointName } from "../../../archiver/catalogue/names";
 
 /** With this prefix, `recoverSnapshot` names a backup in the store instead of a file. */
 const FROM_BACKUP = "backup:";
@@ -7,7 +7,7 @@ const UTC = /^(\d{4})-([01]\d)-([0-3]\d)T([0-2]\d):([0-5]\d)(?::([0-5]\d))?Z$/;
 
 /** A backup's name and the ID of the cluster whose data it replaces; see scripts/backup/fetch.sh. */
 export const isConfirmation = (value: unknown): boolean =>
-    typeof value === "string" && backupNameIn(/^(.*)@[0-9a-f]{1,16}$/.exec(value)?.[1] ?? "") !== undefined;
+    typeof value === "string" && parseBackupName(/^(.*)@[0-9a-f]{1,16}$/.exec(value)?.[1] ?? "") !== undefined;
 
 /**
  * The backup that `recoverSnapshot` selects, in the form that scripts/backup/fetch.sh expects: `latest`, a compact UTC time, or a
@@ -22,7 +22,7 @@ export function requestedBackup(recoverSnapshot: string | undefined): string | u
     if (year !== undefined) {
         return `${year}${month}${day}T${hour}${minute}${second}Z`;
     }
-    return selector === "latest" ? selector : backupNameIn(selector);
+    return selector === "latest" ? selector : parseBackupName(selector);
 }
 
 /** With this prefix, it names a point of the continuous backups. */
@@ -33,7 +33,7 @@ const TIME = /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d(?::\d\d(?:\.\d+)?)?) ?(Z|UTC|GMT|
 export function pointSelector(text: string): string | undefined {
     const [, day, time, zone] = TIME.exec(text) ?? [];
     if (day === undefined) {
-        return /^(latest|[1-9]\d{0,15})$/.test(text) || pointIn(text) ? text : undefined;
+        return /^(latest|[1-9]\d{0,15})$/.test(text) || parsePointName(text) ? text : undefined;
     }
     const date = new Date(`${day}T${time!}${zone!.replace(/^(z|utc|gmt)$/i, "Z").replace(/^[+-]\d\d$/, "$&:00")}`);
     // Date accepts the 30th of February.

@@ -5,7 +5,7 @@ import * as path from "path";
 
 import type { V1Pod } from "@kubernetes/client-node";
 
-import { progressOf } from "../../../cli/backup/run";
+import { describeBackupProgress } from "../../../cli/backup/run";
 import { describeResults } from "../../../cli/backup/results";
 import { createBackupClaim, ON_VOLUME } from "../../support/e2e/backups";
 import { seed } from "../../support/e2e/data";
@@ -109,7 +109,7 @@ async function backUpOnDemand(stack: EtcdStack, before: string): Promise<void> {
         "the backup",
         async () => {
             const json = await stack.kubectl("get", "pods", "--selector=job-name=now", "-o", "json");
-            const lines = progressOf((JSON.parse(json) as { items: V1Pod[] }).items);
+            const lines = describeBackupProgress((JSON.parse(json) as { items: V1Pod[] }).items);
             return lines.find((line) => /FAILED|; proven: /.test(line));
         },
         { limit: 240, interval: 1000 },

@@ -1,6 +1,6 @@
 // The files of a history that spans days, as the archiver would have named them.
 import { loginsPath, newHistory, segmentPath, type History, type Reason } from "../../../archiver/catalogue/histories";
-import { nameOf } from "../../../archiver/catalogue/names";
+import { formatPointName } from "../../../archiver/catalogue/names";
 import { pack, sha256 } from "../../../archiver/contents/segments";
 
 export class GeneratedHistory {
@@ -19,7 +19,7 @@ export class GeneratedHistory {
     }
 
     base(time: number, snapshot = "x"): void {
-        const stem = `${this.history.clusterId}/${nameOf({ revision: this.revision, time }, this.history.id)}`;
+        const stem = `${this.history.clusterId}/${formatPointName({ revision: this.revision, time }, this.history.id)}`;
         this.store(`${stem}.json`, JSON.stringify({ revision: this.revision, storedSize: 1 }));
         this.store(`${stem}.db`, snapshot);
     }

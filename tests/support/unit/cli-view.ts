@@ -47,7 +47,7 @@ export const silent = (ordinal: number): Member => ({
     ...member(ordinal),
     isReady: false,
     report: undefined,
-    silence: "no answer in time",
+    execError: "no answer in time",
 });
 
 export function view(members: Member[], more: Partial<View> = {}): View {
@@ -93,6 +93,6 @@ export const KINDS = {
     "unknown, not Ready": silent,
     "down, leaderless": (n: number) => member(n, LEADERLESS),
     "down, empty": (n: number) => member(n, { hasQuorum: false, hasData: false, metrics: undefined }),
-    "down, no pod": (n: number) => ({ ...silent(n), pod: undefined, silence: undefined }),
+    "down, no pod": (n: number) => ({ ...silent(n), pod: undefined, execError: undefined }),
 };
 export type Kind = keyof typeof KINDS;

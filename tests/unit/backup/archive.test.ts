@@ -7,12 +7,12 @@ import { shown } from "../../../cli/archive/text";
 import { refuseIfTooLarge, refuseUnsupportedUndo } from "../../../cli/commands/restore-prefix";
 import type { EtcdClusterArgs } from "../../../components";
 import { bundle } from "../../../components/etcd-cluster/backup/archive/bundle";
-import { growthOf } from "../../../archiver/protocol";
+import { estimateGrowth } from "../../../archiver/protocol";
 import { Bases } from "../../../archiver/record/bases";
 import { basesToKeep } from "../../../archiver/record/retention";
 import { resolve, warningFor } from "../../../archiver/replay/target";
-import { windowsOf } from "../../../archiver/catalogue/windows";
-import { historiesIn } from "../../../archiver/catalogue/histories";
+import { findWindows } from "../../../archiver/catalogue/windows";
+import { groupHistories } from "../../../archiver/catalogue/histories";
 import { pointSelector } from "../../../components/etcd-cluster/recovery/points";
 import { member, view } from "../../support/unit/cli-view";
 import { registerCluster } from "../../support/unit/component";
@@ -125,7 +125,7 @@ describe("continuous backups", () => {
             members: [{ report: { metrics: { dbSize } } }],
             statefulSet: { spec: { template: { spec: { containers: [{ name: "etcd", env }] } } } },
         });
-        const growth = 200 * growthOf({ key: btoa("/a/1"), past: Buffer.alloc(100_000).toString("base64") });
+        const growth = 200 * estimateGrowth({ key: btoa("/a/1"), past: Buffer.alloc(100_000).toString("base64") });
         refuseIfTooLarge(sized(1e6), growth);
         assert.throws(() => refuseIfTooLarge(sized(20e6), growth), /need up to 2\d.*reclaim.*quotaBackendBytes/);
     });
@@ -143,7 +143,7 @@ describe("continuous backups", () => {
             ...[segment("11-20", start + 5000), segment("15-25", start + 6000)],
             `${segment("31-50", start + 25_000)}.0123456789abcdef.enc`,
         ];
-        const windows = historiesIn(paths.map((path) => ({ path, size: 1 }))).flatMap(windowsOf);
+        const windows = groupHistories(paths.map((path) => ({ path, size: 1 }))).flatMap(findWindows);
         assert.deepEqual(
             windows.map(({ from, to }) => [from.revision, to.revision, to.time - start]),
             [

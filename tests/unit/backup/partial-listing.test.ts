@@ -7,13 +7,13 @@ import * as path from "path";
 
 import fc from "fast-check";
 
-import { historiesIn, type Contents } from "../../../archiver/catalogue/histories";
-import { backupsIn } from "../../../archiver/catalogue/names";
-import { windowsOf } from "../../../archiver/catalogue/windows";
+import { groupHistories, type Contents } from "../../../archiver/catalogue/histories";
+import { groupBackups } from "../../../archiver/catalogue/names";
+import { findWindows } from "../../../archiver/catalogue/windows";
 import { listAround, listOutline, type Archive } from "../../../archiver/contents/archive";
 import { usable } from "../../../archiver/contents/usable";
-import { basesOf } from "../../../archiver/replay/point";
-import { resolve, targetOf } from "../../../archiver/replay/target";
+import { candidateBases } from "../../../archiver/replay/point";
+import { resolve, parseTarget } from "../../../archiver/replay/target";
 import { OPERATIONS, type Listing } from "../../../archiver/store/operations";
 import { serveStore } from "../../../archiver/store/server";
 import { GeneratedHistory } from "../../support/archive/generated";
@@ -47,16 +47,16 @@ const IN_MEMORY = {
 
 async function everything(): Promise<Archive> {
     const all = Array.from(files, ([name, { length }]) => ({ path: name, size: length }));
-    return { histories: await usable(historiesIn(all)), backups: backupsIn(all) };
+    return { histories: await usable(groupHistories(all)), backups: groupBackups(all) };
 }
 
 const answer = (archive: Archive, selector: string, clusterId: string) =>
     resolve({ ...archive, flaws: [] }, selector, clusterId).then(
-        (point) => `${point.name} at ${point.time} from ${basesOf(point)[0]!.name}`,
+        (point) => `${point.name} at ${point.time} from ${candidateBases(point)[0]!.name}`,
         (error: Error) => error.message,
     );
 
-const windows = (histories: Contents[]) => histories.flatMap(windowsOf).map(({ from, to }) => [from, to]);
+const windows = (histories: Contents[]) => histories.flatMap(findWindows).map(({ from, to }) => [from, to]);
 
 const event = fc.tuple(
     fc.constantFrom(
@@ -124,7 +124,7 @@ describe("a partial listing of the archive", () => {
             for (const selector of selectors) {
                 answers.push(await answer(whole, selector, `${id}`));
                 assert.equal(
-                    await answer(await listAround(targetOf(selector)), selector, `${id}`),
+                    await answer(await listAround(parseTarget(selector)), selector, `${id}`),
                     answers.at(-1),
                     selector,
                 );
@@ -152,7 +152,7 @@ describe("a partial listing of the archive", () => {
             listedSegments
         );
         for (const selector of ["latest", "500", new Date(START + 300 * HOUR).toISOString()]) {
-            assert.ok((await count(() => listAround(targetOf(selector)))) <= 5, selector);
+            assert.ok((await count(() => listAround(parseTarget(selector)))) <= 5, selector);
         }
         assert.deepEqual([await count(() => listOutline(0)), await count(listOutline)], [720, 0]);
         files.delete([...files.keys()].find((name) => /\/500-501-/.test(name))!);

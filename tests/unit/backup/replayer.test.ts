@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 
 import fc from "fast-check";
 
-import { decode, typeOf } from "../../../archiver/etcd/messages";
+import { decode, messageType } from "../../../archiver/etcd/messages";
 import { Leases } from "../../../archiver/replay/leases";
 import { Replayer } from "../../../archiver/replay/replayer";
 import { Wave } from "../../../archiver/replay/transactions";
@@ -47,7 +47,8 @@ async function replay(etcd: Etcd, changes: string[], send: (requests: object[]) 
     const replayer = await Replayer.on(etcd as never, new Leases(new Map()), async () => true);
     const pipeline = {
         callAll: async () => [],
-        send: async (_: string, all: Buffer[]) => send(all.map((each) => decode(typeOf("KV/Txn", "Request"), each))),
+        send: async (_: string, all: Buffer[]) =>
+            send(all.map((each) => decode(messageType("KV/Txn", "Request"), each))),
     };
     for (let index = 0; index < changes.length;) {
         const wave = new Wave();

@@ -181,7 +181,7 @@ describe("a member that stays down", () => {
         beside(
             downFor(minutes, {
                 ...silent(2),
-                silence: undefined,
+                execError: undefined,
                 pod: { metadata: { uid: "pod" }, status: {} },
                 claim: { metadata: { uid: "pvc" }, spec: { volumeName: "pv" } },
             }),

@@ -1,7 +1,7 @@
 // What the commands say about overdue backups, and about a restore that cannot fit.
 import assert from "node:assert/strict";
 
-import { describe as describeStatus, statusOf } from "../../../cli/commands/status";
+import { describe as describeStatus, buildStatus } from "../../../cli/commands/status";
 import { diagnose } from "../../../cli/doctor/diagnose";
 import { planRestore } from "../../../cli/plans/recoveries";
 import { cluster, member, SUPPORTED, view } from "../../support/unit/cli-view";
@@ -56,7 +56,7 @@ describe("hourly backups, of which the newest was taken at 01:00", () => {
     it("name a suspended CronJob in doctor and in status", () => {
         assert.equal(overdue("01:59", { suspend: true }), undefined);
         assert.match(overdue("02:01", { suspend: true })!.next, /patch cronjob db-backup .*"suspend":false/);
-        const text = describeStatus(statusOf(scheduled({ suspend: true }), at("06:30")), cluster);
+        const text = describeStatus(buildStatus(scheduled({ suspend: true }), at("06:30")), cluster);
         assert.match(text, /Backups are overdue[^]*next backup: none, because the CronJob is suspended/);
     });
 });

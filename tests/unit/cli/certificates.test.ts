@@ -1,9 +1,9 @@
 // Which certificate `status` and `doctor` name, and what they say about an automatic replacement.
 import assert from "node:assert/strict";
 
-import { firstExpiryOf } from "../../../cli/cluster/certificates";
+import { findFirstExpiry } from "../../../cli/cluster/certificates";
 import { parseReport } from "../../../cli/cluster/pod-report";
-import { replacementOf } from "../../../cli/cluster/replacement";
+import { findReplacement } from "../../../cli/cluster/replacement";
 import { diagnose } from "../../../cli/doctor/diagnose";
 import { member, view } from "../../support/unit/cli-view";
 import { TestCa } from "../../support/shell/tls";
@@ -42,7 +42,7 @@ describe("the certificate that expires first", () => {
     it("is the previous copy of the CA only until that has expired", () => {
         const days = { "the CA": 3000, "the previous copy of the CA": 100 };
         assert.equal(found(days, 80)!.next, "pulumi stack output caCert");
-        assert.equal(firstExpiryOf(publishing(days), new Date(101 * DAY))!.certificate, "the CA");
+        assert.equal(findFirstExpiry(publishing(days), new Date(101 * DAY))!.certificate, "the CA");
     });
 
     it("is taken from the CA that signed the members' certificate, not from another in the bundle", async () => {
@@ -56,7 +56,7 @@ describe("the certificate that expires first", () => {
 
 describe("an automatic replacement", () => {
     const textOf = (state: Record<string, string>, objects = [{ kind: "CronJob", metadata: { name: "db-repair" } }]) =>
-        replacementOf({ ...view([], { state }), objects }, 700_000)?.text;
+        findReplacement({ ...view([], { state }), objects }, 700_000)?.text;
 
     it("is described by what its Job recorded last, while the CronJob exists", () => {
         const replaced = "done 1 uid 100";

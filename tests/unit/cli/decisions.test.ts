@@ -10,9 +10,9 @@ import type { View } from "../../../cli/cluster/view";
 import { completionsAfter } from "../../../cli/commands/completion";
 import { safeLines, withoutLogins } from "../../../cli/commands/report";
 import { choose } from "../../../cli/commands/restore";
-import { coloured, describe as describeStatus, statusOf } from "../../../cli/commands/status";
+import { coloured, describe as describeStatus, buildStatus } from "../../../cli/commands/status";
 import { diagnose } from "../../../cli/doctor/diagnose";
-import { requestOf } from "../../../cli/recovery/request";
+import { findRequest } from "../../../cli/recovery/request";
 import { createProgram } from "../../../cli/program";
 import { cluster, member, silent, view } from "../../support/unit/cli-view";
 
@@ -124,7 +124,7 @@ describe("the status", () => {
         const membership = parseMembership(
             "a0, started, db-0, https://p, https://c, false\nb7, unstarted, , https://q, , true\nmemberID:160 alarm:NOSPACE \n",
         );
-        const status = statusOf(view([member(0, {}, 7), member(1, {}, 9)], { membership }));
+        const status = buildStatus(view([member(0, {}, 7), member(1, {}, 9)], { membership }));
         const rows = status.members.map(({ name, lag, health }) => `${name} ${lag} ${health}`);
         assert.deepEqual(rows, ["db-0 2 NOSPACE", "db-1 0 healthy", "(not started) undefined unreachable"]);
         const text = describeStatus(status, cluster);
@@ -140,7 +140,7 @@ describe("the status", () => {
             spec: { schedule, timeZone },
         });
         const objects = [job("db-backup", "30 8 * * *", "America/New_York"), job("db-defrag", "17 * * * *")];
-        const status = statusOf(view([member(0, { certificateEnds: new Date(0) })], { objects }), NOW);
+        const status = buildStatus(view([member(0, { certificateEnds: new Date(0) })], { objects }), NOW);
         assert.equal(status.nextBackup!.toISOString(), "2026-03-01T13:30:00.000Z");
         assert.equal(status.nextDefragmentation!.toISOString(), "2026-03-01T12:17:00.000Z");
         assert.match(describeStatus(status, cluster), /certificates: the members' certificate has EXPIRED/);
@@ -267,7 +267,7 @@ describe("the command's recovery request", () => {
             data: { request: "0 a", "valid-for": "7" },
         };
         const at = (resourceVersion: string) =>
-            requestOf(
+            findRequest(
                 view([], { objects: [own, { kind: "ConfigMap", metadata: { name: "db-recovery", resourceVersion } }] }),
             );
         assert.deepEqual([at("7")?.request, at("8")], ["0 a", undefined]);

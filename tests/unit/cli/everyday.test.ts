@@ -10,10 +10,10 @@ import { Cluster, endingWithInput } from "../../../cli/cluster/cluster";
 import { collect, type Kubectl } from "../../../cli/cluster/kubectl";
 import { readsInput } from "../../../cli/commands/etcdctl";
 import { withoutCrashDetails } from "../../../cli/commands/report";
-import { describe as describeStatus, statusOf } from "../../../cli/commands/status";
-import { managerOf } from "../../../cli/procedures/own-secret";
+import { describe as describeStatus, buildStatus } from "../../../cli/commands/status";
+import { findSecretManager } from "../../../cli/procedures/own-secret";
 import { hasStack } from "../../../cli/procedures/stack";
-import { exitCodeOf, NoCluster } from "../../../cli/support/errors";
+import { chooseExitCode, NoCluster } from "../../../cli/support/errors";
 import { nextRunOf } from "../../../components/etcd-cluster/config/cron";
 import { CHECKOUT } from "../../../tools/support/paths";
 import { cluster, member, view } from "../../support/unit/cli-view";
@@ -119,12 +119,15 @@ describe("a call to kubectl", () => {
 describe("etcd-cluster status and report", () => {
     it("give members with the same status one line, and do not call their pods unreachable", () => {
         const empty = { hasQuorum: false, metrics: undefined, status: "WAITING to join" };
-        const text = describeStatus(statusOf(view([0, 1, 2].map((n) => member(n, empty)))), cluster);
+        const text = describeStatus(buildStatus(view([0, 1, 2].map((n) => member(n, empty)))), cluster);
         assert.deepEqual(text.match(/.*WAITING.*|unreachable/g), ["db-0, db-1, db-2: WAITING to join"]);
     });
 
     it("take a missing cluster for an answer, not for a wrong command line", () =>
-        assert.deepEqual([exitCodeOf(new NoCluster(), "status"), exitCodeOf(new NoCluster(), "restart")], [1, 2]));
+        assert.deepEqual(
+            [chooseExitCode(new NoCluster(), "status"), chooseExitCode(new NoCluster(), "restart")],
+            [1, 2],
+        ));
 
     it("leave out the last words of a crashed etcd", () => {
         const quoting = "db-0: CRASHED: etcd exited with status 2 (panic: key (/secret). x). Nothing was changed.";
@@ -144,7 +147,7 @@ describe("rotate and migrate", () => {
             { labels: { team: "helm" }, managedFields: [{ manager: "kubectl-create" }] },
         ];
         assert.deepEqual(
-            marks.map((metadata) => managerOf({ metadata })),
+            marks.map((metadata) => findSecretManager({ metadata })),
             ["Flux", "Argo CD", "Helm", "Pulumi", undefined],
         );
     });

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 
 import { quorumSurvives } from "../../../cli/cluster/evidence";
 import { directUrl, isOwnMember } from "../../../cli/cluster/old-members";
-import { statusOf } from "../../../cli/commands/status";
+import { buildStatus } from "../../../cli/commands/status";
 import { diagnose } from "../../../cli/doctor/diagnose";
 import { sourceName } from "../../../cli/migration/command-line";
 import { compareKeys } from "../../../cli/migration/differences";
@@ -204,7 +204,7 @@ describe("a cluster during a join", () => {
 
     it("counts an old member's vote only while it serves", () => {
         const facts = (serves: boolean) => [
-            statusOf(joined(serves)).members.at(-1)!.health,
+            buildStatus(joined(serves)).members.at(-1)!.health,
             quorumSurvives(joined(serves), member(0)),
             diagnose(joined(serves), [])[0]?.id,
         ];

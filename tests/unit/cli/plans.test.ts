@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 
 import fc from "fast-check";
 
-import { statusOf } from "../../../cli/commands/status";
+import { buildStatus } from "../../../cli/commands/status";
 import { diagnose } from "../../../cli/doctor/diagnose";
 import { refuseIfChanged, type Plan } from "../../../cli/plans/plan";
 import { planContinuation, planRecovery, planRestore, resumable } from "../../../cli/plans/recoveries";
@@ -124,7 +124,7 @@ describe("Ready members that cannot be asked", () => {
             diagnose(blind, []).map(({ id }) => id),
             ["cannot-see"],
         );
-        assert.equal(statusOf(blind).quorum, "unknown");
+        assert.equal(buildStatus(blind).quorum, "unknown");
         assert.throws(() => planRestore(blind, BACKUP, { replace: [0, 1, 2] }), /Cannot see the members/);
         assert.throws(() => planRecovery(blind, {}), /Cannot see the members/);
         assert.throws(() => planReplacement(blind, 0), /Cannot see the members/);
@@ -236,7 +236,7 @@ describe("an earlier request", () => {
         const plan = planContinuation(reading, resumable(reading, PURPOSE, {})!, {});
         assert.ok(!plan.isHarmless && plan.text.join().includes("a restore of old"));
         assert.deepEqual(
-            [statusOf(reading).request, diagnose(reading, [])[0]!.id],
+            [buildStatus(reading).request, diagnose(reading, [])[0]!.id],
             ["a restore of old", "request-pending"],
         );
         assert.throws(() => planRestart(reading, 1), /a recovery or restore is under way/);

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import * as os from "os";
 
-import { changesOf, stepsOf, type Procedure, type Settings } from "../../../cli/procedures/procedure";
+import { diffSettings, planSteps, type Procedure, type Settings } from "../../../cli/procedures/procedure";
 import { CA_ROTATION, loginRotation } from "../../../cli/procedures/rotations";
 import { isAbandoned } from "../../../cli/procedures/stack";
 import { storageMigration } from "../../../cli/procedures/storage-migration";
@@ -27,7 +27,7 @@ const SOURCES: [Partial<Settings>, Procedure][] = [
 
 /** Asserts that the component accepts each step after the one before it. Returns the settings after each. */
 function accepted(procedure: Procedure, start: Settings): Settings[] {
-    const positions = [start, ...stepsOf(procedure, start, cluster).map(({ settings }) => settings)];
+    const positions = [start, ...planSteps(procedure, start, cluster).map(({ settings }) => settings)];
     for (const guard of [TLS_GUARD, STORAGE_GUARD]) {
         const records = positions.map((each) =>
             JSON.parse(JSON.stringify(guard.record!(resolve({ ...each, clients: {} }), {}))),
@@ -57,14 +57,14 @@ describe("a TLS migration", () => {
                     [target.tls, target.tlsSecret, undefined, []],
                 );
                 for (const stage of [prepared!, switched!]) {
-                    assert.deepEqual(changesOf(accepted(back, stage).at(-1)!, start), []);
+                    assert.deepEqual(diffSettings(accepted(back, stage).at(-1)!, start), []);
                 }
             }
         }
     });
 
     it("pauses before each step that a client could notice", () => {
-        const steps = stepsOf(tlsMigration("cert-manager", {}), BASE, cluster);
+        const steps = planSteps(tlsMigration("cert-manager", {}), BASE, cluster);
         assert.deepEqual(
             steps.map(({ first }) => first?.split(".")[0]),
             [undefined, "Make every client trust both CAs", "Replace any client certificates of the other CA"],
@@ -97,7 +97,7 @@ describe("a storage migration", () => {
         const start = { ...BASE, storageSelector: { disk: "ssd" } };
         const [moving, moved] = accepted(storageMigration({ class: "fast", size: "2Gi" }), start);
         assert.match(moving!.confirmStorageMigration!, /^2Gi@fast\+/);
-        assert.deepEqual(changesOf(start, moved!), [
+        assert.deepEqual(diffSettings(start, moved!), [
             ["storageSize", "2Gi"],
             ["storageClass", "fast"],
         ]);

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 
 import type { Cluster } from "../../../cli/cluster/cluster";
 import { resumedSettings } from "../../../cli/procedures/applied";
-import { changesOf, stepsOf, type Procedure, type Settings } from "../../../cli/procedures/procedure";
+import { diffSettings, planSteps, type Procedure, type Settings } from "../../../cli/procedures/procedure";
 import { tlsMigration } from "../../../cli/procedures/tls-migration";
 import type { EtcdClusterArgs } from "../../../components";
 import { PUBLISHED_SETTINGS } from "../../../components/etcd-cluster/names";
@@ -31,7 +31,7 @@ function migrate(procedure: Procedure, args: EtcdClusterArgs): EtcdClusterArgs {
     const settings = published(args);
     const step = procedure.next(settings, cluster);
     return step
-        ? migrate(procedure, { ...args, ...Object.fromEntries(changesOf(settings, step.settings)) })
+        ? migrate(procedure, { ...args, ...Object.fromEntries(diffSettings(settings, step.settings)) })
         : (JSON.parse(JSON.stringify(args)) as EtcdClusterArgs);
 }
 
@@ -55,7 +55,7 @@ describe("migrate tls", () => {
     });
 
     it("keeps them until the last step, and names them in the plan", () => {
-        const removed = stepsOf(OFF, published(DEPENDENT), cluster).map(({ effect }) => effect.split("removed: ")[1]);
+        const removed = planSteps(OFF, published(DEPENDENT), cluster).map(({ effect }) => effect.split("removed: ")[1]);
         assert.deepEqual(removed, [
             undefined,
             undefined,
@@ -69,7 +69,7 @@ describe("migrate tls", () => {
         const job = { metadata: { annotations: settingsAnnotation(validated(current)) } };
         const live = { names: cluster.names, get: async () => job } as unknown as Cluster;
         const resumed = await resumedSettings(live, published({ ...paused, tlsExtraNames: ["old.example.org"] }));
-        assert.deepEqual(changesOf(resumed, published(current)), []);
+        assert.deepEqual(diffSettings(resumed, published(current)), []);
     });
 
     it("refuses to turn TLS off before the first restart if a client logs in by certificate", () => {

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 
 import { readListing } from "../../../cli/backup/listing";
-import { backupsIn, backupTable } from "../../../cli/backup/table";
+import { parseBackups, backupTable } from "../../../cli/backup/table";
 import { Cluster } from "../../../cli/cluster/cluster";
 import type { Kubectl } from "../../../cli/cluster/kubectl";
 import { locationOf } from "../../../tools/cli/cluster-of-stack";
@@ -13,7 +13,7 @@ const UID = "0b2c0000-0000-4000-8000-000000000000";
 const stem = (day: number, revision: number) => `202611${day}T030405Z-${revision}-${UID}`;
 const line = (name: string, manifest: object | string, directory = "db/c1d") =>
     `backup ${directory}/${name} ${typeof manifest === "string" ? manifest : JSON.stringify(manifest)}\n`;
-const tableOf = (log: string) => backupTable(backupsIn(log));
+const tableOf = (log: string) => backupTable(parseBackups(log));
 const rowsOf = (log: string) =>
     tableOf(log)
         .trimEnd()
@@ -67,7 +67,7 @@ describe("the table of backups", () => {
             HEADER,
             `2026-11-27T03:04:05Z unknown ${"x".repeat(100)}... backup:${stem(27, 1)}`,
         ]);
-        assert.equal(backupsIn(line(stem(27, 1), `{}\r${line(stem(28, 2), "{}")}`)).length, 1);
+        assert.equal(parseBackups(line(stem(27, 1), `{}\r${line(stem(28, 2), "{}")}`)).length, 1);
     });
 });
 
