@@ -13,34 +13,46 @@ concurrency:
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
-  static:
-    name: Lint, types and unit tests
+  test:
+    name: ${{ matrix.command }} on Node.js ${{ matrix.node }}
     runs-on: ubuntu-24.04
-    timeout-minutes: 30
+    timeout-minutes: 120
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - { node: 24, command: npm test }
+          - { node: 20, command: npm run test:unit }
+          - { node: 24, command: "npm run test:all -- --file tests/scripts/,tests/archive/ --shard 1/2" }
+          - { node: 24, command: "npm run test:all -- --file tests/scripts/,tests/archive/ --shard 2/2" }
+          - { node: 24, command: npm run test:all -- --file examples/installation }
     steps:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
+          # Some tests run earlier versions.
+          fetch-depth: 0
       - uses: actions/setup-node@v5
         with:
-          node-version-file: .node-version
-          cache: npm
-      # The package prometheus has promtool, which tests the alerts.
-      - run: sudo apt-get update && sudo apt-get install --yes --no-install-recommends prometheus shellcheck
-      - run: npm ci
-      - run: npm run lint
-      - run: npm run typecheck
-      - run: npm run test:unit
+          node-version: ${{ matrix.node }}
+      - uses: actions/setup-go@v6
+        with:
+          go-version: stable
+          cache: false
+      # The built-in cluster needs root, and with CI=true a skipped tier fails.
+      - run: sudo env "PATH=$PATH" CI=true ${{ matrix.command }}
 
-  check:
-    name: Check on Kubernetes ${{ matrix.kubernetes }}
+  kind:
+    name: Without root, on Kubernetes ${{ matrix.kubernetes }}
     runs-on: ubuntu-24.04
     timeout-minutes: 45
     strategy:
       fail-fast: false
       matrix:
-        # The oldest and newest versions in docs/production.md. The images belong to the release of kind below.
-        kubernetes: [1.33.7, 1.35.0]
+        # The oldest and newest versions in docs/production.md.
+        kubernetes: [1.33.7, 1.37.0]
+    env:
+      KIND_IMAGE: kindest/node:v${{ matrix.kubernetes }}
     steps:
       - uses: actions/checkout@v5
         with:
@@ -49,16 +61,10 @@ jobs:
         with:
           node-version-file: .node-version
           cache: npm
-      # Without a command, this only installs the CLI.
-      - uses: pulumi/actions@v6
-      - uses: helm/kind-action@v1
-        with:
-          version: v0.31.0
-          cluster_name: check
-          node_image: kindest/node:v${{ matrix.kubernetes }}
-          kubectl_version: v${{ matrix.kubernetes }}
-      - run: npm ci
-      - run: npx --no-install etcd-cluster check --context kind-check
+      - run: npm run up
+      - run: npm run shell -- etcd-cluster doctor
+      - run: npm run down
+      - run: npm run test:check
       - if: failure()
         uses: actions/upload-artifact@v4
         with:
