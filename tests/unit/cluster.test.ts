@@ -183,7 +183,7 @@ describe("EtcdCluster", () => {
             namespace: "default",
             storageSize: "1Gi",
             storageSelector: { a: "b" },
-            version: "3.6.16",
+            version: "3.6.x",
             tls: "generated",
             clusterDomain: "cluster.local",
             marker: "without data of Pulumi",
@@ -384,7 +384,7 @@ describe("EtcdCluster's arguments", () => {
         const [cluster, registered] = await registerCluster({ replicas: 5 }, {}, true);
         assert.equal(await isKnown(cluster.rootPassword), false);
         assert.equal(await isKnown(cluster.initialClusterToken), false);
-        assert.equal(registered.length, 39);
+        assert.equal(registered.length, 40);
         assert.equal((await valueOf(cluster.endpoints)).length, 5);
     });
 });

@@ -13,12 +13,15 @@ export function selectImages(args: EtcdClusterArgs, defaults: pulumi.Input<Defau
     const byDefault = (key: keyof DefaultImages): pulumi.Input<string> => derive(defaults, (plain) => plain[key]);
     const version = selectVersion(args, byDefault("version"));
     const etcd = derive(version, (plain) => `${ETCD_REPOSITORY}:v${plain}`);
+    // If one field of `backup` is an Output, the validation has turned the whole object into one.
+    const fromBackup = (field: "image" | "nodeImage", fallback: pulumi.Input<string>): pulumi.Input<string> =>
+        derive({ backup: args.backup, fallback }, (plain) => plain.backup?.[field] ?? plain.fallback);
     return {
         version,
         etcd: args.image ?? mirrored(args, etcd),
         kubectl: args.kubectlImage ?? mirrored(args, byDefault("kubectl")),
-        rclone: args.backup?.image ?? mirrored(args, byDefault("rclone")),
-        node: args.backup?.nodeImage ?? mirrored(args, byDefault("node")),
+        rclone: fromBackup("image", mirrored(args, byDefault("rclone"))),
+        node: fromBackup("nodeImage", mirrored(args, byDefault("node"))),
     };
 }
 

@@ -14,6 +14,7 @@ import { networkPolicy } from "../../../components/etcd-cluster/network/policies
 import { hashOf, scriptsFor } from "../../../components/etcd-cluster/shared/scripts";
 import type { Plain } from "../../../components/etcd-cluster/util/unresolved";
 import { problemsOf } from "../../../components/etcd-cluster/validation/validate";
+import { normalized } from "../../../components/etcd-cluster/validation/normalize";
 import { validated } from "../../support/unit/validation";
 import { optionsOf } from "../../support/unit/options";
 
@@ -180,7 +181,7 @@ describe("scheduled backups", () => {
 
     it("merge the retention settings with the defaults, and accept numbers as strings", () => {
         const { backup } = TO_S3;
-        const keepOf = (keep: any) => optionsOf({ backup: { ...backup!, keep } }).backup!.keep;
+        const keepOf = (keep: any) => optionsOf(normalized({ backup: { ...backup!, keep } })).backup!.keep;
         assert.deepEqual(keepOf(undefined), { last: 6, hourly: 24, daily: 7, weekly: 4 });
         assert.deepEqual(keepOf({ last: "2", weekly: 0 }), { last: 2, hourly: 24, daily: 7, weekly: 0 });
         const publish = steps(TO_S3)

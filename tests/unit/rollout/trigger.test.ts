@@ -114,7 +114,10 @@ describe("the version output", () => {
             {},
         ];
         for (const rolledOut of stages) {
-            const job = { status: { succeeded: 1 }, metadata: { annotations: targetAnnotation(resolve(rolledOut)) } };
+            const job = {
+                status: { succeeded: 1 },
+                metadata: { annotations: targetAnnotation(resolve({ ...rolledOut, version: "3.6.16" })) },
+            };
             for (const desired of stages) {
                 const [cluster] = await registerCluster(desired, { "kubernetes:batch/v1:Job": job });
                 assert.equal(await valueOf(cluster.version), desired === rolledOut ? "3.6.16" : undefined);

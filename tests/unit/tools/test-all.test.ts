@@ -168,8 +168,8 @@ describe("test:all", function () {
             .flatMap(
                 (file) => fs.readFileSync(path.join(CHECKOUT, file), "utf8").match(/(?<=process\.env\.)\w+/g) ?? [],
             );
-        // The runner sets these, or they only select tests or add output.
-        const neutral = /^(PATH|KUBECONFIG|RESULTS_KEY|PULUMI_.*|INTERRUPTIONS.*|MONITORING_CURVES)$/;
+        // The runner or the tests set these, or they only select tests or add output.
+        const neutral = /^(PATH|KUBECONFIG|WORK_DIR|RESULTS_KEY|PULUMI_.*|INTERRUPTIONS.*|MONITORING_CURVES)$/;
         assert.ok(read.includes("ARCHIVE_SEEDS"));
         assert.deepEqual(
             read.filter((name) => !SWITCHES.test(name) && !neutral.test(name)),
