@@ -4,7 +4,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { EtcdClusterArgs } from "./args";
 import { backupLocation, registerBackups, registerBackupSchedule, registerRestore } from "./backup";
 import { registerClients } from "./clients";
-import { input, resolved } from "./config/options";
+import { input, resolved, type Options } from "./config/options";
 import { registerCredentials } from "./credentials";
 import { registerDefragmentation } from "./defrag";
 import { registerDefaultImages } from "./images/select";
@@ -88,9 +88,12 @@ export class EtcdCluster extends pulumi.ComponentResource {
         validate(args);
         const awaited = awaitArguments(args);
         const checked = checkedArguments(args, awaited);
-        // It needs the context, which exists once the constructor has returned.
-        const defaultImages = Promise.resolve().then(() => registerDefaultImages(context));
-        const options = optionsFrom(args, checked, defaultImages);
+        // The default images come from a child, which exists once the constructor has returned.
+        const options: Options = optionsFrom(
+            args,
+            checked,
+            Promise.resolve().then(() => defaultImages),
+        );
         const history = watchHistory(name);
         const children = trackChildren(name);
         const dryRuns = watchDryRuns(name);
@@ -125,6 +128,7 @@ export class EtcdCluster extends pulumi.ComponentResource {
             return warnIfRendering(this);
         });
 
+        const defaultImages = registerDefaultImages(context);
         const credentials = registerCredentials(context, args);
         const token = credentials.initialClusterToken;
         const recovery = registerRecoveryRequest(context);

@@ -27,7 +27,8 @@ const SITUATIONS: Record<string, Situation> = {
             const before = await readStage(chart);
             const killer = killedAfterChange(chart.stack, changes);
             const { stdout, stderr } = await run(killer.stack, line);
-            assert.ok(killer.hasKilled() && changes < MOST_CHANGES, stderr + stdout);
+            // A run that skips finished steps may need fewer calls than that.
+            assert.ok(killer.hasKilled() ? changes < MOST_CHANGES : await isDone(), stderr + stdout);
             changes = before === (await readStage(chart)) ? changes + 1 : 1;
         }
     },
