@@ -57,7 +57,7 @@ describe("immutable inputs", () => {
             namespace: "default",
             storageSize: "1Gi",
             storageSelector: {},
-            version: "3.6.16",
+            version: "3.6.x",
             marker: "without data of Pulumi",
             claims: "of the claim template is remembered",
             knownDowngrade: true,
