@@ -12,11 +12,17 @@ import { explore } from "./explore";
 import { shell } from "./shell";
 import { up } from "./up";
 
-/** npm consumes an option that does not follow two dashes, and passes on only its value. */
+/** npm consumes an option that does not follow two dashes, and passes on at most its value. */
 const HINT = "Nothing was done. Put options after two dashes: npm run down -- --context NAME. `-- --help` lists them.";
 
 export function createProgram(): Command {
     const program = new Command("npm run").enablePositionalOptions().showHelpAfterError(HINT);
+    program.hook("preAction", () => {
+        const consumed = ["context", "kind", "stack"].find((option) => process.env[`npm_config_${option}`]);
+        if (consumed) {
+            program.error(`error: npm has taken --${consumed} for itself`);
+        }
+    });
     addClusterCommands(program);
     addTestCommands(program);
     return program;

@@ -49,7 +49,10 @@ async function open(target: Target, start: boolean): Promise<Session> {
         if (start) {
             await createKindCluster(target.directory, "To use your own cluster instead: npm run up -- --context NAME");
         }
-        const { context, kubeconfig, kubectl } = await openKindCluster(target.directory);
+        const { context, kubeconfig, kubectl } = await openKindCluster(
+            target.directory,
+            "npm run down -- --kind && npm run up -- --kind",
+        );
         const stack = await openStack(target.directory, kubeconfig, [], [path.dirname(kubectl)]);
         return { target, context, stack, enter: [] };
     }

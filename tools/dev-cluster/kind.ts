@@ -30,8 +30,6 @@ const CONFIG = {
     kubeadmConfigPatches: [JSON.stringify({ kind: "KubeletConfiguration", failCgroupV1: false })],
 };
 
-const START_OVER = "To start over with a new cluster: npm run down -- --kind && npm run up -- --kind";
-
 const identityFile = (directory: string): string => path.join(directory, "kind.json");
 const kubeconfigFile = (directory: string): string => path.join(directory, "kubeconfig");
 
@@ -63,11 +61,11 @@ export async function createKindCluster(directory: string, alternative: string):
     fs.renameSync(draft, kubeconfigFile(directory));
 }
 
-/** Also starts the node, which may be stopped after a reboot. */
-export async function openKindCluster(directory: string): Promise<KindCluster> {
+/** Also starts the node, which may be stopped after a reboot. `startOver` is the command that replaces a broken cluster. */
+export async function openKindCluster(directory: string, startOver: string): Promise<KindCluster> {
     const kubeconfig = kubeconfigFile(directory);
     if (!fs.existsSync(kubeconfig)) {
-        throw new Error("the kind cluster is not ready. Run `npm run up` to create it.");
+        throw new Error("the kind cluster is not ready. Run `npm run up -- --kind` to create it.");
     }
     const { name, engine } = await readIdentity(directory);
     const kubectl = (await resolveTools(["kubectl"])).kubectl!;
@@ -79,7 +77,9 @@ export async function openKindCluster(directory: string): Promise<KindCluster> {
             limit: 180,
         });
     } catch (error) {
-        throw new Error(`the kind cluster ${name} does not run: ${(error as Error).message}\n${START_OVER}`);
+        throw new Error(
+            `the kind cluster ${name} does not run: ${(error as Error).message}\nTo start over with a new cluster: ${startOver}`,
+        );
     }
     return { context: `kind-${name}`, kubeconfig, kubectl };
 }

@@ -1,12 +1,20 @@
 /** File locks between runs. A lock belongs to a live process, so a lock left by a killed run is taken over. */
+import { execFileSync } from "child_process";
 import * as fs from "fs";
 import * as path from "path";
 
 import { say } from "./progress";
 
-/** The start time of a process, in clock ticks. Together with the PID it identifies the process uniquely. */
+/** The start time of a process. Together with the PID it identifies the process uniquely. */
 function startTime(pid: number | string): string | undefined {
     try {
+        if (process.platform === "darwin") {
+            const env = { LC_ALL: "C", TZ: "UTC" };
+            return execFileSync("/bin/ps", ["-o", "lstart=", "-p", String(pid)], { env, encoding: "utf8" }).replace(
+                /\s/g,
+                "",
+            );
+        }
         // The second field is the program's name and may contain spaces, so count from its closing parenthesis.
         return fs
             .readFileSync(`/proc/${pid}/stat`, "utf8")
@@ -20,7 +28,7 @@ function startTime(pid: number | string): string | undefined {
 /** "<pid> <start time>", which distinguishes a process from a later one with the same PID. */
 export const identityOf = (pid: number) => `${pid} ${startTime(pid) ?? ""}`;
 
-/** Whether the process with that identity is still running. Without /proc, only the PID is checked. */
+/** Whether the process with that identity is still running. On Windows, only the PID is checked. */
 export function isAlive(owner: string): boolean {
     const [pid = "", started] = owner.split(" ");
     try {
@@ -28,7 +36,7 @@ export function isAlive(owner: string): boolean {
     } catch {
         return false;
     }
-    return process.platform !== "linux" || startTime(pid) === started;
+    return (startTime(pid) ?? "") === started;
 }
 
 /** Runs `work` while holding the lock `file`. Waits while another live process holds it, and reports that once. */

@@ -10,7 +10,7 @@ import type { Prepared, Tier } from "./tier";
 
 async function prepare(work: string): Promise<Prepared> {
     await createKindCluster(work, "For the tests that need no cluster: npm run test:unit");
-    const { context, kubeconfig, kubectl } = await openKindCluster(work);
+    const { context, kubeconfig, kubectl } = await openKindCluster(work, "npm run test:check");
     // The check brings its own state and passphrase.
     const env = withTools({ kubectl }, await pulumiEnvironment(work, ""));
     const argv = [process.execPath, path.join(CHECKOUT, "cli/bin/etcd-cluster"), "check", "--context", context];

@@ -23,6 +23,9 @@ export function sandboxUnavailable(): string | undefined {
     if (process.platform !== "linux") {
         return `the script tests need Linux namespaces; this is ${process.platform}`;
     }
+    if (__dirname.startsWith(`${SANDBOX_ROOT}/`)) {
+        return `the script tests mount over ${SANDBOX_ROOT}, so the checkout must be elsewhere`;
+    }
     // Skip sandbox.sh: it needs busybox, which may not be installed yet.
     const attempt = spawnSync("unshare", [...namespaces(), "true"], { encoding: "utf8", timeout: 20_000 });
     if (attempt.status === 0) {

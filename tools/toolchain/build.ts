@@ -133,7 +133,7 @@ async function requireGo(name: string): Promise<void> {
     if (!(Number(minor) >= MIN_GO_MINOR)) {
         const found = version && ` Found: ${version.trim()}.`;
         throw new Error(
-            `${name} is not on PATH and was not downloaded. If a download failed above, check your connection and run this again. Building it instead needs Go 1.${MIN_GO_MINOR} or later (https://go.dev/dl/).${found}`,
+            `${name} is not on PATH and was not downloaded. Building it needs Go 1.${MIN_GO_MINOR} or later (https://go.dev/dl/).${found}`,
         );
     }
 }

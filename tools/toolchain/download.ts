@@ -13,6 +13,7 @@ import { systemTools } from "./packages";
 
 const TIMEOUT_MS = 8_000;
 const REMEMBER_MS = 6 * 3600_000;
+const RETRY = "If this stops the command, run it again, or download the program yourself and put it on PATH.";
 
 /** Whether `site` was recently unreachable. */
 export function isKnownUnreachable(site: string): boolean {
@@ -44,7 +45,9 @@ export async function download(archives: Archive[], programs: string[], director
         for (const [index, archive] of archives.entries()) {
             const name = path.posix.basename(archive.url);
             const fetched = await step(`downloading ${name} from ${sites[index]}`, (report) =>
-                fetchArchive(archive, report).catch((error: Error) => say(`  cannot download it: ${error.message}`)),
+                fetchArchive(archive, report).catch((error: Error) =>
+                    say(`  cannot download ${archive.url}: ${error.message}\n  ${RETRY}`),
+                ),
             );
             if (!fetched) {
                 rememberUnreachable(sites[index]!);

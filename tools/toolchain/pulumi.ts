@@ -70,11 +70,17 @@ async function missing(pulumi: string, home: string, env: NodeJS.ProcessEnv): Pr
     if (!fs.existsSync(path.join(path.dirname(fs.realpathSync(pulumi)), host)) && !onPath(host)) {
         programs.push(host);
     }
+    // An official CLI was downloaded, so a failure was probably temporary.
+    const shouldTry = () => !programs.includes(host) || !isKnownUnreachable(PROVIDER_SITE);
     for (const provider of PROVIDERS) {
         const program = `pulumi-resource-${provider}`;
         const version = sdkVersion(provider);
         const installed = path.join(home, "plugins", `resource-${provider}-v${version}`, program);
-        if (!onPath(program) && !fs.existsSync(installed) && !(await install(pulumi, provider, version, env))) {
+        if (
+            !onPath(program) &&
+            !fs.existsSync(installed) &&
+            !(shouldTry() && (await install(pulumi, provider, version, env)))
+        ) {
             programs.push(program);
         }
     }
@@ -89,9 +95,6 @@ function sdkVersion(provider: string): string {
 
 /** Downloads a provider with `pulumi plugin install`. Returns false if that fails. */
 async function install(pulumi: string, provider: string, version: string, env: NodeJS.ProcessEnv): Promise<boolean> {
-    if (isKnownUnreachable(PROVIDER_SITE)) {
-        return false;
-    }
     const argv = [pulumi, "plugin", "install", "resource", provider, `v${version}`, "--non-interactive"];
     return withLock(cacheDirectory("pulumi-home.lock"), "the provider download", async () => {
         // No timeout: a slow download must not end with stand-ins on the user's cluster.

@@ -144,9 +144,7 @@ describe("normalizing", () => {
 
     it("is the identity on valid values", () => {
         for (const [key, { good, together = [] }] of Object.entries(CASES)) {
-            [...good, ...together].forEach((value) =>
-                assert.deepEqual(normalized({ [key]: value }), { [key]: value }),
-            );
+            [...good, ...together].forEach((value) => assert.deepEqual(normalized({ [key]: value }), { [key]: value }));
         }
         // JSON also compares the order of keys, which is hashed into names.
         const property = fc.property(arbitraryArgs, (args) => {

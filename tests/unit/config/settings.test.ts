@@ -118,4 +118,16 @@ describe("settings", () => {
             }
         }
     });
+
+    it("do not take a valid 0 for an unset key", () => {
+        const ambiguous = EACH_SETTING.filter(
+            ([, setting]) =>
+                setting.kind === "integer" && setting.check(0) && setting.default === undefined && !setting.unset,
+        );
+        assert.deepEqual(
+            ambiguous.map(([key]) => key),
+            [],
+            "give these settings unset: -1",
+        );
+    });
 });

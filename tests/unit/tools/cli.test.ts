@@ -58,6 +58,15 @@ describe("the command line", () => {
         assert.deepEqual(shell.args, ["kubectl", "get", "events", "-A", "--context", "other"]);
     });
 
+    it("refuses to go on without an option that npm has consumed whole", () => {
+        process.env.npm_config_context = "mine";
+        try {
+            assert.throws(() => typed("down"), /npm has taken --context/);
+        } finally {
+            delete process.env.npm_config_context;
+        }
+    });
+
     it("refuses what it would have to ignore, such as the value of an option that npm has consumed", () => {
         assert.throws(() => typed("down mine"), /too many arguments/);
         assert.throws(() => typed("test:all 1/2"), /too many arguments/);

@@ -57,7 +57,7 @@ describe("the kind cluster", () => {
         stub("docker", "");
         stubKind(137);
         await assert.rejects(create());
-        await assert.rejects(openKindCluster(directory), /npm run up/);
+        await assert.rejects(openKindCluster(directory, "npm run down"), /npm run up/);
         stubKind(0);
         await create();
         assert.match(calls(), /^docker create (\S+)\ndocker delete \1\ndocker create \S+\n$/);
@@ -66,6 +66,6 @@ describe("the kind cluster", () => {
     it("names the way out if someone else has deleted it", async () => {
         stub("docker", '[ $1 != start ] || { echo "No such container" >&2; exit 1; }');
         await create();
-        await assert.rejects(openKindCluster(directory), /No such container\n.*npm run down/);
+        await assert.rejects(openKindCluster(directory, "npm run down"), /No such container\n.*npm run down/);
     });
 });

@@ -9,7 +9,7 @@ import { allMutants } from "../../../tools/test-runner/mutations";
 import { explanations, stale } from "../../../tools/test-runner/mutations/explained";
 import { findGuards } from "../../../tools/test-runner/mutations/guards";
 import { instrument } from "../../../tools/test-runner/mutations/instrument";
-import { type Mutant, mutantsOf } from "../../../tools/test-runner/mutations/mutants";
+import { mutantsOf } from "../../../tools/test-runner/mutations/mutants";
 import { summarize } from "../../../tools/test-runner/mutations/report";
 import { parse } from "../../../tools/test-runner/mutations/syntax";
 import { scripts, testFiles } from "../../../tools/test-runner/mutations/files";

@@ -76,7 +76,12 @@ export class Runner {
     }
 
     private start(): ChildProcess {
-        const node = [process.execPath, "--require", "tsx/cjs", path.join(CHECKOUT, "tests/support/shell/mutation-worker.ts")];
+        const node = [
+            process.execPath,
+            "--require",
+            "tsx/cjs",
+            path.join(CHECKOUT, "tests/support/shell/mutation-worker.ts"),
+        ];
         const [command, ...args] = sandboxCommand(node);
         const env = { ...this.env, SCRIPTS_UNDER_TEST: this.scripts };
         const worker = spawn(command!, args, { cwd: CHECKOUT, env, stdio: ["ignore", "ignore", "inherit", "ipc"] });
