@@ -1,6 +1,6 @@
 /** Which tiers `npm test` and `npm run test:all` run, and in which order. */
 import { check } from "./check-tier";
-import type { Plan } from "./tier";
+import type { Lane, Plan } from "./tier";
 import * as tiers from "./tiers";
 
 /** The files of tests/scripts that `npm test` runs on every commit. `npm run test:all` runs the others. */
@@ -9,17 +9,16 @@ const CORE_SCRIPTS: string[] = ["bootstrap", "loss", "backup-restore"];
 /** Where the journey cannot run, the check on kind takes its place. */
 const needsKind = tiers.journey.unavailable() !== undefined;
 
+/** Nothing takes longer than the journey, so it does not wait for the unit tests. */
+const LANES: Lane[] = [[tiers.journey], [tiers.unit], [tiers.coreScripts(CORE_SCRIPTS), tiers.interruptions, tiers.explore]];
+
 export const PLAN: Plan = {
     gate: [
         [tiers.lint, tiers.tarball],
         [tiers.typecheck, tiers.functions],
     ],
-    // Nothing takes longer than the journey, so it does not wait for the unit tests.
-    rest: [
-        [tiers.journey, ...(needsKind ? [check] : [])],
-        [tiers.unit],
-        [tiers.coreScripts(CORE_SCRIPTS), tiers.interruptions, tiers.explore],
-    ],
+    // Other tests beside it would starve the kind node of CPU on a small machine.
+    rest: needsKind ? [[...LANES.flat(), check]] : LANES,
     extended: [
         tiers.scripts,
         tiers.archive,

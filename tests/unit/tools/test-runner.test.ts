@@ -1,7 +1,7 @@
 // Tests the runner: the gate runs first and the other lanes in parallel. Whatever fails in one tier, the others still
 // run, everything is cleaned up, and the last line has the totals.
 import assert from "node:assert/strict";
-import { spawn } from "child_process";
+import { spawn, spawnSync } from "child_process";
 import * as fs from "fs";
 import * as os from "os";
 import * as path from "path";
@@ -50,11 +50,8 @@ async function written<T>(work: () => Promise<T>): Promise<{ out: string; said: 
     }
 }
 
-/** Whether the process is running. A zombie has an empty command line. */
-const lives = (pid: number) => {
-    const file = `/proc/${pid}/cmdline`;
-    return fs.existsSync(file) && fs.readFileSync(file, "utf8") !== "";
-};
+/** Whether the process is running. A zombie has the state Z. */
+const lives = (pid: number) => /^\s*[^\sZ]/.test(spawnSync("ps", ["-o", "stat=", "-p", String(pid)]).stdout.toString());
 
 const runOf = (plan: Plan, names: string[] = [], grep?: string) => written(() => runTests(names, grep, plan));
 
