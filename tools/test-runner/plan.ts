@@ -10,7 +10,11 @@ const CORE_SCRIPTS: string[] = ["bootstrap", "loss", "backup-restore"];
 const needsKind = tiers.journey.unavailable() !== undefined;
 
 /** Nothing takes longer than the journey, so it does not wait for the unit tests. */
-const LANES: Lane[] = [[tiers.journey], [tiers.unit], [tiers.coreScripts(CORE_SCRIPTS), tiers.interruptions, tiers.explore]];
+const LANES: Lane[] = [
+    [tiers.journey],
+    [tiers.unit],
+    [tiers.coreScripts(CORE_SCRIPTS), tiers.interruptions, tiers.explore],
+];
 
 export const PLAN: Plan = {
     gate: [
