@@ -34,6 +34,14 @@ export async function migrateBack(options: ProcedureOptions): Promise<number> {
 /** The user has created this stack, so the user destroys it. */
 async function undoJoin(cluster: Cluster, options: ProcedureOptions, stack?: Stack): Promise<number> {
     const view = await readView(cluster);
+    const destruction = stack && `pulumi destroy --stack ${quoted(stack.name!)}`;
+    // Without pods, nothing shows that the members have left. If they have not, their protection refuses the destroy.
+    if (Number(view.state?.["old-members"]) > 0 && !view.statefulSet && !view.members.some(({ pod }) => pod)) {
+        throw new Refusal(
+            `${cluster.name} has no StatefulSet and no pods. If an earlier migrate back has deleted them, only the cleanup remains. Otherwise, pulumi up --refresh brings them back.`,
+            destruction,
+        );
+    }
     if (joinedUrls(view).length === 0) {
         throw new Refusal(
             `${cluster.name} has not joined another cluster. To undo a copy, run this in the directory and with the stack of migrate from.`,
@@ -48,8 +56,8 @@ async function undoJoin(cluster: Cluster, options: ProcedureOptions, stack?: Sta
         await stack?.unprotect();
         await deleteAll(cluster, "pods");
         const deletion = cluster.kubectlCommand(`delete pvc -l ${selectorOf(cluster.name)}`);
-        const next = stack
-            ? `pulumi destroy --stack ${quoted(stack.name!)} && ${deletion}`
+        const next = destruction
+            ? `${destruction} && ${deletion}`
             : `remove the EtcdCluster from your program, and run pulumi up and the pulumi state unprotect commands that it prints. Then: ${deletion}`;
         return { value: { finished: true, next }, text: `The old cluster serves alone again. To clean up: ${next}` };
     });

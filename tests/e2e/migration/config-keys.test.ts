@@ -27,7 +27,9 @@ describe("a cluster that is migrated with config keys", function () {
     });
 
     it("serves alone again after migrate back and the cleanup that it prints", async () => {
-        await chart.run(/To clean up: (.*)/.exec(await typed(chart.stack, back))![1]!, 0);
+        const cleanup = /To clean up: (.*)/.exec(await typed(chart.stack, back))![1]!;
+        await assert.rejects(typed(chart.stack, back), /only the cleanup remains.*pulumi destroy --stack/s);
+        await chart.run(cleanup, 0);
         assert.deepEqual(await chart.memberNames(), [`${NAME}-0`]);
         await chart.application.worksAt(chart.endpoint);
     });
