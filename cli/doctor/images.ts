@@ -5,7 +5,9 @@ import { DEFAULT_IMAGES, ETCD_REPOSITORY, FORMAT_5_IMAGES } from "../../componen
 
 export function suggestImages(pods: (V1PodSpec | undefined)[]): string[] {
     const containers = pods.flatMap((pod) => [...(pod?.initContainers ?? []), ...(pod?.containers ?? [])]);
-    const find = (name: string): string | undefined => containers.find(({ image }) => image?.endsWith(name))?.image;
+    // With its old digest, a new tag would still pull the old image.
+    const images = containers.map(({ image }) => image?.split("@")[0]);
+    const find = (name: string): string | undefined => images.find((image) => image?.endsWith(name));
     // `imageRegistry` does not apply to an image that is set, so the suggestion keeps the mirror's prefix.
     const update = (role: "kubectl" | "rclone" | "node", advice: string): string | undefined => {
         const image = find(FORMAT_5_IMAGES[role])?.replace(FORMAT_5_IMAGES[role], DEFAULT_IMAGES[role]);
@@ -13,7 +15,7 @@ export function suggestImages(pods: (V1PodSpec | undefined)[]): string[] {
     };
     return [
         find(`${ETCD_REPOSITORY}:v${FORMAT_5_IMAGES.version}`) &&
-            `Get etcd's security fixes: set version to ${DEFAULT_IMAGES.version}, and change the tag of image if you have set that.`,
+            `Get etcd's security fixes: set version to ${DEFAULT_IMAGES.version}, and change the tag and any digest of image if you have set that.`,
         update("kubectl", "On Kubernetes 1.35 or later, update kubectl: set kubectlImage"),
         update("rclone", "Get rclone's security fixes: set backup.image"),
         update("node", "Get the security fixes of Node.js: set backup.nodeImage"),

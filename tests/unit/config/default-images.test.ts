@@ -47,4 +47,9 @@ describe("the default images", () => {
         assert.deepEqual(updated, await deployedImages({ imageRegistry }, recorded));
         assert.deepEqual(suggestions(updated), []);
     });
+
+    it("get the same advice when they are pinned by digest", async () => {
+        const images = await deployedImages({});
+        assert.deepEqual(suggestions(images.map((image) => `${image}@sha256:${"0".repeat(64)}`)), suggestions(images));
+    });
 });
