@@ -49,7 +49,8 @@ export async function createKindCluster(directory: string, alternative: string):
     const engine = await findEngine(engines, alternative);
     await resolveTools(["kind", "kubectl"]);
     const identity = { name: `etcd-${randomBytes(4).toString("hex")}`, engine };
-    fs.writeFileSync(identityFile(directory), JSON.stringify(identity));
+    fs.writeFileSync(`${identityFile(directory)}.new`, JSON.stringify(identity));
+    fs.renameSync(`${identityFile(directory)}.new`, identityFile(directory));
     const draft = `${kubeconfigFile(directory)}.new`;
     const options = ["--kubeconfig", draft, "--config=-", "--wait=5m", ...(image ? ["--image", image] : [])];
     await step(`creating the kind cluster ${identity.name} with ${engine}`, (report) =>

@@ -166,7 +166,7 @@ describe("mutants of the scripts", () => {
             tryMutant(mutant!, among, {
                 run: async (_, changed) => ({ units, ...(fails(changed !== undefined) && { failure }) }),
             });
-        assert.deepEqual(await tried((isBroken) => isBroken), { result: "caught", by: "a", file: "x.test.ts" });
+        assert.deepEqual(await tried((isBroken) => isBroken), { result: "caught", by: "a" });
         assert.deepEqual(await tried(() => false), { result: "survived" });
         assert.deepEqual(await tried(() => true, []), { result: "not covered" });
         await assert.rejects(

@@ -5,9 +5,8 @@ import type { Question, Runner } from "./runner";
 
 export interface Outcome {
     result: "caught" | "survived" | "not covered";
-    /** The test that failed, and its file. */
+    /** The test that failed. */
     by?: string;
-    file?: string;
     /** The test failed because a shell did not finish. */
     timedOut?: true;
 }
@@ -53,7 +52,6 @@ export async function tryMutant(mutant: Mutant, units: FileUnit[], runner: Pick<
             return {
                 result: "caught",
                 by: failure.title,
-                file: unit.file,
                 ...(failure.timedOut && { timedOut: true }),
             };
         }
