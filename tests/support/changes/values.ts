@@ -1,5 +1,6 @@
 // The values between which each setting is changed. A setting without an entry is a type error.
 import type { Key, PlainArgs } from "../../../components/etcd-cluster/config/setting";
+import { DEFAULT_IMAGES } from "../../../components/etcd-cluster/images/defaults";
 import { BACKUP_NAME } from "../unit/configurations";
 
 export interface Values {
@@ -48,7 +49,8 @@ export const VALUES: Record<Key, Values> = {
     version: of("3.7.3", "3.7.4"),
     allowVulnerableVersion: ON,
     allowDowngrade: ON,
-    image: of("first.example/etcd:v3.6.16", "second.example/etcd:v3.6.16"),
+    // Another tag would change the version too.
+    image: of(`first.example/etcd:v${DEFAULT_IMAGES.version}`, `second.example/etcd:v${DEFAULT_IMAGES.version}`),
     toolboxImage: of("first.example/busybox:1.37.0", "second.example/busybox:1.37.0"),
     kubectlImage: of("first.example/kubectl:1", "second.example/kubectl:1"),
     imagePullPolicy: of("Always", "Never"),
