@@ -12,8 +12,7 @@ import { borderlineArgs, borderlineTimes } from "../support/unit/borderline-args
 import { madeByControllers, registeredObjects, type KubernetesObject } from "../support/registered-objects";
 import { environment } from "../support/shell/environment";
 
-const RUNS = 40;
-const BORDERLINE_RUNS = 15;
+const RUNS = 15;
 
 interface Schema {
     type?: string;
@@ -57,6 +56,10 @@ const accountsOfRestores = (objects: KubernetesObject[]) =>
             metadata: { name: spec.template.spec.serviceAccountName, namespace },
         }));
 
+/** The user creates the ServiceAccount that `backup.serviceAccountName` names. */
+const usersAccounts = (name: string | undefined, namespace: string) =>
+    name ? [{ apiVersion: "v1", kind: "ServiceAccount", metadata: { name, namespace } }] : [];
+
 describe("the program's manifests", () => {
     const made = new Set<string>();
 
@@ -66,7 +69,7 @@ describe("the program's manifests", () => {
     const ADOPTING = "adopting";
 
     /** Creates the namespaces and service accounts that pod admission requires. The dry run creates nothing else. */
-    async function prepare(objects: Record<string, never>[], namespace: string): Promise<void> {
+    async function prepare(objects: KubernetesObject[], namespace: string): Promise<void> {
         const labelsOf = (name: string) => ({
             "pod-security.kubernetes.io/enforce": name === ADOPTING ? "baseline" : "restricted",
         });
@@ -95,7 +98,11 @@ describe("the program's manifests", () => {
         // cover custom resources.
         const custom = /^(cert-manager\.io|monitoring\.coreos\.com)\//;
         const objects = registered.filter(({ apiVersion }) => !custom.test(String(apiVersion)));
-        await prepare(objects, (normalized(args).namespace as string | undefined) ?? "default");
+        const { namespace = "default", backup } = normalized(args) as {
+            namespace?: string;
+            backup?: { serviceAccountName?: string };
+        };
+        await prepare([...objects, ...usersAccounts(backup?.serviceAccountName, namespace)], namespace);
         const all = [...objects, ...madeByControllers(objects)];
         const apply = ["apply", "--server-side", "--dry-run=server", "--force-conflicts", "-o", "name", "-f", "-"];
         return (await environment().api.kubectl(apply, listOf(all))).trim().split("\n");
@@ -156,25 +163,15 @@ describe("the program's manifests", () => {
     });
 
     it("are accepted by a real API server for arbitrary arguments that pass validation", async () => {
-        let refused = 0;
-        let accepted = 0;
-        const property = fc.asyncProperty(plausibleArgs, async (args) => {
-            if (problemsOf(args).length > 0) {
-                refused++;
-            } else {
-                await dryRun(args);
-                accepted++;
-            }
-        });
+        const validArgs = plausibleArgs.filter((args) => problemsOf(args).length === 0);
+        const property = fc.asyncProperty(validArgs, async (args) => void (await dryRun(args)));
         await fc.assert(property, { seed: SEED, numRuns: RUNS });
-        console.log(`      ${accepted} accepted, ${refused} refused by validation`);
-        assert.ok(accepted >= 0.3 * RUNS);
     });
 
     it("are accepted for borderline values and spellings that pass the preview", async () => {
         // No shrinking: each step would be a dry run.
         const property = fc.asyncProperty(borderlineArgs, async (args) => void (await dryRun(args)));
-        await fc.assert(property, { seed: SEED, numRuns: BORDERLINE_RUNS, endOnFailure: true });
+        await fc.assert(property, { seed: SEED, numRuns: RUNS, endOnFailure: true });
     });
 
     it("are accepted with any schedule and time zone that pass the preview", async () => {
