@@ -4,7 +4,7 @@
  * restarted.
  */
 import { format1DowngradeRefusal } from "../compat/format-1";
-import type { Guard } from "../config/guard";
+import type { Change, Guard } from "../config/guard";
 import { input, resolved } from "../config/options";
 import { DEFAULT_IMAGES } from "./defaults";
 
@@ -68,6 +68,13 @@ export function versionRefusals(versions: Versions): string[] {
 function minorIndex(version: unknown): number | undefined {
     const match = typeof version === "string" ? /^v?(\d+)\.(\d+)\./.exec(version) : null;
     return match ? Number(match[1]) * 1000 + Number(match[2]) : undefined;
+}
+
+/** Whether the update is known to change the version. A default is recorded without its patch, so any patch may be it. */
+export function changesVersion({ before, after, outputs }: Change): boolean {
+    const from = String(outputs.version ?? before.version);
+    const to = String(after.version);
+    return from.endsWith(".x") || to.endsWith(".x") ? minorIndex(from) !== minorIndex(to) : from !== to;
 }
 
 export const VERSION_GUARD: Guard = {

@@ -3,6 +3,7 @@ import { format1ResizeRefusal } from "../compat/format-1";
 import type { Change, Guard, Recorded } from "../config/guard";
 import { inputsOf } from "../config/options";
 import { parseQuantity } from "../config/quantity";
+import { changesVersion } from "../images/guards";
 import { confirmationOf, confirmCommand, placementOf, TARGET_KEYS, type StorageTarget } from "./target";
 
 const GUIDE = "See docs/operations.md, 'Change the storage class'.";
@@ -28,11 +29,12 @@ function changesOf(before: Recorded, after: Recorded, succeeded: boolean): strin
         .map(([key]) => `${key} changes from ${shown(before[key])} to ${shown(after[key])}`);
 }
 
-/** One message if the change is refused, otherwise none. `succeeded` refers to the last `pulumi up`. */
-function storageRefusals(before: Recorded, after: Recorded, succeeded: boolean): string[] {
+/** One message if the change is refused, otherwise none. */
+function storageRefusals(change: Change): string[] {
+    const { before, after, succeeded } = change;
     if (after.confirmStorageMigration !== undefined) {
         const starts = before.confirmStorageMigration !== after.confirmStorageMigration;
-        return starts && before.version !== after.version
+        return starts && changesVersion(change)
             ? [
                   "  version cannot change together with the volumes. Run pulumi up for one change, and then for the other.",
               ]
@@ -75,11 +77,11 @@ const sizeWarning = (change: Change): string | undefined =>
 export const STORAGE_GUARD: Guard = {
     record: (options) => inputsOf(options, [...TARGET_KEYS, "confirmStorageMigration"]),
     refusals: (change) => {
-        const { before, after, succeeded } = change;
+        const { before, after } = change;
         const tooOld = isResized(change)
             ? format1ResizeRefusal(before.claims, before.storageSize, after.storageSize)
             : undefined;
-        return [...storageRefusals(before, after, succeeded), ...(tooOld ? [tooOld] : [])];
+        return [...storageRefusals(change), ...(tooOld ? [tooOld] : [])];
     },
     warnings: (change) => {
         const { before, after } = change;
