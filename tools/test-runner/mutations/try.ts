@@ -24,14 +24,14 @@ export function unitsFor(mutant: Mutant, units: FileUnit[]): FileUnit[] {
 /** Groups units into growing batches. The first catches most mutants, and a survivor does not cost one run per test. */
 export function batches(units: FileUnit[]): FileUnit[][] {
     const result: FileUnit[][] = [];
-    let room = 0;
+    let remainingMs = 0;
     for (const unit of units) {
-        if (result.length === 0 || room < unit.milliseconds) {
+        if (result.length === 0 || remainingMs < unit.milliseconds) {
             result.push([]);
-            room = BATCH_MS * 2 ** (result.length - 1);
+            remainingMs = BATCH_MS * 2 ** (result.length - 1);
         }
         result.at(-1)!.push(unit);
-        room -= unit.milliseconds;
+        remainingMs -= unit.milliseconds;
     }
     return result;
 }
