@@ -70,7 +70,7 @@ describe("the commands", () => {
     });
 
     it("refuse a context that does not exist", async () => {
-        await assert.rejects(npm("up", "--context", "nobody"), /no (usable context|kubeconfig)/);
+        await assert.rejects(npm("up", "--context", "nobody"), /no (usable context|readable kubeconfig)/);
     });
 });
 
