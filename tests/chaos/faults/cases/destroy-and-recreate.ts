@@ -22,9 +22,12 @@ async function destroyed(world: World, lost: number[]): Promise<void> {
     }
 }
 
-/** Sets the value that the preview prints. */
+/** Sets the value that the preview prints. It prints none if an earlier case on this stack has confirmed the same PVCs. */
 async function confirmVolumes({ stack }: World): Promise<void> {
-    await typed(stack, printedKeepStep((await stack.preview()).text).replace(" && pulumi up", ""));
+    const { ok, text } = await stack.preview();
+    if (!ok) {
+        await typed(stack, printedKeepStep(text).replace(" && pulumi up", ""));
+    }
 }
 
 /** Runs `pulumi up` and refreshes the view, because the clients need the new CA and password. */
