@@ -6,6 +6,7 @@ import { findObject, desiredReplicas, type Member, type View } from "../cluster/
 import { wasNeverReady } from "./deadlines";
 import { SAFE, UNCHANGED, type Advice } from "./finding";
 import { keptPassword, otherCluster } from "./kept-volumes";
+import { adviseOnScheduling } from "./unschedulable";
 
 interface Case {
     view: View;
@@ -341,7 +342,11 @@ export const LESSER: Record<Exclude<Code, keyof typeof CAUSES>, Rule> = {
     "unready-v2-user": ["member-down", inspect(V2, "Find out who created the user before you delete it.")],
     unschedulable: [
         "member-unschedulable",
-        replace("Add or uncordon a node that fits. If the volume's node is gone for good, replace the member.", DOWN),
+        (found) => {
+            const advice =
+                "No node that fits can use its volume. If the volume or its node is gone for good, replace the member.";
+            return adviseOnScheduling(found.view, found.member, replace(advice, DOWN)(found));
+        },
     ],
     "wait-all-empty": [
         "member-down",

@@ -70,10 +70,9 @@ describe("etcd-cluster doctor on three nodes repairs", function () {
         assert.match((await diagnosed(stack, "no-quorum")).advice!, /etcd-cluster recover/);
         assert.equal((await cli(stack, `recover --yes --replace ${ordinalOf(survivor)}`)).status, 2);
         assert.equal((await cli(stack, `recover --yes --replace ${ordinalOf(lost[0]!)}`)).status, 4);
-        await cliOk(
-            stack,
-            `${/member replace \d/.exec((await diagnosed(stack, "member-unschedulable")).next)![0]} --yes`,
-        );
+        const { advice, next } = await diagnosed(stack, "member-unschedulable");
+        assert.match(next, /uncordon NODE$/);
+        await cliOk(stack, `${/gone for good.*(member replace \d)/.exec(advice!)![1]} --yes`);
         await view.complete(3);
     });
 });

@@ -222,6 +222,45 @@ describe("a member that stays down", () => {
         assert.match(first(pending(6), [warning("FailedMount", 'failed for volume "tls"')]).next, /restart 2/);
     });
 
+    describe("because no node takes its pod", () => {
+        const VOLUME = "2 node(s) didn't match PersistentVolume's node affinity";
+        function unschedulable(message: string, claim?: object) {
+            const reading = pending(1);
+            const stuck = reading.members[2]!;
+            stuck.pod!.status!.conditions = [
+                { type: "PodScheduled", status: "False", reason: "Unschedulable", message },
+            ];
+            stuck.claim = claim ?? stuck.claim;
+            return first(reading);
+        }
+
+        it("is replaced if its volume is the obstacle", () => {
+            assert.match(unschedulable(VOLUME).next, /member replace 2/);
+            assert.match(
+                unschedulable("1 node(s) unavailable due to one or more pvc(s) bound to non-existent pv(s)").next,
+                /member replace 2/,
+            );
+        });
+
+        it("keeps its volume if a node is cordoned, or all are full", () => {
+            const { advice, next } = unschedulable(`1 node(s) were unschedulable, ${VOLUME}`);
+            assert.match(next, /^kubectl .* uncordon NODE$/);
+            assert.match(advice!, /gone for good.*member replace 2/);
+            assert.match(unschedulable("3 Insufficient cpu").next, /describe nodes$/);
+        });
+
+        it("is not replaced again while its new PVC has no volume", () => {
+            for (const message of [
+                "1 node(s) were unschedulable",
+                "pod has unbound immediate PersistentVolumeClaims",
+            ]) {
+                const { advice, next } = unschedulable(message, { metadata: { name: "new" } });
+                assert.doesNotMatch(`${advice} ${next}`, /replace/);
+                assert.match(next, /uncordon NODE$|describe pvc new$/);
+            }
+        });
+    });
+
     it("is not explained by what happened before", () => {
         const earlier = [warning("FailedMount", MOUNT, "an earlier pod"), warning("FailedMount", MOUNT, "pod", 30)];
         assert.match(first(pending(6), earlier).problem, /cause is unknown/);
