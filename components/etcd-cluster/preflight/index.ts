@@ -157,7 +157,7 @@ export function preflight(name: string, context: () => Context): Extension {
         const metadata = await known<{ name: string; namespace: string }>(newInputs?.metadata);
         const api = metadata && (await connectTo(parent));
         const cause = api && (await tryRequest(explainFailure(api, metadata.namespace, metadata.name)));
-        // Without a resource, the error is among the stack's, which Pulumi prints last.
+        // Without a resource, the error is among the stack's, apart from the provider's lines about the Job.
         await (cause && pulumi.log.error(redacted(cause, await secrets)));
     });
     const byType: Record<string, Hooks> = {
