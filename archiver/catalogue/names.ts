@@ -35,6 +35,7 @@ export interface Manifest {
     etcdVersion?: string;
     namespace?: string;
     stack?: string;
+    reason?: string;
 }
 
 /** The UID of a base begins with this. By that, the retention of scheduled backups leaves it to the archiver. */

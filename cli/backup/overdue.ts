@@ -2,6 +2,7 @@
 import type { CoreV1Event, V1CronJob, V1Job, V1Pod } from "@kubernetes/client-node";
 
 import { nextRunOf } from "../../components/etcd-cluster/config/cron";
+import type { Cluster } from "../cluster/cluster";
 import { containerStatuses } from "../cluster/pods";
 import { jobEndCondition, findObject, type View } from "../cluster/view";
 import type { Finding } from "../doctor/finding";
@@ -63,6 +64,9 @@ function isOnTime({ objects }: View, job: V1Job, now: Date): boolean {
     return +now - createdAt(job) < (isRunning ? FINISH_MS : START_MS);
 }
 
+export const resumeScheduleCommand = (cluster: Cluster): string =>
+    cluster.kubectlCommand(`patch cronjob ${cluster.names.backup} --patch '{"spec":{"suspend":false}}'`);
+
 function explain(
     { cluster }: View,
     cronJob: V1CronJob,
@@ -75,12 +79,13 @@ function explain(
         return {
             cause: `The CronJob ${name} is suspended`,
             advice: "Once it is resumed, it makes up the last missed run.",
-            next: cluster.kubectlCommand(`patch cronjob ${name} --patch '{"spec":{"suspend":false}}'`),
+            next: resumeScheduleCommand(cluster),
         };
     }
     const isAboutRun = ({ involvedObject: { name: object = "" } }: CoreV1Event) =>
         object === name || new RegExp(`^${name}-\\d{8}`).test(object);
-    const warning = warnings.filter(isAboutRun).at(-1)?.message;
+    // The CronJob's controller warns of each Job of `backup now`.
+    const warning = warnings.filter((event) => isAboutRun(event) && event.reason !== "UnexpectedJob").at(-1)?.message;
     const state = job ? `Job ${job.metadata?.name} has not finished` : "No run has reported a result";
     return {
         cause: failure === undefined ? `${state}${warning ? `: ${printable(warning)}` : ""}` : "The last one failed",

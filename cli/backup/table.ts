@@ -49,18 +49,29 @@ function describeOrigin({ cluster, clusterId, manifest = {} }: ListedBackup): st
     return `${origin}${key ? `, key ${word(key)}` : ""}:\n`;
 }
 
+const formatTime = (name: string): string => new Date(parsePointName(name)!.time).toISOString().replace(".000", "");
+
 const backupRow = ({ name, manifest: { size, etcdVersion } = {} }: ListedBackup): string[] => [
-    new Date(parsePointName(name)!.time).toISOString().replace(".000", ""),
+    formatTime(name),
     Number.isSafeInteger(size) && size! >= 0 ? formatSize(size!) : UNKNOWN,
     word(etcdVersion),
     `backup:${name}`,
 ];
 
+/** It is the newest backup of its cluster ID, and so the first that a person would choose. */
+const describeSafetyBackup = ({ name, manifest: { reason } = {} }: ListedBackup): string =>
+    typeof reason === "string" && reason.startsWith("before a rollback")
+        ? `${formatTime(name)} is a safety backup: it has the data from just before a rollback.\n`
+        : "";
+
 /** One table for each origin. The newest backup is in the last one. */
 export function backupTable(backups: ListedBackup[]): string {
     const origins = [...new Set(backups.map(describeOrigin).reverse())].reverse();
-    const originRows = (origin: string) => backups.filter((backup) => describeOrigin(backup) === origin).map(backupRow);
     return origins
-        .map((origin) => origin + table([["TIME", "DB-SIZE", "ETCD", "SOURCE"], ...originRows(origin)]))
+        .map((origin) => {
+            const own = backups.filter((backup) => describeOrigin(backup) === origin);
+            const notes = own.map(describeSafetyBackup).join("");
+            return origin + notes + table([["TIME", "DB-SIZE", "ETCD", "SOURCE"], ...own.map(backupRow)]);
+        })
         .join("\n");
 }

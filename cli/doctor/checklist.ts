@@ -2,7 +2,8 @@
 import type { V1NetworkPolicy } from "@kubernetes/client-node";
 
 import { CLIENT_PORT } from "../../components/etcd-cluster/names";
-import { isContinuous } from "../archive/pod";
+import { isContinuous, recordedClusterId } from "../archive/pod";
+import { resumeScheduleCommand } from "../backup/overdue";
 import { inheritsLifetime } from "../cluster/certificates";
 import { findObject, desiredReplicas, memberVariable, type View } from "../cluster/view";
 import { suggestImages } from "./images";
@@ -23,7 +24,6 @@ export async function openItems(view: View): Promise<string[]> {
     const jobPods = [names.restoreTemplate, names.replayTemplate].map(
         (name) => findObject(view, "Job", name)?.spec?.template.spec,
     );
-    const results = findObject(view, "ConfigMap", names.backup);
     const dashboard = findObject(view, "ConfigMap", names.dashboard);
     const items = [
         ![3, 5].includes(desiredReplicas(view)) && `Run three or five members; there are ${desiredReplicas(view)}.`,
@@ -31,9 +31,7 @@ export async function openItems(view: View): Promise<string[]> {
         !memberVariable(view, "TLS_DIR") && "Turn on TLS.",
         inheritsLifetime(view) && "Make the certificates last three years after each pulumi up: set tlsLifetime to 4y.",
         memberVariable(view, "AUTH") === "off" && "Turn on auth.",
-        !results && "Schedule backups: set backup.",
-        results && !results.data?.proven && `Take a first backup: ${cluster.command("backup now")}`,
-        results && !isContinuous(view) && "Back up every write: set backup.recoveryWindow.",
+        ...backupItems(view),
         !dashboard && "Enable alerts: set monitoring.",
         !findObject(view, "CronJob", names.defragmentation) && "Schedule defragmentation: set defragmentation.",
         !state?.logins && "Give each application its own user: set clients.",
@@ -42,4 +40,24 @@ export async function openItems(view: View): Promise<string[]> {
         ...suggestImages([pod, ...jobPods]),
     ];
     return items.filter((item) => typeof item === "string");
+}
+
+function backupItems(view: View): string[] {
+    const { cluster } = view;
+    const results = findObject(view, "ConfigMap", cluster.names.backup);
+    if (!results) {
+        return ["Schedule backups: set backup."];
+    }
+    const newestPath = results.data?.proven;
+    const clusterId = recordedClusterId(view);
+    const predatesRestore = newestPath && clusterId !== "none" && !newestPath.includes(`/${clusterId}/`);
+    const isSuspended = findObject(view, "CronJob", cluster.names.backup)?.spec?.suspend;
+    const items = [
+        !newestPath && `Take a first backup: ${cluster.command("backup now")}`,
+        predatesRestore &&
+            `The newest backup is from before a restore. Take a new one: ${cluster.command("backup now")}`,
+        isSuspended && `Resume the suspended backups: ${resumeScheduleCommand(cluster)}`,
+        !isContinuous(view) && "Back up every write to a bucket: set backup.recoveryWindow.",
+    ];
+    return items.filter((item): item is string => Boolean(item));
 }

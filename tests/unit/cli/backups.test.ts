@@ -1,12 +1,19 @@
-// What the commands say about overdue backups, and about a restore that cannot fit.
+// What the commands say about overdue backups, about a restore that cannot fit, and after a rollback.
 import assert from "node:assert/strict";
 
+import { backupTable, parseBackups } from "../../../cli/backup/table";
 import { describe as describeStatus, buildStatus } from "../../../cli/commands/status";
+import { openItems } from "../../../cli/doctor/checklist";
 import { diagnose } from "../../../cli/doctor/diagnose";
 import { planRestore } from "../../../cli/plans/recoveries";
 import { cluster, member, SUPPORTED, view } from "../../support/unit/cli-view";
 
 const at = (time: string) => new Date(`2027-01-01T${time}Z`);
+
+const checklist = async (reading: ReturnType<typeof view>) => {
+    const withoutPolicy = Object.assign(Object.create(cluster), { get: async () => undefined });
+    return (await openItems({ ...reading, cluster: withoutPolicy })).join("\n");
+};
 
 describe("hourly backups, of which the newest was taken at 01:00", () => {
     const scheduled = (
@@ -53,6 +60,21 @@ describe("hourly backups, of which the newest was taken at 01:00", () => {
         assert.ok(overdue("03:01", {}, [job("02:00", [{ type: "Failed", status: "True" }]), job("03:00")]));
     });
 
+    it("do not blame the CronJob's warning about a Job of backup now", () => {
+        const warning = {
+            involvedObject: { name: "db-backup" },
+            metadata: {},
+            reason: "UnexpectedJob",
+            message: "Saw a job",
+        };
+        assert.match(diagnose(scheduled(), [warning], at("02:06"))[0]!.problem, /No run has reported a result\.$/);
+    });
+
+    it("have a suspended CronJob on the checklist before they are overdue", async () => {
+        assert.match(await checklist(scheduled({ suspend: true })), /patch cronjob db-backup .*"suspend":false/);
+        assert.doesNotMatch(await checklist(scheduled()), /patch cronjob/);
+    });
+
     it("name a suspended CronJob in doctor and in status", () => {
         assert.equal(overdue("01:59", { suspend: true }), undefined);
         assert.match(overdue("02:01", { suspend: true })!.next, /patch cronjob db-backup .*"suspend":false/);
@@ -89,5 +111,21 @@ describe("the plan of a restore of 256 MB", () => {
         const current = view([member(0, { freeBytes: 0, uploadBytes: 300 * MEBI })], { objects: SUPPORTED });
         const source = { name: "b", text: "b", isFile: false, size: 256 * MEBI };
         assert.throws(() => planRestore(current, source, {}), /exec db-0 .*rm \/var\/run\/etcd\/snapshot\.db$/m);
+    });
+});
+
+describe("after a rollback", () => {
+    it("the checklist asks for a backup of the new cluster ID", async () => {
+        const results = { kind: "ConfigMap", metadata: { name: "db-backup" }, data: { proven: "/backup/db/c1/b.db" } };
+        const items = (formed: string) => checklist(view([member(0)], { objects: [results], state: { formed } }));
+        assert.match(await items("c2"), /before a restore.*etcd-cluster backup now/);
+        assert.doesNotMatch(await items("c1"), /backup now/);
+    });
+
+    it("the list of backups points out the safety backup", () => {
+        const line = (hour: number, reason: string) =>
+            `backup db/c1/20270101T0${hour}0000Z-21-2e9dc68d-c4cc-4d22-ab07-c0cbb2188b46 ${JSON.stringify({ reason })}`;
+        const text = backupTable(parseBackups(`${line(1, "scheduled")}\n${line(2, "before a rollback to b@c1")}`));
+        assert.deepEqual(text.match(/\S+ is a safety backup/g), ["2027-01-01T02:00:00Z is a safety backup"]);
     });
 });
