@@ -4,6 +4,7 @@ import { once } from "events";
 import { setTimeout as sleep } from "timers/promises";
 
 import { CLIENT_PORT } from "../../components/etcd-cluster/names";
+import { interruptIfOrphaned } from "../support/orphans";
 import { say } from "../support/output";
 import type { Cluster } from "./cluster";
 import { waitForExit } from "./kubectl";
@@ -22,9 +23,8 @@ export class Forward {
     /** Returns the local port once it listens. kubectl exits when a connection to its pod fails. */
     start(pod: string, port?: number): Promise<number> {
         const args = ["port-forward", "--address=127.0.0.1", `pod/${pod}`, `${port ?? ""}:${this.podPort}`];
-        const kubectl = (this.kubectl = this.cluster.kubectl.start(args, ["ignore", "pipe", "pipe"]));
-        // kubectl outlives a killed command. With an inherited stderr, whoever reads that output would wait forever.
-        kubectl.stderr!.on("data", (data: Buffer) => process.stderr.write(data));
+        const kubectl = (this.kubectl = this.cluster.kubectl.start(args, ["ignore", "pipe", "inherit"]));
+        interruptIfOrphaned(kubectl);
         return new Promise((resolve, reject) => {
             let listening: number | undefined;
             kubectl.stdout!.on("data", (data: Buffer) => {

@@ -6,6 +6,7 @@ import * as path from "path";
 
 import { namesOf } from "../../components/etcd-cluster/names";
 import { collect, waitForExit, succeeding, type Outcome } from "../cluster/kubectl";
+import { interruptIfOrphaned } from "../support/orphans";
 import type { Change } from "./procedure";
 
 /** Where the stack's etcd cluster is. */
@@ -94,7 +95,10 @@ export class Stack {
     /** Shows Pulumi's output as progress. Returns whether the update succeeded. */
     async up(flags: string[]): Promise<boolean> {
         const args = this.withStackFlags(["up", "--yes", "--skip-preview", "--suppress-outputs", ...flags]);
-        return (await waitForExit(spawn("pulumi", args, { stdio: ["ignore", process.stderr, process.stderr] }))) === 0;
+        const update = spawn("pulumi", args, { stdio: ["ignore", process.stderr, process.stderr] });
+        // The update of a copy would hold the stack's lock while it waits for a snapshot that never comes.
+        interruptIfOrphaned(update);
+        return (await waitForExit(update)) === 0;
     }
 
     /** Without the values of secrets. */

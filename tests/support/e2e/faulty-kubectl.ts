@@ -35,6 +35,9 @@ const CHANGES =
         .map((words) => `*" ${words} "*`)
         .join("|");
 
+/** Runs the real program, and passes on the signal that it gets when the command dies during another call. */
+const CALL = `exec 3<&0; "$@" <&3 & trap 'kill -INT $!; wait; exit 130' INT; wait $!`;
+
 /** Kills the command right after its nth changing call, if it makes that many. */
 export function killedAfterChange(stack: EtcdStack, n: number): { stack: EtcdStack; hasKilled(): boolean } {
     const directory = newDirectory();
@@ -42,7 +45,7 @@ export function killedAfterChange(stack: EtcdStack, n: number): { stack: EtcdSta
     fs.writeFileSync(calls, "");
     const count = `echo >>${calls}; [ "$(wc -l <${calls})" -lt ${n} ] || kill -KILL $PPID`;
     return {
-        stack: wrapped(stack, `${CHANGES}) "$@"; code=$?; ${count}; exit $code ;;`, directory),
+        stack: wrapped(stack, `${CHANGES}) ${CALL}; code=$?; ${count}; exit $code ;;`, directory),
         hasKilled: () => fs.statSync(calls).size >= n,
     };
 }
