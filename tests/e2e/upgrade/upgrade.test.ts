@@ -25,6 +25,12 @@ async function restartsMembers(commit: string): Promise<boolean> {
     return (await collect(["git", "diff", "--quiet", commit, "--", ...scripts], { cwd: CHECKOUT })).status !== 0;
 }
 
+/** Early formats name busybox without its registry, and kubectl prints the images in no fixed order. */
+async function readImages(stack: EtcdStack): Promise<Set<string>> {
+    const images = await stack.kubectl("get", "statefulset", stack.name, "-o", "jsonpath={..image}");
+    return new Set(images.replaceAll("docker.io/library/", "").split(" "));
+}
+
 async function commandsOnFormat3(stack: EtcdStack): Promise<void> {
     const file = path.join(process.env.TEST_WORK!, stack.namespace);
     const working = [
@@ -57,8 +63,7 @@ describe("an upgrade of the program", () => {
             stack.previews = true;
             try {
                 const hash = await hashOfData(view);
-                const images = () => stack.kubectl("get", "statefulset", stack.name, "-o", "jsonpath={..image}");
-                const before = await images();
+                const before = await readImages(stack);
                 stack.programIs(undefined);
                 await world.judged(`format-${format}`, false, async () => {
                     const { fewest, order } = await watched(world, () => stack.upped());
@@ -67,7 +72,7 @@ describe("an upgrade of the program", () => {
                     await world.kept();
                 });
                 assert.equal(await hashOfData(view), hash);
-                assert.equal(await images(), before, "the stack must keep its images");
+                assert.deepEqual(await readImages(stack), before, "the stack must keep its images");
                 const isJwt = (await login(view.endpoint, view.password)).startsWith("eyJ");
                 assert.equal(isJwt, Number(format) < 3, "the stack must keep its token type");
                 assert.deepEqual(changed(await stack.upped()), {});
