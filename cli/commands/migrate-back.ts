@@ -44,7 +44,7 @@ async function undoJoin(cluster: Cluster, options: ProcedureOptions, stack?: Sta
     }
     if (joinedUrls(view).length === 0) {
         throw new Refusal(
-            `${cluster.name} has not joined another cluster. To undo a copy, run this in the directory and with the stack of migrate from.`,
+            `${cluster.name} has not joined another cluster. A finished migration cannot be undone. To undo an unfinished copy, run this in the directory and with the stack of migrate from.`,
         );
     }
     const steps = ((await readJoined(view))?.own ?? []).map(({ name }) => ({

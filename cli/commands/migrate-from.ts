@@ -71,11 +71,11 @@ async function begin(
     if (leftover) {
         throw new Refusal(
             `namespace ${cluster.namespace} has the ${leftover.kind} ${leftover.metadata?.name} of another cluster with this name.`,
-            `pulumi config set name ${cluster.name}-new${stackFlag(options)}`,
+            `pulumi config set name ${cluster.name}-new${stackFlag(stack)}`,
         );
     }
     const source = await readSource(old);
-    const plan = planMigration(source, await readOwnSettings(stack), cluster.name, stackFlag(options));
+    const plan = planMigration(source, await readOwnSettings(stack), cluster.name, stackFlag(stack));
     const { method, changes, copiesPassword, notCarriedOver } = plan;
     const progress: Progress = {
         subject: "from",
@@ -137,7 +137,7 @@ async function configure(migration: Migration): Promise<void> {
 }
 
 async function create(migration: Migration): Promise<Result> {
-    const { stack, old, progress, next, back } = migration;
+    const { stack, cluster, old, progress, next, back } = migration;
     const { method } = progress;
     const verified = await (method === "copy" ? copy(migration) : join(migration));
     const { endpoint, endpoints } = (await stack.outputs()) as { endpoint: string; endpoints: string[] };
@@ -156,6 +156,7 @@ async function create(migration: Migration): Promise<Result> {
         "  users and passwords: as before, unless you have set another for root",
         describeTraffic(traffic),
         NO_HELM_UPGRADE,
+        `To read a key on the new members: ${cluster.command("etcdctl -- get KEY")}`,
         `To go back: ${back}`,
         `To finish: ${next}`,
     ];

@@ -25,7 +25,9 @@ export async function perform(procedure: Procedure, options: ProcedureOptions): 
             return rotateOwnSecret(view, secret, { ...options, dryRun: options.dryRun ?? options.print });
         }
     }
-    const flags = [...(options.stack ? ["--stack", options.stack] : []), ...(options.print ? ["--print"] : [])];
+    // Another stack may be selected when the user continues after a pause.
+    const stackName = options.stack ?? stack?.name;
+    const flags = [...(stackName ? ["--stack", stackName] : []), ...(options.print ? ["--print"] : [])];
     const asTyped = { ...procedure, command: [procedure.command, ...flags].join(" ") };
     return stack ? runProcedure({ cluster, stack, procedure: asTyped }, options) : printStep(cluster, asTyped, options);
 }

@@ -34,5 +34,6 @@ export const describeJoin = ({ oldMembers = [] }: View): string[] =>
     oldMembers.length === 0
         ? []
         : [
-              `A join is unfinished. The old members still serve: ${printable(oldMembers.map(({ name }) => name).join(", "))}. See ${MANUAL}.`,
+              `A join is unfinished. The old members still serve: ${printable(oldMembers.map(({ name }) => name).join(", "))}.`,
+              `If etcd-cluster migrate from began it, run that again once the applications have moved. Otherwise see ${MANUAL}.`,
           ];

@@ -85,7 +85,7 @@ async function transfer(migration: Migration, view: View): Promise<void> {
     const file = `${cluster.namespace}-${cluster.name}-${COPY_NAME}`;
     try {
         say(
-            `- stopping the writes of ${old.name}. If this command is interrupted, they stay stopped. To undo: ${back}`,
+            `\n- stopping the writes of ${old.name}. If this command is interrupted, they stay stopped, so run it again. To undo: ${back}`,
         );
         const snapshot = await withSource(migration, async (etcd) => {
             await setFrozen(etcd, true);

@@ -15,7 +15,10 @@ export function reasonToCopy({ versions, members }: Source): string | undefined 
         return "it has TLS";
     }
     const forgetful = versions.find((version) => /^3\.5\.1?\d$/.test(version));
-    return forgetful && `etcd ${forgetful} forgets that a learner was promoted`;
+    return (
+        forgetful &&
+        `etcd ${forgetful} forgets that a learner was promoted (3.5.20 or later can join without an outage)`
+    );
 }
 
 export const volumeProblems = ({ spec }: V1StatefulSet): string[] =>

@@ -67,8 +67,8 @@ export function forget({ stack, progress }: Migration): Promise<void> {
     return stack.change([...keys, PROGRESS_KEY].map((key) => [key, undefined]));
 }
 
-/** Without it, a printed command would change the selected stack, which may be another one. */
-export const stackFlag = ({ stack }: Selection): string => (stack === undefined ? "" : ` --stack ${quoted(stack)}`);
+/** Without it, a printed command would change the selected stack, which may be another one by then. */
+export const stackFlag = ({ name }: Stack): string => ` --stack ${quoted(name!)}`;
 
 /** The stack may have no resources yet, so its config says where its cluster is. */
 export async function locate(
@@ -76,7 +76,7 @@ export async function locate(
     source: SourceName,
     selection: Selection,
 ): Promise<Omit<Migration, "progress">> {
-    const flag = stackFlag(selection);
+    const flag = stackFlag(stack);
     const config = await stack.config();
     const place = {
         context: config["kubernetes:context"],
@@ -92,7 +92,7 @@ export async function locate(
     for (const key of ["context", "namespace", "name"] as const) {
         if ((selection[key] ?? place[key]) !== place[key]) {
             throw new UsageError(
-                `--${key} is ${selection[key]}, but the stack's config has ${place[key]} for the new cluster. Omit the option, or change the config.`,
+                `--${key} is ${selection[key]}, but stack ${stack.name} has ${place[key]} for the new cluster. Choose another stack with --stack, or omit the option.`,
             );
         }
     }

@@ -73,7 +73,10 @@ describe("etcd-cluster's procedures", function () {
         const old = await read();
         assert.match(await exits(PAUSED, "rotate login orders --yes"), /Paused\. Restart the application/);
         await Promise.all([logIn(old), logIn(await read())]);
-        assert.match(await exits(3, "rotate root-password --yes"), /Finish it first: etcd-cluster rotate login orders/);
+        assert.match(
+            await exits(3, "rotate root-password --yes"),
+            /Finish it first: etcd-cluster rotate login orders --stack \S+test /,
+        );
         await typed(stack, runbook("Rotate a login", "docs/clients.md")[0]!);
         await logIn(await read());
         await assert.rejects(logIn(old), /authentication failed/);

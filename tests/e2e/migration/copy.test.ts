@@ -49,6 +49,7 @@ describe("three members of etcd 3.5.14 with TLS and auth", function () {
         assert.match(await cliOk(chart.stack, `etcdctl -- lease timetolive ${lease}`), /already expired/);
         await (await EtcdView.of(chart.stack)).complete(3);
         await chart.application.worksAt(pause.endpoint);
+        assert.match(pause.next, / --stack \S+test /, "another stack may be selected after the pause");
     });
 
     it("keeps all old members through five frozen minutes", async () => {
