@@ -111,6 +111,19 @@ describe("a foreign cluster", () => {
         assert.equal(withVersion(""), "");
     });
 
+    it("may have a member that is down, if that is not the contacted one", () => {
+        const shell = new Shell(["member/start"]).with({ JOIN_EXISTING: "down voter" });
+        const versions = `etcd_http_get() { [ "$1" = voter/version ] && echo '{"etcdserver":"3.6.4"}'; }`;
+        assert.ok(shell.succeeds(`${versions}; adoption_keeps_promotions`));
+    });
+
+    it("is polled slowly from the start", () => {
+        const { out } = new Shell(["member/start"])
+            .with({ JOIN_EXISTING: FOREIGN })
+            .run('start_without_data() { false; }; sleep() { echo "$1"; exit; }; decide');
+        assert.deepEqual(out, ["2"]);
+    });
+
     it("has the number of its remaining members recorded", () => {
         const records = (list: string[], joined = FOREIGN, answers = true) =>
             new Shell(["member/start"])
@@ -124,6 +137,30 @@ describe("a foreign cluster", () => {
         assert.equal(records([voter(0)]), "old-members 0");
         assert.equal(records([voter(0)], FOREIGN, false), "");
         assert.equal(records([voter(0)], ""), "");
+    });
+
+    it("gets no new member that the cluster state does not show", () => {
+        const plan = (code: string, joined = FOREIGN) =>
+            new Shell(["member/start"])
+                .with({ JOIN_EXISTING: joined })
+                .clusterState("version 1")
+                .run(`plan_write() { echo starts; }\n${code}\njoin_plan a0 || echo waits`, [voter(0), theirs("etcd-0")])
+                .out;
+        assert.deepEqual(plan(""), ["cluster_state_set old-members 1", "starts"]);
+        assert.deepEqual(plan("cluster_state_set() { false; }"), ["waits"]);
+        assert.deepEqual(plan("", ""), ["starts"]);
+    });
+
+    it("is recorded before its first new member is Ready, although that is not the leader", () => {
+        const mayBeReady = (state: string, rounds: number) =>
+            new Shell(["member/start"])
+                .with({ JOIN_EXISTING: FOREIGN })
+                .clusterState(state)
+                .succeeds(`join_plan a0; IS_LEADER=0 ROUNDS=${rounds}; publish_bootstrapped`, [voter(0)]);
+        assert.deepEqual(
+            [mayBeReady("version 1", 5), mayBeReady("version 1", 11), mayBeReady("formed id", 1)],
+            [false, true, true],
+        );
     });
 
     it("is not joined if its members have our pods' names, because they would be treated as lost", () => {

@@ -48,7 +48,7 @@ describe("a file write", () => {
 
 describe("etcd is not started", () => {
     const plans = (code: string, name?: string) => {
-        const shell = new Shell(START, 1).clusterState("recovered 0 z");
+        const shell = new Shell(START, 1).clusterState("formed id", "recovered 0 z");
         if (name) {
             unwritable(shell, name);
         }

@@ -4,7 +4,8 @@ import { tryRequest, type ApiServer } from "./api-server";
 /** Throws unless the members have reported that no old member remains, or have never joined. */
 export async function refuseWhileOldMembersRemain(api: ApiServer, name: string, namespace: string): Promise<void> {
     const { data = {} } = (await tryRequest(api.core.readNamespacedConfigMap({ name, namespace }))) ?? {};
-    if (data.formed !== undefined && data["old-members"] !== "0") {
+    const hasJoined = data.formed !== undefined || data["old-members"] !== undefined;
+    if (hasJoined && data["old-members"] !== "0") {
         throw new Error(
             "refused, nothing was changed: joinExisting cannot be removed while the old members are in the member list. Set it again. Then remove the old members, or return to them with etcd-cluster migrate back. If you have just removed the last one, wait a minute instead. See docs/migration.md, 'Migrate without downtime'.",
         );

@@ -72,5 +72,17 @@ adoption_keeps_promotions() {
 # joinExisting.
 adoption_publish_old_members() {
     if [ -z "${JOIN_EXISTING:-}" ] || ! etcd_read_members "$LOCAL_CLIENT_URL"; then return 0; fi
-    cluster_state_set_if_changed old-members $(($(membership_sorted | wc -l) - $(membership_own_members | wc -l)))
+    cluster_state_set_if_changed old-members "$(adoption_count_old_members)"
+}
+
+# adoption_announce_join: records the old members before a new one starts. Nothing else shows Pulumi yet that it may hold a vote.
+adoption_announce_join() {
+    if [ -z "${JOIN_EXISTING:-}" ] || cluster_state_set old-members "$(adoption_count_old_members)"; then return 0; fi
+    log_reason wait-api "WAITING to join: ConfigMap $CLUSTER_STATE_NAME cannot be written: $KUBE_ERROR"
+    return 1
+}
+
+# adoption_count_old_members: prints how many members in LIST are not our pods.
+adoption_count_old_members() {
+    echo $(($(membership_sorted | wc -l) - $(membership_own_members | wc -l)))
 }

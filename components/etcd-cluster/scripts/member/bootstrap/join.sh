@@ -134,8 +134,12 @@ join_add_learner() {
 join_plan() {
     log_reason starting "joining the cluster as member $1"
     file_write "$DATA_ROOT/unlaunched" "$1" && cluster_state_read && file_write_durable "$DATA_ROOT/life" "$(generation_current)" &&
-        file_write "$DATA_ROOT/formed" yes && file_write "$DATA_ROOT/joining" 0 &&
-        disk_record_member "$1" || return 1
+        file_write "$DATA_ROOT/joining" 0 && disk_record_member "$1" || return 1
+    if [ -n "$(cluster_state_get formed)" ]; then
+        file_write "$DATA_ROOT/formed" yes || return 1
+    else
+        adoption_announce_join || return 1
+    fi
     plan_write existing "$(membership_initial_cluster)"
 }
 
