@@ -71,6 +71,25 @@ describe("a member with auth turned off", () => {
 });
 
 describe("the root password", () => {
+    it("is verified again when only the previous password changes", () => {
+        const { out } = new Shell(START).has("secrets/root-password/password", "secret").run(`
+            auth_anonymous_read() { echo refused; }; etcd_ctl() { :; }
+            ${named("v2_verify_auth")}
+            auth_verify; auth_verify
+            echo old | tee "$SECRETS_DIR/root-password/previous"
+            auth_verify`);
+        assert.deepEqual(out, ["v2_verify_auth", "old", "v2_verify_auth"]);
+    });
+
+    it("is not reported as wrong while it is being replaced", () => {
+        const { status, said } = new Shell(START).has("secrets/root-password/password", "secret").run(`
+            auth_anonymous_read() { echo refused; }
+            etcd_ctl() { CTL_ERROR='authentication failed'; false; }
+            ${named("auth_inherit")}
+            auth_verify`);
+        assert.deepEqual([status, said], [1, ""]);
+    });
+
     it("is read from the configured key, and the status names a missing key", () => {
         const verify = (key: string) =>
             new Shell(START)

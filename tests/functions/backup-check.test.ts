@@ -109,6 +109,11 @@ describe("the list of backups", () => {
         assert.deepEqual(list(`'copy '*) works "$@"; rm -r "$WORK_DIR/manifests/set" ;;`), [0, FOREIGN]);
     });
 
+    it("names a backup whose manifest is unreadable, beside the others", () => {
+        const faults = `'copy '*) works "$@"; rm -r "$WORK_DIR/manifests/set"; denied ;;`;
+        assert.deepEqual(list(faults), [0, FOREIGN, `backup set/a1/${STEM} `]);
+    });
+
     it("omits the older bases of each cluster ID only on request", () => {
         const base = (id: string, day: number) => `set/${id}/${stemOf(day).replace("0b2c", "0000")}`;
         const all = [base("b2", 20), base("a1", 21), base("a1", 22), `set/a1/${stemOf(23)}`, `set/a1/${stemOf(24)}`];

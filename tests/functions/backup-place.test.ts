@@ -138,6 +138,22 @@ describe("the restore Job", () => {
         });
     }
 
+    it("accepts no copy whose original could not be read, even if both sides report the same", () => {
+        const { out } = runPlace(`snapshot_checksums() { false; }
+            target_receive() { cat "$1" >/dev/null; echo "$2" >&3; }
+            target_send || echo fails`);
+        assert.equal(out, "unpack, fails");
+    });
+
+    it("takes no checksums from the working directory if the data directory is missing", () => {
+        assert.equal(runPlace('cd "$WORK_DIR/proof"; snapshot_checksums missing || echo fails').out, "fails");
+    });
+
+    it("sends the backup if reading the cluster state fails", () => {
+        const { out } = runPlace("recovered; cluster_state_read; cluster_state_read() { false; }; place");
+        assert.equal(out, "describe, unpack, accept");
+    });
+
     it("advises raising storageSize when the backup does not fit on the member's volume", () => {
         const { verdict } = runPlace("target_send() { KUBE_ERROR='tar: No space left on device'; return 1; }; place");
         assert.match(verdict!, /No space left on device\. Raise storageSize, or restore onto an empty volume/);

@@ -59,6 +59,10 @@ describe("preparing a backup for a restore", () => {
         assert.match(prepare("facts_set high-revisions yes").shell.file("data/restore")!, /=1767225601999993 /);
     });
 
+    it("takes the revision from the manifest if that has one", () => {
+        assert.match(prepare("facts_set revision 20").shell.file("data/restore")!, /--bump-revision=99980 /);
+    });
+
     it("cuts only preallocated space from the WAL", () => {
         const { shell } = prepare();
         const wal = (name: string) => shell.file(`work/proof/member/wal/${name}`);

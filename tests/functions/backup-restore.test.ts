@@ -107,6 +107,11 @@ describe("copying a backup to a member", () => {
         assert.match(shell.file("work/verdict")!, /^place: .*Nothing was changed/);
     });
 
+    it("deletes nothing for a step that the member does not know", () => {
+        const shell = new Shell(["member/receive"]).has(PLACED);
+        assert.deepEqual([shell.run("main unknown").status, placedFile(shell)], [2, "yes"]);
+    });
+
     it("never shows the member the half of a copy that a second pod has begun", () => {
         const shell = new Shell(["member/receive"]).has("state/member/snap/db", "the backup");
         shell.run(`tar -c -C "$STATE_DIR" member | main unpack 1 first

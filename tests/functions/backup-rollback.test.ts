@@ -137,8 +137,12 @@ describe("a rollback", () => {
         );
     });
 
-    it("is a plain restore without a quorum", () => {
-        assert.equal(rollBack("etcd_serving() { :; }; CONFIRMATION=''").steps, "place await");
+    it("tells fetch.sh how much space the member has", () => {
+        assert.match(rollBack().shell.file("work/facts")!, /^room 9$/m);
+    });
+
+    it("is a plain restore without a quorum, even if a member runs older scripts", () => {
+        assert.equal(rollBack("etcd_serving() { :; }; CONFIRMATION='' revision=old").steps, "place await");
     });
 
     it("touches nothing if the backup was refused", () => {

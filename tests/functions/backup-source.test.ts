@@ -162,6 +162,17 @@ describe("a backup of a cluster that is switched off", () => {
         assert.deepEqual([wait("mjv3k2a1", 100), wait("29979360", 4)], [[REPORT], [REPORT]]);
     });
 
+    it("reports it once, and withdraws only its own report", () => {
+        const verdict = (servesAt: number) =>
+            step(`${sleepsUpTo(40)}
+                JOB_NAME=set-backup-29979360 LATE_SECONDS=100
+                etcd_serving() { :; }
+                source_choose() { CTL_ERROR=off; [ "$CLOCK" -ge ${servesAt} ]; }
+                echo failure >"$TERMINATION_LOG"
+                source_await; cat "$TERMINATION_LOG"`);
+        assert.deepEqual([verdict(25), verdict(0)], [[REPORT], ["failure"]]);
+    });
+
     it("keeps backup.volume from a restore only while the StatefulSet is scaled to 0", () => {
         assert.deepEqual(wait("29979360", 100, "HOLDS_VOLUME=yes STS_REPLICAS=0"), [REPORT, "taken"]);
         for (const more of ["", "STS_REPLICAS=0; kube_read_statefulset() { false; }"]) {

@@ -1,7 +1,18 @@
 // A full store: backup/lib/space.sh and the check, with a fake store that holds a fixed number of snapshots.
 import assert from "node:assert/strict";
 
-import { CONTENT, DIRECTORY, rclone, SAVED, STEM, stemOf, step, stored } from "../support/shell/backup-step";
+import {
+    CONTENT,
+    DIRECTORY,
+    fingerprintOf,
+    KEY,
+    rclone,
+    SAVED,
+    STEM,
+    stemOf,
+    step,
+    stored,
+} from "../support/shell/backup-step";
 
 const KEEP_ONE = { KEEP_LAST: "1", KEEP_HOURLY: "0", KEEP_DAILY: "0", KEEP_WEEKLY: "0" };
 const BASE = stemOf(20).replace("0b2c", "0000");
@@ -34,6 +45,22 @@ describe("a full store", () => {
         assert.deepEqual(run(), { status: 0, left: [BASE, SAFETY, NEWEST, STEM], verdict: "" });
     });
 
+    it("is not blamed if the upload fails for another reason once it is freed", () => {
+        const faults = `*--immutable*)
+            if [ -e ${DIRECTORY}/${EXPIRED}.db ]; then echo 'no space left on device' >&2; false; else denied; fi ;;`;
+        assert.match(run({ faults }).verdict, /^upload: .*denied/);
+    });
+
+    it("has its newest backup read back with that backup's key and compression", () => {
+        const shell = step("backup/copy").with({ ENCRYPTED_WITH: "keys" }).has("keys/old", KEY);
+        const faults = `cat*sealed:${NEWEST}.db.gz) echo "$RCLONE_CONFIG_SEALED_PASSWORD" | gzip ;;`;
+        const { out } = shell.run(`${rclone(faults)}
+            KEY_DIR=${shell.folder}/keys
+            step_begin
+            space_read ${NEWEST}.db.gz.enc ${fingerprintOf(KEY)}`);
+        assert.deepEqual(out, [`obscured ${KEY}`]);
+    });
+
     it("is freed for the manifest too", () => {
         assert.equal(run({ script: "publish", capacity: 5 }).status, 0);
     });
@@ -41,6 +68,18 @@ describe("a full store", () => {
     for (const [what, options, why] of [
         ["the newest backup is damaged", { faults: "cat*) echo other ;;" }, /could not be read back intact/],
         ["its manifest is unreadable", { faults: `*${NEWEST}.json*) denied ;;` }, /could not be read back intact/],
+        [
+            "its manifest's download breaks off",
+            { faults: `*${NEWEST}.json*) works "$@"; denied ;;` },
+            /read back intact/,
+        ],
+        [
+            "neither its hash nor the expected one is known",
+            { faults: `hashsum*) denied ;; *${NEWEST}.json*) : >"$WORK_DIR/back.json" ;;` },
+            /could not be read back intact/,
+        ],
+        ["a snapshot cannot be deleted", { faults: "deletefile*db) denied ;;" }, /cannot be deleted: denied/],
+        ["none has expired, without reading one", { faults: "cat*) denied ;;", env: { KEEP_LAST: "3" } }, /keep needs/],
         ["an expired one may be a safety backup", { faults: `*-times*${EXPIRED}.json*) denied ;;` }, /keep needs/],
         ["the listing fails", { faults: 'lsf*) works "$@"; denied ;;' }, /cannot be listed: denied/],
         ["a manifest cannot be deleted", { faults: "deletefile*json) denied ;;" }, /cannot be deleted: denied/],

@@ -50,6 +50,35 @@ describe("the volume of another stack", () => {
         }
     });
 
+    it("is kept in one round if its claim succeeds, but not if a read in between fails", () => {
+        const isKept = (failingRead: number) =>
+            decide(
+                member(CONFIRMED),
+                `cluster_state_compare_and_set() { echo '${KEPT[0]}' >>"$STATE_DIR/cluster-state"; }
+                fence_publish() { echo '${KEPT[1]}' >>"$STATE_DIR/cluster-state"; }
+                reads=0
+                cluster_state_read() {
+                    cp "$STATE_DIR/cluster-state" "$STATE_DIR/cluster-state.$$"
+                    [ $((reads += 1)) != ${failingRead} ]
+                }`,
+            ).result[0];
+        assert.deepEqual([0, 2, 3].map(isKept), [true, false, false]);
+    });
+
+    it("is offered with one command, or with doctor if the PVCs cannot be listed whole", () => {
+        const offer = (code: string) => /volume too: "(.*?)"/.exec(decide(member(...KEPT), code).said)![1];
+        assert.equal(offer(""), "pulumi config set --plaintext confirmKeptVolumes 0-00000000,1-11111111 && pulumi up");
+        assert.equal(offer("kube() { echo datadir-set-0 00000000-rest; false; }"), "etcd-cluster doctor");
+    });
+
+    it("does not count as confirmed if there is neither a PVC nor a confirmation", () => {
+        assert.ok(!member().succeeds(`${failing("kube")}\ncluster_state_read; kept_is_confirmed`));
+    });
+
+    it("stays refused if it cannot record the new identity", () => {
+        assert.equal(decide(member(...KEPT), `${SERVING}\n${failing("file_write_durable")}`).result[0], false);
+    });
+
     it("is never mixed with a second cluster, and then no step deletes all PVCs", () => {
         for (const state of [["formed c2"], ["formed unknown", "kept other c2"]]) {
             const { said, out } = decide(member(CONFIRMED, ...state), SERVING);
@@ -121,6 +150,14 @@ describe("an unknown root password", () => {
         assert.deepEqual(finish("snapshot", "", 'text_contains GET "$3"'), ALARMS);
     });
 
+    it("does not count as being replaced if a step fails, and is offered no command without the PVCs", () => {
+        const given = `${PVCS}\n${named("kill")}\ncluster_state_read`;
+        for (const name of ["inherit_mark", "kill"]) {
+            assert.ok(!member("version 1", CONFIRMED).succeeds(`${given}\n${failing(name)}\nauth_inherit`), name);
+        }
+        assert.deepEqual(member("version 1").run(`${given}\n${failing("kube")}\nauth_kept_volumes_hint`).out, []);
+    });
+
     it("on this stack's own data is replaced only if confirmed, and never after a finished rollout", () => {
         const attempt = (...state: string[]) =>
             member(...state)
@@ -162,6 +199,15 @@ describe("the rollout beside kept volumes", () => {
         assert.ok(!offers(KEPT, ":", "no"));
         assert.ok(!offers(KEPT, "etcd_http_get() { :; }"));
         assert.ok(!offers(KEPT, 'echo "0 foreign wait x" >"$SCRATCH_DIR/causes-new"'));
+    });
+
+    it("reports that offer as a final cause", () => {
+        const shell = rollout("new False yes", ...KEPT);
+        shell.run(`${GIVEN}
+            ${named("clock_elapsed", "observe_events", "observe_conditions")}
+            cause_of_pod() { :; }
+            cause_refresh`);
+        assert.match(shell.file("state/causes")!, /^- quorum final .*run etcd-cluster recover/);
     });
 
     it("replaces a pod that refuses its volume although the new pods run no etcd", () => {

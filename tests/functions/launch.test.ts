@@ -80,6 +80,15 @@ describe("etcd is launched", () => {
         );
     });
 
+    it("with a token key of its own only for inherited data, and then out of the clients' reach", () => {
+        const flags = (shell: Shell) => launches(shell, 'etcd() { echo "$*"; }; env() { shift 2; "$@"; }').join();
+        assert.match(
+            flags(new Shell(START).has("data/inherited", "volume")),
+            /--listen-client-urls=http:\/\/127\.0\.0\.1:\d+ .* --auth-token=jwt,sign-method=HS256/,
+        );
+        assert.match(flags(new Shell(START)), /--listen-client-urls=\S+:2379 .* --pre-vote=true$/);
+    });
+
     it("without the initial data check in a new cluster, even if other members serve", () => {
         const compares = (state: string) =>
             new Shell(START)

@@ -21,3 +21,13 @@ describe("the member table of a cluster with an expired certificate", () => {
         );
     });
 });
+
+describe("the member table during a join", () => {
+    it("asks an old member at its own client URL, not at a Service that it advertises too", () => {
+        const urls = (peer: string) =>
+            new Shell(["members"]).run('metrics_url_in "$LIST"', [
+                `b0, started, old-0, http://${peer}:2380, http://service:2379,http://old-0:2379, false`,
+            ]).out;
+        assert.deepEqual(["old-0", "other-name"].map(urls), [["http://old-0:2379"], ["http://service:2379"]]);
+    });
+});

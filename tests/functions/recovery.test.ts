@@ -32,6 +32,17 @@ describe("a recovery request", () => {
         );
     });
 
+    it("is not reported as blocked while migrate from uploads its snapshot", () => {
+        const { out, said } = new Shell(START).clusterState("initialClusterSize 1", "recover-from 0 a migrate-from.db")
+            .run(`
+            ${failing("etcd_http_get")}
+            ${named("preflight_publish_obstacle", "preflight_obstacle")}
+            preflight_disks_are_empty() { :; }
+            preflight_recovery || echo waits`);
+        assert.deepEqual(out, ["waits"]);
+        assert.match(said, /WAITING for the snapshot of etcd-cluster migrate from/);
+    });
+
     it("does not create a cluster from a snapshot while another disk holds data", () => {
         const { out, said } = new Shell(START)
             .clusterState(

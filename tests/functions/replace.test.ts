@@ -272,3 +272,10 @@ describe("a deletion by UID", () => {
         assert.deepEqual(["NotFound", "Conflict", "Forbidden"].map(after), [true, true, false]);
     });
 });
+
+describe("a member that is down but not lost", () => {
+    it("ends a countdown at the first look, and changes no other report before the second", () => {
+        const report = (earlier: string) => run({ ...CRASHING, state: [`replacement ${earlier}`] }, 1).replacement;
+        assert.deepEqual(["waiting 2 x 300 900", "blocked 2 x why"].map(report), ["", "blocked 2 x why"]);
+    });
+});

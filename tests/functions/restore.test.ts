@@ -17,10 +17,30 @@ describe("a restore", () => {
         return { staged, restored, quarantined };
     };
 
+    it("counts a prepared directory as staged only once its new name is on disk", () => {
+        const prepared = 'rm "$DATA_ROOT/f"; mkdir "$DATA_ROOT/f"';
+        assert.deepEqual([stage(prepared).staged, stage(`${prepared}; file_flush() { false; }`).staged], [true, false]);
+    });
+
+    it("replaces the root password of a user's snapshot, but not of a backup that the Job has prepared", () => {
+        const inherited = (name: string) => {
+            const shell = new Shell(["member/start"]).has("data/restoring", `0 a ${name}`).has("data/restored/db");
+            const { status, said } = shell.clusterState("formed id").run("recovery_claim() { :; }; restore_resume");
+            assert.equal(status, 0, said);
+            return shell.file("data/inherited");
+        };
+        assert.deepEqual(["f", "backup-b.db", "backup-a.db"].map(inherited), ["snapshot", "snapshot", undefined]);
+    });
+
     it("deletes quarantined data only when it needs the space", () => {
         assert.deepEqual(stage(""), { staged: true, restored: "new", quarantined: "older" });
         assert.deepEqual(stage("", NEEDED), { staged: true, restored: "new", quarantined: "older" });
         assert.deepEqual(stage("", NEEDED - 1), { staged: true, restored: "new", quarantined: undefined });
+    });
+
+    it("does not pause for a backup that is there", () => {
+        const shell = new Shell(["member/start"]).has("data/backup-a.db");
+        assert.deepEqual(shell.run('sleep() { echo pause; }; restore_await_backup "$DATA_ROOT/backup-a.db"').out, []);
     });
 
     it("polls slowly until the restore Job has delivered its backup", () => {

@@ -20,6 +20,12 @@ describe("a member with a leader", () => {
         assert.deepEqual(round(failing("cluster_state_read")), []);
     });
 
+    it("only replaces the password while the data is inherited", () => {
+        assert.deepEqual(round(`INHERITED=volume\n${named("inherit_finish", "cluster_state_read")}`), [
+            "inherit_finish",
+        ]);
+    });
+
     it("tries remediation only as a learner that is not promoted", () => {
         assert.deepEqual(round("IS_LEARNER=1"), ["join_promote"]);
         assert.deepEqual(round(`IS_LEARNER=1\n${failing("join_promote")}`), ["reconcile_stuck_learner"]);

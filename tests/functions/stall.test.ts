@@ -42,6 +42,18 @@ describe("a disk that hangs", () => {
         assert.deepEqual([status, out], [1, ["it hangs"]]);
     });
 
+    it("does not keep the readiness probe from showing any other status", () => {
+        const shell = new Shell(["member/probes/ready"]).has("state/status", "no leader");
+        assert.deepEqual(shell.run("current_status; echo; echo done").out, ["no leader", "done"]);
+    });
+
+    it("is logged once, and so is its recovery, which leaves any other phase as it is", () => {
+        const shell = new Shell(["member/start"]).has("state/phase", "starting");
+        const { said } = shell.run("etcd_http_get() { false; }; stall_handle; stall_handle; stall_end; stall_end");
+        assert.deepEqual(said.match(/NOT READY|progress again/g), ["NOT READY", "progress again"]);
+        assert.equal(shell.file("state/phase"), "starting");
+    });
+
     it("stops nothing if all disks recover while it asks the other members", () => {
         const recover = `kube_read_statefulset() { STS_REPLICAS=3; echo '12 (etcd) S 1' >"$THREAD/stat"; }`;
         assert.deepEqual(watch(recover), ["", false, "running"]);
