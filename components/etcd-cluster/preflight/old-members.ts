@@ -1,9 +1,16 @@
 /** Removing `joinExisting` closes the peer port to the old members, and lets `pulumi destroy` take their quorum. */
-import { tryRequest, type ApiServer } from "./api-server";
+import { rejectionOf, tryRequest, type ApiServer } from "./api-server";
 
 /** Throws unless the members have reported that no old member remains, or have never joined. */
 export async function refuseWhileOldMembersRemain(api: ApiServer, name: string, namespace: string): Promise<void> {
-    const { data = {} } = (await tryRequest(api.core.readNamespacedConfigMap({ name, namespace }))) ?? {};
+    const request = api.core.readNamespacedConfigMap({ name, namespace });
+    const clusterState = await tryRequest(request);
+    if (!clusterState && (await rejectionOf(request))?.reason !== "NotFound") {
+        throw new Error(
+            `refused, nothing was changed: joinExisting cannot be removed, because ConfigMap ${name} cannot be read to check that the old members have left. Run this again. If it still fails, and etcd-cluster status shows no old members, set preflightChecks to false for this update.`,
+        );
+    }
+    const data = clusterState?.data ?? {};
     const hasJoined = data.formed !== undefined || data["old-members"] !== undefined;
     if (hasJoined && data["old-members"] !== "0") {
         throw new Error(
