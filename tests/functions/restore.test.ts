@@ -19,7 +19,8 @@ describe("a restore", () => {
 
     it("counts a prepared directory as staged only once its new name is on disk", () => {
         const prepared = 'rm "$DATA_ROOT/f"; mkdir "$DATA_ROOT/f"';
-        assert.deepEqual([stage(prepared).staged, stage(`${prepared}; file_flush() { false; }`).staged], [true, false]);
+        const isStaged = (fault: string) => stage(`${prepared}; ${fault}`).staged;
+        assert.deepEqual([":", "mv() { false; }", "file_flush() { false; }"].map(isStaged), [true, false, false]);
     });
 
     it("replaces the root password of a user's snapshot, but not of a backup that the Job has prepared", () => {

@@ -77,3 +77,6 @@
 - id: replace/replace.sh:replace:3:false
   line: if ! lost_choose "$DELETED" || [ "$EVIDENCE $CLAIM_GOING" != "$decided" ] || ! lost_is_replaceable; then
   why: when lost_choose fails it has emptied CLAIM_GOING, so the next comparison refuses as well
+- id: member/probes/ready.sh:current_status:1:true
+  line: 'grep -qsx ''reason-code: starting'' "$STATE_DIR/status" || file_read "$STATE_DIR/status"'
+  why: only changes the status of current_status, which its caller ignores
