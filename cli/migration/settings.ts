@@ -2,7 +2,8 @@
 import { canonicalSize, parseQuantity } from "../../components/etcd-cluster/config/quantity";
 import { millisecondsIn } from "../../components/etcd-cluster/config/spelling/durations";
 import { TESTED_VERSIONS } from "../../components/etcd-cluster/images/supported-versions";
-import { flagProblem, requiresTls } from "../../components/etcd-cluster/server/flag-checks";
+import { flagProblem } from "../../components/etcd-cluster/server/flag-checks";
+import { requiresTls } from "../../components/etcd-cluster/server/flags-tls";
 import { formatMi, volumeSizeFor } from "../../components/etcd-cluster/storage/database-quota";
 import { directUrl } from "../cluster/old-members";
 import { minorVersion, type Method } from "./method";

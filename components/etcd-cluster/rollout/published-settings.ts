@@ -3,7 +3,7 @@ import type * as pulumi from "@pulumi/pulumi";
 
 import { resolved, type Options } from "../config/options";
 import { PUBLISHED_SETTINGS } from "../names";
-import { requiresTls } from "../server/flag-checks";
+import { requiresTls } from "../server/flags-tls";
 import { FIRST_CA } from "../shared/tls-sources";
 import { TARGET_KEYS, type StorageTarget } from "../storage/target";
 import type { EtcdTls, EtcdTlsMigration } from "../tls/args";

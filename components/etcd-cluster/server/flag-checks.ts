@@ -6,6 +6,7 @@ import { isTextMap, type Check } from "../config/checks";
 import { closest, didYouMean } from "../config/suggestions";
 import { ALLOWED_FLAGS, GATED, type Flag } from "./flags-allowed";
 import { RESERVED_FLAGS } from "./flags-reserved";
+import { requiresTls } from "./flags-tls";
 
 /** Checks only the shape of the map. `flagProblem` checks each flag. */
 export const isFlags: Check = isTextMap((name) =>
@@ -58,8 +59,6 @@ const LEASES: [Toggle, Toggle][] = [
 
 const isOn = (flags: Record<string, string>, [flag, gate]: Toggle) =>
     gate === undefined ? flags[flag] === "true" : (flags[flag] ?? "").split(",").includes(`${gate}=true`);
-
-export const requiresTls = (flag: string): boolean => /^(tls-|cipher-suites$)/.test(flag);
 
 /** Flags that are valid alone but conflict with each other, each with its fix. */
 export function flagConflicts(flags: Record<string, string>, tls: boolean): [name: string, fix: string][] {
