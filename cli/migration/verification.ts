@@ -5,6 +5,7 @@ import { readView } from "../cluster/view";
 import { Refusal } from "../support/errors";
 import { compareKeys, deleteUnchanged, describeKeys, hasNoLease, listKeys, type Differences } from "./differences";
 import { isFrozen, withSource } from "./freeze";
+import { findEndedLeases, revokeLeases } from "./leases";
 import type { Migration } from "./progress";
 import { readOwnAccess, withEtcd } from "./tunnel";
 
@@ -82,23 +83,3 @@ export const findLateChanges = (migration: Migration): Promise<LateChanges> =>
 
 const haveUsersChanged = async ({ progress }: Migration, source: Connection): Promise<boolean> =>
     (await source.call("Auth/AuthStatus")).authRevision !== progress.frozen!.authRevision;
-
-async function findEndedLeases(source: Connection, keys: KeyValue[]): Promise<Set<string>> {
-    const ids = new Set(keys.filter((key) => !hasNoLease(key)).map(({ lease }) => lease));
-    for (const id of ids) {
-        if ((await source.call("Lease/LeaseTimeToLive", { id })).grantedTtl !== "0") {
-            ids.delete(id);
-        }
-    }
-    return ids;
-}
-
-async function revokeLeases(target: Connection, ids: Set<string>): Promise<void> {
-    for (const id of ids) {
-        await target.call("Lease/LeaseRevoke", { id }).catch((error: Error) => {
-            if (!error.message.includes("lease not found")) {
-                throw error;
-            }
-        });
-    }
-}
