@@ -3,7 +3,7 @@ import type { KubernetesObject, V1Pod } from "@kubernetes/client-node";
 
 import { CONTAINER, namesOf, type Names } from "../../components/etcd-cluster/names";
 import { quoted } from "../support/output";
-import { succeeding, type Kubectl, type Outcome, type RunOptions } from "./kubectl";
+import { guarded, succeeding, type Kubectl, type Outcome, type RunOptions } from "./kubectl";
 
 export interface Selection {
     kubeconfig?: string;
@@ -22,16 +22,18 @@ export interface Connection {
 
 export class Cluster {
     readonly names: Names;
+    readonly kubectl: Kubectl;
 
     /** `kubectl` uses the cluster's namespace. `selection` holds the options that the user gave. */
     constructor(
         readonly name: string,
         readonly namespace: string,
-        readonly kubectl: Kubectl,
+        kubectl: Kubectl,
         private readonly selection: Selection = {},
         private readonly connection: Connection = {},
     ) {
         this.names = namesOf(name);
+        this.kubectl = guarded(kubectl);
     }
 
     get context(): string | undefined {

@@ -1,4 +1,5 @@
 /** Runs the user's kubectl, so that contexts, credential plugins and proxies work as they do there. */
+import { AsyncLocalStorage } from "async_hooks";
 import { spawn, type ChildProcess, type StdioOptions } from "child_process";
 
 export interface Outcome {
@@ -26,6 +27,29 @@ export const NO_KUBECTL = "kubectl is not on PATH; install it (https://kubernete
 export function kubectlWith(flags: string[]): Kubectl {
     const start: Kubectl["start"] = (args, stdio) => spawn("kubectl", [...flags, ...args], { stdio });
     return { start, run: (args, options) => collect(start(args, "pipe"), options) };
+}
+
+/** Throws to stop the call that is about to start. */
+type Guard = () => Promise<void>;
+
+const guards = new AsyncLocalStorage<Guard | undefined>();
+
+/** Runs `guard` before each `run` that `work` makes through any Cluster, so that no step of `work` can leave the check out. */
+export const withGuard = <T>(guard: Guard, work: () => Promise<T>): Promise<T> => guards.run(guard, work);
+
+/** Makes `kubectl` follow `withGuard`. */
+export function guarded(kubectl: Kubectl): Kubectl {
+    return {
+        start: (args, stdio) => kubectl.start(args, stdio),
+        async run(args, options) {
+            const guard = guards.getStore();
+            if (guard) {
+                // The guard's own calls are not guarded.
+                await guards.run(undefined, guard);
+            }
+            return kubectl.run(args, options);
+        },
+    };
 }
 
 export async function collect(child: ChildProcess, { input, seconds = 60, signal }: RunOptions = {}): Promise<Outcome> {

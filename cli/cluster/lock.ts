@@ -13,20 +13,25 @@ import type { V1ConfigMap } from "@kubernetes/client-node";
 import { Refusal } from "../support/errors";
 import { printable, sayOnce } from "../support/output";
 import type { Cluster } from "./cluster";
-import { succeeding } from "./kubectl";
+import { succeeding, withGuard } from "./kubectl";
 import type { View } from "./view";
 import { awaitView } from "./wait";
 
 /** A waiter takes over a lock whose value it has seen for this long. No two clocks are compared. Must match lock.sh. */
 const EXPIRY_MS = 60_000;
 const RENEWAL_MS = 10_000;
+/** A lock that is older must be renewed before the next call. The other half is the time for that call to arrive. */
+const TRUSTED_MS = EXPIRY_MS / 2;
 
 const parseHolder = (value = ""): string | undefined => /^\S+ (.+)/.exec(value)?.[1];
 
 /** The disruption, or why it must wait. */
 export type Decision<T> = (() => Promise<T>) | string;
 
-/** Runs one disruption under the lock. `decide` gets a fresh view each time, and throws to give up. */
+/**
+ * Runs one disruption under the lock. `decide` gets a fresh view each time, and throws to give up. Once the lock may be lost, each
+ * further call of kubectl in the disruption throws instead.
+ */
 export async function disrupt<T>(
     cluster: Cluster,
     purpose: string,
@@ -36,6 +41,7 @@ export async function disrupt<T>(
     const report = sayOnce();
     let seen = { value: undefined as string | undefined, since: performance.now() };
     let act: () => Promise<T>;
+    let taken: Stopwatch;
     await awaitView(cluster, "a safe moment", async (view) => {
         if (!view.state) {
             throw new Refusal(
@@ -51,20 +57,55 @@ export async function disrupt<T>(
             return false;
         }
         act = decision;
+        taken = startStopwatch();
         return write(cluster, (current) => current === value, own);
     });
-    const isOwn = (current?: string) => parseHolder(current) === own;
-    let renewal: Promise<unknown> = Promise.resolve();
-    const timer = setInterval(
-        () => (renewal = renewal.then(() => write(cluster, isOwn, own)).catch(() => {})),
-        RENEWAL_MS,
-    );
+    return hold(cluster, own, taken!, act!);
+}
+
+/** Returns the milliseconds since it was started. */
+type Stopwatch = () => number;
+
+/** The monotonic clock stops while a laptop sleeps, but the waiters' clocks do not. So the wall clock counts too, if it is ahead. */
+function startStopwatch(): Stopwatch {
+    const monotonic = performance.now();
+    const wall = Date.now();
+    return () => Math.max(performance.now() - monotonic, Date.now() - wall);
+}
+
+/** Keeps the lock while `act` runs, and then releases it. */
+async function hold<T>(cluster: Cluster, own: string, taken: Stopwatch, act: () => Promise<T>): Promise<T> {
+    let sinceWrite = taken;
+    let isLost = false;
+    let renewals = Promise.resolve();
+    const isOwn = (current?: string): boolean => {
+        isLost ||= parseHolder(current) !== own;
+        return !isLost;
+    };
+    const renewOnce = async (): Promise<void> => {
+        const began = startStopwatch();
+        if (await write(cluster, isOwn, own).catch(() => false)) {
+            sinceWrite = began;
+        }
+    };
+    const renew = (): Promise<void> => (renewals = renewals.then(renewOnce));
+    const confirm = async (): Promise<void> => {
+        if (!isLost && sinceWrite() >= TRUSTED_MS) {
+            await renew();
+        }
+        if (isLost || sinceWrite() >= TRUSTED_MS) {
+            throw new Error(
+                `this command ${isLost ? "has lost" : "cannot renew"} the lock in ConfigMap ${cluster.names.clusterState}, so it has stopped before its next step. Run the command again.`,
+            );
+        }
+    };
+    const timer = setInterval(() => void renew(), RENEWAL_MS);
     try {
-        return await act!();
+        return await withGuard(confirm, act);
     } finally {
         clearInterval(timer);
         // A lock that cannot be released expires.
-        await renewal.then(() => write(cluster, isOwn)).catch(() => {});
+        await renewals.then(() => write(cluster, isOwn)).catch(() => {});
     }
 }
 
