@@ -6,21 +6,14 @@ import type { EtcdClusterArgs } from "../../components";
 import { Journey, type Measured } from "../check/journey";
 import { createNamespace, deleteNamespace, versionOfKubernetes } from "../check/namespace";
 import { ThrowawayStack } from "../check/stack";
+import { summarize, type StepResult } from "../check/summary";
 import type { Selection } from "../cluster/cluster";
 import { findCluster } from "../cluster/select";
 import { EXIT, UsageError } from "../support/errors";
-import { print, say, table, type OutputOptions } from "../support/output";
+import { print, say, type OutputOptions } from "../support/output";
 
 export interface CheckOptions extends Selection, OutputOptions {
     set?: EtcdClusterArgs;
-}
-
-/** The JSON output, so the field names are public. */
-export interface StepResult extends Measured {
-    step: string;
-    result: "passed" | "failed" | "interrupted" | "not run";
-    seconds?: number;
-    error?: string;
 }
 
 export async function check(options: CheckOptions): Promise<number> {
@@ -60,11 +53,9 @@ export async function check(options: CheckOptions): Promise<number> {
     }
     say(`- deleting namespace ${place.namespace}`);
     steps.push(await timed("clean up", () => deleteNamespace(cluster).finally(() => stack.forget())));
-    const passed = steps.every(({ result }) => result === "passed");
-    const versions = `Kubernetes ${kubernetes}, Pulumi ${stack.version}`;
-    const text = `${describe(steps)}\nThe check has ${passed ? "" : "not "}passed (${versions}).`;
-    print(options, { passed, kubernetes, pulumi: stack.version, steps }, text);
-    return passed ? EXIT.ok : EXIT.failed;
+    const { text, ...verdict } = summarize(steps, `Kubernetes ${kubernetes}, Pulumi ${stack.version}`);
+    print(options, { ...verdict, kubernetes, pulumi: stack.version, steps }, text);
+    return verdict.passed ? EXIT.ok : EXIT.failed;
 }
 
 /** Further signals are ignored, because a shell and npm each forward the first one. */
@@ -94,17 +85,4 @@ async function timed(step: string, work: () => Promise<Measured | void>, signal?
             ? { step, result: "interrupted", seconds: seconds() }
             : { step, result: "failed", seconds: seconds(), error: (error as Error).message.trim() };
     }
-}
-
-function describe(steps: StepResult[]): string {
-    const cell = (value: number | undefined, digits = 0) => value?.toFixed(digits) ?? "-";
-    const rows = steps.map((each) => [
-        each.step,
-        each.result,
-        cell(each.seconds),
-        cell(each.writes),
-        cell(each.gap, 1),
-    ]);
-    const errors = steps.flatMap(({ step, error }) => (error ? `\n${step}: ${error}\n` : []));
-    return table([["STEP", "RESULT", "SECONDS", "WRITES", "LONGEST-GAP"], ...rows]) + errors.join("");
 }
