@@ -7,8 +7,7 @@ import type { Procedure } from "./procedure";
 
 export const newPassword = (): string => randomBytes(24).toString("hex");
 
-export const OLD_PASSWORD_IS_LOST =
-    "The old password is lost afterwards. Backups do not need it, but snapshot files do, so save it first if you keep any.";
+export const OLD_PASSWORD_IS_LOST = "The old password is lost afterwards.";
 
 export const PASSWORD_ROTATION: Procedure = {
     subject: "root-password",
