@@ -1,5 +1,6 @@
 /** `restore`: replaces the cluster's data with a backup, a point of the continuous backups, or a snapshot file. */
 import * as fs from "fs";
+import * as path from "path";
 
 import { chooseBackup } from "../../archiver/catalogue/choice";
 import { parseBackupName } from "../../archiver/catalogue/names";
@@ -115,16 +116,21 @@ async function restoreAll(cluster: Cluster, options: RecoveryOptions, given: str
             request: `${ordinal} ${nonce} ${snapshot ? UPLOADED : `backup-${nonce}.db`}`,
             purpose,
             backup: snapshot ? undefined : source.name,
+            file: snapshot && path.resolve(given),
             replays: replays ? "yes" : undefined,
             confirmation: plan.isRollback ? `${source.name}@${view.state!.formed}` : undefined,
         };
         const send = async () => {
-            await (snapshot && upload(cluster, target, given, snapshot));
+            if (snapshot) {
+                await upload(cluster, target, given, snapshot);
+            }
             await disrupt(cluster, "restore", (current) => {
                 refuseIfChanged(remaining, planFor(current));
                 return async () => {
                     await makeRequest(current, request);
-                    await (request.backup && startRestoreJob(current, request));
+                    if (request.backup) {
+                        await startRestoreJob(current, request);
+                    }
                 };
             });
         };

@@ -1,5 +1,6 @@
 /** The plans that replace the cluster's data: `recover` and `restore`. */
-import { byQuorum, byState, cannotSee } from "../cluster/evidence";
+import { relativeSelector } from "../archive/pod";
+import { byQuorum, byState, cannotSee, isHealthy } from "../cluster/evidence";
 import { takesRequests } from "../cluster/versions";
 import { jobEndCondition, hasAlarm, memberAt, findObject, memberReason, type Member, type View } from "../cluster/view";
 import { expiredOnMembers } from "../doctor/certificates";
@@ -96,14 +97,14 @@ function completed(view: View, { replace = [] }: RecoveryOptions, text: string[]
     };
 }
 
-/** The earlier request of the same command. A finished restore is never one, because the user may want to restore again. */
+/** The earlier request of the same command, if that command has not finished. */
 export function resumable(view: View, purpose: string, { member }: RecoveryOptions): Request | undefined {
     const last = findRequest(view);
     const isRejoining =
         last?.purpose === RECOVER &&
         isCompleted(view, last) &&
         byQuorum(view, { serving: true, down: false, unknown: false });
-    const request = isRejoining ? last : findPendingRequest(view);
+    const request = isRejoining ? last : (findPendingRequest(view) ?? unfinishedRestore(view, purpose));
     return request &&
         isSameCommand(request, purpose) &&
         (member ?? requestedOrdinal(request)) === requestedOrdinal(request)
@@ -121,13 +122,30 @@ const CLEANUP_SECONDS = 7200;
 export function awaitsCleanup(view: View, purpose: string): Request | undefined {
     const request = findRequest(view);
     const isRecent = request && isCompleted(view, request) && !hasExpired(view, request, CLEANUP_SECONDS);
-    return isRecent && isSameCommand(request, purpose) && hasQuorum(view) ? request : undefined;
+    if (!isRecent || !isSameCommand(request, purpose)) {
+        return undefined;
+    }
+    // There is no quorum until the restored member has started.
+    const isStarting = view.members.some(
+        (each) => each.report?.generation === request.request && /^(starting|restoring)$/.test(memberReason(each).code),
+    );
+    return isStarting || hasQuorum(view) ? request : undefined;
+}
+
+/** Once all members have rejoined, "latest" or "10m" asks for a new restore, because it means other data by now. */
+function unfinishedRestore(view: View, purpose: string): Request | undefined {
+    const [, kind, selector = ""] = /^restore (?:(backup|archive):)?(.*)/s.exec(purpose) ?? [];
+    const isMoving =
+        /^latest$/i.test(selector.trim()) ||
+        (kind === "archive" && !/^\d+$/.test(selector.trim()) && relativeSelector(selector.trim()) !== undefined);
+    const isWanted = purpose !== RECOVER && !(isMoving && view.members.every(isHealthy));
+    return isWanted ? awaitsCleanup(view, purpose) : undefined;
 }
 
 export function planContinuation(view: View, request: Request, options: RecoveryOptions): Plan {
     const isDone = isCompleted(view, request);
     const text = isDone
-        ? `This waits for the members to rejoin after the finished request: ${describeRequest(request)}. It does not replace the data again.`
+        ? `This waits for the members to rejoin after the finished request: ${describeRequest(request)}. It does not replace the data again.${request.backup ? " To restore once more, repeat the command when this one has finished." : ""}`
         : `This continues an earlier request: ${describeRequest(request)}. All later writes are lost.`;
     const plan = completed(view, options, [text], [{ action: "continue", source: request.request }]);
     return { ...plan, isHarmless: isDone && !options.replace };

@@ -1,9 +1,10 @@
 /** Follows a request until the cluster serves again. The pods decide; this only watches, and deletes the volumes that the user named. */
+import { parseBackupName } from "../../archiver/catalogue/names";
 import type { Cluster } from "../cluster/cluster";
 import { isHealthy, quorumSurvives } from "../cluster/evidence";
 import { disrupt } from "../cluster/lock";
 import { findPodFailure, pollJob } from "../cluster/pods";
-import { jobEndCondition, memberAt, memberNamed, readView, type Member, type View } from "../cluster/view";
+import { findObject, jobEndCondition, memberAt, memberNamed, readView, type Member, type View } from "../cluster/view";
 import { awaitView, deleteVolume } from "../cluster/wait";
 import { carryOut, type Plan, type Result, type Step } from "../plans/plan";
 import { planContinuation, type RecoveryOptions } from "../plans/recoveries";
@@ -61,21 +62,38 @@ export async function follow(cluster: Cluster, request: Request, plan: Plan, alr
     );
     const lost = view.members.find((member) => !isHealthy(member));
     if (request.backup) {
-        await (findRestoreJob(view, request) && deleteRestoreJob(cluster));
+        if (findRestoreJob(view, request)) {
+            await deleteRestoreJob(cluster);
+        }
         say("Restart the applications that log in with a password. See docs/disaster-recovery.md, 'After a restore'.");
     }
-    const value = { recovered: true, alreadyDone };
+    const undo = request.confirmation ? undoCommand(serving) : undefined;
+    const value = { recovered: true, alreadyDone, undo };
+    const undoLine = undo
+        ? `\nTo undo the rollback: ${undo}`
+        : request.confirmation
+          ? `\nTo undo the rollback, restore the safety backup that this points out: ${cluster.command("backup list")}`
+          : "";
     if (lost) {
         // The request stays, because it fences an old member that returns.
         const next = cluster.command(`member replace ${lost.ordinal}`);
         const text = `The cluster serves, but ${lost.name} has not returned. If its volume is lost for good, run: ${next}`;
-        return { value: { ...value, next }, text, code: EXIT.unhealthy };
+        return { value: { ...value, next }, text: text + undoLine, code: EXIT.unhealthy };
     }
     await withdraw(view, request);
     return {
         value,
-        text: `recovered${alreadyDone ? " by the earlier command" : ""}: all ${view.members.length} members are Ready`,
+        text: `recovered${alreadyDone ? " by the earlier command" : ""}: all ${view.members.length} members are Ready${undoLine}`,
     };
+}
+
+/** Restores the safety backup. Undefined if its Job is gone, or a later backup has replaced its record. */
+function undoCommand(view: View): string | undefined {
+    const { cluster } = view;
+    const { proven = "", "proven-run": run } = findObject(view, "ConfigMap", cluster.names.backup)?.data ?? {};
+    const isSafetyBackup = run && run === findObject(view, "Job", cluster.names.safetyNow)?.metadata?.uid;
+    const name = parseBackupName(proven.split("/").at(-1)!);
+    return isSafetyBackup && name ? cluster.command(`restore backup:${name}`) : undefined;
 }
 
 /** A member that answers needs no new volume: it quarantines its data and joins by itself. */

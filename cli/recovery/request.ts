@@ -21,6 +21,8 @@ export interface Request {
     /** The backup to restore, and the confirmation if that is a rollback. */
     backup?: string;
     confirmation?: string;
+    /** The path of a snapshot file on the machine that ran the command. Only the doctor reads it. */
+    file?: string;
     /** Set if `backup` names a point of the continuous backups. */
     replays?: "yes";
     /** The Unix time by which it must have begun. The member or the restore Job checks that too. */

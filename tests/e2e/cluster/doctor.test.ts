@@ -63,10 +63,11 @@ describe("etcd-cluster doctor", function () {
         const suspended = () =>
             stack.kubectl("get", "job", `${stack.name}-restore-now`, "-o", "jsonpath={.spec.suspend}");
         await killedWhen(stack, "restore backup:latest --yes", async () => (await suspended()) === "false");
-        await cliOk(stack, "restore backup:latest --yes");
+        const output = await cliOk(stack, "restore backup:latest --yes");
         const backups = JSON.parse(await cliOk(stack, "backup list -o json"));
         assert.equal(backups.length, 3);
         assert.match(backups.at(-1).manifest.reason, /^before a rollback to /);
+        assert.ok(output.includes(`To undo the rollback: etcd-cluster restore backup:${backups.at(-1).name} `), output);
         assert.doesNotMatch(await stack.kubectl("get", "jobs,rolebindings,serviceaccounts", "-o", "name"), /-now$/m);
     });
 
